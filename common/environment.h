@@ -157,6 +157,10 @@ struct NodeObservation {
   LogIndex applied;
   std::optional<std::uint64_t> digest =
       {};  ///< of the state, where nodes merge theirs: equal when they agree
+  /// Where nodes merge: how many updates it has of those that n1 made, of those that n2 made, and so on.
+  std::vector<std::uint64_t> updates = {};
+  std::uint64_t entries_live = 0;  ///< where nodes merge: values, elements and sums that clients can read
+  std::uint64_t entries_held = 0;  ///< those, their duplicates, tombstones, and updates kept for other nodes
 
   friend bool operator==(const NodeObservation&, const NodeObservation&) = default;
 };

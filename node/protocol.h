@@ -212,6 +212,10 @@ struct ProtocolStatus {
   std::vector<std::pair<std::string, std::uint64_t>> figures = {};
   /// Where nodes change their state by themselves and merge it later: equal when they have the same.
   std::optional<std::uint64_t> digest = {};
+  /// Of the same: how many updates it has of those that n1 made, of those that n2 made, and so on.
+  std::vector<std::uint64_t> updates = {};
+  std::uint64_t entries_live = 0;  ///< values, elements and sums that clients can read
+  std::uint64_t entries_held = 0;  ///< those, their duplicates, tombstones, and updates kept for other nodes
 
   // Of a core with a leader or a log. Others leave it as it is.
   std::string role;  ///< leader, follower, candidate, pre-candidate, learner

@@ -104,12 +104,16 @@ struct RunProgress {
   std::optional<LiveViolation> violation;  ///< the first, where the workload can be watched
 };
 
+struct ReplicaLog;
+
 /// What is judged about the run itself, beside the history.
 struct RunSummary {
   RunProgress progress;
   bool healed = false;                ///< the final heal was verified
   bool stopped_at_violation = false;  ///< the load ended before its time, as the plan asked
   std::vector<std::string> vacuous;   ///< reasons why the run proves nothing; empty: it counts
+  /// Which replica had what, and when. Null unless the nodes merge their states.
+  std::shared_ptr<const ReplicaLog> replicas = {};
 };
 
 using ClientFactory = std::unique_ptr<Client> (*)(ProcessId process, const Plan& plan);
