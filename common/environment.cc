@@ -22,7 +22,11 @@ void add(Value::Map& map, const char* name, std::int64_t figure) {
 
 struct Describe {
   Value::Map operator()(const PartitionFault& fault) const { return {{"cuts", pairs(fault.cuts)}}; }
-  Value::Map operator()(const KillFault& fault) const { return {{"nodes", names(fault.nodes)}}; }
+  Value::Map operator()(const KillFault& fault) const {
+    Value::Map map{{"nodes", names(fault.nodes)}};
+    if (fault.clean) map.emplace("clean", true);
+    return map;
+  }
   Value::Map operator()(const PauseFault& fault) const { return {{"nodes", names(fault.nodes)}}; }
   Value::Map operator()(const PowerFault& fault) const { return {{"nodes", names(fault.nodes)}}; }
   Value::Map operator()(const ClockFault& fault) const {
@@ -52,9 +56,17 @@ struct Describe {
     if (fault.failing_sync) map.emplace("failing-sync", true);
     if (fault.lies) map.emplace("lies", true);
     if (fault.unreadable) map.emplace("unreadable", true);
+    if (fault.flipped_bit) map.emplace("flipped-bit", true);
     return map;
   }
   Value::Map operator()(const CpuFault& fault) const {
+    return {{"nodes", names(fault.nodes)}, {"share-percent", static_cast<std::int64_t>(fault.share)}};
+  }
+  Value::Map operator()(const MemoryFault& fault) const {
+    return {{"nodes", names(fault.nodes)},
+            {"headroom-bytes", static_cast<std::int64_t>(fault.headroom_bytes)}};
+  }
+  Value::Map operator()(const RequestFault& fault) const {
     return {{"nodes", names(fault.nodes)}, {"share-percent", static_cast<std::int64_t>(fault.share)}};
   }
   Value::Map operator()(const TransferFault& fault) const { return {{"node", node_name(fault.target)}}; }
@@ -78,6 +90,8 @@ struct Name {
   std::string_view operator()(const CpuFault&) const { return "cpu"; }
   std::string_view operator()(const TransferFault&) const { return "transfer"; }
   std::string_view operator()(const MembersFault&) const { return "members"; }
+  std::string_view operator()(const MemoryFault&) const { return "memory"; }
+  std::string_view operator()(const RequestFault&) const { return "requests"; }
 };
 
 struct Down {
@@ -101,8 +115,10 @@ std::vector<NodeId> nodes_down(const FaultSpec& spec) {
 }
 
 std::vector<NodeId> nodes_broken(const FaultSpec& spec) {
+  if (const auto* memory = std::get_if<MemoryFault>(&spec)) return memory->nodes;
   const auto* disk = std::get_if<DiskFault>(&spec);
-  const bool breaks = disk != nullptr && (disk->failing_sync || disk->unreadable || disk->full);
+  const bool breaks =
+      disk != nullptr && (disk->failing_sync || disk->unreadable || disk->full || disk->flipped_bit);
   return breaks ? disk->nodes : std::vector<NodeId>();
 }
 

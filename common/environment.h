@@ -32,6 +32,7 @@ struct PartitionFault {
 /// answers.
 struct KillFault {
   std::vector<NodeId> nodes;
+  bool clean = false;  ///< SIGTERM first, and a few seconds to obey
 };
 /// The node's process gets SIGSTOP; removing the fault sends SIGCONT.
 struct PauseFault {
@@ -63,6 +64,7 @@ struct PacketFault {
   std::uint64_t bytes_per_second = 0;  ///< 0: as wide as usual
   std::uint32_t size_max = 0;          ///< larger ones are lost, bytes with headers; 0: none for its size
   bool clogged = false;
+  std::uint32_t sample = 0;  ///< real links, once struck, are measured with this many datagrams each
 };
 /// The nodes' disks are slow, full, fail the next sync (which ends the node; removing the fault starts it),
 /// call durable what a power loss takes, or cannot read a record of the log (a node that needs it ends, and
@@ -74,9 +76,21 @@ struct DiskFault {
   bool failing_sync = false;
   bool lies = false;
   bool unreadable = false;
+  bool flipped_bit = false;  ///< the node is killed, one bit of its data is flipped, and it starts again
 };
 /// The nodes' programs get no more than this share of one processor.
 struct CpuFault {
+  std::vector<NodeId> nodes;
+  std::uint32_t share = 0;  ///< percent
+};
+/// The nodes' programs may allocate this much more, and then allocations fail. Removing the fault starts
+/// those that died of it.
+struct MemoryFault {
+  std::vector<NodeId> nodes;
+  std::uint64_t headroom_bytes = 0;
+};
+/// This share of the requests that clients send to the nodes get a TCP reset. Peers and health checks do not.
+struct RequestFault {
   std::vector<NodeId> nodes;
   std::uint32_t share = 0;  ///< percent
 };
@@ -91,13 +105,14 @@ struct MembersFault {
   std::vector<NodeId> removed = {};  ///< the other nodes, for those who read the history
 };
 using FaultSpec = std::variant<PartitionFault, KillFault, PauseFault, PowerFault, ClockFault, PacketFault,
-                               DiskFault, CpuFault, TransferFault, MembersFault>;
+                               DiskFault, CpuFault, TransferFault, MembersFault, MemoryFault, RequestFault>;
 
-/// "partition", "kill", "pause", "power", "clock", "packets", "disk", "cpu", "transfer", "members".
+/// "partition", "kill", "pause", "power", "clock", "packets", "disk", "cpu", "transfer", "members", "memory",
+/// "requests".
 [[nodiscard]] std::string_view fault_kind(const FaultSpec& spec);
 /// Those that the fault takes down for as long as it is in force: killed, without power, paused.
 [[nodiscard]] std::vector<NodeId> nodes_down(const FaultSpec& spec);
-/// Those that may end by themselves on account of the fault: their disk fails them.
+/// Those that may end by themselves on account of the fault: their disk or memory fails them.
 [[nodiscard]] std::vector<NodeId> nodes_broken(const FaultSpec& spec);
 /// For the history: {kind, cuts: [["n1" "n2"] ...]} or {kind, nodes: ["n1" ...]}, and the figures that are
 /// not zero; of members the shape, too, with the nodes removed or demoted.
@@ -161,6 +176,10 @@ struct NodeObservation {
   std::vector<std::uint64_t> updates = {};
   std::uint64_t entries_live = 0;  ///< where nodes merge: values, elements and sums that clients can read
   std::uint64_t entries_held = 0;  ///< those, their duplicates, tombstones, and updates kept for other nodes
+  std::optional<bool> healthy = {};  ///< its last health check; none: `reachable` is all that is known
+  /// Peers to which it has no connection; none: it does not tell.
+  std::optional<std::vector<NodeId>> disconnected = {};
+  std::vector<NodeId> lagging = {};  ///< of a leader: peers that still lack what it had one poll ago
 
   friend bool operator==(const NodeObservation&, const NodeObservation&) = default;
 };

@@ -146,7 +146,8 @@ void World::put_in_force(const FaultSpec& spec) {
                             if (fault.unreadable) this->node(node).storage().damage();
                           }
                         },
-                        [](const CpuFault&) {}, [](const TransferFault&) {}, [](const MembersFault&) {}},
+                        [](const CpuFault&) {}, [](const MemoryFault&) {}, [](const RequestFault&) {},
+                        [](const TransferFault&) {}, [](const MembersFault&) {}},
              spec);
 }
 
@@ -187,8 +188,8 @@ void World::take_away(const FaultSpec& spec) {
                             if (!held_down(node)) restart(node);  // It may have ended by itself.
                           }
                         },
-                        [](const CpuFault&) {}, [](const TransferFault&) {},
-                        [&](const MembersFault&) { ask_for_members(); }},
+                        [](const CpuFault&) {}, [](const MemoryFault&) {}, [](const RequestFault&) {},
+                        [](const TransferFault&) {}, [&](const MembersFault&) { ask_for_members(); }},
              spec);
 }
 
@@ -221,7 +222,9 @@ bool World::in_force(const FaultSpec& spec) const {
                      return place(id).node->disk_health() == disk_health(id);
                    });
                  },
-                 [](const CpuFault&) { return false; },  // Settings::read refuses the plan.
+                 // Settings::read refuses plans with these three.
+                 [](const CpuFault&) { return false; }, [](const MemoryFault&) { return false; },
+                 [](const RequestFault&) { return false; },
                  // What no leader has agreed to yet waits, and is not asked about here.
                  [](const TransferFault&) { return true; }, [](const MembersFault&) { return true; }},
       spec);

@@ -104,7 +104,10 @@ struct BodiesOf {
     for (const auto& [node, from] : drops) bodies[node] = partition_body(from, lease);
     return bodies;
   }
-  Result<Bodies> operator()(const KillFault& fault) const { return same_for(fault.nodes, "kill"); }
+  Result<Bodies> operator()(const KillFault& fault) const {
+    if (fault.clean) return same_for(fault.nodes, json::object{{"kind", "kill"}, {"clean", true}});
+    return same_for(fault.nodes, "kill");
+  }
   Result<Bodies> operator()(const PauseFault& fault) const { return same_for(fault.nodes, "pause"); }
   Result<Bodies> operator()(const PowerFault&) const { return no_mechanism("power"); }
   Result<Bodies> operator()(const ClockFault& fault) const {
@@ -124,6 +127,7 @@ struct BodiesOf {
   Result<Bodies> operator()(const DiskFault& fault) const {
     if (fault.lies) return no_mechanism("disk, shape lie");
     if (fault.unreadable) return no_mechanism("disk, shape unreadable");
+    if (fault.flipped_bit) return same_for(fault.nodes, "flip");
     json::object body{{"kind", "disk"}};
     put_figure(body, "sync_delay_us", fault.delay.us());
     if (fault.full) body["full"] = true;
@@ -132,6 +136,12 @@ struct BodiesOf {
   }
   Result<Bodies> operator()(const CpuFault& fault) const {
     return same_for(fault.nodes, json::object{{"kind", "cpu"}, {"share_percent", fault.share}});
+  }
+  Result<Bodies> operator()(const MemoryFault& fault) const {
+    return same_for(fault.nodes, json::object{{"kind", "memory"}, {"headroom_bytes", fault.headroom_bytes}});
+  }
+  Result<Bodies> operator()(const RequestFault& fault) const {
+    return same_for(fault.nodes, json::object{{"kind", "requests"}, {"share_percent", fault.share}});
   }
   Result<Bodies> operator()(const TransferFault&) const { return no_mechanism("transfer"); }
   Result<Bodies> operator()(const MembersFault&) const { return no_mechanism("members"); }

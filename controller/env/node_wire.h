@@ -21,6 +21,8 @@ struct NodeStatus {
   Membership members;           ///< as in its log, committed or not
   std::uint64_t incarnation = 0;
   std::map<std::string, std::uint64_t> events;  ///< by the core's names, since the process began
+  LogIndex last_index = {};
+  std::map<NodeId, LogIndex> matched = {};  ///< of a leader: how much of its log each member has
 };
 
 /// Of `GET /v1/status`. kInvalidArgument: not that.

@@ -45,6 +45,19 @@ struct LeaderInterval {
   friend bool operator==(const LeaderInterval&, const LeaderInterval&) = default;
 };
 
+/// The worst that any peer says of a node.
+enum class PeerView : std::uint8_t { kUnknown, kFine, kLagging, kDisconnected };
+
+/// How a node looked from this moment until its next change.
+struct HealthChange {
+  NodeId node;
+  Duration at;
+  bool healthy = false;  ///< by its health check
+  PeerView peers = PeerView::kUnknown;
+
+  friend bool operator==(const HealthChange&, const HealthChange&) = default;
+};
+
 struct RunInfo {
   std::string name;  ///< the plan's, as given: any bytes
   std::uint64_t seed = 0;
@@ -61,6 +74,7 @@ struct RunInfo {
   MachineInfo machine;
   std::vector<PhaseSpan> phases;
   std::vector<LeaderInterval> leaders;
+  std::vector<HealthChange> health = {};  ///< by time; empty: nobody watched
 };
 
 /// How the run as a whole ended. Later ones outrank earlier ones.
@@ -120,6 +134,7 @@ struct VerdictRecord {
   bool healed = false;  ///< the final heal was verified
   Duration length;      ///< time of the history's last line
   std::vector<Finding> findings;
+  std::vector<std::string> gray_failures = {};  ///< a sentence each; they do not change the verdict
 };
 
 /// "2026-11-25T06:22:55Z".

@@ -56,7 +56,9 @@ struct Describe {
     }
     return fmt::format("partition {}", fmt::join(pairs, " "));
   }
-  std::string operator()(const KillFault& fault) const { return "kill " + names(fault.nodes); }
+  std::string operator()(const KillFault& fault) const {
+    return (fault.clean ? "shutdown " : "kill ") + names(fault.nodes);
+  }
   std::string operator()(const PauseFault& fault) const { return "pause " + names(fault.nodes); }
   std::string operator()(const PowerFault& fault) const { return "power " + names(fault.nodes); }
   std::string operator()(const ClockFault& fault) const {
@@ -83,12 +85,19 @@ struct Describe {
     return fmt::format("disk {} {}", names(fault.nodes),
                        fault.full           ? "full"
                        : fault.failing_sync ? "fails a sync"
+                       : fault.flipped_bit  ? "has a flipped bit"
                        : fault.lies         ? "lies"
                        : fault.unreadable   ? "unreadable"
                                             : "slow");
   }
   std::string operator()(const CpuFault& fault) const {
     return fmt::format("cpu {} at {}%", names(fault.nodes), fault.share);
+  }
+  std::string operator()(const MemoryFault& fault) const {
+    return fmt::format("memory {} with {} MiB left", names(fault.nodes), fault.headroom_bytes >> 20U);
+  }
+  std::string operator()(const RequestFault& fault) const {
+    return fmt::format("requests to {}: {}% reset", names(fault.nodes), fault.share);
   }
   std::string operator()(const TransferFault& fault) const {
     return "transfer to " + node_name(fault.target);

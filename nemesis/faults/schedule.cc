@@ -112,6 +112,13 @@ void FaultSchedule::random_ended(Duration elapsed) {
   draw(elapsed);
 }
 
+void FaultSchedule::follow(FaultEvent rest, Duration elapsed) {
+  rest.at = elapsed + *rest.rolling;
+  const auto later = std::find_if(events_.begin() + static_cast<std::ptrdiff_t>(next_event_), events_.end(),
+                                  [&](const FaultEvent& event) { return event.at > rest.at; });
+  events_.insert(later, std::move(rest));
+}
+
 std::vector<FaultEvent> FaultSchedule::waiting() const {
   std::vector<FaultEvent> events;
   for (const Armed& armed : armed_) events.push_back(armed.event);

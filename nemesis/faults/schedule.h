@@ -42,6 +42,9 @@ struct FaultEvent {
   Duration length;  ///< from verified in force to the order to remove it
   FaultRequest request;
   std::optional<FaultTrigger> trigger = {};
+  std::optional<Duration> every = {};  ///< it comes again at this interval, while it fits into the load
+  /// The target's nodes are struck one at a time: the next this long after the last was seen healed.
+  std::optional<Duration> rolling = {};
 
   friend bool operator==(const FaultEvent&, const FaultEvent&) = default;
 };
@@ -52,6 +55,7 @@ struct DueFault {
   Duration length;
   bool random = false;  ///< then `random_ended` is owed before another random fault comes
   std::optional<NodeEventKind> trigger = {};  ///< what it waited for
+  std::optional<FaultEvent> then = {};  ///< the rest of a rolling event; `follow` is owed when this is gone
 
   friend bool operator==(const DueFault&, const DueFault&) = default;
 };
@@ -72,6 +76,8 @@ class FaultSchedule {
   [[nodiscard]] std::vector<DueFault> take(Duration elapsed);
   /// The random fault that was given is gone, or never came to be: calm begins.
   void random_ended(Duration elapsed);
+  /// A step of a rolling event is gone; `rest` is its `then`.
+  void follow(FaultEvent rest, Duration elapsed);
   /// Those whose moment has not come.
   [[nodiscard]] std::vector<FaultEvent> waiting() const;
 
