@@ -62,7 +62,7 @@ void append_step(const kv::Step& step, Bytes& out) {
   out.append(R"({"op":")").append(kv::to_text(step.kind)).append(R"(","key":)");
   append_bytes(step.key, out);
   if (kv::has_expected(step.kind)) {
-    out.append(step.kind == kv::StepKind::kAdd ? R"(,"least":)" : R"(,"expected":)");
+    out.append(R"(,")").append(kv::expected_name(step.kind)).append(R"(":)");
     step.expected ? append_bytes(*step.expected, out) : void(out.append("null"));
   }
   if (kv::has_value(step.kind)) {
@@ -120,7 +120,8 @@ const bool* bool_member(const json::object& object, std::string_view name) {
 
 /// Whether the state of the store may not allow a step. An append is of lists alone here.
 bool has_condition(kv::StepKind kind) {
-  return kind == kv::StepKind::kCas || kind == kv::StepKind::kAdd || kind == kv::StepKind::kRemove;
+  return kind == kv::StepKind::kCas || kind == kv::StepKind::kAdd || kind == kv::StepKind::kRemove ||
+         kind == kv::StepKind::kRaise || kv::is_lock_step(kind);
 }
 
 /// None: what is wrong is in `answer`.

@@ -4,6 +4,7 @@
 // real transport drive the same client.
 
 #include "common/ids.h"
+#include "common/lock.h"
 #include "common/op.h"
 #include "common/prng.h"
 #include "common/time.h"
@@ -73,6 +74,7 @@ struct ClientOutput {
   std::vector<TimerRequest> timers;
   std::optional<ClientOutcome>
       outcome;  ///< at most one per Invoke, always given at last (a time-out is info)
+  std::optional<HolderStage> stage = {};  ///< just reached; the client goes on with its next input
 };
 
 class Client {

@@ -9,8 +9,23 @@
 namespace ordeal::kv {
 namespace {
 
-constexpr std::array kKinds = {StepKind::kGet,    StepKind::kPut, StepKind::kDelete, StepKind::kCas,
-                               StepKind::kAppend, StepKind::kAdd, StepKind::kRemove};
+constexpr std::array kKinds = {StepKind::kGet,     StepKind::kPut,    StepKind::kDelete,  StepKind::kCas,
+                               StepKind::kAppend,  StepKind::kAdd,    StepKind::kRemove,  StepKind::kRaise,
+                               StepKind::kAcquire, StepKind::kExtend, StepKind::kRelease, StepKind::kAdvance};
+
+bool has_ttl(StepKind kind) {
+  return kind == StepKind::kAcquire || kind == StepKind::kExtend;
+}
+
+std::optional<std::string> find_fault_of_locking(const Step& step) {
+  if ((step.kind == StepKind::kRaise || step.kind == StepKind::kAdvance) && !read_number(step.value))
+    return fmt::format("{} takes a whole number of 64 bits", to_text(step.kind));
+  if (!has_ttl(step.kind)) return std::nullopt;
+  const std::int64_t ttl_ms = read_number(step.expected.value_or("")).value_or(0);
+  if (ttl_ms >= 1 && ttl_ms <= kTtlMsMax && !step.value.empty()) return std::nullopt;
+  return fmt::format("{} needs an owner as its value, and ttl_ms from 1 to {}", to_text(step.kind),
+                     kTtlMsMax);
+}
 
 }  // namespace
 
@@ -35,6 +50,16 @@ std::string_view to_text(StepKind kind) {
       return "add";
     case StepKind::kRemove:
       return "remove";
+    case StepKind::kRaise:
+      return "raise";
+    case StepKind::kAcquire:
+      return "acquire";
+    case StepKind::kExtend:
+      return "extend";
+    case StepKind::kRelease:
+      return "release";
+    case StepKind::kAdvance:
+      return "advance";
   }
   return "get";
 }
@@ -51,7 +76,16 @@ bool has_value(StepKind kind) {
 }
 
 bool has_expected(StepKind kind) {
-  return kind == StepKind::kCas || kind == StepKind::kAdd;
+  return kind == StepKind::kCas || kind == StepKind::kAdd || has_ttl(kind);
+}
+
+std::string_view expected_name(StepKind kind) {
+  if (has_ttl(kind)) return "ttl_ms";
+  return kind == StepKind::kAdd ? "least" : "expected";
+}
+
+bool is_lock_step(StepKind kind) {
+  return has_ttl(kind) || kind == StepKind::kRelease || kind == StepKind::kAdvance;
 }
 
 std::optional<std::int64_t> read_number(std::string_view text) {
@@ -74,6 +108,7 @@ std::optional<std::string> find_fault(const Command& command) {
     const std::size_t size = std::max(step.value.size(), step.expected ? step.expected->size() : 0);
     if (size > kValueSizeMax)
       return fmt::format("a value has {} bytes, at most {} are allowed", size, kValueSizeMax);
+    if (auto fault = find_fault_of_locking(step)) return fault;
     if (step.kind != StepKind::kAdd) continue;
     if (!read_number(step.value) || (step.expected && !read_number(*step.expected)))
       return "an add is of whole numbers of 64 bits";

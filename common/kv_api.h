@@ -16,6 +16,7 @@ namespace ordeal::kv {
 inline constexpr std::size_t kKeySizeMax = 1024;           ///< bytes; an empty key is refused
 inline constexpr std::size_t kValueSizeMax = 1024 * 1024;  ///< bytes, also of a whole list
 inline constexpr std::size_t kStepsMax = 128;              ///< steps of one command
+inline constexpr std::int64_t kTtlMsMax = 86'400'000;      ///< of a lock: a day
 
 enum class StepKind : std::uint8_t {
   kGet = 1,
@@ -25,6 +26,13 @@ enum class StepKind : std::uint8_t {
   kAppend = 5,
   kAdd = 6,
   kRemove = 7,
+  kRaise = 8,  ///< writes the number `value` if the key holds a smaller one: a resource's fencing check
+  // For lock servers (node/redlock), one step a command. The key is the lock; on any other node they are not
+  // ok.
+  kAcquire = 9,   ///< for the owner `value` and `expected` milliseconds, if it is free; answers its counter
+  kExtend = 10,   ///< for `expected` milliseconds from now, if `value` owns it
+  kRelease = 11,  ///< if `value` owns it
+  kAdvance = 12,  ///< its counter becomes at least `value`
 };
 
 /// One step of a command. `value` is what put writes, cas writes on success, append puts at the end of a
@@ -96,7 +104,7 @@ struct Reply {
   friend bool operator==(const Reply&, const Reply&) = default;
 };
 
-/// "get", "put", "delete", "cas", "append", "add", "remove".
+/// "get", "put", "delete", "cas", "append", "add", "remove", "raise", "acquire", ...
 [[nodiscard]] std::string_view to_text(StepKind kind);
 [[nodiscard]] std::optional<StepKind> parse_step_kind(std::string_view text);
 
@@ -104,12 +112,16 @@ struct Reply {
 [[nodiscard]] bool has_value(StepKind kind);
 /// Whether it may carry `expected`.
 [[nodiscard]] bool has_expected(StepKind kind);
+/// What JSON calls `expected` in such a step: "expected", "least", "ttl_ms".
+[[nodiscard]] std::string_view expected_name(StepKind kind);
+/// Whether only a lock server carries it out.
+[[nodiscard]] bool is_lock_step(StepKind kind);
 
 /// A whole number of 64 bits as add reads it: decimal digits, perhaps with a minus before them.
 [[nodiscard]] std::optional<std::int64_t> read_number(std::string_view text);
 
 /// Nothing, or why a command is refused: no steps, too many, an empty or too long key, a too long value, an
-/// add of what is no number.
+/// add, raise or advance of what is no number, a lock without a time to live.
 [[nodiscard]] std::optional<std::string> find_fault(const Command& command);
 
 }  // namespace ordeal::kv

@@ -99,8 +99,8 @@ using Input = std::variant<PeerMessage, ClientRequest, StorageDone, Executed, Sn
 // --- Outputs ---
 
 struct Write {
-  Ticket ticket;
-  Batch batch;  ///< in Space::kLog alone, unless the core keeps the state itself
+  Ticket ticket;  ///< 0: written in its turn, but neither synced nor reported
+  Batch batch;    ///< in Space::kLog alone, unless the core keeps the state itself
 };
 struct Send {
   NodeId to;

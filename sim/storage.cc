@@ -30,7 +30,7 @@ void DiskStorage::add(Ticket ticket, Batch batch, std::optional<LogIndex> applie
 
 void DiskStorage::write(Ticket ticket, Batch batch) {
   add(ticket, std::move(batch), std::nullopt);
-  owes_sync_ = true;
+  owes_sync_ = owes_sync_ || ticket != Ticket();
 }
 
 void DiskStorage::apply(Batch effects, LogIndex index) {

@@ -35,6 +35,7 @@ struct FaultRecord {
   std::optional<TimeBounds> ended;  ///< seen gone by probe
   std::string heal_error;
   Value measured_after;
+  std::string clients = {};     ///< struck instead of nodes: "process 3", "every client"
   std::vector<Cut> links = {};  ///< of a fault of packets
 
   /// Where the fault may have been in force, for a band in a picture: as wide as the bounds allow.

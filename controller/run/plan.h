@@ -4,6 +4,7 @@
 
 #include "common/duration.h"
 #include "common/ids.h"
+#include "common/lock.h"
 #include "common/result.h"
 #include "common/time.h"
 #include "nemesis/faults/schedule.h"
@@ -88,6 +89,7 @@ struct Plan {
   WorkloadPlan workload;
   LoadPlan load;
   ClientPlan client;
+  LockPlan lock;
   std::optional<RandomFaults> random_faults;
   std::vector<FaultEvent> fault_events;
   std::map<std::string, std::string> node_flags;  ///< name without dashes -> value, for ordeal-node

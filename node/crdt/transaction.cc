@@ -65,8 +65,7 @@ class Transaction {
         return remove(step, record);
       case kv::StepKind::kAdd:
         return add(step, record);
-      case kv::StepKind::kGet:
-      case kv::StepKind::kCas:
+      default:
         break;
     }
     return std::nullopt;
@@ -143,8 +142,10 @@ class Transaction {
 }  // namespace
 
 bool can_carry_out(const kv::Command& command) {
-  return std::ranges::none_of(command.steps,
-                              [](const kv::Step& step) { return step.kind == kv::StepKind::kCas; });
+  return std::ranges::none_of(command.steps, [](const kv::Step& step) {
+    return step.kind == kv::StepKind::kCas || step.kind == kv::StepKind::kRaise ||
+           kv::is_lock_step(step.kind);
+  });
 }
 
 Result<Carried> carry_out(const kv::Command& command, const Signature& signature, Workspace& workspace) {

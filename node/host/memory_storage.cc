@@ -18,7 +18,7 @@ class MemoryStorage : public Storage {
 
   void write(Ticket ticket, Batch batch) override {
     state_.change(std::move(batch));
-    progress_.durable = ticket;
+    if (ticket != Ticket()) progress_.durable = ticket;
   }
   void apply(Batch effects, LogIndex /*index*/) override { state_.change(std::move(effects)); }
 

@@ -191,7 +191,7 @@ class RocksStorage : public Storage {
     for (Job& job : jobs) {
       if (auto* write = std::get_if<WriteJob>(&job.what)) {
         database_->add(write->batch, generation_, batch_);
-        progress_.durable = write->ticket;
+        progress_.durable = std::max(progress_.durable, write->ticket);
       } else if (auto* apply = std::get_if<ApplyJob>(&job.what)) {
         database_->add(apply->effects, generation_, batch_);
         applied_ = apply->index;

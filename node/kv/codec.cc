@@ -23,7 +23,8 @@ void encode_step(Encoder& encoder, const Step& step) {
 Step decode_step(Decoder& decoder) {
   Step step;
   const std::uint8_t kind = decoder.u8();
-  if (kind < static_cast<std::uint8_t>(StepKind::kGet) || kind > static_cast<std::uint8_t>(StepKind::kRemove))
+  if (kind < static_cast<std::uint8_t>(StepKind::kGet) ||
+      kind > static_cast<std::uint8_t>(StepKind::kAdvance))
     decoder.fail();
   step.kind = static_cast<StepKind>(kind);
   step.key = decoder.bytes();

@@ -84,6 +84,13 @@ class Transaction {
         return add(step);
       case StepKind::kRemove:
         return remove(step);
+      case StepKind::kRaise:
+        return raise(step);
+      case StepKind::kAcquire:
+      case StepKind::kExtend:
+      case StepKind::kRelease:
+      case StepKind::kAdvance:
+        break;  // They need a clock, which a replicated state machine does not have.
     }
     return StepResult{};
   }
@@ -138,17 +145,28 @@ class Transaction {
 
   /// None: there is no such sum, or it may not be.
   static std::optional<std::int64_t> sum_of(const Stored& stored, const Step& step) {
-    std::int64_t sum = 0;
-    if (!std::holds_alternative<std::monostate>(stored)) {
-      const auto* plain = std::get_if<Bytes>(&stored);
-      const auto number = plain == nullptr ? std::nullopt : read_number(*plain);
-      if (!number) return std::nullopt;
-      sum = *number;
-    }
+    const auto held = number_in(stored);
+    if (!held) return std::nullopt;
+    std::int64_t sum = *held;
     // Requires of both: find_fault took them.
     if (__builtin_add_overflow(sum, *read_number(step.value), &sum)) return std::nullopt;
     if (step.expected && sum < *read_number(*step.expected)) return std::nullopt;
     return sum;
+  }
+
+  /// What nobody wrote is 0.
+  Result<StepResult> raise(const Step& step) {
+    auto found = read(step.key);
+    if (!found.ok()) return found.error();
+    const auto held = number_in(found->value);
+    if (held && *held < *read_number(step.value)) return write(step.key, step.value);
+    return StepResult{false, std::move(found->value), found->version};
+  }
+
+  static std::optional<std::int64_t> number_in(const Stored& stored) {
+    if (std::holds_alternative<std::monostate>(stored)) return 0;
+    const auto* plain = std::get_if<Bytes>(&stored);
+    return plain == nullptr ? std::nullopt : read_number(*plain);
   }
 
   /// The first that is equal.

@@ -44,6 +44,7 @@ struct ProtocolPowers {
   bool merges = false;    ///< nodes change their state by themselves, and have the same in the end
   /// Of a command with a session a second try takes no second effect, whichever node it goes to.
   bool sessions = true;
+  bool locks = false;  ///< its nodes are independent lock servers, and clients ask all of them
 };
 
 /// What a cluster with such settings stands, so that the simulator asks for nothing that is not promised.
@@ -54,6 +55,11 @@ struct Endurance {
   bool deaf_nodes = true;
   /// Answers are right while clocks part by less within `patience`; none: they do not depend on clocks.
   std::optional<Duration> clock_drift_max = {};
+
+  // Of lock servers.
+  bool keeps_locks = true;      ///< through a kill and a power loss
+  Duration restart_delay = {};  ///< a server grants nothing for so long after its start
+  bool wall_clock = false;      ///< locks expire by the time of day
 };
 
 /// What must hold of a cluster at every moment, as the core's papers say it.

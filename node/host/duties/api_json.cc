@@ -68,11 +68,14 @@ Result<kv::Step> parse_step(const json::value& value) {
   const json::value* op = object->if_contains("op");
   if (op == nullptr || !op->is_string()) return invalid_argument("a step has no 'op'");
   const auto kind = kv::parse_step_kind(text_of(op->get_string()));
-  if (!kind) return invalid_argument("'op' must be get, put, delete, cas, append, add or remove");
+  if (!kind)
+    return invalid_argument(
+        "'op' must be get, put, delete, cas, append, add or remove; for locks raise, acquire, extend, "
+        "release or advance");
   kv::Step step;
   step.kind = *kind;
   const bool writes = kv::has_value(*kind);
-  const std::string_view expects = *kind == kv::StepKind::kAdd ? "least" : "expected";
+  const std::string_view expects = kv::expected_name(*kind);
   Status members;
   if (kv::has_expected(*kind)) {
     members = only_members(*object, std::array<std::string_view, 4>{"op", "key", expects, "value"});
