@@ -25,6 +25,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <cstdlib>
 #include <cstring>
 #include <thread>
 
@@ -34,12 +35,15 @@ namespace {
 namespace asio = boost::asio;
 
 Result<std::string> read_token(const std::string& path) {
-  auto text = read_small_file(path);
+  const char* variable = path.empty() ? std::getenv(kTokenVariable) : nullptr;
+  auto text = variable != nullptr ? Result<std::string>(std::string(variable)) : read_small_file(path);
   if (!text) return Error{ErrorCode::kInvalidArgument, "--token-file: " + text.error().message};
   while (!text->empty() && (text->back() == '\n' || text->back() == '\r')) text->pop_back();
   const bool printable = text->find_first_of(" \t\r\n") == std::string::npos;
   if (text->empty() || !printable)
-    return Error{ErrorCode::kInvalidArgument, fmt::format("--token-file: {} must hold one word", path)};
+    return Error{
+        ErrorCode::kInvalidArgument,
+        fmt::format("{} must hold one word", path.empty() ? kTokenVariable : "--token-file: " + path)};
   return *text;
 }
 
@@ -87,11 +91,14 @@ class Running {
           Mechanisms& mechanisms, Guardian guardian)
       : service_(mechanisms, std::move(guardian), UndoFile(options.state), metrics),
         probes_(io_, options.peers, options.node, options.probe_port, metrics),
-        routes_(service_, mechanisms, Replica(options.pid_file), probes_, metrics, capabilities,
-                others_of(options), [this](std::function<void()> work) { on_worker(std::move(work)); }),
+        routes_(
+            options, service_, mechanisms, probes_, metrics, capabilities,
+            [this](std::function<void()> work) { on_worker(std::move(work)); },
+            [this] { end_after_answer(); }),
         server_(io_, std::move(token),
                 [this](const HttpRequest& request, const HttpServer::Reply& reply) {
-                  heard_ = monotonic_now();
+                  // A scraper must not keep alive an agent whose controller is dead.
+                  if (request.target != "/metrics") heard_ = monotonic_now();
                   routes_.handle(request, reply);
                 }),
         alone_max_(options.alone_max) {}
@@ -104,21 +111,19 @@ class Running {
       if (!error) asio::post(worker_, [this] { shut_down(); });
     });
     if (alone_max_ > Duration()) watch_controller();
+    if (options.open_metrics) server_.open_to_all("/metrics");
     server_.serve();
     std::thread worker([this] { worker_.run(); });
-    spdlog::info("{} listens on {}", node_name(options.node), options.listen);
+    spdlog::info("{} listens on {}", member_name(options.node), options.listen);
     io_.run();
     worker.join();
     return result_;
   }
 
  private:
-  static std::set<NodeId> others_of(const Options& options) {
-    std::set<NodeId> others;
-    for (const auto& [node, addresses] : options.peers) {
-      if (node != options.node) others.insert(node);
-    }
-    return others;
+  /// By way of the I/O thread, which has an answer to send first.
+  void end_after_answer() {
+    asio::post(io_, [this] { asio::post(worker_, [this] { shut_down(); }); });
   }
 
   void on_worker(std::function<void()> work) {
@@ -187,8 +192,9 @@ Status run_agent(const Options& options) {
   if (!token) return token.error();
   const auto lock = lock_state(options.state);
   if (!lock) return lock.error();
+  ::unlink(options.ready_file.c_str());  // Ignored: there is one only after an earlier agent
   const Capabilities capabilities = find_capabilities(TryWhere::kScratchOrPlace);
-  Metrics metrics(node_name(options.node));
+  Metrics metrics(member_name(options.node));
   Mechanisms mechanisms = make_mechanisms(options, capabilities, metrics);
   if (Status usable = check_place(capabilities, mechanisms); !usable) return usable;
   auto guardian = Guardian::start(mechanisms);

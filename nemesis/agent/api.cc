@@ -168,7 +168,7 @@ std::string arrivals_body(std::string_view kind, const Arrivals& arrivals, std::
   for (const auto& [node, counts] : arrivals) {
     json::object peer = by_family(counts);
     if (sent) peer["sent"] = *sent;
-    peers[node_name(node)] = std::move(peer);
+    peers[member_name(node)] = std::move(peer);
   }
   json::object body{{view(kind), std::move(peers)}, {"complete", complete}};
   if (!timings.empty()) body["timings"] = std::move(timings);

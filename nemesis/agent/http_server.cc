@@ -33,6 +33,7 @@ constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 
 struct Shared {
   std::string token;
+  std::optional<std::string> open_target;
   HttpServer::Handler handler;
   HttpLimits limits;
   std::size_t connections = 0;  // of the I/O thread
@@ -43,6 +44,9 @@ std::string_view to_std(beast::string_view text) {
 }
 
 bool is_authorized(const http::fields& header, const std::string& token) {
+  // The proxy of a Kubernetes API server keeps Authorization for itself.
+  if (const auto own = header.find("X-Ordeal-Token"); own != header.end())
+    return equal_in_constant_time(to_std(own->value()), token);
   constexpr std::string_view kScheme = "Bearer ";
   const std::string_view given = to_std(header[http::field::authorization]);
   return given.size() > kScheme.size() && beast::iequals(given.substr(0, kScheme.size()), kScheme) &&
@@ -113,7 +117,9 @@ class Session : public std::enable_shared_from_this<Session> {
     head_ = parser_->get().method() == http::verb::head;
     // A body that is announced too large is an error of the header; who asks still comes first.
     if (error && error != http::error::body_limit) return refuse(error);
-    if (!is_authorized(parser_->get(), shared_->token))
+    const bool open =
+        parser_->get().method() == http::verb::get && shared_->open_target == to_std(parser_->get().target());
+    if (!open && !is_authorized(parser_->get(), shared_->token))
       return close_with(
           refusal(401, "unauthorized", "send the header Authorization: Bearer TOKEN with the agent's token"));
     if (error) return refuse(error);
@@ -243,6 +249,8 @@ class HttpServer::Impl : public std::enable_shared_from_this<Impl> {
     shared_->limits = limits;
   }
 
+  void open_to_all(std::string target) { shared_->open_target = std::move(target); }
+
   Status listen(const std::string& address) {
     const auto endpoint = parse_endpoint(address);
     if (!endpoint) return endpoint.error();
@@ -292,6 +300,9 @@ Status HttpServer::listen(const std::string& address) {
 }
 std::uint16_t HttpServer::port() const {
   return impl_->port();
+}
+void HttpServer::open_to_all(std::string target) {
+  impl_->open_to_all(std::move(target));
 }
 void HttpServer::serve() {
   impl_->accept();

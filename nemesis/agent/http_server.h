@@ -53,6 +53,8 @@ class HttpServer {
   /// reason.
   [[nodiscard]] Status listen(const std::string& address);
   [[nodiscard]] std::uint16_t port() const;
+  /// A GET of exactly this target needs no token.
+  void open_to_all(std::string target);
   /// Begins to serve. Requires: listen() was ok.
   void serve();
 

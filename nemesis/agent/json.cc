@@ -9,7 +9,7 @@ namespace {
 
 std::string names_of(const std::set<NodeId>& nodes) {
   std::string text;
-  for (const NodeId node : nodes) text += (text.empty() ? "" : ", ") + node_name(node);
+  for (const NodeId node : nodes) text += (text.empty() ? "" : ", ") + member_name(node);
   return text;
 }
 
@@ -87,7 +87,7 @@ Result<std::set<NodeId>> read_nodes(JsonObject& object, std::string_view member,
   if (!names) return names.error();
   std::set<NodeId> nodes;
   for (const std::string& name : *names) {
-    const NodeId node = parse_node_name(name);
+    const NodeId node = member_id(name);
     if (allowed.count(node) == 0)
       return invalid_argument(fmt::format("{} names {}, which is no other member; the others are {}", member,
                                           name, names_of(allowed)));

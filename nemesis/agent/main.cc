@@ -5,6 +5,7 @@
 #include "nemesis/agent/links/engine.h"
 #include "nemesis/agent/mechanisms.h"
 #include "nemesis/agent/options.h"
+#include "nemesis/agent/trace/holder.h"
 #include "nemesis/agent/trace/tracer.h"
 
 #include <fmt/format.h>
@@ -39,6 +40,7 @@ int print_capabilities(TryWhere where) {
 int run_program(int argc, char** argv) {
   constexpr int kToAgent = 3;
   if (argc == 2 && std::string_view(argv[1]) == kEngineArgument) return run_packet_engine(kToAgent);
+  if (argc == 2 && std::string_view(argv[1]) == kHolderArgument) return run_holder(kToAgent);
   if (argc == 4 && std::string_view(argv[1]) == kTracerArgument)
     return run_tracer(argv[2], argv[3], kToAgent);
   const auto parsed = parse_options(argc, argv);

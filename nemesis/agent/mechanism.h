@@ -88,6 +88,8 @@ class Mechanism {
   /// Makes exactly these be in force; none: nothing. After an error the state is unknown: call again, also
   /// with none.
   [[nodiscard]] virtual Status set(const std::vector<WantedFault>& faults, const Guard& guard) = 0;
+  /// The same members have these addresses now. The next set() rewrites what depends on them.
+  virtual void set_peers(const Peers& /*peers*/) {}
   /// Looks at the machine, not at what set() believes. By the ids of the faults that were set last.
   [[nodiscard]] virtual Result<std::map<std::string, FaultSeen>> observe() = 0;
 

@@ -4,6 +4,7 @@
 #include "nemesis/agent/partitions.h"
 #include "nemesis/agent/program_faults.h"
 #include "nemesis/agent/replica_faults.h"
+#include "nemesis/agent/target_faults.h"
 #include "nemesis/shim/find_library.h"
 
 #include <fmt/format.h>
@@ -25,7 +26,8 @@ std::vector<Family> needed_families(const Options& options, const Capabilities& 
     const bool used = std::any_of(options.peers.begin(), options.peers.end(),
                                   [&](const auto& peer) { return !peer.second.of(family).empty(); });
     const bool there = family == Family::kIpv4 || capabilities.has(kIpv6);
-    if (options.peers.empty() ? there : used) needed.push_back(family);
+    if (used || (there && (options.peers.empty() || may_use(options.peers, family))))
+      needed.push_back(family);
   }
   return needed;
 }
@@ -112,6 +114,11 @@ Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilit
   Mechanisms all;
   all.push_back(make_partitions(options, capabilities, metrics));
   all.push_back(make_links(options, capabilities));
+  // An agent that runs, beside a node that our supervisor has not started.
+  if (!options.listen.empty() && options.pid_file.empty()) {
+    all.push_back(std::make_unique<TargetFaults>(options.target));
+    return all;
+  }
   const Status shim = find_shim(options);
   all.push_back(std::make_unique<ReplicaFaults>(
       Replica(options.pid_file), UnsyncedWrites(options.shim_record, data_folder(options), shim)));

@@ -86,7 +86,7 @@ void Metrics::set_dropped(const DropCounts& dropped) {
     Gauge*& gauge = series_->dropped_by_peer[key];
     if (gauge == nullptr)
       gauge = &series_->dropped.Add(
-          {{"from", node_name(key.first)}, {"family", std::string(to_text(key.second))}});
+          {{"from", member_name(key.first)}, {"family", std::string(to_text(key.second))}});
   }
   for (const auto& [key, gauge] : series_->dropped_by_peer) {
     const auto sum = sums.find(key);

@@ -1,8 +1,11 @@
 #include "nemesis/agent/options.h"
 
+#include "nemesis/agent/target_faults.h"
+
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
+#include <cstdlib>
 #include <iostream>
 
 namespace ordeal::agent {
@@ -13,16 +16,15 @@ Status complete(Options& options, const std::string& node, const std::vector<std
   for (const std::string& peer : peers) {
     if (Status added = add_peer(options.peers, peer); !added) return added;
   }
-  for (const auto& [flag, value] : {std::pair{"--node", node},
-                                    {"--listen", options.listen},
-                                    {"--token-file", options.token_file},
-                                    {"--pid-file", options.pid_file},
-                                    {"--state", options.state}}) {
+  for (const auto& [flag, value] :
+       {std::pair{"--node", node}, {"--listen", options.listen}, {"--state", options.state}}) {
     if (value.empty()) return invalid_argument(fmt::format("{} is missing; see --help", flag));
   }
-  options.node = parse_node_name(node);
+  if (options.token_file.empty() && std::getenv(kTokenVariable) == nullptr)
+    return invalid_argument(fmt::format("--token-file is missing, and so is {}; see --help", kTokenVariable));
+  options.node = member_id(node);
   if (options.node == kNoNode)
-    return invalid_argument(fmt::format("--node {}: a node's name is n and a number from 1", node));
+    return invalid_argument(fmt::format("--node {}: a node's name is 1 to 253 of A-Z a-z 0-9 . _ -", node));
   if (options.peers.count(options.node) == 0)
     return invalid_argument(fmt::format("--peer names every member, this node too: {} is missing", node));
   return {};
@@ -37,12 +39,21 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
   std::vector<std::string> peers;
   CLI::App app("ordeal-agent carries out faults on the node beside it.", "ordeal-agent");
   app.set_version_flag("--version", std::string("ordeal-agent ") + ORDEAL_VERSION);
-  app.add_option("--node", node, "this node's name, such as n1");
+  app.add_option("--node", node, "this node's name, such as n1 or etcd-0");
   app.add_option("--listen", options.listen, "IP:PORT of the API");
-  app.add_option("--token-file", options.token_file, "file with the bearer token");
+  app.add_option("--token-file", options.token_file,
+                 "file with the bearer token; else it is in ORDEAL_AGENT_TOKEN");
   app.add_option("--pid-file", options.pid_file, "pid file of ordeal-node --supervised");
+  pid_t target = 0;
+  app.add_option("--target-pid", target,
+                 "a program without our supervisor, to be paused and killed by ptrace")
+      ->check(CLI::Range(1, INT32_MAX))
+      ->excludes("--pid-file");
+  app.add_flag("--open-metrics", options.open_metrics, "GET /metrics needs no token");
+  app.add_option("--ready-file", options.ready_file,
+                 "file that POST /ready makes, for a node that waits for it");
   app.add_option("--peer", peers,
-                 "n1=IPV4,IPV6: a member with its addresses; once per member, itself included");
+                 "n1=IPV4,IPV6: a member with its addresses, if known; once per member, itself included");
   app.add_option("--probe-port", options.probe_port, "UDP port of the probes, the same on every node")
       ->check(CLI::Range(1, 65535))
       ->capture_default_str();
@@ -72,6 +83,10 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
   options.alone_max = seconds(alone_seconds);
   if (options.capabilities) return parsed;
   if (Status completed = complete(options, node, peers); !completed) return completed.error();
+  if (target == 0) return parsed;
+  const auto found = find_target(target);
+  if (!found) return found.error();
+  options.target = *found;
   return parsed;
 }
 

@@ -4,6 +4,7 @@
 #include "common/result.h"
 #include "common/time.h"
 #include "nemesis/agent/peers.h"
+#include "nemesis/agent/proc.h"
 
 #include <cstdint>
 #include <string>
@@ -11,11 +12,17 @@
 
 namespace ordeal::agent {
 
+/// Holds the token where there is no --token-file.
+inline constexpr const char* kTokenVariable = "ORDEAL_AGENT_TOKEN";
+
 struct Options {
   NodeId node;
   std::string listen;
   std::string token_file;
   std::string pid_file;
+  ProcessRef target;          ///< instead of a pid file: a program that somebody else has started
+  bool open_metrics = false;  ///< GET /metrics needs no token
+  std::string ready_file;     ///< made by POST /ready; empty: none
   Peers peers;
   std::uint16_t probe_port = 7001;
   std::string state;

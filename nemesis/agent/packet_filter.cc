@@ -51,6 +51,7 @@ Status PacketFilter::write(const std::vector<DropRule>& drops, Now now) {
     const std::vector<ChainRule> rules = rules_of(family, drops, now);
     if (Status written = write_family(family, rules); !written) return written;
   }
+  written_for_ = peers_;
   for (auto counts = counted_before_.begin(); counts != counted_before_.end();) {
     const bool wanted = std::any_of(drops.begin(), drops.end(), [&](const DropRule& drop) {
       return drop.fault == counts->first.first && drop.from == counts->first.second;
@@ -128,7 +129,7 @@ void PacketFilter::add_counts(DropCounts& counts, Family family, const ChainStat
 }
 
 NodeId PacketFilter::owner_of(Family family, const std::string& address) const {
-  for (const auto& [node, addresses] : peers_) {
+  for (const auto& [node, addresses] : written_for_) {
     const auto& list = addresses.of(family);
     if (std::find(list.begin(), list.end(), address) != list.end()) return node;
   }

@@ -50,6 +50,9 @@ class PacketFilter {
   /// unknown: call again, also with an empty list.
   [[nodiscard]] Status write(const std::vector<DropRule>& drops, Now now);
 
+  /// For the next write.
+  void set_peers(Peers peers) { peers_ = std::move(peers); }
+
   [[nodiscard]] Result<FilterObservation> observe() const;
   /// Whether these drops are in force as rules, by what was observed.
   [[nodiscard]] Status check(const FilterObservation& observed, const std::string& fault,
@@ -66,6 +69,7 @@ class PacketFilter {
   [[nodiscard]] NodeId owner_of(Family family, const std::string& address) const;
 
   Peers peers_;
+  Peers written_for_;  ///< whose addresses the rules in the kernel have
   std::vector<Family> families_;
   bool kernel_expiry_;
   DropCounts counted_before_;  ///< of rules that were rewritten since; a rewritten rule counts from zero

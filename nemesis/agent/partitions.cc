@@ -15,7 +15,7 @@ constexpr std::string_view kRules = "rules";  ///< of an undo note
 std::set<NodeId> peers_of(const WantedFault& partition) {
   std::set<NodeId> peers;
   for (const auto& name : partition.body.members.at("drop_from").as_array())
-    peers.insert(parse_node_name(std::string_view(name.as_string())));
+    peers.insert(member_id(std::string_view(name.as_string())));
   return peers;
 }
 
@@ -43,7 +43,7 @@ Result<boost::json::object> Partitions::read(std::string_view, JsonObject& body)
   if (!from) return from.error();
   if (from->empty()) return invalid_argument("drop_from must name at least one member");
   boost::json::array names;
-  for (const NodeId node : *from) names.emplace_back(node_name(node));
+  for (const NodeId node : *from) names.emplace_back(member_name(node));
   return boost::json::object{{"drop_from", std::move(names)}};
 }
 
@@ -61,6 +61,11 @@ Status Partitions::set(const std::vector<WantedFault>& faults, const Guard& guar
   return drops.empty() ? guard({}) : Status();
 }
 
+void Partitions::set_peers(const Peers& peers) {
+  filter_.set_peers(peers);
+  if (!wanted_.empty()) in_force_ = std::nullopt;
+}
+
 Result<std::map<std::string, FaultSeen>> Partitions::observe() {
   const auto observed = filter_.observe();
   if (!observed) return observed.error();
@@ -71,7 +76,7 @@ Result<std::map<std::string, FaultSeen>> Partitions::observe() {
     boost::json::object dropped;
     for (const NodeId peer : peers_of(partition)) {
       const auto counts = observed->dropped.find({partition.id, peer});
-      if (counts != observed->dropped.end()) dropped[node_name(peer)] = by_family(counts->second);
+      if (counts != observed->dropped.end()) dropped[member_name(peer)] = by_family(counts->second);
     }
     seen[partition.id] = {filter_.check(*observed, partition.id, drops), {{"dropped", std::move(dropped)}}};
   }

@@ -73,6 +73,8 @@ class ProbePort::Impl {
         table_(peers_, self) {}
 
   Status open();
+  Status set_peers(Peers peers);
+  [[nodiscard]] const Peers& peers() const { return peers_; }
   Arrivals emit(std::uint64_t nonce, std::uint32_t count, std::uint32_t padding);
   void collect(std::uint64_t nonce, Expectation expectation, Collected collected);
   void reach(std::uint32_t count, Duration timeout, Collected collected);
@@ -92,6 +94,7 @@ class ProbePort::Impl {
   Metrics& metrics_;
   ProbeTable table_;
   std::list<Receiver> receivers_;
+  std::list<Receiver> closed_;  ///< of earlier addresses; a handler may still refer to one
   std::list<std::shared_ptr<Waiter>> waiters_;
   std::random_device nonces_;
 };
@@ -102,6 +105,19 @@ Status ProbePort::Impl::open() {
     if (Status opened = open_family(family); !opened) return opened;
   }
   return {};
+}
+
+Status ProbePort::Impl::set_peers(Peers peers) {
+  const bool moved = peers.at(self_) != peers_.at(self_);
+  peers_ = std::move(peers);
+  table_.set_peers(peers_, self_);
+  if (!moved) return {};
+  error_code ignored;  // closed either way
+  for (Receiver& receiver : receivers_) receiver.socket.close(ignored);
+  closed_.splice(closed_.end(), receivers_);
+  Status opened = open();
+  if (!opened) peers_.at(self_) = {};  // so that the same request tries again
+  return opened;
 }
 
 Status ProbePort::Impl::open_family(Family family) {
@@ -134,13 +150,14 @@ Status ProbePort::Impl::open_family(Family family) {
 }
 
 void ProbePort::Impl::receive(Receiver& receiver) {
-  receiver.socket.async_receive_from(boost::asio::buffer(receiver.buffer), receiver.source,
-                                     [this, &receiver](error_code error, std::size_t size) {
-                                       if (error == boost::asio::error::operation_aborted) return;
-                                       if (error) spdlog::warn("receiving probes: {}", error.message());
-                                       if (!error) take(receiver, size);
-                                       receive(receiver);
-                                     });
+  receiver.socket.async_receive_from(
+      boost::asio::buffer(receiver.buffer), receiver.source,
+      [this, &receiver](error_code error, std::size_t size) {
+        if (error == boost::asio::error::operation_aborted || !receiver.socket.is_open()) return;
+        if (error) spdlog::warn("receiving probes: {}", error.message());
+        if (!error) take(receiver, size);
+        receive(receiver);
+      });
 }
 
 void ProbePort::Impl::take(Receiver& receiver, std::size_t size) {
@@ -243,6 +260,12 @@ ProbePort::~ProbePort() = default;
 
 Status ProbePort::open() {
   return impl_->open();
+}
+Status ProbePort::set_peers(Peers peers) {
+  return impl_->set_peers(std::move(peers));
+}
+const Peers& ProbePort::peers() const {
+  return impl_->peers();
 }
 Arrivals ProbePort::emit(std::uint64_t nonce, std::uint32_t count, std::uint32_t padding) {
   return impl_->emit(nonce, count, padding);

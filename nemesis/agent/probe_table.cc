@@ -49,6 +49,11 @@ std::optional<ProbeDatagram> decode(std::string_view bytes) {
 }
 
 ProbeTable::ProbeTable(const Peers& peers, NodeId self) {
+  set_peers(peers, self);
+}
+
+void ProbeTable::set_peers(const Peers& peers, NodeId self) {
+  links_.clear();
   const PeerAddresses& own = peers.at(self);
   for (const auto& [node, addresses] : peers) {
     if (node == self) continue;
@@ -106,7 +111,7 @@ boost::json::object ProbeTable::timings(std::uint64_t nonce) const {
       }
       by_family[{name.data(), name.size()}] = timing.to_json();
     }
-    peers[node_name(node)] = std::move(by_family);
+    peers[member_name(node)] = std::move(by_family);
   }
   return peers;
 }

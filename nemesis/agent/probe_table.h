@@ -59,6 +59,8 @@ class ProbeTable {
  public:
   /// `peers` includes this node itself, which is not probed.
   ProbeTable(const Peers& peers, NodeId self);
+  /// What has arrived so far is kept.
+  void set_peers(const Peers& peers, NodeId self);
 
   /// Requires: sequence < kSequenceMax.
   void record(std::uint64_t nonce, NodeId from, Family family, std::uint32_t sequence, Duration late = {},

@@ -41,19 +41,6 @@ std::vector<std::string_view> fields_of(std::string_view text) {
   return fields;
 }
 
-std::vector<pid_t> threads_of(pid_t pid) {
-  std::vector<pid_t> threads;
-  const std::unique_ptr<DIR, int (*)(DIR*)> directory(opendir(fmt::format("/proc/{}/task", pid).c_str()),
-                                                      closedir);
-  if (directory == nullptr) return threads;
-  while (const dirent* entry =
-             readdir(directory.get())) {  // NOLINT(concurrency-mt-unsafe): own directory stream
-    if (const auto thread = parse_number<pid_t>(entry->d_name)) threads.push_back(*thread);
-  }
-  std::sort(threads.begin(), threads.end());
-  return threads;
-}
-
 std::optional<ProcessStat> read_stat_file(const std::string& path) {
   const auto text = read_small_file(path);
   return text ? parse_stat(*text) : std::nullopt;
@@ -99,6 +86,19 @@ std::optional<ProcessStat> read_stat(pid_t pid) {
   return read_stat_file(fmt::format("/proc/{}/stat", pid));
 }
 
+std::vector<pid_t> threads_of(pid_t pid) {
+  std::vector<pid_t> threads;
+  const std::unique_ptr<DIR, int (*)(DIR*)> directory(opendir(fmt::format("/proc/{}/task", pid).c_str()),
+                                                      closedir);
+  if (directory == nullptr) return threads;
+  while (const dirent* entry =
+             readdir(directory.get())) {  // NOLINT(concurrency-mt-unsafe): own directory stream
+    if (const auto thread = parse_number<pid_t>(entry->d_name)) threads.push_back(*thread);
+  }
+  std::sort(threads.begin(), threads.end());
+  return threads;
+}
+
 std::vector<char> thread_states(pid_t pid) {
   std::vector<char> states;
   for (const pid_t thread : threads_of(pid)) {
@@ -110,7 +110,8 @@ std::vector<char> thread_states(pid_t pid) {
 }
 
 bool all_threads_stopped(pid_t pid) {
-  const std::vector<char> states = thread_states(pid);
+  std::vector<char> states = thread_states(pid);
+  std::erase(states, 'Z');  // a traced thread that has ended stays until its tracer looks
   return !states.empty() &&
          std::all_of(states.begin(), states.end(), [](char c) { return c == 'T' || c == 't'; });
 }

@@ -46,6 +46,8 @@ struct PidFile {
 
 /// None: there is no such process.
 [[nodiscard]] std::optional<ProcessStat> read_stat(pid_t pid);
+/// Sorted; empty when the process is gone.
+[[nodiscard]] std::vector<pid_t> threads_of(pid_t pid);
 /// States of all threads, sorted by thread id; empty when the process is gone.
 [[nodiscard]] std::vector<char> thread_states(pid_t pid);
 /// Every thread is stopped, and there is one.

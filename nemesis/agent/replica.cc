@@ -41,6 +41,7 @@ Result<ProcessRef> Replica::find_supervisor() const {
 }
 
 Result<ProcessRef> Replica::find_replica() const {
+  if (is_alive(target_)) return target_;
   const auto file = read_pid_file();
   if (!file) return file.error();
   if (file->replica == 0) return not_now("the replica does not run");
@@ -123,9 +124,9 @@ Result<bool> Replica::has_broken() const {
 
 Result<ReplicaObservation> Replica::observe() const {
   const auto file = read_pid_file();
-  if (!file) return file.error();
+  if (!file && target_.pid == 0) return file.error();
   ReplicaObservation observed;
-  observed.incarnation = file->incarnation;
+  observed.incarnation = file ? file->incarnation : target_.start_ticks;
   const auto replica = find_replica();
   if (!replica) return observed;
   const auto stat = read_stat(replica->pid);

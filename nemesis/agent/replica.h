@@ -25,7 +25,9 @@ struct ReplicaObservation {
 
 class Replica {
  public:
-  explicit Replica(std::string pid_file) : pid_file_(std::move(pid_file)) {}
+  /// A `target` takes the place of the pid file. It has no supervisor, so it can only be found and observed.
+  explicit Replica(std::string pid_file, ProcessRef target = {})
+      : pid_file_(std::move(pid_file)), target_(target) {}
 
   /// The supervisor and the replica as they are now. kUnavailable: the file cannot be read, or no such
   /// processes run.
@@ -53,6 +55,7 @@ class Replica {
   [[nodiscard]] Result<PidFile> read_pid_file() const;
 
   std::string pid_file_;
+  ProcessRef target_;
 };
 
 }  // namespace ordeal::agent

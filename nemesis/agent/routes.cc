@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <fstream>
 #include <utility>
 
 namespace ordeal::agent {
@@ -46,6 +47,23 @@ HttpResponse not_allowed(const HttpRequest& request, const std::string& allow) {
 
 }  // namespace
 
+Routes::Routes(const Options& options, Service& service, const Mechanisms& mechanisms, ProbePort& probes,
+               Metrics& metrics, const Capabilities& capabilities, OnWorker on_worker,
+               std::function<void()> end)
+    : options_(options),
+      service_(service),
+      mechanisms_(mechanisms),
+      replica_(options.pid_file, options.target),
+      probes_(probes),
+      metrics_(metrics),
+      capabilities_(capabilities),
+      on_worker_(std::move(on_worker)),
+      end_(std::move(end)) {
+  for (const auto& [node, addresses] : options.peers) {
+    if (node != options.node) others_.insert(node);
+  }
+}
+
 void Routes::handle(const HttpRequest& request, const HttpServer::Reply& reply) {
   dispatch(request, [this, reply](HttpResponse response) {
     metrics_.count_request(response.status);
@@ -60,6 +78,13 @@ void Routes::dispatch(const HttpRequest& request, const HttpServer::Reply& reply
   if (target.starts_with(kFault)) return fault(request, target.substr(kFault.size()), reply);
   if (target == "/lease") return lease(request, reply);
   if (target == "/probe") return probe(request, reply);
+  if (target == "/peers") return peers(request, reply);
+  if (target == "/ready") return ready(request, reply);
+  if (target == "/quit") return quit(request, reply);
+  if (target == "/node") {
+    if (request.method != "GET") return reply(not_allowed(request, "GET"));
+    return reply(ok(fmt::format(R"({{"node":"{}"}})", member_name(options_.node))));
+  }
   if (target == "/capabilities") {
     if (request.method != "GET") return reply(not_allowed(request, "GET"));
     return reply(ok(capabilities_body(capabilities_, mechanisms_)));
@@ -159,6 +184,41 @@ void Routes::probe(const HttpRequest& request, const HttpServer::Reply& reply) {
         return observed ? ok(replica_body(*observed)) : failure(observed.error());
       },
       reply);
+}
+
+void Routes::peers(const HttpRequest& request, const HttpServer::Reply& reply) {
+  if (request.method == "GET") return reply(ok(peers_body(probes_.peers())));
+  if (request.method != "PUT") return reply(not_allowed(request, "GET, PUT"));
+  const auto parsed = parse_peers(request.body, options_.peers);
+  if (!parsed) return reply(failure(parsed.error()));
+  if (Status bound = probes_.set_peers(*parsed); !bound) return reply(failure(bound.error()));
+  answer(
+      [this, members = *parsed] {
+        const Status done = service_.set_peers(members);
+        return done ? ok(peers_body(members)) : failure(done.error());
+      },
+      reply);
+}
+
+void Routes::ready(const HttpRequest& request, const HttpServer::Reply& reply) {
+  if (request.method != "POST") return reply(not_allowed(request, "POST"));
+  answer(
+      [this] {
+        const std::string& file = options_.ready_file;
+        if (file.empty() || std::ofstream(file)) return ok("{}");
+        return failure({ErrorCode::kInternal, fmt::format("--ready-file: cannot write {}", file)});
+      },
+      reply);
+}
+
+void Routes::quit(const HttpRequest& request, const HttpServer::Reply& reply) {
+  if (request.method != "POST") return reply(not_allowed(request, "POST"));
+  on_worker_([this, reply] {
+    const auto gone = service_.remove_all();
+    reply(gone ? ok(answers_body(*gone)) : failure(gone.error()));
+    // An agent that could not heal stays, and tries again.
+    if (gone) end_();
+  });
 }
 
 void Routes::answer(std::function<HttpResponse()> work, const HttpServer::Reply& reply) {

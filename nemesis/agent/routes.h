@@ -8,6 +8,7 @@
 #include "nemesis/agent/http_server.h"
 #include "nemesis/agent/mechanism.h"
 #include "nemesis/agent/metrics.h"
+#include "nemesis/agent/options.h"
 #include "nemesis/agent/probe_port.h"
 #include "nemesis/agent/replica.h"
 #include "nemesis/agent/service.h"
@@ -23,17 +24,9 @@ class Routes {
   /// Runs work on the worker thread, then lets expiry be planned anew.
   using OnWorker = std::function<void(std::function<void()> work)>;
 
-  /// `mechanisms`: what they can do is asked on any thread, and never changes.
-  Routes(Service& service, const Mechanisms& mechanisms, Replica replica, ProbePort& probes, Metrics& metrics,
-         const Capabilities& capabilities, std::set<NodeId> others, OnWorker on_worker)
-      : service_(service),
-        mechanisms_(mechanisms),
-        replica_(std::move(replica)),
-        probes_(probes),
-        metrics_(metrics),
-        capabilities_(capabilities),
-        others_(std::move(others)),
-        on_worker_(std::move(on_worker)) {}
+  /// `mechanisms`: what they can do is asked on any thread, and never changes. `end` ends the agent.
+  Routes(const Options& options, Service& service, const Mechanisms& mechanisms, ProbePort& probes,
+         Metrics& metrics, const Capabilities& capabilities, OnWorker on_worker, std::function<void()> end);
 
   void handle(const HttpRequest& request, const HttpServer::Reply& reply);
 
@@ -43,9 +36,13 @@ class Routes {
   void fault(const HttpRequest& request, const std::string& id, const HttpServer::Reply& reply);
   void lease(const HttpRequest& request, const HttpServer::Reply& reply);
   void probe(const HttpRequest& request, const HttpServer::Reply& reply);
+  void peers(const HttpRequest& request, const HttpServer::Reply& reply);
+  void ready(const HttpRequest& request, const HttpServer::Reply& reply);
+  void quit(const HttpRequest& request, const HttpServer::Reply& reply);
   /// Answers with what `work` gives on the worker thread.
   void answer(std::function<HttpResponse()> work, const HttpServer::Reply& reply);
 
+  const Options& options_;
   Service& service_;
   const Mechanisms& mechanisms_;
   const Replica replica_;
@@ -54,6 +51,7 @@ class Routes {
   const Capabilities& capabilities_;
   std::set<NodeId> others_;
   OnWorker on_worker_;
+  std::function<void()> end_;
 };
 
 }  // namespace ordeal::agent

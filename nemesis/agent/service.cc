@@ -110,6 +110,11 @@ Status Service::renew(Duration lease) {
   return done;
 }
 
+Status Service::set_peers(const Peers& peers) {
+  for (const auto& mechanism : mechanisms_) mechanism->set_peers(peers);
+  return reconcile();
+}
+
 Status Service::reconcile() {
   Status first;
   for (const auto& mechanism : mechanisms_) {

@@ -54,6 +54,8 @@ class Service {
   [[nodiscard]] Result<std::vector<FaultAnswer>> remove_all();
   /// Without a guardian nothing is renewed: all faults are removed, and the error says so.
   [[nodiscard]] Status renew(Duration lease);
+  /// Faults in force follow the members to these addresses. On failure tick() tries again.
+  [[nodiscard]] Status set_peers(const Peers& peers);
   [[nodiscard]] Result<std::vector<FaultView>> list();
 
   /// Lets expired faults go and retries heals that failed.

@@ -16,7 +16,7 @@ constexpr std::string_view kQueueNote = "rules";  ///< of an undo note
 std::set<NodeId> struck_peers(const WantedFault& fault) {
   std::set<NodeId> peers;
   for (const auto& name : fault.body.members.at("from").as_array())
-    peers.insert(parse_node_name(std::string_view(name.as_string())));
+    peers.insert(member_id(std::string_view(name.as_string())));
   return peers;
 }
 
@@ -55,7 +55,7 @@ Result<boost::json::object> Links::read(std::string_view, JsonObject& body) cons
   if (!weather) return weather.error();
   boost::json::object members = to_json(*weather);
   boost::json::array names;
-  for (const NodeId node : *from) names.emplace_back(node_name(node));
+  for (const NodeId node : *from) names.emplace_back(member_name(node));
   members["from"] = std::move(names);
   return members;
 }
@@ -82,6 +82,12 @@ Status Links::set(const std::vector<WantedFault>& faults, const Guard& guard) {
   // says that they are gone.
   if (renewal && !engine_.runs()) return {};
   return strike(links);
+}
+
+void Links::set_peers(const Peers& peers) {
+  // Addresses only: read() goes through the members on another thread.
+  for (auto& [node, addresses] : peers_) addresses = peers.at(node);
+  if (!queued_.empty()) rules_known_ = false;
 }
 
 Status Links::strike(const std::vector<LinkFault>& links) {
@@ -151,7 +157,7 @@ Result<std::map<std::string, FaultSeen>> Links::observe() {
     for (const NodeId peer : struck_peers(fault)) {
       if (!report.contains("links")) continue;
       if (const auto* counts = report.at("links").as_object().if_contains(node_name(peer)))
-        counters[node_name(peer)] = *counts;
+        counters[member_name(peer)] = *counts;
     }
     seen[fault.id] = {in_force, {{"packets", std::move(counters)}}};
     if (report.contains("lateness_us")) seen[fault.id].counters["lateness_us"] = report.at("lateness_us");

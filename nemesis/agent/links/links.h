@@ -25,6 +25,7 @@ class Links : public Mechanism {
     return {};
   }
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
+  void set_peers(const Peers& peers) override;
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
   [[nodiscard]] Status undo(std::string_view what) const override;
   /// An iptables-restore that the agent had started may outlive it.

@@ -16,7 +16,7 @@ target_include_directories(ordeal_agent_test_support PRIVATE ${CMAKE_BINARY_DIR}
 ordeal_test(agent_http_test SOURCES http_server_test.cc DEPS ordeal::agent_test_support LABEL integration)
 
 ordeal_test(agent_integration_test
-  SOURCES agent_integration_test.cc
+  SOURCES agent_integration_test.cc attach_test.cc
   DEPS ordeal::agent_test_support
   LABEL integration TIMEOUT 300 RUN_SERIAL)
 add_dependencies(agent_integration_test ordeal-agent agent_dummy_node)

@@ -132,9 +132,10 @@ TEST(Peers, ReadsBothFamiliesInCanonicalForm) {
 TEST(Peers, RefusesWhatWouldCutTheWrongPackets) {
   Peers peers;
   ASSERT_TRUE(add_peer(peers, "n1=10.0.0.1").ok());
-  for (const std::string text : {"n2", "n2=", "x=10.0.0.2", "n0=10.0.0.2", "n2=10.0.0.2,", "n2=10.0.0.0/8",
-                                 "n2=localhost", "n2=127.0.0.1", "n2=::1", "n2=0.0.0.0", "n2=::",
-                                 "n2=224.0.0.1", "n2=10.0.0.1", "n1=10.0.0.9", "n2=10.0.0.2 -j ACCEPT"}) {
+  for (const std::string text :
+       {"10.0.0.2", "n2=", "x y=10.0.0.2", "=10.0.0.2", "n2=10.0.0.2,", "n2=10.0.0.0/8", "n2=localhost",
+        "n2=127.0.0.1", "n2=::1", "n2=0.0.0.0", "n2=::", "n2=224.0.0.1", "n2=10.0.0.1", "n1=10.0.0.9",
+        "n2=10.0.0.2 -j ACCEPT"}) {
     const Status status = add_peer(peers, text);
     ASSERT_FALSE(status.ok()) << text;
     EXPECT_THAT(status.error().message, HasSubstr(text));
@@ -171,8 +172,15 @@ TEST(Options, NamesTheFlagThatIsWrong) {
   flags[2] = "n7";
   refused(flags, "n7 is missing");
   flags = good_flags();
-  flags[2] = "seven";
-  refused(flags, "--node seven");
+  flags[2] = "n/7";
+  refused(flags, "--node n/7");
+  flags = good_flags();
+  const std::string self = std::to_string(getpid());
+  flags[7] = "--target-pid";
+  flags[8] = self.c_str();
+  refused(flags, "that is the agent");
+  flags[8] = "2147483647";
+  refused(flags, "no such process");
   flags = good_flags();
   flags.push_back("--frobnicate");
   refused(flags, "--frobnicate");

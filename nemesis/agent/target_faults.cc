@@ -1,0 +1,82 @@
+#include "nemesis/agent/target_faults.h"
+
+#include "nemesis/agent/clock.h"
+#include "nemesis/agent/family.h"
+
+#include <fmt/format.h>
+#include <signal.h>
+
+#include <algorithm>
+#include <sstream>
+
+namespace ordeal::agent {
+namespace {
+
+constexpr Duration kTargetDeathLimit = seconds(3);
+
+}  // namespace
+
+Result<ProcessRef> find_target(pid_t pid) {
+  const auto stat = read_stat(pid);
+  if (!stat || !stat->alive())
+    return invalid_argument(fmt::format("--target-pid {}: there is no such process", pid));
+  const ProcessRef target{pid, stat->start_ticks};
+  for (const ProcessRef& process : family_of(target)) {
+    if (process.pid == getpid())
+      return invalid_argument(
+          fmt::format("--target-pid {}: that is the agent, or has started it; let the agent join the process "
+                      "namespace of the target's container",
+                      pid));
+  }
+  return target;
+}
+
+std::vector<FaultKind> TargetFaults::kinds() const {
+  Status possible;
+  if (target_.pid == 0)
+    possible = Error{ErrorCode::kUnsupported, "the agent was started without --pid-file and --target-pid"};
+  return {{"kill", {}, possible}, {"pause", {}, possible}};
+}
+
+Status TargetFaults::set(const std::vector<WantedFault>& faults, const Guard& guard) {
+  wanted_ = faults;
+  const ReplicaTarget wanted = replica_target(faults);
+  if (wanted == ReplicaTarget::kRunning) {
+    holder_.release();
+    in_force_ = wanted;
+    return guard({});
+  }
+  if (in_force_ == ReplicaTarget::kDead) return {};
+  const auto holder = holder_.start();
+  if (!holder) return holder.error();
+  UndoNote note{fmt::format("{} {}", holder->pid, holder->start_ticks), {}};
+  for (const WantedFault& fault : faults) note.deadline = std::max(note.deadline, fault.deadline);
+  if (Status guarded = guard(note); !guarded) return guarded;
+  if (in_force_ == wanted) return {};
+  if (Status held = holder_.hold(target_, wanted == ReplicaTarget::kDead); !held) return held;
+  in_force_ = wanted;
+  if (wanted == ReplicaTarget::kStopped) return {};
+  holder_.release();
+  if (wait_until([this] { return !is_alive(target_); }, kTargetDeathLimit)) return guard({});
+  return Error{ErrorCode::kInternal, fmt::format("process {} lives on after SIGKILL", target_.pid)};
+}
+
+Result<std::map<std::string, FaultSeen>> TargetFaults::observe() {
+  std::map<std::string, FaultSeen> seen;
+  if (wanted_.empty()) return seen;
+  const bool alive = is_alive(target_);
+  Status in_force;
+  if (in_force_ == ReplicaTarget::kDead ? alive : !family_stopped(target_))
+    in_force = Error{ErrorCode::kInternal, alive ? "the target runs" : "the target is gone"};
+  for (const WantedFault& fault : wanted_) seen[fault.id] = {in_force, {}};
+  return seen;
+}
+
+Status TargetFaults::undo(std::string_view what) const {
+  ProcessRef holder;
+  std::istringstream(std::string(what)) >> holder.pid >> holder.start_ticks;
+  const Status sent = send_signal(holder, SIGKILL);
+  return !sent && sent.error().code == ErrorCode::kNotFound ? Status() : sent;
+}
+
+}  // namespace ordeal::agent

@@ -1,0 +1,139 @@
+#include "nemesis/agent/trace/holder.h"
+
+#include "nemesis/agent/clock.h"
+#include "nemesis/agent/family.h"
+
+#include <fmt/format.h>
+#include <signal.h>
+#include <spawn.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <set>
+
+namespace ordeal::agent {
+namespace {
+
+constexpr int kHolderSocket = 3;
+constexpr Duration kStandStillLimit = seconds(3);
+constexpr timeval kHolderAnswerLimit = {6, 0};
+
+/// The answer to it is an errno; 0: done.
+struct HoldOrder {
+  ProcessRef program;
+  bool fatal = false;
+};
+
+/// Gives an errno. The stops are never waited for, so a signal that a thread was about to get is not lost.
+int interrupt_new_threads(const ProcessRef& program, std::set<pid_t>& held) {
+  for (const ProcessRef& process : family_of(program)) {
+    for (const pid_t thread : threads_of(process.pid)) {
+      if (held.contains(thread)) continue;
+      if (ptrace(PTRACE_SEIZE, thread, nullptr, nullptr) == 0) {
+        ptrace(PTRACE_INTERRUPT, thread, nullptr, nullptr);
+        held.insert(thread);
+        continue;
+      }
+      const int error = errno;
+      if (const auto stat = read_stat(thread); stat && stat->alive()) return error;
+    }
+  }
+  return held.empty() ? ESRCH : 0;
+}
+
+/// A thread that ended while it was traced stays a zombie until its tracer ends.
+bool stands_still(pid_t thread) {
+  const auto stat = read_stat(thread);
+  return !stat || !stat->alive() || stat->state == 't';
+}
+
+int obey(const HoldOrder& order, std::set<pid_t>& held) {
+  int error = 0;
+  // A thread that still runs may start another: only a look after all have stopped finds the last one.
+  const auto complete = [&] {
+    const bool still = std::all_of(held.begin(), held.end(), stands_still);
+    const std::size_t before = held.size();
+    error = interrupt_new_threads(order.program, held);
+    return error != 0 || (still && held.size() == before);
+  };
+  if (!wait_until(complete, kStandStillLimit)) return ETIMEDOUT;
+  if (error != 0 || !order.fatal) return error;
+  // Ignored: it fails for threads that have ended, and the agent checks that the program is gone.
+  for (const pid_t thread : held) ptrace(PTRACE_SETOPTIONS, thread, nullptr, long{PTRACE_O_EXITKILL});
+  return 0;
+}
+
+}  // namespace
+
+int run_holder(int socket) {
+  prctl(PR_SET_NAME, "ordeal-holder");
+  std::set<pid_t> held;
+  for (HoldOrder order; recv(socket, &order, sizeof order, 0) == sizeof order;) {
+    const int error = obey(order, held);
+    if (send(socket, &error, sizeof error, MSG_NOSIGNAL) < 0) return 1;
+  }
+  return 0;
+}
+
+Result<ProcessRef> Holder::start() {
+  if (process_.pid != 0) return process_;
+  const auto cannot_start = [](int error) {
+    return Error{ErrorCode::kInternal, fmt::format("cannot start the holder: {}", std::strerror(error))};
+  };
+  std::array<int, 2> ends{};
+  if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return cannot_start(errno);
+  socket_ = Fd(ends[0]);
+  const Fd theirs(ends[1]);
+  setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &kHolderAnswerLimit, sizeof kHolderAnswerLimit);
+  posix_spawn_file_actions_t files{};
+  posix_spawn_file_actions_init(&files);
+  posix_spawn_file_actions_adddup2(&files, theirs.get(), kHolderSocket);
+  // The agent's connections must close when the agent closes them.
+  posix_spawn_file_actions_addclosefrom_np(&files, kHolderSocket + 1);
+  std::array<std::string, 2> words{"ordeal-agent", kHolderArgument};
+  const std::array<char*, 3> command{words[0].data(), words[1].data(), nullptr};
+  pid_t pid = 0;
+  const int error = posix_spawn(&pid, "/proc/self/exe", &files, nullptr, command.data(), environ);
+  posix_spawn_file_actions_destroy(&files);
+  if (error != 0) return cannot_start(error);
+  process_ = {pid, read_stat(pid).value_or(ProcessStat()).start_ticks};
+  return process_;
+}
+
+Status Holder::hold(const ProcessRef& program, bool fatal) {
+  const HoldOrder order{program, fatal};
+  int error = 0;
+  if (send(socket_.get(), &order, sizeof order, MSG_NOSIGNAL) < 0 ||
+      TEMP_FAILURE_RETRY(recv(socket_.get(), &error, sizeof error, 0)) != sizeof error)
+    return Error{ErrorCode::kInternal, "the holder does not answer"};
+  switch (error) {
+    case 0:
+      return {};
+    case ESRCH:
+      return Error{ErrorCode::kUnavailable, fmt::format("process {} is gone", program.pid)};
+    case ETIMEDOUT:
+      return Error{ErrorCode::kInternal, fmt::format("the threads of process {} did not stop within {}",
+                                                     program.pid, to_text(kStandStillLimit))};
+    default:
+      return Error{ErrorCode::kUnsupported,
+                   fmt::format("may not trace process {}: {}; the agent needs CAP_SYS_PTRACE, and no "
+                               "debugger may be there already",
+                               program.pid, std::strerror(error))};
+  }
+}
+
+void Holder::release() {
+  socket_.close();
+  if (process_.pid == 0) return;
+  kill(process_.pid, SIGKILL);
+  TEMP_FAILURE_RETRY(waitpid(process_.pid, nullptr, 0));
+  process_ = {};
+}
+
+}  // namespace ordeal::agent
