@@ -164,6 +164,21 @@ struct BodiesOf {
 
 }  // namespace
 
+std::string fault_name(FaultId fault) {
+  return fmt::format("f{}", fault);
+}
+
+std::string fault_path(FaultId fault) {
+  return "/faults/" + fault_name(fault);
+}
+
+std::string peers_body(const std::vector<Endpoint>& endpoints) {
+  json::object body;
+  for (const Endpoint& endpoint : endpoints)
+    body[node_name(endpoint.node)] = json::value_from(endpoint.addresses());
+  return json::serialize(body);
+}
+
 std::string partition_body(const std::vector<NodeId>& drop_from, Duration lease) {
   return json::serialize(
       json::object{{"kind", "partition"}, {"drop_from", names_of(drop_from)}, {"ttl_ms", lease.ms()}});
@@ -224,6 +239,16 @@ Status judge_fault_answer(const HttpAnswer& answer, NodeId node, std::string_vie
   if (state == expected_state) return {};
   return Error{ErrorCode::kInternal, fmt::format("{}'s agent says {} instead of {}: {}", node_name(node),
                                                  state, expected_state, text_of(*root, "reason"))};
+}
+
+Status judge_node_answer(const HttpAnswer& answer, NodeId node) {
+  if (!answer.answered || answer.status != 200) return answer_error(answer, node);
+  const auto root = parse_object(answer.body);
+  if (!root) return not_understood(answer, node);
+  const std::string name = text_of(*root, "node");
+  if (name == node_name(node)) return {};
+  return Error{ErrorCode::kUnavailable,
+               fmt::format("the agent at {}'s address is that of {}", node_name(node), name)};
 }
 
 Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& answer, NodeId node) {

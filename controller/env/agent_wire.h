@@ -17,6 +17,12 @@ namespace ordeal::env {
 
 // --- Bodies ----------------------------------------------------------------------------------------------
 
+/// "f1", and "/faults/f1".
+[[nodiscard]] std::string fault_name(FaultId fault);
+[[nodiscard]] std::string fault_path(FaultId fault);
+/// Of PUT /peers.
+[[nodiscard]] std::string peers_body(const std::vector<Endpoint>& endpoints);
+
 [[nodiscard]] std::string partition_body(const std::vector<NodeId>& drop_from, Duration lease);
 /// `kind` is kill or pause.
 [[nodiscard]] std::string process_fault_body(std::string_view kind, Duration lease);
@@ -38,6 +44,9 @@ namespace ordeal::env {
 /// words.
 [[nodiscard]] Status judge_fault_answer(const HttpAnswer& answer, NodeId node,
                                         std::string_view expected_state);
+
+/// Of GET /node: whether this node's own agent has answered.
+[[nodiscard]] Status judge_node_answer(const HttpAnswer& answer, NodeId node);
 
 /// A fault as an agent sees it.
 struct FaultState {

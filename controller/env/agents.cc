@@ -21,14 +21,6 @@ constexpr int kRefusalsMax = 3;
 constexpr Duration kAgentTimeout = seconds(9);
 constexpr Duration kNodeTimeout = seconds(1);
 
-std::string fault_name(FaultId fault) {
-  return fmt::format("f{}", fault);
-}
-
-std::string fault_path(FaultId fault) {
-  return "/faults/" + fault_name(fault);
-}
-
 EnvironmentResult failed(const Error& error, MonotonicTime earliest) {
   EnvironmentResult result;
   result.outcome =
@@ -51,7 +43,12 @@ Agents::Agents(std::vector<Endpoint> endpoints, std::string token, NodeApi nodes
       runtime_(runtime),
       // Nonces of a controller that ran before on the same agents must not come again.
       last_nonce_(static_cast<std::uint64_t>(monotonic_now().ns()) / 1'000) {
-  for (const Endpoint& endpoint : endpoints_) flows_.start(keep_lease(endpoint));
+  for (const Endpoint& endpoint : endpoints_) {
+    presence_[endpoint.node].address = endpoint.host();
+    flows_.start(keep_lease(endpoint));
+    if (runtime_ != nullptr) flows_.start(look_after(endpoint.node));
+  }
+  if (runtime_ != nullptr) flows_.start(watch_runtime());
 }
 
 void Agents::request(EnvironmentRequest request) {
@@ -64,10 +61,12 @@ Async<Nothing> Agents::serve(EnvironmentRequest request) {
     result = co_await apply(std::move(*apply_verb));
   } else if (const auto* remove_verb = std::get_if<RemoveFault>(&request.verb)) {
     result = co_await remove(remove_verb->fault);
+    add_returns(result.measured);
   } else if (const auto* probe_verb = std::get_if<ProbeFault>(&request.verb)) {
     result = co_await probe(probe_verb->fault);
   } else {
     result = co_await heal_all();
+    add_returns(result.measured);
   }
   result.id = request.id;
   events_.result(std::move(result));
@@ -87,7 +86,7 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
   if (!bodies.ok()) co_return failed(bodies.error(), monotonic_now());
   std::vector<NodeId> nodes;
   for (const auto& [node, body] : *bodies) nodes.push_back(node);
-  faults_.insert_or_assign(fault, Known{verb.spec, nodes, Stage::kApplying, {}, {}});
+  faults_.insert_or_assign(fault, Known{verb.spec, nodes, Stage::kApplying, {}, {}, *bodies});
   if (std::holds_alternative<KillFault>(verb.spec)) co_await note_incarnations(fault);
   EnvironmentResult result;
   result.earliest = monotonic_now();
@@ -95,7 +94,7 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
   if (!put_status.ok()) {
     if (put_status.error().code == ErrorCode::kUnsupported) {
       // Another agent may have done its part already; unsupported promises that nothing was done.
-      Status undone = co_await erase(fault_path(fault), std::move(nodes));
+      Status undone = co_await take_back(fault);
       if (undone.ok()) faults_.erase(fault);
     }
     co_return failed(put_status.error(), result.earliest);
@@ -118,18 +117,8 @@ Async<EnvironmentResult> Agents::remove(FaultId fault) {
   result.earliest = monotonic_now();
   result.latest = result.earliest;
   result.outcome = EnvironmentOutcome::kVerified;
-  const auto it = faults_.find(fault);
-  if (it == faults_.end()) co_return result;  // removed before: idempotent
-  it->second.stage = Stage::kRemoving;
-  std::vector<NodeId> nodes = it->second.nodes;
-  Status status;
-  if (is_for_runtime(it->second.spec)) {
-    Status settled = co_await settle_conditions(std::move(nodes));
-    status = std::move(settled);
-  } else {
-    Status erased = co_await erase(fault_path(fault), std::move(nodes));
-    status = std::move(erased);
-  }
+  if (!faults_.contains(fault)) co_return result;  // removed before: idempotent
+  Status status = co_await take_back(fault);
   if (!status.ok()) co_return failed(status.error(), result.earliest);
   Probed probed = co_await probe_gone(fault);
   result.latest = monotonic_now();
@@ -164,12 +153,12 @@ Async<EnvironmentResult> Agents::heal_all() {
   EnvironmentResult result;
   result.earliest = monotonic_now();
   faults_.clear();
-  if (runtime_ != nullptr) {
-    Status settled = co_await settle_conditions(all_nodes());
-    if (!settled.ok()) co_return failed(settled.error(), result.earliest);
-  }
   std::vector<NodeId> nodes = all_nodes();
   Status status = co_await erase("/faults", std::move(nodes));
+  if (runtime_ != nullptr) {
+    Status settled = co_await settle_conditions(all_nodes());
+    if (status.ok()) status = std::move(settled);
+  }
   if (!status.ok()) co_return failed(status.error(), result.earliest);
   Probed reach = co_await probe_reach(std::nullopt, false);
   result.measured = std::move(reach.measured);
@@ -195,16 +184,18 @@ Async<Nothing> Agents::keep_lease(Endpoint endpoint) {
   Duration pause = kRenewal;
   for (;;) {
     co_await alarms_.at(monotonic_now() + pause);
-    if (absent_.contains(endpoint.node)) {
-      renewed = monotonic_now();
-      continue;
-    }
+    const Presence& presence = presence_.at(endpoint.node);
+    if (was_away(endpoint.node, renewed)) refusals = 0;
+    renewed = std::max(renewed, presence.returned);
+    if (presence.absent) continue;
     std::vector<HttpRequest> requests;
     requests.push_back(to_agent(endpoint.node, "POST", "/lease", lease_body(kLease)));
     requests.back().timeout = kRenewalTimeout;
     const std::vector<FaultId> faults = in_force_on(endpoint.node);
     const MonotonicTime asked = monotonic_now();
     std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+    pause = kRenewalAgain;
+    if (was_away(endpoint.node, asked)) continue;
     if (answers[0].answered && answers[0].status == 200) {
       tell_lapsed(endpoint.node, faults, answers[0]);
       renewed = asked;
@@ -212,10 +203,12 @@ Async<Nothing> Agents::keep_lease(Endpoint endpoint) {
       pause = kRenewal;
       continue;
     }
-    pause = kRenewalAgain;
-    if (absent_.contains(endpoint.node)) continue;  // ended meanwhile
     refusals = answers[0].sent ? 0 : refusals + 1;
     if (refusals < kRefusalsMax && monotonic_now() - renewed < kSilenceMax) continue;
+    if (runtime_ != nullptr) {
+      lose(endpoint.node, renewed);
+      continue;
+    }
     events_.trouble(
         {endpoint.node, "its agent was lost: " + answer_error(answers[0], endpoint.node).message});
     co_return Nothing{};
@@ -266,35 +259,68 @@ Async<Status> Agents::put(FaultId fault, std::map<NodeId, std::string> bodies) {
     Status settled = co_await settle_conditions(std::move(nodes));
     co_return settled;
   }
+  const MonotonicTime asked = monotonic_now();
   for (auto& [node, body] : bodies) {
+    if (was_away(node, asked)) continue;  // it gets the fault when it returns
     nodes.push_back(node);
     requests.push_back(to_agent(node, "PUT", fault_path(fault), std::move(body)));
   }
-  std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+  std::vector<HttpAnswer> answers = co_await ask_agents(std::move(requests));
   Status first;
   for (std::size_t i = 0; i < answers.size(); ++i) {
     Status status = judge_fault_answer(answers[i], nodes[i], "in-force");
-    if (status.ok()) continue;
+    if (status.ok() || was_away(nodes[i], asked)) continue;
     // What was tried and failed outranks what is unsupported, which promises that nothing was done.
     if (first.ok() || first.error().code == ErrorCode::kUnsupported) first = std::move(status);
   }
   co_return first;
 }
 
+Async<Status> Agents::take_back(FaultId fault) {
+  const auto it = faults_.find(fault);
+  if (it == faults_.end()) co_return Status();
+  it->second.stage = Stage::kRemoving;
+  if (is_for_runtime(it->second.spec)) {
+    Status settled = co_await settle_conditions(it->second.nodes);
+    co_return settled;
+  }
+  Status erased = co_await erase(fault_path(fault), it->second.nodes);
+  co_return erased;
+}
+
 Async<Status> Agents::erase(std::string path, std::vector<NodeId> nodes) {
+  const MonotonicTime asked = monotonic_now();
+  const auto misses_it = [&](NodeId node) {
+    if (presence_.at(node).absent) presence_.at(node).missed_removals.insert(path);
+    return was_away(node, asked);
+  };
+  std::erase_if(nodes, misses_it);
   std::vector<HttpRequest> requests;
   for (const NodeId node : nodes) requests.push_back(to_agent(node, "DELETE", path, ""));
-  std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+  std::vector<HttpAnswer> answers = co_await ask_agents(std::move(requests));
   for (std::size_t i = 0; i < answers.size(); ++i) {
-    if (!answers[i].answered || answers[i].status != 200) co_return answer_error(answers[i], nodes[i]);
+    const bool done = answers[i].answered && answers[i].status == 200;
+    if (!done && !misses_it(nodes[i])) co_return answer_error(answers[i], nodes[i]);
   }
   co_return Status();
+}
+
+Async<std::vector<HttpAnswer>> Agents::ask_agents(std::vector<HttpRequest> requests) {
+  constexpr int kAttempts = 4;
+  const MonotonicTime end = monotonic_now() + kRenewalTimeout;
+  const auto is_broken = [](const HttpAnswer& answer) { return answer.sent && !answer.answered; };
+  for (int attempt = 1;; ++attempt) {
+    std::vector<HttpAnswer> answers = co_await fetch(transport_, requests);
+    if (runtime_ == nullptr || attempt == kAttempts || monotonic_now() >= end ||
+        std::none_of(answers.begin(), answers.end(), is_broken))
+      co_return answers;
+  }
 }
 
 /// So that it can be seen later that another process came up, not that the first survived.
 Async<Nothing> Agents::note_incarnations(FaultId fault) {
   std::vector<NodeId> nodes = faults_.at(fault).nodes;
-  std::vector<Result<ProcessState>> states = co_await look_at_processes(nodes);
+  std::vector<Result<ProcessState>> states = co_await look_at_processes(fault, nodes);
   const auto it = faults_.find(fault);
   if (it == faults_.end()) co_return Nothing{};
   for (std::size_t i = 0; i < states.size(); ++i) {

@@ -34,6 +34,9 @@ class Agents {
     std::function<void(EnvironmentResult)> result;  ///< once for each request
     /// An agent that is lost, at most once for each; a fault that let go by itself, at most once per node.
     std::function<void(Trouble)> trouble;
+    /// From now on the node is to be asked there. Optional, as is the next.
+    std::function<void(const Endpoint&)> moved = {};
+    std::function<void(const std::string&)> note = {};
   };
 
   /// `transport` must outlive this, and `runtime`, which may be null. Events come from `request`, `run_due`
@@ -56,6 +59,7 @@ class Agents {
   static constexpr Duration kGoneLimit = seconds(15);
   static constexpr Duration kServingLimit = seconds(10);
   static constexpr Duration kProbeAgain = milliseconds(100);
+  static constexpr Duration kTurnAgain = milliseconds(5);  ///< when one flow waits for another
   static constexpr const char* kHealedMeanwhile = "everything was healed meanwhile";
 
   enum class Stage { kApplying, kInForce, kRemoving };
@@ -65,6 +69,25 @@ class Agents {
     Stage stage = Stage::kApplying;
     std::map<NodeId, std::uint64_t> incarnations;  ///< of those killed, before
     std::set<NodeId> lapsed;                       ///< where it let go by itself; told
+    std::map<NodeId, std::string> bodies = {};     ///< what the agents were asked for
+  };
+  /// Whether a node is there. Without a runtime it always is.
+  struct Presence {
+    bool absent = false;    ///< its agent cannot be reached, or has not caught up yet
+    bool lost = false;      ///< absent, and no fault asked for that
+    bool settling = false;  ///< the runtime is at work on it
+    MonotonicTime left;
+    MonotonicTime returned;
+    std::string address;                     ///< when it was last present
+    std::uint64_t moves_told = 0;            ///< `moves_` of the addresses that its agent has
+    std::set<std::string> missed_removals;   ///< paths; an agent that was only silent still has those faults
+    std::optional<std::uint32_t> share = 0;  ///< its limit of processor time; none: a change failed
+  };
+  /// What the faults that are not on their way out want of the runtime for one node.
+  struct Wanted {
+    Condition condition = Condition::kRunning;
+    bool clean = false;
+    std::uint32_t share = 0;
   };
   /// What a probe saw.
   struct Probed {
@@ -85,7 +108,10 @@ class Agents {
 
   /// Sends the PUTs of a fault, by node; the first refusal, if any.
   Async<Status> put(FaultId fault, std::map<NodeId, std::string> bodies);
+  Async<Status> take_back(FaultId fault);
   Async<Status> erase(std::string path, std::vector<NodeId> nodes);
+  /// For idempotent requests: repeats those that met a connection of an agent that has been replaced.
+  Async<std::vector<HttpAnswer>> ask_agents(std::vector<HttpRequest> requests);
   Async<Nothing> note_incarnations(FaultId fault);
 
   Async<Probed> probe_in_force(FaultId fault);
@@ -102,10 +128,29 @@ class Agents {
 
   // Where a runtime ends, holds and starts the nodes (agents_runtime.cc).
   [[nodiscard]] bool is_for_runtime(const FaultSpec& spec) const;
-  [[nodiscard]] Condition wanted_condition(NodeId node) const;
+  [[nodiscard]] Wanted wanted_of(NodeId node) const;
   Async<Status> settle_conditions(std::vector<NodeId> nodes);
-  Async<Status> welcome_back(NodeId node);
-  Async<std::vector<Result<ProcessState>>> look_at_processes(std::vector<NodeId> nodes);
+  Async<Nothing> settle_in_turn(NodeId node, std::map<NodeId, Status>& results);
+  Async<Status> settle(NodeId node);
+  Async<Probed> probe_cpu(std::vector<NodeId> nodes);
+  Async<std::vector<Result<ProcessState>>> look_at_processes(FaultId fault, std::vector<NodeId> nodes);
+
+  // Nodes that leave and come back (agents_return.cc).
+  [[nodiscard]] bool was_away(NodeId node, MonotonicTime since) const;
+  [[nodiscard]] std::vector<Endpoint> present_endpoints() const;
+  void lose(NodeId node, MonotonicTime last_seen);
+  Async<Nothing> watch_runtime();
+  Async<Nothing> look_after(NodeId node);
+  Async<Status> tell_agent(NodeId node, std::string method, std::string path, std::string body);
+  Async<Status> tell_addresses(NodeId node);
+  Async<Status> bring_back(NodeId node);
+  /// Both move `earliest` on to the last moment at which the node was seen not to be there.
+  Async<Status> start_again(NodeId node, MonotonicTime deadline, MonotonicTime& earliest);
+  Async<Result<Endpoint>> find_again(NodeId node, MonotonicTime deadline, MonotonicTime& earliest);
+  Async<Status> catch_up(NodeId node, MonotonicTime deadline);
+  Async<Status> give_faults(NodeId node, bool network_only, std::set<FaultId>& given);
+  void note_return(NodeId node, Duration unguarded);
+  void add_returns(Value& measured);
 
   // Faults that are asked of the cluster itself.
   Async<EnvironmentResult> ask_cluster(FaultId fault, FaultSpec spec);
@@ -141,9 +186,11 @@ class Agents {
   const NodeApi node_api_;
   Transport& transport_;
   Events events_;
-  NodeRuntime* const runtime_;  ///< null: agents do it
-  std::set<NodeId> absent_;     ///< that the runtime has ended: their agents cannot be reached
-  bool settling_ = false;       ///< the runtime is at work
+  NodeRuntime* const runtime_;           ///< null: agents do it
+  std::map<NodeId, Presence> presence_;  ///< of every node
+  std::set<NodeId> starting_;            ///< that the runtime is to start, the first one first
+  std::uint64_t moves_ = 0;              ///< changes of `endpoints_` so far
+  Value::List returns_;                  ///< that no result has told of yet
   std::map<FaultId, Known> faults_;
   bool members_struck_ = false;  ///< by any fault so far: the last heal looks after them
   std::uint64_t last_nonce_;     ///< only grows

@@ -41,6 +41,10 @@ Async<Agents::Probed> Agents::probe_in_force(FaultId fault) {
     Probed links = co_await probe_links(fault, true);
     co_return links;
   }
+  if (std::holds_alternative<CpuFault>(it->second.spec) && is_for_runtime(it->second.spec)) {
+    Probed cpu = co_await probe_cpu(it->second.nodes);
+    co_return cpu;
+  }
   if (!std::holds_alternative<KillFault>(it->second.spec) &&
       !std::holds_alternative<PauseFault>(it->second.spec)) {
     Probed states = co_await probe_states(fault);
@@ -66,7 +70,15 @@ Async<Agents::Probed> Agents::probe_gone(FaultId fault) {
     Probed links = co_await probe_links(fault, false);
     co_return links;
   }
+  const bool replaced = std::holds_alternative<KillFault>(it->second.spec) && is_for_runtime(it->second.spec);
   Probed processes = co_await probe_processes(fault, false);
+  if (replaced && processes.wrong.empty() && !expectation(std::nullopt, true).cut.empty()) {
+    // The nodes have new rules, and perhaps new addresses: what was cut must be cut still.
+    Probed reach = co_await probe_reach(std::nullopt, true);
+    processes.wrong = std::move(reach.wrong);
+    if (Value::Map* measured = processes.measured.as_map())
+      measured->emplace("reach", std::move(reach.measured));
+  }
   co_return processes;
 }
 
@@ -75,7 +87,7 @@ Async<Agents::Probed> Agents::probe_gone(FaultId fault) {
 /// What other partitions cut stays cut when this one goes; what they are just changing may be either.
 ReachExpectation Agents::expectation(std::optional<FaultId> in_question, bool expected_in_force) const {
   ReachExpectation expected;
-  expected.pairs = ordered_pairs(endpoints_);
+  expected.pairs = ordered_pairs(present_endpoints());
   std::set<Cut> changing;
   for (const auto& [id, known] : faults_) {
     // Datagrams may be late or lost there without any cut.
@@ -96,9 +108,11 @@ ReachExpectation Agents::expectation(std::optional<FaultId> in_question, bool ex
 
 Async<Agents::Probed> Agents::probe_reach(std::optional<FaultId> in_question, bool expected_in_force) {
   const MonotonicTime deadline = monotonic_now() + (expected_in_force ? kInForceLimit : kGoneLimit);
-  const std::vector<NodeId> nodes = all_nodes();
-  const std::map<Cut, Families> pairs = ordered_pairs(endpoints_);
   for (;;) {
+    // A node that is away has no network: nothing passes, and nobody could count it.
+    std::vector<NodeId> nodes;
+    for (const Endpoint& present : present_endpoints()) nodes.push_back(present.node);
+    const std::map<Cut, Families> pairs = ordered_pairs(present_endpoints());
     const std::uint64_t nonce = ++last_nonce_;
     std::vector<HttpRequest> emits;
     for (const NodeId node : nodes)
@@ -141,7 +155,7 @@ std::map<Cut, PacketFault> Agents::expected_links(FaultId fault, bool expected_i
   const ReachExpectation cuts = expectation(std::nullopt, false);
   std::map<Cut, PacketFault> expected;
   for (const Cut& link : std::get<PacketFault>(faults_.at(fault).spec).links) {
-    if (!cuts.cut.contains(link))
+    if (!cuts.cut.contains(link) && cuts.pairs.contains(link))
       expected.emplace(link, weather_of(link, packet_faults(fault, expected_in_force)));
   }
   return expected;
@@ -157,7 +171,8 @@ Async<Agents::Probed> Agents::probe_links(FaultId fault, bool expected_in_force)
       Probed seen = co_await look_at_links(std::move(expected));
       probed = std::move(seen);
     } else if (expected_in_force) {
-      probed.wrong.emplace_back("a partition cuts all of its links, so that nothing shows it");
+      probed.wrong.emplace_back(
+          "all of its links are cut or lead to a node that is away, so that nothing shows it");
     }
     if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
     co_await alarms_.at(monotonic_now() + kProbeAgain);
@@ -280,7 +295,7 @@ Async<Agents::Probed> Agents::probe_processes(FaultId fault, bool expected_in_fo
     std::vector<NodeId> nodes = known->second.nodes;
     // A node that another fault holds down cannot show that this one is gone.
     if (!expected_in_force) std::erase_if(nodes, [&](NodeId node) { return struck_by_another(node, fault); });
-    std::vector<Result<ProcessState>> states = co_await look_at_processes(nodes);
+    std::vector<Result<ProcessState>> states = co_await look_at_processes(fault, nodes);
     std::vector<HttpRequest> requests;
     const bool ask_health = !expected_in_force && node_api_ == NodeApi::kOurs;
     if (ask_health) {

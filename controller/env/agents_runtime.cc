@@ -1,5 +1,4 @@
-// Agents where a runtime ends, holds and starts the nodes: kills and pauses are asked of it, all else of the
-// agents, which a node that starts again has to get anew.
+// Faults that Agents asks of a runtime instead of the agents: kills, pauses and limits of processor time.
 
 #include "controller/env/agents.h"
 #include "controller/env/clocks.h"
@@ -9,87 +8,104 @@
 #include <algorithm>
 
 namespace ordeal::env {
-namespace {
-
-constexpr Duration kReturnLimit = seconds(12);
-constexpr Duration kReturnAgain = milliseconds(50);
-
-bool strikes_node(const FaultSpec& spec, NodeId node) {
-  const std::vector<NodeId> down = nodes_down(spec);
-  return std::find(down.begin(), down.end(), node) != down.end();
-}
-
-}  // namespace
 
 bool Agents::is_for_runtime(const FaultSpec& spec) const {
-  return runtime_ != nullptr &&
-         (std::holds_alternative<KillFault>(spec) || std::holds_alternative<PauseFault>(spec));
+  return runtime_ != nullptr && runtime_->carries_out(spec);
 }
 
-/// What the faults that are not on their way out want of it together.
-Condition Agents::wanted_condition(NodeId node) const {
-  Condition wanted = Condition::kRunning;
+Agents::Wanted Agents::wanted_of(NodeId node) const {
+  Wanted wanted;
   for (const auto& [id, known] : faults_) {
-    if (!is_for_runtime(known.spec) || known.stage == Stage::kRemoving || !strikes_node(known.spec, node))
+    if (!is_for_runtime(known.spec) || known.stage == Stage::kRemoving ||
+        std::find(known.nodes.begin(), known.nodes.end(), node) == known.nodes.end())
       continue;
-    const bool kill = std::holds_alternative<KillFault>(known.spec);
-    if (kill || wanted != Condition::kDead) wanted = kill ? Condition::kDead : Condition::kPaused;
+    if (const auto* cpu = std::get_if<CpuFault>(&known.spec)) {
+      wanted.share = wanted.share == 0 ? cpu->share : std::min(wanted.share, cpu->share);
+    } else if (const auto* kill = std::get_if<KillFault>(&known.spec)) {
+      wanted.clean = kill->clean && (wanted.clean || wanted.condition != Condition::kDead);
+      wanted.condition = Condition::kDead;
+    } else if (wanted.condition != Condition::kDead) {
+      wanted.condition = Condition::kPaused;
+    }
   }
   return wanted;
 }
 
-/// One node after the other, in order: those that start get the addresses that they had.
+/// All at once: nodes that one fault kills must not outlive each other.
 Async<Status> Agents::settle_conditions(std::vector<NodeId> nodes) {
-  while (settling_) co_await alarms_.at(monotonic_now() + kReturnAgain);
-  settling_ = true;
-  Status first;
-  for (const NodeId node : nodes) {
-    const Condition wanted = wanted_condition(node);
-    if (wanted == Condition::kDead) absent_.insert(node);
-    Status done = co_await runtime_->bring(transport_, node, wanted);
-    if (done.ok() && wanted != Condition::kDead && absent_.contains(node)) {
-      Status back = co_await welcome_back(node);
-      done = std::move(back);
-    }
-    if (first.ok()) first = std::move(done);
-  }
-  settling_ = false;
-  co_return first;
-}
-
-/// Until its agent answers, which then gets what the old one had.
-Async<Status> Agents::welcome_back(NodeId node) {
-  const MonotonicTime end = monotonic_now() + kReturnLimit;
-  for (;;) {
-    std::vector<HttpRequest> requests;
-    requests.push_back(to_agent(node, "GET", "/faults", ""));
-    std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
-    if (answers[0].answered && answers[0].status == 200) break;
-    if (monotonic_now() >= end) co_return answer_error(answers[0], node);
-    co_await alarms_.at(monotonic_now() + kReturnAgain);
-  }
-  absent_.erase(node);
-  std::vector<std::pair<FaultId, std::string>> missing;
-  for (const auto& [id, known] : faults_) {
-    if (known.stage != Stage::kInForce || is_for_runtime(known.spec) || is_asked_of_cluster(known.spec))
-      continue;
-    auto bodies = fault_bodies(known.spec, kLease);
-    const auto body = bodies.ok() ? bodies->find(node) : std::map<NodeId, std::string>::iterator();
-    if (bodies.ok() && body != bodies->end()) missing.emplace_back(id, std::move(body->second));
-  }
-  for (auto& [id, body] : missing) {
-    std::map<NodeId, std::string> again;
-    again.emplace(node, std::move(body));
-    Status done = co_await put(id, std::move(again));
-    if (!done.ok()) co_return done;
+  std::map<NodeId, Status> results;
+  for (const NodeId node : nodes) flows_.start(settle_in_turn(node, results));
+  while (results.size() < nodes.size()) co_await alarms_.at(monotonic_now() + kTurnAgain);
+  for (const auto& [node, result] : results) {
+    if (!result.ok()) co_return result;
   }
   co_return Status();
 }
 
-/// Of each, in order: by its agent, or by the runtime where agents see no processes.
-Async<std::vector<Result<ProcessState>>> Agents::look_at_processes(std::vector<NodeId> nodes) {
+Async<Nothing> Agents::settle_in_turn(NodeId node, std::map<NodeId, Status>& results) {
+  Presence& presence = presence_.at(node);
+  while (presence.settling) co_await alarms_.at(monotonic_now() + kTurnAgain);
+  presence.settling = true;
+  Status done = co_await settle(node);
+  presence.settling = false;
+  results.emplace(node, std::move(done));
+  co_return Nothing{};
+}
+
+Async<Status> Agents::settle(NodeId node) {
+  Presence& presence = presence_.at(node);
+  const Wanted wanted = wanted_of(node);
+  if (presence.share != wanted.share) {
+    presence.share = std::nullopt;
+    Status limited = co_await runtime_->limit_cpu(transport_, node, wanted.share);
+    if (!limited.ok()) co_return limited;
+    presence.share = wanted.share;
+  }
+  if (wanted.condition == Condition::kDead) {
+    if (!presence.absent) presence.left = monotonic_now();
+    presence.absent = true;
+    presence.lost = false;
+  } else if (presence.absent) {
+    Status back = co_await bring_back(node);
+    if (!back.ok() || wanted.condition == Condition::kRunning) co_return back;
+  }
+  if (wanted.clean) {
+    Status ended = co_await runtime_->shut_down(transport_, node);
+    co_return ended;
+  }
+  Status done = co_await runtime_->bring(transport_, node, wanted.condition);
+  co_return done;
+}
+
+/// The kernel counts periods only while there is a limit, and the node runs.
+Async<Agents::Probed> Agents::probe_cpu(std::vector<NodeId> nodes) {
+  const MonotonicTime deadline = monotonic_now() + kInForceLimit;
+  std::map<NodeId, CpuPeriods> first;
+  for (;;) {
+    Probed probed;
+    Value::Map measured;
+    for (const NodeId node : nodes) {
+      const Result<CpuPeriods> seen = co_await runtime_->count_periods(transport_, node);
+      if (!seen.ok()) {
+        probed.wrong.push_back(seen.error().message);
+        continue;
+      }
+      const CpuPeriods& before = first.try_emplace(node, *seen).first->second;
+      if (seen->periods <= before.periods)
+        probed.wrong.push_back(fmt::format("the kernel has not held {} to a limit", node_name(node)));
+      measured.emplace(node_name(node), Value::Map{{"periods", seen->periods - before.periods},
+                                                   {"held", seen->held - before.held}});
+    }
+    probed.measured = std::move(measured);
+    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(monotonic_now() + kProbeAgain);
+  }
+}
+
+/// Of each, in order, by whoever carries the fault out.
+Async<std::vector<Result<ProcessState>>> Agents::look_at_processes(FaultId fault, std::vector<NodeId> nodes) {
   std::vector<Result<ProcessState>> states;
-  if (runtime_ != nullptr) {
+  if (is_for_runtime(faults_.at(fault).spec)) {
     for (const NodeId node : nodes) {
       auto state = co_await runtime_->look(transport_, node);
       states.push_back(std::move(state));

@@ -6,6 +6,7 @@
 #include "nemesis/shim/record.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <fcntl.h>
 #include <sys/random.h>
@@ -73,20 +74,19 @@ std::vector<std::string> agent_command(const NodeSite& site, const AgentFiles& f
                                       node_name(self.node),
                                       "--listen",
                                       fmt::format("{}:{}", self.host(), self.agent_port),
-                                      "--token-file",
-                                      files.token,
-                                      "--pid-file",
-                                      site.pid_file,
                                       "--probe-port",
                                       fmt::format("{}", kProbePort),
                                       "--state",
                                       files.state};
+  if (!files.token.empty()) command.insert(command.end(), {"--token-file", files.token});
+  if (!site.pid_file.empty()) command.insert(command.end(), {"--pid-file", site.pid_file});
   if (!files.shim_record.empty())
     command.insert(command.end(), {"--shim-record", files.shim_record, "--data", site.data});
   for (const Endpoint& peer : site.all) {
-    std::string more = peer.ipv6.empty() ? "" : "," + peer.ipv6;
-    for (const std::string& address : peer.more_addresses) more += "," + address;
-    command.insert(command.end(), {"--peer", fmt::format("{}={}{}", node_name(peer.node), peer.ipv4, more)});
+    const std::vector<std::string> addresses = peer.addresses();
+    command.insert(command.end(),
+                   {"--peer", fmt::format("{}{}{}", node_name(peer.node), addresses.empty() ? "" : "=",
+                                          fmt::join(addresses, ","))});
   }
   return command;
 }

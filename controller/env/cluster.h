@@ -30,9 +30,16 @@ struct Endpoint {
 
   /// What other nodes and the controller call it: its IPv4 address if it has one, else "[fd00::2]".
   [[nodiscard]] std::string host() const;
-  [[nodiscard]] std::string api_url() const;    ///< "http://10.118.0.2:8000"
-  [[nodiscard]] std::string agent_url() const;  ///< "http://10.118.0.2:61700"
+  [[nodiscard]] std::string api_url() const;                 ///< "http://10.118.0.2:8000"
+  [[nodiscard]] std::string agent_url() const;               ///< "http://10.118.0.2:61700"
+  [[nodiscard]] std::vector<std::string> addresses() const;  ///< all of them, that of host() first
+
+  friend bool operator==(const Endpoint&, const Endpoint&) = default;
 };
+
+/// Replaces the endpoint of a node, and gives all that have changed. No two share an address: a node that
+/// still had one of the new ones must be away, and gets the one that became free until its own is known.
+[[nodiscard]] std::vector<Endpoint> move_endpoint(std::vector<Endpoint>& all, const Endpoint& moved);
 
 /// In which families packets can go from one node to another: those in which both have an address.
 struct Families {

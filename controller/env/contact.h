@@ -28,6 +28,8 @@ class Contact {
   /// As Transport::start; the answer's status is 200 when there is one.
   virtual Transport::Id start(Call call, Transport::Callback callback) = 0;
   virtual void cancel(Transport::Id id) = 0;
+  /// The node is at this host from now on.
+  virtual void move(NodeId node, const std::string& host) = 0;
   virtual void run_due(MonotonicTime now) = 0;
   [[nodiscard]] virtual std::optional<MonotonicTime> next_due() const = 0;
 };

@@ -30,6 +30,7 @@ class Driver {
   void send(Call call);
   void end_calls(const std::vector<CallId>& calls);
   void note_lateness(const RunOutput& output);
+  void follow(const Endpoint& endpoint);
   void look_around();
   [[nodiscard]] MonotonicTime next_event() const;
 
@@ -63,7 +64,8 @@ Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
       agents_(cluster.endpoints(), cluster.token(), hooks.make_contact ? NodeApi::kNone : NodeApi::kOurs,
               transport_,
               {[this](EnvironmentResult result) { inbox_.emplace_back(std::move(result)); },
-               [this](Trouble trouble) { inbox_.emplace_back(std::move(trouble)); }},
+               [this](Trouble trouble) { inbox_.emplace_back(std::move(trouble)); },
+               [this](const Endpoint& endpoint) { follow(endpoint); }, hooks.on_note},
               cluster.runtime()) {
   for (const Endpoint& endpoint : cluster.endpoints()) api_urls_[endpoint.node] = endpoint.api_url();
   const auto observed = [this](NodeObservation observation) {
@@ -164,6 +166,12 @@ void Driver::note_lateness(const RunOutput& output) {
     if (op.type == OpType::kInvoke && op.intended && invoke_lateness_.size() < kSamplesMax)
       invoke_lateness_.push_back(op.time - *op.intended);
   }
+}
+
+void Driver::follow(const Endpoint& endpoint) {
+  api_urls_[endpoint.node] = endpoint.api_url();
+  if (observer_) observer_->move(endpoint);
+  if (contact_) contact_->move(endpoint.node, endpoint.host());
 }
 
 /// What nobody sends us: signals, programs that died, the time to show progress.

@@ -26,6 +26,12 @@ Observer::~Observer() {
   }
 }
 
+void Observer::move(const Endpoint& endpoint) {
+  for (Watched& node : nodes_) {
+    if (node.endpoint.node == endpoint.node) node.endpoint = endpoint;
+  }
+}
+
 void Observer::run_due(MonotonicTime now) {
   for (Watched& node : nodes_) {
     if (node.open || node.next > now) continue;

@@ -27,6 +27,9 @@ class Observer {
   Observer& operator=(const Observer&) = delete;
   ~Observer();
 
+  /// The node is there from now on.
+  void move(const Endpoint& endpoint);
+
   /// Asks whom it is time to ask.
   void run_due(MonotonicTime now);
   [[nodiscard]] std::optional<MonotonicTime> next_due() const;

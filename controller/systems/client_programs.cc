@@ -136,6 +136,11 @@ void ClientPrograms::cancel(Id id) {
   end_line(program, {});
 }
 
+void ClientPrograms::move(const std::string& node, const std::string& address) {
+  options_.nodes[node] = address;
+  addresses_ = addresses(options_.nodes);
+}
+
 void ClientPrograms::run_due(MonotonicTime now) {
   std::erase_if(dying_, [](Process& process) { return process.ended().has_value(); });
   for (auto& [name, program] : programs_) {

@@ -55,6 +55,9 @@ class ClientPrograms {
   /// only one that stays silent for seconds is ended, since starting anew costs more than to wait.
   void cancel(Id id);
 
+  /// Later lines name this address for the node.
+  void move(const std::string& node, const std::string& address);
+
   /// Starts what may be started again by now.
   void run_due(MonotonicTime now);
   [[nodiscard]] std::optional<MonotonicTime> next_due() const;

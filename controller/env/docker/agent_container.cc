@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include <linux/capability.h>
+#include <sys/prctl.h>
 #include <sys/random.h>
 
 #include <filesystem>
@@ -21,10 +23,20 @@ std::string agent_program() {
   return std::string(kProgramFolder) + "/ordeal-agent";
 }
 
-/// Packets, signals to processes of other users, and their files.
-void give_rights(ContainerSpec& spec) {
+void give_rights(ContainerSpec& spec, bool strikes_processes) {
   spec.user = "0:0";
-  spec.capabilities = {"NET_ADMIN", "NET_RAW", "KILL", "DAC_OVERRIDE"};
+  // Rules; copies of packets; the token and data, which belong to another user.
+  spec.capabilities = {"NET_ADMIN", "NET_RAW", "DAC_OVERRIDE"};
+  // An engine that runs in a container itself starts nothing that asks for more than it has.
+  const auto wish = [&](const char* name, long number) {
+    if (::prctl(PR_CAPBSET_READ, number) == 1) spec.capabilities.emplace_back(name);
+  };
+  wish("SYS_NICE", CAP_SYS_NICE);  // delays that end on time
+  if (strikes_processes) {
+    wish("KILL", CAP_KILL);
+    wish("SYS_PTRACE", CAP_SYS_PTRACE);      // clocks and disks of programs in Go
+    wish("SYS_RESOURCE", CAP_SYS_RESOURCE);  // the memory of another user's process
+  }
   spec.fixed_files = true;
 }
 
@@ -54,7 +66,7 @@ ContainerSpec agent_container(const AgentContainer& agent, const NodeSite& site)
   spec.command =
       agent_command(site, {agent_program(), agent.token, "/run/ordeal", agent.shim ? shim_record(site) : ""});
   spec.command.insert(spec.command.end(), {"--alone-max", kAloneMax});
-  give_rights(spec);
+  give_rights(spec, !site.pid_file.empty());
   const std::string folder = std::filesystem::path(agent.token).parent_path();
   spec.mounts = {{folder, folder}};
   spec.labels = {{kRunLabel, agent.run}, {kControllerLabel, controller_name()}, {kLogLabel, agent.log}};
@@ -69,7 +81,7 @@ Result<FaultSupport> ask_agent_container(const std::string& programs) {
   const std::string run = draw_run_name();
   ContainerSpec spec{
       .name = run, .image = *image, .command = {agent_program(), "--capabilities", "--in-place"}};
-  give_rights(spec);
+  give_rights(spec, false);
   spec.labels = {{kRunLabel, run}, {kControllerLabel, controller_name()}};
   const auto said = run_to_its_end(*engine, spec);
   const Status removed = remove_run(*engine, run);

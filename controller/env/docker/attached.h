@@ -3,13 +3,12 @@
 // it is changed: what strikes processes is asked of the engine, and all is taken back at the end.
 
 #include "controller/env/cluster.h"
+#include "controller/env/docker/container_runtime.h"
 #include "controller/env/docker/engine.h"
 #include "controller/env/docker/leftovers.h"
 #include "controller/env/docker/targets.h"
 #include "controller/env/fault_support.h"
-#include "controller/env/runtime.h"
 
-#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -21,7 +20,7 @@ namespace ordeal::env::docker {
 /// "shop-etcd1-1 at 172.18.0.2", n1 first; errors as find_targets.
 [[nodiscard]] Result<std::vector<std::string>> name_targets(const std::string& what);
 
-class AttachedCluster : public Cluster, private NodeRuntime {
+class AttachedCluster : public Cluster {
  public:
   /// Requires: options.attach names what runs, as find_targets takes it; no other thread.
   [[nodiscard]] static Result<std::unique_ptr<Cluster>> start(ClusterOptions options);
@@ -31,34 +30,24 @@ class AttachedCluster : public Cluster, private NodeRuntime {
 
   [[nodiscard]] const std::vector<Endpoint>& endpoints() const override { return endpoints_; }
   [[nodiscard]] const std::string& token() const override { return token_; }
-  [[nodiscard]] NodeRuntime* runtime() override { return this; }
+  [[nodiscard]] NodeRuntime* runtime() override { return &runtime_; }
   [[nodiscard]] std::vector<Death> deaths() override;
   [[nodiscard]] std::vector<std::string> logs() const override { return logs_; }
   std::vector<std::string> stop() override;
 
  private:
-  struct Member {
-    Target target;
-    std::string agent;  ///< its container
-  };
-
-  AttachedCluster(ClusterOptions options, Engine engine, std::vector<Target> targets);
+  AttachedCluster(ClusterOptions options, Engine engine, std::vector<ContainerState> targets);
   Status set_up();
-  Status start_agent(std::size_t index);
+  /// The id of its container.
+  Result<std::string> start_agent(std::size_t index);
   [[nodiscard]] std::string log_of(std::size_t index, std::string_view what) const;
-
-  Async<Status> bring(Transport& transport, NodeId node, Condition condition) override;
-  Async<Result<ProcessState>> look(Transport& transport, NodeId node) override;
-  Async<Status> tell(Transport& transport, std::string container, std::string verb);
-  Async<Status> revive(Transport& transport, NodeId node);
-  Async<Result<ContainerState>> state_of(Transport& transport, NodeId node);
-  [[nodiscard]] HttpRequest to_engine(const std::string& method, const std::string& path) const;
 
   ClusterOptions options_;
   Engine engine_;
   std::string run_;
   std::string image_;
-  std::vector<Member> members_;
+  std::vector<ContainerState> targets_;  ///< as they were before the run
+  ContainerRuntime runtime_;
   std::vector<Endpoint> endpoints_;
   std::string token_;
   std::vector<std::string> logs_;

@@ -4,6 +4,7 @@
 #include "controller/env/beside.h"
 #include "controller/env/docker/agent_container.h"
 #include "controller/env/docker/image.h"
+#include "controller/env/docker/machine_files.h"
 #include "controller/env/process.h"
 #include "controller/env/replica_end.h"
 #include "nemesis/shim/find_library.h"
@@ -13,6 +14,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 
 namespace ordeal::env::docker {
@@ -73,17 +75,13 @@ Status DockerCluster::set_up() {
   // Ignored: what cannot be removed is in nobody's way, and `ordeal doctor --clean` says why.
   static_cast<void>(sweep(engine_).ok());
   const System& system = options_.system;
-  const std::vector<std::string> others = system.image.empty() ? system.programs : std::vector<std::string>();
-  const auto image = provide_image(engine_, {options_.programs, others, system.user});
+  if (!system.image.empty() && !engine_.ask("GET", "/images/" + url_encode(system.image) + "/json").ok())
+    return invalid_argument(
+        fmt::format("the engine has no image {0} (`node.image`): `docker pull {0}`", system.image));
+  const auto image = provide_image(engine_, {options_.programs, programs_to_pack(system), system.user});
   if (!image.ok()) return image.error();
   image_ = *image;
-  caretaker_ = Caretaker([engine = engine_, run = run_] {
-    // Twice: what the controller had asked for last may have come into being meanwhile.
-    for (int time = 0; time < 2; ++time) {
-      if (time > 0) ::sleep(1);
-      static_cast<void>(remove_run(engine, run).ok());
-    }
-  });
+  caretaker_ = take_care_of(engine_, run_);
   events_ = std::make_unique<EngineEvents>(
       engine_, fmt::format(R"({{"event":["die"],"label":["{}={}"]}})", kRunLabel, run_));
   if (Status status = make_network(); !status.ok()) return status;
@@ -175,6 +173,10 @@ ContainerSpec DockerCluster::node_container(const NodeProcess& process, const No
   if (!shim_.empty()) {
     for (std::string& variable : shim_environment(shim, site))
       spec.environment.push_back(std::move(variable));
+  }
+  if (system.image.empty() && !system.programs.empty()) {
+    for (Mount& mount : machine_mounts()) spec.mounts.push_back(std::move(mount));
+    if (const char* path = std::getenv("PATH")) spec.environment.push_back(fmt::format("PATH={}", path));
   }
   if (system.image.empty()) return spec;
   spec.image = system.image;

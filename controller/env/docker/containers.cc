@@ -91,6 +91,8 @@ std::string create_body(const ContainerSpec& spec) {
                     {"SecurityOpt", json::array{"no-new-privileges"}},
                     {"Mounts", std::move(mounts)},
                     {"RestartPolicy", json::object{{"Name", "no"}}}};
+  // Whatever the engine's default is, the logs must be readable through its API.
+  host["LogConfig"] = json::object{{"Type", "json-file"}};
   if (spec.fixed_files) {
     host["ReadonlyRootfs"] = true;
     host["Tmpfs"] = json::object{{"/run", ""}, {"/tmp", ""}};
@@ -120,6 +122,28 @@ std::string create_body(const ContainerSpec& spec) {
   return json::serialize(root);
 }
 
+std::string update_body(const CpuLimit& limit, std::uint32_t share) {
+  const auto lowered = [share](std::int64_t own, std::int64_t whole) {
+    const std::int64_t wanted = whole * share / 100;
+    if (own <= 0) return share == 0 ? -1 : wanted;
+    return share == 0 ? own : std::min(own, wanted);
+  };
+  // The engine refuses a quota beside NanoCpus, and can never unset NanoCpus or a period. A quota of -1 is
+  // none.
+  if (limit.nano_cpus > 0)
+    return fmt::format(R"({{"NanoCpus":{}}})", lowered(limit.nano_cpus, 1'000'000'000));
+  constexpr std::int64_t kUsualPeriodUs = 100'000;
+  return fmt::format(R"({{"CpuQuota":{}}})",
+                     lowered(limit.quota_us, limit.period_us > 0 ? limit.period_us : kUsualPeriodUs));
+}
+
+Result<CpuPeriods> parse_periods(std::string_view body) {
+  const auto root = parse_answer(body, "processor time");
+  const json::value* counts = root.ok() ? find_member(*root, {"cpu_stats", "throttling_data"}) : nullptr;
+  if (counts == nullptr) return strange_answer("processor time");
+  return CpuPeriods{number_at(*counts, {"periods"}), number_at(*counts, {"throttled_periods"})};
+}
+
 Result<ContainerState> parse_container(std::string_view body) {
   const auto root = parse_answer(body, "a container");
   if (!root.ok()) return root.error();
@@ -129,12 +153,14 @@ Result<ContainerState> parse_container(std::string_view body) {
   state.name = without_slash(text_at(*root, {"Name"}));
   state.image = text_at(*root, {"Config", "Image"});
   state.labels = labels_at(*root, {"Config", "Labels"});
-  state.running = flag_at(*root, {"State", "Running"});
+  state.running = flag_at(*root, {"State", "Running"}) && !flag_at(*root, {"State", "Restarting"});
   state.paused = flag_at(*root, {"State", "Paused"});
   state.exit_code = static_cast<int>(number_at(*root, {"State", "ExitCode"}));
   state.out_of_memory = flag_at(*root, {"State", "OOMKilled"});
   state.started = text_at(*root, {"State", "StartedAt"});
   state.network_mode = text_at(*root, {"HostConfig", "NetworkMode"});
+  state.cpu = {number_at(*root, {"HostConfig", "NanoCpus"}), number_at(*root, {"HostConfig", "CpuQuota"}),
+               number_at(*root, {"HostConfig", "CpuPeriod"})};
   const json::value* networks = find_member(*root, {"NetworkSettings", "Networks"});
   if (networks == nullptr || !networks->is_object()) return state;
   for (const auto& network : networks->get_object()) {
@@ -178,6 +204,8 @@ std::optional<ContainerEnd> parse_end(std::string_view event) {
 
 std::string unframe(std::string_view frames) {
   constexpr std::size_t kHead = 8;  // the stream, three zeros, and the length, its highest byte first
+  // A container with a terminal (`tty: true`) sends plain text.
+  if (frames.size() < kHead || frames[1] != 0) return std::string(frames);
   std::string text;
   while (frames.size() >= kHead) {
     std::size_t length = 0;

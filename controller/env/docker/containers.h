@@ -3,6 +3,7 @@
 
 #include "common/result.h"
 #include "controller/env/docker/engine.h"
+#include "controller/env/runtime.h"
 
 #include <map>
 #include <optional>
@@ -42,12 +43,24 @@ struct ContainerSpec {
 /// The body of POST /containers/create.
 [[nodiscard]] std::string create_body(const ContainerSpec& spec);
 
+/// A container's limit of processor time, in one of the engine's two forms; 0 or less: not set.
+struct CpuLimit {
+  std::int64_t nano_cpus = 0;
+  std::int64_t quota_us = 0;
+  std::int64_t period_us = 0;
+};
+/// The body of POST /containers/ID/update that lowers this limit to `share` percent of one processor; with
+/// 0, the one that restores it.
+[[nodiscard]] std::string update_body(const CpuLimit& limit, std::uint32_t share);
+/// Of GET /containers/ID/stats.
+[[nodiscard]] Result<CpuPeriods> parse_periods(std::string_view body);
+
 struct ContainerState {
   std::string id;
   std::string name;  ///< without the slash that the engine puts before it
   std::string image;
   Labels labels;
-  bool running = false;  ///< also when it is paused
+  bool running = false;  ///< also when it is paused, but not while it waits to be restarted
   bool paused = false;
   int exit_code = 0;
   bool out_of_memory = false;
@@ -55,6 +68,7 @@ struct ContainerState {
   std::string network_mode;  ///< "host", "shop_default", "container:ID"
   std::map<std::string, std::string> addresses;  ///< IPv4 by network
   std::vector<std::string> more_addresses;       ///< IPv6
+  CpuLimit cpu;
 };
 /// Of GET /containers/ID/json.
 [[nodiscard]] Result<ContainerState> parse_container(std::string_view body);

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <linux/close_range.h>
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -44,7 +45,8 @@ std::string start_of(const std::string& pid) {
   std::istringstream fields(text.substr(name_end + 1));
   constexpr int kStartTime = 20;  // counted from the state, which comes next
   std::string field;
-  for (int i = 0; i < kStartTime; ++i) fields >> field;
+  if (!(fields >> field) || field == "Z") return {};  // dead, though its parent has not noticed
+  for (int i = 1; i < kStartTime; ++i) fields >> field;
   return field;
 }
 
@@ -103,17 +105,42 @@ bool is_dead(const FoundRun& run, std::int64_t now) {
   return !run.running && now - run.youngest > kYoung;
 }
 
-/// What has no expiry by itself is taken back: a pause, and a kill, after which nobody else starts the
-/// target. An agent that is asked to end removes its rules; one that is killed leaves them to expire.
-Status let_go(const Engine& engine, const std::string& agent, const std::string& target) {
-  constexpr int kKilled = 128 + SIGKILL;
-  if (tell_container(engine, agent, "kill?signal=TERM").ok())
-    static_cast<void>(wait_for_container(engine, agent, seconds(5)).ok());
+/// Takes back what does not expire: a pause, a limit, a kill.
+Status let_go(const Engine& engine, const ContainerEntry& agent, const std::string& target) {
+  // An agent that is asked to end removes its rules; one that is killed leaves them to expire.
+  if (tell_container(engine, agent.id, "kill?signal=TERM").ok())
+    static_cast<void>(wait_for_container(engine, agent.id, seconds(5)).ok());
   const auto state = look_at_container(engine, target);
   if (!state.ok()) return state.error().code == ErrorCode::kNotFound ? Status() : Status(state.error());
-  if (state->paused) return tell_container(engine, target, "unpause");
-  if (!state->running && state->exit_code == kKilled) return tell_container(engine, target, "start");
-  return {};
+  if (state->paused) {
+    if (Status done = tell_container(engine, target, "unpause"); !done.ok()) return done;
+  }
+  const auto limit = agent.labels.find(kCpuLabel);
+  if (limit != agent.labels.end() && limit->second != update_body(state->cpu, 0)) {
+    const auto done = engine.ask("POST", "/containers/" + target + "/update", limit->second);
+    if (!done.ok()) return done.error();
+  }
+  // A run kills the agent together with the target. A target that its owner has stopped stays so.
+  const auto own = look_at_container(engine, agent.id);
+  if (!own.ok() || own->exit_code != 128 + SIGKILL) return {};
+  // Ignored: one that was being shut down has ended by then, and one that still runs needs no start.
+  if (state->running) static_cast<void>(wait_for_container(engine, target, seconds(5)).ok());
+  return tell_container(engine, target, "start");
+}
+
+/// Containers inherit labels from their images, so a label alone does not make one ours.
+Result<std::vector<ContainerEntry>> list_ours(const Engine& engine, const std::string& label) {
+  auto containers = list_containers(engine, label);
+  if (!containers.ok()) return containers;
+  std::erase_if(*containers, [](const ContainerEntry& container) {
+    const auto run = container.labels.find(kRunLabel);
+    return run == container.labels.end() || !run->second.starts_with("ordeal-") ||
+           !container.name.starts_with(run->second);
+  });
+  // In the order of the nodes, so that targets that are started get back their addresses.
+  std::sort(containers->begin(), containers->end(),
+            [](const auto& one, const auto& other) { return one.name < other.name; });
+  return containers;
 }
 
 /// Those that no container uses: the engine refuses to remove others.
@@ -153,13 +180,16 @@ Life life_of(std::string_view controller) {
 
 Status remove_run(const Engine& engine, const std::string& run) {
   const std::string label = std::string(kRunLabel) + "=" + run;
-  const auto containers = list_containers(engine, label);
+  const auto containers = list_ours(engine, label);
   if (!containers.ok()) return containers.error();
   Status first;
   for (const ContainerEntry& container : *containers) {
     if (const auto target = container.labels.find(kTargetLabel); target != container.labels.end()) {
-      Status freed = let_go(engine, container.id, target->second);
-      if (first.ok()) first = std::move(freed);
+      Status freed = let_go(engine, container, target->second);
+      if (!freed.ok()) {
+        if (first.ok()) first = std::move(freed);
+        continue;  // the agent's labels tell the next sweep what is left to do
+      }
     }
     const auto log = container.labels.find(kLogLabel);
     // Ignored: the run may have been removed from the store.
@@ -177,7 +207,7 @@ Status remove_run(const Engine& engine, const std::string& run) {
 }
 
 Result<Swept> sweep(const Engine& engine) {
-  const auto containers = list_containers(engine, kRunLabel);
+  const auto containers = list_ours(engine, kRunLabel);
   if (!containers.ok()) return containers.error();
   const auto networks = list_networks(engine, kRunLabel);
   if (!networks.ok()) return networks.error();
@@ -196,11 +226,14 @@ Result<Swept> sweep(const Engine& engine) {
   for (const LeftNetwork& network : *networks) add(network.labels, network.created, false);
   const std::int64_t now = std::time(nullptr);
   Swept swept;
+  Status first;
   for (const auto& [name, run] : runs) {
     if (!is_dead(run, now)) continue;
-    if (Status removed = remove_run(engine, name); !removed.ok()) return removed.error();
+    Status removed = remove_run(engine, name);
+    if (first.ok()) first = std::move(removed);
     swept.runs.push_back(name);
   }
+  if (!first.ok()) return first.error();
   swept.images = remove_old_images(engine, now);
   return swept;
 }
@@ -218,6 +251,16 @@ Result<std::vector<std::string>> clean() {
   return removed;
 }
 
+Caretaker take_care_of(const Engine& engine, const std::string& run) {
+  return Caretaker([&] {
+    // Twice: what the controller had asked for last may have come into being meanwhile.
+    for (int time = 0; time < 2; ++time) {
+      ::sleep(1);
+      static_cast<void>(remove_run(engine, run).ok());  // Ignored: the next sweep tells
+    }
+  });
+}
+
 Caretaker::Caretaker(const std::function<void()>& duty) {
   std::array<int, 2> ends{};
   // Without a caretaker the two other lines are left.
@@ -226,6 +269,7 @@ Caretaker::Caretaker(const std::function<void()>& duty) {
   lifeline_ = Fd(ends[1]);
   pid_ = ::fork();
   if (pid_ != 0) return;
+  ::prctl(PR_SET_NAME, "ordeal-care");
   ::setsid();  // whoever ends the controller's group does not mean this one
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGPIPE}) ::signal(signal, SIG_IGN);
   // Who reads what the controller prints must not wait for us.

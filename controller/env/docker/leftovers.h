@@ -19,6 +19,8 @@ inline constexpr const char* kRunLabel = "ordeal.run";
 inline constexpr const char* kControllerLabel = "ordeal.controller";
 /// Of an agent in a container that is not ours: the id of that one.
 inline constexpr const char* kTargetLabel = "ordeal.target";
+/// Of the same: the body of the update that restores that container's limit of processor time.
+inline constexpr const char* kCpuLabel = "ordeal.cpu";
 /// The file that gets what the container writes.
 inline constexpr const char* kLogLabel = "ordeal.log";
 
@@ -59,5 +61,8 @@ class Caretaker {
   Fd lifeline_;
   pid_t pid_ = -1;
 };
+
+/// One that removes this run. Requires: no other thread.
+[[nodiscard]] Caretaker take_care_of(const Engine& engine, const std::string& run);
 
 }  // namespace ordeal::env::docker

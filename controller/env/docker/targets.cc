@@ -1,5 +1,7 @@
 #include "controller/env/docker/targets.h"
 
+#include "controller/env/docker/leftovers.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -13,6 +15,7 @@ namespace {
 
 constexpr const char* kProject = "com.docker.compose.project";
 constexpr const char* kService = "com.docker.compose.service";
+constexpr const char* kOneOff = "com.docker.compose.oneoff";
 constexpr const char* kNumber = "com.docker.compose.container-number";
 
 std::string label_of(const Labels& labels, const char* name) {
@@ -39,15 +42,17 @@ auto order_of(const ContainerEntry& entry) {
   return std::tuple(service.size(), service, value);
 }
 
-Target to_target(const ContainerState& state, const std::string& service) {
-  Target target{state.id, state.name, service, {}, state.more_addresses};
-  for (const auto& [network, address] : state.addresses) {
-    if (target.address.empty())
-      target.address = address;
-    else
-      target.more_addresses.push_back(address);
+/// Two runs would heal each other's faults.
+Status check_untested(const std::vector<ContainerEntry>& agents, const ContainerEntry& target) {
+  for (const ContainerEntry& agent : agents) {
+    if (label_of(agent.labels, kTargetLabel) != target.id) continue;
+    return Error{
+        ErrorCode::kUnsupported,
+        fmt::format(
+            "{} is under test by the run {}: wait for its end, or if it is dead, run `ordeal doctor --clean`",
+            target.name, label_of(agent.labels, kRunLabel))};
   }
-  return target;
+  return {};
 }
 
 Error no_project(const Engine& engine, const std::string& project) {
@@ -66,7 +71,10 @@ Error no_project(const Engine& engine, const std::string& project) {
 
 std::string problem_of_target(const ContainerState& container) {
   if (!container.running)
-    return fmt::format("{} does not run: `docker start {}`", container.name, container.name);
+    return fmt::format(
+        "{} does not run: `docker start {}`, or name the services that are nodes "
+        "(compose:PROJECT:SERVICE,...)",
+        container.name, container.name);
   if (container.paused)
     return fmt::format("{} is paused: `docker unpause {}`", container.name, container.name);
   if (container.network_mode == "host")
@@ -81,26 +89,31 @@ std::string problem_of_target(const ContainerState& container) {
   return {};
 }
 
-Result<std::vector<Target>> find_targets(const Engine& engine, std::string_view what) {
+Result<std::vector<ContainerState>> find_targets(const Engine& engine, std::string_view what) {
   const std::size_t colon = std::min(what.find(':'), what.size());
   const std::string project(what.substr(0, colon));
   std::set<std::string> wanted = split_names(what.substr(std::min(colon + 1, what.size())));
   auto containers = list_containers(engine, fmt::format("{}={}", kProject, project));
   if (!containers.ok()) return containers.error();
+  // What `docker compose run` has started is no node.
+  std::erase_if(*containers, [](const auto& entry) { return label_of(entry.labels, kOneOff) == "True"; });
   if (containers->empty()) return no_project(engine, project);
   std::sort(containers->begin(), containers->end(),
             [](const auto& one, const auto& other) { return order_of(one) < order_of(other); });
   std::set<std::string> missing = wanted;
-  std::vector<Target> targets;
+  const auto agents = list_containers(engine, kTargetLabel);
+  if (!agents.ok()) return agents.error();
+  std::vector<ContainerState> targets;
   for (const ContainerEntry& entry : *containers) {
     const std::string service = label_of(entry.labels, kService);
     missing.erase(service);
     if (!wanted.empty() && !wanted.contains(service)) continue;
+    if (Status untested = check_untested(*agents, entry); !untested.ok()) return untested.error();
     const auto state = look_at_container(engine, entry.id);
     if (!state.ok()) return state.error();
     if (std::string problem = problem_of_target(*state); !problem.empty())
       return Error{ErrorCode::kUnsupported, std::move(problem)};
-    targets.push_back(to_target(*state, service));
+    targets.push_back(*state);
   }
   if (missing.empty()) return targets;
   return Error{ErrorCode::kNotFound,

@@ -3,26 +3,19 @@
 #include "controller/env/agents.h"
 
 #include "controller/env/clocks.h"
-#include "controller/env/fd.h"
-#include "tests/controller/env/loopback.h"
+#include "tests/controller/env/fake_server.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <arpa/inet.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
-
 #include <algorithm>
-#include <array>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
-#include <thread>
 #include <vector>
 
 namespace ordeal::env {
@@ -34,58 +27,6 @@ using testing::HasSubstr;
 const NodeId kN1(1);
 const NodeId kN2(2);
 const NodeId kN3(3);
-
-/// One request after the other, each on a connection of its own. Without an answer the connection is closed.
-class FakeNode {
- public:
-  /// Called in this object's thread.
-  using Answer = std::function<std::optional<std::string>(const std::string& request)>;
-
-  explicit FakeNode(Answer answer) : answer_(std::move(answer)) {
-    thread_ = std::thread([this] { serve(); });
-  }
-  FakeNode(const FakeNode&) = delete;
-  FakeNode& operator=(const FakeNode&) = delete;
-  ~FakeNode() {
-    ::shutdown(listener_.socket.get(), SHUT_RDWR);
-    thread_.join();
-  }
-
-  [[nodiscard]] std::uint16_t port() const { return listener_.port; }
-
- private:
-  void serve() {
-    for (;;) {
-      const Fd connection(::accept4(listener_.socket.get(), nullptr, nullptr, SOCK_CLOEXEC));
-      if (!connection.open()) return;
-      const auto answer = answer_(read_request(connection));
-      if (answer) ::send(connection.get(), answer->data(), answer->size(), MSG_NOSIGNAL);
-    }
-  }
-
-  static std::string read_request(const Fd& connection) {
-    std::string text;
-    for (;;) {
-      const std::size_t end = text.find("\r\n\r\n");
-      const std::size_t length_at = text.find("Content-Length: ");
-      const std::size_t length = length_at == std::string::npos ? 0 : std::stoul(text.substr(length_at + 16));
-      if (end != std::string::npos && text.size() >= end + 4 + length) return text;
-      std::array<char, 4096> buffer{};
-      const ssize_t n = ::read(connection.get(), buffer.data(), buffer.size());
-      if (n <= 0) return text;
-      text.append(buffer.data(), static_cast<std::size_t>(n));
-    }
-  }
-
-  Answer answer_;
-  Listener listener_ = listen_on_loopback();
-  std::thread thread_;
-};
-
-std::string http(int status, const std::string& body) {
-  return fmt::format("HTTP/1.1 {} X\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{}", status,
-                     body.size(), body);
-}
 
 /// Three nodes and what they were asked for. Status answers come from `leader` and `members`.
 class FakeCluster {
@@ -203,68 +144,9 @@ TEST(Agents, CallWhatTheProtocolDoesNotKnowUnsupported) {
   }
 }
 
-/// Does at once what it is told.
-class FakeRuntime : public NodeRuntime {
- public:
-  Async<Status> bring(Transport&, NodeId node, Condition condition) override {
-    if (nodes_[node].condition == Condition::kDead && condition != Condition::kDead) ++nodes_[node].starts;
-    nodes_[node].condition = condition;
-    co_return Status();
-  }
-  Async<Result<ProcessState>> look(Transport&, NodeId node) override {
-    const Node& seen = nodes_[node];
-    ProcessState state;
-    state.alive = seen.condition != Condition::kDead;
-    state.threads_stopped = seen.condition == Condition::kPaused;
-    state.incarnation = seen.starts;
-    co_return state;
-  }
-  [[nodiscard]] Condition condition(NodeId node) { return nodes_[node].condition; }
-
- private:
-  struct Node {
-    Condition condition = Condition::kRunning;
-    std::uint64_t starts = 1;
-  };
-  std::map<NodeId, Node> nodes_;
-};
-
-TEST(Agents, LeaveKillsAndPausesToTheRuntimeThatOwnsTheNodes) {
-  FakeCluster cluster(
-      [](FakeCluster&, const std::string&) { return std::optional(http(200, R"({"faults":[]})")); });
-  FakeRuntime runtime;
-  Transport transport;
-  std::vector<EnvironmentResult> results;
-  Agents agents(
-      cluster.endpoints(), "token", NodeApi::kNone, transport,
-      {[&](EnvironmentResult result) { results.push_back(std::move(result)); }, [](const Trouble&) {}},
-      &runtime);
-  const auto ask = [&](auto verb) {
-    const std::size_t before = results.size();
-    agents.request({EnvironmentRequestId(static_cast<std::uint32_t>(before + 1)), verb});
-    const MonotonicTime give_up = monotonic_now() + seconds(30);
-    while (results.size() == before && monotonic_now() < give_up) {
-      transport.wait(std::min(give_up, agents.next_due().value_or(give_up)));
-      agents.run_due(monotonic_now());
-    }
-    ASSERT_EQ(results.size(), before + 1);
-    EXPECT_EQ(results.back().outcome, EnvironmentOutcome::kVerified) << results.back().reason;
-  };
-  ask(ApplyFault{FaultId(1), PauseFault{{kN2}}});
-  EXPECT_EQ(runtime.condition(kN2), Condition::kPaused);
-  ask(ApplyFault{FaultId(2), KillFault{{kN2}}});
-  EXPECT_EQ(runtime.condition(kN2), Condition::kDead);
-  EXPECT_THAT(cluster.asked(), testing::IsEmpty()) << "no agent has a part in it";
-  ask(RemoveFault{FaultId(2)});
-  EXPECT_EQ(runtime.condition(kN2), Condition::kPaused) << "the other fault is still in force";
-  EXPECT_THAT(cluster.asked(), ElementsAre("")) << "the new agent has to answer";
-  ask(RemoveFault{FaultId(1)});
-  EXPECT_EQ(runtime.condition(kN2), Condition::kRunning);
-}
-
 /// One of each kind.
 std::vector<FaultSpec> every_fault() {
-  static_assert(std::variant_size_v<FaultSpec> == 10, "a new kind of fault belongs in this list");
+  static_assert(std::variant_size_v<FaultSpec> == 12, "a new kind of fault belongs in this list");
   PacketFault late;
   late.links = {{kN1, kN2}};
   late.delay = milliseconds(50);
@@ -280,7 +162,9 @@ std::vector<FaultSpec> every_fault() {
           slow,
           CpuFault{{kN2}, 10},
           TransferFault{kN2},
-          MembersFault{{kN1, kN2}, {}}};
+          MembersFault{{kN1, kN2}, {}},
+          MemoryFault{{kN2}},
+          RequestFault{{kN2}, 30}};
 }
 
 class EveryFault : public testing::TestWithParam<FaultSpec> {};

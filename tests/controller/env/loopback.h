@@ -18,11 +18,12 @@ struct Listener {
   std::uint16_t port = 0;
 };
 
-inline Listener listen_on_loopback() {
+/// At 127.0.0.`host`.
+inline Listener listen_on_loopback(std::uint8_t host = 1) {
   Listener listener{Fd(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0))};
   sockaddr_in address{};
   address.sin_family = AF_INET;
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK - 1 + host);
   socklen_t size = sizeof address;
   EXPECT_EQ(::bind(listener.socket.get(), reinterpret_cast<sockaddr*>(&address), size), 0);
   EXPECT_EQ(::listen(listener.socket.get(), 128), 0);

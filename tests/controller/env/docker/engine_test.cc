@@ -51,7 +51,7 @@ TEST(DockerEngine, ARefusalIsGivenInTheEnginesWords) {
   EXPECT_TRUE(judge_engine_answer("POST /x", 204, "").ok());
   EXPECT_TRUE(judge_engine_answer("POST /containers/x/start", 304, "").ok()) << "it runs already";
   EXPECT_EQ(refused(404, R"({"message":"No such container: nix"})").code, ErrorCode::kNotFound);
-  EXPECT_EQ(refused(409, R"({"message":"Container 62d9 is not paused"})").code, ErrorCode::kUnavailable);
+  EXPECT_EQ(refused(409, R"({"message":"Container 62d9 is not running"})").code, ErrorCode::kUnavailable);
   EXPECT_EQ(refused(403, R"({"message":"Pool overlaps with other one on this address space"})").code,
             ErrorCode::kPermissionDenied);
   EXPECT_THAT(
@@ -97,6 +97,7 @@ TEST(DockerContainers, OutputComesInFramesThatMayBeCutOff) {
                            8 + 3 + 8 + 4 + 8 + 3);
   EXPECT_EQ(unframe(frames), "one twocut");
   EXPECT_EQ(unframe(""), "");
+  EXPECT_EQ(unframe("from a terminal\r\n"), "from a terminal\r\n");
 }
 
 TEST(DockerContainers, ANodeHasNoRightsOfItsOwn) {

@@ -1,0 +1,57 @@
+#pragma once
+// Kills, pauses, starts and limits containers that are not ours through the engine, and keeps an agent in the
+// network of each.
+
+#include "controller/env/docker/containers.h"
+#include "controller/env/runtime.h"
+
+#include <string>
+#include <vector>
+
+namespace ordeal::env::docker {
+
+/// `endpoint` with the addresses that the container has.
+[[nodiscard]] Endpoint with_addresses(Endpoint endpoint, const ContainerState& container);
+
+class ContainerRuntime : public NodeRuntime {
+ public:
+  explicit ContainerRuntime(std::string socket) : socket_(std::move(socket)) {}
+
+  /// The next node, n1 first: its container as it is before the run, and the id of its agent's.
+  void add(ContainerState target, std::string agent);
+  /// The engine says that the node's container has ended. False: we did not ask for that, so it is lost.
+  [[nodiscard]] bool explains_end(NodeId node);
+
+  [[nodiscard]] bool carries_out(const FaultSpec& spec) const override;
+  /// Starts only containers that it has ended itself: the others are left to their restart policy.
+  Async<Status> bring(Transport& transport, NodeId node, Condition condition) override;
+  Async<Status> shut_down(Transport& transport, NodeId node) override;
+  Async<Result<ProcessState>> look(Transport& transport, NodeId node) override;
+  Async<Result<Endpoint>> locate(Transport& transport, Endpoint last) override;
+  [[nodiscard]] std::vector<NodeId> take_lost() override { return std::exchange(lost_, {}); }
+  Async<Status> limit_cpu(Transport& transport, NodeId node, std::uint32_t share) override;
+  Async<Result<CpuPeriods>> count_periods(Transport& transport, NodeId node) override;
+
+ private:
+  struct Member {
+    ContainerState target;  ///< before the run
+    std::string agent;
+    std::string joined;          ///< the start of the target whose network the agent is in
+    bool ended = false;          ///< by us, and not started since
+    std::uint32_t ends_due = 0;  ///< that we asked for, and the engine has not told of yet
+  };
+
+  Async<Status> end(Transport& transport, NodeId node, std::string verb);
+  Async<Status> keep_agent(Transport& transport, NodeId node);
+  Async<Result<ContainerState>> state_of(Transport& transport, NodeId node);
+  Async<Status> tell(Transport& transport, std::string container, std::string verb, std::string body);
+  [[nodiscard]] HttpRequest to_engine(std::string method, const std::string& container,
+                                      const std::string& verb) const;
+  [[nodiscard]] Member& member_of(NodeId node) { return members_.at(node.value() - 1); }
+
+  std::string socket_;
+  std::vector<Member> members_;
+  std::vector<NodeId> lost_;
+};
+
+}  // namespace ordeal::env::docker
