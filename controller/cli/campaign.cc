@@ -45,9 +45,10 @@ std::vector<std::string> repeat_command(const CampaignOptions& options, const st
                                       "--seed", std::to_string(options.seed)};
   const std::string place(options.place->name);
   if (!options.attach.empty())
-    command.insert(command.end(), {"--attach", place + ":" + options.attach});
-  else if (options.place != &env::places().front())
+    command.insert(command.end(), {"--attach", place + options.place->separator + options.attach});
+  else if (place != env::places().front().name)
     command.insert(command.end(), {"--env", place});
+  command.insert(command.end(), options.place->flags.begin(), options.place->flags.end());
   return command;
 }
 
@@ -64,7 +65,7 @@ report::RunInfo describe(const CampaignOptions& options, const std::filesystem::
   info.nodes = options.plan.nodes;
   info.plants = options.plan.plants;
   info.versions = report::build_versions();
-  if (options.system && options.attach.empty()) {
+  if (options.system && options.attach.empty() && !options.place->remote) {
     const std::string version = env::version_of(*options.system, options.plan.system);
     if (!version.empty()) info.versions[options.system->name] = version;
   }
@@ -171,6 +172,7 @@ class Campaign {
                                                    .programs = options_.programs});
     }
     cluster_options.nodes = options_.plan.nodes;
+    cluster_options.plan = &options_.plan;
     cluster_options.attach = options_.attach;
     cluster_options.programs = options_.programs;
     cluster_options.preloads = env::strikes_programs(options_.plan);

@@ -4,6 +4,7 @@
 #include "controller/cli/convert_command.h"
 #include "controller/cli/doctor_command.h"
 #include "controller/cli/exit_code.h"
+#include "controller/cli/kubernetes.h"
 #include "controller/cli/list_command.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/run_command.h"
@@ -42,6 +43,7 @@ struct Commands {
   CheckCommandOptions check;
   ConvertCommandOptions convert;
   SimCommandOptions sim;
+  ImageCommandOptions image;
   report::ServeOptions serve;
   std::string store = "store";
   bool clean = false;
@@ -99,6 +101,13 @@ struct Commands {
         [this] { chosen = [this] { return clean ? clean_command() : doctor_command(store); }; });
   }
 
+  void add_image(CLI::App& app) {
+    CLI::App* command =
+        app.add_subcommand("image", "pack Ordeal's programs into an image for Kubernetes, without Docker");
+    add_image_options(*command, image);
+    command->callback([this] { chosen = [this] { return image_command(image); }; });
+  }
+
   void add_serve(CLI::App& app) {
     CLI::App* command = app.add_subcommand("serve", "browse the store");
     serve.store = "store";
@@ -125,6 +134,7 @@ int run_program(int argc, char** argv) {
   commands.add_list(app);
   commands.add_doctor(app);
   commands.add_serve(app);
+  commands.add_image(app);
   try {
     app.parse(argc, argv);
   } catch (const CLI::RequiredError& error) {

@@ -2,6 +2,7 @@
 
 #include "controller/cli/campaign.h"
 #include "controller/cli/exit_code.h"
+#include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/run_table.h"
 #include "controller/env/fd.h"
@@ -57,13 +58,15 @@ Status check_plants(const Plan& plan) {
 
 /// The plan gets the system's number of nodes where nobody says another. kUnsupported: something is not
 /// installed; says how to install it.
-Result<SystemDescription> load_system_of(MadePlan& made, const RunCommandOptions& run) {
+Result<SystemDescription> load_system_of(MadePlan& made, const RunCommandOptions& run, bool remote) {
   const PlanOptions& options = run.plan;
   Result<SystemDescription> system = env::load_system(made.plan);
   if (!system.ok()) return system;
-  // Nodes that run already have what they need.
-  const std::vector<std::string> missing =
-      run.attach.empty() ? env::missing_needs(*system, made.plan.system) : std::vector<std::string>();
+  // Nodes that run already, or from an image, have what they need.
+  const bool from_image = remote || (!system->image.empty() && run.environment != env::places().front().name);
+  const std::vector<std::string> missing = run.attach.empty() && !from_image
+                                               ? env::missing_needs(*system, made.plan.system)
+                                               : std::vector<std::string>();
   if (!missing.empty()) return Error{ErrorCode::kUnsupported, fmt::format("{}", fmt::join(missing, "\n"))};
   if (!options.nodes && (made.given.empty() || !plan_says(made.given, "nodes")))
     made.plan.nodes = system->nodes;
@@ -77,20 +80,25 @@ Result<SystemDescription> load_system_of(MadePlan& made, const RunCommandOptions
 
 /// Where a run is to take place.
 struct Where {
-  const env::Place* place;
+  env::Place place;
   std::string attach;              ///< what runs there already; empty: nothing
   std::vector<std::string> nodes;  ///< of that, in words
 };
 
 /// The plan gets as many nodes as run there.
 Result<Where> find_where(RunCommandOptions& options) {
-  if (options.attach.empty()) return Where{env::find_place(options.environment), "", {}};
-  const auto attachment = env::find_attachment(options.attach);
+  const Result<env::Attachment> attachment = options.attach.empty()
+                                                 ? env::Attachment{env::find_place(options.environment), ""}
+                                                 : env::find_attachment(options.attach);
   if (!attachment.ok()) return attachment.error();
-  const auto nodes = attachment->place->nodes_of(attachment->what);
+  env::Place place = *attachment->place;
+  if (place.configure != nullptr) place.configure(place, options.kubernetes, attachment->what);
+  if (Status fit = check_kubernetes_options(options, place.remote); !fit.ok()) return fit.error();
+  if (options.attach.empty()) return Where{place, "", {}};
+  const auto nodes = place.nodes_of(attachment->what);
   if (!nodes.ok()) return nodes.error();
   options.plan.nodes = static_cast<std::uint32_t>(nodes->size());
-  return Where{attachment->place, attachment->what, *nodes};
+  return Where{place, attachment->what, *nodes};
 }
 
 /// What is to be struck, and with what.
@@ -109,12 +117,8 @@ Status check_place(const MadePlan& made, const RunCommandOptions& run, const env
   const Result<env::FaultSupport> support = where.ask_faults(env::program_folder());
   if (!support.ok()) return support.error();
   if (run.dry_run || !nodes.empty()) print_place(*support, nodes);
-  const auto problem = find_problem_of_place(
-      made.plan, [&](const std::string& fault, const std::string& shape) -> std::optional<std::string> {
-        const Status possible = support->check(fault, shape);
-        return possible.ok() ? std::nullopt : std::optional(possible.error().message);
-      });
-  if (!problem) return {};
+  const auto problem = support->find_problem(made.plan);
+  if (!problem) return where.check_plan ? where.check_plan(made.plan) : Status();
   // What flags brought in has no line.
   const bool from_file = !made.given.empty() && !options.nemesis;
   const std::string place =
@@ -223,7 +227,8 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
   command.add_option("--env", options.environment, where)->check(CLI::IsMember(names));
   std::string attached = "test a cluster that runs already, with --system:";
   for (const env::Place& place : env::attachments())
-    attached += fmt::format(" {}:{}", place.name, place.text);
+    attached += fmt::format(" {}{}{};", place.name, place.separator, place.text);
+  attached.pop_back();
   command.add_option("--attach", options.attach, attached)->check(not_empty());
   command.add_flag("--dry-run", options.dry_run,
                    "say which faults can be had there, check the plan, and start nothing");
@@ -232,6 +237,7 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       ->check(whole_number(1, 10'000));
   command.add_option("--check-seconds", options.check_seconds, "seconds for the checkers of a run")
       ->check(seconds_from(0, true));
+  add_kubernetes_options(command, options.kubernetes);
 }
 
 int run_command(const RunCommandOptions& given) {
@@ -243,7 +249,7 @@ int run_command(const RunCommandOptions& given) {
   if (Status status = check_plants(made->plan); !status.ok()) return refuse_run(status.error());
   std::optional<SystemDescription> system;
   if (!made->plan.system.folder.empty()) {
-    Result<SystemDescription> loaded = load_system_of(*made, options);
+    Result<SystemDescription> loaded = load_system_of(*made, options, where->place.remote);
     if (!loaded.ok()) return refuse_run(loaded.error());
     system = *std::move(loaded);
   }
@@ -251,8 +257,13 @@ int run_command(const RunCommandOptions& given) {
     return refuse_run(
         {ErrorCode::kInvalidArgument,
          "--attach needs --system FOLDER, whose client program speaks to the nodes that run there"});
-  if (Status status = check_place(*made, options, *where->place, where->nodes); !status.ok())
+  if (Status status = check_place(*made, options, where->place, where->nodes); !status.ok())
     return refuse_run(status.error());
+  if (where->place.remote) {
+    const Result<std::optional<int>> code = hand_to_job(options, made->plan, where->attach);
+    if (!code.ok()) return refuse_run(code.error());
+    if (*code) return **code;
+  }
   if (options.dry_run) return kExitValid;
   if (made->plan.sim != SimPlan())
     fmt::print(
@@ -261,7 +272,7 @@ int run_command(const RunCommandOptions& given) {
   campaign.plan = made->plan;
   campaign.plan_given = made->given;
   campaign.system = std::move(system);
-  campaign.place = where->place;
+  campaign.place = &where->place;
   campaign.attach = where->attach;
   campaign.store = options.store;
   // Here, where the path means what it means to the caller: in namespaces of its own a program in a chroot

@@ -2,6 +2,7 @@
 // `ordeal run`: a plan on a cluster of real processes, from the flags to the report.
 
 #include "controller/cli/plan_options.h"
+#include "controller/env/k8s/settings.h"
 
 #include <cstdint>
 #include <string>
@@ -14,6 +15,7 @@ struct RunCommandOptions {
   std::string environment = "local";
   std::string attach;    ///< a cluster that runs already; empty: one is started
   bool dry_run = false;  ///< say what would be done, and start nothing
+  env::k8s::Settings kubernetes;
   std::string store = "store";
   std::uint32_t test_count = 1;
   double check_seconds = 120;

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -56,6 +57,8 @@ struct NodeProcess {
   std::vector<std::string> command;      ///< [0] is a path, or is looked for in PATH
   std::vector<std::string> environment;  ///< NAME=VALUE, added to the place's own
   std::string user = {};                 ///< who runs it; empty: who runs the agent
+  /// Path -> text, to be written before it starts. Only at a site with a remote_folder.
+  std::map<std::string, std::string> files = {};
 };
 
 /// A node that is about to be started.
@@ -66,6 +69,9 @@ struct NodeSite {
   /// Where the agent looks for the process that it kills, stops and starts: the format is that of
   /// `ordeal-node --supervised`. A node without it takes no such faults.
   std::string pid_file;
+  /// Not empty: the node shares no files with this machine. System::folder is copied here, and its logs go to
+  /// standard output.
+  std::string remote_folder = {};
 };
 
 /// What runs on the nodes of a cluster.
@@ -95,6 +101,7 @@ struct ClusterOptions {
   /// Faults of clocks and disks are to come: the system's programs are started with libordeal_shim.so.
   bool preloads = false;
   Duration start_timeout = seconds(20);
+  const Plan* plan = nullptr;  ///< for places that learn only at the start what they can do; valid until then
 };
 
 /// A cluster that a run can be driven against, wherever it is.

@@ -73,6 +73,14 @@ Status FaultSupport::check(std::string_view fault, std::string_view shape) const
       fmt::format("the agents do not know the shape {}, only {}", shape, fmt::join(shapes, ", ")));
 }
 
+std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
+  return find_problem_of_place(
+      plan, [&](const std::string& fault, const std::string& shape) -> std::optional<std::string> {
+        const Status possible = check(fault, shape);
+        return possible.ok() ? std::nullopt : std::optional(possible.error().message);
+      });
+}
+
 Result<FaultSupport> parse_fault_support(std::string_view body) {
   boost::system::error_code error;
   const boost::json::value root = boost::json::parse({body.data(), body.size()}, error);

@@ -3,7 +3,7 @@
 // what is asked of the cluster itself, leadership and membership, needs no agent.
 
 #include "common/result.h"
-#include "controller/run/plan.h"
+#include "controller/run/plan_rules.h"
 
 #include <map>
 #include <string>
@@ -22,6 +22,8 @@ struct FaultSupport {
 
   /// kUnsupported with the reason. `shape` may be empty.
   [[nodiscard]] Status check(std::string_view fault, std::string_view shape) const;
+  /// The first thing of a plan that cannot be done.
+  [[nodiscard]] std::optional<PlanProblem> find_problem(const Plan& plan) const;
 };
 
 /// The body of GET /capabilities, or what `ordeal-agent --capabilities` prints. An agent that lists no faults

@@ -3,6 +3,7 @@
 #include "controller/env/docker/agent_container.h"
 #include "controller/env/docker/attached.h"
 #include "controller/env/docker/cluster.h"
+#include "controller/env/k8s/place.h"
 #include "controller/env/local.h"
 #include "controller/env/namespaces.h"
 
@@ -32,6 +33,8 @@ const std::vector<Place>& places() {
       {"local", "namespaces of this machine", ask_agent_program, run_in_private_namespaces, start_local},
       {"docker", "containers of this machine's Docker engine", docker::ask_agent_container,
        run_in_these_namespaces, docker::DockerCluster::start, docker::clean},
+      {"k8s", "pods of the Kubernetes cluster that kubectl uses", nullptr, run_in_these_namespaces, nullptr,
+       nullptr, nullptr, k8s::configure_place},
   };
   return all;
 }
@@ -44,17 +47,20 @@ const std::vector<Place>& attachments() {
   static const std::vector<Place> all = {
       {"compose", "PROJECT[:SERVICE,...] of Docker compose", docker::ask_attached_faults,
        run_in_these_namespaces, docker::AttachedCluster::start, docker::clean, docker::name_targets},
+      {"statefulset", "NAME[:CONTAINER] of Kubernetes", nullptr, run_in_these_namespaces, nullptr, nullptr,
+       nullptr, k8s::configure_place, '/'},
   };
   return all;
 }
 
 Result<Attachment> find_attachment(std::string_view text) {
-  const std::size_t colon = std::min(text.find(':'), text.size());
+  const std::size_t colon = std::min(text.find_first_of(":/"), text.size());
   const Place* place = find_in(attachments(), text.substr(0, colon));
   if (place != nullptr && colon + 1 < text.size())
     return Attachment{place, std::string(text.substr(colon + 1))};
   std::string known;
-  for (const Place& other : attachments()) known += fmt::format(" {}:{}", other.name, other.text);
+  for (const Place& other : attachments())
+    known += fmt::format("{} {}{}{}", known.empty() ? "" : ", or", other.name, other.separator, other.text);
   return Error{ErrorCode::kInvalidArgument, fmt::format("--attach {}: write{}", text, known)};
 }
 

@@ -69,6 +69,19 @@ std::optional<ReplicaEnd> find_replica_end(NodeId node, const std::string& pid_f
        true}};
 }
 
+std::optional<NodeDeath> replica_end_in_line(NodeId node, const std::string& line, const std::string& log) {
+  constexpr std::string_view kEnded = " ended with ";
+  const std::size_t at = line.find(kEnded);
+  if (at == std::string::npos || at == 0) return std::nullopt;
+  const std::string before_pid = line.substr(0, line.find_last_not_of("0123456789", at - 1) + 1);
+  if (before_pid != "ordeal-supervisor: replica " && !before_pid.ends_with("Z info replica "))
+    return std::nullopt;
+  const std::string how = line.substr(at + kEnded.size());
+  if (how == "signal 9") return NodeDeath{node, "signal 9 (SIGKILL)", "", true};
+  const bool outside = is_from_outside(how);
+  return NodeDeath{node, with_name(how), outside ? "" : last_complaint(log), outside};
+}
+
 std::uint64_t count_memory_kills() {
   std::ifstream stream("/proc/vmstat");
   std::string name;

@@ -22,6 +22,10 @@ struct ReplicaEnd {
                                                          const std::string& log, std::uint64_t memory_kills,
                                                          std::uint64_t told = 0);
 
+/// The same from a line of the supervisor's log; nothing when it tells of no end.
+[[nodiscard]] std::optional<NodeDeath> replica_end_in_line(NodeId node, const std::string& line,
+                                                           const std::string& log);
+
 /// Processes that the kernel has killed for want of memory since the machine started; 0 when it does not say.
 [[nodiscard]] std::uint64_t count_memory_kills();
 

@@ -143,6 +143,7 @@ BrowseResponse Browser::route(const BrowseRequest& request, WallTime now) const 
   if (parts->empty()) return list(target.substr(std::min(mark + 1, target.size())), now);
   const std::string& first = parts->front();
   if (first == "runs" && parts->size() >= 3) return run(*parts, path.back() == '/', now);
+  if (first == "files" && (parts->size() == 1 || parts->size() > 3)) return download(*parts, now);
   if (parts->size() > 1) return failure(404, "there is no such page");
   if (first == "latest") return latest(now);
   if (first == "metrics") return metrics(now);
@@ -192,6 +193,28 @@ BrowseResponse Browser::file(const std::filesystem::path& run, const std::vector
                                     : response(200, content_type(parts.back()), kFilePolicy, "");
   result.file = std::move(opened);
   return result;
+}
+
+/// For programs that copy the store: /files lists every file, oldest run first, and gives each below it as
+/// mere bytes, since the proxy of Kubernetes rewrites what is served as HTML.
+BrowseResponse Browser::download(const std::vector<std::string>& parts, WallTime now) const {
+  if (parts.size() > 1) {
+    BrowseResponse found = run(parts, false, now);
+    if (found.file == nullptr) return found;
+    BrowseResponse bytes = response(200, "application/octet-stream", kFilePolicy, "");
+    bytes.file = std::move(found.file);
+    return bytes;
+  }
+  const Result<std::vector<RunEntry>> runs = store_.list(now);
+  if (!runs.ok()) return text_response(500, runs.error().message + "\n");
+  std::string lines;
+  for (auto entry = runs->rbegin(); entry != runs->rend(); ++entry) {
+    for (const RunFile& listed : list_files(store_.path_of(*entry))) {
+      const std::string path = percent_encode(entry->id + "/" + listed.path);
+      if (split_path("/" + path)) lines += path + "\n";
+    }
+  }
+  return text_response(200, lines);
 }
 
 BrowseResponse Browser::metrics(WallTime now) const {

@@ -63,6 +63,7 @@ class Browser {
                                    WallTime now) const;
   [[nodiscard]] BrowseResponse file(const std::filesystem::path& run,
                                     const std::vector<std::string>& parts) const;
+  [[nodiscard]] BrowseResponse download(const std::vector<std::string>& parts, WallTime now) const;
   [[nodiscard]] BrowseResponse metrics(WallTime now) const;
 
   Store store_;

@@ -53,14 +53,14 @@ Value steps_at(const std::vector<SystemStep>& steps, NodeId node, const Words& w
   return list;
 }
 
-/// What node/supervisor/task.h reads.
+/// What node/supervisor/task.h reads. `logs` is a folder; empty: all goes to standard output.
 Value task_of(const SystemDescription& system, const Words& words, NodeId node, const std::string& logs) {
   Value::Map task;
   task["user"] = system.user;
   task["folder"] = words.find("data")->second;
   task["stop"] = system.stop;
   task["started_note"] = words.find("data")->second + ".started";
-  task["steps_log"] = logs + "/steps.log";
+  task["steps_log"] = logs.empty() ? "" : logs + "/steps.log";
   Value::List environment;
   for (const auto& [name, value] : system.environment)
     environment.emplace_back(name + "=" + fill_in(value, words));
@@ -75,7 +75,7 @@ Value task_of(const SystemDescription& system, const Words& words, NodeId node, 
   for (const SystemProcess& process : system.processes) {
     processes.emplace_back(Value::Map{{"name", process.name},
                                       {"command", list_of(fill_in(process.command, words))},
-                                      {"log", logs + "/" + process.name + ".log"}});
+                                      {"log", logs.empty() ? "" : logs + "/" + process.name + ".log"}});
   }
   task["processes"] = std::move(processes);
   return task;
@@ -143,14 +143,21 @@ System foreign_system(const SystemDescription& system, const SystemPlan& plan, c
     started.programs.push_back(fill_in(process.command, chosen).front());
   started.processes = [system, plan, places](const NodeSite& site) {
     const std::string data = data_of(site.data);
-    const std::vector<NodeWords> nodes = words_of(site.all, data, places.folder);
+    const bool remote = !site.remote_folder.empty();
+    std::vector<NodeWords> nodes = words_of(site.all, data, remote ? site.remote_folder : places.folder);
+    nodes[site.self.node.value() - 1].ip = site.self.host();
     const Words words = words_at(system, nodes, site.self.node.value() - 1, chosen_of(plan));
-    const std::string logs = places.logs + "/" + node_name(site.self.node);
-    std::error_code ignored;  // the supervisor says what it cannot write
-    fs::create_directories(logs, ignored);
+    const std::string logs = remote ? "" : places.logs + "/" + node_name(site.self.node);
     const std::string task = site.data + "/task.json";
-    std::ofstream(task) << print_json(task_of(system, words, site.self.node, logs)) << "\n";
+    const std::string text = print_json(task_of(system, words, site.self.node, logs)) + "\n";
     NodeProcess supervisor;
+    if (remote) {
+      supervisor.files[task] = text;
+    } else {
+      std::error_code ignored;  // the supervisor says what it cannot write
+      fs::create_directories(logs, ignored);
+      std::ofstream(task) << text;
+    }
     supervisor.name = "node";
     supervisor.command = {places.programs + "/ordeal-supervisor", "--task", task, "--pid-file",
                           site.pid_file};

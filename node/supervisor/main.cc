@@ -1,5 +1,6 @@
 // ordeal-supervisor: runs one node of any system. Static, so that it works in an image that has no shell.
 
+#include "node/supervisor/orders.h"
 #include "node/supervisor/run_task.h"
 #include "node/supervisor/supervise.h"
 
@@ -17,7 +18,8 @@ constexpr const char* kUsage =
     "Usage: ordeal-supervisor --task FILE --pid-file FILE\n"
     "Runs the processes that the task names, and starts them again at SIGUSR1 when they are gone. `ordeal "
     "run`\n"
-    "writes the task; SIGTERM stops all.\n";
+    "writes the task; SIGTERM stops all.\n"
+    "With --orders FILE alone it becomes the command that `ordeal run` has written for a pod.\n";
 
 void run(const std::string& file) {
   std::ifstream stream(file);
@@ -38,6 +40,11 @@ void run(const std::string& file) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (argc == 3 && std::string(argv[1]) == "--orders") {
+    std::fprintf(stderr, "ordeal-supervisor: %s: %s\n", argv[2],
+                 ordeal::supervisor::follow_orders(argv[2]).c_str());
+    return kBadArguments;
+  }
   std::string task;
   std::string pid_file;
   for (int i = 1; i < argc; ++i) {

@@ -91,6 +91,7 @@ class Supervisor {
     end_children();
     const std::string how = WIFSIGNALED(status) ? "signal " + std::to_string(WTERMSIG(status))
                                                 : "exit code " + std::to_string(WEXITSTATUS(status));
+    // A controller that cannot read the pid file reads this line.
     supervision_.log("replica " + std::to_string(note_.replica) + " ended with " + how);
     note_.replica = 0;
     if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) {

@@ -1,5 +1,7 @@
 #include "node/supervisor/task.h"
 
+#include "node/supervisor/orders.h"
+
 // The whole library here, so that the program stays static and runs where nothing is installed.
 #include <signal.h>
 
@@ -65,6 +67,22 @@ ReadTask read_task(const std::string& text) {
     return read;
   } catch (const std::exception& error) {
     return {{}, error.what()};
+  }
+}
+
+std::string read_orders(const std::string& text, Orders& orders) {
+  try {
+    const json::object object = json::parse(text).as_object();
+    orders.command = texts_of(object.at("command"));
+    orders.environment = texts_of(object.at("environment"));
+    orders.folders = texts_of(object.at("folders"));
+    orders.wait_for = text_of(object, "wait_for");
+    each(object, "copies", [&](const json::value& item) {
+      orders.copies.emplace_back(text_of(item.as_object(), "from"), text_of(item.as_object(), "to"));
+    });
+    return orders.command.empty() ? "it names no command" : "";
+  } catch (const std::exception& error) {
+    return error.what();
   }
 }
 

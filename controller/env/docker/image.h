@@ -26,6 +26,9 @@ struct ImageContent {
 /// is not on this machine.
 [[nodiscard]] Result<std::string> provide_image(const Engine& engine, const ImageContent& content);
 
+/// The same files as a tar archive, and `ordeal` with the plans and systems that come with it.
+[[nodiscard]] Result<std::string> pack_root(const ImageContent& content);
+
 /// Paths out of what `ldd` prints, the loader among them. kNotFound: a library is missing.
 [[nodiscard]] Result<std::vector<std::string>> libraries_in(std::string_view ldd_output);
 

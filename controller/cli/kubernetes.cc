@@ -1,0 +1,193 @@
+#include "controller/cli/kubernetes.h"
+
+#include "controller/cli/exit_code.h"
+#include "controller/cli/numbers.h"
+#include "controller/env/k8s/image.h"
+#include "controller/env/k8s/job.h"
+#include "controller/env/k8s/place.h"
+#include "controller/env/namespaces.h"
+#include "controller/env/process.h"
+#include "controller/report/browse.h"
+#include "controller/report/files.h"
+#include "controller/systems/system_folder.h"
+
+#include <fmt/format.h>
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <fstream>
+
+namespace ordeal::cli {
+namespace {
+
+/// The plan as the flags have made it, the system's folder, and the flags that are not the plan's.
+Result<env::k8s::Orders> job_orders(const RunCommandOptions& options, Plan plan) {
+  const env::k8s::Settings& settings = options.kubernetes;
+  env::k8s::Orders orders{{"run", "--plan=/data/plan.yaml", fmt::format("--store={}", env::k8s::kJobStore),
+                           options.attach.empty() ? "--env=k8s" : "--attach=" + options.attach,
+                           fmt::format("--test-count={}", options.test_count),
+                           fmt::format("--check-seconds={}", options.check_seconds)}};
+  for (const auto& [flag, value] : {std::pair("--namespace=", settings.name_space),
+                                    {"--image=", settings.image},
+                                    {"--client-image=", settings.client_image},
+                                    {"--storage-class=", settings.storage_class},
+                                    {"--statefulset=", settings.stateful_set}}) {
+    if (!value.empty()) orders.command.push_back(flag + value);
+  }
+  std::error_code error;
+  std::filesystem::create_directories(options.store, error);
+  if (error) return report::path_error("make the directory", options.store, error.value());
+  if (!plan.system.folder.empty()) {
+    // By way of the store, so that a store in the system's folder is left out.
+    const std::string copy = std::filesystem::absolute(options.store) / fmt::format(".system-{}", ::getpid());
+    Status added = env::copy_system_folder(plan.system.folder, copy);
+    plan.system.folder = "/data/system";
+    if (added.ok()) added = env::k8s::add_folder(orders, copy, plan.system.folder);
+    std::filesystem::remove_all(copy, error);
+    if (!added.ok()) return added.error();
+  }
+  orders.files["/data/plan.yaml"] = print_plan(plan);
+  return orders;
+}
+
+Status keep_job_file(const std::filesystem::path& store, const std::string& path,
+                     const std::string& content) {
+  const auto parts = report::split_path("/" + path);
+  if (!parts || parts->size() < 3)
+    return Error{ErrorCode::kInternal, "the Job's store lists a file outside of any run"};
+  std::filesystem::path file = store;
+  for (const std::string& part : *parts) file /= part;
+  std::error_code ignored;  // writing the file says why
+  std::filesystem::create_directories(file.parent_path(), ignored);
+  Status kept = report::replace_file(file, content, report::Durable::kNo);
+  if (!kept.ok() || parts->back() != report::file_names::kRunInfo) return kept;
+  const std::filesystem::path name = (*parts)[0];
+  kept = report::replace_link(store / name / report::file_names::kLatest, (*parts)[1]);
+  return kept.ok() ? report::replace_link(store / report::file_names::kLatest, name / (*parts)[1]) : kept;
+}
+
+int run_as_job(const RunCommandOptions& options, const Plan& plan, env::k8s::Orders orders) {
+  const double each = plan.time_limit.seconds() + options.check_seconds + 900;
+  const Duration limit = seconds(static_cast<std::int64_t>(std::min(each * options.test_count + 3600, 1e9)));
+  const auto show = [&](std::string line) {
+    const std::string_view there = env::k8s::kJobStore;
+    if (const std::size_t at = line.find(there); at != std::string::npos)
+      line.replace(at, there.size(), options.store);
+    fmt::print("{}\n", line);
+    std::fflush(stdout);
+  };
+  const auto keep = [&](const std::string& path, const std::string& content) {
+    return keep_job_file(options.store, path, content);
+  };
+  const Result<int> code =
+      env::k8s::run_job({options.kubernetes, !options.attach.empty(), std::move(orders), limit, show, keep});
+  if (!code.ok()) {
+    fmt::print(stderr, "ordeal run: {}\n", code.error().message);
+    if (env::interrupts() > 0) return kExitUnknown;
+    return code.error().code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
+  }
+  if (*code <= kExitUnknown || *code >= kExitArguments) return *code;
+  fmt::print(stderr, "ordeal run: the controller in the Job ended with exit code {}\n", *code);
+  return kExitInternal;
+}
+
+Status write_image(const ImageCommandOptions& options) {
+  const std::string& tag = options.tag;
+  const std::size_t last = tag.find_last_of(":/");
+  const auto fits = [](unsigned char c) {
+    return std::isalnum(c) != 0 ||
+           std::string_view("._-:/").find(static_cast<char>(c)) != std::string_view::npos;
+  };
+  if (last == std::string::npos || last == 0 || tag[last] != ':' || last + 1 == tag.size() ||
+      !std::all_of(tag.begin(), tag.end(), fits))
+    return invalid_argument(fmt::format("--tag {}: write [REGISTRY/]NAME:VERSION", tag));
+  const auto archive = env::k8s::make_image_archive(tag, {env::program_folder(), options.with, options.user});
+  if (!archive.ok()) return archive.error();
+  if (!(std::ofstream(options.output, std::ios::binary) << *archive << std::flush))
+    return report::path_error("write", options.output, errno);
+  fmt::print(stderr, "{} is in {} ({} MB)\n", tag, options.output, archive->size() / 1'000'000);
+  return {};
+}
+
+}  // namespace
+
+void add_kubernetes_options(CLI::App& command, env::k8s::Settings& settings) {
+  const auto add = [&](const char* flag, std::string& value, const char* text) {
+    return command.add_option(flag, value, text)->check(not_empty())->group("Kubernetes");
+  };
+  add("--image", settings.image, "image with Ordeal's programs; see `ordeal image`");
+  add("--namespace", settings.name_space, "default: that of the context");
+  add("--context", settings.context, "of the kubeconfig; default: the current one");
+  add("--storage-class", settings.storage_class, "of the nodes' volumes; none: data stay in the pod");
+  add("--statefulset", settings.stateful_set, "use this one, applied from k8s/, instead of making one")
+      ->excludes("--storage-class");
+  add("--controller", settings.controller,
+      "where it runs; auto: as a Job if pods cannot be reached from here")
+      ->check(CLI::IsMember({"auto", "here", "job"}));
+  add("--client-image", settings.client_image, "image in which a Job can run the system's client program");
+}
+
+Status check_kubernetes_options(const RunCommandOptions& options, bool on_kubernetes) {
+  const env::k8s::Settings& settings = options.kubernetes;
+  if (!on_kubernetes && settings != env::k8s::Settings())
+    return invalid_argument(
+        "--image, --namespace and the other flags for Kubernetes need --env k8s or --attach "
+        "statefulset/NAME");
+  if (!options.attach.empty() && !(settings.storage_class + settings.stateful_set).empty())
+    return invalid_argument(
+        "--storage-class and --statefulset are for nodes that the run starts, not for --attach");
+  return {};
+}
+
+Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const Plan& plan,
+                                       const std::string& attach) {
+  const std::optional<int> ours;
+  const env::k8s::Settings& settings = options.kubernetes;
+  if (options.dry_run && attach.empty() && settings.controller == "auto") return ours;  // to know takes a pod
+  const Result<bool> needed = env::k8s::needs_job(settings, attach);
+  if (!needed.ok()) return needed.error();
+  if (!*needed) return ours;
+  if (settings.controller == "auto")
+    fmt::print("pods cannot be reached from here, so the controller has to run as a Job\n");
+  std::fflush(stdout);
+  if (!plan.system.folder.empty() && settings.client_image.empty())
+    return invalid_argument(
+        "--client-image is missing: an image in which the Job can run the system's client program, such as "
+        "python:3-slim");
+  if (Status allowed = env::k8s::check_job_rights(settings); !allowed.ok()) return allowed.error();
+  if (options.dry_run) return ours;
+  auto orders = job_orders(options, plan);
+  if (!orders.ok()) return orders.error();
+  const Result<int> code =
+      env::run_in_these_namespaces([&] { return run_as_job(options, plan, *std::move(orders)); });
+  if (!code.ok()) return code.error();
+  return std::optional(*code);
+}
+
+void add_image_options(CLI::App& command, ImageCommandOptions& options) {
+  command.add_option("--tag", options.tag, "its name")->capture_default_str();
+  command.add_option("--output", options.output, "file to write")->check(not_empty())->capture_default_str();
+  command.add_option("--with", options.with,
+                     "a program of this machine to pack too, with its libraries: etcd");
+  command.add_option("--user", options.user, "a user of this machine whom those programs need");
+  command
+      .add_option("--copy-to", options.copy_to,
+                  "instead, copy the programs to this folder, as an init container does")
+      ->check(CLI::ExistingDirectory);
+  command.footer(
+      "Bring it to the cluster with `docker load` and `docker push`, `skopeo copy docker-archive:FILE ...` "
+      "or `kind load image-archive FILE`.");
+}
+
+int image_command(const ImageCommandOptions& options) {
+  const Status done =
+      options.copy_to.empty() ? write_image(options) : env::k8s::copy_programs(options.copy_to);
+  if (done.ok()) return kExitValid;
+  fmt::print(stderr, "ordeal image: {}\n", done.error().message);
+  return done.error().code == ErrorCode::kInternal ? kExitInternal : kExitArguments;
+}
+
+}  // namespace ordeal::cli

@@ -1,0 +1,215 @@
+#include "controller/env/k8s/access.h"
+
+#include "common/byte_text.h"
+#include "controller/env/fd.h"
+#include "controller/env/k8s/json.h"
+#include "controller/env/process.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <yaml-cpp/yaml.h>
+
+#include <sys/mman.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <sstream>
+#include <tuple>
+
+namespace ordeal::env::k8s {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// A cluster, user or context of a kubeconfig.
+struct ConfigEntry {
+  YAML::Node fields;
+  fs::path folder;  ///< of its file, where its relative paths begin
+
+  [[nodiscard]] std::string text(const std::string& name) const {
+    const YAML::Node field = fields[name];
+    return field && field.IsScalar() ? field.Scalar() : std::string();
+  }
+  [[nodiscard]] Result<std::string> pem(const std::string& name) const {
+    const auto bytes = decode_base64(text(name + "-data"));
+    if (!bytes) return invalid_argument(fmt::format("{}-data of the kubeconfig is not base64", name));
+    if (!bytes->empty() || text(name).empty()) return std::string(*bytes);
+    return read_bytes(folder / text(name));
+  }
+};
+using ConfigEntries = std::map<std::string, ConfigEntry>;  ///< by "cluster NAME" and the like
+
+std::string variable(const char* name) {
+  const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets it
+  return value == nullptr ? "" : value;
+}
+
+void read_plugin(const ConfigEntry& user, Access& access) {
+  if (!user.fields["exec"] || !user.fields["exec"].IsMap()) return;
+  const ConfigEntry exec{user.fields["exec"], user.folder};
+  const std::string command = exec.text("command");
+  access.plugin = {command.find('/') == std::string::npos ? command : (user.folder / command).string()};
+  for (const auto& word : exec.fields["args"]) access.plugin.push_back(word.Scalar());
+  for (const auto& pair : exec.fields["env"])
+    access.plugin_environment.push_back(pair["name"].Scalar() + "=" + pair["value"].Scalar());
+  access.plugin_environment.push_back(fmt::format(
+      R"(KUBERNETES_EXEC_INFO={{"apiVersion":{},"kind":"ExecCredential","spec":{{"interactive":false}}}})",
+      json::serialize(json::value(exec.text("apiVersion")))));
+}
+
+Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& context) {
+  for (const std::string kind : {"cluster", "user"}) {
+    if (!entries.contains(kind + " " + context.text(kind)))
+      return invalid_argument(
+          fmt::format("the kubeconfig has no {} '{}', which its context names", kind, context.text(kind)));
+  }
+  const ConfigEntry& cluster = entries.at("cluster " + context.text("cluster"));
+  const ConfigEntry& user = entries.at("user " + context.text("user"));
+  // To pass over one of these would mean acting as somebody else than kubectl does, or on another server.
+  for (const char* field : {"as", "auth-provider", "username", "tls-server-name"}) {
+    if (user.fields[field] || cluster.fields[field])
+      return invalid_argument(
+          fmt::format("`{}` of the kubeconfig is not supported: use a context with a certificate, a token or "
+                      "an exec plugin",
+                      field));
+  }
+  Access access;
+  access.server = cluster.text("server");
+  while (access.server.ends_with('/')) access.server.pop_back();
+  if (!access.server.starts_with("https://") && !access.server.starts_with("http://"))
+    return invalid_argument(
+        fmt::format("server '{}' of the kubeconfig: write https://HOST:PORT", access.server));
+  access.proxy = cluster.text("proxy-url");
+  access.insecure = cluster.text("insecure-skip-tls-verify") == "true";
+  if (!context.text("namespace").empty()) access.name_space = context.text("namespace");
+  for (const auto& [entry, name, into] : {std::tuple(&cluster, "certificate-authority", &access.authority),
+                                          std::tuple(&user, "client-certificate", &access.certificate),
+                                          std::tuple(&user, "client-key", &access.key)}) {
+    auto pem = entry->pem(name);
+    if (!pem.ok()) return pem.error();
+    *into = *std::move(pem);
+  }
+  access.token = user.text("token");
+  if (!user.text("tokenFile").empty()) access.token_file = user.folder / user.text("tokenFile");
+  read_plugin(user, access);
+  return access;
+}
+
+Result<Access> read_service_account() {
+  const std::string folder = "/var/run/secrets/kubernetes.io/serviceaccount/";
+  const std::string host = variable("KUBERNETES_SERVICE_HOST");
+  const auto authority = read_bytes(folder + "ca.crt");
+  if (!authority.ok()) return authority.error();
+  Access access;
+  access.server = fmt::format("https://{}:{}", host.find(':') == std::string::npos ? host : "[" + host + "]",
+                              variable("KUBERNETES_SERVICE_PORT"));
+  access.in_pod = true;
+  access.authority = *authority;
+  access.token_file = folder + "token";
+  if (const auto own = read_bytes(folder + "namespace"); own.ok()) access.name_space = *own;
+  return access;
+}
+
+Status run_plugin(Access& access) {
+  const Fd output(::memfd_create("credentials", MFD_CLOEXEC));
+  const Fd errors(::memfd_create("errors", MFD_CLOEXEC));
+  const auto path = [](const Fd& file) { return fmt::format("/proc/self/fd/{}", file.get()); };
+  auto process = Process::start({.name = "the kubeconfig's credential plugin",
+                                 .command = access.plugin,
+                                 .environment = access.plugin_environment,
+                                 .log = path(errors),
+                                 .output = output.get()});
+  if (!process.ok()) return process.error();
+  process->wait(seconds(60));
+  const auto said = read_bytes(path(output));
+  if (!said.ok()) return said.error();
+  const json::value credential = read_json(*said);
+  access.token = text_at(credential, "/status/token");
+  if (const std::string key = text_at(credential, "/status/clientKeyData"); !key.empty()) {
+    access.key = key;
+    access.certificate = text_at(credential, "/status/clientCertificateData");
+  } else if (access.token.empty()) {
+    return Error{ErrorCode::kPermissionDenied,
+                 fmt::format("{} gave no credentials; log in, so that `kubectl get pods` works. It said:\n{}",
+                             access.plugin[0], tail(path(errors)))};
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<Access> read_kubeconfig(const std::vector<std::string>& files, std::string context) {
+  try {
+    ConfigEntries entries;
+    for (const std::string& file : files) {
+      const auto text = read_bytes(file);
+      if (!text.ok()) return text.error();
+      const ConfigEntry root{YAML::Load(*text), fs::absolute(file).parent_path()};
+      if (context.empty()) context = root.text("current-context");
+      for (const std::string kind : {"cluster", "user", "context"}) {
+        for (const auto& entry : root.fields[kind + "s"])
+          entries.emplace(kind + " " + entry["name"].Scalar(), ConfigEntry{entry[kind], root.folder});
+      }
+    }
+    const auto chosen = entries.find("context " + context);
+    if (chosen != entries.end()) return access_of(entries, chosen->second);
+    return invalid_argument(
+        fmt::format("{} has no context '{}': give --context one of `kubectl config get-contexts`",
+                    fmt::join(files, ":"), context));
+  } catch (const YAML::Exception& error) {
+    return invalid_argument(fmt::format("{} is no kubeconfig: {}", fmt::join(files, ":"), error.what()));
+  }
+}
+
+Result<Access> find_access(const Settings& settings) {
+  const std::string named = variable("KUBECONFIG");
+  std::istringstream paths(named.empty() ? variable("HOME") + "/.kube/config" : named);
+  std::vector<std::string> files;
+  for (std::string path; std::getline(paths, path, ':');) {
+    if (std::error_code error; fs::exists(path, error)) files.push_back(path);
+  }
+  // Who names a cluster that cannot be found must not get the one that this pod happens to be in.
+  const bool chosen = !named.empty() || !settings.context.empty();
+  if (files.empty() && (chosen || variable("KUBERNETES_SERVICE_HOST").empty()))
+    return invalid_argument(
+        fmt::format("there is no kubeconfig at {}: set KUBECONFIG to that of your cluster", paths.str()));
+  auto access = files.empty() ? read_service_account() : read_kubeconfig(files, settings.context);
+  if (!access.ok()) return access;
+  if (!settings.name_space.empty()) access->name_space = settings.name_space;
+  if (Status good = check_name("--namespace", access->name_space); !good.ok()) return good.error();
+  if (Status fresh = refresh_credentials(*access); !fresh.ok()) return fresh.error();
+  return access;
+}
+
+Status refresh_credentials(Access& access) {
+  if (!access.plugin.empty()) return run_plugin(access);
+  if (access.token_file.empty()) return {};
+  const auto token = read_bytes(access.token_file);
+  if (!token.ok()) return token.error();
+  access.token = token->substr(0, token->find_first_of("\r\n"));
+  return {};
+}
+
+Status check_name(std::string_view what, std::string_view name) {
+  constexpr std::size_t kSizeMax = 63;
+  if (!name.empty() && name.size() <= kSizeMax && name.front() != '-' && name.back() != '-' &&
+      name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string_view::npos)
+    return {};
+  return invalid_argument(
+      fmt::format("{}: '{}' is no name in Kubernetes, which has 1 to {} of a-z, 0-9 and inner dashes", what,
+                  printable(name), kSizeMax));
+}
+
+Result<std::string> read_bytes(const std::string& file) {
+  const std::ifstream stream(file, std::ios::binary);
+  if (!stream) return invalid_argument(fmt::format("cannot read {}: {}", file, std::strerror(errno)));
+  std::ostringstream bytes;
+  bytes << stream.rdbuf();
+  return bytes.str();
+}
+
+}  // namespace ordeal::env::k8s

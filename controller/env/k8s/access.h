@@ -1,0 +1,42 @@
+#pragma once
+// Where the API server is and who we are to it: from the kubeconfig, or in a pod from its service account.
+
+#include "common/result.h"
+#include "controller/env/k8s/settings.h"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ordeal::env::k8s {
+
+struct Access {
+  std::string server;  ///< "https://10.0.0.1:6443"
+  std::string proxy;   ///< empty: as the environment says
+  std::string name_space = "default";
+  bool in_pod = false;
+  bool insecure = false;
+  // In PEM; each may be empty.
+  std::string authority;
+  std::string certificate;
+  std::string key;
+  std::string token;
+  // Where fresh credentials come from; each may be empty.
+  std::string token_file;
+  std::vector<std::string> plugin;
+  std::vector<std::string> plugin_environment;
+};
+
+/// From KUBECONFIG, else ~/.kube/config, else the pod's service account. kInvalidArgument says what to mend.
+[[nodiscard]] Result<Access> find_access(const Settings& settings);
+/// From these files, of which the first that has a name decides what it means, as for kubectl.
+[[nodiscard]] Result<Access> read_kubeconfig(const std::vector<std::string>& files, std::string context);
+/// Reads the token file, or runs the credential plugin, again. Tokens last an hour or less; campaigns longer.
+[[nodiscard]] Status refresh_credentials(Access& access);
+
+/// kInvalidArgument unless it can be the name of an object. Names become parts of URLs. `what`: the flag.
+[[nodiscard]] Status check_name(std::string_view what, std::string_view name);
+/// kInvalidArgument: it cannot be read.
+[[nodiscard]] Result<std::string> read_bytes(const std::string& file);
+
+}  // namespace ordeal::env::k8s

@@ -1,0 +1,81 @@
+#pragma once
+// The API server, over libcurl. Before and after a run questions wait for their answers (Api::ask). While the
+// load runs nothing may wait: a Request then goes on whenever it is looked at.
+
+#include "common/result.h"
+#include "common/time.h"
+#include "controller/env/k8s/access.h"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ordeal::env::k8s {
+
+struct Question {
+  std::string method;
+  std::string path;
+  std::string body = {};  ///< JSON; of a PATCH a list is a JSON patch, an object a strategic merge patch
+  bool stream = false;    ///< the answer comes line by line, for any time
+};
+
+/// Its connections must not be used on both sides of a fork: a child makes its own from access().
+class Api {
+ public:
+  explicit Api(Access access);
+  Api(const Api&) = delete;
+  Api& operator=(const Api&) = delete;
+  ~Api();
+
+  /// The body of the answer. kPermissionDenied: 401, 403; kNotFound: 404, 410; kUnavailable: 409, 429;
+  /// kInvalidArgument: 400, 413, 422; kInternal: others, or no answer. With the server's own words.
+  [[nodiscard]] Result<std::string> ask(Question question);
+  /// Deletes an object with all that it owns. One that is gone already is fine.
+  [[nodiscard]] Status remove(std::string_view resource);
+  /// Returns when something has come for some request, or after a twentieth of a second.
+  void wait();
+
+  /// Of "pods", "statefulsets/etcd" and the like, in our namespace.
+  [[nodiscard]] std::string path(std::string_view resource) const;
+  [[nodiscard]] const Access& access() const { return access_; }
+
+ private:
+  friend class Request;
+
+  Access access_;
+  void* multi_;  ///< CURLM
+};
+
+/// The API group of "statefulsets/scale" and the like; empty: the core.
+[[nodiscard]] std::string_view group_of(std::string_view resource);
+
+/// A question under way. It is asked again after 429, when the server says, and once after 401 with fresh
+/// credentials: in both cases the server has done nothing.
+class Request {
+ public:
+  /// `api` must outlive this.
+  Request(Api& api, Question question);
+  Request(const Request&) = delete;
+  Request& operator=(const Request&) = delete;
+  ~Request();
+
+  /// Goes on as far as it can without waiting. The result, as of Api::ask, once there is one.
+  [[nodiscard]] std::optional<Result<std::string>> poll();
+  /// Of a stream: the whole lines that poll() has brought since the last call.
+  [[nodiscard]] std::vector<std::string> take_lines();
+
+ private:
+  struct Transfer;
+  [[nodiscard]] bool plan_retry();
+
+  Api& api_;
+  Question question_;
+  std::unique_ptr<Transfer> transfer_;  ///< null between two tries
+  MonotonicTime next_try_;
+  int throttled_ = 0;
+  bool refreshed_ = false;
+};
+
+}  // namespace ordeal::env::k8s

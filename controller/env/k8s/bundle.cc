@@ -1,0 +1,59 @@
+#include "controller/env/k8s/bundle.h"
+
+#include "common/byte_text.h"
+#include "controller/env/k8s/access.h"
+#include "controller/env/k8s/json.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+namespace ordeal::env::k8s {
+
+Status add_folder(Orders& orders, const std::string& from, const std::string& to) {
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator it(from, error), end; !error && it != end;
+       it.increment(error)) {
+    if (std::error_code dangling; !it->is_regular_file(dangling)) continue;
+    auto content = read_bytes(it->path());
+    if (!content.ok()) return content.error();
+    orders.files[to / it->path().lexically_relative(from)] = *std::move(content);
+  }
+  if (error) return invalid_argument(fmt::format("cannot read {}: {}", from, error.message()));
+  return {};
+}
+
+void Bundle::add_orders(const std::string& key, const Orders& orders) {
+  json::array copies;
+  for (const auto& file : orders.files) {
+    auto same = std::find_if(entries_.begin(), entries_.end(),
+                             [&](const auto& entry) { return entry.second == file.second; });
+    if (same == entries_.end())
+      same = entries_.emplace(fmt::format("file-{}", entries_.size()), file.second).first;
+    copies.push_back(
+        json::object{{"from", fmt::format("{}/{}", kBundleFolder, same->first)}, {"to", file.first}});
+  }
+  add(key, json::serialize(json::object{{"command", json::value_from(orders.command)},
+                                        {"environment", json::value_from(orders.environment)},
+                                        {"folders", json::value_from(orders.folders)},
+                                        {"copies", copies},
+                                        {"wait_for", orders.wait_for}}));
+}
+
+Result<std::string> Bundle::data() const {
+  constexpr std::size_t kKiB = 1024;
+  json::object encoded;
+  std::size_t size = 0;
+  for (const auto& [key, content] : entries_) {
+    encoded[key] = to_base64(content);
+    size += content.size();
+  }
+  if (size <= kKiB * kKiB) return json::serialize(encoded);
+  return invalid_argument(
+      fmt::format("the system's folder and the nodes' commands are {} KiB, and a Secret takes {} to the "
+                  "pods: put large files into the image",
+                  size / kKiB, kKiB));
+}
+
+}  // namespace ordeal::env::k8s

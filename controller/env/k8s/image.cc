@@ -1,0 +1,90 @@
+#include "controller/env/k8s/image.h"
+
+#include "controller/env/docker/archive.h"
+#include "controller/env/fd.h"
+#include "controller/env/k8s/json.h"
+#include "controller/env/process.h"
+#include "nemesis/shim/find_library.h"
+
+#include <fmt/format.h>
+
+#include <link.h>
+#include <sys/auxv.h>
+#include <sys/mman.h>
+
+#include <filesystem>
+#include <fstream>
+#include <map>
+
+namespace ordeal::env::k8s {
+namespace {
+
+#ifdef __aarch64__
+constexpr const char* kArchitecture = "arm64";
+#else
+constexpr const char* kArchitecture = "amd64";
+#endif
+
+Result<std::string> sha256_of(const std::string& bytes) {
+  const Fd file(::memfd_create("layer", MFD_CLOEXEC));
+  const std::string path = fmt::format("/proc/{}/fd/{}", ::getpid(), file.get());
+  const bool written = static_cast<bool>(std::ofstream(path, std::ios::binary) << bytes << std::flush);
+  const auto said = run_command({"sha256sum", path});
+  if (!said.ok()) return said.error();
+  if (!written || said->exit_code != 0)
+    return Error{ErrorCode::kInternal, "cannot hash the image: " + said->text};
+  return said->text.substr(0, said->text.find(' '));
+}
+
+using FilesByName = std::map<std::string, std::string>;
+
+int note_library(dl_phdr_info* library, std::size_t, void* files) {
+  const std::filesystem::path path = library->dlpi_name;
+  const bool loader = library->dlpi_addr == ::getauxval(AT_BASE);
+  if (path.is_absolute()) static_cast<FilesByName*>(files)->emplace(loader ? "ld.so" : path.filename(), path);
+  return 0;
+}
+
+}  // namespace
+
+Result<std::string> make_image_archive(const std::string& tag, const docker::ImageContent& content) {
+  const auto layer = docker::pack_root(content);
+  if (!layer.ok()) return layer.error();
+  const auto digest = sha256_of(*layer);
+  if (!digest.ok()) return digest.error();
+  const std::string config = fmt::format(
+      R"({{"architecture":"{}","os":"linux","rootfs":{{"type":"layers","diff_ids":["sha256:{}"]}},)"
+      R"("config":{{"Entrypoint":["ordeal"],"Env":["PATH={}:/usr/local/bin:/usr/bin:/usr/sbin:/bin"]}}}})",
+      kArchitecture, *digest, docker::kProgramFolder);
+  docker::Archive archive;
+  Status done = archive.add_file(
+      "manifest.json", fmt::format(R"([{{"Config":"config.json","RepoTags":[{}],"Layers":["layer.tar"]}}])",
+                                   json::serialize(json::value(tag))));
+  if (done.ok()) done = archive.add_file("config.json", config);
+  if (done.ok()) done = archive.add_file("layer.tar", *layer);
+  if (!done.ok()) return done.error();
+  return std::move(archive).finish();
+}
+
+Status copy_programs(const std::string& folder) {
+  const std::string programs = program_folder();
+  FilesByName files = {{"ordeal", programs + "/ordeal"},
+                       {"ordeal-supervisor", programs + "/ordeal-supervisor"}};
+  if (const std::string shim = shim::find_library(programs); !shim.empty()) files["libordeal_shim.so"] = shim;
+  ::dl_iterate_phdr(&note_library, &files);
+  for (const auto& [name, from] : files) {
+    std::error_code error;
+    std::filesystem::copy_file(from, std::filesystem::path(folder) / name,
+                               std::filesystem::copy_options::overwrite_existing, error);
+    if (error)
+      return Error{ErrorCode::kPermissionDenied,
+                   fmt::format("cannot copy {} to {}: {}", from, folder, error.message())};
+  }
+  return {};
+}
+
+std::vector<std::string> copied_ordeal(const std::string& folder) {
+  return {folder + "/ld.so", "--library-path", folder, folder + "/ordeal"};
+}
+
+}  // namespace ordeal::env::k8s

@@ -1,0 +1,23 @@
+#pragma once
+// How our programs get into a cluster: as an image that is made without Docker, and from there into the
+// images of others.
+
+#include "common/result.h"
+#include "controller/env/docker/image.h"
+
+#include <string>
+#include <vector>
+
+namespace ordeal::env::k8s {
+
+/// An archive as `docker save` writes it, with `ordeal` and its plans too. Errors as docker::pack_root.
+[[nodiscard]] Result<std::string> make_image_archive(const std::string& tag,
+                                                     const docker::ImageContent& content);
+
+/// Copies supervisor, shim and this program, with its libraries and their loader, to a folder. From there
+/// they run in any image. kPermissionDenied.
+[[nodiscard]] Status copy_programs(const std::string& folder);
+/// The command that runs this program from there.
+[[nodiscard]] std::vector<std::string> copied_ordeal(const std::string& folder);
+
+}  // namespace ordeal::env::k8s

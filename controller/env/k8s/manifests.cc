@@ -1,0 +1,201 @@
+#include "controller/env/k8s/manifests.h"
+
+#include "controller/env/addresses.h"
+#include "controller/env/k8s/json.h"
+
+#include <fmt/format.h>
+
+namespace ordeal::env::k8s {
+namespace {
+
+using Texts = std::vector<std::string>;
+
+constexpr const char* kInstanceLabel = "app.kubernetes.io/instance";
+
+/// Braces would mean a copy to one compiler and a list to another.
+json::array list_of(json::object only) {
+  json::array list;
+  list.emplace_back(std::move(only));
+  return list;
+}
+
+json::object labels_of(const std::string& run) {
+  return {{"app.kubernetes.io/managed-by", "ordeal"}, {kInstanceLabel, run}};
+}
+
+std::string manifest(const Owner& owner, json::object fields) {
+  json::object metadata = {{"name", owner.name}, {"labels", labels_of(owner.name)}};
+  if (!owner.uid.empty())
+    metadata["ownerReferences"] =
+        list_of({{"apiVersion", "v1"}, {"kind", "Secret"}, {"name", owner.name}, {"uid", owner.uid}});
+  fields["metadata"] = std::move(metadata);
+  return json::serialize(fields);
+}
+
+/// Root, since capabilities do not reach another user, and with none but those named.
+json::object bare_container(const std::string& name, const std::string& image, const Texts& command,
+                            const Texts& capabilities) {
+  const json::object kept = {{"drop", json::value_from(Texts{"ALL"})},
+                             {"add", json::value_from(capabilities)}};
+  const json::object security = {
+      {"runAsUser", 0}, {"runAsNonRoot", false}, {"allowPrivilegeEscalation", false}, {"capabilities", kept}};
+  return {{"name", name},
+          {"image", image},
+          {"command", json::value_from(command)},
+          {"securityContext", security}};
+}
+
+/// With the volumes of pod_template.
+json::object pod_container(const std::string& name, const std::string& image, const Texts& command,
+                           const Texts& capabilities = {}) {
+  json::object container = bare_container(name, image, command, capabilities);
+  container["env"] =
+      json::parse(R"([{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}])");
+  json::array& mounts = container["volumeMounts"].emplace_array();
+  for (const auto& [volume, path] :
+       {std::pair("bundle", kBundleFolder), std::pair("shared", kSharedFolder),
+        std::pair("programs", kCopiedPrograms), std::pair<const char*, const char*>("data", "/data")})
+    mounts.push_back(json::object{{"name", volume}, {"mountPath", path}});
+  return container;
+}
+
+json::object install_container(const std::string& image) {
+  return pod_container(kInstallContainer, image, {"ordeal", "image", "--copy-to", kCopiedPrograms});
+}
+
+Texts follow_orders(const std::string& key, bool copied) {
+  return {copied ? fmt::format("{}/ordeal-supervisor", kCopiedPrograms) : "ordeal-supervisor", "--orders",
+          fmt::format("{}/{}", kBundleFolder, key)};
+}
+
+Texts agent_capabilities() {
+  return {"NET_ADMIN", "NET_RAW", "KILL", "DAC_OVERRIDE", "SYS_PTRACE"};
+}
+
+/// A claim of the name "data" takes the place of that volume.
+json::object pod_template(const std::string& run, int metrics_port, json::object spec) {
+  spec["enableServiceLinks"] = false;  // ETCD_PORT and the like would be taken for settings
+  spec["volumes"] = json::parse(R"([{"name": "shared", "emptyDir": {"medium": "Memory"}},
+                                    {"name": "programs", "emptyDir": {}}, {"name": "data", "emptyDir": {}}])");
+  spec["volumes"].as_array().push_back(
+      json::object{{"name", "bundle"}, {"secret", json::object{{"secretName", run}}}});
+  const json::object scrape = {{"prometheus.io/scrape", "true"},
+                               {"prometheus.io/port", std::to_string(metrics_port)}};
+  return {{"metadata", json::object{{"labels", labels_of(run)}, {"annotations", scrape}}},
+          {"spec", std::move(spec)}};
+}
+
+json::object node_pod(const std::string& image, const System& system) {
+  const bool foreign = !system.image.empty();
+  json::array first;
+  if (foreign) first.push_back(install_container(image));
+  json::object agent =
+      pod_container(kAgentContainer, image, follow_orders("$(POD).agent", false), agent_capabilities());
+  // A sidecar ends after the node, so the partition of a pod that is deleted holds to the last.
+  agent["restartPolicy"] = "Always";
+  first.push_back(std::move(agent));
+  const Texts to_change_user = {"SETUID", "SETGID", "CHOWN", "FOWNER", "DAC_OVERRIDE", "KILL"};
+  return {{"shareProcessNamespace", true},
+          {"automountServiceAccountToken", false},
+          {"terminationGracePeriodSeconds", 5},
+          {"initContainers", first},
+          {"containers", list_of(pod_container(kNodeContainer, foreign ? system.image : image,
+                                               follow_orders("$(POD).node", foreign),
+                                               system.user.empty() ? Texts() : to_change_user))}};
+}
+
+}  // namespace
+
+Result<Owner> create_owner(Api& api, const std::string& run, const Bundle& bundle) {
+  const auto data = bundle.data();
+  if (!data.ok()) return data.error();
+  const auto made = api.ask({"POST", api.path("secrets"), manifest({run}, {{"data", read_json(*data)}})});
+  if (!made.ok()) return made.error();
+  return Owner{run, text_at(read_json(*made), "/metadata/uid")};
+}
+
+std::string run_selector(const std::string& run) {
+  return fmt::format("{}={}", kInstanceLabel, run);
+}
+
+std::string service_manifest(const Owner& owner) {
+  const json::object spec = {
+      {"clusterIP", "None"}, {"publishNotReadyAddresses", true}, {"selector", labels_of(owner.name)}};
+  return manifest(owner, {{"spec", spec}});
+}
+
+std::string stateful_set_manifest(const Owner& owner, const Settings& settings, const System& system,
+                                  std::uint32_t nodes) {
+  json::object spec = {{"replicas", nodes},
+                       {"serviceName", owner.name},
+                       {"podManagementPolicy", "Parallel"},
+                       {"selector", json::object{{"matchLabels", labels_of(owner.name)}}},
+                       {"persistentVolumeClaimRetentionPolicy", json::object{{"whenDeleted", "Delete"}}},
+                       {"template", pod_template(owner.name, kAgentPort, node_pod(settings.image, system))}};
+  if (settings.storage_class != kNoStorage) {
+    json::value claim =
+        json::parse(R"({"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "2Gi"}}})");
+    if (!settings.storage_class.empty()) claim.as_object()["storageClassName"] = settings.storage_class;
+    spec["volumeClaimTemplates"] = list_of({{"metadata", json::object{{"name", "data"}}}, {"spec", claim}});
+  }
+  return manifest(owner, {{"spec", spec}});
+}
+
+std::string scout_manifest(const std::string& run, const std::string& image) {
+  const json::object spec = {
+      {"restartPolicy", "Never"},
+      {"activeDeadlineSeconds", 300},
+      {"terminationGracePeriodSeconds", 0},
+      {"automountServiceAccountToken", false},
+      {"containers",
+       list_of(bare_container(kAgentContainer, image, {"ordeal", "serve"}, agent_capabilities()))}};
+  return manifest({run}, {{"spec", spec}});
+}
+
+std::string ephemeral_patch(const EphemeralAgent& agent) {
+  Texts capabilities = {"NET_ADMIN"};
+  if (!agent.target.empty()) capabilities.emplace_back("SYS_PTRACE");
+  json::object container = bare_container(agent.name, agent.image, agent.command, capabilities);
+  if (!agent.target.empty()) container["targetContainerName"] = agent.target;
+  // By reference: everybody who may list pods reads their specs.
+  const json::object token = {{"name", agent.run}, {"key", kTokenKey}, {"optional", true}};
+  container["env"] =
+      list_of({{"name", "ORDEAL_AGENT_TOKEN"}, {"valueFrom", json::object{{"secretKeyRef", token}}}});
+  return fmt::format(R"({{"spec":{{"ephemeralContainers":[{}]}}}})", json::serialize(container));
+}
+
+std::string account_manifest(const Owner& owner) {
+  return manifest(owner, {});
+}
+
+std::string role_manifest(const Owner& owner, const Rights& rights) {
+  json::array rules;
+  for (const Right& right : rights) rules.push_back(read_json(rule_of(right)));
+  return manifest(owner, {{"rules", rules}});
+}
+
+std::string binding_manifest(const Owner& owner) {
+  return manifest(owner, {{"roleRef", json::object{{"kind", "Role"}, {"name", owner.name}}},
+                          {"subjects", list_of({{"kind", "ServiceAccount"}, {"name", owner.name}})}});
+}
+
+std::string job_manifest(const Owner& owner, const Settings& settings, Duration limit) {
+  const bool foreign = !settings.client_image.empty();
+  json::array containers =
+      list_of(pod_container(kControllerContainer, foreign ? settings.client_image : settings.image,
+                            follow_orders(kControllerContainer, foreign)));
+  containers.push_back(pod_container(kStoreContainer, settings.image,
+                                     {"ordeal", "serve", "--store=/data/store", "--address=0.0.0.0",
+                                      fmt::format("--port={}", kStorePort), "--allow-remote"}));
+  json::object pod = {{"restartPolicy", "Never"},
+                      {"serviceAccountName", owner.name},
+                      {"terminationGracePeriodSeconds", 90},  // to heal, and to remove what it has made
+                      {"containers", containers}};
+  if (foreign) pod["initContainers"] = list_of(install_container(settings.image));
+  const json::object spec = {{"backoffLimit", 0},
+                             {"activeDeadlineSeconds", limit.ms() / 1000},
+                             {"template", pod_template(owner.name, kStorePort, pod)}};
+  return manifest(owner, {{"spec", spec}});
+}
+
+}  // namespace ordeal::env::k8s

@@ -1,0 +1,56 @@
+#pragma once
+// The objects that a run makes, in JSON. Each has the run's name, and is owned by the run's Secret, so that
+// deleting that removes them all. k8s/base has the same nodes and controller for those who apply them.
+
+#include "controller/env/cluster.h"
+#include "controller/env/k8s/bundle.h"
+#include "controller/env/k8s/rights.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace ordeal::env::k8s {
+
+// Names of containers.
+inline constexpr const char* kInstallContainer = "install";
+inline constexpr const char* kAgentContainer = "agent";
+inline constexpr const char* kNodeContainer = "node";
+inline constexpr const char* kControllerContainer = "controller";
+inline constexpr const char* kStoreContainer = "store";
+
+inline constexpr const char* kTokenKey = "token";  ///< in the bundle
+inline constexpr int kStorePort = 8080;
+
+struct Owner {
+  std::string name;      ///< of the run
+  std::string uid = {};  ///< of its Secret; empty: there is none
+};
+/// Makes the Secret.
+[[nodiscard]] Result<Owner> create_owner(Api& api, const std::string& run, const Bundle& bundle);
+/// Finds all that has this run's name.
+[[nodiscard]] std::string run_selector(const std::string& run);
+
+[[nodiscard]] std::string service_manifest(const Owner& owner);
+[[nodiscard]] std::string stateful_set_manifest(const Owner& owner, const Settings& settings,
+                                                const System& system, std::uint32_t nodes);
+/// A pod with an agent's image and rights that does nothing, for some minutes at most.
+[[nodiscard]] std::string scout_manifest(const std::string& run, const std::string& image);
+
+struct EphemeralAgent {
+  std::string run;
+  std::string name;
+  std::string image;
+  std::vector<std::string> command;
+  std::string target;  ///< the container whose processes it may trace; empty: none
+};
+[[nodiscard]] std::string ephemeral_patch(const EphemeralAgent& agent);
+
+[[nodiscard]] std::string account_manifest(const Owner& owner);
+[[nodiscard]] std::string role_manifest(const Owner& owner, const Rights& rights);
+[[nodiscard]] std::string binding_manifest(const Owner& owner);
+/// A controller, and beside it a server of its store, which stays until the Job is deleted or `limit` is
+/// over.
+[[nodiscard]] std::string job_manifest(const Owner& owner, const Settings& settings, Duration limit);
+
+}  // namespace ordeal::env::k8s

@@ -1,0 +1,158 @@
+#include "controller/env/k8s/place.h"
+
+#include "controller/env/addresses.h"
+#include "controller/env/docker/agent_container.h"
+#include "controller/env/docker/leftovers.h"
+#include "controller/env/k8s/attached.h"
+#include "controller/env/k8s/manifests.h"
+#include "controller/env/k8s/pods.h"
+#include "controller/env/k8s/started.h"
+#include "controller/env/k8s/target.h"
+
+#include <fmt/format.h>
+
+#include <arpa/inet.h>
+#include <sys/socket.h>
+
+#include <cerrno>
+
+namespace ordeal::env::k8s {
+namespace {
+
+/// Asks for rights and policies together, and leaves nothing.
+Status try_dry(Api& api, Question question) {
+  question.path += "?dryRun=All";
+  const auto answer = api.ask(std::move(question));
+  return answer.ok() ? Status() : explain_policy(answer.error(), api.access().name_space);
+}
+
+Status check_image_given(const Settings& settings) {
+  if (!settings.image.empty()) return {};
+  return invalid_argument(
+      "--image is missing: an image with Ordeal's programs that the cluster can pull. `ordeal image --help` "
+      "says how to make one");
+}
+
+Result<FaultSupport> examine_namespace(const Settings& settings) {
+  const auto access = find_access(settings);
+  if (!access.ok()) return access.error();
+  Api api(*access);
+  const bool borrows = !settings.stateful_set.empty();
+  Status fit = borrows ? check_name("--statefulset", settings.stateful_set) : check_image_given(settings);
+  if (fit.ok()) fit = check_rights(api, rights_to_start(settings), "ordeal-run");
+  if (fit.ok() && !borrows)
+    fit = try_dry(api, {"POST", api.path("pods"), scout_manifest(docker::draw_run_name(), settings.image)});
+  if (!fit.ok()) return fit.error();
+  if (borrows) {
+    if (const auto set = find_idle_stateful_set(api, settings.stateful_set); !set.ok()) return set.error();
+  }
+  FaultSupport support;
+  for (const char* kind : {"partition", "packets", "kill", "pause", "clock", "cpu", "disk", "power"})
+    support.kinds[kind] = {true, "if the machines allow it; the agents are asked before the load starts", {}};
+  return support;
+}
+
+Result<Target> examine_target(const Settings& settings, const std::string& what) {
+  const auto access = find_access(settings);
+  if (!access.ok()) return access.error();
+  Api api(*access);
+  if (Status allowed = check_rights(api, rights_to_attach(), "ordeal-attach"); !allowed.ok())
+    return allowed.error();
+  auto target = find_target(api, what);
+  if (!target.ok()) return target;
+  if (Status given = check_image_given(settings); !given.ok()) return given.error();
+  const std::string run = docker::draw_run_name();
+  const std::string patch = ephemeral_patch({run, run, settings.image, {"ordeal-agent"}, target->container});
+  for (const std::string& pod : target->pods) {
+    if (Status fit = try_dry(api, {"PATCH", api.path("pods/" + pod + "/ephemeralcontainers"), patch});
+        !fit.ok())
+      return fit.error();
+  }
+  return target;
+}
+
+/// No agent listens yet, so a pod that can be reached refuses the connection.
+bool can_reach(const std::string& address) {
+  sockaddr_in pod{};
+  pod.sin_family = AF_INET;
+  pod.sin_port = htons(kAgentPort);
+  if (::inet_pton(AF_INET, address.c_str(), &pod.sin_addr) != 1) return false;
+  const Fd socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const timeval limit{3, 0};
+  ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
+  return ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&pod), sizeof pod) != 0 &&
+         errno == ECONNREFUSED;
+}
+
+Result<bool> scout_is_out_of_reach(Api& api, const std::string& image) {
+  const std::string name = docker::draw_run_name();
+  const docker::Caretaker caretaker(
+      [&] { static_cast<void>(Api(api.access()).remove("pods/" + name).ok()); });
+  if (const auto made = api.ask({"POST", api.path("pods"), scout_manifest(name, image)}); !made.ok())
+    return made.error();
+  PodWatch watch(api, run_selector(name));
+  const Status runs = watch.wait_until(kPodStartLimit, [&] {
+    const Pod pod = watch.pod(name);
+    const Status pulled = pod.check_image(kAgentContainer);
+    return !pulled.ok() || pod.runs(kAgentContainer) ? pulled : not_yet(pod.hindrance(kAgentContainer));
+  });
+  const bool reached = runs.ok() && can_reach(watch.pod(name).ipv4);
+  const Status removed = api.remove("pods/" + name);
+  if (!runs.ok()) return runs.error();
+  if (!removed.ok()) return removed.error();
+  return !reached;
+}
+
+}  // namespace
+
+void configure_place(Place& place, const Settings& settings, const std::string& attach) {
+  for (const auto& [flag, value] : {std::pair("--context", settings.context),
+                                    {"--namespace", settings.name_space},
+                                    {"--image", settings.image},
+                                    {"--client-image", settings.client_image},
+                                    {"--storage-class", settings.storage_class},
+                                    {"--statefulset", settings.stateful_set}}) {
+    if (!value.empty()) place.flags.push_back(fmt::format("{}={}", flag, value));
+  }
+  place.remote = true;
+  if (attach.empty()) {
+    place.ask_faults = [settings](const std::string&) { return examine_namespace(settings); };
+    place.start = [settings](ClusterOptions options) {
+      return start_stateful_set(settings, std::move(options));
+    };
+    return;
+  }
+  const auto target = std::make_shared<Target>();  // nodes_of is asked first
+  place.nodes_of = [settings, target](const std::string& what) -> Result<std::vector<std::string>> {
+    auto found = examine_target(settings, what);
+    if (!found.ok()) return found.error();
+    *target = *std::move(found);
+    std::vector<std::string> names;
+    for (std::size_t i = 0; i < target->pods.size(); ++i)
+      names.push_back(
+          fmt::format("{} (container {}) at {}", target->pods[i], target->container, target->addresses[i]));
+    return names;
+  };
+  place.ask_faults = [target](const std::string&) { return support_of(*target); };
+  place.check_plan = [target](const Plan& plan) { return check_pauses(*target, plan); };
+  place.start = [settings](ClusterOptions options) {
+    return attach_to_stateful_set(settings, std::move(options));
+  };
+}
+
+Result<bool> needs_job(const Settings& settings, const std::string& attach) {
+  if (settings.controller == "here" || (settings.controller == "auto" && !settings.stateful_set.empty()))
+    return false;
+  if (Status given = check_image_given(settings); !given.ok()) return given.error();
+  if (settings.controller == "job") return true;
+  const auto access = find_access(settings);
+  if (!access.ok()) return access.error();
+  if (access->in_pod) return false;
+  Api api(*access);
+  if (attach.empty()) return scout_is_out_of_reach(api, settings.image);
+  const auto target = find_target(api, attach);
+  if (!target.ok()) return target.error();
+  return !can_reach(target->addresses.front());
+}
+
+}  // namespace ordeal::env::k8s

@@ -1,0 +1,18 @@
+#pragma once
+// Kubernetes as a place: all that is asked before a run, and where its controller has to be.
+
+#include "controller/env/k8s/settings.h"
+#include "controller/env/places.h"
+
+#include <string>
+
+namespace ordeal::env::k8s {
+
+/// As Place::configure.
+void configure_place(Place& place, const Settings& settings, const std::string& attach);
+
+/// Whether the controller has to run in the cluster, since pods cannot be reached from here. Without `attach`
+/// it starts a pod to find out.
+[[nodiscard]] Result<bool> needs_job(const Settings& settings, const std::string& attach);
+
+}  // namespace ordeal::env::k8s

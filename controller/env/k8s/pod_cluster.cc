@@ -1,0 +1,247 @@
+#include "controller/env/k8s/pod_cluster.h"
+
+#include "controller/env/addresses.h"
+#include "controller/env/beside.h"
+#include "controller/env/clocks.h"
+#include "controller/env/docker/agent_container.h"
+#include "controller/env/fault_support.h"
+#include "controller/env/k8s/manifests.h"
+#include "controller/env/process.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <csignal>
+#include <fstream>
+
+namespace ordeal::env::k8s {
+namespace {
+
+void append_lines(const std::string& file, const std::vector<std::string>& lines) {
+  if (lines.empty()) return;
+  std::ofstream stream(file, std::ios::app);
+  for (const std::string& line : lines) stream << line << '\n';
+}
+
+}  // namespace
+
+PodCluster::PodCluster(ClusterOptions options, Access access)
+    : options_(std::move(options)), api_(std::move(access)), run_(docker::draw_run_name()) {}
+
+Status PodCluster::watch(const std::string& selector, const std::vector<std::string>& pods,
+                         const std::string& container) {
+  auto token = make_token("/dev/null");  // it goes to the agents in a Secret
+  if (!token.ok()) return token.error();
+  token_ = *std::move(token);
+  container_ = container;
+  endpoints_ = plan_endpoints(static_cast<std::uint32_t>(pods.size()), false);
+  watch_.emplace(api_, selector);
+  if (Status listed = watch_->wait_until(kPodStartLimit, [] { return Status(); }); !listed.ok())
+    return listed;
+  for (std::size_t i = 0; i < pods.size(); ++i) {
+    Member& member = members_.emplace_back(api_, !options_.attach.empty());
+    member.node = endpoints_[i].node;
+    member.pod = pods[i];
+    member.known_end = pod_of(member).container(container_).ended_id;
+  }
+  return {};
+}
+
+std::vector<std::string> PodCluster::command_of_agent(NodeSite site, const std::string& token_file,
+                                                      bool shim) const {
+  site.self.ipv4 = "0.0.0.0";
+  site.all.clear();
+  // In our own pods the state outlives the agent's container, so that the next can undo what this one did.
+  const std::string state = options_.attach.empty() ? fmt::format("{}/agent", kSharedFolder) : "/run/ordeal";
+  std::vector<std::string> command =
+      agent_command(site, {"ordeal-agent", token_file, state, shim ? shim_record(site) : ""});
+  for (const Member& member : members_) command.insert(command.end(), {"--peer", node_name(member.node)});
+  command.emplace_back("--open-metrics");
+  return command;
+}
+
+Status PodCluster::find_agent(Member& member) {
+  if (Status provided = provide_agent(member); !provided.ok()) return provided;
+  const Pod pod = pod_of(member);
+  if (Status pulled = pod.check_image(member.agent); !pulled.ok()) return pulled;
+  if (!pod.runs(member.agent)) return not_yet(pod.hindrance(member.agent));
+  member.agent_id = pod.container(member.agent).id;
+  member.pod_uid = pod.uid;
+  member.awaited = false;
+  Endpoint& endpoint = endpoints_[member.node.value() - 1];
+  endpoint.ipv4 = pod.ipv4;
+  endpoint.ipv6 = pod.ipv6;
+  return {};
+}
+
+Status PodCluster::meet_agents() {
+  Status met = watch_->wait_until(kPodStartLimit, [this]() -> Status {
+    poll();
+    Status all;
+    for (Member& member : members_) {
+      Status found = find_agent(member);
+      if (found.ok()) continue;
+      if (found.error().code != ErrorCode::kUnavailable) return found;
+      if (!pod_of(member).container(member.agent).ended_id.empty())
+        return Error{ErrorCode::kInternal,
+                     fmt::format("the agent in {} has ended; is --image of this version of Ordeal? {}",
+                                 member.pod, log_end(member, "agent"))};
+      all = std::move(found);
+    }
+    return all;
+  });
+  if (met.ok()) met = tell_agents("PUT", "/peers", peers_body(endpoints_));
+  return met.ok() ? check_agents() : met;
+}
+
+/// Each machine of a cluster has its own kernel, so only the agents know what can be done.
+Status PodCluster::check_agents() const {
+  if (options_.plan == nullptr) return {};
+  std::vector<HttpRequest> requests;
+  requests.reserve(endpoints_.size());
+  for (const Endpoint& endpoint : endpoints_)
+    requests.push_back(to_pod_agent(endpoint.ipv4, token_, "GET", "/capabilities"));
+  const std::vector<HttpAnswer> answers = fetch_now(std::move(requests));
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    const auto support = parse_fault_support(answers[i].body);
+    if (!support.ok()) return answer_error(answers[i], members_[i].node);
+    if (const auto problem = support->find_problem(*options_.plan))
+      return invalid_argument(
+          fmt::format("in pod {}: {} {}", members_[i].pod, problem->path, problem->message));
+  }
+  return {};
+}
+
+Status PodCluster::tell_agents(const std::string& method, const std::string& path, const std::string& body) {
+  std::vector<Healthy> wanted;
+  for (Member& member : members_) {
+    HttpRequest request = to_pod_agent(endpoints_[member.node.value() - 1].ipv4, token_, method, path);
+    request.body = body;
+    wanted.push_back({"the agent in " + member.pod, std::move(request), [this, &member] {
+                        return fmt::format(
+                            "a NetworkPolicy must admit TCP {} and UDP {}, and where pods cannot be reached "
+                            "use --controller job; {}",
+                            kAgentPort, kProbePort, log_end(member, "agent"));
+                      }});
+  }
+  return wait_until_healthy(wanted, seconds(45), [this] {
+    poll();
+    return Status();
+  });
+}
+
+void PodCluster::poll() {
+  watch_->poll();
+  for (Member& member : members_) {
+    const Pod pod = pod_of(member);
+    append_lines(log_of(member, "agent"), member.agent_log.take(pod, member.agent));
+    const std::vector<std::string> lines = member.node_log.take(pod, container_);
+    append_lines(log_of(member, "node"), lines);
+    for (const std::string& line : lines) on_node_line(member, line);
+    note_end(member, pod);
+  }
+}
+
+/// A pod that is deleted, or whose machine went down, is no death of the node: it is lost, and may return.
+void PodCluster::note_end(Member& member, const Pod& pod) {
+  const Container& node = pod.container(container_);
+  const bool striking = member.known_end == node.id;  // and `ended_id` may still be of the one before
+  if (node.ended_id.empty() || node.ended_id == member.known_end || striking) return;
+  member.known_end = node.ended_id;
+  if (pod.deleted || node.end_reason.ends_with("Unknown")) return;
+  const bool outside =
+      node.exit_code == 0 || node.exit_code == 128 + SIGKILL || node.exit_code == 128 + SIGTERM;
+  const std::string how = fmt::format("exit code {} ({})", node.exit_code, node.end_reason);
+  deaths_.push_back({member.node,
+                     fmt::format("container {} of {} ended with {}", container_, member.pod, how),
+                     NodeDeath{member.node, how, "", outside}});
+}
+
+std::vector<Cluster::Death> PodCluster::deaths() {
+  poll();
+  return std::exchange(deaths_, {});
+}
+
+std::vector<NodeId> PodCluster::take_lost() {
+  watch_->poll();
+  std::vector<NodeId> lost;
+  for (Member& member : members_) {
+    if (member.awaited && !find_agent(member).ok()) continue;
+    const Pod pod = pod_of(member);
+    if (member.agent_id.empty() ||
+        (pod.runs(member.agent) && pod.container(member.agent).id == member.agent_id))
+      continue;
+    member.agent_id.clear();
+    lost.push_back(member.node);
+  }
+  return lost;
+}
+
+Async<Result<Endpoint>> PodCluster::locate(Transport& /*transport*/, Endpoint last) {
+  watch_->poll();
+  Member& member = member_of(last.node);
+  const Status found = find_agent(member);
+  const Pod pod = pod_of(member);
+  // A node of others does not wait for its agent: the gap in the record begins when the node runs.
+  member.awaited = !found.ok() && found.error().code == ErrorCode::kUnavailable && !options_.attach.empty() &&
+                   pod.runs(container_);
+  if (!found.ok() && !member.awaited) co_return found.error();
+  last.ipv4 = pod.ipv4;
+  last.ipv6 = pod.ipv6;
+  co_return last;
+}
+
+void PodCluster::drain_logs() {
+  const auto is_due = [this](const Member& member) {
+    const Pod pod = pod_of(member);
+    const auto lags = [&](const LogStream& log, const std::string& name) {
+      return !pod.container(name).id.empty() && !pod.container(name).running && !log.complete();
+    };
+    return lags(member.agent_log, member.agent) || lags(member.node_log, container_);
+  };
+  const MonotonicTime end = monotonic_now() + seconds(3);
+  for (poll(); monotonic_now() < end && std::any_of(members_.begin(), members_.end(), is_due); poll())
+    api_.wait();
+}
+
+std::string PodCluster::log_of(const Member& member, std::string_view what) const {
+  return fmt::format("{}/{}-{}.log", options_.log_directory, what, node_name(member.node));
+}
+
+std::string PodCluster::log_end(const Member& member, std::string_view what) {
+  drain_logs();
+  return fmt::format("the end of {}:\n{}", log_of(member, what), tail(log_of(member, what)));
+}
+
+std::vector<std::string> PodCluster::logs() const {
+  std::vector<std::string> all;
+  for (const Member& member : members_)
+    all.insert(all.end(), {log_of(member, "agent"), log_of(member, "node")});
+  return all;
+}
+
+std::vector<HttpAnswer> fetch_now(std::vector<HttpRequest> requests) {
+  Transport transport;
+  std::vector<HttpAnswer> answers(requests.size());
+  std::size_t missing = requests.size();
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    transport.start(std::move(requests[i]), [&, i](HttpAnswer answer) {
+      answers[i] = std::move(answer);
+      --missing;
+    });
+  }
+  while (missing > 0) transport.wait(monotonic_now() + milliseconds(100));
+  return answers;
+}
+
+HttpRequest to_pod_agent(const std::string& address, const std::string& token, const std::string& method,
+                         const std::string& path) {
+  HttpRequest request;
+  request.method = method;
+  request.url = fmt::format("http://{}:{}{}", address, kAgentPort, path);
+  request.bearer_token = token;
+  request.timeout = seconds(8);
+  return request;
+}
+
+}  // namespace ordeal::env::k8s

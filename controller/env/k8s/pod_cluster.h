@@ -1,0 +1,92 @@
+#pragma once
+// What a StatefulSet that a run has started (started.h) and one that it is attached to (attached.h) have in
+// common: pods that are watched, whose logs are kept, and which may come back at other addresses.
+
+#include "controller/env/cluster.h"
+#include "controller/env/docker/leftovers.h"
+#include "controller/env/k8s/log_stream.h"
+#include "controller/env/runtime.h"
+
+#include <deque>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace ordeal::env::k8s {
+
+class PodCluster : public Cluster, public NodeRuntime {
+ public:
+  [[nodiscard]] const std::vector<Endpoint>& endpoints() const override { return endpoints_; }
+  [[nodiscard]] const std::string& token() const override { return token_; }
+  [[nodiscard]] NodeRuntime* runtime() override { return this; }
+  [[nodiscard]] std::vector<Death> deaths() override;
+  [[nodiscard]] std::vector<std::string> logs() const override;
+
+  Async<Result<Endpoint>> locate(Transport& transport, Endpoint last) override;
+  [[nodiscard]] std::vector<NodeId> take_lost() override;
+
+ protected:
+  struct Member {
+    Member(Api& api, bool attached) : node_log(api, attached), agent_log(api) {}
+
+    NodeId node;
+    std::string pod;
+    std::string agent;      ///< name of its container
+    std::string agent_id;   ///< of the container that the controller speaks to; empty: it is away
+    std::string pod_uid;    ///< of the pod that this was in
+    std::string known_end;  ///< id of the node's last container whose end is no news
+    bool awaited = false;   ///< located, though Kubernetes does not say yet that its agent runs
+    LogStream node_log;
+    LogStream agent_log;
+  };
+
+  PodCluster(ClusterOptions options, Access access);
+
+  /// Draws the token and begins to watch these pods, n1 first. `container`: the node's in each.
+  [[nodiscard]] Status watch(const std::string& selector, const std::vector<std::string>& pods,
+                             const std::string& container);
+  /// Until all agents run, know each other, and have said that they can do what the plan has.
+  [[nodiscard]] Status meet_agents();
+  /// Repeats a request to each agent until it says 200.
+  [[nodiscard]] Status tell_agents(const std::string& method, const std::string& path,
+                                   const std::string& body = {});
+  /// Takes in what the API server has sent. Does not wait.
+  void poll();
+  /// Until the logs of containers that have ended are complete, for a short while at most.
+  void drain_logs();
+  [[nodiscard]] std::string log_of(const Member& member, std::string_view what) const;
+  [[nodiscard]] std::string log_end(const Member& member, std::string_view what);
+  [[nodiscard]] Member& member_of(NodeId node) { return members_.at(node.value() - 1); }
+  [[nodiscard]] Pod pod_of(const Member& member) const { return watch_->pod(member.pod); }
+  /// The agent's command line. It learns addresses later.
+  [[nodiscard]] std::vector<std::string> command_of_agent(NodeSite site, const std::string& token_file,
+                                                          bool shim) const;
+
+  /// Does the next thing that gets the member an agent, without waiting. kUnavailable: not yet.
+  [[nodiscard]] virtual Status provide_agent(Member& member) = 0;
+  virtual void on_node_line(Member& /*member*/, const std::string& /*line*/) {}
+
+  ClusterOptions options_;
+  Api api_;
+  const std::string run_;
+  std::string token_;
+  std::optional<PodWatch> watch_;
+  std::deque<Member> members_;
+  std::vector<Endpoint> endpoints_;
+  std::vector<Death> deaths_;  ///< not told yet
+  docker::Caretaker caretaker_;
+
+ private:
+  [[nodiscard]] Status find_agent(Member& member);
+  [[nodiscard]] Status check_agents() const;
+  void note_end(Member& member, const Pod& pod);
+
+  std::string container_;
+};
+
+/// All at once; returns when each has ended.
+[[nodiscard]] std::vector<HttpAnswer> fetch_now(std::vector<HttpRequest> requests);
+[[nodiscard]] HttpRequest to_pod_agent(const std::string& address, const std::string& token,
+                                       const std::string& method, const std::string& path);
+
+}  // namespace ordeal::env::k8s

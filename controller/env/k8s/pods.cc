@@ -1,0 +1,166 @@
+#include "controller/env/k8s/pods.h"
+
+#include "controller/env/clocks.h"
+#include "controller/env/docker/engine.h"
+#include "controller/env/k8s/json.h"
+#include "controller/env/namespaces.h"
+
+#include <fmt/format.h>
+
+namespace ordeal::env::k8s {
+namespace {
+
+constexpr Duration kWatchAgain = milliseconds(250);
+
+Container read_container(const json::value& status) {
+  Container container;
+  container.id = text_at(status, "/containerID");
+  container.running = part_at(status, "/state/running").is_object();
+  container.restarts = static_cast<std::uint64_t>(number_at(status, "/restartCount"));
+  container.waiting = text_at(status, "/state/waiting/reason");
+  if (const std::string words = text_at(status, "/state/waiting/message"); !words.empty())
+    container.waiting += ": " + words;
+  const json::value& now = part_at(status, "/state/terminated");
+  const json::value& end = now.is_object() ? now : part_at(status, "/lastState/terminated");
+  container.ended_id = text_at(end, "/containerID");
+  container.exit_code = static_cast<int>(number_at(end, "/exitCode"));
+  container.end_reason = text_at(end, "/reason");
+  if (container.end_reason == "StartError") container.waiting = "StartError: " + text_at(end, "/message");
+  return container;
+}
+
+Pod read_pod(const json::value& object) {
+  Pod pod;
+  pod.name = text_at(object, "/metadata/name");
+  pod.uid = text_at(object, "/metadata/uid");
+  pod.deleted = !text_at(object, "/metadata/deletionTimestamp").empty();
+  for (const json::value& entry : list_at(object, "/status/podIPs")) {
+    const std::string address = text_at(entry, "/ip");
+    (address.find(':') == std::string::npos ? pod.ipv4 : pod.ipv6) = address;
+  }
+  for (const json::value& condition : list_at(object, "/status/conditions")) {
+    if (text_at(condition, "/type") == "PodScheduled") pod.unscheduled = text_at(condition, "/message");
+  }
+  for (const json::value& added : list_at(object, "/spec/ephemeralContainers"))
+    pod.containers[text_at(added, "/name")] = {};
+  for (const char* kind :
+       {"/status/initContainerStatuses", "/status/containerStatuses", "/status/ephemeralContainerStatuses"}) {
+    for (const json::value& status : list_at(object, kind))
+      pod.containers[text_at(status, "/name")] = read_container(status);
+  }
+  return pod;
+}
+
+}  // namespace
+
+const Container& Pod::container(const std::string& called) const {
+  static const Container missing;
+  const auto found = containers.find(called);
+  return found == containers.end() ? missing : found->second;
+}
+
+bool Pod::runs(const std::string& called) const {
+  return !deleted && !ipv4.empty() && container(called).running;
+}
+
+std::string Pod::hindrance(const std::string& called) const {
+  if (uid.empty()) return fmt::format("there is no pod {}; `kubectl get events` may say why", name);
+  if (deleted) return fmt::format("pod {} is being deleted", name);
+  if (!unscheduled.empty()) return fmt::format("pod {} finds no machine: {}", name, unscheduled);
+  const Container& wanted = container(called);
+  if (wanted.running) return fmt::format("pod {} has no IPv4 address", name);
+  if (wanted.waiting.empty() && !wanted.ended_id.empty())
+    return fmt::format("container {} of pod {} ended with exit code {}", called, name, wanted.exit_code);
+  return fmt::format("container {} of pod {} does not run ({})", called, name,
+                     wanted.waiting.empty() ? "pending" : wanted.waiting);
+}
+
+Status Pod::check_image(const std::string& called) const {
+  for (const char* reason : {"ErrImage", "ImagePullBackOff", "InvalidImageName", "StartError"}) {
+    if (container(called).waiting.starts_with(reason))
+      return invalid_argument(hindrance(called) +
+                              "\nThe cluster must be able to pull the image, and that of --image must have "
+                              "Ordeal's programs: `ordeal image` makes one.");
+  }
+  return {};
+}
+
+PodWatch::PodWatch(Api& api, const std::string& selector)
+    : api_(api), path_(api.path("pods?labelSelector=" + docker::url_encode(selector))) {}
+
+void PodWatch::poll() {
+  if (monotonic_now() < next_try_) return;
+  const bool watching = !version_.empty();
+  if (!request_) {
+    const std::string from =
+        "&watch=true&allowWatchBookmarks=true&resourceVersion=" + docker::url_encode(version_);
+    request_.emplace(api_, Question{"GET", watching ? path_ + from : path_, "", watching});
+  }
+  const auto result = request_->poll();
+  if (watching) {
+    for (const std::string& line : request_->take_lines()) take_event(line);
+  }
+  const bool expired = watching && version_.empty();
+  if (!result && !expired) return;
+  request_.reset();
+  if (result && !result->ok()) {
+    failure_ = result->error();
+    if (result->error().code == ErrorCode::kNotFound) version_.clear();
+  } else if (!watching) {
+    take_list(**result);
+  }
+  if (watching || version_.empty()) next_try_ = monotonic_now() + kWatchAgain;
+}
+
+void PodWatch::take_list(const std::string& body) {
+  const json::value list = read_json(body);
+  version_ = text_at(list, "/metadata/resourceVersion");
+  if (version_.empty()) {
+    failure_ = Error{ErrorCode::kInternal,
+                     fmt::format("{} answers, but not as Kubernetes does", api_.access().server)};
+    return;
+  }
+  listed_ = true;
+  pods_.clear();
+  for (const json::value& item : list_at(list, "/items"))
+    pods_[text_at(item, "/metadata/name")] = read_pod(item);
+}
+
+void PodWatch::take_event(const std::string& line) {
+  if (version_.empty()) return;
+  const json::value event = read_json(line);
+  const std::string type = text_at(event, "/type");
+  // An ERROR, such as 410, has no version, and so a new list follows.
+  version_ = text_at(event, "/object/metadata/resourceVersion");
+  const Pod changed = read_pod(part_at(event, "/object"));
+  if (type == "ADDED" || type == "MODIFIED") pods_[changed.name] = changed;
+  if (type == "DELETED") pods_.erase(changed.name);
+}
+
+Status PodWatch::wait_until(Duration limit, const std::function<Status()>& reached) {
+  const MonotonicTime end = monotonic_now() + limit;
+  for (const unsigned before = interrupts(); interrupts() == before; api_.wait()) {
+    poll();
+    if (!listed_ && !failure_.ok()) return failure_;
+    Status status = listed_ ? reached() : not_yet("Kubernetes has not listed the pods");
+    if (status.ok() || status.error().code != ErrorCode::kUnavailable) return status;
+    if (monotonic_now() >= end)
+      return not_yet(fmt::format("after {}: {}", to_text(limit), status.error().message));
+  }
+  return not_yet("interrupted");
+}
+
+Status PodWatch::wait_until_gone(Duration limit) {
+  return wait_until(limit, [this] {
+    return pods_.empty() ? Status() : not_yet(fmt::format("pod {} is still there", pods_.begin()->first));
+  });
+}
+
+Pod PodWatch::pod(const std::string& name) const {
+  if (const auto found = pods_.find(name); found != pods_.end()) return found->second;
+  Pod missing;
+  missing.name = name;
+  return missing;
+}
+
+}  // namespace ordeal::env::k8s

@@ -1,0 +1,17 @@
+#pragma once
+// `--env k8s`: a StatefulSet for this run, with the agent as a sidecar. Nodes know each other by DNS names. A
+// node starts only when its agent has been told the addresses and the faults in force, also in a pod that
+// comes back.
+
+#include "controller/env/cluster.h"
+#include "controller/env/k8s/settings.h"
+
+#include <memory>
+
+namespace ordeal::env::k8s {
+
+/// As Place::start.
+[[nodiscard]] Result<std::unique_ptr<Cluster>> start_stateful_set(const Settings& settings,
+                                                                  ClusterOptions options);
+
+}  // namespace ordeal::env::k8s

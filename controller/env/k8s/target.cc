@@ -1,0 +1,201 @@
+#include "controller/env/k8s/target.h"
+
+#include "controller/env/addresses.h"
+#include "controller/env/k8s/json.h"
+#include "controller/env/k8s/rights.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace ordeal::env::k8s {
+namespace {
+
+Result<StatefulSet> find_stateful_set(Api& api, const std::string& name) {
+  if (Status good = check_name("StatefulSet", name); !good.ok()) return good.error();
+  const auto answer = api.ask({"GET", api.path("statefulsets/" + name)});
+  if (!answer.ok() && answer.error().code == ErrorCode::kNotFound)
+    return Error{
+        ErrorCode::kNotFound,
+        fmt::format(
+            "namespace {} has no StatefulSet {}: see `kubectl get statefulsets -A`, and give --namespace",
+            api.access().name_space, name)};
+  if (!answer.ok()) return answer.error();
+  const json::value object = read_json(*answer);
+  StatefulSet set;
+  // Without matchExpressions it may select more; pods are then picked by their names.
+  if (const json::object* labels = part_at(object, "/spec/selector/matchLabels").if_object()) {
+    for (const auto& label : *labels)
+      set.selector += fmt::format("{}{}={}", set.selector.empty() ? "" : ",", std::string(label.key()),
+                                  text_at(label.value(), ""));
+  }
+  set.service = text_at(object, "/spec/serviceName");
+  set.first = static_cast<std::uint32_t>(number_at(object, "/spec/ordinals/start"));
+  set.replicas = static_cast<std::uint32_t>(number_at(object, "/spec/replicas"));
+  set.has_claims = !list_at(object, "/spec/volumeClaimTemplates").empty();
+  set.ordered = text_at(object, "/spec/podManagementPolicy") != "Parallel";
+  set.updating = number_at(object, "/status/updatedReplicas") != number_at(object, "/status/replicas");
+  set.ours = text_at(object, "/metadata/labels/app.kubernetes.io~1name") == "ordeal";
+  return set;
+}
+
+const json::value* find_named(const json::array& list, const std::string& name) {
+  const auto* found = std::find_if(list.begin(), list.end(),
+                                   [&](const json::value& item) { return text_at(item, "/name") == name; });
+  return found == list.end() ? nullptr : found;
+}
+
+/// `container` is of the pod's spec.
+void add_limits(Target& target, const json::value& pod, const json::value& container) {
+  const std::string name = text_at(pod, "/metadata/name");
+  for (const std::string field : {"shareProcessNamespace", "hostPID"}) {
+    if (flag_at(pod, "/spec/" + field))
+      target.why_no_process = fmt::format("{} has {}, so process 1 is not the node", name, field);
+  }
+  for (const json::value& volume : list_at(pod, "/spec/volumes")) {
+    for (const std::string kind : {"emptyDir", "ephemeral", "hostPath"}) {
+      if (part_at(volume, "/" + kind).is_object())
+        target.why_no_deletion =
+            fmt::format("{} keeps data in the pod or its machine ({} {}), which deletion would lose", name,
+                        kind, text_at(volume, "/name"));
+    }
+  }
+  const json::value& probe = part_at(container, "/livenessProbe");
+  if (!probe.is_object()) return;
+  // At worst the first probe that fails begins with the pause.
+  const Duration silence =
+      seconds(number_at(probe, "/periodSeconds") * (number_at(probe, "/failureThreshold") - 1) +
+              number_at(probe, "/timeoutSeconds"));
+  target.silence_max = std::min(silence, target.silence_max.value_or(silence));
+}
+
+}  // namespace
+
+Result<StatefulSet> find_idle_stateful_set(Api& api, const std::string& name) {
+  auto set = find_stateful_set(api, name);
+  if (!set.ok()) return set;
+  if (!set->ours)
+    return invalid_argument(
+        fmt::format("--statefulset {0} is not from Ordeal's manifests; to test what runs in it, use --attach "
+                    "statefulset/{0}",
+                    name));
+  if (set->replicas == 0) return set;
+  return invalid_argument(fmt::format(
+      "another run uses StatefulSet {0}; if that is dead: kubectl -n {1} scale --replicas=0 statefulset {0}",
+      name, api.access().name_space));
+}
+
+std::vector<std::string> pod_names(const std::string& set, std::uint32_t first, std::uint32_t count) {
+  std::vector<std::string> names;
+  for (std::uint32_t i = 0; i < count; ++i) names.push_back(fmt::format("{}-{}", set, first + i));
+  return names;
+}
+
+Status add_pod(Target& target, std::string_view pod_json) {
+  const json::value pod = read_json(pod_json);
+  const std::string name = text_at(pod, "/metadata/name");
+  if (flag_at(pod, "/spec/hostNetwork"))
+    return invalid_argument(
+        fmt::format("{} shares its machine's network (hostNetwork): a cut would hit the whole machine. Give "
+                    "it a network of its own",
+                    name));
+  if (target.container.empty())
+    target.container = text_at(pod, "/metadata/annotations/kubectl.kubernetes.io~1default-container");
+  if (target.container.empty()) target.container = text_at(pod, "/spec/containers/0/name");
+  const json::value* container = find_named(list_at(pod, "/spec/containers"), target.container);
+  if (container == nullptr) {
+    std::vector<std::string> names;
+    for (const json::value& other : list_at(pod, "/spec/containers"))
+      names.push_back(text_at(other, "/name"));
+    return invalid_argument(
+        fmt::format("{} has no container '{}'; it has {}", name, target.container, fmt::join(names, ", ")));
+  }
+  const json::value* status = find_named(list_at(pod, "/status/containerStatuses"), target.container);
+  if (status == nullptr || !part_at(*status, "/state/running").is_object())
+    return invalid_argument(fmt::format("{} does not run; a campaign begins with all nodes up", name));
+  for (const json::value& added : list_at(pod, "/status/ephemeralContainerStatuses")) {
+    if (text_at(added, "/name").starts_with("ordeal-") && part_at(added, "/state/running").is_object())
+      return invalid_argument(fmt::format(
+          "{} has the agent of another run, {}; if that run is dead, the agent ends within 2 minutes", name,
+          text_at(added, "/name")));
+  }
+  std::string address;
+  for (const json::value& entry : list_at(pod, "/status/podIPs")) {
+    if (text_at(entry, "/ip").find(':') == std::string::npos) address = text_at(entry, "/ip");
+  }
+  if (address.empty())
+    return invalid_argument(fmt::format("{} has no IPv4 address, which its agent needs", name));
+  target.pods.push_back(name);
+  target.addresses.push_back(address);
+  add_limits(target, pod, *container);
+  return {};
+}
+
+Result<Target> find_target(Api& api, const std::string& what) {
+  const std::string name = what.substr(0, what.find(':'));
+  const auto set = find_stateful_set(api, name);
+  if (!set.ok()) return set.error();
+  if (set->replicas < 1 || set->replicas > kNodesMax)
+    return invalid_argument(fmt::format("StatefulSet {} has {} replicas; a campaign needs 1 to {}", name,
+                                        set->replicas, kNodesMax));
+  Target target;
+  target.selector = set->selector;
+  target.container = what.substr(std::min(name.size() + 1, what.size()));
+  const auto missing = missing_rights(api, {{"pods", {"delete"}}});
+  if (!missing.ok()) return missing.error();
+  if (!missing->empty()) target.why_no_deletion = "you may not delete pods";
+  if (set->ordered) target.why_no_deletion = "with podManagementPolicy OrderedReady they might not come back";
+  if (set->updating) target.why_no_deletion = "they would come back updated";
+  for (const std::string& pod : pod_names(name, set->first, set->replicas)) {
+    const auto answer = api.ask({"GET", api.path("pods/" + pod)});
+    if (!answer.ok()) return answer.error();
+    if (Status added = add_pod(target, *answer); !added.ok()) return added.error();
+  }
+  return target;
+}
+
+FaultSupport support_of(const Target& target) {
+  FaultSupport support;
+  for (const char* kind : {"partition", "packets"}) support.kinds[kind].available = true;
+  for (const char* kind : {"clock", "cpu", "disk", "power"})
+    support.kinds[kind].detail = "only for nodes that the run has started (--env k8s)";
+  const std::string back_off =
+      target.why_no_deletion.empty()
+          ? "a pod that it holds back (CrashLoopBackOff) is deleted, and returns with its volumes"
+          : "the next time after 10 s, then 20 s, then too late for a verdict. Pods are not replaced "
+            "instead, since " +
+                target.why_no_deletion;
+  support.kinds["kill"] = {true, "Kubernetes starts the container again at once; " + back_off, {}};
+  support.kinds["pause"] = {true,
+                            target.silence_max ? fmt::format("shorter than {}, for the liveness probe",
+                                                             to_text(*target.silence_max))
+                                               : "",
+                            {}};
+  if (!target.why_no_process.empty())
+    support.kinds["kill"] = support.kinds["pause"] = {false, target.why_no_process, {}};
+  return support;
+}
+
+Status check_pauses(const Target& target, const Plan& plan) {
+  Duration longest;
+  if (const auto& random = plan.random_faults;
+      random && std::count(random->kinds.begin(), random->kinds.end(), "pause") > 0)
+    longest = random->duration_max;
+  for (const FaultEvent& event : plan.fault_events) {
+    if (event.request.fault == "pause") longest = std::max(longest, event.length);
+  }
+  if (!target.silence_max || longest < *target.silence_max) return {};
+  return invalid_argument(
+      fmt::format("Kubernetes restarts {} after about {} of silence (livenessProbe), and the plan pauses it "
+                  "for {}: pause for less, or leave pauses out (--nemesis partition,kill)",
+                  target.pods.front(), to_text(*target.silence_max), to_text(longest)));
+}
+
+bool strikes_processes(const Plan& plan) {
+  Target out_of_reach;
+  out_of_reach.why_no_process = "not traced";
+  return support_of(out_of_reach).find_problem(plan).has_value();
+}
+
+}  // namespace ordeal::env::k8s

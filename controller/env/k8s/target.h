@@ -1,0 +1,49 @@
+#pragma once
+// A StatefulSet that is there already, and what can safely be done to its pods.
+
+#include "controller/env/fault_support.h"
+#include "controller/env/k8s/api.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace ordeal::env::k8s {
+
+struct StatefulSet {
+  std::string selector;
+  std::string service;
+  std::uint32_t first = 0;  ///< ordinal
+  std::uint32_t replicas = 0;
+  bool has_claims = false;
+  bool ordered = true;    ///< a pod is made only when those before it are ready
+  bool updating = false;  ///< a pod that is deleted may come back as something else
+  bool ours = false;      ///< from k8s/
+};
+/// One from k8s/ that no run uses. kNotFound, kInvalidArgument with what to do.
+[[nodiscard]] Result<StatefulSet> find_idle_stateful_set(Api& api, const std::string& name);
+[[nodiscard]] std::vector<std::string> pod_names(const std::string& set, std::uint32_t first,
+                                                 std::uint32_t count);
+
+struct Target {
+  std::string selector;
+  std::vector<std::string> pods;  ///< n1 first
+  std::vector<std::string> addresses;
+  std::string container;                ///< the node's
+  std::string why_no_process;           ///< empty: the node is process 1 of its container
+  std::string why_no_deletion;          ///< empty: a pod may be replaced to spare it the kubelet's back-off
+  std::optional<Duration> silence_max;  ///< that its liveness probe bears
+};
+/// `what`: "NAME" or "NAME:CONTAINER". kNotFound, kInvalidArgument: it cannot be tested as it is, and why.
+[[nodiscard]] Result<Target> find_target(Api& api, const std::string& what);
+/// Adds what one pod, in the API's JSON, says; errors as above.
+[[nodiscard]] Status add_pod(Target& target, std::string_view pod_json);
+
+[[nodiscard]] FaultSupport support_of(const Target& target);
+/// kInvalidArgument: Kubernetes would end a pause of the plan by restarting the container.
+[[nodiscard]] Status check_pauses(const Target& target, const Plan& plan);
+/// Whether the plan needs agents that may trace the node.
+[[nodiscard]] bool strikes_processes(const Plan& plan);
+
+}  // namespace ordeal::env::k8s
