@@ -1,0 +1,7 @@
+# Seven nodes instead of five.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+patches:
+  - target: {kind: Job}
+    patch: |
+      - {op: add, path: /spec/template/spec/containers/0/args/-, value: --nodes=7}

@@ -1,0 +1,233 @@
+# The scenarios of ./campaigns. Each has a namespace and a folder of its own, and fails with its first command that does.
+# What `ordeal` prints goes to the file `said`.
+# shellcheck shell=bash disable=SC2154
+
+k() { kubectl --namespace "$namespace" "$@"; }
+says() { grep -qE -- "$1" said || { echo "it does not say: $1" && false; }; }
+
+eventually() {
+  local end=$((SECONDS + 180))
+  until "$@" > /dev/null 2>&1; do
+    ((SECONDS < end)) || { echo "never: $*" && return 1; }
+    sleep 0.3
+  done
+}
+
+# begin FLAG...: starts a run, on the machine that $from names, if any. ends CODE: waits for it.
+begin() {
+  : > said
+  ${from:+nsenter --net --target "$(pid_of "$from")"} \
+    "$ordeal" run --namespace "$namespace" --image "$image" --seed 1 "$@" >> said 2>&1 &
+  controller=$!
+}
+ends() {
+  local code=0
+  wait "$controller" || code=$?
+  ((code == $1)) || { echo "exit code $code, not $1" && false; }
+}
+run() { begin "${@:2}" && ends "$1"; }
+# awaits TEXT: until the run has said it, or has ended.
+awaits() {
+  while ! grep -qE -- "$1" said && kill -0 "$controller"; do sleep 0.1; done
+  says "$1"
+}
+
+# plan LENGTH EVENT...: writes plan.yaml.
+plan() {
+  printf 'version: 1\nname: test\nnodes: 3\ntime_limit: %s\nload: {concurrency: 4, rate: 60}\nexpect: {operations: 10}\n' "$1"
+  printf 'faults:\n  events:\n'
+  printf '    - {%s}\n' "${@:2}"
+} > plan.yaml
+cut='fault: partition, shape: isolate-one'
+each_fault() {
+  plan 10s "at: 1s, for: 2s, $cut, target: n1" 'at: 4s, for: 1s, fault: pause, target: n2' 'at: 6s, for: 1s, fault: kill, target: n3'
+}
+all_verified() { says "faults: $1 asked for, $1 verified in force, $1 verified healed; final heal verified"; }
+
+nothing_left() {
+  local left
+  left=$(k get pods,statefulsets,services,secrets,pvc,jobs,roles,rolebindings,serviceaccounts -o name) && [[ $left != */ordeal* ]]
+}
+first_pod() { k get statefulsets -o jsonpath='{.items[0].metadata.name}-0'; }
+no_agent_runs() { [[ ! $(k get pods -o jsonpath='{..ephemeralContainerStatuses[*].state.running}') ]]; }
+
+etcd=(--attach statefulset/etcd --system etcd)
+start_etcd() {
+  k apply -f "$tests/etcd.yaml"
+  k rollout status statefulset/etcd --timeout=180s
+}
+
+# A pod that is deleted during a partition comes back into it. The partition lasts until we end the run, however slow
+# the machine is; hence exit code 2.
+started() {
+  plan 10m "at: 1s, for: 9m, $cut, target: n1"
+  begin --env k8s --plan plan.yaml
+  awaits 'in force: partition'
+  k delete pod "$(first_pod)" --wait=false
+  awaits 'n1 is back at'
+  eventually drops_packets "$(first_pod)"
+  kill -TERM "$controller"
+  ends 2
+  eventually nothing_left
+  ! says 'runs as Job' > /dev/null || return 0 # which is deleted without a verdict
+  all_verified 1
+  [[ $(grep -c '^vacuous' said) == 1 ]]
+  says 'vacuous: interrupted'
+  grep -q '"returned"' store/latest/history.jsonl
+  [[ -s store/latest/nodes/node-n1.log ]]
+}
+drops_packets() {
+  k exec "$1" -c agent -- iptables-save -c | grep -E '^\[[1-9].*-j DROP' &&
+    kubectl get --raw "/api/v1/namespaces/$namespace/pods/$1:61700/proxy/metrics"
+}
+
+attached_by_job() {
+  local from=office
+  start_etcd
+  each_fault
+  run 0 "${etcd[@]}" --plan plan.yaml --client-image k8s-lab.local/python:1
+  says 'the controller runs as Job'
+  all_verified 3
+  says 'stay listed in etcd-0, etcd-1, etcd-2'
+  [[ -s store/latest/report.html && -s store/latest/history.jsonl ]]
+  no_agent_runs
+  eventually nothing_left
+}
+
+applied() {
+  local folder
+  cp -r "$tests/../../k8s" .
+  for folder in k8s/overlays/* k8s/browse; do k create --dry-run=server -k "$folder"; done
+  each_fault
+  cat > kustomization.yaml <<YAML
+resources: [k8s/base]
+images: [{name: ordeal, newName: "${image%:*}", newTag: "${image##*:}"}]
+configMapGenerator: [{name: plan, files: [plan.yaml]}]
+patches:
+  - target: {kind: Job}
+    patch: |
+      - {op: add, path: /spec/template/spec/volumes/-, value: {name: plan, configMap: {name: plan}}}
+      - {op: add, path: /spec/template/spec/containers/0/volumeMounts/-, value: {name: plan, mountPath: /plan}}
+      - {op: add, path: /spec/template/spec/containers/0/args/-, value: --plan=/plan/plan.yaml}
+YAML
+  k apply -k .
+  eventually controller_has_metrics
+  eventually k logs job/ordeal
+  k logs --follow job/ordeal > said
+  says 'verdict: valid'
+  all_verified 3
+  [[ ! $(k get pods -l app.kubernetes.io/component=node -o name) ]]
+}
+controller_has_metrics() {
+  local pod
+  pod=$(k get pods -l job-name=ordeal -o name)
+  kubectl get --raw "/api/v1/namespaces/$namespace/pods/${pod#pod/}:8080/proxy/metrics" | grep ^ordeal_
+}
+
+refusals() {
+  run 254 "${etcd[@]}"
+  says 'has no StatefulSet etcd'
+  run 254 --env k8s --statefulset ../x
+  says 'is no name in Kubernetes'
+  image=k8s-lab.local/none:1 run 254 --env k8s
+  says 'must be able to pull the image'
+  start_etcd
+  run 254 --env k8s --statefulset etcd
+  says 'use --attach statefulset/etcd'
+  plan 2m 'at: 1s, for: 1m, fault: pause, target: one'
+  run 254 "${etcd[@]}" --plan plan.yaml
+  says 'restarts etcd-0 after about 51.000s of silence'
+
+  kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=baseline
+  run 254 "${etcd[@]}"
+  says 'allows no container with NET_ADMIN \(Pod Security: baseline\)'
+  run 254 --env k8s
+  says 'Pod Security: baseline'
+  kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce-
+  run 0 "${etcd[@]}" --dry-run
+  [[ ! $(k get pods -o jsonpath='{..ephemeralContainers}') ]]
+  nothing_left
+
+  # The Role that is printed is enough for a campaign.
+  k create serviceaccount guest
+  cp "$KUBECONFIG" guest.conf
+  kubectl --kubeconfig guest.conf config set-credentials guest --token="$(k create token guest)"
+  kubectl --kubeconfig guest.conf config set-context --current --user=guest
+  KUBECONFIG=guest.conf run 254 "${etcd[@]}"
+  says 'may not .*patch pods/ephemeralcontainers'
+  tail -n +2 said | kubectl apply -f -
+  each_fault
+  KUBECONFIG=guest.conf run 0 "${etcd[@]}" --plan plan.yaml
+}
+
+# The second kill of a node meets the kubelet's back-off.
+attached() {
+  start_etcd
+  plan 4s 'at: 1s, for: 1s, fault: kill, target: n2'
+  run 0 "${etcd[@]}" --plan plan.yaml --test-count 2
+  says 'pods replaced after a kill: etcd-1'
+  plan 10m "at: 1s, for: 9m, $cut, target: n1"
+  begin "${etcd[@]}" --plan plan.yaml
+  awaits 'in force: partition'
+  k delete pod etcd-0 --wait=false
+  awaits 'n1 is back at .*\(was '
+  kill -TERM "$controller"
+  ends 2
+  all_verified 1
+  [[ $(grep -c 'partition in force' store/latest/nodes/agent-n1.log) == 2 ]]
+}
+
+stale_read() {
+  start_etcd
+  run 1 "${etcd[@]}" --set reads=serializable --nemesis partition --concurrency 9 --rate 100 --stop-at-violation
+  says '[Ss]tale read'
+}
+
+power_failure() {
+  plan 50s "at: 1s, for: 1s, $cut, target: n1"
+  begin --env k8s --plan plan.yaml --workload set
+  awaits 'healed'
+  power_off "$(k get pod "$(first_pod)" -o jsonpath='{.spec.nodeName}')"
+  "$tests/lab/up"
+  ends 0
+  says 'n1 is back at'
+}
+
+crash() {
+  local machine
+  plan 8s "at: 1s, for: 1s, $cut, target: n1"
+  begin --env k8s --plan plan.yaml
+  awaits 'healed'
+  machine=$(k get pod "$(first_pod)" -o jsonpath='{.spec.nodeName}')
+  inside "$machine" kill -ABRT "$(inside "$machine" pgrep --newest --full -- '--id n1 ')"
+  ends 1
+  says 'n1 crashed with signal 6'
+}
+
+controller_killed() {
+  plan 10m "at: 1s, for: 9m, $cut, target: n1"
+  kill_in_partition --env k8s
+  eventually nothing_left
+  echo "started: all gone after $SECONDS s"
+  start_etcd
+  kill_in_partition "${etcd[@]}"
+  eventually no_agent_runs
+  eventually curl -sf -m 2 "http://$(k get pod etcd-0 -o jsonpath='{.status.podIP}'):2379/health"
+  echo "attached: agents gone and the node healthy after $SECONDS s"
+  eventually nothing_left
+}
+kill_in_partition() {
+  begin --plan plan.yaml "$@"
+  awaits 'in force: partition'
+  kill -KILL "$controller"
+  SECONDS=0
+}
+
+# Nodes from an image that has nothing of ours.
+other_system() {
+  cp -r "$tests/../../systems/etcd" .
+  sed -i 's|^node:|&\n  image: k8s-lab.local/etcd:1|' etcd/system.yaml
+  each_fault
+  run 0 --env k8s --system ./etcd --plan plan.yaml
+  all_verified 3
+}
