@@ -31,13 +31,17 @@ Core::Core(CrdtConfig config, PlantSet plants, const StoreView& store, Recovered
       // PLANT C1: the same name in every life.
       self_(make_actor(config_.self, plants.has(Bug::kC1) ? 0 : life_)),
       has_(std::move(recovered.has)),
+      frontier_(has_),
       // PLANT C8: what the last life had given or seen is forgotten.
       clock_(config_.self, plants.has(Bug::kC8) ? Stamp() : recovered.last,
              {.logical = !plants.has(Bug::kC7), .named = !plants.has(Bug::kC6)}),
-      digest_(recovered.digest),
+      census_(recovered.census),
       log_(std::move(recovered.log)),
       workspace_(store, rules_of(config_, plants)),
-      next_digest_(now.monotonic) {
+      lives_(std::move(recovered.lives)),
+      next_digest_(now.monotonic),
+      next_push_(now.monotonic) {
+  lives_.insert(self_);
   for (const NodeId node : config_.nodes) {
     if (node != config_.self) others_.push_back(node);
   }
@@ -52,6 +56,7 @@ Output Core::step(Now now, Rng& rng, std::span<const Input> inputs) {
   rng_ = &rng;
   out_ = {};
   out_.events = std::exchange(first_events_, {});
+  if (!failed_) send_states();
   for (const Input& input : inputs) {
     std::visit([this](const auto& given) { take(given); }, input);
   }
@@ -59,6 +64,7 @@ Output Core::step(Now now, Rng& rng, std::span<const Input> inputs) {
   serve_requests();
   if (!failed_ && next_digest_ <= now_.monotonic) {
     forget();
+    push_updates();  // A digest must not overtake the updates that it counts.
     say_what_is_here();
   }
   Output output;
@@ -75,13 +81,13 @@ void Core::finish(Output& output) {
     output.next_wake = now_.monotonic + seconds(3600);
     return;
   }
-  push_updates();
-  digest_ ^= workspace_.write_to(batch_);
+  if (next_push_ <= now_.monotonic) push_updates();
+  workspace_.write_to(batch_, census_);
   if (!batch_.empty() || !raised_.empty()) {
     write_figures();
     out_.writes.push_back({++written_, std::exchange(batch_, {})});
   }
-  out_.next_wake = next_digest_;
+  out_.next_wake = unpushed_.empty() ? next_digest_ : std::min(next_digest_, next_push_);
   for (const Request& request : requests_) out_.next_wake = std::min(out_.next_wake, request.until);
   output = std::move(out_);
 }
@@ -91,9 +97,9 @@ void Core::write_figures() {
     batch_.put(Space::kLog, log_key('v', actor), big_endian_key(has_.at(actor)));
   raised_.clear();
   Encoder meta;
-  meta.u8(1);
+  meta.u8(kStoreFormat);
   meta.id(clock_.last());
-  meta.u64(digest_);
+  for (const std::uint64_t figure : {census_.digest, census_.live, census_.entries}) meta.u64(figure);
   batch_.put(Space::kLog, Bytes(kMetaKey), std::move(meta).take());
 }
 
@@ -101,8 +107,8 @@ void Core::event(std::string name, std::string text) {
   out_.events.push_back({std::move(name), std::move(text)});
 }
 
-void Core::event_once(const std::string& name, std::string text) {
-  if (told_once_.insert(name).second) event(name, std::move(text));
+void Core::event_once(std::string_view name, std::string_view text) {
+  if (!told_once_.contains(name)) event(*told_once_.emplace(name).first, std::string(text));
 }
 
 bool Core::worked(const Status& status) {
@@ -126,7 +132,7 @@ void Core::take(const ClientRequest& input) {
   auto command = kv::decode_command(input.command);
   if (!command.ok() || kv::find_fault(*command))
     return answer(input.id, {.code = kv::ReplyCode::kInvalid, .duplicate = false, .index = {}, .results = {}},
-                  {});
+                  own_written_);
   // Who has a session wants a retry to count once, and no node knows what another has just taken.
   const bool retries = command->session && !command->read_only();
   auto seen = command->token.empty() ? VersionVector() : parse_token(command->token);
@@ -156,10 +162,14 @@ bool Core::serve(Request& request) {
   }
   const bool reads = request.command.read_only();
   const Stamp stamp = reads ? Stamp() : clock_.tick(now_.wall);
-  auto carried = carry_out(request.command, {{self_, has_.at(self_) + 1}, stamp}, workspace_);
+  auto carried = carry_out(request.command, signature(stamp), workspace_);
   if (!carried.ok()) {
     (void)worked(carried.error());
     return serve(request);
+  }
+  if (carried->lacks && now_.monotonic < request.until) {
+    if (!std::exchange(request.asked_for_rights, true)) ask_for_rights(*carried->lacks);
+    return false;
   }
   if (!carried->changes.empty()) make_update(stamp, std::move(carried->changes));
   // What another node's updates made may be lost with the power here; they have it, and the token says so.
@@ -169,7 +179,7 @@ bool Core::serve(Request& request) {
 
 void Core::answer(RequestId id, kv::Reply reply, Ticket after) {
   reply.index = LogIndex(has_.sum());
-  reply.token = to_token(has_);
+  reply.token = to_token(frontier_);
   out_.forwarded_replies.push_back({id, kv::encode(reply), after});
 }
 
@@ -180,7 +190,14 @@ ProtocolStatus Core::status() const {
   status.serving = !failed_;
   status.figures = {
       {"updates", has_.sum()}, {"updates-waiting", early_.size()}, {"actors", has_.counts().size()}};
-  status.digest = digest_ ^ has_.mark();
+  status.digest = census_.digest ^ has_.mark();
+  status.updates.resize(std::ranges::max(config_.nodes).value());
+  for (const auto& [actor, count] : has_.counts()) {
+    const std::size_t origin = node_of(actor).value() - 1;
+    if (origin < status.updates.size()) status.updates[origin] += count;
+  }
+  status.entries_live = census_.live;
+  status.entries_held = census_.entries + has_.sum() - log_.gone().sum() + early_.size();
   for (const Plant& plant : plants_.active()) status.plants.emplace_back(plant.id);
   return status;
 }

@@ -5,11 +5,13 @@
 //   updates.cc   updates: made here, and taken from others in an order that shows no effect before its cause
 //   sync.cc      what nodes tell each other of what they have, and what is sent again or forgotten then
 //   transfer.cc  the whole state, for a node that lacks what nobody keeps
+//   escrow.cc    bounded counters
 
 #include "node/crdt/clock.h"
 #include "node/crdt/crdt.h"
 #include "node/crdt/message.h"
 #include "node/crdt/plants.h"
+#include "node/crdt/transaction.h"
 #include "node/crdt/update_log.h"
 #include "node/crdt/workspace.h"
 
@@ -27,15 +29,16 @@ class Core final : public Protocol {
   struct Recovered {
     VersionVector has;
     Stamp last;
-    std::uint64_t digest = 0;
+    Census census;
     UpdateLog log;
+    std::set<Actor> lives;
   };
 
   Core(CrdtConfig config, PlantSet plants, const StoreView& store, Recovered recovered, Now now, Rng& rng);
 
   Output step(Now now, Rng& rng, std::span<const Input> inputs) override;
   [[nodiscard]] ProtocolStatus status() const override;
-  [[nodiscard]] Inspection inspect() const { return {config_.self, has_.sum(), has_.mark(), digest_}; }
+  [[nodiscard]] Inspection inspect() const { return {config_.self, has_.sum(), has_.mark(), census_.digest}; }
 
  private:
   /// A command whose client has seen what is not here yet.
@@ -44,6 +47,7 @@ class Core final : public Protocol {
     kv::Command command;
     VersionVector seen;
     MonotonicTime until;
+    bool asked_for_rights = false;
   };
   /// What this node knows of another.
   struct Peer {
@@ -51,7 +55,14 @@ class Core final : public Protocol {
     std::uint64_t number = 0;  ///< of its last digest
     VersionVector has;         ///< on its disk, by that
     VersionVector settled;     ///< the last of these that this node had all of, too
-    bool heard = false;
+    VersionVector settling;    ///< the next, as soon as this node has all of it
+    std::uint64_t acked = 0;   ///< the last digest of this node that it has
+    std::uint64_t probe = 0;   ///< when it acknowledges this digest, it should have `owed`; 0: the next one
+    VersionVector owed;
+    std::uint64_t mismatches = 0;  ///< digests in a row with the same updates as here and another state
+    bool needs_state = false;
+    VersionVector pinned;  ///< of the state that it was sent: later updates are kept for it
+    MonotonicTime pinned_until;
   };
   /// The state on its way to a node.
   struct Outgoing {
@@ -80,13 +91,18 @@ class Core final : public Protocol {
   void write_figures();
   void event(std::string name, std::string text);
   /// What is common enough to fill a log is told once in a life.
-  void event_once(const std::string& name, std::string text);
+  void event_once(std::string_view name, std::string_view text);
   /// An error of the store ends the node.
   [[nodiscard]] bool worked(const Status& status);
   /// Of what this step writes.
   [[nodiscard]] Ticket this_ticket() const { return written_ + 1; }
 
   // updates.cc
+  [[nodiscard]] Signature signature(Stamp stamp) const {
+    return {{self_, has_.at(self_) + 1}, stamp, lives_};
+  }
+  /// False, and said in the log, when it is too far ahead of this node's clock.
+  [[nodiscard]] bool is_in_bounds(Stamp stamp);
   void make_update(Stamp stamp, std::vector<Change> changes);
   void push_updates();
   void take(const Deltas& message, NodeId from);
@@ -100,19 +116,28 @@ class Core final : public Protocol {
 
   // sync.cc
   void take(const Digest& message, NodeId from);
-  void send_missing(NodeId to, const VersionVector& before, const VersionVector& has);
+  void compare_states(NodeId with, Peer& peer, std::uint64_t state);
+  void send_missing(NodeId to, Peer& peer);
+  void send_updates(NodeId to, const std::vector<Dot>& after);
   void say_what_is_here();
+  [[nodiscard]] VersionVector raised_since(std::uint64_t digest) const;
   void forget();
   void forget_updates();
   void forget_deletions();
   [[nodiscard]] bool is_settled(const Dot& dot) const;
 
   // transfer.cc
+  void send_states();
   void send_state(NodeId to);
   void send_part(NodeId to, const Outgoing& transfer);
   void take(const StateWanted& message, NodeId from);
   void take(const StatePart& message, NodeId from);
   void merge_state(std::string_view bytes);
+
+  // escrow.cc
+  void ask_for_rights(const RightsWanted& wanted);
+  void take(const RightsWanted& message, NodeId from);
+  void remember_life();
 
   const CrdtConfig config_;
   const PlantSet plants_;
@@ -121,12 +146,17 @@ class Core final : public Protocol {
   const Actor self_;
   std::vector<NodeId> others_;
 
-  VersionVector has_;   ///< updates in the state; only grows
-  VersionVector told_;  ///< what this node's last update said that it depends on, and what that did
+  VersionVector has_;  ///< updates in the state; only grows
+  /// Who has these has all of `has_`, since updates take effect in causal order. Tokens and dependencies name
+  /// only these, and so do not grow with the number of restarts.
+  VersionVector frontier_;
+  VersionVector raised_in_;  ///< for each actor that wrote in this life, the first digest with its count
   HybridClock clock_;
-  std::uint64_t digest_ = 0;  ///< of the state
+  Census census_;  ///< of the state
   UpdateLog log_;
   Workspace workspace_;
+  std::set<Actor> lives_;  ///< of this node on this disk, this one included
+  bool life_stored_ = false;
 
   std::map<Dot, Delta> early_;  ///< updates that wait for others
   std::set<Dot> in_effect_;     ///< PLANT C4: of these, those that did not
@@ -139,6 +169,9 @@ class Core final : public Protocol {
   Ticket own_written_;  ///< the last with an update of this node
   std::uint64_t digests_sent_ = 0;
   MonotonicTime next_digest_;
+  std::vector<Bytes> unpushed_;  ///< updates made here, encoded
+  MonotonicTime next_push_;
+  bool states_needed_ = false;  ///< by some peer
   bool failed_ = false;
 
   // Of the step under way.
@@ -147,9 +180,8 @@ class Core final : public Protocol {
   Output out_;
   Batch batch_;
   std::set<Actor> raised_;  ///< their counts are to be written
-  std::vector<Delta> made_;
   std::vector<Event> first_events_;
-  std::set<std::string> told_once_;
+  std::set<std::string, std::less<>> told_once_;
 };
 
 }  // namespace ordeal::crdt

@@ -43,18 +43,25 @@ Result<Core::Recovered> recover(const StoreView& store) {
   const auto meta = store.get(Space::kLog, kMetaKey);
   if (!meta.ok()) return meta.error();
   Stamp last;
-  std::uint64_t digest = 0;
+  Census census;
   if (meta->has_value()) {
     Decoder in(**meta);
-    sound = sound && in.u8() == 1;
+    sound = sound && in.u8() == kStoreFormat;
     last = in.id<Stamp>();
-    digest = in.u64();
+    census = {.digest = in.u64(), .live = in.u64(), .entries = in.u64()};
     sound = sound && in.finished();
   }
+  std::set<Actor> lives;
+  const Status listed = store.scan(Space::kLog, "o", "p", [&](std::string_view key, std::string_view) {
+    sound = sound && key.size() == 9;
+    if (sound) lives.insert(actor_in(key));
+    return sound;
+  });
+  if (!listed.ok()) return listed.error();
   if (!sound || (!has.empty() && !meta->has_value())) return strange;
   auto log = UpdateLog::open(store, has);
   if (!log.ok()) return log.error();
-  return Core::Recovered{std::move(has), last, digest, *std::move(log)};
+  return Core::Recovered{std::move(has), last, census, *std::move(log), std::move(lives)};
 }
 
 }  // namespace

@@ -30,7 +30,9 @@ struct CrdtConfig {
 
   bool last_writer_wins = true;  ///< false: registers keep what was written at the same time side by side
   Duration heartbeat = milliseconds(100);  ///< how often a node says what it has
-  Duration catch_up = milliseconds(300);   ///< a request waits so long for what its client has seen elsewhere
+  /// Between two pushes of new updates, at least: a busy node's peers then sync once for many.
+  Duration push_interval = milliseconds(10);
+  Duration catch_up = milliseconds(300);  ///< a request waits so long for what its client has seen elsewhere
   /// An update whose stamp is further ahead of this node's clock waits. A clock that is years ahead would
   /// otherwise take all others along for ever.
   Duration clock_ahead_max = seconds(600);

@@ -16,7 +16,11 @@ constexpr std::uint8_t kDeltasKind = 2;
 void encode_body(Encoder& out, const Digest& digest) {
   out.u64(digest.life);
   out.u64(digest.number);
+  out.u64(digest.since);
   encode(out, digest.has);
+  out.u64(digest.state);
+  out.u64(digest.heard_life);
+  out.u64(digest.heard_number);
 }
 void encode_body(Encoder& out, const Deltas& deltas) {
   out.u32(static_cast<std::uint32_t>(deltas.deltas.size()));
@@ -32,12 +36,21 @@ void encode_body(Encoder& out, const StateWanted& wanted) {
   out.u64(wanted.transfer);
   out.u64(wanted.offset);
 }
+void encode_body(Encoder& out, const RightsWanted& wanted) {
+  out.bytes(wanted.key);
+  out.id(wanted.actor);
+  out.i64(wanted.amount);
+}
 
 Digest decode_digest(Decoder& in) {
   Digest digest;
   digest.life = in.u64();
   digest.number = in.u64();
+  digest.since = in.u64();
   digest.has = decode_vector(in);
+  digest.state = in.u64();
+  digest.heard_life = in.u64();
+  digest.heard_number = in.u64();
   return digest;
 }
 Deltas decode_deltas(Decoder& in) {
@@ -60,11 +73,19 @@ StateWanted decode_state_wanted(Decoder& in) {
   wanted.offset = in.u64();
   return wanted;
 }
+RightsWanted decode_rights_wanted(Decoder& in) {
+  RightsWanted wanted;
+  wanted.key = in.bytes();
+  wanted.actor = in.id<Actor>();
+  wanted.amount = in.i64();
+  if (wanted.amount <= 0) in.fail();
+  return wanted;
+}
 
 std::string words(const Digest& digest) {
   std::vector<std::string> counts;
   for (const auto& [actor, count] : digest.has.counts()) counts.push_back(to_text(Dot{actor, count}));
-  return fmt::format("has {}", counts.empty() ? "nothing" : fmt::format("{}", fmt::join(counts, ", ")));
+  return fmt::format("has {}", counts.empty() ? "nothing new" : fmt::format("{}", fmt::join(counts, ", ")));
 }
 std::string words(const Deltas& deltas) {
   if (deltas.deltas.empty()) return "none";
@@ -78,6 +99,9 @@ std::string words(const StatePart& part) {
 std::string words(const StateWanted& wanted) {
   return fmt::format("from {}", wanted.offset);
 }
+std::string words(const RightsWanted& wanted) {
+  return fmt::format("{} of a counter", wanted.amount);
+}
 
 }  // namespace
 
@@ -88,6 +112,12 @@ void encode(Encoder& out, const Delta& delta) {
   encode(out, delta.needs);
   out.u32(static_cast<std::uint32_t>(delta.changes.size()));
   for (const Change& change : delta.changes) encode(out, change);
+}
+
+Bytes encode_update(const Delta& delta) {
+  Encoder out;
+  encode(out, delta);
+  return std::move(out).take();
 }
 
 Delta decode_delta(Decoder& in) {
@@ -109,7 +139,7 @@ Bytes encode(const Message& message) {
   return std::move(out).take();
 }
 
-Bytes encode_updates(const std::vector<Bytes>& updates) {
+Bytes encode_updates(std::span<const Bytes> updates) {
   Encoder out;
   out.u8(kDeltasKind);
   out.u32(static_cast<std::uint32_t>(updates.size()));
@@ -133,6 +163,9 @@ std::optional<Message> decode_message(std::string_view payload) {
     case 4:
       message = decode_state_wanted(in);
       break;
+    case 5:
+      message = decode_rights_wanted(in);
+      break;
     default:
       return std::nullopt;
   }
@@ -140,7 +173,8 @@ std::optional<Message> decode_message(std::string_view payload) {
 }
 
 std::string_view kind_name(const Message& message) {
-  constexpr std::array<std::string_view, 4> kNames = {"digest", "deltas", "state-part", "state-wanted"};
+  constexpr std::array<std::string_view, 5> kNames = {"digest", "deltas", "state-part", "state-wanted",
+                                                      "rights-wanted"};
   return kNames[message.index()];
 }
 

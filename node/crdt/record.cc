@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
+#include <cstring>
 #include <limits>
 #include <utility>
 
@@ -30,7 +32,10 @@ void encode(Encoder& out, const Entry& entry) {
   encode(out, entry.tag);
   out.u8(static_cast<std::uint8_t>(entry.kind));
   out.id(entry.stamp);
-  if (entry.kind == EntryKind::kAmount) return out.i64(entry.amount);
+  if (entry.kind == EntryKind::kAmount) {
+    out.i64(entry.amount);
+    return out.id(entry.owner);
+  }
   out.boolean(entry.value.has_value());
   if (entry.value) out.bytes(*entry.value);
 }
@@ -44,6 +49,7 @@ Entry decode_entry(Decoder& in) {
   entry.stamp = in.id<Stamp>();
   if (entry.kind == EntryKind::kAmount) {
     entry.amount = in.i64();
+    entry.owner = in.id<Actor>();
   } else if (in.boolean()) {
     entry.value = Bytes(in.bytes());
   }
@@ -60,6 +66,24 @@ std::int64_t add_up(std::int64_t a, std::int64_t b) {
 
 bool is_deleted(const Entry& entry) {
   return entry.kind == EntryKind::kRegister && !entry.value;
+}
+
+std::uint64_t fold(std::uint64_t hash, std::uint64_t word) {
+  hash = (hash ^ word) * 0x9E3779B97F4A7C15U;
+  return hash ^ (hash >> 29);
+}
+
+/// Eight bytes at a time: every write hashes its record twice, on every node.
+std::uint64_t hash_of(std::string_view bytes) {
+  static_assert(std::endian::native == std::endian::little, "nodes compare these hashes");
+  std::uint64_t hash = fold(0, bytes.size());
+  std::uint64_t word = 0;
+  for (; bytes.size() >= sizeof word; bytes.remove_prefix(sizeof word)) {
+    std::memcpy(&word, bytes.data(), sizeof word);
+    hash = fold(hash, word);
+  }
+  for (const char byte : bytes) word = word << 8 | static_cast<unsigned char>(byte);
+  return fold(hash, word);
 }
 
 }  // namespace
@@ -131,6 +155,7 @@ bool Record::holds(EntryKind kind) const {
 }
 
 kv::Stored Record::value() const {
+  if (entries_.size() == 1 && holds(EntryKind::kRegister)) return *entries_.front().value;
   std::vector<Bytes> values;
   std::vector<Bytes> elements;
   std::int64_t sum = 0;
@@ -156,16 +181,21 @@ Version Record::version() const {
   return Version(last.value());
 }
 
-std::uint64_t Record::digest(std::string_view key) const {
-  Encoder out;
-  out.bytes(key);
-  std::size_t counted = 0;
+Census Record::census(std::string_view key) const {
+  Census census{.digest = hash_of(key), .live = 0, .entries = entries_.size()};
+  std::vector<std::uint64_t> values;  // The parts of a counter have none, and so count as one.
+  values.reserve(entries_.size());
   for (const Entry& entry : entries_) {
     if (is_deleted(entry)) continue;
-    encode(out, entry);
-    ++counted;
+    values.push_back(entry.value ? hash_of(*entry.value) : 0);
+    for (const std::uint64_t word : {entry.tag.dot.actor.value(), entry.tag.dot.count, entry.stamp.value(),
+                                     static_cast<std::uint64_t>(entry.amount), values.back()})
+      census.digest = fold(census.digest, word);
   }
-  return counted == 0 ? 0 : stable_hash(out.data());
+  std::sort(values.begin(), values.end());
+  census.live = static_cast<std::uint64_t>(std::unique(values.begin(), values.end()) - values.begin());
+  if (census.live == 0) census.digest = 0;
+  return census;
 }
 
 void encode(Encoder& out, const Change& change) {
@@ -193,12 +223,10 @@ void encode(Encoder& out, const Record& record) {
 Record decode_record(Decoder& in) {
   Record record;
   const std::uint32_t size = in.count(kEntrySizeMin);
-  Change change;
-  MergeRules as_it_is;
-  as_it_is.last_writer_wins = false;
+  record.entries_.reserve(size + 1);
   for (std::uint32_t i = 0; i < size && in.ok(); ++i) {
-    change.added = decode_entry(in);
-    record.apply(change, as_it_is);
+    record.entries_.push_back(decode_entry(in));
+    if (i > 0 && record.entries_[i].tag <= record.entries_[i - 1].tag) in.fail();
   }
   return record;
 }

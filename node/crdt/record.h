@@ -8,9 +8,8 @@
 //
 //   register   put takes the place of what was seen. Of puts at the same time the last writer wins, or all
 //              stay side by side until somebody writes over them.
-//   set        an entry for each addition of an element. Removing one takes away those additions that were
-//   seen. counter    an entry for each actor that added: its sum. Deleting a counter takes away what was
-//   seen; an
+//   set        an entry for each addition of an element. A removal takes away the additions that were seen.
+//   counter    an entry for each actor that added: its sum. Deleting a counter takes away what was seen; an
 //              actor that adds at the same time brings back all that it had added.
 
 #include "common/codec.h"
@@ -41,7 +40,8 @@ struct Entry {
   EntryKind kind = EntryKind::kRegister;
   Stamp stamp;
   std::optional<Bytes> value;  ///< of a register, none: deleted; of a set the element
-  std::int64_t amount = 0;     ///< of a counter: the sum of its actor
+  std::int64_t amount = 0;     ///< of a counter: a part of the sum
+  Actor owner = {};            ///< of a counter: who alone may replace this part, or spend it (escrow.cc)
 
   friend bool operator==(const Entry&, const Entry&) = default;
 };
@@ -64,6 +64,13 @@ struct MergeRules {
   bool removes_unseen = false;   ///< C11
 };
 
+/// A record, or a whole state, in three numbers.
+struct Census {
+  std::uint64_t digest = 0;  ///< the same for the same content; tombstones do not count
+  std::uint64_t live = 0;    ///< values, elements and sums that a client reads
+  std::uint64_t entries = 0;
+};
+
 class Record {
  public:
   [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }
@@ -83,8 +90,9 @@ class Record {
   [[nodiscard]] Version version() const;
   [[nodiscard]] bool holds(EntryKind kind) const;
 
-  /// The same for the same content; what was deleted and is only remembered does not count.
-  [[nodiscard]] std::uint64_t digest(std::string_view key) const;
+  [[nodiscard]] Census census(std::string_view key) const;
+
+  friend Record decode_record(Decoder& in);
 
  private:
   void add(const Entry& entry, const MergeRules& rules);

@@ -9,6 +9,37 @@
 namespace ordeal::crdt {
 namespace {
 
+/// The parts of a counter together may exceed 64 bits.
+__extension__ using Wide = __int128;
+
+struct Shares {
+  Wide all = 0;
+  Wide own = 0;
+};
+
+Shares shares_of(const Record& record, const std::set<Actor>& lives) {
+  Shares shares;
+  for (const Entry& entry : record.entries()) {
+    shares.all += entry.amount;
+    if (lives.contains(entry.owner)) shares.own += entry.amount;
+  }
+  return shares;
+}
+
+/// One entry takes the place of all that this actor owns. Those of earlier lives stay: a node that was
+/// restored from a backup does not know their latest sums. None: it would overflow.
+std::optional<Change> add_to_own(const Bytes& key, const Record& record, const Tag& tag, Stamp stamp,
+                                 std::int64_t amount) {
+  Change change{.key = key, .removed = {}, .added = {}};
+  for (const Entry& seen : record.entries()) {
+    if (seen.kind != EntryKind::kAmount || seen.owner != tag.dot.actor) continue;
+    if (__builtin_add_overflow(amount, seen.amount, &amount)) return std::nullopt;
+    change.removed.push_back(seen.tag);
+  }
+  change.added = Entry{tag, EntryKind::kAmount, stamp, {}, amount, tag.dot.actor};
+  return change;
+}
+
 class Transaction {
  public:
   Transaction(const Signature& signature, Workspace& workspace)
@@ -24,6 +55,7 @@ class Transaction {
       ++step_;
       if (!too_long && carried.reply.results.back().ok) continue;
       carried.reply.code = too_long ? kv::ReplyCode::kInvalid : kv::ReplyCode::kAborted;
+      carried.lacks = std::move(lacks_);
       take_back(carried);
       break;
     }
@@ -53,7 +85,7 @@ class Transaction {
   }
 
   /// None: it changes nothing, because it only reads or because what is there does not allow it.
-  [[nodiscard]] std::optional<Change> change_of(const kv::Step& step, const Record& record) const {
+  [[nodiscard]] std::optional<Change> change_of(const kv::Step& step, const Record& record) {
     switch (step.kind) {
       case kv::StepKind::kPut:
         return replace(step.key, record, step.value);
@@ -101,24 +133,22 @@ class Transaction {
     return Change{step.key, std::move(seen), {}};
   }
 
-  /// A sum with a least value takes only from what its own actor has added, so that no two nodes spend the
-  /// same (Balegas et al.: Extending eventually consistent cloud databases for enforcing numeric invariants,
-  /// SRDS 2015, without the passing on of rights).
-  [[nodiscard]] std::optional<Change> add(const kv::Step& step, const Record& record) const {
+  /// A sum with a least value takes only from what this node owns, so that no two nodes spend the same.
+  [[nodiscard]] std::optional<Change> add(const kv::Step& step, const Record& record) {
     if (record.holds(EntryKind::kRegister) || record.holds(EntryKind::kElement)) return std::nullopt;
-    Change change{.key = step.key, .removed = {}, .added = entry(EntryKind::kAmount, {})};
-    std::int64_t own = 0;
-    for (const Entry& seen : record.entries()) {
-      if (seen.kind != EntryKind::kAmount || seen.tag.dot.actor != signature_.dot.actor) continue;
-      own = seen.amount;
-      change.removed.push_back(seen.tag);
+    // Requires of both numbers: find_fault took them.
+    const std::int64_t amount = *kv::read_number(step.value);
+    if (step.expected) {
+      const Wide needed = Wide{std::max<std::int64_t>(0, *kv::read_number(*step.expected))} - amount;
+      const Shares shares = shares_of(record, signature_.lives);
+      if (shares.all < needed) return std::nullopt;
+      if (amount < 0 && shares.own < needed) {
+        const auto lacking = static_cast<std::int64_t>(std::min<Wide>(needed - shares.own, INT64_MAX));
+        lacks_ = RightsWanted{step.key, signature_.dot.actor, lacking};
+        return std::nullopt;
+      }
     }
-    // Requires of both: find_fault took them.
-    if (__builtin_add_overflow(own, *kv::read_number(step.value), &own)) return std::nullopt;
-    if (step.expected && own < std::max<std::int64_t>(0, *kv::read_number(*step.expected)))
-      return std::nullopt;
-    change.added->amount = own;
-    return change;
+    return add_to_own(step.key, record, tag(), signature_.stamp, amount);
   }
 
   static bool is_full(const Record& record, const Bytes& element) {
@@ -137,6 +167,7 @@ class Transaction {
   Workspace& workspace_;
   std::uint32_t step_ = 0;
   std::vector<std::pair<Bytes, Record>> before_;
+  std::optional<RightsWanted> lacks_;
 };
 
 }  // namespace
@@ -150,6 +181,15 @@ bool can_carry_out(const kv::Command& command) {
 
 Result<Carried> carry_out(const kv::Command& command, const Signature& signature, Workspace& workspace) {
   return Transaction(signature, workspace).run(command);
+}
+
+std::vector<Change> hand_over(const RightsWanted& wanted, const Record& record, const Signature& signature) {
+  const auto amount =
+      static_cast<std::int64_t>(std::clamp<Wide>(shares_of(record, signature.lives).own, 0, wanted.amount));
+  auto taken = add_to_own(wanted.key, record, {signature.dot, 0}, signature.stamp, -amount);
+  if (amount == 0 || !taken) return {};
+  const Entry given{{signature.dot, 1}, EntryKind::kAmount, signature.stamp, {}, amount, wanted.actor};
+  return {*std::move(taken), Change{wanted.key, {}, given}};
 }
 
 }  // namespace ordeal::crdt

@@ -17,13 +17,19 @@ constexpr std::int64_t kPatience = 10;
 
 }  // namespace
 
+/// At the beginning of a step, when the store holds exactly the updates that the vector counts.
+void Core::send_states() {
+  if (!std::exchange(states_needed_, false)) return;
+  for (auto& [node, peer] : peers_) {
+    if (std::exchange(peer.needs_state, false)) send_state(node);
+  }
+}
+
 void Core::send_state(NodeId to) {
   if (const auto under_way = outgoing_.find(to); under_way != outgoing_.end())
-    return send_part(to, under_way->second);  // It did not get further since its last digest.
+    return send_part(to, under_way->second);  // The last part may have been lost.
   std::uint32_t count = 0;
   Encoder records;
-  // Changes of this step are not in the store, and their updates are not in the vector that is sent.
-  if (!batch_.empty() || !raised_.empty()) return;
   const Status scanned =
       store_.scan(Space::kState, {}, {}, [&](std::string_view key, std::string_view record) {
         records.bytes(key);
@@ -37,6 +43,7 @@ void Core::send_state(NodeId to) {
   state.id(clock_.last());
   state.u32(count);
   state.raw(records.data());
+  peers_[to].pinned = has_;
   Outgoing& transfer = outgoing_[to];
   transfer = {.id = rng_->next(), .bytes = std::move(state).take(), .asked = 0};
   event("state-sent", fmt::format("{} lacks updates that are no longer kept, and gets the state: {} keys",
@@ -51,6 +58,7 @@ void Core::send_part(NodeId to, const Outgoing& transfer) {
                        .offset = transfer.asked,
                        .last = transfer.asked + size == transfer.bytes.size(),
                        .bytes = transfer.bytes.substr(transfer.asked, size)};
+  peers_[to].pinned_until = now_.monotonic + config_.heartbeat * kPatience;
   // What the state holds of this node's own updates has to be on its disk before others see it.
   out_.sends.push_back({to, encode(Message(part)), own_written_});
 }
@@ -58,16 +66,26 @@ void Core::send_part(NodeId to, const Outgoing& transfer) {
 void Core::take(const StateWanted& message, NodeId from) {
   const auto transfer = outgoing_.find(from);
   if (transfer == outgoing_.end() || transfer->second.id != message.transfer) return;
-  if (message.offset < transfer->second.asked || message.offset > transfer->second.bytes.size()) return;
+  if (message.offset == 0 || message.offset >= transfer->second.bytes.size()) {
+    outgoing_.erase(transfer);
+    peers_[from].probe = 0;  // What it said before this is out of date.
+    return;
+  }
+  // To answer a duplicate would double every part from here on.
+  if (message.offset <= transfer->second.asked) return;
   transfer->second.asked = message.offset;
-  if (message.offset < transfer->second.bytes.size()) send_part(from, transfer->second);
+  send_part(from, transfer->second);
 }
 
 void Core::take(const StatePart& message, NodeId from) {
   const bool other = !incoming_ || incoming_->from != from || incoming_->id != message.transfer;
   if (other) {
     const bool busy = incoming_ && now_.monotonic < incoming_->heard + config_.heartbeat * kPatience;
-    if (message.offset != 0 || (busy && incoming_->from != from)) return;
+    if (message.offset != 0 || (busy && incoming_->from != from)) {
+      // Said, or the sender would offer the middle of a state for ever to a node that has restarted.
+      if (!busy) out_.sends.push_back({from, encode(Message(StateWanted{message.transfer, 0})), {}});
+      return;
+    }
     incoming_ = Incoming{.from = from, .id = message.transfer, .bytes = {}, .heard = {}};
   }
   incoming_->heard = now_.monotonic;
@@ -89,13 +107,15 @@ void Core::merge_state(std::string_view bytes) {
     records[std::move(key)] = decode_record(in);
   }
   if (!in.finished()) return event("message-dropped", "a state that makes no sense");
-  if (has_.covers(theirs)) return;
+  // With the same updates on both sides it is a repair: see compare_states.
+  if ((has_.covers(theirs) && has_ != theirs) || !is_in_bounds(stamp)) return;
   std::vector<Bytes> keys;
   if (!worked(workspace_.visit_keys([&keys](const Bytes& key) { keys.push_back(key); }))) return;
   for (const Bytes& key : keys) records.try_emplace(key);
   for (const auto& [key, record] : records) {
     const auto own = workspace_.open(key);
     if (!own.ok()) return (void)worked(own.error());
+    if ((*own)->entries() == record.entries()) continue;
     (*own)->merge(has_, record, theirs, workspace_.rules());
     workspace_.touch(key);
     for (const Entry& entry : (*own)->entries()) remember_deletion({key, {}, entry});

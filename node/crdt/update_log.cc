@@ -15,6 +15,10 @@ Bytes log_key(char space, const Dot& dot) {
   return log_key(space, dot.actor) + big_endian_key(dot.count);
 }
 
+Bytes tombstone_key(const Tag& tag) {
+  return log_key('t', tag.dot) + big_endian_key(tag.step);
+}
+
 Actor actor_in(std::string_view key) {
   ORDEAL_CHECK(key.size() >= 9);
   return Actor(parse_big_endian_key(key.substr(1, 8)));
@@ -35,15 +39,13 @@ Result<UpdateLog> UpdateLog::open(const StoreView& store, const VersionVector& h
                                         return false;
                                       });
     if (!scanned.ok()) return scanned.error();
-    if (first > 1) log.cut_[actor] = first - 1;
+    log.gone_.raise({actor, first - 1});
   }
   return log;
 }
 
-void UpdateLog::put(const Delta& delta, Batch& batch) {
-  Encoder out;
-  encode(out, delta);
-  batch.put(Space::kLog, log_key('l', delta.dot), std::move(out).take());
+void UpdateLog::put(const Dot& dot, Bytes update, Batch& batch) {
+  batch.put(Space::kLog, log_key('l', dot), std::move(update));
 }
 
 Result<std::vector<Bytes>> UpdateLog::read(const Dot& after, std::uint64_t bytes_max) const {
@@ -61,17 +63,12 @@ Result<std::vector<Bytes>> UpdateLog::read(const Dot& after, std::uint64_t bytes
   return updates;
 }
 
-std::uint64_t UpdateLog::cut(Actor actor) const {
-  const auto found = cut_.find(actor);
-  return found == cut_.end() ? 0 : found->second;
-}
-
 void UpdateLog::cut(const Dot& last, Batch& batch) {
-  std::uint64_t& gone = cut_[last.actor];
+  const std::uint64_t gone = gone_.at(last.actor);
   if (last.count <= gone) return;
   batch.erase_range(Space::kLog, log_key('l', Dot{last.actor, gone + 1}),
                     log_key('l', Dot{last.actor, last.count + 1}));
-  gone = last.count;
+  gone_.raise(last);
 }
 
 }  // namespace ordeal::crdt

@@ -1,51 +1,49 @@
 #include "node/crdt/core.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
 namespace ordeal::crdt {
 namespace {
 
-/// Beyond, what comes too early is dropped: it will be sent again.
-constexpr std::size_t kEarlyMax = 20'000;
+/// An update that is further ahead of what is here of its actor is dropped, and will be sent again. With one
+/// limit for all actors, fresh updates would leave no room for those that they wait for.
+constexpr std::uint64_t kEarlyMax = 20'000;
 
 }  // namespace
 
 // --- Made here --------------------------------------------------------------------------------------------
 
 void Core::make_update(Stamp stamp, std::vector<Change> changes) {
-  Delta delta{.dot = {self_, has_.at(self_) + 1}, .stamp = stamp, .needs = {}, .changes = std::move(changes)};
-  for (const auto& [actor, count] : has_.counts()) {
-    if (actor != self_ && count > told_.at(actor)) delta.needs.raise({actor, count});
-  }
-  told_.join(delta.needs);
+  const Delta delta{.dot = signature(stamp).dot,
+                    .stamp = stamp,
+                    .needs = std::exchange(frontier_, {}),
+                    .changes = std::move(changes)};
+  remember_life();
   for (const Change& change : delta.changes) remember_deletion(change);
   count_as_seen(delta.dot);
-  UpdateLog::put(delta, batch_);
+  unpushed_.push_back(encode_update(delta));
+  UpdateLog::put(delta.dot, unpushed_.back(), batch_);
   own_written_ = this_ticket();
-  made_.push_back(std::move(delta));
 }
 
 /// To everybody at once, when they are on the disk: what a node forgets nobody may have seen.
 void Core::push_updates() {
+  if (unpushed_.empty()) return;
+  next_push_ = now_.monotonic + config_.push_interval;
   // PLANT C1: they leave at once.
-  const Ticket after = plants_.has(Bug::kC1) ? Ticket() : this_ticket();
-  for (std::size_t next = 0; next < made_.size();) {
-    Deltas message;
-    std::uint64_t size = 0;
-    while (next < made_.size()) {
-      Encoder update;
-      encode(update, made_[next]);
-      size += update.data().size();
-      if (!message.deltas.empty() && size > config_.message_bytes_max) break;
-      message.deltas.push_back(std::move(made_[next++]));
+  const Ticket after = plants_.has(Bug::kC1) ? Ticket() : own_written_;
+  for (std::span<const Bytes> rest = unpushed_; !rest.empty();) {
+    std::size_t count = 1;
+    for (std::uint64_t size = rest.front().size(); count < rest.size(); ++count) {
+      size += rest[count].size();
+      if (size > config_.message_bytes_max) break;
     }
-    const Bytes payload = encode(Message(std::move(message)));
+    const Bytes payload = encode_updates(rest.first(count));
     for (const NodeId node : others_) out_.sends.push_back({node, payload, after});
+    rest = rest.subspan(count);
   }
-  made_.clear();
+  unpushed_.clear();
 }
 
 /// Where the last writer wins: until everybody has seen it (sync.cc).
@@ -54,11 +52,13 @@ void Core::remember_deletion(const Change& change) {
   Encoder note;
   note.u32(change.added->tag.step);
   note.bytes(change.key);
-  batch_.put(Space::kLog, log_key('t', change.added->tag.dot), std::move(note).take());
+  batch_.put(Space::kLog, tombstone_key(change.added->tag), std::move(note).take());
 }
 
 void Core::count_as_seen(const Dot& dot) {
   has_.raise(dot);
+  frontier_.raise(dot);
+  raised_in_.raise({dot.actor, digests_sent_ + 1});
   raised_.insert(dot.actor);
 }
 
@@ -79,28 +79,34 @@ void Core::receive(const Delta& delta) {
     }
     return;
   }
-  if (delta.stamp > stamp_at(now_.wall + config_.clock_ahead_max))
-    return event("clock-ahead",
-                 fmt::format("{} is of a clock that is far ahead, and waits", to_text(delta.dot)));
+  if (!is_in_bounds(delta.stamp)) return;
   if (is_due(delta)) return take_effect(delta);
-  if (early_.size() >= kEarlyMax) return;
+  if (delta.dot.count - has_.at(delta.dot.actor) > kEarlyMax) return;
   // PLANT C4: it takes effect all the same, and not again when it is its turn.
   if (plants_.has(Bug::kC4) && in_effect_.insert(delta.dot).second) apply_changes(delta);
-  if (early_.emplace(delta.dot, delta).second)
-    event_once("update-waited", fmt::format("{} came before what it depends on", to_text(delta.dot)));
+  if (early_.try_emplace(delta.dot, delta).second)
+    event_once("update-waited", "an update came before what it depends on");
+}
+
+bool Core::is_in_bounds(Stamp stamp) {
+  if (stamp <= stamp_at(now_.wall + config_.clock_ahead_max)) return true;
+  event_once("clock-ahead",
+             "updates wait because their clock is ahead of this node's by more than clock-ahead-max");
+  return false;
 }
 
 /// Almeida et al., section 5: causal delta-merging. The state has what the update began from.
 bool Core::is_due(const Delta& delta) const {
   const bool next = delta.dot.count == has_.at(delta.dot.actor) + 1;
-  if (!next && !plants_.has(Bug::kC3)) return false;          // PLANT C3: a hole does not matter.
+  if (!next) return plants_.has(Bug::kC3);                    // PLANT C3: a hole does not matter.
   return plants_.has(Bug::kC14) || has_.covers(delta.needs);  // PLANT C14: only the order of each actor does.
 }
 
 void Core::take_effect(const Delta& delta) {
   if (in_effect_.erase(delta.dot) == 0) apply_changes(delta);
   clock_.see(delta.stamp);
-  UpdateLog::put(delta, batch_);
+  UpdateLog::put(delta.dot, encode_update(delta), batch_);
+  frontier_.drop_covered(delta.needs);
   count_as_seen(delta.dot);
 }
 

@@ -12,6 +12,7 @@ namespace {
 
 constexpr unsigned kChanceBits = 48;
 constexpr std::uint8_t kTokenFormat = 1;
+constexpr std::size_t kUsualActors = 8;
 
 std::uint64_t mark_of(Actor actor, std::uint64_t count) {
   std::uint64_t mixed = (actor.value() ^ (actor.value() >> 31)) * 0x9E3779B97F4A7C15U + count;
@@ -35,17 +36,33 @@ std::string to_text(const Dot& dot) {
 }
 
 bool VersionVector::covers(const VersionVector& other) const {
-  return std::all_of(other.counts_.begin(), other.counts_.end(),
-                     [this](const auto& entry) { return entry.second <= at(entry.first); });
+  auto own = counts_.begin();
+  for (const Dot& dot : other.counts_) {
+    while (own != counts_.end() && Before()(*own, dot.actor)) ++own;
+    if (own == counts_.end() || own->actor != dot.actor || own->count < dot.count) return false;
+  }
+  return true;
 }
 
 void VersionVector::raise(const Dot& dot) {
-  if (covers(dot)) return;
-  std::uint64_t& count = counts_[dot.actor];
-  if (count > 0) mark_ ^= mark_of(dot.actor, count);
-  sum_ += dot.count - count;
-  count = dot.count;
-  mark_ ^= mark_of(dot.actor, count);
+  if (dot.count == 0) return;
+  if (counts_.empty()) counts_.reserve(kUsualActors);
+  auto own = std::lower_bound(counts_.begin(), counts_.end(), dot.actor, Before());
+  if (own == counts_.end() || own->actor != dot.actor) own = counts_.insert(own, {dot.actor, 0});
+  if (own->count >= dot.count) return;
+  if (own->count > 0) mark_ ^= mark_of(dot.actor, own->count);
+  sum_ += dot.count - own->count;
+  own->count = dot.count;
+  mark_ ^= mark_of(dot.actor, dot.count);
+}
+
+void VersionVector::drop_covered(const VersionVector& other) {
+  std::erase_if(counts_, [&](const Dot& dot) {
+    if (!other.covers(dot)) return false;
+    sum_ -= dot.count;
+    mark_ ^= mark_of(dot.actor, dot.count);
+    return true;
+  });
 }
 
 void VersionVector::join(const VersionVector& other) {
@@ -66,7 +83,7 @@ VersionVector decode_vector(Decoder& in) {
   for (std::uint32_t i = 0; i < size && in.ok(); ++i) {
     const auto actor = in.id<Actor>();
     const std::uint64_t count = in.u64();
-    if (count == 0 || vector.at(actor) != 0) in.fail();
+    if (count == 0 || (!vector.empty() && actor <= vector.counts().back().actor)) in.fail();
     if (in.ok()) vector.raise({actor, count});
   }
   return vector;

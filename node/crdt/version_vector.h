@@ -8,12 +8,13 @@
 #include "common/ids.h"
 #include "common/prng.h"
 
+#include <algorithm>
 #include <compare>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace ordeal::crdt {
 
@@ -37,11 +38,11 @@ struct Dot {
 
 class VersionVector {
  public:
-  using Counts = std::map<Actor, std::uint64_t>;
+  using Counts = std::vector<Dot>;  ///< by actor
 
   [[nodiscard]] std::uint64_t at(Actor actor) const {
-    const auto found = counts_.find(actor);
-    return found == counts_.end() ? 0 : found->second;
+    const auto found = std::lower_bound(counts_.begin(), counts_.end(), actor, Before());
+    return found == counts_.end() || found->actor != actor ? 0 : found->count;
   }
   [[nodiscard]] bool covers(const Dot& dot) const { return dot.count <= at(dot.actor); }
   [[nodiscard]] bool covers(const VersionVector& other) const;
@@ -49,6 +50,8 @@ class VersionVector {
   /// To at least this count.
   void raise(const Dot& dot);
   void join(const VersionVector& other);
+  /// Leaves out the actors of which `other` has at least as many updates.
+  void drop_covered(const VersionVector& other);
 
   [[nodiscard]] const Counts& counts() const { return counts_; }
   [[nodiscard]] bool empty() const { return counts_.empty(); }
@@ -60,6 +63,10 @@ class VersionVector {
   friend bool operator==(const VersionVector& a, const VersionVector& b) { return a.counts_ == b.counts_; }
 
  private:
+  struct Before {
+    bool operator()(const Dot& dot, Actor actor) const { return dot.actor.value() < actor.value(); }
+  };
+
   Counts counts_;  ///< none is 0
   std::uint64_t sum_ = 0;
   std::uint64_t mark_ = 0;

@@ -1,11 +1,17 @@
 #include "node/crdt/workspace.h"
 
-#include <fmt/format.h>
+#include "common/check.h"
 
 #include <set>
 #include <utility>
 
 namespace ordeal::crdt {
+namespace {
+
+constexpr std::size_t kCachedBytesMax = 32 * 1024 * 1024;
+constexpr std::size_t kBytesBesideARecord = 256;
+
+}  // namespace
 
 Result<Record*> Workspace::open(const Bytes& key) {
   if (const auto known = open_.find(key); known != open_.end()) return &known->second.record;
@@ -16,9 +22,17 @@ Result<Record*> Workspace::open(const Bytes& key) {
     Decoder in(**bytes);
     opened.record = decode_record(in);
     if (!in.finished()) return Error{ErrorCode::kCorruption, "the record of a key does not decode"};
-    opened.digest = opened.record.digest(key);
+    opened.census = opened.record.census(key);
+    opened.bytes = (*bytes)->size();
   }
+  bytes_ += kBytesBesideARecord + key.size() + opened.bytes;
   return &open_.emplace(key, std::move(opened)).first->second.record;
+}
+
+void Workspace::touch(const Bytes& key) {
+  const auto found = open_.find(key);
+  ORDEAL_CHECK(found != open_.end());
+  if (!std::exchange(found->second.touched, true)) touched_.push_back(&*found);
 }
 
 Status Workspace::apply(const Change& change) {
@@ -31,7 +45,7 @@ Status Workspace::apply(const Change& change) {
 
 Status Workspace::visit_keys(const std::function<void(const Bytes&)>& visit) const {
   std::set<Bytes> keys;
-  for (const auto& [key, opened] : open_) keys.insert(key);
+  for (const auto* changed : touched_) keys.insert(changed->first);
   const Status scanned = store_.scan(Space::kState, {}, {}, [&](std::string_view key, std::string_view) {
     keys.emplace(key);
     return true;
@@ -41,21 +55,27 @@ Status Workspace::visit_keys(const std::function<void(const Bytes&)>& visit) con
   return {};
 }
 
-std::uint64_t Workspace::write_to(Batch& batch) {
-  std::uint64_t difference = 0;
-  for (const auto& [key, opened] : open_) {
-    if (!opened.touched) continue;
-    difference ^= opened.digest ^ opened.record.digest(key);
+void Workspace::write_to(Batch& batch, Census& state) {
+  for (auto* changed : touched_) {
+    auto& [key, opened] = *changed;
+    opened.touched = false;
+    const Census before = std::exchange(opened.census, opened.record.census(key));
+    state.digest ^= before.digest ^ opened.census.digest;
+    state.live += opened.census.live - before.live;
+    state.entries += opened.census.entries - before.entries;
     if (opened.record.empty()) {
       batch.erase(Space::kState, key);
       continue;
     }
     Encoder out;
     encode(out, opened.record);
+    bytes_ += out.data().size() - std::exchange(opened.bytes, out.data().size());
     batch.put(Space::kState, key, std::move(out).take());
   }
+  touched_.clear();
+  if (bytes_ <= kCachedBytesMax) return;
   open_.clear();
-  return difference;
+  bytes_ = 0;
 }
 
 }  // namespace ordeal::crdt

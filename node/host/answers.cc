@@ -82,7 +82,12 @@ std::string print_status(const NodeOptions& options, const Gauges& gauges, std::
                       {"disk_full", gauges.disk_full},
                       {"incarnation", gauges.incarnation},
                       {"pid", pid}};
-  if (status.digest) object["digest"] = *status.digest;
+  if (status.digest) {
+    object["digest"] = *status.digest;
+    object["updates"] = json::array(status.updates.begin(), status.updates.end());
+    object["entries_live"] = status.entries_live;
+    object["entries_held"] = status.entries_held;
+  }
   return json::serialize(object);
 }
 

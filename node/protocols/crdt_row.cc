@@ -16,7 +16,7 @@ namespace {
 
 using Kind = CoreSetting::Kind;
 
-constexpr std::array<CoreSetting, 7> kCrdtSettings = {{
+constexpr std::array<CoreSetting, 8> kCrdtSettings = {{
     {"registers", Kind::kWord, "last-writer",
      "of writes at the same time the last wins, or all stay side by side: last-writer or siblings",
      "last-writer, siblings"},
@@ -25,6 +25,7 @@ constexpr std::array<CoreSetting, 7> kCrdtSettings = {{
      .usual = "100ms",
      .help = "how often a node says what it has",
      .periodic = true},
+    {"push-interval", Kind::kDuration, "10ms", "a busy node sends its new updates together, once in so long"},
     {"catch-up", Kind::kDuration, "300ms", "how long a request waits for what its client has seen elsewhere"},
     {"clock-ahead-max", Kind::kDuration, "10m", "an update whose clock is further ahead waits"},
     {"snapshot-keep", Kind::kCount, "10000", "updates of each node that are kept for those that lag",
@@ -42,6 +43,7 @@ crdt::CrdtConfig crdt_config(const CoreConfig& core) {
   config.nodes = core.voters;
   config.last_writer_wins = settings.text("registers") == "last-writer";
   config.heartbeat = settings.duration("heartbeat");
+  config.push_interval = settings.duration("push-interval");
   config.catch_up = settings.duration("catch-up");
   config.clock_ahead_max = settings.duration("clock-ahead-max");
   config.keep = settings.count("snapshot-keep");

@@ -93,18 +93,6 @@ TEST(Crdt, CountersAddUp) {
   EXPECT_EQ(nodes.read(2, "n"), plain("4"));
 }
 
-// Both sides of a partition could spend the same otherwise.
-TEST(Crdt, ASumWithALeastValueSpendsOnlyWhatItsNodeAdded) {
-  Replicas nodes(2);
-  nodes.now(1, StepKind::kAdd, "n", "5");
-  nodes.elapse(seconds(1));
-  kv::Command take;
-  take.steps.push_back({StepKind::kAdd, "n", "-3", Bytes("0")});
-  EXPECT_EQ(nodes.now(2, take).code, kv::ReplyCode::kAborted);
-  EXPECT_EQ(nodes.now(1, take).code, kv::ReplyCode::kCommitted);
-  EXPECT_EQ(nodes.now(1, take).code, kv::ReplyCode::kAborted);
-}
-
 TEST(Crdt, ATransactionTakesEffectWholeOrNotAtAll) {
   Replicas nodes(2);
   nodes.now(1, StepKind::kPut, "x", "1");

@@ -39,7 +39,7 @@ class Schedule {
       nodes_.wall_ahead[n] = Duration();
       if (!nodes_.runs(n)) nodes_.start(n);
     }
-    nodes_.elapse(seconds(10));
+    nodes_.elapse(seconds(4));
     for (const auto& [request, add] : adds_) {
       if (std::holds_alternative<kv::Reply>(nodes_.answer(request))) sum_ += add;
       if (std::holds_alternative<std::monostate>(nodes_.answer(request))) unknown_ += add;
@@ -72,11 +72,17 @@ class Schedule {
         for (int i = 0; i < 4 && !nodes_.wire.empty(); ++i) nodes_.deliver(rng_.below(nodes_.wire.size()));
         break;
       case 6:
-        nodes_.sync(n);
+        rng_.chance(1, 6) ? cut_off(n) : nodes_.sync(n);
         break;
       default:
         nodes_.runs(n) ? ask(n) : nodes_.start(n);
     }
+  }
+  /// For long enough that the nodes forget what they think nobody needs.
+  void cut_off(std::uint32_t n) {
+    nodes_.loses = [n](const InFlight& sent) { return sent.from == NodeId(n) || sent.to == NodeId(n); };
+    nodes_.elapse(seconds(2));
+    nodes_.loses = {};
   }
   std::ptrdiff_t place() { return static_cast<std::ptrdiff_t>(rng_.below(nodes_.wire.size())); }
 

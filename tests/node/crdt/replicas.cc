@@ -23,6 +23,7 @@ Replicas::Replicas(std::uint32_t count, std::function<void(CrdtConfig&)> tweak, 
     Node& node = nodes_[n];
     node.config.self = NodeId(n);
     node.config.nodes = all;
+    node.config.push_interval = Duration();  // Time stands still in most tests.
     if (tweak) tweak(node.config);
     node.store = std::make_unique<host::MapState>();
     start(n);
@@ -143,7 +144,13 @@ void Replicas::deliver(std::size_t place) {
 }
 
 void Replicas::deliver_all() {
-  while (!wire.empty()) deliver(0);
+  while (!wire.empty()) {
+    if (loses && loses(wire.front())) {
+      wire.pop_front();
+    } else {
+      deliver(0);
+    }
+  }
 }
 
 void Replicas::elapse(Duration length) {

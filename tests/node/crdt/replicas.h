@@ -54,12 +54,14 @@ class Replicas {
   [[nodiscard]] bool runs(std::uint32_t n) const { return nodes_.at(n).core != nullptr; }
 
   [[nodiscard]] std::uint64_t digest(std::uint32_t n) { return *nodes_.at(n).core->status().digest; }
+  [[nodiscard]] ProtocolStatus status(std::uint32_t n) const { return nodes_.at(n).core->status(); }
   [[nodiscard]] bool agree();
   /// "convergence: ...", of the first invariant that broke; empty: none.
   [[nodiscard]] const std::string& broken() const { return broken_; }
 
   std::deque<InFlight> wire;
   std::map<std::uint32_t, Duration> wall_ahead;
+  std::function<bool(const InFlight&)> loses;  ///< asked by deliver_all and elapse
   bool slow_disks = false;
   std::vector<std::string> events;
 

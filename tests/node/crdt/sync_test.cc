@@ -1,0 +1,116 @@
+// Anti-entropy, and what nodes keep and forget.
+
+#include "node/crdt/message.h"
+#include "tests/node/crdt/replicas.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace ordeal::crdt::testing {
+namespace {
+
+bool touches_n2(const InFlight& message) {
+  return message.from == NodeId(2) || message.to == NodeId(2);
+}
+
+void keep_little(CrdtConfig& config) {
+  config.keep = 1;
+  config.chunk_bytes = 40;
+}
+
+TEST(CrdtSync, AStateArrivesThoughItsReceiverRestartsHalfWay) {
+  Replicas nodes(2, keep_little);
+  nodes.loses = touches_n2;
+  for (const char* key : {"a", "b", "c"}) nodes.now(1, kv::StepKind::kPut, key, "1");
+  nodes.elapse(seconds(2));
+  nodes.loses = [](const InFlight& sent) {
+    const Message message = *decode_message(sent.payload);
+    return std::holds_alternative<StatePart>(message) && std::get<StatePart>(message).offset > 0;
+  };
+  nodes.elapse(seconds(2));
+  ASSERT_FALSE(nodes.agree());
+  nodes.kill(2);
+  nodes.start(2);
+  nodes.loses = {};
+  nodes.elapse(seconds(3));
+  EXPECT_TRUE(nodes.agree());
+}
+
+TEST(CrdtSync, TombstonesStayUntilAllHaveSeenThemAndThenAllGo) {
+  Replicas nodes(3);
+  nodes.loses = touches_n2;
+  nodes.now(1, {.session = {},
+                .steps = {{kv::StepKind::kDelete, "x", {}, {}}, {kv::StepKind::kDelete, "y", {}, {}}}});
+  nodes.elapse(seconds(5));
+  EXPECT_EQ(nodes.status(1).entries_held, 3U) << "two tombstones and the update";
+  nodes.loses = {};
+  nodes.elapse(seconds(3));
+  for (std::uint32_t n = 1; n <= 3; ++n) EXPECT_EQ(nodes.status(n).entries_held, 0U) << n;
+}
+
+TEST(CrdtSync, AClockFarAheadGetsThroughNeitherByUpdatesNorByAState) {
+  Replicas nodes(2, keep_little);
+  nodes.wall_ahead[1] = seconds(3600);
+  for (const char* key : {"a", "b", "c"}) nodes.now(1, kv::StepKind::kPut, key, "1");
+  nodes.elapse(seconds(3));
+  EXPECT_THAT(nodes.events, ::testing::IsSupersetOf({"state-sent", "clock-ahead"}));
+  EXPECT_EQ(nodes.read(2, "a"), kv::Stored());
+  nodes.wall_ahead[2] = seconds(3600);
+  nodes.elapse(seconds(3));
+  EXPECT_TRUE(nodes.agree());
+}
+
+TEST(CrdtSync, TokensAndDigestsDoNotGrowWithRestarts) {
+  Replicas nodes(2);
+  std::vector<std::pair<std::size_t, std::size_t>> sizes;
+  std::size_t last_message = 0;
+  nodes.loses = [&](const InFlight& message) { return last_message = message.payload.size(), false; };
+  for (int life = 0; life < 20; ++life) {
+    nodes.kill(1);
+    nodes.start(1);
+    nodes.now(1, kv::StepKind::kPut, "x", "1");
+    nodes.elapse(seconds(1));
+    sizes.emplace_back(nodes.now(2, kv::StepKind::kGet, "x").token.size(), last_message);
+  }
+  EXPECT_EQ(sizes.back(), sizes.front());
+}
+
+TEST(CrdtSync, StatesThatDifferForTheSameUpdatesAreNoticedAndMerged) {
+  Replicas nodes(2, [](CrdtConfig& config) { config.plants = {"C9"}; });
+  nodes.loses = touches_n2;
+  nodes.now(1, kv::StepKind::kPut, "x", "old");
+  nodes.now(2, kv::StepKind::kDelete, "x");
+  nodes.elapse(seconds(3));
+  nodes.loses = {};
+  nodes.elapse(seconds(2));
+  EXPECT_THAT(nodes.events, ::testing::Contains("states-differ"));
+  EXPECT_FALSE(nodes.agree());
+  nodes.elapse(seconds(12));
+  EXPECT_TRUE(nodes.agree());
+  EXPECT_EQ(nodes.read(2, "x"), kv::Stored());
+}
+
+TEST(CrdtSync, ABusyNodePushesItsUpdatesTogether) {
+  Replicas nodes(2, [](CrdtConfig& config) { config.push_interval = milliseconds(10); });
+  nodes.deliver_all();
+  int messages = 0;
+  nodes.loses = [&](const InFlight&) { return ++messages, false; };
+  for (int i = 0; i < 50; ++i) nodes.now(1, kv::StepKind::kAdd, "n", "1");
+  nodes.elapse(milliseconds(10));
+  EXPECT_EQ(messages, 2);
+  EXPECT_TRUE(nodes.agree());
+}
+
+TEST(CrdtSync, RemovingAFieldOfTheMapSparesWhatItDidNotSee) {
+  Replicas nodes(2);
+  nodes.now(1, kv::StepKind::kAppend, "s", "seen");
+  nodes.elapse(seconds(1));
+  nodes.now(1, kv::StepKind::kAppend, "s", "unseen");
+  nodes.now(2, kv::StepKind::kDelete, "s");
+  nodes.elapse(seconds(1));
+  EXPECT_EQ(nodes.read(2, "s"), kv::Stored(std::vector<Bytes>{"unseen"}));
+  EXPECT_TRUE(nodes.agree());
+}
+
+}  // namespace
+}  // namespace ordeal::crdt::testing
