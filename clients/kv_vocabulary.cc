@@ -136,6 +136,33 @@ KvMeaning crdt_set_meaning(const Op& op, const std::vector<kv::Step>& asked, con
   return set_meaning(op, asked, answer, rng);
 }
 
+/// Each field of a map is a key, which holds a register, a set or a counter by the field's number.
+std::vector<kv::Step> crdt_map_steps(const Op& op) {
+  constexpr std::array kUpdates = {kv::StepKind::kPut, kv::StepKind::kAppend, kv::StepKind::kAdd};
+  if (op.f == "read") return bank_steps(op);  // Fields are named as accounts are.
+  const std::string* map = op.key.as_string();
+  const std::int64_t* field = op.value.as_int();
+  if (map == nullptr || field == nullptr) return {};
+  const Bytes key = *account_key(*map, &op.value);
+  if (op.f == "remove") return {{kv::StepKind::kDelete, key, {}, {}}};
+  if (op.f != "add") return {};
+  return {{kUpdates[static_cast<std::size_t>(*field) % kUpdates.size()],
+           key,
+           fmt::to_string(op.process.value() + 1),
+           {}}};
+}
+
+KvMeaning crdt_map_meaning(const Op& op, const std::vector<kv::Step>& /*asked*/, const KvAnswer& answer,
+                           Rng& /*rng*/) {
+  if (op.f != "read") return {.ok = answer.kind == KvAnswerKind::kDone, .value = op.value};
+  const Value::List& asked = *op.value.as_list();
+  Value::List fields;
+  for (std::size_t i = 0; i < std::min(asked.size(), answer.found.size()); ++i) {
+    if (!answer.found[i].value.is_nil()) fields.push_back(asked[i]);
+  }
+  return {.value = std::move(fields)};
+}
+
 /// Registers of whole numbers; to write null is to delete.
 std::vector<kv::Step> crdt_register_steps(const Op& op) {
   const std::string* key = op.key.as_string();
@@ -166,6 +193,8 @@ constexpr std::array kVocabularies = {
     KvVocabulary{"queue", queue_steps, queue_meaning},
     KvVocabulary{"causal-register", crdt_register_steps, crdt_register_meaning},
     KvVocabulary{"crdt-register", crdt_register_steps, crdt_register_meaning},
+    KvVocabulary{"causal-session", transaction_steps, register_transaction_meaning},
+    KvVocabulary{"crdt-map", crdt_map_steps, crdt_map_meaning},
     KvVocabulary{"crdt-set", crdt_set_steps, crdt_set_meaning},
     KvVocabulary{"crdt-counter", add_and_read_steps<kv::StepKind::kAdd>, counter_meaning},
 };

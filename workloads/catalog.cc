@@ -1,8 +1,10 @@
 #include "workloads/catalog.h"
 
 #include "workloads/bank.h"
+#include "workloads/causal_session.h"
 #include "workloads/counter.h"
 #include "workloads/crdt_counter.h"
+#include "workloads/crdt_map.h"
 #include "workloads/crdt_register.h"
 #include "workloads/crdt_set.h"
 #include "workloads/list_append.h"
@@ -19,11 +21,12 @@ namespace ordeal {
 
 const std::vector<const WorkloadKind*>& workload_kinds() {
   static const std::vector<const WorkloadKind*> all{
-      &register_kind(),    &script_kind(),          &list_append_kind(),
-      &rw_register_kind(), &long_fork_kind(),       &bank_kind(),
-      &set_kind(),         &counter_kind(),         &queue_kind(),
-      &unique_ids_kind(),  &causal_register_kind(), &crdt_register_kind(),
-      &crdt_set_kind(),    &crdt_counter_kind()};
+      &register_kind(),      &script_kind(),          &list_append_kind(),
+      &rw_register_kind(),   &long_fork_kind(),       &bank_kind(),
+      &set_kind(),           &counter_kind(),         &queue_kind(),
+      &unique_ids_kind(),    &causal_register_kind(), &crdt_register_kind(),
+      &crdt_set_kind(),      &crdt_counter_kind(),    &crdt_map_kind(),
+      &causal_session_kind()};
   return all;
 }
 

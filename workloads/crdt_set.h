@@ -22,22 +22,26 @@ class CrdtSetWorkload : public Workload {
   struct Options {
     std::uint32_t keys = 4;                ///< sets in use at a time
     std::uint32_t elements_per_key = 128;  ///< that are added; then the set is retired
+    std::uint32_t size = 0;  ///< a set grows to so many elements and is kept there; 0: it goes on growing
   };
   static constexpr std::array kOptions = {
       IntegerOption<Options>{"keys", &Options::keys, 1, 1024},
-      IntegerOption<Options>{"elements_per_key", &Options::elements_per_key, 1, 1'000'000}};
+      IntegerOption<Options>{"elements_per_key", &Options::elements_per_key, 1, 1'000'000},
+      IntegerOption<Options>{"size", &Options::size, 0, 10'000}};
 
-  explicit CrdtSetWorkload(const Options& options) : keys_("e", options.keys, options.elements_per_key) {}
+  explicit CrdtSetWorkload(const Options& options)
+      : keys_("e", options.keys, options.elements_per_key), size_(options.size) {}
 
   [[nodiscard]] std::string_view name() const override { return "crdt-set"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
-  void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
+  void completed(const Op& invoke, const Op& completion) override;
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 
  private:
   KeyPool keys_;
+  std::uint32_t size_;
   std::int64_t last_element_ = 0;
   std::map<std::string, std::vector<std::int64_t>> added_;  ///< and not yet asked to be removed
 };
