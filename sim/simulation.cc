@@ -2,6 +2,7 @@
 
 #include "common/check.h"
 #include "controller/run/parts.h"
+#include "controller/run/replica_log.h"
 #include "sim/settings.h"
 
 #include <fmt/format.h>
@@ -133,6 +134,7 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
   }
   result.history = world.history();
   std::vector<std::unique_ptr<Checker>> checkers = loop.workload().checkers();
+  add_replica_checker(result.summary.replicas, checkers);
   if (judges_recovery(plan, *settings)) checkers.push_back(make_recovery_checker(plan));
   judge_history(checkers, options, result);
   if (stuck && !result.bad()) {

@@ -147,6 +147,16 @@ void draw_load(Rng& rng, Mood mood, Plan& plan) {
   plan.client.sticky = rng.chance(1, 2);
 }
 
+/// Where nodes merge, each data type has rules of its own to get wrong.
+void draw_data_type(Rng& rng, Plan& plan) {
+  static const std::vector<std::string> kWorkloads{"causal-register", "causal-register", "causal-session",
+                                                   "crdt-register",   "crdt-register",   "crdt-counter",
+                                                   "crdt-set",        "crdt-map"};
+  plan.workload.name = pick(rng, kWorkloads);
+  if (!plan.workload.name.starts_with("causal") && rng.chance(1, 2))
+    plan.node_flags["registers"] = "siblings";
+}
+
 void draw_machines(Rng& rng, Mood mood, Plan& plan) {
   SimPlan& sim = plan.sim;
   // Elections that are in trouble by their faults shall not also be by the machines: nothing would be
@@ -391,6 +401,8 @@ Plan draw_plan(const SwarmOptions& options, std::uint64_t seed) {
   const ProtocolRow* protocol = find_protocol(plan.protocol);
   if (!options.workload.empty()) {
     plan.workload.name = options.workload;
+  } else if (protocol != nullptr && protocol->powers.merges) {
+    draw_data_type(load, plan);
   } else if (protocol != nullptr) {
     plan.workload.name = protocol->workload;
   }

@@ -16,6 +16,8 @@ namespace {
 constexpr MonotonicTime kNever(std::int64_t{1} << 62);
 constexpr Duration kObserveMin = milliseconds(5);
 constexpr Duration kObserveMax = milliseconds(60);
+/// Nodes that merge change with every write. They are polled about as often as real ones.
+constexpr Duration kPollPause = milliseconds(90);
 
 }  // namespace
 
@@ -170,6 +172,9 @@ void World::observe(NodeId node) {
     seen.commit = status.commit;
     seen.applied = status.applied;
     seen.digest = status.digest;
+    seen.updates = status.updates;
+    seen.entries_live = status.entries_live;
+    seen.entries_held = status.entries_held;
   }
   if (options_.spectator != nullptr) options_.spectator->observed(now_, seen);
   step_loop(std::move(seen));
@@ -223,7 +228,8 @@ void World::observe_soon(NodeId node) {
   Place& at = place(node);
   if (at.observe_pending) return;
   at.observe_pending = true;
-  queue_.push(now_ + between(kObserveMin, kObserveMax), Observe{node});
+  const Duration pause = settings_.protocol().powers.merges ? kPollPause : Duration();
+  queue_.push(now_ + pause + between(kObserveMin, kObserveMax), Observe{node});
 }
 
 // --- What nodes do ----------------------------------------------------------------------------------------

@@ -16,7 +16,9 @@
 #include "controller/report/live.h"
 #include "controller/report/machine.h"
 #include "controller/report/report.h"
+#include "controller/report/sides.h"
 #include "controller/run/parts.h"
+#include "controller/run/replica_log.h"
 #include "controller/systems/prepare.h"
 #include "controller/systems/system_folder.h"
 
@@ -116,6 +118,7 @@ void print_result(const report::ReportInput& input, const report::VerdictRecord&
   fmt::print("faults: {} asked for, {} verified in force,{} {} verified healed; final heal {}\n",
              faults.asked, faults.verified, declined, faults.healed,
              verdict.healed ? "verified" : "NOT verified");
+  fmt::print("{}", report::sides_text(report::count_sides(input.history, input.info.nodes)));
   print_lateness(driven);
   for (const std::string& reason : verdict.vacuous) fmt::print("vacuous: {}\n", reason);
   fmt::print("verdict: {}\n", report::to_text(verdict.verdict));
@@ -206,6 +209,7 @@ class Campaign {
     for (const std::string& left : (*cluster)->stop()) fmt::print(stderr, "note: {}\n", left);
     report::remove_live(run_.path());
     checkers_ = make_checkers(loop.workload(), plan);
+    add_replica_checker(summary_.replicas, checkers_);
     checkers_.push_back(make_recovery_checker(options_.plan));
     if (recorder_->failure()) return *recorder_->failure();
     return {};

@@ -36,6 +36,18 @@ std::vector<NodeId> node_list(const json::object& object, std::string_view key) 
   return list;
 }
 
+void read_merged_state(const json::object& object, NodeObservation& observation) {
+  observation.digest = number(object, "digest");
+  observation.entries_live = number(object, "entries_live");
+  observation.entries_held = number(object, "entries_held");
+  const json::value* updates = object.if_contains("updates");
+  if (updates == nullptr || !updates->is_array()) return;
+  for (const json::value& count : updates->get_array()) {
+    boost::system::error_code ignored;  // Ignored: what is no count is 0, as in the other members.
+    observation.updates.push_back(count.to_number<std::uint64_t>(ignored));
+  }
+}
+
 json::array json_names(const std::vector<NodeId>& nodes) {
   json::array list;
   for (const NodeId node : nodes) list.emplace_back(node_name(node));
@@ -69,7 +81,7 @@ Result<NodeStatus> parse_node_status(std::string_view body, NodeId asked) {
   observation.leader = parse_node_name(text(object, "leader"));
   observation.commit = LogIndex(number(object, "commit"));
   observation.applied = LogIndex(number(object, "applied"));
-  if (object.contains("digest")) observation.digest = number(object, "digest");
+  if (object.contains("digest")) read_merged_state(object, observation);
   status.members = {node_list(object, "voters"), node_list(object, "learners")};
   status.incarnation = number(object, "incarnation");
   const json::value* events = object.if_contains("events");

@@ -4,8 +4,10 @@
 #include "controller/report/assets.h"
 #include "controller/report/encode.h"
 #include "controller/report/headline/headline.h"
+#include "controller/report/replicas.h"
 #include "controller/report/report_data.h"
 #include "controller/report/sections.h"
+#include "controller/report/sides.h"
 #include "controller/report/violation.h"
 
 #include <fmt/format.h>
@@ -37,7 +39,7 @@ std::string policy() {
                      policy_hash(assets::report_css), scripts);
 }
 
-std::string navigation(bool violated, bool messages, bool timed, bool led, bool planned) {
+std::string navigation(bool violated, bool messages, bool timed, bool led, bool merged, bool planned) {
   std::string links;
   const auto link = [&](std::string_view id, std::string_view name) {
     links += fmt::format(R"(<li><a href="#{}">{}</a></li>)", id, name);
@@ -47,6 +49,7 @@ std::string navigation(bool violated, bool messages, bool timed, bool led, bool 
   link("timeline", "Timeline");
   if (timed) link("latency", "Latency");
   link("faults", "Faults");
+  if (merged) link("convergence", "Convergence");
   if (led) link("leaders", "Leaders");
   link("checks", "Checks");
   link("machine", "Machine");
@@ -57,6 +60,8 @@ std::string navigation(bool violated, bool messages, bool timed, bool led, bool 
 std::string assemble(const ReportFacts& facts, std::string_view data) {
   const RunInfo& info = facts.input.info;
   const std::string violation = violation_section(facts);
+  const std::string replicas = replicas_section(facts.input.summary.replicas.get(), facts.input.history);
+  const std::string sides = sides_section(count_sides(facts.input.history, info.nodes));
   const std::string plan = plan_section(facts);
   std::string html = fmt::format(
       R"(<!DOCTYPE html>
@@ -71,10 +76,11 @@ std::string assemble(const ReportFacts& facts, std::string_view data) {
       escape_html(info.name));
   html += verdict_section(facts);
   html += navigation(!violation.empty(), !facts.input.diagram.empty(), facts.input.timed,
-                     !info.leaders.empty(), !plan.empty());
+                     !info.leaders.empty(), !replicas.empty(), !plan.empty());
   for (const std::string& part :
        {violation, messages_section(facts), timeline_section(facts), latency_section(facts),
-        faults_section(facts), leaders_section(facts), checks_section(facts), machine_section(facts), plan}) {
+        faults_section(facts), sides, replicas, leaders_section(facts), checks_section(facts),
+        machine_section(facts), plan}) {
     html += part;
     html += '\n';
   }

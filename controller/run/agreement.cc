@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <utility>
+
 namespace ordeal {
 namespace {
 
@@ -9,19 +12,50 @@ constexpr Duration kHold = milliseconds(300);  ///< longer than between two look
 
 }  // namespace
 
-void Agreement::begin(MonotonicTime now, MonotonicTime healed, Duration time) {
-  healed_ = healed;
-  gives_up_ = now + time;
-  since_.reset();
+Agreement::Agreement(std::uint32_t nodes, MonotonicTime start) : start_(start) {
+  log_->samples.resize(nodes);
 }
 
-bool Agreement::is_over(MonotonicTime now, const ClusterWatch& cluster, bool idle) {
-  if (!cluster.agrees()) {
+void Agreement::observe(MonotonicTime now, const NodeObservation& observation) {
+  const std::size_t nodes = log_->samples.size();
+  if (ended_ || observation.node == kNoNode || observation.node.value() > nodes) return;
+  ReplicaSample sample{now - start_, observation.updates, observation.digest.value_or(0),
+                       observation.entries_live, observation.entries_held};
+  sample.updates.resize(observation.reachable ? nodes : 0);
+  log_->samples[observation.node.value() - 1].push_back(std::move(sample));
+}
+
+void Agreement::follow_faults(MonotonicTime now, bool quiet) {
+  const Duration at = now - start_;
+  if (!struck_) {
+    if (!log_->heals.empty()) log_->heals.back().calm_until = at;
+    if (!quiet) struck_ = at;
+  } else if (quiet) {
+    log_->heals.push_back({*struck_, at, at});
+    struck_.reset();
+  }
+}
+
+void Agreement::begin(MonotonicTime now, MonotonicTime healed, Duration time) {
+  if (!struck_) follow_faults(now, true);
+  log_->heals.push_back({struck_.value_or(healed - start_), healed - start_, now - start_, true});
+  gives_up_ = now + time;
+}
+
+bool Agreement::have_same_updates() const {
+  return std::ranges::all_of(log_->samples, [this](const auto& samples) {
+    return !samples.empty() && !samples.back().updates.empty() &&
+           samples.back().updates == log_->samples.front().back().updates;
+  });
+}
+
+bool Agreement::is_over(MonotonicTime now, bool idle) {
+  if (!idle || !have_same_updates()) {
     since_.reset();
   } else if (!since_) {
     since_ = now;
   }
-  return now >= gives_up_ || (since_ && idle && now >= *since_ + kHold);
+  return now >= gives_up_ || (since_ && now >= *since_ + kHold);
 }
 
 std::optional<MonotonicTime> Agreement::next_due(MonotonicTime now) const {
@@ -29,10 +63,16 @@ std::optional<MonotonicTime> Agreement::next_due(MonotonicTime now) const {
   return gives_up_ > now ? std::optional(gives_up_) : std::nullopt;
 }
 
-std::string Agreement::text() const {
-  return since_ ? fmt::format("all nodes had the same state {} after the heal", to_text(*since_ - healed_))
-                : fmt::format("the nodes do not have the same state {} after the heal",
-                              to_text(gives_up_ - healed_));
+std::string Agreement::end(MonotonicTime now, std::optional<Duration> allowed) {
+  ended_ = true;
+  log_->allowed = allowed;
+  Heal& heal = log_->heals.back();
+  heal.calm_until = now - start_;
+  const auto time = log_->converged(heal);
+  return time && !log_->dissenter()
+             ? fmt::format("all nodes had the same state {} after the heal", to_text(*time))
+             : fmt::format("the nodes do not have the same state {} after the heal",
+                           to_text(heal.calm_until - heal.healed));
 }
 
 }  // namespace ordeal

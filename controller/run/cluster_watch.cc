@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <tuple>
 
 namespace ordeal {
@@ -31,13 +30,6 @@ std::optional<std::string> ClusterWatch::observe(const NodeObservation& observat
   if (leader == kNoNode) return "no leader known";
   term_ = term;
   return fmt::format("leader {} in term {}", node_name(leader), term);
-}
-
-bool ClusterWatch::agrees() const {
-  return seen_.size() == nodes_ && std::all_of(seen_.begin(), seen_.end(), [this](const auto& seen) {
-           const NodeObservation& last = seen.second;
-           return last.reachable && last.digest && last.digest == seen_.begin()->second.digest;
-         });
 }
 
 }  // namespace ordeal

@@ -22,8 +22,6 @@ class ClusterWatch {
 
   [[nodiscard]] NodeId leader() const { return view_.leader; }
   [[nodiscard]] Term term() const { return term_; }
-  /// Whether all nodes say that they have the same state.
-  [[nodiscard]] bool agrees() const;
   /// Who is down is not known here.
   [[nodiscard]] const ClusterView& view() const { return view_; }
 

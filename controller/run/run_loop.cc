@@ -38,6 +38,7 @@ RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workloa
       clients(plan, make_client, rng),
       readiness(clients, plan, *workload),
       cluster(plan.nodes),
+      agreement(plan.nodes, at),
       faults(rng.split("faults"), recorder),
       arrivals(plan.load, at, rng.split("arrivals")),
       workload_rng(rng.split("workload")) {
@@ -58,6 +59,7 @@ void RunLoop::State::add_client() {
 // --- What the driver tells --------------------------------------------------------------------------------
 
 void RunLoop::State::on(const NodeObservation& observation) {
+  if (powers.merges) agreement.observe(now.monotonic, observation);
   if (auto note = cluster.observe(observation)) output->notes.push_back(std::move(*note));
 }
 
@@ -160,6 +162,7 @@ bool RunLoop::State::run_load() {
     return true;
   }
   faults.run_due(now.monotonic, cluster.view(), *output);
+  if (powers.merges) agreement.follow_faults(now.monotonic, faults.quiet());
   dispatch_load();
   return false;
 }
@@ -200,8 +203,10 @@ bool RunLoop::State::run_healing() {
 }
 
 bool RunLoop::State::run_converging() {
-  if (!hurried && !agreement.is_over(now.monotonic, cluster, open_operations() == 0)) return false;
-  output->notes.push_back(agreement.text());
+  if (!hurried && !agreement.is_over(now.monotonic, open_operations() == 0)) return false;
+  const bool fair = faults.heal_verified() == true && tally.blames().empty();
+  output->notes.push_back(
+      agreement.end(now.monotonic, fair ? std::optional(plan.expect_recovery) : std::nullopt));
   return begin_final_reads(), true;
 }
 
@@ -324,6 +329,7 @@ RunSummary RunLoop::summary() const {
   RunSummary summary;
   summary.progress = progress();
   summary.healed = state.faults.heal_verified() == true;
+  if (state.powers.merges) summary.replicas = state.agreement.log();
   summary.stopped_at_violation = state.stopped_at_violation;
   if (state.phase != RunPhase::kDone) {
     summary.vacuous.emplace_back("the run has not ended");

@@ -62,6 +62,7 @@ constexpr std::array kRows = {
     Row{"phantom", {"thin-air read", ""}},
     Row{"resurrected", {"deleted value back", ""}},
     Row{"diverged", {"diverged replicas", ""}},
+    Row{"replicas", {"diverged replicas", ""}},
     Row{"digests-differ", {"diverged replicas", ""}},
     Row{"wrong-total", {"wrong total", ""}},
     Row{"negative-balance", {"negative balance", ""}},

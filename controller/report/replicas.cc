@@ -1,0 +1,249 @@
+#include "controller/report/replicas.h"
+
+#include "controller/report/encode.h"
+#include "controller/report/wording.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+
+namespace ordeal::report {
+namespace {
+
+constexpr std::int64_t kLagColumns = 500;  ///< of two pixels
+constexpr std::size_t kLagLeft = 40;
+constexpr std::size_t kLagLane = 44;
+constexpr std::size_t kComparisonsMax = 30;
+constexpr std::size_t kKeysComparedMax = 12;
+
+using ReplicaPair = std::array<std::size_t, 2>;
+
+std::string name_at(std::size_t index) {
+  return node_name(NodeId(static_cast<std::uint32_t>(index + 1)));
+}
+
+std::string replica_table(std::string_view caption, const std::vector<std::string>& heads,
+                          const std::vector<std::vector<std::string>>& rows) {
+  std::string html = fmt::format(R"(<table class="cards"><caption>{}</caption><thead><tr>)", caption);
+  for (const std::string& head : heads) html += fmt::format(R"(<th scope="col">{}</th>)", head);
+  html += "</tr></thead><tbody>";
+  for (const auto& row : rows) {
+    html += "<tr>";
+    for (std::size_t i = 0; i < row.size(); ++i) html += table_cell(heads[i], row[i]);
+    html += "</tr>";
+  }
+  return html + "</tbody></table>";
+}
+
+// --- How far each was behind ------------------------------------------------------------------------------
+
+std::uint64_t updates_at(const ReplicaLog& log, std::size_t node, std::size_t origin, Duration at) {
+  const ReplicaSample* sample = log.known(node, at);
+  return sample == nullptr ? 0 : sample->updates[origin];
+}
+
+std::uint64_t lag_at(const ReplicaLog& log, std::size_t node, Duration at) {
+  std::uint64_t lag = 0;
+  for (std::size_t origin = 0; origin < log.samples.size(); ++origin) {
+    const std::uint64_t made = updates_at(log, origin, origin, at);
+    lag += made - std::min(made, updates_at(log, node, origin, at));
+  }
+  return lag;
+}
+
+/// Faults, moments of convergence and the axis.
+std::string lag_background(const ReplicaLog& log, Duration end) {
+  const std::size_t height = log.samples.size() * kLagLane;
+  const auto x = [end](Duration at) { return kLagLeft + 2.0 * kLagColumns * at.seconds() / end.seconds(); };
+  std::string svg;
+  for (const Heal& heal : log.heals) {
+    svg += fmt::format(R"(<rect x="{:.1f}" width="{:.1f}" height="{}"/>)", x(heal.struck),
+                       x(heal.healed) - x(heal.struck), height);
+    const auto time = log.converged(heal);
+    if (time && !(heal.last && log.dissenter()))
+      svg += fmt::format(R"(<path class="converged" d="M{:.1f} 0v{}"/>)", x(heal.healed + *time), height);
+  }
+  const Duration step = seconds(end.ms() / 10'000 + 1);
+  for (Duration at; at <= end; at = at + step)
+    svg += fmt::format(R"(<text x="{:.1f}" y="{}">{:.0f} s</text>)", x(at), height + 18, at.seconds());
+  return svg;
+}
+
+std::string lag_figure(const ReplicaLog& log, Duration end) {
+  std::vector<std::vector<std::uint64_t>> lags(log.samples.size());
+  std::uint64_t most = 1;
+  for (std::size_t node = 0; node < lags.size(); ++node) {
+    for (std::int64_t column = 0; column <= kLagColumns; ++column)
+      most = std::max(most, lags[node].emplace_back(lag_at(log, node, end / kLagColumns * column)));
+  }
+  std::string svg = lag_background(log, end);
+  for (std::size_t node = 0; node < lags.size(); ++node) {
+    const std::size_t base = (node + 1) * kLagLane;
+    svg += fmt::format(R"(<text x="16" y="{}">{}</text><path class="lag" d="M{} {})", base - 4, name_at(node),
+                       kLagLeft, base);
+    for (const std::uint64_t lag : lags[node])
+      svg += fmt::format("V{}h2", base - lag * (kLagLane - 6) / most);
+    svg += fmt::format(R"(V{}z"/>)", base);
+  }
+  return fmt::format(
+      R"(<p class="lead">Updates that each replica lacked; a full lane is {}. Shaded: faults. Dashed: converged.</p>)"
+      R"(<div class="scroll" tabindex="0" role="group" aria-label="Lag of each replica"><svg class="lags" role="img" )"
+      R"(aria-label="Updates that each replica lacked over time" viewBox="0 0 1070 {}">{}</svg></div>)",
+      count_words(most), lags.size() * kLagLane + 26, svg);
+}
+
+std::string heals_table(const ReplicaLog& log) {
+  std::vector<std::string> heads{"Healed", "Converged after"};
+  for (std::size_t node = 0; node < log.samples.size(); ++node) heads.push_back(name_at(node));
+  const auto words = [](std::optional<Duration> time) {
+    return time ? fmt::format("{} ms", count_words(time->ms())) : R"(<span class="bad">not seen</span>)";
+  };
+  std::vector<std::vector<std::string>> rows;
+  for (const Heal& heal : log.heals) {
+    const auto time = log.converged(heal);
+    std::string all = words(time);
+    if (time && heal.healed + *time > heal.calm_until) all += " <small>(the calm was shorter)</small>";
+    if (time && heal.last && log.dissenter()) all = R"(<span class="bad">states differ</span>)";
+    rows.push_back({moment_words(heal.healed) + (heal.last ? " (final)" : ""), all});
+    for (const auto& each : log.caught_up(heal)) rows.back().push_back(words(each));
+  }
+  return replica_table(
+      "From each heal until a replica was seen to have every earlier update. Nodes are polled every 150 ms, "
+      "so these are upper bounds.",
+      heads, rows);
+}
+
+// --- Two side by side -------------------------------------------------------------------------------------
+
+struct Apart {
+  ReplicaPair nodes{};
+  Duration at;
+  std::uint64_t updates = 0;  ///< that only one of the two has
+};
+
+Apart furthest_apart(const ReplicaLog& log, const Heal& heal) {
+  constexpr std::int64_t kLooks = 20;
+  Apart furthest;
+  for (std::int64_t look = 1; look <= kLooks; ++look) {
+    const Duration at = heal.struck + (heal.healed - heal.struck) / kLooks * look;
+    for (std::size_t b = 1; b < log.samples.size(); ++b) {
+      for (std::size_t a = 0; a < b; ++a) {
+        Apart apart{{a, b}, at};
+        for (std::size_t origin = 0; origin < log.samples.size(); ++origin) {
+          const auto [less, more] =
+              std::minmax({updates_at(log, a, origin, at), updates_at(log, b, origin, at)});
+          apart.updates += more - less;
+        }
+        if (apart.updates > furthest.updates) furthest = apart;
+      }
+    }
+  }
+  return furthest;
+}
+
+struct LastRead {
+  const Value* value = nullptr;
+  Duration at;
+};
+
+/// By key, what clients last read at each of the two within that time.
+std::map<Value, std::array<LastRead, 2>> last_reads(const History& history, ReplicaPair nodes, Duration from,
+                                                    Duration to) {
+  std::map<Value, std::array<LastRead, 2>> reads;
+  for (auto op = std::ranges::lower_bound(history, from, {}, &Op::time);
+       op != history.end() && op->time <= to; ++op) {
+    const std::size_t side = op->node.value() == nodes[0] + 1 ? 0 : 1;
+    if (op->type != OpType::kOk || op->node.value() != nodes[side] + 1) continue;
+    if (op->f == "read") reads[op->key][side] = {&op->value, op->time};
+    if (op->f != "txn" || op->value.as_list() == nullptr) continue;
+    for (const Value& step : *op->value.as_list()) {
+      const Value::List* parts = step.as_list();
+      if (parts != nullptr && parts->size() == 3 && parts->front() == Value("r"))
+        reads[(*parts)[1]][side] = {&parts->back(), op->time};
+    }
+  }
+  return reads;
+}
+
+/// Of two sets only what the other lacks.
+std::string read_beside(const LastRead& read, const LastRead& other) {
+  Value shown = *read.value;
+  std::string rest;
+  if (const Value::List* others = other.value->as_list(); others != nullptr && shown.as_list() != nullptr) {
+    const std::set<Value> there(others->begin(), others->end());
+    const auto common =
+        std::erase_if(*shown.as_list(), [&](const Value& each) { return there.contains(each); });
+    rest = fmt::format("and {} in common, ", count_words(common));
+  }
+  return fmt::format("<code>{}</code> <small>{}at {}</small>", escape_html(value_words(shown)), rest,
+                     moment_words(read.at));
+}
+
+std::string side_by_side(const ReplicaLog& log, const History& history, const Apart& apart, Duration from) {
+  std::vector<std::vector<std::string>> rows;
+  for (std::size_t origin = 0; origin < log.samples.size(); ++origin) {
+    rows.push_back({"updates made by " + name_at(origin)});
+    for (const std::size_t node : apart.nodes)
+      rows.back().push_back(count_words(updates_at(log, node, origin, apart.at)));
+  }
+  rows.push_back({"state"});
+  for (const std::size_t node : apart.nodes) {
+    const ReplicaSample* sample = log.known(node, apart.at);
+    rows.back().push_back(sample == nullptr
+                              ? ""
+                              : fmt::format("<code>{:016x}</code> <small>{} live entries, {} held</small>",
+                                            sample->digest, count_words(sample->live),
+                                            count_words(sample->held)));
+  }
+  std::size_t keys = 0;
+  for (const auto& [key, reads] : last_reads(history, apart.nodes, from, apart.at)) {
+    if (reads[0].value == nullptr || reads[1].value == nullptr || *reads[0].value == *reads[1].value)
+      continue;
+    if (++keys > kKeysComparedMax) continue;
+    rows.push_back({fmt::format("<code>{}</code>", escape_html(value_words(key))),
+                    read_beside(reads[0], reads[1]), read_beside(reads[1], reads[0])});
+  }
+  return replica_table(fmt::format("What each had, and {} of {} whose last reads at the two differed",
+                                   std::min(keys, kKeysComparedMax), count_words(keys, "key", "keys")),
+                       {"What", name_at(apart.nodes[0]), name_at(apart.nodes[1])}, rows);
+}
+
+/// A difference that stayed comes first, then the widest.
+std::string comparisons(const ReplicaLog& log, const History& history) {
+  std::string html;
+  const auto add = [&](const Apart& apart, Duration from, std::string_view when) {
+    html += fmt::format("<details{}><summary>{} and {} {}</summary>{}</details>", html.empty() ? " open" : "",
+                        name_at(apart.nodes[0]), name_at(apart.nodes[1]), when,
+                        side_by_side(log, history, apart, from));
+  };
+  if (const auto other = log.dissenter())
+    add({{0, *other}, history.back().time}, log.allowed ? log.heals.back().calm_until : Duration(),
+        "when the run ended");
+  std::vector<std::pair<Apart, Duration>> widest;
+  for (const Heal& heal : log.heals) {
+    const Apart apart = furthest_apart(log, heal);
+    if (apart.updates > 0 && heal.struck < heal.healed) widest.emplace_back(apart, heal.struck);
+  }
+  std::stable_sort(widest.begin(), widest.end(),
+                   [](const auto& a, const auto& b) { return a.first.updates > b.first.updates; });
+  widest.resize(std::min(widest.size(), kComparisonsMax));
+  for (const auto& [apart, from] : widest)
+    add(apart, from,
+        fmt::format("at {}, {} apart", moment_words(apart.at),
+                    count_words(apart.updates, "update", "updates")));
+  return html.empty() ? html : "<h3>Side by side, where they differed most</h3>" + html;
+}
+
+}  // namespace
+
+std::string replicas_section(const ReplicaLog* log, const History& history) {
+  if (log == nullptr || history.empty()) return "";
+  return R"(<section id="convergence" aria-labelledby="convergence-h"><h2 id="convergence-h">Convergence</h2>)" +
+         lag_figure(*log, std::max(history.back().time, seconds(1))) + heals_table(*log) +
+         comparisons(*log, history) + "</section>";
+}
+
+}  // namespace ordeal::report

@@ -1,0 +1,119 @@
+#include "controller/report/sides.h"
+
+#include "controller/report/encode.h"
+#include "controller/report/faults.h"
+#include "controller/report/wording.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+namespace ordeal::report {
+namespace {
+
+/// Those that every node reaches, if all of them reach the same.
+std::vector<Side> sides_of(const FaultRecord& fault, std::uint32_t nodes) {
+  const std::set<Cut> cuts(fault.cuts.begin(), fault.cuts.end());
+  std::set<std::vector<NodeId>> groups;
+  for (std::uint32_t from = 1; from <= nodes; ++from) {
+    std::vector<NodeId> reached;
+    for (std::uint32_t to = 1; to <= nodes; ++to) {
+      if (!cuts.contains({NodeId(from), NodeId(to)})) reached.emplace_back(to);
+    }
+    groups.insert(std::move(reached));
+  }
+  std::vector<Side> sides;
+  std::size_t members = 0;
+  for (const std::vector<NodeId>& group : groups) {
+    sides.push_back({group, 2 * group.size() > nodes});
+    members += group.size();
+  }
+  return members == nodes && sides.size() > 1 ? sides : std::vector<Side>();
+}
+
+/// Without those that a healthy system may turn down, such as a compare-and-set.
+bool is_plain_write(const Op& op) {
+  if (op.f == "write" || op.f == "add" || op.f == "enqueue") return true;
+  const Value::List* steps = op.value.as_list();
+  return op.f == "txn" && steps != nullptr && std::ranges::any_of(*steps, [](const Value& step) {
+           const Value::List* parts = step.as_list();
+           return parts != nullptr && !parts->empty() && parts->front() != Value("r");
+         });
+}
+
+void count_writes(const History& history, Split& split) {
+  std::set<ProcessId> writing;
+  for (auto op = std::ranges::lower_bound(history, split.from, {}, &Op::time);
+       op != history.end() && op->time < split.to; ++op) {
+    if (op->type == OpType::kInvoke) {
+      if (is_plain_write(*op)) writing.insert(op->process);
+      continue;
+    }
+    if (writing.erase(op->process) == 0) continue;
+    for (Side& side : split.sides) {
+      if (!std::ranges::binary_search(side.nodes, op->node)) continue;
+      ++side.writes;
+      if (op->type == OpType::kOk) ++side.accepted;
+    }
+  }
+}
+
+std::string accepted_words(const Side& side) {
+  if (side.writes == 0) return "no write ended";
+  // Rounded down, so that 100 % means all.
+  const std::uint64_t tenths = side.accepted * 1000 / side.writes;
+  return fmt::format("{} of {} ({}.{} %)", count_words(side.accepted), count_words(side.writes), tenths / 10,
+                     tenths % 10);
+}
+
+}  // namespace
+
+std::vector<Split> count_sides(const History& history, std::uint32_t nodes) {
+  std::vector<Split> splits;
+  for (const FaultRecord& fault : faults_of(history)) {
+    if (fault.kind != "partition" || !fault.began || !fault.stop_asked) continue;
+    Split split{fault.began->latest, *fault.stop_asked, sides_of(fault, nodes)};
+    count_writes(history, split);
+    if (std::ranges::any_of(split.sides, [](const Side& side) { return side.writes > 0; }))
+      splits.push_back(std::move(split));
+  }
+  return splits;
+}
+
+std::string sides_text(const std::vector<Split>& splits) {
+  if (splits.empty()) return "";
+  Side majority;
+  Side minority;
+  for (const Split& split : splits) {
+    for (const Side& side : split.sides) {
+      Side& sum = side.majority ? majority : minority;
+      sum.writes += side.writes;
+      sum.accepted += side.accepted;
+    }
+  }
+  return fmt::format("writes accepted during partitions: majority {}, minority {}\n",
+                     accepted_words(majority), accepted_words(minority));
+}
+
+std::string sides_section(const std::vector<Split>& splits) {
+  if (splits.empty()) return "";
+  std::string rows;
+  for (const Split& split : splits) {
+    for (const Side& side : split.sides) {
+      std::string names;
+      for (const NodeId node : side.nodes) names += node_name(node) + " ";
+      rows += "<tr>" + table_cell("From", moment_words(split.from)) +
+              table_cell("To", moment_words(split.to)) +
+              table_cell("Side", names + (side.majority ? "(majority)" : "(minority)")) +
+              table_cell("Accepted", accepted_words(side)) + "</tr>";
+    }
+  }
+  return R"(<section id="sides" aria-labelledby="sides-h"><h2 id="sides-h">Sides of partitions</h2>)"
+         R"(<table class="cards"><caption>Writes that began and ended while the partition was in force</caption>)"
+         R"(<thead><tr><th scope="col">From</th><th scope="col">To</th><th scope="col">Side</th>)"
+         R"(<th scope="col">Accepted</th></tr></thead><tbody>)" +
+         rows + "</tbody></table></section>";
+}
+
+}  // namespace ordeal::report
