@@ -3,3 +3,5 @@ ordeal_library(clients
   SOURCES kv_transactions.cc kv_vocabulary.cc kv_wire.cc ordeal_kv.cc program_client.cc
   DEPS ordeal::common ordeal::formats
   PRIVATE_DEPS Boost::json)
+
+add_subdirectory(lock)
