@@ -54,7 +54,9 @@ void HuntTally::add(const SimResult& result) {
     if (first_vacuous_.empty())
       first_vacuous_ = fmt::format("seed {}: {}", result.seed, result.summary.vacuous.front());
   }
-  if (result.outcome != Outcome::kGood) ++kinds_[fmt::format("{} {}", to_text(result.outcome), result.kind)];
+  if (result.outcome != Outcome::kGood)
+    ++kinds_[fmt::format("{} {}{}", to_text(result.outcome), result.kind,
+                         result.beyond_promise ? ", beyond what is promised" : "")];
   events_ += result.events;
   virtual_seconds_ += result.length.seconds();
   ++lengths_[static_cast<std::uint64_t>(result.length.seconds())];

@@ -1,6 +1,7 @@
 #include "sim/simulation.h"
 
 #include "common/check.h"
+#include "controller/run/lock_rules.h"
 #include "controller/run/parts.h"
 #include "controller/run/replica_log.h"
 #include "sim/settings.h"
@@ -53,14 +54,11 @@ void take_marks(const Marks& marks, const ProtocolRow& protocol, SimResult& resu
 }
 
 /// Wherever the failure is told of, it is told that the plan asked for it.
-void excuse(SimResult& result) {
-  if (!result.bad() || !result.beyond_promise) return;
-  const std::string excuse =
-      fmt::format("; but the plan goes beyond what is promised: {}", *result.beyond_promise);
-  result.why += excuse;
-  for (Finding& finding : result.findings) {
-    if (finding.verdict == Verdict::kInvalid) finding.why += excuse;
-  }
+void excuse(const Plan& plan, SimResult& result) {
+  if (result.outcome == Outcome::kHistory && !result.beyond_promise)
+    result.beyond_promise = beyond_lock_promise(plan, result.findings);
+  if (result.bad() && result.beyond_promise)
+    result.why += note_beyond_promise(*result.beyond_promise, result.findings);
 }
 
 }  // namespace
@@ -133,7 +131,7 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
     result.broken_at = world.broken()->at;
   }
   result.history = world.history();
-  std::vector<std::unique_ptr<Checker>> checkers = loop.workload().checkers();
+  std::vector<std::unique_ptr<Checker>> checkers = make_checkers(loop.workload(), plan);
   add_replica_checker(result.summary.replicas, checkers);
   if (judges_recovery(plan, *settings)) checkers.push_back(make_recovery_checker(plan));
   judge_history(checkers, options, result);
@@ -143,7 +141,7 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
     result.why = std::move(*stuck);
     result.broken_at = world.now();
   }
-  excuse(result);
+  excuse(plan, result);
   result.events = world.events();
   result.trace_hash = world.trace_hash();
   if (plan.workload.name == "register" && plan.workload.unique_values) marks.recorded(result.history);

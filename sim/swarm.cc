@@ -1,8 +1,10 @@
 #include "sim/swarm.h"
 
 #include "common/prng.h"
+#include "controller/run/lock_rules.h"
 #include "controller/run/protocol_rules.h"
 #include "nemesis/faults/catalog.h"
+#include "sim/lock_swarm.h"
 
 #include <fmt/format.h>
 
@@ -410,6 +412,7 @@ Plan draw_plan(const SwarmOptions& options, std::uint64_t seed) {
   draw_machines(machines, mood, plan);
   Rng faults = rng.split("faults");
   draw_faults(faults, mood, plan);
+  if (uses_locks(plan)) draw_locking(rng.split("locks"), plan);
   plan.expect_operations = 0;
   plan.expect_faults = 0;
   if (protocol != nullptr) drop_foreign_settings(*protocol, plan);

@@ -8,6 +8,7 @@
 #include "workloads/crdt_register.h"
 #include "workloads/crdt_set.h"
 #include "workloads/list_append.h"
+#include "workloads/lock.h"
 #include "workloads/long_fork.h"
 #include "workloads/queue.h"
 #include "workloads/rw_register.h"
@@ -20,13 +21,23 @@
 namespace ordeal {
 
 const std::vector<const WorkloadKind*>& workload_kinds() {
-  static const std::vector<const WorkloadKind*> all{
-      &register_kind(),      &script_kind(),          &list_append_kind(),
-      &rw_register_kind(),   &long_fork_kind(),       &bank_kind(),
-      &set_kind(),           &counter_kind(),         &queue_kind(),
-      &unique_ids_kind(),    &causal_register_kind(), &crdt_register_kind(),
-      &crdt_set_kind(),      &crdt_counter_kind(),    &crdt_map_kind(),
-      &causal_session_kind()};
+  static const std::vector<const WorkloadKind*> all{&register_kind(),
+                                                    &script_kind(),
+                                                    &list_append_kind(),
+                                                    &rw_register_kind(),
+                                                    &long_fork_kind(),
+                                                    &bank_kind(),
+                                                    &set_kind(),
+                                                    &counter_kind(),
+                                                    &queue_kind(),
+                                                    &unique_ids_kind(),
+                                                    &causal_register_kind(),
+                                                    &crdt_register_kind(),
+                                                    &crdt_set_kind(),
+                                                    &crdt_counter_kind(),
+                                                    &crdt_map_kind(),
+                                                    &causal_session_kind(),
+                                                    &lock_kind()};
   return all;
 }
 

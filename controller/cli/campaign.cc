@@ -17,6 +17,7 @@
 #include "controller/report/machine.h"
 #include "controller/report/report.h"
 #include "controller/report/sides.h"
+#include "controller/run/lock_rules.h"
 #include "controller/run/parts.h"
 #include "controller/run/replica_log.h"
 #include "controller/systems/prepare.h"
@@ -192,7 +193,7 @@ class Campaign {
         return env::foreign_contact(*options_.system, plan.system, places, **cluster, clients);
       };
       if (Status ready = prepare_system(contact(0), plan, **cluster); !ready.ok()) return ready;
-      contact_ = contact(plan.load.concurrency);
+      contact_ = contact(client_programs_at_start(plan));
     }
     auto workload = make_workload(plan);
     if (!workload.ok()) return workload.error();
@@ -263,6 +264,10 @@ class Campaign {
     const Status agreed = check_agreement(summary_, input.findings);
     if (auto live = live_finding(summary_, input.findings)) input.findings.push_back(*std::move(live));
     worst_first(input.findings);
+    if (const auto reason = beyond_lock_promise(options_.plan, input.findings)) {
+      input.beyond_promise = true;
+      note_beyond_promise(*reason, input.findings);
+    }
     input.summary = summary_;
     // A run that shows what is wrong proves something, though it could not do all that its plan expects.
     if (report::judge(input.findings, {}) == report::RunVerdict::kInvalid) input.summary.vacuous.clear();

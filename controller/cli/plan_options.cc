@@ -51,6 +51,16 @@ void choose_nemesis(const std::string& text, Plan& plan) {
   plan.random_faults->kinds = split_commas(text);
 }
 
+Status choose_fencing(const PlanOptions& options, Plan& plan) {
+  if (!options.fencing) return {};
+  const auto* const name = std::find(kFencingNames.begin(), kFencingNames.end(), *options.fencing);
+  if (name == kFencingNames.end())
+    return invalid_argument(
+        fmt::format("--fencing is '{}'; allowed: {}", *options.fencing, fmt::join(kFencingNames, ", ")));
+  plan.lock.fencing = static_cast<Fencing>(name - kFencingNames.begin());
+  return {};
+}
+
 /// Expectations that nobody wrote follow the flags: a shorter load owes less.
 void adapt_expectations(const PlanOptions& options, const std::string& given, Plan& plan) {
   const auto written = [&](std::string_view path) { return !given.empty() && plan_says(given, path); };
@@ -126,6 +136,8 @@ void add_plan_options(CLI::App& command, PlanOptions& options) {
   command.add_option("--seed", options.seed, "seed of everything that is drawn; default: drawn and printed")
       ->check(whole_number(0));
   command.add_option("--workload", options.workload, "what to run; see `ordeal list workloads`");
+  command.add_option("--fencing", options.fencing,
+                     "tokens that a lock's resource checks: none, naive, majority");
   command.add_option("--nemesis", options.nemesis, "kinds of random faults, with commas, or none");
   command.add_option("--plant", options.plants,
                      "planted bug to switch on, such as R5 (see `ordeal list bugs`), or none");
@@ -153,6 +165,7 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
   if (options.open_loop) plan.load.open = true;
   if (options.stop_at_violation) plan.stop_at_violation = true;
   if (options.workload) plan.workload.name = *options.workload;
+  if (Status status = choose_fencing(options, plan); !status.ok()) return status.error();
   if (options.seed) plan.seed = *options.seed;
   if (options.nemesis) choose_nemesis(*options.nemesis, plan);
   const auto none = std::find(options.plants.begin(), options.plants.end(), "none");

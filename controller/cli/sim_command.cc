@@ -277,6 +277,7 @@ Plan plan_of(const SimCommandOptions& options, const Plan& given, std::uint64_t 
   if (options.plan.time_limit) swarm.time_limit = given.time_limit;
   Plan plan = sim::draw_plan(swarm, seed);
   plan.stop_at_violation = given.stop_at_violation;
+  plan.lock.fencing = given.lock.fencing;
   return plan;
 }
 

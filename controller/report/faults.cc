@@ -67,6 +67,11 @@ void read_targets(const Value& value, FaultRecord& fault) {
   if (const Value* shape = value.find("shape"); shape != nullptr && shape->as_string() != nullptr)
     fault.shape = *shape->as_string();
   if (const Value* node = value.find("node"); node != nullptr) struck.insert(node_of(*node));
+  if (const Value* target = value.find("target"); target != nullptr && *target == Value("clients"))
+    fault.clients = "every client";
+  if (const Value* measured = value.find("measured");
+      measured != nullptr && measured->find("process") != nullptr)
+    fault.clients = "process " + value_words(*measured->find("process"));
   struck.erase(kNoNode);
   if (!struck.empty()) fault.nodes.assign(struck.begin(), struck.end());
 }
@@ -202,6 +207,7 @@ FaultCounts count_faults(const std::vector<FaultRecord>& faults) {
 }
 
 std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
+  if (!fault.clients.empty()) return fault.clients;
   if (fault.cuts.empty()) {
     std::string text = fault.kind == "members" ? fault.shape : "";
     for (const NodeId node : fault.nodes) text += (text.empty() ? "" : " ") + node_name(node);

@@ -4,6 +4,7 @@
 #include "controller/report/assets.h"
 #include "controller/report/encode.h"
 #include "controller/report/headline/headline.h"
+#include "controller/report/lock_section.h"
 #include "controller/report/replicas.h"
 #include "controller/report/report_data.h"
 #include "controller/report/sections.h"
@@ -78,9 +79,9 @@ std::string assemble(const ReportFacts& facts, std::string_view data) {
   html += navigation(!violation.empty(), !facts.input.diagram.empty(), facts.input.timed,
                      !info.leaders.empty(), !replicas.empty(), !plan.empty());
   for (const std::string& part :
-       {violation, messages_section(facts), timeline_section(facts), latency_section(facts),
-        faults_section(facts), sides, replicas, leaders_section(facts), checks_section(facts),
-        machine_section(facts), plan}) {
+       {lock_section(facts), violation, messages_section(facts), timeline_section(facts),
+        latency_section(facts), faults_section(facts), sides, replicas, leaders_section(facts),
+        checks_section(facts), machine_section(facts), plan}) {
     html += part;
     html += '\n';
   }

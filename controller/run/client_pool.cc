@@ -29,30 +29,40 @@ ClientPool::Started ClientPool::invoke(Slot slot, const Op& op, Now now, RunOutp
   const std::size_t calls_before = output.calls.size();
   Started started;
   started.ended = feed(slot, now, Invoke{op}, output);
-  if (output.calls.size() > calls_before) started.node = output.calls[calls_before].endpoint;
+  if (output.calls.size() == calls_before + 1) started.node = output.calls[calls_before].endpoint;
   return started;
 }
 
 std::optional<ClientPool::Ended> ClientPool::reply(const CallReply& reply, Now now, RunOutput& output) {
   const auto wire = take_call(reply.call);
-  if (!wire) return std::nullopt;
+  if (!wire || !faults_.hears(wire->slot, wire->node)) return std::nullopt;
   return feed(wire->slot, now, WireReply{wire->id, reply.status, reply.body}, output);
 }
 
 std::optional<ClientPool::Ended> ClientPool::closed(const CallClosed& closed, Now now, RunOutput& output) {
   const auto wire = take_call(closed.call);
-  if (!wire) return std::nullopt;
+  if (!wire || !faults_.hears(wire->slot, wire->node)) return std::nullopt;
   return feed(wire->slot, now, WireClosed{wire->id, closed.sent, closed.reason}, output);
 }
 
 std::optional<MonotonicTime> ClientPool::next_timer() const {
-  if (timers_.empty()) return std::nullopt;
-  return std::get<MonotonicTime>(*timers_.begin());
+  const TimerKey* first = first_timer();
+  if (first == nullptr) return std::nullopt;
+  return std::get<MonotonicTime>(*first);
+}
+
+// A client is paused at a stage, where it waits for a timer and nothing else: holding that back stops it.
+const ClientPool::TimerKey* ClientPool::first_timer() const {
+  for (const TimerKey& key : timers_) {
+    if (!faults_.paused(std::get<Slot>(key))) return &key;
+  }
+  return nullptr;
 }
 
 std::optional<ClientPool::Ended> ClientPool::fire_timer(Now now, RunOutput& output) {
-  ORDEAL_CHECK(!timers_.empty());
-  const TimerKey key = *timers_.begin();
+  const TimerKey* first = first_timer();
+  ORDEAL_CHECK(first != nullptr);
+  const TimerKey key = *first;
   ORDEAL_CHECK(std::get<MonotonicTime>(key) <= now.monotonic);
   const Slot slot = std::get<Slot>(key);
   timers_.erase(key);
@@ -71,7 +81,9 @@ Op ClientPool::abandon(Slot slot, RunOutput& output) {
 std::optional<ClientPool::Ended> ClientPool::feed(Slot slot, Now now, const ClientInput& input,
                                                   RunOutput& output) {
   SlotState& state = slots_[slot];
-  ClientOutput said = state.client->on(now, state.rng, input);
+  const Now its_time = faults_.clock(slot, now);
+  ClientOutput said = state.client->on(its_time, state.rng, input);
+  if (said.stage) faults_.reached(slot, state.process, *said.stage, now.monotonic);
   for (const WireId id : said.cancels) {
     const auto it = state.calls.find(id);
     if (it == state.calls.end()) continue;  // answered meanwhile
@@ -80,14 +92,15 @@ std::optional<ClientPool::Ended> ClientPool::feed(Slot slot, Now now, const Clie
     state.calls.erase(it);
   }
   for (WireRequest& request : said.sends) {
+    if (!faults_.reaches(slot, request.endpoint)) continue;
     const CallId call = ++last_call_;
     ORDEAL_CHECK(state.calls.emplace(request.id, call).second);
-    calls_.emplace(call, Wire{slot, request.id});
+    calls_.emplace(call, Wire{slot, request.id, request.endpoint});
     output.calls.push_back({call, request.endpoint, std::move(request.method), std::move(request.target),
                             std::move(request.body)});
   }
   for (const TimerRequest& timer : said.timers) {
-    const TimerKey key{timer.at, slot, timer.id};
+    const TimerKey key{now.monotonic + (timer.at - its_time.monotonic), slot, timer.id};
     state.timers.insert(key);
     timers_.insert(key);
   }

@@ -3,6 +3,7 @@
 // driver. Names of requests are unique across all clients on the driver's side and per client on the other.
 
 #include "common/client.h"
+#include "controller/run/client_faults.h"
 #include "controller/run/run_loop.h"
 
 #include <cstddef>
@@ -36,7 +37,7 @@ class ClientPool {
   [[nodiscard]] ProcessId process(Slot slot) const { return slots_[slot].process; }
   [[nodiscard]] bool busy(Slot slot) const { return slots_[slot].open.has_value(); }
 
-  /// The node asked first; kNoNode when the client asked none. Requires: !busy(slot).
+  /// The node asked first; kNoNode when the client asked none, or several at once. Requires: !busy(slot).
   struct Started {
     NodeId node;
     std::optional<Ended> ended;  ///< over at once
@@ -54,6 +55,9 @@ class ClientPool {
   /// Requires: busy(slot).
   Op abandon(Slot slot, RunOutput& output);
 
+  /// What pauses, skews and cuts off these clients.
+  [[nodiscard]] ClientFaults& faults() { return faults_; }
+
  private:
   using TimerKey = std::tuple<MonotonicTime, Slot, TimerId>;
   struct SlotState {
@@ -67,11 +71,14 @@ class ClientPool {
   struct Wire {
     Slot slot;
     WireId id;
+    NodeId node;
   };
 
   std::optional<Ended> feed(Slot slot, Now now, const ClientInput& input, RunOutput& output);
   /// The client's name of a call, which is not waited for any more from now on.
   std::optional<Wire> take_call(CallId call);
+  /// The earliest of a client that is not paused; null: none.
+  [[nodiscard]] const TimerKey* first_timer() const;
   void drop_pending(Slot slot, RunOutput& output);
 
   const Plan& plan_;
@@ -81,6 +88,7 @@ class ClientPool {
   std::map<CallId, Wire> calls_;
   std::set<TimerKey> timers_;  ///< of all slots
   CallId last_call_;
+  ClientFaults faults_;
 };
 
 }  // namespace ordeal

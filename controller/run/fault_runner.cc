@@ -47,6 +47,7 @@ void FaultRunner::begin(FaultSchedule schedule, MonotonicTime load_start) {
 }
 
 void FaultRunner::run_due(MonotonicTime now, const ClusterView& cluster, RunOutput& output) {
+  for (const EnvironmentResult& of_clients : clients_.take_results(now)) result(of_clients, now, output);
   pass_deadlines(now, output);
   if (stopped_ || !schedule_) return;
   for (DueFault& due : schedule_->take(now - load_start_)) {
@@ -85,6 +86,7 @@ void FaultRunner::stop(MonotonicTime now, RunOutput& output) {
     }
   }
   stopped_ = true;
+  clients_.stop_waiting(now);
   for (const Waiting& waiting : std::exchange(waiting_, {})) {
     if (!waiting.due.random)
       record_skipped(waiting.due, "the load was over before it could strike", now, output);
@@ -100,7 +102,7 @@ void FaultRunner::heal_all(MonotonicTime now, RunOutput& output) {
 }
 
 std::optional<MonotonicTime> FaultRunner::next_due() const {
-  std::optional<MonotonicTime> soonest;
+  std::optional<MonotonicTime> soonest = clients_.next_due();
   const auto consider = [&](MonotonicTime at) { soonest = soonest ? std::min(*soonest, at) : at; };
   if (schedule_ && !stopped_) {
     if (const auto next = schedule_->next()) consider(load_start_ + *next);
@@ -114,7 +116,7 @@ std::optional<MonotonicTime> FaultRunner::next_due() const {
 std::vector<std::string> FaultRunner::in_force() const {
   std::vector<std::string> texts;
   for (const auto& [id, fault] : active_) {
-    if (fault.verified) texts.push_back(describe(fault.spec));
+    if (fault.verified) texts.push_back(fault.text);
   }
   return texts;
 }
@@ -126,6 +128,10 @@ void FaultRunner::try_waiting(MonotonicTime now, const ClusterView& cluster, Run
   for (Waiting& waiting : waiting_) {
     if (waiting.again > now) {
       still.push_back(std::move(waiting));
+      continue;
+    }
+    if (targets_clients(waiting.due.request.target)) {
+      apply_to_clients(waiting.due, cluster, now, output);
       continue;
     }
     // A node that has started is up, though the removal of its kill is not over yet.
@@ -152,27 +158,50 @@ void FaultRunner::apply(const DueFault& due, FaultSpec spec, MonotonicTime now, 
   fault.due = due;
   fault.spec = spec;
   fault.value = *described.as_map();
-  fault.value.merge(request_value(due));
-  fault.value.emplace("fault", static_cast<std::int64_t>(id.value()));
-  record(verb("start", due), OpType::kInvoke, fault.value, "", now, output);
+  fault.text = describe(spec);
   fault.request = ask(ApplyFault{id, std::move(spec)}, output);
+  await(std::move(fault), now, output);
+}
+
+void FaultRunner::apply_to_clients(const DueFault& due, const ClusterView& cluster, MonotonicTime now,
+                                   RunOutput& output) {
+  const auto wanted = make_client_fault(due.request, static_cast<std::uint32_t>(cluster.nodes.size()));
+  ORDEAL_CHECK(wanted.ok());  // The plan was checked.
+  Active fault;
+  fault.due = due;
+  fault.value.emplace("kind", due.request.fault);
+  fault.text = fmt::format("{} {}", due.request.fault, due.request.target);
+  fault.request = ++last_request_;
+  clients_.apply(fault.request, ++last_fault_, *wanted, now);
+  await(std::move(fault), now, output);
+}
+
+void FaultRunner::await(Active fault, MonotonicTime now, RunOutput& output) {
+  fault.value.merge(request_value(fault.due));
+  fault.value.emplace("fault", static_cast<std::int64_t>(last_fault_.value()));
+  record(verb("start", fault.due), OpType::kInvoke, fault.value, "", now, output);
   fault.deadline = now + kRequestTimeout;
   ++counts_.asked;
-  active_.emplace(id, std::move(fault));
+  active_.emplace(last_fault_, std::move(fault));
 }
 
 void FaultRunner::remove(FaultId id, Active& fault, MonotonicTime now, RunOutput& output) {
   fault.stage = Stage::kRemoving;
   ++fault.removals;
   record(verb("stop", fault.due), OpType::kInvoke, fault.value, "", now, output);
-  fault.request = ask(RemoveFault{id}, output);
+  if (targets_clients(fault.due.request.target)) {
+    fault.request = ++last_request_;
+    clients_.remove(fault.request, id, now);
+  } else {
+    fault.request = ask(RemoveFault{id}, output);
+  }
   fault.deadline = now + kRequestTimeout;
 }
 
 void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& result, MonotonicTime now,
                           RunOutput& output) {
   record_result(verb("start", fault.due), fault.value, result, now, output);
-  if (result.outcome != EnvironmentOutcome::kVerified) miss(fault.due, describe(fault.spec), result.reason);
+  if (result.outcome != EnvironmentOutcome::kVerified) miss(fault.due, fault.text, result.reason);
   if (result.outcome == EnvironmentOutcome::kUnsupported) {
     end(id, now);  // nothing was done
     return;
@@ -180,14 +209,14 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
   if (result.outcome != EnvironmentOutcome::kVerified) {
     const bool declined = result.outcome == EnvironmentOutcome::kDeclined;
     if (declined) ++counts_.skipped;
-    output.notes.push_back(fmt::format("{}: {}: {}", declined ? "declined" : "not verified",
-                                       describe(fault.spec), result.reason));
+    output.notes.push_back(
+        fmt::format("{}: {}: {}", declined ? "declined" : "not verified", fault.text, result.reason));
     remove(id, fault, now, output);  // What was declined may have begun.
     return;
   }
   ++counts_.verified;
   fault.verified = true;
-  output.notes.push_back("in force: " + describe(fault.spec));
+  output.notes.push_back("in force: " + fault.text);
   if (stopped_) {
     remove(id, fault, now, output);
     return;
@@ -201,11 +230,11 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
   record_result(verb("stop", fault.due), fault.value, result, now, output);
   if (result.outcome == EnvironmentOutcome::kVerified) {
     if (fault.verified) ++counts_.healed;
-    output.notes.push_back("gone: " + describe(fault.spec));
+    output.notes.push_back("gone: " + fault.text);
     end(id, now);
     return;
   }
-  output.notes.push_back(fmt::format("not seen gone: {}: {}", describe(fault.spec), result.reason));
+  output.notes.push_back(fmt::format("not seen gone: {}: {}", fault.text, result.reason));
   if (fault.removals >= kRemovalsMax) {
     for (const NodeId node : nodes_down(fault.spec)) left_down_.insert(node);
     end(id, now);  // left to the final heal

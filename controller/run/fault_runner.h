@@ -7,6 +7,7 @@
 // A fault is in force only after a probe saw it: its length counts from then. One that could not be verified
 // is taken away again and counts as asked, not as verified.
 
+#include "controller/run/client_faults.h"
 #include "controller/run/recorder.h"
 #include "controller/run/run_loop.h"
 #include "nemesis/faults/schedule.h"
@@ -28,8 +29,9 @@ class FaultRunner {
     std::uint64_t skipped = 0;   ///< of those asked: could not be and never begun, or declined by the cluster
   };
 
-  /// `recorder` is the run's and must outlive this.
-  FaultRunner(Rng rng, Recorder& recorder) : rng_(rng), recorder_(recorder) {}
+  /// `recorder` and `clients` are the run's and must outlive this.
+  FaultRunner(Rng rng, Recorder& recorder, ClientFaults& clients)
+      : rng_(rng), recorder_(recorder), clients_(clients) {}
 
   /// From now on faults may be due. The schedule's times count from `load_start`.
   void begin(FaultSchedule schedule, MonotonicTime load_start);
@@ -65,7 +67,8 @@ class FaultRunner {
   enum class Stage { kApplying, kInForce, kRemoving, kRemoveAgain };
   struct Active {
     DueFault due;
-    FaultSpec spec;
+    FaultSpec spec;    ///< of a fault of clients: empty, as it does nothing to nodes
+    std::string text;  ///< for notes
     Value::Map value;  ///< for the history
     Stage stage = Stage::kApplying;
     EnvironmentRequestId request;  ///< that is open, when applying or removing
@@ -81,6 +84,10 @@ class FaultRunner {
 
   void try_waiting(MonotonicTime now, const ClusterView& cluster, RunOutput& output);
   void apply(const DueFault& due, FaultSpec spec, MonotonicTime now, RunOutput& output);
+  void apply_to_clients(const DueFault& due, const ClusterView& cluster, MonotonicTime now,
+                        RunOutput& output);
+  /// Records that the fault `last_fault_` is asked for, and waits for the result.
+  void await(Active fault, MonotonicTime now, RunOutput& output);
   void remove(FaultId id, Active& fault, MonotonicTime now, RunOutput& output);
   void applied(FaultId id, Active& fault, const EnvironmentResult& result, MonotonicTime now,
                RunOutput& output);
@@ -102,6 +109,7 @@ class FaultRunner {
 
   Rng rng_;
   Recorder& recorder_;
+  ClientFaults& clients_;
   std::optional<FaultSchedule> schedule_;
   MonotonicTime load_start_;
   std::map<FaultId, Active> active_;

@@ -2,8 +2,10 @@
 
 #include "checkers/consistency/consistency.h"
 #include "checkers/simple/availability.h"
+#include "clients/lock/client.h"
 #include "clients/ordeal_kv.h"
 #include "clients/program_client.h"
+#include "controller/run/lock_rules.h"
 #include "node/protocols/catalog.h"
 #include "workloads/catalog.h"
 
@@ -22,7 +24,26 @@ bool leader_has_clients(const Plan& plan) {
   return !redirects || plan.client.retry || !plan.client.sticky || plan.load.concurrency >= plan.nodes;
 }
 
+std::unique_ptr<Client> make_lock_client(ProcessId process, std::uint32_t client, const Plan& plan) {
+  lock::ClientOptions options;
+  options.lock = plan.lock;
+  options.process = process;
+  options.nodes = plan.nodes;
+  options.independent = has_lock_servers(plan);
+  options.home = NodeId(1 + client % plan.nodes);
+  options.wait_max = plan.client.operation_timeout;
+  options.registers = plan.workload.name != "lock";
+  if (!plan.system.folder.empty()) options.first_program = 1 + client * plan.nodes;
+  options.key_prefix = plan.system.key_prefix;
+  options.plants = plan.plants;
+  return lock::make_client(std::move(options));
+}
+
 }  // namespace
+
+std::uint32_t client_programs_at_start(const Plan& plan) {
+  return plan.load.concurrency * (uses_locks(plan) ? plan.nodes : 1);
+}
 
 std::uint32_t clients_max(const Plan& plan) {
   return plan.load.open ? kOpenLoopGrowth * plan.load.concurrency : plan.load.concurrency;
@@ -35,6 +56,11 @@ Result<std::unique_ptr<Workload>> make_workload(const Plan& plan) {
 }
 
 std::vector<std::unique_ptr<Checker>> make_checkers(const Workload& workload, const Plan& plan) {
+  if (uses_locks(plan)) {
+    auto asked = workload.checkers();
+    std::erase_if(asked, [&](const auto& checker) { return !lock_plan_asks_for(plan, checker->name()); });
+    return asked;
+  }
   if (!plan.system.promises_other()) return workload.checkers();
   std::vector<std::unique_ptr<Checker>> list;
   list.push_back(make_consistency_checker(plan.system.level));
@@ -52,6 +78,7 @@ std::unique_ptr<Checker> make_recovery_checker(const Plan& plan) {
 std::unique_ptr<Client> make_client(ProcessId process, const Plan& plan) {
   ORDEAL_CHECK(process.value() >= 0);
   const auto client = static_cast<std::uint64_t>(process.value()) % clients_max(plan);
+  if (uses_locks(plan)) return make_lock_client(process, static_cast<std::uint32_t>(client), plan);
   if (!plan.system.folder.empty()) {
     ProgramClientOptions options;
     options.program = fmt::format("client-{}", client + 1);

@@ -17,6 +17,10 @@ namespace ordeal {
 /// arrivals wait, and their latency counts from when they should have started.
 [[nodiscard]] std::uint32_t clients_max(const Plan& plan);
 
+/// Of a system that is not ours: one for each client. A lock client asks all nodes at once, and has one for
+/// each.
+[[nodiscard]] std::uint32_t client_programs_at_start(const Plan& plan);
+
 /// kInvalidArgument: there is no such workload.
 [[nodiscard]] Result<std::unique_ptr<Workload>> make_workload(const Plan& plan);
 

@@ -1,3 +1,4 @@
+#include "controller/run/lock_rules.h"
 #include "controller/run/plan.h"
 #include "nemesis/faults/catalog.h"
 #include "workloads/catalog.h"
@@ -89,6 +90,13 @@ std::string system_part(const SystemPlan& system) {
   return out;
 }
 
+std::string lock_part(const LockPlan& lock) {
+  return fmt::format("lock: {{ttl: {}, fencing: {}, work: {}, server_timeout: {}, retry_delay: {}}}\n",
+                     print_duration(lock.ttl), kFencingNames[static_cast<std::size_t>(lock.fencing)],
+                     print_duration(lock.work), print_duration(lock.server_timeout),
+                     print_duration(lock.retry_delay));
+}
+
 std::string node_part(const Plan& plan) {
   if (plan.node_flags.empty()) return "node: {}\n";
   std::string out = "node:\n";
@@ -120,6 +128,7 @@ std::string print_plan(const Plan& plan) {
   out += system_part(plan.system);
   out += workload_part(plan.workload);
   out += load_and_client_parts(plan.load, plan.client);
+  if (uses_locks(plan)) out += lock_part(plan.lock);
   out += faults_part(plan);
   out += node_part(plan);
   out += sim_part(plan.sim);

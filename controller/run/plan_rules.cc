@@ -1,7 +1,9 @@
 #include "controller/run/plan_rules.h"
 
+#include "controller/run/lock_rules.h"
 #include "controller/run/protocol_rules.h"
 #include "nemesis/faults/catalog.h"
+#include "nemesis/faults/client.h"
 #include "nemesis/faults/partition.h"
 #include "nemesis/faults/targets.h"
 #include "workloads/catalog.h"
@@ -139,7 +141,7 @@ Problem check_random(const RandomFaults& random, const Plan& plan) {
   }
   for (const std::string& target : random.targets) {
     const auto size = target_size(target, plan.nodes);
-    if (!size.ok() && names_nodes(target)) {
+    if (!size.ok() && names_nodes(target) && !targets_clients(target)) {
       return PlanProblem{"faults.random.targets", fmt::format("does not fit: {}", size.error().message)};
     }
   }
@@ -260,6 +262,7 @@ std::optional<PlanProblem> find_problem(const Plan& plan) {
       [&] { return check_faults(plan); },
       [&] { return find_problem_of_powers(plan); },
       [&] { return find_problem_of_settings(plan); },
+      [&] { return find_problem_of_locks(plan); },
       [&] { return check_plants(plan); },
       [&] { return check_sim(plan.sim, plan.time_limit); },
       [&] { return check_expect(plan); },
@@ -267,10 +270,14 @@ std::optional<PlanProblem> find_problem(const Plan& plan) {
 }
 
 std::optional<PlanProblem> find_problem_of_place(const Plan& plan, const WhyNot& why_not) {
+  // The run loop strikes clients itself, in any place.
+  const auto obstacle = [&](const FaultRequest& request) {
+    return targets_clients(request.target) ? std::nullopt : why_not(request.fault, request.shape);
+  };
   for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
     const FaultEvent& event = plan.fault_events[i];
     const std::string path = fmt::format("faults.events[{}]", i);
-    if (const auto why = why_not(event.request.fault, event.request.shape))
+    if (const auto why = obstacle(event.request))
       return PlanProblem{path + ".fault",
                          fmt::format("is {}, which cannot be done here: {}", event.request.fault, *why)};
     if (!event.trigger || traits(event.trigger->kind).on_real_nodes) continue;
@@ -280,7 +287,7 @@ std::optional<PlanProblem> find_problem_of_place(const Plan& plan, const WhyNot&
   if (!plan.random_faults) return std::nullopt;
   for (const std::string& kind : plan.random_faults->kinds) {
     for (const FaultRequest& request : fitting_requests(*plan.random_faults, kind, plan.nodes)) {
-      if (const auto why = why_not(kind, request.shape))
+      if (const auto why = obstacle(request))
         return PlanProblem{"faults.random.kinds",
                            fmt::format("has {}, which cannot be done here: {}", kind, *why)};
     }

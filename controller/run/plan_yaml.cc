@@ -265,6 +265,19 @@ void read_client(const YAML::Node& node, const std::string& path, ClientPlan& cl
               choice_field("tokens", client.tokens, "true", "false")});
 }
 
+void read_lock(const YAML::Node& node, const std::string& path, LockPlan& lock, Reader& reader) {
+  const auto read_fencing = [&](const YAML::Node& word, const std::string& inner) {
+    lock.fencing =
+        static_cast<Fencing>(read_choice(word, inner, {kFencingNames.begin(), kFencingNames.end()}));
+  };
+  reader.map(node, path,
+             {duration_field("ttl", lock.ttl),
+              {"fencing", read_fencing},
+              duration_field("work", lock.work),
+              duration_field("server_timeout", lock.server_timeout),
+              duration_field("retry_delay", lock.retry_delay)});
+}
+
 RandomFaults read_random(const YAML::Node& node, const std::string& path, Reader& reader) {
   RandomFaults random;
   random.kinds = {"partition", "kill", "pause"};
@@ -400,6 +413,7 @@ void read_plan(const YAML::Node& root, Plan& plan, Reader& reader) {
               {"workload", part(read_workload, plan.workload)},
               {"load", part(read_load, plan.load)},
               {"client", part(read_client, plan.client)},
+              {"lock", part(read_lock, plan.lock)},
               {"faults", part(read_faults, plan)},
               {"node", part(read_node_flags, plan)},
               texts_field("plants", plan.plants, reader),

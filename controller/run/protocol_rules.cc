@@ -196,6 +196,16 @@ Plan default_plan_of(const ProtocolRow& protocol) {
   plan.protocol = protocol.name;
   plan.workload.name = protocol.workload;
   if (!protocol.powers.leader) std::erase_if(plan.random_faults->targets, is_of_leaders);
+  if (protocol.powers.locks) {
+    // Each operation is rounds to all servers, which never talk to each other: it is clients that get cut
+    // off.
+    plan.load.concurrency = 6;
+    plan.load.rate = 150;
+    plan.expect_operations = 600;
+    plan.random_faults->kinds = {"pause", "pause", "kill", "partition"};
+    plan.random_faults->shapes = {"isolate-one", "halves", "one-way"};
+    plan.random_faults->targets = {"client", "client", "client", "minority"};
+  }
   return plan;
 }
 

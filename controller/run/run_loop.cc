@@ -39,7 +39,7 @@ RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workloa
       readiness(clients, plan, *workload),
       cluster(plan.nodes),
       agreement(plan.nodes, at),
-      faults(rng.split("faults"), recorder),
+      faults(rng.split("faults"), recorder, clients.faults()),
       arrivals(plan.load, at, rng.split("arrivals")),
       workload_rng(rng.split("workload")) {
   ORDEAL_CHECK(workload != nullptr);

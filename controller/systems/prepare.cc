@@ -1,8 +1,10 @@
 #include "controller/systems/prepare.h"
 
 #include "checkers/formats/json_text.h"
+#include "clients/lock/wire.h"
 #include "clients/program_client.h"
 #include "controller/env/clocks.h"
+#include "controller/run/lock_rules.h"
 #include "controller/run/parts.h"
 
 #include <fmt/format.h>
@@ -129,6 +131,24 @@ Call trial_of(const Op& op, const Plan& plan) {
   return line(output.sends[0].target, std::move(output.sends[0].body));
 }
 
+/// By the name of what each tries. A lock client sends requests for one server, not its workload's
+/// operations.
+std::map<std::string, Call> trials_of(Workload& workload, const Plan& plan) {
+  std::map<std::string, Call> trials;
+  if (!uses_locks(plan)) {
+    for (const auto& [name, op] : operations_of(workload)) trials.emplace(name, trial_of(op, plan));
+    return trials;
+  }
+  using lock::Verb;
+  for (const Verb verb :
+       {Verb::kAcquire, Verb::kExtend, Verb::kRelease, Verb::kAdvance, Verb::kRead, Verb::kWrite}) {
+    const std::string name(lock::to_text(verb));
+    const lock::Request request{verb, "try-" + name, "trial", 1, plan.lock.ttl};
+    trials.emplace(name, line(request.key, lock::to_line(request, NodeId(1), plan.lock.server_timeout)));
+  }
+  return trials;
+}
+
 bool is_of_leaders(const std::string& target) {
   return target == "leader" || target == "follower";
 }
@@ -179,9 +199,9 @@ Status fit_to_client(const ContactFactory& make_contact, Plan& plan, std::vector
   if (!workload.ok()) return workload.error();
   std::vector<std::string> names = {kStatus};
   std::vector<Call> calls = {line("try-status", R"({"f":"status","node":"n1","timeout_ms":1000})")};
-  for (const auto& [name, op] : operations_of(**workload)) {
+  for (auto& [name, trial] : trials_of(**workload, plan)) {
     names.push_back(name);
-    calls.push_back(trial_of(op, plan));
+    calls.push_back(std::move(trial));
   }
   Interview interview(make_contact);
   const auto answers = interview.ask(std::move(calls), monotonic_now() + kTryLimit);

@@ -1,5 +1,6 @@
 #include "nemesis/faults/catalog.h"
 
+#include "nemesis/faults/client.h"
 #include "nemesis/faults/clock.h"
 #include "nemesis/faults/cpu.h"
 #include "nemesis/faults/disk.h"
@@ -69,7 +70,10 @@ Status check_fault(const FaultRequest& request, std::uint32_t nodes) {
   const Fault* fault = find_fault(request.fault);
   if (fault != nullptr) {
     Status figures = check_figures(request.figures, fault->figures(), request.fault, request.shape);
-    return figures.ok() ? fault->check(request, nodes) : figures;
+    if (!figures.ok()) return figures;
+    if (!targets_clients(request.target)) return fault->check(request, nodes);
+    const auto of_client = make_client_fault(request, nodes);
+    return of_client.ok() ? Status() : of_client.error();
   }
   return Error{ErrorCode::kInvalidArgument,
                fmt::format("unknown fault '{}'; allowed: {}", request.fault, fmt::join(fault_names(), ", "))};

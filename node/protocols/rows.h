@@ -8,6 +8,7 @@ namespace ordeal {
 const ProtocolRow& raft_row();
 const ProtocolRow& multipaxos_row();
 const ProtocolRow& crdt_row();
+[[nodiscard]] const ProtocolRow& redlock_row();
 const ProtocolRow& single_copy_row();
 
 }  // namespace ordeal

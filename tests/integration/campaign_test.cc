@@ -28,6 +28,20 @@ int simulated(const std::string& name) {
   return run.exit_code;
 }
 
+TEST(Campaign, PausedLockHolderLosesAnUpdateUnlessItIsFenced) {
+  const TemporaryDirectory store;
+  const auto run = [&](const char* fencing) {
+    return run_program(
+        {"ordeal", "run", "--plan", plan("locks/pause.yaml"), "--fencing", fencing, "--store", store.path()},
+        seconds(180));
+  };
+  const Finished unfenced = run("none");
+  EXPECT_EQ(unfenced.exit_code, 1) << unfenced.out << unfenced.err;
+  EXPECT_THAT(unfenced.out, HasSubstr("Lost update of l1"));
+  const Finished fenced = run("majority");
+  EXPECT_EQ(fenced.exit_code, 0) << fenced.out << fenced.err;
+}
+
 TEST(Campaign, QuickPlanIsValidAndLeavesOnlyTheStore) {
   const TemporaryDirectory store;
   const Machine before = look_at_machine();

@@ -3,6 +3,7 @@
 #include "checkers/shown_at.h"
 #include "controller/report/encode.h"
 #include "controller/report/faults.h"
+#include "controller/report/headline/lock_tale.h"
 #include "controller/report/headline/named_kind.h"
 #include "controller/report/headline/outage_tale.h"
 #include "controller/report/headline/register_kind.h"
@@ -100,7 +101,8 @@ class Writer {
 
   Headline write(const Subject& subject) {
     if (subject.witness != nullptr) headline_.key = subject.witness->key;
-    if (!write_outage(subject) && !write_register(subject) && !write_object(subject)) write_named(subject);
+    if (!write_outage(subject) && !write_register(subject) && !write_object(subject) && !write_lock(subject))
+      write_named(subject);
     return std::move(headline_);
   }
 
@@ -161,6 +163,20 @@ class Writer {
     return true;
   }
 
+  /// False: it is about no lock.
+  bool write_lock(const Subject& subject) {
+    if (!subject.finding->checker.starts_with("lock-") || subject.witness == nullptr ||
+        subject.shown >= history_.size())
+      return false;
+    const auto tale = tell_of_lock(history_, *subject.witness, faults_, !leaders_.empty());
+    if (!tale) return false;
+    headline_.kind = tale->kind;
+    place(subject.shown);
+    // The tale names the faults that matter, which are mostly over by then.
+    compose_sentence(keys_of(*subject.witness), tale->text);
+    return true;
+  }
+
   void write_named(const Subject& subject) {
     const std::string& why = subject.witness != nullptr && !subject.witness->why.empty()
                                  ? subject.witness->why
@@ -214,10 +230,14 @@ class Writer {
   }
 
   void compose(const std::string& key, const RegisterTale& tale) {
+    compose_sentence(key, tale.text + around(tale));
+  }
+
+  void compose_sentence(const std::string& key, const std::string& tale) {
     std::string text = capitalised(headline_.kind);
     if (!key.empty()) text += " of " + key;
     if (headline_.time) text += " at " + short_moment(*headline_.time);
-    headline_.text = printable(text + ": " + tale.text + around(tale));
+    headline_.text = printable(text + ": " + tale);
     // Keys and values may have any.
     std::ranges::replace_if(
         headline_.text, [](char c) { return c == '\n' || c == '\t'; }, ' ');

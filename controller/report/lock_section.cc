@@ -1,0 +1,232 @@
+#include "controller/report/lock_section.h"
+
+#include "checkers/simple/lock_holds.h"
+#include "controller/report/encode.h"
+#include "controller/report/wording.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+namespace ordeal::report {
+namespace {
+
+/// What the figure is about.
+struct LockScene {
+  Cell lock;
+  Duration from;
+  Duration to;
+  std::map<std::size_t, std::string> labels;  ///< of operations, by the position of the invocation
+  bool violation = false;
+};
+
+const Witness* lock_witness(const std::vector<Finding>& findings) {
+  const Witness* chosen = nullptr;
+  for (const Finding& finding : findings) {
+    if (!finding.checker.starts_with("lock-")) continue;
+    for (const Witness& witness : finding.witnesses) {
+      if (witness.why.ends_with("(harm)")) return &witness;
+      if (chosen == nullptr) chosen = &witness;
+    }
+  }
+  return chosen;
+}
+
+LockScene scene_of_witness(const HistoryTable& history, const Witness& witness) {
+  const std::size_t some = witness.stuck.front().invoke;
+  LockScene scene{history.key(some), history.time(some), history.time(some), {}, true};
+  const auto last = std::ranges::max(witness.stuck, {}, &WitnessStep::complete).complete;
+  for (const WitnessStep& step : witness.stuck) {
+    scene.from = std::min(scene.from, history.time(step.invoke));
+    scene.to = std::max(scene.to, history.time(step.complete.value_or(step.invoke)));
+    const bool lost = witness.why.ends_with("(harm)") && history.f_text(step.invoke) == "update";
+    scene.labels[step.invoke] = !lost                   ? "✗"
+                                : step.complete == last ? "✗ the write that did harm"
+                                                        : "this update is lost";
+  }
+  return scene;
+}
+
+std::optional<LockScene> choose_lock_scene(const ReportInput& input, const HistoryTable& history,
+                                           const LockHistory& locks) {
+  if (const Witness* witness = lock_witness(input.findings)) return scene_of_witness(history, *witness);
+  std::optional<LockScene> longest;
+  for (const auto& [key, operations] : locks.resources) {
+    for (const GuardedOperation& used : operations) {
+      const OperationRow& row = used.operation;
+      if (!row.completed() || input.history[row.complete].error != "fenced") continue;
+      LockScene scene{used.lock,
+                      history.time(row.invoke),
+                      history.time(row.complete),
+                      {{row.invoke, "refused: token " + value_words(used.token)}}};
+      if (!longest || scene.to - scene.from > longest->to - longest->from) longest = std::move(scene);
+    }
+  }
+  if (longest) return longest;
+  constexpr std::size_t kFirstHolds = 20;
+  for (const auto& [key, lock] : locks.locks) {
+    if (lock.holds.empty()) continue;
+    const LockHold& last = lock.holds[std::min(kFirstHolds, lock.holds.size() - 1)];
+    return LockScene{key, Duration(lock.holds.front().from.ns), Duration(last.from.ns), {}};
+  }
+  return std::nullopt;
+}
+
+class LockFigure {
+ public:
+  LockFigure(const HistoryTable& history, LockScene scene) : history_(history), scene_(std::move(scene)) {
+    const Duration margin = std::max((scene_.to - scene_.from) / 12, milliseconds(5));
+    scene_.from = std::max(scene_.from - margin, Duration());
+    scene_.to += margin;
+  }
+
+  /// Before holds and writes, whose lanes come below.
+  void add(const FaultRecord& fault, std::uint32_t nodes) {
+    const Duration to = fault.to(scene_.to);
+    if (!fault.began || !shows(fault.from(), to) || rows_ >= kRowsMax / 2) return;
+    const int y = add_row("fault");
+    add_bar("lock-fault", fault.from(), to, y);
+    add_label(fault.from(), y,
+              fmt::format("{} {} {}", fault.kind, fault.shape, describe_targets(fault, nodes)));
+  }
+
+  void add(const LockHold& hold, bool shared) {
+    const Duration from(hold.from.ns);
+    const Duration to(hold.until.ns);
+    const auto y = from < to && shows(from, to) ? lane_of(hold.acquire.invoke) : std::nullopt;
+    if (!y) return;
+    add_bar(shared ? "lock-hold shared" : "lock-hold", from, to, *y);
+    if (scene_.labels.contains(hold.acquire.invoke))
+      add_label(from, *y, hold.token.is_nil() ? "✗" : "✗ token " + value_words(hold.token));
+  }
+
+  void add(const GuardedOperation& used) {
+    const OperationRow& row = used.operation;
+    if (!used.hold || !row.completed()) return;
+    const Duration from = history_.time(row.invoke);
+    const Duration to = history_.time(row.complete);
+    const auto y = shows(to, to) ? lane_of(row.invoke) : std::nullopt;
+    if (!y) return;
+    const auto label = scene_.labels.find(row.invoke);
+    const bool named = label != scene_.labels.end();
+    const char* kind = used.outcome != OpType::kOk ? "refused"
+                       : named && scene_.violation ? "harm"
+                                                   : "accepted";
+    svg_ += fmt::format(
+        R"(<g class="lock-write {0}"><line x1="{1:.1f}" x2="{2:.1f}" y1="{3}" y2="{3}"/><circle cx="{2:.1f}" cy="{3}" r="{4}"/></g>)",
+        kind, x(from), x(to), *y, named ? 6 : 2);
+    if (named) add_label(to, *y, label->second);
+  }
+
+  [[nodiscard]] std::string html() const {
+    const int bottom = rows_ * kRowHeight + kRowHeight / 4;
+    std::string ticks;
+    for (int i = 0; i <= kTicks; ++i) {
+      const Duration at = scene_.from + (scene_.to - scene_.from) / kTicks * i;
+      ticks += fmt::format(
+          R"(<line class="tick" x1="{0:.1f}" x2="{0:.1f}" y1="0" y2="{1}"/><text class="tick-label" x="{0:.1f}" y="{2}">{3}</text>)",
+          x(at), bottom, bottom + 16, moment_words(at));
+    }
+    return fmt::format(
+        R"(<div class="scroll" tabindex="0"><svg class="violation" data-testid="lock-figure" role="img" )"
+        R"(aria-label="Holders of the lock over time" width="{0}" height="{1}" viewBox="0 0 {0} {1}">{2}{3}</svg></div>{4})",
+        kLeft + kSpan + kLeft / 2, bottom + 24, ticks, svg_,
+        left_out_ == 0
+            ? ""
+            : fmt::format("<p>{} more holds and writes are not drawn.</p>", count_words(left_out_)));
+  }
+
+ private:
+  static constexpr int kLeft = 100;
+  static constexpr int kSpan = 800;
+  static constexpr int kRowHeight = 40;
+  static constexpr int kRowsMax = 16;
+  static constexpr int kTicks = 5;
+  static constexpr std::size_t kBytesMax = 400'000;
+
+  [[nodiscard]] bool shows(Duration from, Duration to) const {
+    return from <= scene_.to && to >= scene_.from;
+  }
+  [[nodiscard]] double x(Duration time) const {
+    return kLeft + kSpan * (std::clamp(time, scene_.from, scene_.to) - scene_.from).seconds() /
+                       (scene_.to - scene_.from).seconds();
+  }
+
+  int add_row(std::string_view name) {
+    const int y = ++rows_ * kRowHeight - kRowHeight / 4;
+    svg_ += fmt::format(
+        R"(<text class="lane-label" x="0" y="{0}">{1}</text><line class="lane" x1="{2}" x2="{3}" y1="{4}" y2="{4}"/>)",
+        y + 4, name, kLeft, kLeft + kSpan, y);
+    return y;
+  }
+
+  /// None: the figure is full, and the scene is not about this operation.
+  std::optional<int> lane_of(std::size_t invoke) {
+    const ProcessId process = history_.process(invoke);
+    const bool full = svg_.size() > kBytesMax || (rows_ >= kRowsMax && !lanes_.contains(process));
+    if (full && !scene_.labels.contains(invoke)) {
+      ++left_out_;
+      return std::nullopt;
+    }
+    if (!lanes_.contains(process)) lanes_[process] = add_row(fmt::format("process {}", process));
+    return lanes_[process];
+  }
+
+  void add_bar(std::string_view kind, Duration from, Duration to, int y) {
+    svg_ += fmt::format(R"(<rect class="{}" x="{:.1f}" y="{}" width="{:.1f}" height="14"/>)", kind, x(from),
+                        y - 7, std::max(x(to) - x(from), 1.0));
+  }
+
+  void add_label(Duration at, int y, std::string_view text) {
+    svg_ += fmt::format(R"(<text x="{:.1f}" y="{}" text-anchor="{}">{}</text>)", x(at), y - 12,
+                        x(at) > kLeft + kSpan * 0.7 ? "end" : "start", escape_html(text));
+  }
+
+  const HistoryTable& history_;
+  LockScene scene_;
+  std::map<ProcessId, int> lanes_;
+  int rows_ = 0;
+  std::uint64_t left_out_ = 0;
+  std::string svg_;
+};
+
+/// Marks those that began while another process held the lock.
+void draw_holds(const std::vector<LockHold>& holds, LockFigure& figure) {
+  std::map<std::int64_t, LockMoment> holders;  // by process, until when
+  for (const LockHold& hold : holds) {
+    std::erase_if(holders, [&](const auto& holder) { return holder.second <= hold.from; });
+    holders[hold.process] = hold.until;
+    figure.add(hold, holders.size() > 1);
+  }
+}
+
+}  // namespace
+
+std::string lock_section(const ReportFacts& facts) {
+  const ReportInput& input = facts.input;
+  if (!input.timed || std::ranges::none_of(input.history, [](const Op& op) { return op.f == "acquire"; }))
+    return "";
+  const HistoryTable history(input.history);
+  const LockHistory locks = read_locks(history);
+  const auto scene = choose_lock_scene(input, history, locks);
+  if (!scene || !locks.locks.contains(scene->lock)) return "";
+  LockFigure figure(history, *scene);
+  for (const FaultRecord& fault : facts.faults) figure.add(fault, input.info.nodes);
+  draw_holds(locks.locks.at(scene->lock).holds, figure);
+  for (const auto& [key, operations] : locks.resources) {
+    for (const GuardedOperation& used : operations) {
+      if (used.lock == scene->lock) figure.add(used);
+    }
+  }
+  const Value name = history.pool().value(scene->lock);
+  return fmt::format(
+      R"(<section id="locks" aria-labelledby="locks-h"><h2 id="locks-h">Who held the lock {}</h2><p class="lead">)"
+      "A bar is a time in which a process believed to hold the lock: from the grant to its release or the "
+      "end of its lease. It is red and dashed if "
+      "another process held the lock when it began. A line is an operation under the lock; its dot is filled "
+      "if the resource accepted it.</p>{}</section>",
+      name.is_nil() ? "" : escape_html(value_words(name)), figure.html());
+}
+
+}  // namespace ordeal::report

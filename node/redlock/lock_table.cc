@@ -1,0 +1,86 @@
+#include "node/redlock/lock_table.h"
+
+#include "common/codec.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+
+namespace ordeal::redlock {
+namespace {
+
+constexpr const char* kLockPrefix = "l";
+constexpr const char* kLockPrefixEnd = "m";
+
+}  // namespace
+
+Status LockTable::load(const StoreView& store) {
+  bool sound = true;
+  Status status = store.scan(Space::kLog, kLockPrefix, kLockPrefixEnd,
+                             [&](std::string_view key, std::string_view record) {
+                               Decoder in(record);
+                               Entry& lock = locks_[Bytes(key.substr(1))];
+                               lock.owner = in.bytes();
+                               lock.ttl = Duration(in.i64());
+                               // A monotonic clock does not tell how long the server was down, so the lock
+                               // gets its full time again.
+                               lock.expiry = {start_ + lock.ttl, WallTime(in.i64())};
+                               lock.counter = in.i64();
+                               sound = in.finished();
+                               return sound;
+                             });
+  if (!sound) return Error{ErrorCode::kCorruption, "the record of a lock does not decode"};
+  return status;
+}
+
+kv::StepResult LockTable::apply(const kv::Step& step, Now now, Batch& batch, std::vector<Event>& events) {
+  Entry& lock = locks_[step.key];
+  if (has_expired(lock, now)) {
+    events.push_back({"lock-expired", "a lock expired before its owner released it"});
+    lock.owner.clear();
+  }
+  if (!change(lock, step, now)) {
+    if (lock.counter == 0) locks_.erase(step.key);  // Asking about a lock does not make one.
+    return {};
+  }
+  Encoder record;
+  record.bytes(lock.owner);
+  record.i64(lock.ttl.ns());
+  record.i64(lock.expiry.wall.ns());
+  record.i64(lock.counter);
+  batch.put(Space::kLog, kLockPrefix + step.key, std::move(record).take());
+  return {true, fmt::to_string(lock.counter), Version()};
+}
+
+bool LockTable::change(Entry& lock, const kv::Step& step, Now now) const {
+  const bool free = lock.owner.empty();
+  const bool owned = !free && lock.owner == step.value;
+  if (step.kind == kv::StepKind::kAdvance) {
+    lock.counter = std::max(lock.counter, *kv::read_number(step.value));
+    return true;
+  }
+  if (step.kind == kv::StepKind::kRelease) {
+    if (!owned && !rules_.release_ignores_owner) return false;  // PLANT L2
+    lock.owner.clear();
+    return true;
+  }
+  if (step.kind == kv::StepKind::kAcquire) {
+    const bool exhausted = lock.counter == std::numeric_limits<std::int64_t>::max();
+    if (!free || exhausted || now.monotonic < start_ + rules_.restart_delay) return false;
+    ++lock.counter;
+  } else if (!owned && !(free && rules_.extend_recreates)) {  // PLANT L7
+    return false;
+  }
+  lock.owner = step.value;
+  lock.ttl = milliseconds(*kv::read_number(*step.expected));
+  lock.expiry = {now.monotonic + lock.ttl, now.wall + lock.ttl};
+  return true;
+}
+
+bool LockTable::has_expired(const Entry& lock, Now now) const {
+  if (lock.owner.empty()) return false;
+  return rules_.wall_clock ? lock.expiry.wall <= now.wall : lock.expiry.monotonic <= now.monotonic;
+}
+
+}  // namespace ordeal::redlock

@@ -1,0 +1,53 @@
+#pragma once
+// The locks of one server: who owns each, until when, and how often it was granted. The table is in memory;
+// every change is also returned as a record for Space::kLog:
+//
+//   'l' name    bytes owner (empty: free), i64 ttl, i64 expiry by the wall clock, i64 counter
+
+#include "common/kv_api.h"
+#include "common/time.h"
+#include "node/protocol.h"
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+namespace ordeal::redlock {
+
+struct TableRules {
+  bool wall_clock = false;             ///< locks expire by the time of day, which may jump
+  Duration restart_delay;              ///< nothing is granted for so long after the start
+  bool release_ignores_owner = false;  ///< planted bug L2
+  bool extend_recreates = false;       ///< planted bug L7
+};
+
+class LockTable {
+ public:
+  LockTable(const TableRules& rules, Now start) : rules_(rules), start_(start.monotonic) {}
+
+  /// Reads what an earlier life stored. kCorruption: a record does not decode.
+  [[nodiscard]] Status load(const StoreView& store);
+
+  /// Carries out the step, and adds its record to `batch` if it is ok. Requires: kv::is_lock_step, and
+  /// kv::find_fault took it.
+  [[nodiscard]] kv::StepResult apply(const kv::Step& step, Now now, Batch& batch, std::vector<Event>& events);
+
+  [[nodiscard]] std::size_t size() const { return locks_.size(); }
+
+ private:
+  struct Entry {
+    Bytes owner;
+    Duration ttl;
+    Now expiry;
+    std::int64_t counter = 0;  ///< only grows, and outlives the owner
+  };
+
+  [[nodiscard]] bool change(Entry& lock, const kv::Step& step, Now now) const;
+  [[nodiscard]] bool has_expired(const Entry& lock, Now now) const;
+
+  TableRules rules_;
+  MonotonicTime start_;
+  std::map<Bytes, Entry> locks_;
+};
+
+}  // namespace ordeal::redlock

@@ -1,0 +1,12 @@
+#pragma once
+// The planted bugs of Redlock. Most are in the client (clients/lock), which gets their ids from the plan.
+
+#include "common/plant.h"
+
+#include <span>
+
+namespace ordeal::redlock {
+
+[[nodiscard]] std::span<const Plant> plants();
+
+}  // namespace ordeal::redlock

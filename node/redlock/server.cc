@@ -1,0 +1,117 @@
+#include "node/redlock/server.h"
+
+#include "common/codec.h"
+#include "node/kv/codec.h"
+#include "node/kv/state_machine.h"
+#include "node/redlock/lock_table.h"
+#include "node/redlock/plants.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <deque>
+#include <utility>
+
+namespace ordeal::redlock {
+namespace {
+
+constexpr std::string_view kCountKey = "count";  // of commands that changed the store: the versions of values
+constexpr Duration kIdle = seconds(10);          // Locks expire when they are asked for, so nothing is due.
+
+class Server : public Protocol {
+ public:
+  Server(ServerConfig config, LockTable table, const StoreView& store, LogIndex count)
+      : config_(std::move(config)), table_(std::move(table)), store_(store), count_(count) {}
+
+  Output step(Now now, Rng& /*rng*/, std::span<const Input> inputs) override {
+    Output out;
+    for (const Input& input : inputs) {
+      if (const auto* request = std::get_if<ClientRequest>(&input)) take(*request, now, out);
+    }
+    // The store shows a batch when the step is over, so the command after a write waits for the next step.
+    for (const LogIndex before = count_; !waiting_.empty() && count_ == before; waiting_.pop_front())
+      serve_store(waiting_.front(), out);
+    out.next_wake = waiting_.empty() ? now.monotonic + kIdle : now.monotonic;
+    return out;
+  }
+
+  [[nodiscard]] ProtocolStatus status() const override {
+    ProtocolStatus status;
+    status.serving = true;
+    status.figures = {{"locks", table_.size()}, {"commands", count_.value()}};
+    status.plants = config_.plants;
+    return status;
+  }
+
+ private:
+  void take(const ClientRequest& request, Now now, Output& out) {
+    const auto command = kv::decode_command(request.command);
+    const auto locks = [](const kv::Step& step) { return kv::is_lock_step(step.kind); };
+    if (!command.ok() || std::ranges::none_of(command->steps, locks)) {
+      waiting_.push_back(request);
+    } else if (command->steps.size() > 1 || command->session || kv::find_fault(*command)) {
+      out.refusals.push_back({request.id, RefusalCode::kUnsupported, kNoNode, {}});
+    } else {
+      serve_lock(request.id, command->steps.front(), now, out);
+    }
+  }
+
+  void serve_lock(RequestId id, const kv::Step& step, Now now, Output& out) {
+    Batch batch;
+    kv::Reply reply;
+    reply.results.push_back(table_.apply(step, now, batch, out.events));
+    if (!reply.results.front().ok) reply.code = kv::ReplyCode::kAborted;
+    Ticket synced;
+    if (!batch.empty() && config_.durability != Durability::kNone) {
+      if (config_.durability == Durability::kSync) synced = ++written_;
+      out.writes.push_back({synced, std::move(batch)});
+    }
+    out.forwarded_replies.push_back({id, kv::encode(reply), synced});
+  }
+
+  void serve_store(const ClientRequest& request, Output& out) {
+    auto applied = machine_->apply(store_, count_ + 1, request.command);
+    if (!applied.ok()) return out.events.push_back({"storage-error", applied.error().message});
+    if (!applied->batch.empty()) {
+      applied->batch.put(Space::kLog, Bytes(kCountKey), big_endian_key((++count_).value()));
+      out.writes.push_back({++written_, std::move(applied->batch)});
+    } else if (!request.read_only) {
+      out.events.push_back({"write-refused", "the condition of a write did not hold"});
+    }
+    // A read waits too: it may have seen what is not on the disk yet.
+    out.forwarded_replies.push_back({request.id, std::move(applied->reply), written_});
+  }
+
+  const ServerConfig config_;
+  LockTable table_;
+  const StoreView& store_;
+  const std::unique_ptr<StateMachine> machine_ = kv::make_kv_state_machine();
+  LogIndex count_;
+  Ticket written_;
+  std::deque<ClientRequest> waiting_;  ///< for the store
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Protocol>> make_server(const ServerConfig& config, const StoreView& store, Now now) {
+  for (const std::string& id : config.plants) {
+    if (std::ranges::none_of(plants(), [&](const Plant& plant) { return plant.id == id; }))
+      return invalid_argument(fmt::format("redlock has no planted bug {}; there are {} to {}", id,
+                                          plants().front().id, plants().back().id));
+  }
+  const auto planted = [&](const char* id) { return std::ranges::count(config.plants, id) > 0; };
+  LockTable table({.wall_clock = config.wall_clock || planted("L5"),  // PLANT L5
+                   .restart_delay = planted("L4") ? Duration() : config.restart_delay,
+                   .release_ignores_owner = planted("L2"),
+                   .extend_recreates = planted("L7")},
+                  now);
+  if (config.durability != Durability::kNone && !planted("L4")) {  // PLANT L4
+    if (const Status loaded = table.load(store); !loaded.ok()) return loaded.error();
+  }
+  const auto count = store.get(Space::kLog, kCountKey);
+  if (!count.ok()) return count.error();
+  const LogIndex commands(count->has_value() ? parse_big_endian_key(**count) : 0);
+  return std::unique_ptr<Protocol>(std::make_unique<Server>(config, std::move(table), store, commands));
+}
+
+}  // namespace ordeal::redlock

@@ -1,0 +1,19 @@
+# The first holder gets its lock from n1, n2 and n3 alone, and is slow, though well within its lease.
+# The clock of n3 jumps, so the lock expires there, and n3, n4 and n5 grant it to a second client.
+# With `--fencing majority` the resource refuses the first holder's write.
+version: 1
+name: clock-jump
+protocol: redlock
+nodes: 5
+time_limit: 5s
+workload: {name: lock, keys: 1, extensions_max: 0}
+load: {concurrency: 2, rate: 40}
+client: {operation_timeout: 1s}
+lock: {ttl: 10s, fencing: none, server_timeout: 500ms}
+node: {expiry-clock: wall}
+faults:
+  events:
+    - {at: 0s, for: 1s, fault: partition, shape: bare-majority, target: clients}
+    - {at: 0s, for: 4s, fault: pause, target: client}
+    - {at: 1s, for: 3s, fault: clock, shape: jump-forward, target: n3}
+expect: {operations: 3}
