@@ -42,7 +42,8 @@ std::string text_at(const json::value& value, std::string_view key) {
 
 bool node_leads(std::uint16_t port) {
   const auto status = parsed(http_request(port, "GET", "/v1/status", ""));
-  return status && text_at(*status, "role") == "leader";
+  // Nodes that have a digest merge their states, and each takes writes as a leader does.
+  return status && (text_at(*status, "role") == "leader" || status->as_object().contains("digest"));
 }
 
 bool etcd_leads(std::uint16_t port) {

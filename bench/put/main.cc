@@ -1,5 +1,5 @@
-// bench-put: our put rates, by Raft and by Multi-Paxos, against etcd's, interleaved, with the disk's own rate
-// beside them.
+// bench-put: our put rates, by Raft, Multi-Paxos and CRDTs, against etcd's, interleaved, with the disk's own
+// rate beside them.
 
 #include "bench/cluster/cluster.h"
 #include "bench/put/load.h"
@@ -92,8 +92,8 @@ void print_ratio(const Row& of, const Row& to) {
   std::vector<double> ratios;
   for (std::size_t round = 0; round < of.rates.size(); ++round)
     ratios.push_back(of.rates[round] / to.rates[round]);
-  fmt::print("{} / {}: {:.2f}x in rate, {:.2f}x in p99\n", of.name, to.name, median(ratios),
-             median(of.p99_ms) / median(to.p99_ms));
+  fmt::print("{} / {}: {:.2f}x in rate, {:.2f}x in p50, {:.2f}x in p99\n", of.name, to.name, median(ratios),
+             median(of.p50_ms) / median(to.p50_ms), median(of.p99_ms) / median(to.p99_ms));
 }
 
 void print_table(const std::vector<Row>& rows, const std::vector<double>& disk) {
@@ -104,8 +104,9 @@ void print_table(const std::vector<Row>& rows, const std::vector<double>& disk) 
     fmt::print("{:<24} {:>10.0f} {:>10.2f} {:>10.2f} {:>8} {:>14.2f}\n", row.name, median(row.rates),
                median(row.p50_ms), median(row.p99_ms), row.errors, median(row.rates) / median(disk));
   }
-  for (std::size_t i = 1; i < rows.size(); ++i) print_ratio(rows[0], rows[i]);
-  for (std::size_t i = 2; i < rows.size(); ++i) print_ratio(rows[1], rows[i]);
+  for (std::size_t i = 1; i + 1 < rows.size(); ++i) print_ratio(rows[0], rows[i]);
+  for (std::size_t i = 2; i + 1 < rows.size(); ++i) print_ratio(rows[1], rows[i]);
+  print_ratio(rows.back(), rows[0]);
 }
 
 int run(const Options& options) {
@@ -114,13 +115,16 @@ int run(const Options& options) {
   if (!raft.ok()) return fmt::print(stderr, "{}\n", raft.error().message), 255;
   auto paxos = Cluster::start_ordeal(options.directory + "/multipaxos", "multipaxos");
   if (!paxos.ok()) return fmt::print(stderr, "{}\n", paxos.error().message), 255;
+  auto crdt = Cluster::start_ordeal(options.directory + "/crdt", "crdt");
+  if (!crdt.ok()) return fmt::print(stderr, "{}\n", crdt.error().message), 255;
   auto etcd = Cluster::start_etcd(options.directory + "/etcd");
   if (!etcd.ok()) return fmt::print(stderr, "{}\n", etcd.error().message), 255;
-  std::vector<Row> rows(4);
+  std::vector<Row> rows(5);
   rows[0] = {.name = "ordeal raft, HTTP", .put = put_by_ordeal, .port = raft->leader_port()};
   rows[1] = {.name = "ordeal multipaxos, HTTP", .put = put_by_ordeal, .port = paxos->leader_port()};
   rows[2] = {.name = "etcd, gRPC", .put = put_by_grpc, .port = etcd->leader_port()};
   rows[3] = {.name = "etcd, JSON gateway", .put = put_by_gateway, .port = etcd->leader_port()};
+  rows[4] = {.name = "ordeal crdt, HTTP", .put = put_by_ordeal, .port = crdt->leader_port()};
   std::vector<double> disk;
   for (std::uint32_t round = 0; round < options.rounds; ++round) {
     disk.push_back(fdatasync_rate(options.directory));

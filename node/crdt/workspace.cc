@@ -46,7 +46,7 @@ Status Workspace::apply(const Change& change) {
 Status Workspace::visit_keys(const std::function<void(const Bytes&)>& visit) const {
   std::set<Bytes> keys;
   for (const auto* changed : touched_) keys.insert(changed->first);
-  const Status scanned = store_.scan(Space::kState, {}, {}, [&](std::string_view key, std::string_view) {
+  Status scanned = store_.scan(Space::kState, {}, {}, [&](std::string_view key, std::string_view) {
     keys.emplace(key);
     return true;
   });
