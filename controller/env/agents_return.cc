@@ -93,6 +93,7 @@ Async<Status> Agents::bring_back(NodeId node) {
   const MonotonicTime deadline = monotonic_now() + runtime_->return_limit();
   Status started = co_await start_again(node, deadline, earliest);
   if (!started.ok()) co_return started;
+  const Duration until_started = monotonic_now() - earliest;
   const Result<Endpoint> found = co_await find_again(node, deadline, earliest);
   if (!found.ok()) co_return found.error();
   for (const Endpoint& moved : move_endpoint(endpoints_, *found)) {
@@ -107,7 +108,8 @@ Async<Status> Agents::bring_back(NodeId node) {
     co_await alarms_.at(monotonic_now() + kProbeAgain);
   }
   presence.returned = monotonic_now();
-  note_return(node, presence.returned - earliest);
+  const bool held = !presence.lost && runtime_->starts_paused();
+  note_return(node, held ? until_started : presence.returned - earliest);
   presence.absent = false;
   presence.lost = false;
   co_return Status();
@@ -115,6 +117,7 @@ Async<Status> Agents::bring_back(NodeId node) {
 
 Async<Status> Agents::start_again(NodeId node, MonotonicTime deadline, MonotonicTime& earliest) {
   const bool lost = presence_.at(node).lost;
+  const Condition first = !lost && runtime_->starts_paused() ? Condition::kPaused : Condition::kRunning;
   if (!lost) {
     // In order: Docker gives each the first free address, so that they get back the ones they had.
     starting_.insert(node);
@@ -123,7 +126,7 @@ Async<Status> Agents::start_again(NodeId node, MonotonicTime deadline, Monotonic
   }
   for (;;) {
     const MonotonicTime asked = monotonic_now();
-    Status started = co_await runtime_->bring(transport_, node, Condition::kRunning);
+    Status started = co_await runtime_->bring(transport_, node, first);
     starting_.erase(node);
     if (started.ok() || !lost || monotonic_now() >= deadline) co_return started;
     earliest = asked;
@@ -208,7 +211,7 @@ void Agents::note_return(NodeId node, Duration unguarded) {
                                    {"away_ms", (presence.returned - presence.left).ms()},
                                    {"unguarded_ms", unguarded.ms()}});
   if (!events_.note) return;
-  events_.note(fmt::format("{} is back at {}{}; faults in force reached it within {} ms", node_name(node),
+  events_.note(fmt::format("{} is back at {}{}; it ran at most {} ms without its faults", node_name(node),
                            presence.address, before == presence.address ? "" : " (was " + before + ")",
                            unguarded.ms()));
 }

@@ -67,7 +67,7 @@ Async<Status> Agents::settle(NodeId node) {
     presence.lost = false;
   } else if (presence.absent) {
     Status back = co_await bring_back(node);
-    if (!back.ok() || wanted.condition == Condition::kRunning) co_return back;
+    if (!back.ok() || (wanted.condition == Condition::kRunning && !runtime_->starts_paused())) co_return back;
   }
   if (wanted.clean) {
     Status ended = co_await runtime_->shut_down(transport_, node);

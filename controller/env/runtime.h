@@ -45,6 +45,9 @@ class NodeRuntime {
   /// `last` with the addresses that the node has now; an error when it has none yet. Asked again until the
   /// node's agent answers there.
   virtual Async<Result<Endpoint>> locate(Transport& transport, Endpoint last) = 0;
+  /// True: after a kill the node is brought to kPaused first, and runs once its agent has the faults in
+  /// force.
+  [[nodiscard]] virtual bool starts_paused() const { return false; }
   /// How long a node may take to come back.
   [[nodiscard]] virtual Duration return_limit() const { return seconds(12); }
   /// Nodes that have gone unasked since the last call. Cheap. Without it a lease that cannot be renewed shows

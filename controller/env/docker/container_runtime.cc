@@ -123,7 +123,6 @@ Async<Status> ContainerRuntime::bring(Transport& transport, NodeId node, Conditi
     const std::string verb = state->paused ? "unpause" : "pause";
     done = co_await tell(transport, state->id, verb, "");
   }
-  if (done.ok()) done = co_await keep_agent(transport, node);
   co_return done;
 }
 
@@ -150,17 +149,6 @@ Async<Status> ContainerRuntime::end(Transport& transport, NodeId node, std::stri
   co_return done;
 }
 
-/// A container gets a new network with every start, and an agent joins it only when it starts itself.
-Async<Status> ContainerRuntime::keep_agent(Transport& transport, NodeId node) {
-  Member& member = member_of(node);
-  const auto state = co_await state_of(transport, node);
-  if (!state.ok()) co_return state.error();
-  const std::string verb = state->started == member.joined ? "start" : "restart?t=0";
-  Status done = co_await tell(transport, member.agent, verb, "");
-  if (done.ok()) member.joined = state->started;
-  co_return done;
-}
-
 Async<Result<ProcessState>> ContainerRuntime::look(Transport& transport, NodeId node) {
   const auto state = co_await state_of(transport, node);
   if (!state.ok()) co_return state.error();
@@ -175,9 +163,16 @@ Async<Result<ProcessState>> ContainerRuntime::look(Transport& transport, NodeId 
 Async<Result<Endpoint>> ContainerRuntime::locate(Transport& transport, Endpoint last) {
   const auto state = co_await state_of(transport, last.node);
   if (!state.ok()) co_return state.error();
-  if (state->running && !state->addresses.empty()) co_return with_addresses(std::move(last), *state);
-  co_return Error{ErrorCode::kUnavailable,
-                  fmt::format("{0} does not run, or has no address: see `docker logs {0}`", state->name)};
+  if (!state->running || state->addresses.empty())
+    co_return Error{ErrorCode::kUnavailable,
+                    fmt::format("{0} does not run, or has no address: see `docker logs {0}`", state->name)};
+  // A container gets a new network with every start, and an agent joins it only when it starts itself.
+  Member& member = member_of(last.node);
+  const std::string verb = state->started == member.joined ? "start" : "restart?t=0";
+  const Status done = co_await tell(transport, member.agent, verb, "");
+  if (!done.ok()) co_return done.error();
+  member.joined = state->started;
+  co_return with_addresses(std::move(last), *state);
 }
 
 Async<Status> ContainerRuntime::limit_cpu(Transport& transport, NodeId node, std::uint32_t share) {

@@ -27,6 +27,8 @@ class ContainerRuntime : public NodeRuntime {
   Async<Status> bring(Transport& transport, NodeId node, Condition condition) override;
   Async<Status> shut_down(Transport& transport, NodeId node) override;
   Async<Result<ProcessState>> look(Transport& transport, NodeId node) override;
+  [[nodiscard]] bool starts_paused() const override { return true; }
+  /// Also starts the agent there.
   Async<Result<Endpoint>> locate(Transport& transport, Endpoint last) override;
   [[nodiscard]] std::vector<NodeId> take_lost() override { return std::exchange(lost_, {}); }
   Async<Status> limit_cpu(Transport& transport, NodeId node, std::uint32_t share) override;
@@ -42,7 +44,6 @@ class ContainerRuntime : public NodeRuntime {
   };
 
   Async<Status> end(Transport& transport, NodeId node, std::string verb);
-  Async<Status> keep_agent(Transport& transport, NodeId node);
   Async<Result<ContainerState>> state_of(Transport& transport, NodeId node);
   Async<Status> tell(Transport& transport, std::string container, std::string verb, std::string body);
   [[nodiscard]] HttpRequest to_engine(std::string method, const std::string& container,

@@ -242,7 +242,8 @@ Result<std::vector<std::string>> clean() {
   const auto engine = Engine::find();
   if (!engine.ok()) return engine.error();
   const auto swept = sweep(*engine);
-  if (!swept.ok()) return swept.error();
+  // Not kUnsupported, which means that there is no engine and so nothing to clean.
+  if (!swept.ok()) return Error{ErrorCode::kInternal, swept.error().message};
   std::vector<std::string> removed;
   for (const std::string& run : swept->runs)
     removed.push_back(fmt::format("the containers of {}, whose controller is dead", run));

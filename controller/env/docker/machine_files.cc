@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 namespace ordeal::env::docker {
 
@@ -29,6 +30,11 @@ std::vector<std::string> programs_to_pack(const System& system) {
     std::error_code missing;
     const std::string file = std::filesystem::canonical(path, missing);
     if (missing) return !path.empty();
+    // The script of a version manager (pyenv, rbenv) is not in the container, where PATH leads on to
+    // /usr/bin.
+    if (path != program && std::ifstream(file).get() == '#' &&
+        std::filesystem::exists("/usr/bin/" + program, missing))
+      return true;
     return std::any_of(mounts.begin(), mounts.end(), [&](const Mount& mount) {
       return path.starts_with(mount.target + "/") && file.starts_with("/usr/");
     });

@@ -1,6 +1,7 @@
 ordeal_test(env_test SOURCES addresses_test.cc cluster_state_test.cc driver_test.cc fault_support_test.cc link_probe_test.cc reach_test.cc replica_end_test.cc wire_test.cc
             DEPS ordeal::env ordeal::test_support)
-ordeal_test(env_docker_test SOURCES docker/archive_test.cc docker/engine_test.cc DEPS ordeal::env)
+ordeal_test(env_docker_test SOURCES docker/archive_test.cc docker/engine_test.cc docker/replies_test.cc
+            DEPS ordeal::env ordeal::test_support)
 ordeal_test(env_agents_test SOURCES agents_test.cc agents_return_test.cc DEPS ordeal::env LABEL integration)
 ordeal_test(env_transport_test SOURCES transport_test.cc DEPS ordeal::env LABEL integration)
 ordeal_test(env_namespaces_test SOURCES namespaces_test.cc DEPS ordeal::env LABEL integration)
