@@ -109,11 +109,11 @@ class Core final : public Protocol, public LeadershipControl, public MembershipC
     LogIndex received;     ///< what it said last to have from this leader
     LogIndex chosen;       ///< what it said last to know as chosen
     LogIndex told_chosen;  ///< what it was told last to be chosen
-    /// The newest heartbeat round that it answered, and when that was sent; before any, when the peer was
-    /// added, so that it has time to answer.
+    /// The newest heartbeat round that it answered, and when its last answer came; before any, when the peer
+    /// was added, so that it has time to answer.
     std::uint64_t answered_round = 0;
     MonotonicTime answered_at;
-    /// The same, but long ago before any: that a peer is new is no promise.
+    /// When that round was sent; long ago before any: that a peer is new is no promise.
     MonotonicTime lease_from{INT64_MIN / 2};
     /// When it answers this round, everything before `probe_next` has arrived or is lost. 0: no such round.
     std::uint64_t probe_round = 0;

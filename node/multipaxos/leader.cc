@@ -192,7 +192,9 @@ void Core::handle(NodeId from, const Ballot& ballot, HeartbeatReply& m) {
   if (m.round > proposing_->round || m.sent_at > clock() || m.accepted > m.received)
     return drop_malformed(from);
   peer->answered_round = std::max(peer->answered_round, m.round);
-  peer->answered_at = std::max(peer->answered_at, m.sent_at);
+  // A late answer is worth nothing to a lease, but it shows that the peer still follows. Counting from when
+  // the round was sent would depose every leader whose round trips take an election timeout.
+  peer->answered_at = std::max(peer->answered_at, clock());
   peer->lease_from = std::max(peer->lease_from, m.sent_at);
   peer->chosen = std::max(peer->chosen, m.chosen);
   peer->received = std::max(peer->received, std::min(m.received, proposing_->next - 1));

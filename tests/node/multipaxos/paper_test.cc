@@ -305,6 +305,21 @@ TEST(MultiPaxosPaper, FlexibleQuorums) {
   EXPECT_EQ(node.status().commit, LogIndex{1});
 }
 
+TEST(MultiPaxosPaper, ALeaderStaysWhileLateAnswersComeIn) {
+  Solo node;
+  node.lead();
+  const Duration timeout = node.host().config.election_timeout;
+  const MonotonicTime sent = node.now();
+  node.elapse(timeout * 3 / 4);
+  node.receive(2, node.inspect().ballot, HeartbeatReply{1, sent, {}, {}, {}});
+  node.elapse(timeout / 2);
+  node.step();
+  EXPECT_EQ(node.status().role, "leader");
+  node.elapse(timeout);
+  node.step();
+  EXPECT_NE(node.status().role, "leader");
+}
+
 // A new leader's reads wait for what phase 1 found.
 TEST(MultiPaxosPaper, ReadsWaitForOpenSlots) {
   Solo node;
