@@ -431,6 +431,7 @@ bool World::everybody_votes() {
   std::uint64_t before = 0;
   for (int tries = 0, still = 0; tries < kLookMax && still < kStandstillMax && !broken_; ++tries) {
     bool done = false;
+    std::uint32_t informed = 0;
     std::uint64_t progress = 0;
     for (const Place& at : places_) {
       if (!at.node->running()) continue;
@@ -438,8 +439,10 @@ bool World::everybody_votes() {
       progress += progress_of(*at.node, status);
       // In a joint phase the old members still have a say, and half of them may be about to be abandoned.
       done = done || (status.role == "leader" && status.voters.size() == plan_.nodes && !at.joint);
+      if (status.voters.size() == plan_.nodes) ++informed;
     }
-    if (done) return true;
+    // Where the old voters decide a change alone, new ones that have not heard of it still need them.
+    if (done && informed > plan_.nodes / 2) return true;
     still = progress != before ? 0 : still + 1;
     before = progress;
     ask_for_members();

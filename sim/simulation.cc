@@ -89,7 +89,12 @@ bool judges_recovery(const Plan& plan, const Settings& settings) {
   const Duration patience = plan.client.retry ? plan.client.attempt_timeout : plan.client.operation_timeout;
   // One client alone may lose all its messages for a while.
   const std::uint32_t loss_max = plan.load.concurrency > 1 ? kClientLossMax : 0;
-  return settings.can_be_live() && plan.sim.client_loss <= loss_max && request < patience;
+  // On a link that keeps order a slow message holds up all behind it, so that many slow ones make every
+  // message slow. No election is sure to end when a round trip outlasts its timeout.
+  constexpr std::uint32_t kManySlow = 100;
+  const bool jammed = settings.protocol().powers.leader && !weather.overtaking && weather.slow >= kManySlow &&
+                      message * 2 > settings.election_timeout();
+  return settings.can_be_live() && !jammed && plan.sim.client_loss <= loss_max && request < patience;
 }
 
 bool SimResult::counts() const {

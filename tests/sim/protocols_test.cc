@@ -30,6 +30,14 @@ TEST(Protocols, RunTheirUsualPlan) {
   }
 }
 
+TEST(Protocols, MultiPaxosServesAgainAfterSlowLinks) {
+  for (const std::uint64_t seed : {1840, 2045, 2159}) {
+    const SimResult result = run_plan(draw_plan({"multipaxos", {}}, seed), seed);
+    EXPECT_FALSE(result.bad()) << "seed " << seed << ": " << result.why;
+    EXPECT_TRUE(result.liveness_checked) << "seed " << seed;
+  }
+}
+
 TEST(Protocols, KeepTheirPromiseInASwarm) {
   for (const ProtocolRow* protocol : protocol_rows()) {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
