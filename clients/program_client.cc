@@ -36,6 +36,15 @@ bool is_transaction(const Op& op) {
   return op.key.is_nil() && op.value.as_list() != nullptr;
 }
 
+bool asks_for_value(const Op& op) {
+  if (!is_transaction(op)) return op.f == "read" || op.f == "dequeue" || op.f == "generate";
+  for (const Value& step : *op.value.as_list()) {
+    const Value::List* parts = step.as_list();
+    if (parts != nullptr && !parts->empty() && parts->front() == Value("r")) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 ProgramClient::ProgramClient(ProcessId process, ProgramClientOptions options)
@@ -88,7 +97,11 @@ void ProgramClient::answer(const WireReply& reply, ClientOutput& output) {
   outcome.node = open_->node;
   const Result<Value> parsed = parse_json(reply.body);
   const std::string type = parsed.ok() ? text_member(*parsed, "type") : std::string();
-  if (type == "ok") {
+  if (type == "ok" && parsed->find("value") == nullptr && asks_for_value(open_->op)) {
+    // Taking it for null would accuse the database of losing what the client only failed to pass on.
+    outcome.type = OpType::kInfo;
+    outcome.error = R"(the client program answered ok without "value"; for nothing, say "value":null)";
+  } else if (type == "ok") {
     outcome.type = OpType::kOk;
     const Value* value = parsed->find("value");
     outcome.value = value == nullptr ? open_->op.value : numbers_of(*value);

@@ -33,7 +33,7 @@ const char* const kProgram = R"(
 import sys
 for line in sys.stdin:
     id = line[6:line.index(",")]
-    sys.stdout.write('{"id":' + id + ',"type":"ok"}\n')
+    sys.stdout.write('{"id":' + id + ',"type":"ok","value":null}\n')
     sys.stdout.flush()
 )";
 

@@ -1,3 +1,3 @@
 ordeal_test(clients_test
-  SOURCES kv_vocabulary_test.cc kv_wire_test.cc ordeal_kv_test.cc
+  SOURCES kv_vocabulary_test.cc kv_wire_test.cc ordeal_kv_test.cc program_client_test.cc
   DEPS ordeal::clients Boost::json)
