@@ -1,5 +1,6 @@
 #include "controller/systems/client_programs.h"
 
+#include "common/byte_text.h"
 #include "common/check.h"
 #include "controller/env/clocks.h"
 #include "controller/env/fd.h"
@@ -70,7 +71,7 @@ struct ClientPrograms::Program {
   std::string broken;  ///< why it is to be given up, found outside of the transport's wait
   int failures = 0;    ///< in a row
   MonotonicTime start_after;
-  bool spoke = false;        ///< it has printed something
+  bool spoke = false;        ///< it has printed something, perhaps before a restart
   std::set<Id> late;         ///< cancelled and not answered yet
   MonotonicTime late_since;  ///< when the first of them was cancelled
 
@@ -191,7 +192,6 @@ void ClientPrograms::start(Program& program) {
     return;
   }
   program.process.emplace(*std::move(process));
-  program.spoke = false;
   transport_.watch(program.output.get(), [this, &program] { read_lines(program); });
 }
 
@@ -242,12 +242,13 @@ void ClientPrograms::took_line(Program& program, std::string line) {
     return;
   }
   if (!id || *id != program.open || program.open == 0) {
-    const std::string shown = line.substr(0, kShown);
+    const std::string shown = printable(line.substr(0, kShown));
     return failed(
         program, !id ? fmt::format("it printed what is no answer, a JSON object with the id of the question, "
                                    "and only answers belong on standard output: {}",
                                    shown)
-                     : fmt::format("it answered {}, which is not open: {}", *id, shown));
+                     : fmt::format("it answered {}, which is not open (answered before, or never asked): {}",
+                                   *id, shown));
   }
   program.failures = 0;
   end_line(program, {.answered = true, .sent = true, .line = std::move(line)});

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <map>
 #include <utility>
 
@@ -100,9 +101,13 @@ void ProgramContact::ask_status(Watched& node, MonotonicTime now) {
 }
 
 void ProgramContact::note_failure(const std::string& what) {
-  if (++failures_noted_ > kFailuresNoted) return;
+  if (++failures_noted_ > kFailuresNoted) {
+    if (std::has_single_bit(failures_noted_))
+      events_.noted(fmt::format("client programs have failed {} times so far", failures_noted_));
+    return;
+  }
   const bool last = failures_noted_ == kFailuresNoted;
-  events_.noted(last ? what + "\nfurther failures of client programs are not shown" : what);
+  events_.noted(last ? what + "\nfurther failures of client programs are only counted" : what);
 }
 
 /// ok: it serves; its value is the term in which it leads, or null.
