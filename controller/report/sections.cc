@@ -211,7 +211,7 @@ std::string leaders_section(const ReportFacts& facts) {
   if (leaders.empty()) return "";
   std::string rows;
   for (const LeaderInterval& leader : leaders) {
-    rows += "<tr>" + table_cell("Term", fmt::format("{}", leader.term)) +
+    rows += "<tr>" + table_cell("Term or ballot", fmt::format("{}", leader.term)) +
             table_cell("Leader", node_name(leader.node)) + table_cell("From", moment_words(leader.from)) +
             table_cell("To", moment_words(leader.to)) +
             table_cell("For", length_words(leader.to - leader.from)) + "</tr>";
@@ -221,7 +221,7 @@ std::string leaders_section(const ReportFacts& facts) {
       R"(<p class="lead">As each node said of itself when asked. Two leaders at one time need not be wrong: one that was cut off )"
       R"(does not know yet, and cannot get anything accepted.</p><details><summary>)" +
           count_words(leaders.size(), "spell of leadership", "spells of leadership") +
-          R"(</summary><table class="cards"><caption>Leaders by term</caption><thead><tr><th scope="col">Term</th>)"
+          R"(</summary><table class="cards"><caption>Leaders by term</caption><thead><tr><th scope="col">Term or ballot</th>)"
           R"(<th scope="col">Leader</th><th scope="col">From</th><th scope="col">To</th><th scope="col">For</th></tr></thead><tbody>)" +
           rows + "</tbody></table></details>");
 }
