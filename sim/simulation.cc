@@ -90,10 +90,10 @@ bool judges_recovery(const Plan& plan, const Settings& settings) {
   // One client alone may lose all its messages for a while.
   const std::uint32_t loss_max = plan.load.concurrency > 1 ? kClientLossMax : 0;
   // On a link that keeps order a slow message holds up all behind it, so that many slow ones make every
-  // message slow. No election is sure to end when a round trip outlasts its timeout.
-  constexpr std::uint32_t kManySlow = 100;
+  // message slow. No election is sure to end when one message outlasts its timeout.
+  constexpr std::uint32_t kManySlow = 200;  // of a thousand
   const bool jammed = settings.protocol().powers.leader && !weather.overtaking && weather.slow >= kManySlow &&
-                      message * 2 > settings.election_timeout();
+                      message > settings.election_timeout();
   return settings.can_be_live() && !jammed && plan.sim.client_loss <= loss_max && request < patience;
 }
 

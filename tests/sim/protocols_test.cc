@@ -32,7 +32,12 @@ TEST(Protocols, RunTheirUsualPlan) {
 
 TEST(Protocols, MultiPaxosServesAgainAfterSlowLinks) {
   for (const std::uint64_t seed : {1840, 2045, 2159}) {
-    const SimResult result = run_plan(draw_plan({"multipaxos", {}}, seed), seed);
+    const Plan plan = draw_plan({"multipaxos", {}}, seed);
+    const bool jammed = seed == 2159;
+    if (seed != 2045) {
+      EXPECT_EQ(judges_recovery(plan, *Settings::read(plan)), !jammed) << "seed " << seed;
+    }
+    const SimResult result = run_plan(plan, seed);
     EXPECT_FALSE(result.bad()) << "seed " << seed << ": " << result.why;
     EXPECT_TRUE(result.liveness_checked) << "seed " << seed;
   }
