@@ -36,8 +36,8 @@ LockHazards hazards_of(const Plan& plan) {
   LockHazards hazards;
   for (const FaultRequest& request : possible_faults(plan)) {
     const std::string& shape = request.shape;
-    hazards.restart |=
-        request.fault == "kill" || request.fault == "power" || (request.fault == "disk" && shape != "slow");
+    hazards.restart |= request.fault == "kill" || request.fault == "power" || request.fault == "shutdown" ||
+                       request.fault == "memory" || (request.fault == "disk" && shape != "slow");
     if (request.fault != "clock") continue;
     const bool drifts = shape == "fast" || shape == "slow" || shape == "freeze";
     if (targets_clients(request.target)) {
