@@ -34,7 +34,7 @@ spec:
           image: ordeal:local
           command: [ordeal, run]
           args: [--env=k8s, --statefulset=ordeal, --store=/store] # Overlays add flags.
-          resources: {requests: {cpu: 100m, memory: 128Mi}}
+          resources: {requests: {cpu: 100m, memory: 64Mi}}
           securityContext: *unprivileged
           volumeMounts: [{name: store, mountPath: /store}]
       volumes:

@@ -36,7 +36,7 @@ spec:
           image: ordeal:local
           restartPolicy: Always # A sidecar: it starts before the node and ends after it.
           command: [ordeal-supervisor, --orders, /ordeal/bundle/$(POD).agent]
-          resources: {requests: {cpu: 100m, memory: 32Mi}}
+          resources: {requests: {cpu: 100m, memory: 64Mi}}
           env: &pod-name
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
           securityContext:
@@ -50,7 +50,7 @@ spec:
         - name: node
           image: ordeal:local
           command: [ordeal-supervisor, --orders, /ordeal/bundle/$(POD).node]
-          resources: {requests: {cpu: 100m, memory: 128Mi}}
+          resources: {requests: {cpu: 100m, memory: 64Mi}}
           env: *pod-name
           securityContext:
             allowPrivilegeEscalation: false

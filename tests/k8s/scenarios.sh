@@ -186,7 +186,7 @@ stale_read() {
 power_failure() {
   plan 50s "at: 1s, for: 1s, $cut, target: n1"
   begin --env k8s --plan plan.yaml --workload set
-  awaits 'healed'
+  awaits 'gone: partition'
   power_off "$(k get pod "$(first_pod)" -o jsonpath='{.spec.nodeName}')"
   "$tests/lab/up"
   ends 0
@@ -197,7 +197,7 @@ crash() {
   local machine
   plan 8s "at: 1s, for: 1s, $cut, target: n1"
   begin --env k8s --plan plan.yaml
-  awaits 'healed'
+  awaits 'gone: partition'
   machine=$(k get pod "$(first_pod)" -o jsonpath='{.spec.nodeName}')
   inside "$machine" kill -ABRT "$(inside "$machine" pgrep --newest --full -- '--id n1 ')"
   ends 1

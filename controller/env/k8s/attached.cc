@@ -17,7 +17,7 @@
 namespace ordeal::env::k8s {
 namespace {
 
-constexpr Duration kEndLimit = seconds(15);
+constexpr Duration kEndLimit = seconds(30);
 
 /// `co_await Moment(transport)` lets the run go on for a twentieth of a second.
 class Moment {
@@ -67,6 +67,7 @@ class AttachedSet final : public PodCluster {
  public:
   AttachedSet(std::string image, ClusterOptions options, Access access)
       : PodCluster(std::move(options), std::move(access)), image_(std::move(image)) {}
+  // NOLINTNEXTLINE(bugprone-exception-escape): a Result is read only as what it holds
   ~AttachedSet() override {
     // After a start that failed, too, the user has to hear what stays in the pods.
     for (const std::string& left : stop()) std::fprintf(stderr, "note: %s\n", left.c_str());
@@ -119,7 +120,6 @@ class AttachedSet final : public PodCluster {
   [[nodiscard]] bool carries_out(const FaultSpec& spec) const override {
     return std::holds_alternative<KillFault>(spec);
   }
-  [[nodiscard]] Duration return_limit() const override { return seconds(40); }
 
   /// Nothing starts a container but the kubelet; locate() waits for that.
   Async<Status> bring(Transport& transport, NodeId node, Condition condition) override {
@@ -176,7 +176,7 @@ class AttachedSet final : public PodCluster {
     KillFault kill;
     kill.nodes = {node};
     HttpRequest request = to_pod_agent(pod.ipv4, token_, "PUT", "/faults/kill");
-    request.body = fault_bodies(kill, kEndLimit)->at(node);
+    request.body = fault_bodies(kill, seconds(10))->at(node);
     return request;
   }
 

@@ -51,6 +51,8 @@ json::object pod_container(const std::string& name, const std::string& image, co
   json::object container = bare_container(name, image, command, capabilities);
   container["env"] =
       json::parse(R"([{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}])");
+  // A pod that asks for nothing gets the processor last and is evicted first.
+  container["resources"] = json::parse(R"({"requests": {"cpu": "100m", "memory": "64Mi"}})");
   json::array& mounts = container["volumeMounts"].emplace_array();
   for (const auto& [volume, path] :
        {std::pair("bundle", kBundleFolder), std::pair("shared", kSharedFolder),

@@ -47,7 +47,7 @@ Result<FaultSupport> examine_namespace(const Settings& settings) {
     if (const auto set = find_idle_stateful_set(api, settings.stateful_set); !set.ok()) return set.error();
   }
   FaultSupport support;
-  for (const char* kind : {"partition", "packets", "kill", "pause", "clock", "cpu", "disk", "power"})
+  for (const char* kind : {"partition", "packets", "kill", "pause", "clock", "cpu", "disk", "flip", "power"})
     support.kinds[kind] = {true, "if the machines allow it; the agents are asked before the load starts", {}};
   return support;
 }

@@ -24,6 +24,7 @@ class PodCluster : public Cluster, public NodeRuntime {
 
   Async<Result<Endpoint>> locate(Transport& transport, Endpoint last) override;
   [[nodiscard]] std::vector<NodeId> take_lost() override;
+  [[nodiscard]] Duration return_limit() const override { return kPodStartLimit; }
 
  protected:
   struct Member {

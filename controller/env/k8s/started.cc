@@ -41,6 +41,7 @@ class StartedCluster final : public PodCluster {
         name_(borrowed_ ? settings_.stateful_set : run_),
         keeps_data_(settings_.storage_class != kNoStorage) {}
   // Ignored: who wants to know what was left calls stop().
+  // NOLINTNEXTLINE(bugprone-exception-escape): a Result is read only as what it holds
   ~StartedCluster() override { stop(); }
 
   Status set_up() {
@@ -72,7 +73,6 @@ class StartedCluster final : public PodCluster {
   Async<Result<ProcessState>> look(Transport& /*transport*/, NodeId /*node*/) override {
     co_return Error{ErrorCode::kUnsupported, "only its agent sees the node's process"};
   }
-  [[nodiscard]] Duration return_limit() const override { return kPodStartLimit; }
 
  private:
   Status create() {

@@ -158,11 +158,12 @@ Result<Target> find_target(Api& api, const std::string& what) {
 FaultSupport support_of(const Target& target) {
   FaultSupport support;
   for (const char* kind : {"partition", "packets"}) support.kinds[kind].available = true;
-  for (const char* kind : {"clock", "cpu", "disk", "power"})
+  for (const char* kind : {"clock", "cpu", "disk", "flip", "power"})
     support.kinds[kind].detail = "only for nodes that the run has started (--env k8s)";
   const std::string back_off =
       target.why_no_deletion.empty()
-          ? "a pod that it holds back (CrashLoopBackOff) is deleted, and returns with its volumes"
+          ? "if that has restarted before, and so would be held back, its pod is DELETED and returns with "
+            "its volumes"
           : "the next time after 10 s, then 20 s, then too late for a verdict. Pods are not replaced "
             "instead, since " +
                 target.why_no_deletion;
