@@ -187,10 +187,25 @@ power_failure() {
   plan 50s "at: 1s, for: 1s, $cut, target: n1"
   begin --env k8s --plan plan.yaml --workload set
   awaits 'gone: partition'
-  power_off "$(k get pod "$(first_pod)" -o jsonpath='{.spec.nodeName}')"
+  power_off "$(k get pods --no-headers -o custom-columns=:spec.nodeName | sort | uniq -u)" # the one with a minority
   "$tests/lab/up"
   ends 0
-  says 'n1 is back at'
+  says 'is back at'
+  says 'none lost'
+}
+
+# No system serves without its machines, and none is to blame for that.
+blackout() {
+  plan 60s "at: 1s, for: 1s, $cut, target: n1"
+  begin --env k8s --plan plan.yaml --workload set
+  awaits 'gone: partition'
+  power_off node1
+  power_off node2
+  awaits '^load [2-5][0-9]s'
+  "$tests/lab/up"
+  ends 2
+  says 'left no majority'
+  says 'none lost'
 }
 
 crash() {

@@ -132,6 +132,7 @@ class AttachedSet final : public PodCluster {
     visit.killed = member.known_end = before.container(target_.container).id;
     member.agent_id.clear();
     member.awaited = false;
+    member.killed = true;
     std::vector<HttpRequest> requests;
     requests.push_back(kill_request(node, before));
     std::vector<HttpAnswer> answers = co_await fetch(transport, std::move(requests));

@@ -177,9 +177,29 @@ std::vector<NodeId> PodCluster::take_lost() {
   return lost;
 }
 
+/// A system owes service while a minority is away. When more are, the history has to say that somebody else
+/// ended them, or the outage would be blamed on the system. The API server takes most of a minute to miss a
+/// machine, so a node counts as away while the controller keeps seeking it.
+void PodCluster::note_search(Member& member) {
+  const MonotonicTime at = monotonic_now();
+  const auto is_away = [at](const Member& one) { return at - one.sought < seconds(3); };
+  if (std::exchange(member.killed, false)) {
+    member.strayed = false;
+  } else if (!is_away(member)) {
+    member.strayed = true;
+  }
+  member.sought = at;
+  if (2 * std::count_if(members_.begin(), members_.end(), is_away) < std::ssize(members_) ||
+      !std::exchange(member.strayed, false))
+    return;
+  const std::string how = "the loss of its pod, which left no majority";
+  deaths_.push_back({member.node, how, NodeDeath{member.node, how, "", true}});
+}
+
 Async<Result<Endpoint>> PodCluster::locate(Transport& /*transport*/, Endpoint last) {
   watch_->poll();
   Member& member = member_of(last.node);
+  note_search(member);
   const Status found = find_agent(member);
   const Pod pod = pod_of(member);
   // A node of others does not wait for its agent: the gap in the record begins when the node runs.

@@ -37,6 +37,9 @@ class PodCluster : public Cluster, public NodeRuntime {
     std::string pod_uid;    ///< of the pod that this was in
     std::string known_end;  ///< id of the node's last container whose end is no news
     bool awaited = false;   ///< located, though Kubernetes does not say yet that its agent runs
+    bool killed = false;    ///< by the plan, and not sought since
+    bool strayed = false;   ///< it is sought though the plan did not end it, and the history does not say so
+    MonotonicTime sought;   ///< last
     LogStream node_log;
     LogStream agent_log;
   };
@@ -80,6 +83,7 @@ class PodCluster : public Cluster, public NodeRuntime {
  private:
   [[nodiscard]] Status find_agent(Member& member);
   [[nodiscard]] Status check_agents() const;
+  void note_search(Member& member);
   void note_end(Member& member, const Pod& pod);
 
   std::string container_;
