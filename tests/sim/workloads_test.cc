@@ -51,14 +51,15 @@ TEST_P(EachWorkload, IsValidOnRaftUnderTheUsualFaults) {
 }
 
 TEST_P(EachWorkload, IsValidInASwarm) {
+  // These compare final reads of several nodes after the last write. On Raft a run may have none, and end
+  // unknown: followers redirect, or a write is still open.
+  const bool merges = GetParam().starts_with("crdt-") || GetParam() == "causal-register";
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
-    const SwarmOptions options{
-        .protocol = "raft", .plants = {}, .time_limit = seconds(20), .workload = GetParam()};
-    Plan plan = draw_plan(options, seed);
-    // These compare the final reads of several nodes, and where followers redirect only one answers.
-    if (GetParam().starts_with("crdt-") || GetParam() == "causal-register")
-      plan.node_flags.erase("on-follower");
-    const SimResult result = run_plan(plan, seed);
+    const SwarmOptions options{.protocol = merges ? "crdt" : "raft",
+                               .plants = {},
+                               .time_limit = seconds(20),
+                               .workload = GetParam()};
+    const SimResult result = run_plan(draw_plan(options, seed), seed);
     EXPECT_EQ(result.outcome, Outcome::kGood) << "seed " << seed << ": " << result.why;
   }
 }
