@@ -113,6 +113,7 @@ Async<std::vector<Result<ProcessState>>> Agents::look_at_processes(FaultId fault
     co_return states;
   }
   std::vector<HttpRequest> requests;
+  requests.reserve(nodes.size());
   for (const NodeId node : nodes) requests.push_back(to_agent(node, "POST", "/probe", process_probe_body()));
   std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
   for (std::size_t i = 0; i < nodes.size(); ++i) states.push_back(parse_process_state(answers[i], nodes[i]));

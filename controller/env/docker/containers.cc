@@ -93,6 +93,10 @@ std::string create_body(const ContainerSpec& spec) {
                     {"RestartPolicy", json::object{{"Name", "no"}}}};
   // Whatever the engine's default is, the logs must be readable through its API.
   host["LogConfig"] = json::object{{"Type", "json-file"}};
+  // A nice value counts only within a container. This weight is that of nice -20, among containers.
+  constexpr int kUrgentShares = 88'761;
+  if (std::find(spec.capabilities.begin(), spec.capabilities.end(), "SYS_NICE") != spec.capabilities.end())
+    host["CpuShares"] = kUrgentShares;
   if (spec.fixed_files) {
     host["ReadonlyRootfs"] = true;
     host["Tmpfs"] = json::object{{"/run", ""}, {"/tmp", ""}};
