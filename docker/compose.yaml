@@ -1,10 +1,9 @@
 # Three nodes to play with, by hand:
 #
-#   docker compose --file docker/compose.yaml up --detach
+#   docker compose --project-name ordeal --file docker/compose.yaml up --detach
 #   curl http://localhost:8001/v1/status
 #
 # Campaigns need none of this: `ordeal run --env docker` starts nodes of its own. docs/clusters.md
-name: ordeal
 
 x-node: &node
   image: ordeal
