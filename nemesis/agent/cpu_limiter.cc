@@ -1,14 +1,52 @@
 #include "nemesis/agent/cpu_limiter.h"
 
 #include "nemesis/agent/clock.h"
+#include "nemesis/agent/family.h"
+
+#include <signal.h>
 
 #include <algorithm>
+#include <map>
+#include <vector>
 
 namespace ordeal::agent {
 namespace {
 
 constexpr Duration kPeriod = milliseconds(100);
 constexpr Duration kLook = milliseconds(2);
+
+/// The processes of a replica, and the processor time that they use together.
+class MeteredFamily {
+ public:
+  void refresh(const Replica& replica) {
+    const auto root = replica.find_replica();
+    members_ = root ? family_of(*root) : std::vector<ProcessRef>();
+  }
+
+  /// Since the last call. A process counts from when it is first seen.
+  Duration take_used() {
+    Duration used;
+    std::map<pid_t, std::int64_t> now;
+    for (const ProcessRef& process : members_) {
+      const auto time = cpu_time_ns(process.pid);
+      if (!time) continue;
+      now[process.pid] = *time;
+      if (const auto last = last_ns_.find(process.pid); last != last_ns_.end())
+        used += Duration(std::max<std::int64_t>(*time - last->second, 0));
+    }
+    last_ns_ = std::move(now);
+    return used;
+  }
+
+  void signal(int number) const {
+    // Ignored: a process that has ended needs no signal.
+    for (const ProcessRef& process : members_) static_cast<void>(send_signal(process, number));
+  }
+
+ private:
+  std::vector<ProcessRef> members_;
+  std::map<pid_t, std::int64_t> last_ns_;
+};
 
 }  // namespace
 
@@ -37,43 +75,39 @@ bool CpuLimiter::wait(Duration length) {
 
 void CpuLimiter::run(std::uint32_t share) {
   const Duration quota = kPeriod * share / 100;
+  MeteredFamily family;
+  // What it uses beyond its quota between two looks is taken from the next periods.
+  Duration debt;
+  bool stopped = false;
   for (bool goes_on = true; goes_on;) {
-    const auto replica = replica_.find_replica();
-    const auto before = replica ? cpu_time_ns(replica->pid) : std::nullopt;
-    if (!before) {
-      goes_on = wait(kPeriod);
-      continue;
-    }
     const MonotonicTime begin = monotonic_now();
     const MonotonicTime end = begin + kPeriod;
-    bool held = false;
-    std::int64_t used = 0;
-    while (goes_on && monotonic_now() < end) {
-      used = cpu_time_ns(replica->pid).value_or(*before) - *before;
-      if (used < quota.ns()) {
-        goes_on = wait(std::min(kLook, end - monotonic_now()));
-        continue;
-      }
-      held = true;
-      // Ignored, here and below: a replica that has ended needs neither.
-      static_cast<void>(replica_.stop(*replica).ok());
-      goes_on = wait(end - monotonic_now());
-      static_cast<void>(replica_.resume(*replica).ok());
-      break;
+    family.refresh(replica_);
+    Duration used = family.take_used();
+    if (stopped && debt + used < quota) family.signal(SIGCONT);
+    while (goes_on && debt + used < quota && monotonic_now() < end) {
+      goes_on = wait(std::min(kLook, end - monotonic_now()));
+      used += family.take_used();
     }
-    used = cpu_time_ns(replica->pid).value_or(*before + used) - *before;
+    stopped = debt + used >= quota;
+    if (stopped) {
+      family.signal(SIGSTOP);
+      goes_on = wait(end - monotonic_now());
+    }
+    debt = std::max(debt + used - quota, Duration());
     const std::scoped_lock lock(mutex_);
     ++seen_.periods;
-    if (held) ++seen_.held;
-    used_ += Duration(used);
+    if (stopped) ++seen_.held;
+    used_ += used;
     passed_ += monotonic_now() - begin;
   }
+  family.signal(SIGCONT);
 }
 
 CpuLimiter::Seen CpuLimiter::seen() const {
   const std::scoped_lock lock(mutex_);
   Seen seen = seen_;
-  if (passed_ > Duration()) seen.used_percent = used_.ns() * 100 / passed_.ns();
+  if (passed_ > Duration()) seen.used_permille = used_.us() * 1000 / std::max<std::int64_t>(passed_.us(), 1);
   return seen;
 }
 

@@ -1,7 +1,7 @@
 #pragma once
-// A replica that limps: in each tenth of a second it runs until it has used its share of one processor, and
-// stands still for the rest. What a processor quota of the kernel does, without a control group, which would
-// outlive a killed agent.
+// A replica that limps, with all processes that it has started: in each tenth of a second it runs until it
+// has used its share of one processor, and stands still for the rest. What a processor quota of the kernel
+// does, without a control group, which would outlive a killed agent.
 
 #include "common/time.h"
 #include "nemesis/agent/replica.h"
@@ -28,8 +28,8 @@ class CpuLimiter {
 
   struct Seen {
     std::uint64_t periods = 0;
-    std::uint64_t held = 0;         ///< of these, in which it had to stand still
-    std::int64_t used_percent = 0;  ///< of one processor, since start()
+    std::uint64_t held = 0;          ///< of these, in which it had to stand still
+    std::int64_t used_permille = 0;  ///< of one processor, since start()
   };
   [[nodiscard]] Seen seen() const;
 

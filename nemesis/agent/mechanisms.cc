@@ -1,9 +1,12 @@
 #include "nemesis/agent/mechanisms.h"
 
+#include "nemesis/agent/bit_flip.h"
 #include "nemesis/agent/links/links.h"
+#include "nemesis/agent/memory_limit.h"
 #include "nemesis/agent/partitions.h"
 #include "nemesis/agent/program_faults.h"
 #include "nemesis/agent/replica_faults.h"
+#include "nemesis/agent/request_resets.h"
 #include "nemesis/agent/target_faults.h"
 #include "nemesis/shim/find_library.h"
 
@@ -68,6 +71,14 @@ std::unique_ptr<Mechanism> make_links(const Options& options, const Capabilities
       queue.available ? needed_families(options, capabilities) : std::vector<Family>(), std::move(possible));
 }
 
+std::unique_ptr<Mechanism> make_request_resets(const Options& options, const Capabilities& capabilities) {
+  Status possible;
+  if (const Capability& expiry = capabilities.at(kKernelExpiry); !expiry.available)
+    possible = Error{ErrorCode::kUnsupported, "its rule would not expire by itself: " + expiry.detail};
+  return std::make_unique<RequestResets>(options.peers, options.listen.substr(options.listen.rfind(':') + 1),
+                                         needed_families(options, capabilities), std::move(possible));
+}
+
 /// Whether libordeal_shim.so may be in the node's program.
 Status find_shim(const Options& options) {
   std::error_code error;
@@ -117,6 +128,7 @@ Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilit
   // An agent that runs, beside a node that our supervisor has not started.
   if (!options.listen.empty() && options.pid_file.empty()) {
     all.push_back(std::make_unique<TargetFaults>(options.target));
+    all.push_back(make_request_resets(options, capabilities));
     return all;
   }
   const Status shim = find_shim(options);
@@ -124,6 +136,10 @@ Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilit
       Replica(options.pid_file), UnsyncedWrites(options.shim_record, data_folder(options), shim)));
   all.push_back(std::make_unique<ProgramFaults>(options.shim_record, data_folder(options),
                                                 Replica(options.pid_file), shim));
+  all.push_back(
+      std::make_unique<BitFlip>(Replica(options.pid_file), data_folder(options), options.shim_record, shim));
+  all.push_back(std::make_unique<MemoryLimit>(Replica(options.pid_file)));
+  all.push_back(make_request_resets(options, capabilities));
   return all;
 }
 

@@ -104,7 +104,7 @@ Result<boost::json::object> ProgramFaults::read(std::string_view kind, JsonObjec
 ProgramFaults::Before ProgramFaults::count(const shim::Record& record) {
   const shim::Evidence& evidence = record.evidence;
   return {evidence.wall_reads, evidence.steady_reads, evidence.syncs_delayed + evidence.syncs_failed,
-          evidence.writes_refused};
+          evidence.writes_refused, static_cast<std::uint64_t>(evidence.sync_delay)};
 }
 
 Status ProgramFaults::set(const std::vector<WantedFault>& faults, const Guard& guard) {
@@ -118,7 +118,7 @@ Status ProgramFaults::set(const std::vector<WantedFault>& faults, const Guard& g
     record_ = *std::move(opened);
   }
   if (!faults.empty()) {
-    UndoNote note{std::string(kRecord), {}};
+    UndoNote note{std::string(kRecord), {}, /*lasting=*/true};
     for (const WantedFault& fault : faults) note.deadline = std::max(note.deadline, fault.deadline);
     if (Status guarded = guard(note); !guarded) return guarded;
   }
@@ -138,9 +138,9 @@ Status ProgramFaults::set(const std::vector<WantedFault>& faults, const Guard& g
 }
 
 /// The replica of a system of another maker is our supervisor's own process, and the program its child.
-std::optional<ProcessRef> ProgramFaults::find_traced() const {
-  const auto replica = replica_.find_replica();
-  const auto supervisor = replica_.find_supervisor();
+std::optional<ProcessRef> find_traced(const Replica& node) {
+  const auto replica = node.find_replica();
+  const auto supervisor = node.find_supervisor();
   if (!replica || !supervisor) return std::nullopt;
   std::error_code error;
   const auto program_of = [&](const ProcessRef& process) {
@@ -158,7 +158,7 @@ Status ProgramFaults::trace(const std::vector<WantedFault>& faults) {
     tracer_.stop();
     return {};
   }
-  const auto program = find_traced();
+  const auto program = find_traced(replica_);
   if (!program) return {};
   if (wanted_clocks(faults).rate_ppm != 0)
     return Error{ErrorCode::kUnsupported,
@@ -186,15 +186,16 @@ FaultSeen ProgramFaults::look(const WantedFault& fault, const shim::Record& reco
     const bool rate = number_of(fault, "rate_ppm") != 0;
     const std::uint64_t reads = rate ? grew(&Before::steady_reads) : grew(&Before::wall_reads);
     const std::int64_t error = rate ? evidence.steady_error : evidence.wall_error;
-    return {seen(reads, "looked at its clock"), {{"reads", reads}, {"error_ns", error}}};
+    return {
+        seen(reads, "looked at its clock"),
+        {{"reads", reads}, {"error_ns", error}, {"elapsed_ns", monotonic_now().ns() - record.clocks.since}}};
   }
   if (has_flag(fault, "full")) {
     const std::uint64_t refusals = grew(&Before::refusals);
     return {seen(refusals, "asked its disk for room"), {{"refused", refusals}}};
   }
   const std::uint64_t syncs = grew(&Before::syncs);
-  const std::uint64_t delayed = evidence.syncs_delayed;
-  const std::int64_t mean = delayed == 0 ? 0 : evidence.sync_delay / static_cast<std::int64_t>(delayed);
+  const std::uint64_t mean = syncs == 0 ? 0 : grew(&Before::sync_delay_ns) / syncs;
   return {seen(syncs, "synced a file"), {{"syncs", syncs}, {"delay_mean_ns", mean}}};
 }
 

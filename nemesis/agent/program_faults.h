@@ -20,6 +20,9 @@ namespace ordeal::agent {
 /// All faults of the disk together.
 [[nodiscard]] shim::Disk wanted_disk(const std::vector<WantedFault>& faults);
 
+/// The node's program, if it is one that a preloaded library does not reach.
+[[nodiscard]] std::optional<ProcessRef> find_traced(const Replica& node);
+
 class ProgramFaults : public Mechanism {
  public:
   /// `record`: the file that the program was started with; `folder`: of its data. `possible`: why not, if
@@ -50,13 +53,13 @@ class ProgramFaults : public Mechanism {
     std::uint64_t steady_reads = 0;
     std::uint64_t syncs = 0;
     std::uint64_t refusals = 0;
+    std::uint64_t sync_delay_ns = 0;
   };
   [[nodiscard]] static Before count(const shim::Record& record);
   [[nodiscard]] FaultSeen look(const WantedFault& fault, const shim::Record& record) const;
   /// A failing disk may have ended the replica, which then waits for somebody to start it.
   [[nodiscard]] Status start_broken() const;
   /// Has a tracer follow the record for a program that the library does not reach.
-  [[nodiscard]] std::optional<ProcessRef> find_traced() const;
   [[nodiscard]] Status trace(const std::vector<WantedFault>& faults);
 
   std::string path_;

@@ -1,6 +1,7 @@
 #include "nemesis/agent/replica_faults.h"
 
 #include "nemesis/agent/family.h"
+#include "nemesis/agent/program_faults.h"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -134,6 +135,9 @@ Status ReplicaFaults::check(const WantedFault& fault, const std::vector<WantedFa
 }
 
 Status ReplicaFaults::set(const std::vector<WantedFault>& faults, const Guard& guard) {
+  // The controller's first word comes after the system was set up. What an installer left unsynced is not the
+  // system's fault.
+  writes_.begin();
   wanted_ = faults;
   if (!faults.empty()) deadline_ = {};
   for (const WantedFault& fault : faults) deadline_ = std::max(deadline_, fault.deadline);
@@ -153,7 +157,8 @@ Status ReplicaFaults::set(const std::vector<WantedFault>& faults, const Guard& g
 /// The limiter stops the replica again and again: whoever is left when the agent dies lets it go on.
 Status ReplicaFaults::limit(std::uint32_t share, const Guard& guard) {
   const auto replica = replica_.find_replica();
-  if (!replica) return replica.error();
+  // A replica that dies under the fault must not make every renewal fail.
+  if (!replica) return share == share_ ? tell(guard) : replica.error();
   undo_.paused = *replica;
   if (Status told = tell(guard); !told) return told;
   if (share == share_) return {};
@@ -201,6 +206,9 @@ Status ReplicaFaults::kill(const Guard& guard) {
   if (!supervisor) return supervisor.error();
   const bool power = std::any_of(wanted_.begin(), wanted_.end(), is_power);
   if (power) {
+    if (find_traced(replica_))
+      return Error{ErrorCode::kUnsupported,
+                   "the node's program is static or in Go, so what it has synced is not known"};
     if (Status watched = writes_.watch(); !watched) return watched;
   }
   undo_.supervisor = *supervisor;
@@ -212,6 +220,7 @@ Status ReplicaFaults::kill(const Guard& guard) {
   in_force_ = ReplicaTarget::kDead;
   undo_.paused = {};
   if (all_clean(wanted_)) replica_.ask_to_end(*replica);
+  obeyed_ = !is_alive(*replica);
   if (Status killed = replica_.kill(*replica); !killed || !power) return killed;
   const auto lost = writes_.lose();
   lost_bytes_ = lost ? *lost : 0;
@@ -230,11 +239,15 @@ Result<std::map<std::string, FaultSeen>> ReplicaFaults::observe() {
       const CpuLimiter::Seen limited = limiter_.seen();
       seen[fault.id] = {
           limited.periods > 0 ? Status() : Status(not_seen("the replica was not looked at yet")),
-          {{"periods", limited.periods}, {"held", limited.held}, {"used_percent", limited.used_percent}}};
+          {{"periods", limited.periods},
+           {"held", limited.held},
+           {"used_percent", limited.used_permille / 10},
+           {"used_permille", limited.used_permille}}};
       continue;
     }
     seen[fault.id] = {replica ? check_seen(is_kill(fault), *replica, in_force_) : replica.error(), {}};
     if (is_power(fault)) seen[fault.id].counters = {{"lost_bytes", lost_bytes_}};
+    if (fault.body.members.contains(kClean)) seen[fault.id].counters = {{"obeyed", obeyed_ ? 1 : 0}};
   }
   return seen;
 }

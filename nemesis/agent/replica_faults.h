@@ -60,6 +60,7 @@ class ReplicaFaults : public Mechanism {
   CpuLimiter limiter_;
   UnsyncedWrites writes_;
   std::uint64_t lost_bytes_ = 0;     ///< by the last loss of power
+  bool obeyed_ = false;              ///< the last clean stop needed no SIGKILL
   std::uint32_t share_ = 0;          ///< of the limiter that runs; 0: none does
   std::vector<WantedFault> wanted_;  ///< since the last set()
   MonotonicTime deadline_;           ///< the last of those

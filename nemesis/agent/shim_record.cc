@@ -64,16 +64,6 @@ Result<ShimRecord> ShimRecord::open(const std::string& path) {
                                     [](shim::Record* record) { munmap(record, sizeof(shim::Record)); }));
 }
 
-void ShimRecord::watch_losses(MonotonicTime until) {
-  record_->watches_until.store(0);
-  if (until == MonotonicTime()) return;
-  for (shim::WrittenFile& file : record_->written) {
-    file.inode.store(0);
-    file.safe.store(-1);
-  }
-  record_->watches_until.store(until.ns());
-}
-
 void ShimRecord::set_clocks(const WantedClocks& wanted, MonotonicTime now) {
   const shim::Clocks next = next_clocks(record_->clocks, wanted, now);
   change_record(*record_, [&] { record_->clocks = next; });

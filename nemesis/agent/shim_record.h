@@ -34,8 +34,8 @@ class ShimRecord {
   [[nodiscard]] const shim::Record& look() const { return *record_; }
   /// For whoever strikes in the library's place.
   [[nodiscard]] shim::Evidence& evidence() { return record_->evidence; }
-  /// From now on the program notes what it has synced; no time: it stops, and what it has noted stays.
-  void watch_losses(MonotonicTime until);
+  /// From now on the program notes what it has synced. False: it did so already.
+  bool watch_losses() { return !record_->watches_losses.exchange(true); }
   void set_clocks(const WantedClocks& wanted, MonotonicTime now);
   /// `folder`: on the disk that is struck.
   void set_disk(const shim::Disk& disk, const std::string& folder);

@@ -2,13 +2,12 @@
 
 #include "nemesis/agent/clock.h"
 #include "nemesis/agent/shim_record.h"
+#include "nemesis/shim/durable_size.h"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
 
 #include <chrono>
 #include <filesystem>
-#include <map>
 #include <system_error>
 #include <thread>
 
@@ -17,10 +16,15 @@ namespace {
 
 /// In which the program writes what it is about to lose.
 constexpr Duration kWatched = milliseconds(200);
-/// The strike comes well before that.
-constexpr Duration kWatchMax = seconds(30);
 
 }  // namespace
+
+void UnsyncedWrites::begin() {
+  if (begun_ || !possible_) return;
+  begun_ = true;
+  // Ignored when it fails: watch() meets the same error and tells it.
+  if (auto record = ShimRecord::open(record_)) record->watch_losses();
+}
 
 Status UnsyncedWrites::watch() const {
   if (!possible_) return possible_;
@@ -29,29 +33,24 @@ Status UnsyncedWrites::watch() const {
   if (record->look().evidence.programs == 0)
     return Error{ErrorCode::kUnsupported,
                  "libordeal_shim.so is not in the node's program, so that nobody knows what it has synced"};
-  record->watch_losses(monotonic_now() + kWatchMax);
-  std::this_thread::sleep_for(to_chrono(kWatched));
+  if (record->watch_losses()) std::this_thread::sleep_for(to_chrono(kWatched));
   return {};
 }
 
 Result<std::uint64_t> UnsyncedWrites::lose() const {
   auto record = ShimRecord::open(record_);
   if (!record) return record.error();
-  record->watch_losses({});
-  std::map<std::uint64_t, std::int64_t> safe;
-  for (const shim::WrittenFile& file : record->look().written) {
-    if (file.inode != 0 && file.safe >= 0) safe[file.inode] = file.safe;
-  }
   std::uint64_t lost = 0;
   std::error_code error;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(folder_, error)) {
-    struct stat status {};
-    if (lstat(entry.path().c_str(), &status) != 0 || !S_ISREG(status.st_mode)) continue;
-    const auto known = safe.find(status.st_ino);
-    if (known == safe.end() || known->second >= status.st_size) continue;
-    std::filesystem::resize_file(entry.path(), static_cast<std::uintmax_t>(known->second), error);
+    shim::WrittenFile file;
+    if (!shim::look_at_file(AT_FDCWD, entry.path().c_str(), file)) continue;
+    const std::uint64_t word = record->look().written[file.slot];
+    const std::uint64_t durable = word & shim::WrittenFile::kSizeMask;
+    if (!file.owns(word) || durable >= file.size) continue;
+    std::filesystem::resize_file(entry.path(), durable, error);
     if (error) break;
-    lost += static_cast<std::uint64_t>(status.st_size - known->second);
+    lost += file.size - durable;
   }
   if (!error) return lost;
   return Error{ErrorCode::kInternal,

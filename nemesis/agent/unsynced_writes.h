@@ -17,8 +17,10 @@ class UnsyncedWrites {
       : record_(std::move(record)), folder_(std::move(folder)), possible_(std::move(possible)) {}
 
   [[nodiscard]] const Status& possible() const { return possible_; }
-  /// Watches the program for a moment, and goes on until it is killed. kUnsupported: the library is not in
-  /// it.
+  /// From now on what the program appends can be lost, if the library is in it.
+  void begin();
+  /// Before the strike: if nothing has been watched yet, watches for a moment. kUnsupported: the library is
+  /// not in the program.
   [[nodiscard]] Status watch() const;
   /// Requires: the program that was watched is dead. Gives how many bytes are gone.
   [[nodiscard]] Result<std::uint64_t> lose() const;
@@ -27,6 +29,7 @@ class UnsyncedWrites {
   std::string record_;
   std::string folder_;
   Status possible_;
+  bool begun_ = false;
 };
 
 }  // namespace ordeal::agent

@@ -1,6 +1,7 @@
 // The disk of the program: slow or failing syncs, no room, reads that fail. Only files below the folder that
 // the record names are struck, so that logs and sockets are not.
 
+#include "nemesis/shim/durable_size.h"
 #include "nemesis/shim/library.h"
 
 #include <errno.h>
@@ -9,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
@@ -45,7 +47,7 @@ void count(std::atomic<std::uint64_t>& counter) {
 void be_slow(std::int64_t most) {
   thread_local std::uint64_t state = static_cast<std::uint64_t>(true_time(CLOCK_MONOTONIC));
   state = state * 6364136223846793005U + 1442695040888963407U;
-  const std::int64_t delay = static_cast<std::int64_t>((state >> 33U) % static_cast<std::uint64_t>(most + 1));
+  const std::int64_t delay = static_cast<std::int64_t>((state >> 16U) % static_cast<std::uint64_t>(most + 1));
   timespec left{delay / 1'000'000'000, delay % 1'000'000'000};
   while (syscall(SYS_nanosleep, &left, &left) != 0 && errno == EINTR) {
   }
@@ -68,49 +70,45 @@ bool before_sync(int file) {
 /// A disk fills up over time: a program that looks for room sees that there is none before a write fails.
 constexpr std::int64_t kFillingUp = 1'000'000'000;
 
-/// The place of a file among those written; null: it has none, or with `wanted` none is free.
-WrittenFile* find_written(std::uint64_t inode, bool wanted) {
-  for (std::size_t i = 0; i < kWrittenFilesMax; ++i) {
-    WrittenFile& place = record()->written[(inode + i) % kWrittenFilesMax];
-    std::uint64_t there = place.inode.load(std::memory_order_acquire);
-    if (there == 0 && wanted && place.inode.compare_exchange_strong(there, inode)) return &place;
-    if (there == inode) return &place;
-    if (there == 0) return nullptr;
+bool is_watched(int descriptor, WrittenFile& file) {
+  return record() != nullptr && record()->watches_losses.load(std::memory_order_relaxed) &&
+         look_at_file(descriptor, "", file);
+}
+
+/// Before a write. What a file holds when it is first seen counts as durable.
+void note_write(int descriptor) {
+  WrittenFile file;
+  if (!is_watched(descriptor, file)) return;
+  std::atomic<std::uint64_t>& slot = record()->written[file.slot];
+  std::uint64_t word = slot.load();
+  if ((fcntl(descriptor, F_GETFL) & O_DSYNC) != 0) {
+    if (file.owns(word)) slot.store(0);  // Such a write is durable without a sync.
+    return;
   }
-  return nullptr;
-}
-
-bool watches_losses() {
-  const Record* const shared = record();
-  return shared != nullptr &&
-         true_time(CLOCK_MONOTONIC) < shared->watches_until.load(std::memory_order_relaxed);
-}
-
-/// What was there before is taken for safe: only the end of what is appended from now on can be lost.
-void note_write(int file) {
-  struct stat status;
-  if (!watches_losses() || fstat(file, &status) != 0 || !S_ISREG(status.st_mode)) return;
-  WrittenFile* const written = find_written(status.st_ino, true);
-  std::int64_t unknown = -1;
-  if (written != nullptr) written->safe.compare_exchange_strong(unknown, status.st_size);
-}
-
-/// Of a sync that has just succeeded, with the size from before it.
-void note_sync(const struct stat& before) {
-  WrittenFile* const written = watches_losses() ? find_written(before.st_ino, false) : nullptr;
-  if (written == nullptr) return;
-  std::int64_t safe = written->safe.load(std::memory_order_relaxed);
-  while (safe < before.st_size && !written->safe.compare_exchange_weak(safe, before.st_size)) {
-  }
+  if (file.owns(word) && (word & WrittenFile::kSizeMask) <= file.size) return;
+  // It is new or was truncated. The size is read again after the slot, or another thread's sync could be
+  // undone.
+  if (look_at_file(descriptor, "", file)) slot.compare_exchange_strong(word, file.tag | file.size);
 }
 
 template <class Sync>
-int sync_and_note(int file, Sync* next) {
-  struct stat before {};
-  const bool known = fstat(file, &before) == 0;
-  const int result = next(file);
-  if (result == 0 && known) note_sync(before);
-  return result;
+int sync_and_note(int descriptor, Sync* next) {
+  WrittenFile before;
+  const bool watched = is_watched(descriptor, before);
+  const int result = next(descriptor);
+  if (result != 0 || !watched) return result;
+  std::atomic<std::uint64_t>& slot = record()->written[before.slot];
+  const std::uint64_t synced = before.tag | before.size;
+  std::uint64_t word = slot.load();
+  while (before.owns(word) && word < synced && !slot.compare_exchange_weak(word, synced)) {
+  }
+  return 0;
+}
+
+/// After a sync that names no file.
+void note_all_durable() {
+  if (record() == nullptr) return;
+  for (std::atomic<std::uint64_t>& slot : record()->written) slot.store(0, std::memory_order_relaxed);
 }
 
 bool is_filled_up() {
@@ -175,6 +173,24 @@ ORDEAL_HOOK int fsync(int file) {
 ORDEAL_HOOK int fdatasync(int file) {
   static auto* const next = next_function<int(int)>("fdatasync");
   return before_sync(file) ? sync_and_note(file, next) : -1;
+}
+
+ORDEAL_HOOK void sync() noexcept {
+  syscall(SYS_sync);
+  note_all_durable();
+}
+
+ORDEAL_HOOK int syncfs(int file) noexcept {
+  const auto result = static_cast<int>(syscall(SYS_syncfs, file));
+  if (result == 0) note_all_durable();
+  return result;
+}
+
+ORDEAL_HOOK int msync(void* address, size_t size, int flags) {
+  static auto* const next = next_function<int(void*, size_t, int)>("msync");
+  const int result = next(address, size, flags);
+  if (result == 0 && (flags & MS_SYNC) != 0) note_all_durable();
+  return result;
 }
 
 ORDEAL_DISK_HOOK(ssize_t, write, before_write, (int file, const void* bytes, size_t size),

@@ -46,13 +46,7 @@ struct Evidence {
   std::atomic<std::uint64_t> programs;  ///< that have loaded the library
 };
 
-/// A file that was written to while losses were watched.
-struct WrittenFile {
-  std::atomic<std::uint64_t> inode;  ///< 0: the place is free
-  std::atomic<std::int64_t> safe;    ///< so many bytes survive a loss of power; -1: not known yet
-};
-inline constexpr std::size_t kWrittenFilesMax = 256;
-
+inline constexpr std::size_t kWrittenFilesMax = 4096;
 inline constexpr std::size_t kFolderMax = 1024;
 
 struct Record {
@@ -61,8 +55,8 @@ struct Record {
   Disk disk;
   char folder[kFolderMax];  ///< files below it are on the disk that is struck
   Evidence evidence;
-  std::atomic<std::int64_t> watches_until;  ///< losses are watched
-  WrittenFile written[kWrittenFilesMax];    ///< found by inode, from its remainder on
+  std::atomic<bool> watches_losses;
+  std::atomic<std::uint64_t> written[kWrittenFilesMax];  ///< see durable_size.h
 };
 
 static_assert(std::atomic<std::uint64_t>::is_always_lock_free, "two processes share the record");

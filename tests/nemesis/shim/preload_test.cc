@@ -87,6 +87,30 @@ TEST_F(Preload, DiskIsSlowFullOrFailsBelowItsFolderAlone) {
   EXPECT_TRUE(comes([](const Line& line) { return line.sync_error == 0; }));
 }
 
+TEST_F(Preload, PowerLossSparesWhatWasSyncedInAnyWay) {
+  UnsyncedWrites writes(record_path(), folder_.path() + "/data", {});
+  std::filesystem::create_directory(folder_.path() + "/data");
+  writes.begin();
+  const auto append = [&](const std::string& name, const std::string& how) {
+    std::string file = folder_.path() + "/data/" + name;
+    const auto done = ordeal::test::run_program(
+        {"/bin/dd", "if=/dev/zero", "of=" + file, "bs=10", "count=1", "oflag=append", "conv=notrunc", how},
+        std::chrono::seconds(60),
+        {"LD_PRELOAD=" + shim::find_library(ORDEAL_BINARY_DIR),
+         std::string(shim::kRecordVariable) + "=" + record_path()});
+    EXPECT_EQ(done.exit_code, 0) << done.err;
+    return file;
+  };
+  const std::string never = append("never", "status=none");
+  const std::string by_flag = append("by-flag", "oflag=dsync");
+  append("half", "conv=fsync");
+  const std::string half = append("half", "status=none");
+  ASSERT_TRUE(writes.lose());
+  EXPECT_EQ(std::filesystem::file_size(never), 0U);
+  EXPECT_EQ(std::filesystem::file_size(by_flag), 10U);
+  EXPECT_EQ(std::filesystem::file_size(half), 10U);
+}
+
 TEST_F(Preload, PowerLossTakesWhatWasNotSynced) {
   const UnsyncedWrites writes(record_path(), folder_.path(), {});
   ASSERT_TRUE(writes.watch());

@@ -1,0 +1,44 @@
+#pragma once
+// Requests that fail in part: a share of the TCP segments that carry data from anybody but a peer is answered
+// with a reset, as by a proxy that has lost its state. The agent's own port and the usual paths of health
+// checks are spared. The rule has a chain of its own and expires in the kernel.
+
+#include "nemesis/agent/mechanism.h"
+#include "nemesis/agent/peers.h"
+
+namespace ordeal::agent {
+
+class RequestResets : public Mechanism {
+ public:
+  RequestResets(Peers peers, std::string agent_port, std::vector<Family> families, Status possible)
+      : peers_(std::move(peers)),
+        agent_port_(std::move(agent_port)),
+        families_(std::move(families)),
+        possible_(std::move(possible)) {}
+
+  [[nodiscard]] std::string_view name() const override { return "requests"; }
+  [[nodiscard]] std::vector<FaultKind> kinds() const override { return {{"requests", {}, possible_}}; }
+  [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override;
+  [[nodiscard]] Status check(const WantedFault&, const std::vector<WantedFault>&) const override {
+    return {};
+  }
+  [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
+  void set_peers(const Peers& peers) override { peers_ = peers; }
+  [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
+  [[nodiscard]] Status undo(std::string_view what) const override;
+  [[nodiscard]] bool may_strike_late(std::string_view) const override { return true; }
+
+ private:
+  [[nodiscard]] std::string rules(Family family, MonotonicTime deadline) const;
+
+  Peers peers_;
+  std::string agent_port_;
+  std::vector<Family> families_;
+  Status possible_;
+  std::vector<WantedFault> wanted_;  ///< empty: there are no rules
+  // Counted by the rules that renewals have replaced.
+  std::uint64_t passed_ = 0;
+  std::uint64_t reset_ = 0;
+};
+
+}  // namespace ordeal::agent
