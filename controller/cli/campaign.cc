@@ -121,6 +121,7 @@ void print_result(const report::ReportInput& input, const report::VerdictRecord&
              verdict.healed ? "verified" : "NOT verified");
   fmt::print("{}", report::sides_text(report::count_sides(input.history, input.info.nodes)));
   print_lateness(driven);
+  for (const std::string& gray : verdict.gray_failures) fmt::print("gray failure: {}\n", gray);
   for (const std::string& reason : verdict.vacuous) fmt::print("vacuous: {}\n", reason);
   fmt::print("verdict: {}\n", report::to_text(verdict.verdict));
   fmt::print("report: {}\n", (run / report::file_names::kReport).string());
@@ -273,6 +274,7 @@ class Campaign {
     if (report::judge(input.findings, {}) == report::RunVerdict::kInvalid) input.summary.vacuous.clear();
     info_.ended = env::now().wall;
     info_.leaders = recorder_->leaders(end_);
+    info_.health = recorder_->health();
     info_.phases = recorder_->phases(end_);
     for (report::PhaseSpan& phase : info_.phases) {
       if (summary_.stopped_at_violation && phase.name == to_text(RunPhase::kLoad)) phase.name = kLoadCutShort;

@@ -20,6 +20,7 @@ void Recorder::append(std::span<const Op> operations) {
 }
 
 void Recorder::observe(const NodeObservation& observation, MonotonicTime now) {
+  health_.observe(now - start_, observation);
   leaders_.observe(now - start_, observation);
 }
 

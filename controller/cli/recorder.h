@@ -4,6 +4,7 @@
 
 #include "common/environment.h"
 #include "common/history.h"
+#include "controller/report/health/health_log.h"
 #include "controller/report/leaders.h"
 #include "controller/report/store.h"
 #include "controller/run/run_loop.h"
@@ -29,6 +30,7 @@ class Recorder {
   [[nodiscard]] const History& history() const { return history_; }
   [[nodiscard]] std::vector<report::LeaderInterval> leaders(MonotonicTime end) const;
   [[nodiscard]] std::vector<report::PhaseSpan> phases(MonotonicTime end) const;
+  [[nodiscard]] const std::vector<report::HealthChange>& health() const { return health_.changes(); }
 
  private:
   report::HistoryWriter writer_;
@@ -36,6 +38,7 @@ class Recorder {
   MonotonicTime start_;
   History history_;
   report::LeaderLog leaders_;
+  report::HealthLog health_;
   std::vector<report::PhaseSpan> phases_;  ///< the last one is open
   std::optional<MonotonicTime> last_live_;
   std::optional<Error> failure_;  ///< set once

@@ -54,6 +54,21 @@ json::array json_names(const std::vector<NodeId>& nodes) {
   return list;
 }
 
+void read_peers(const json::object& object, NodeStatus& status) {
+  const json::value* peers = object.if_contains("peers");
+  if (peers == nullptr || !peers->is_array()) return;
+  std::vector<NodeId>& disconnected = status.observation.disconnected.emplace();
+  for (const json::value& item : peers->get_array()) {
+    const json::object* peer = item.if_object();
+    const NodeId node = peer == nullptr ? kNoNode : parse_node_name(text(*peer, "node"));
+    if (node == kNoNode) continue;
+    const json::value* connected = peer->if_contains("connected");
+    if (connected != nullptr && connected->is_bool() && !connected->get_bool()) disconnected.push_back(node);
+    if (status.observation.role == "leader" && !text(*peer, "state").empty())
+      status.matched[node] = LogIndex(number(*peer, "match"));
+  }
+}
+
 ErrorCode refusal_code(int status, const json::object& fault) {
   if (text(fault, "code") == "unsupported") return ErrorCode::kUnsupported;
   if (status == 400) return ErrorCode::kInvalidArgument;
@@ -83,6 +98,8 @@ Result<NodeStatus> parse_node_status(std::string_view body, NodeId asked) {
   observation.applied = LogIndex(number(object, "applied"));
   if (object.contains("digest")) read_merged_state(object, observation);
   status.members = {node_list(object, "voters"), node_list(object, "learners")};
+  status.last_index = LogIndex(number(object, "last_index"));
+  read_peers(object, status);
   status.incarnation = number(object, "incarnation");
   const json::value* events = object.if_contains("events");
   if (events == nullptr || !events->is_object()) return status;

@@ -1,7 +1,7 @@
 #pragma once
-// Asks every node for its status again and again, and tells when one says something new, and what has
-// happened to it that faults may wait for. It asks from the
-// controller's own address, which no fault cuts off.
+// Asks every node for its status and its health again and again, and tells when one says something new, and
+// what has happened to it that faults may wait for. It asks from the controller's own address, which no fault
+// cuts off.
 
 #include "common/environment.h"
 #include "controller/env/cluster.h"
@@ -41,8 +41,12 @@ class Observer {
     std::optional<Transport::Id> open;
     std::optional<NodeObservation> last;
     std::optional<NodeStatus> status;  ///< when it last had one
+    MonotonicTime next_check;          ///< of its health
+    std::optional<Transport::Id> open_check;
+    std::optional<bool> healthy;
   };
 
+  void check_health(Watched& node, MonotonicTime now);
   void heard(Watched& node, const HttpAnswer& answer);
 
   std::vector<Watched> nodes_;

@@ -23,6 +23,7 @@ ordeal_library(report
           run_info.h run_json.h run_lock.h run_query.h sections.h serve.h store.h transaction_figure.h transaction_layout.h
           transaction_story.h violation.h violation_layout.h wording.h replicas.h sides.h
           headline/lock_tale.h lock_section.h
+          health/disagreements.h health/health_log.h health/health_section.h health/views.h
   SOURCES accesses.cc browse.cc dead_runs.cc digest.cc document.cc encode.cc event_axis.cc faults.cc files.cc
           headline/headline.cc headline/named_kind.cc headline/outage_tale.cc headline/register_kind.cc headline/register_operations.cc headline/register_tale.cc headline/situation.cc
           leaders.cc live.cc machine.cc pack.cc pages.cc reasons.cc report.cc report_data.cc request_rules.cc
@@ -30,6 +31,7 @@ ordeal_library(report
           transaction_story.cc verdict_section.cc violation.cc violation_layout.cc wording.cc replicas.cc sides.cc
           ${CMAKE_CURRENT_BINARY_DIR}/assets.cc
           headline/lock_tale.cc lock_section.cc
+          health/disagreements.cc health/health_log.cc health/health_section.cc health/views.cc
   DEPS ordeal::common ordeal::checker_base ordeal::formats ordeal::run ordeal::simple_checkers
   PRIVATE_DEPS Boost::headers Threads::Threads ZLIB::ZLIB)
 target_include_directories(ordeal_report PRIVATE ${CMAKE_BINARY_DIR}/generated)

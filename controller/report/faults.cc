@@ -61,6 +61,14 @@ void read_targets(const Value& value, FaultRecord& fault) {
       struck.insert({fault.cuts.back().from, fault.cuts.back().to});
     }
   }
+  if (const Value* links = value.find("links"); links != nullptr && links->as_list() != nullptr) {
+    fault.links.clear();
+    for (const Value& link : *links->as_list()) {
+      const Value::List* pair = link.as_list();
+      if (pair != nullptr && pair->size() == 2)
+        fault.links.push_back({node_of((*pair)[0]), node_of((*pair)[1])});
+    }
+  }
   if (const Value* nodes = value.find("nodes"); nodes != nullptr && nodes->as_list() != nullptr) {
     for (const Value& node : *nodes->as_list()) struck.insert(node_of(node));
   }
@@ -174,6 +182,35 @@ std::string list_groups(const std::vector<std::size_t>& group) {
   return text;
 }
 
+std::string list_links(const std::vector<Cut>& links) {
+  constexpr std::size_t kListedMax = 4;
+  if (links.size() > kListedMax) return fmt::format("on {} links", links.size());
+  std::string text;
+  for (const Cut& link : links)
+    text += fmt::format("{}{}→{}", text.empty() ? "" : " ", node_name(link.from), node_name(link.to));
+  return text;
+}
+
+/// "n2: delay mean 148 ms, syncs 31". The end of a counter's name gives its unit.
+std::string counters_words(const Value::Map& counters) {
+  std::string text;
+  for (const auto& [key, value] : counters) {
+    std::string name = printable(key);
+    std::replace_if(
+        name.begin(), name.end(), [](char c) { return c == '_' || c == '-'; }, ' ');
+    if (!text.empty()) text += value.as_map() != nullptr ? "; " : ", ";
+    if (value.as_map() != nullptr) {
+      text += name + ": " + counters_words(*value.as_map());
+    } else if (value.as_int() != nullptr && (name.ends_with(" ns") || name.ends_with(" us"))) {
+      const double ms = static_cast<double>(*value.as_int()) / (name.ends_with(" ns") ? 1e6 : 1e3);
+      text += fmt::format("{}{:.2f} ms", name.substr(0, name.size() - 2), ms);
+    } else {
+      text += name + " " + value_words(value);
+    }
+  }
+  return text;
+}
+
 }  // namespace
 
 Duration FaultRecord::to(Duration history_end) const {
@@ -209,7 +246,8 @@ FaultCounts count_faults(const std::vector<FaultRecord>& faults) {
 std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
   if (!fault.clients.empty()) return fault.clients;
   if (fault.cuts.empty()) {
-    std::string text = fault.kind == "members" ? fault.shape : "";
+    std::string text = fault.kind == "partition" ? "" : fault.shape;
+    if (!fault.links.empty()) text += (text.empty() ? "" : " ") + list_links(fault.links);
     for (const NodeId node : fault.nodes) text += (text.empty() ? "" : " ") + node_name(node);
     return text;
   }
@@ -249,7 +287,7 @@ std::string describe_measured(const Value& measured) {
   for (const auto& [name, state] : *nodes) {
     const Value* alive = state.find("alive");
     const Value* stopped = state.find("stopped");
-    if (alive == nullptr || alive->as_bool() == nullptr) return value_words(measured);
+    if (alive == nullptr || alive->as_bool() == nullptr) return counters_words(*nodes);
     const bool paused = stopped != nullptr && stopped->as_bool() != nullptr && *stopped->as_bool();
     text += fmt::format("{}{} {}", text.empty() ? "" : ", ", printable(name),
                         !*alive->as_bool() ? "not running"

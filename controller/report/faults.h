@@ -60,8 +60,7 @@ struct MeasuredCuts {
 /// None when `measured` has another form.
 [[nodiscard]] std::optional<MeasuredCuts> measured_cuts(const Value& measured);
 
-/// "n2 not running, n3 stopped" for the probe of processes ({"n2": {"alive": false}}); any other form as it
-/// is.
+/// "n2 not running, n3 stopped" for the probe of processes ({"n2": {"alive": false}}); counters by name.
 [[nodiscard]] std::string describe_measured(const Value& measured);
 
 }  // namespace ordeal::report

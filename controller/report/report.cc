@@ -4,6 +4,8 @@
 #include "controller/report/assets.h"
 #include "controller/report/encode.h"
 #include "controller/report/headline/headline.h"
+#include "controller/report/health/disagreements.h"
+#include "controller/report/health/health_section.h"
 #include "controller/report/lock_section.h"
 #include "controller/report/replicas.h"
 #include "controller/report/report_data.h"
@@ -40,7 +42,8 @@ std::string policy() {
                      policy_hash(assets::report_css), scripts);
 }
 
-std::string navigation(bool violated, bool messages, bool timed, bool led, bool merged, bool planned) {
+std::string navigation(bool violated, bool messages, bool timed, bool led, bool merged, bool planned,
+                       bool watched) {
   std::string links;
   const auto link = [&](std::string_view id, std::string_view name) {
     links += fmt::format(R"(<li><a href="#{}">{}</a></li>)", id, name);
@@ -49,6 +52,7 @@ std::string navigation(bool violated, bool messages, bool timed, bool led, bool 
   if (messages) link("messages", "Messages");
   link("timeline", "Timeline");
   if (timed) link("latency", "Latency");
+  if (watched) link("health", "Health");
   link("faults", "Faults");
   if (merged) link("convergence", "Convergence");
   if (led) link("leaders", "Leaders");
@@ -77,11 +81,11 @@ std::string assemble(const ReportFacts& facts, std::string_view data) {
       escape_html(info.name));
   html += verdict_section(facts);
   html += navigation(!violation.empty(), !facts.input.diagram.empty(), facts.input.timed,
-                     !info.leaders.empty(), !replicas.empty(), !plan.empty());
+                     !info.leaders.empty(), !replicas.empty(), !plan.empty(), !info.health.empty());
   for (const std::string& part :
        {lock_section(facts), violation, messages_section(facts), timeline_section(facts),
-        latency_section(facts), faults_section(facts), sides, replicas, leaders_section(facts),
-        checks_section(facts), machine_section(facts), plan}) {
+        latency_section(facts), health_section(facts), faults_section(facts), sides, replicas,
+        leaders_section(facts), checks_section(facts), machine_section(facts), plan}) {
     html += part;
     html += '\n';
   }
@@ -102,6 +106,7 @@ VerdictRecord make_verdict(const ReportInput& input) {
   record.faults = count_faults(faults_of(input.history));
   record.healed = input.summary.healed;
   if (!input.history.empty()) record.length = input.history.back().time;
+  record.gray_failures = gray_failures(input.info, input.history);
   record.findings = input.findings;
   if (record.verdict == RunVerdict::kInvalid)
     record.headline =

@@ -1,6 +1,7 @@
 #include "controller/report/run_json.h"
 
 #include "controller/report/document.h"
+#include "controller/report/health/health_log.h"
 
 #include <fmt/format.h>
 
@@ -197,6 +198,7 @@ std::string print_run_info(const RunInfo& info) {
                       {"machine", machine_value(info.machine)},
                       {"phases", phases_value(info.phases)},
                       {"leaders", leaders_value(info.leaders)}};
+  if (!info.health.empty()) document["health"] = health_value(info.health);
   if (info.ended) document["ended"] = to_iso_text(*info.ended);
   return print_document(std::move(document));
 }
@@ -227,6 +229,7 @@ Result<RunInfo> parse_run_info(std::string_view text) {
   info.versions = read_versions(document);
   info.machine = read_machine(map_member(document, "machine"));
   info.phases = read_phases(document);
+  info.health = read_health(document);
   info.leaders = read_leaders(document);
   return info;
 }
@@ -239,6 +242,7 @@ std::string print_verdict(const VerdictRecord& record) {
       {"vacuous", texts_value(record.vacuous)}, {"operations", outcomes_value(record.operations)},
       {"faults", faults_value(record.faults)},  {"healed", record.healed},
       {"length_ns", record.length.ns()},        {"findings", std::move(findings)}};
+  if (!record.gray_failures.empty()) document["gray_failures"] = texts_value(record.gray_failures);
   if (!record.headline.text.empty()) {
     document["headline"] = record.headline.text;
     document["violation"] = violation_value(record.headline);
@@ -261,6 +265,7 @@ Result<VerdictRecord> parse_verdict(std::string_view text) {
   record.verdict = *verdict;
   record.exit_code = static_cast<int>(int_member(document, "exit_code"));
   record.vacuous = texts_member(document, "vacuous");
+  record.gray_failures = texts_member(document, "gray_failures");
   record.headline = read_headline(document);
   const Value::Map operations = map_member(document, "operations");
   record.operations = {count_member(operations, "invoked"), count_member(operations, "ok"),

@@ -97,7 +97,9 @@ std::string measured_html(const FaultRecord& fault, std::uint32_t nodes) {
   constexpr std::uint32_t kMatrixNodesMax = 16;
   const std::optional<MeasuredCuts> cuts = measured_cuts(fault.measured);
   if (cuts && nodes <= kMatrixNodesMax) return matrix_svg(fault, *cuts, nodes);
-  const std::string words = describe_measured(fault.measured);
+  std::string words = describe_measured(fault.measured);
+  if (const Value* totals = fault.measured_after.find("totals"))
+    words = (fault.links.empty() ? "" : words + "; at ") + describe_measured(*totals);
   return words.empty() ? "–" : escape_html(words);
 }
 

@@ -2,6 +2,7 @@
 // say.
 
 #include "controller/report/encode.h"
+#include "controller/report/health/health_section.h"
 #include "controller/report/sections.h"
 #include "controller/report/violation.h"
 #include "controller/report/wording.h"
@@ -173,7 +174,7 @@ std::string verdict_section(const ReportFacts& facts) {
       R"(<span id="verdict-word" class="word" data-testid="verdict">{2}</span></p>)"
       R"({3}{4}{5}{6}{7}</section>{8})",
       to_text(facts.verdict.verdict), words.mark, words.name, says(facts, words.says), deciding_why(facts),
-      vacuous_reasons(facts), plants(facts) + time_note(facts), figures(facts),
+      vacuous_reasons(facts), plants(facts) + time_note(facts) + gray_notice(facts), figures(facts),
       identity(facts) + limits(facts));
 }
 

@@ -16,12 +16,14 @@ bool has(const std::vector<NodeId>& nodes, NodeId node) {
 
 /// What such a fault makes of the node that it strikes: "n5 was ...", "n5, ... since".
 std::string state_of(const FaultRecord& fault) {
-  if (fault.kind == "kill") return "down";
+  if (fault.kind == "kill" || fault.kind == "shutdown") return "down";
   if (fault.kind == "pause") return "paused";
   if (fault.kind == "power") return "without power";
   if (fault.kind == "clock") return "on a wrong clock";
   if (fault.kind == "disk") return "on a bad disk";
   if (fault.kind == "packets") return "on a bad network";
+  if (fault.kind == "cpu") return "short of processor time";
+  if (fault.kind == "memory") return "short of memory";
   if (fault.kind == "members") return fault.shape == "demote" ? "no voter" : "no member";
   return "";
 }

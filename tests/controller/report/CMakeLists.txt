@@ -1,6 +1,6 @@
 ordeal_test(report_test 
   SOURCES browse_test.cc dead_runs_test.cc digest_test.cc encode_test.cc faults_test.cc report_test.cc run_info_test.cc sample.cc
-          store_test.cc violation_test.cc
+          store_test.cc violation_test.cc health_test.cc
   DEPS ordeal::report)
 # A program of its own, since it takes the place of fsync.
 ordeal_test(report_files_test SOURCES files_test.cc DEPS ordeal::report)

@@ -225,7 +225,8 @@ TEST(DescribeMeasured, SaysWhatProcessesDo) {
                                          {"n3", Value::Map{{"alive", true}, {"stopped", false}}}}),
             "n1 not running, n2 stopped, n3 running");
   EXPECT_EQ(describe_measured({}), "");
-  EXPECT_EQ(describe_measured(Value::Map{{"a", 1}}), "{a: 1}");
+  EXPECT_EQ(describe_measured(Value::Map{{"n2", Value::Map{{"delay_ns", 1'500'000}, {"syncs", 3}}}}),
+            "n2: delay 1.50 ms, syncs 3");
 }
 
 TEST(Sample, TellsOfSixFaultsThatWereSeenAndHealed) {
