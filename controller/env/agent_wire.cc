@@ -109,7 +109,7 @@ struct BodiesOf {
     return same_for(fault.nodes, "kill");
   }
   Result<Bodies> operator()(const PauseFault& fault) const { return same_for(fault.nodes, "pause"); }
-  Result<Bodies> operator()(const PowerFault&) const { return no_mechanism("power"); }
+  Result<Bodies> operator()(const PowerFault& fault) const { return same_for(fault.nodes, "power"); }
   Result<Bodies> operator()(const ClockFault& fault) const {
     json::object body{{"kind", "clock"}};
     put_figure(body, "wall_jump_us", fault.wall_jump.us());
@@ -266,6 +266,10 @@ Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& a
       if (member.value().is_int64() && !is_general(member.key()))
         state.counters[std::string(member.key())] = member.value().get_int64();
     }
+    const json::value* lateness = object.if_contains("lateness_us");
+    if (lateness == nullptr || !lateness->is_object()) continue;
+    for (const char* quantile : {"p50", "p99", "max"})
+      state.counters[fmt::format("lateness_{}_us", quantile)] = integer_of(lateness->get_object(), quantile);
   }
   return states;
 }

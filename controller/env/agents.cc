@@ -60,8 +60,11 @@ Async<Nothing> Agents::serve(EnvironmentRequest request) {
   if (auto* apply_verb = std::get_if<ApplyFault>(&request.verb)) {
     result = co_await apply(std::move(*apply_verb));
   } else if (const auto* remove_verb = std::get_if<RemoveFault>(&request.verb)) {
+    Value totals = co_await read_totals(remove_verb->fault);
     result = co_await remove(remove_verb->fault);
     add_returns(result.measured);
+    if (Value::Map* measured = result.measured.as_map(); measured != nullptr && !totals.is_nil())
+      measured->emplace("totals", std::move(totals));
   } else if (const auto* probe_verb = std::get_if<ProbeFault>(&request.verb)) {
     result = co_await probe(probe_verb->fault);
   } else {

@@ -120,9 +120,15 @@ class Agents {
   Async<Probed> probe_reach(std::optional<FaultId> in_question, bool expected_in_force);
   /// Until the links of the fault are as all packet faults known make them, or the time is over.
   Async<Probed> probe_links(FaultId fault, bool expected_in_force);
-  Async<Probed> look_at_links(std::map<Cut, PacketFault> expected);
+  /// `count`: datagrams in each family; 0: as many as it takes to see the fault.
+  Async<Probed> look_at_links(std::map<Cut, PacketFault> expected, std::uint32_t count = 0);
+  /// Measures with `sample` datagrams a link and judges nothing: trying again until it fits would bias the
+  /// figures.
+  Async<Value> sample_links(std::map<Cut, PacketFault> expected, std::uint32_t sample);
+  /// What the agents have counted over the whole life of the fault; nil where they count nothing.
+  Async<Value> read_totals(FaultId fault);
   /// Until the agents say that the nodes' programs have met the fault, or the time is over.
-  Async<Probed> probe_states(FaultId fault);
+  Async<Probed> probe_states(FaultId fault, Duration limit = kInForceLimit);
   Async<Probed> probe_processes(FaultId fault, bool expected_in_force);
   Async<Probed> probe_serving(MonotonicTime deadline);
 

@@ -14,6 +14,9 @@ namespace ordeal::env {
 namespace {
 
 constexpr std::uint32_t kDatagrams = 20;
+/// Few enough for the socket buffer of an agent without privileges.
+constexpr std::uint32_t kSampleBurst = 100;
+constexpr Duration kSampleLimit = seconds(25);
 /// From the agents' word that the datagrams are on their way until they have surely been counted.
 constexpr Duration kCollectDelay = milliseconds(60);
 
@@ -22,6 +25,12 @@ std::string health_problem(const HttpAnswer& answer, NodeId node) {
   return answer.answered ? fmt::format("{} is not healthy: {} {}", node_name(node), answer.status,
                                        answer.body.substr(0, 120))
                          : fmt::format("{} does not answer /healthz: {}", node_name(node), answer.reason);
+}
+
+bool has_totals(const FaultSpec& spec) {
+  if (const auto* kill = std::get_if<KillFault>(&spec)) return kill->clean;
+  return !is_asked_of_cluster(spec) && !std::holds_alternative<PartitionFault>(spec) &&
+         !std::holds_alternative<PauseFault>(spec);
 }
 
 }  // namespace
@@ -144,7 +153,8 @@ std::vector<PacketFault> Agents::packet_faults(FaultId in_question, bool expecte
   std::vector<PacketFault> faults;
   for (const auto& [id, known] : faults_) {
     const auto* packets = std::get_if<PacketFault>(&known.spec);
-    const bool counts = id == in_question ? expected_in_force : known.stage == Stage::kInForce;
+    // Also those on their way: faults that begin together on one link can only be seen together.
+    const bool counts = id == in_question ? expected_in_force : known.stage != Stage::kRemoving;
     if (packets != nullptr && counts) faults.push_back(*packets);
   }
   return faults;
@@ -166,10 +176,15 @@ Async<Agents::Probed> Agents::probe_links(FaultId fault, bool expected_in_force)
   for (;;) {
     if (!faults_.contains(fault)) co_return Probed{{kHealedMeanwhile}, {}};
     std::map<Cut, PacketFault> expected = expected_links(fault, expected_in_force);
+    const std::uint32_t sample = std::get<PacketFault>(faults_.at(fault).spec).sample;
     Probed probed;
     if (!expected.empty()) {
-      Probed seen = co_await look_at_links(std::move(expected));
+      Probed seen = co_await look_at_links(expected);
       probed = std::move(seen);
+      if (probed.wrong.empty() && expected_in_force && sample > 0) {
+        Value sampled = co_await sample_links(std::move(expected), sample);
+        probed.measured = std::move(sampled);
+      }
     } else if (expected_in_force) {
       probed.wrong.emplace_back(
           "all of its links are cut or lead to a node that is away, so that nothing shows it");
@@ -179,7 +194,18 @@ Async<Agents::Probed> Agents::probe_links(FaultId fault, bool expected_in_force)
   }
 }
 
-Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected) {
+Async<Value> Agents::sample_links(std::map<Cut, PacketFault> expected, std::uint32_t sample) {
+  const MonotonicTime deadline = monotonic_now() + kSampleLimit;
+  const auto wanted = static_cast<std::int64_t>(sample * expected.size());
+  Value sum;
+  do {
+    Probed round = co_await look_at_links(expected, kSampleBurst);
+    sum = add_link_measures(sum, round.measured);
+  } while (*sum.find("sent")->as_int() < wanted && monotonic_now() < deadline);
+  co_return sum;
+}
+
+Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected, std::uint32_t count) {
   const std::map<Cut, Families> pairs = ordered_pairs(endpoints_);
   std::set<NodeId> senders;
   std::set<NodeId> receivers;
@@ -187,7 +213,8 @@ Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected)
     senders.insert(link.from);
     receivers.insert(link.to);
   }
-  const LinkBurst burst = burst_for(expected);
+  LinkBurst burst = burst_for(expected);
+  if (count > 0 && burst.padding == 0) burst.count = count;
   const std::uint64_t nonce = ++last_nonce_;
   std::vector<HttpRequest> emits;
   for (const NodeId node : senders)
@@ -225,8 +252,17 @@ Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected)
 
 // --- Programs --------------------------------------------------------------------------------------------
 
-Async<Agents::Probed> Agents::probe_states(FaultId fault) {
-  const MonotonicTime deadline = monotonic_now() + kInForceLimit;
+Async<Value> Agents::read_totals(FaultId fault) {
+  const auto it = faults_.find(fault);
+  if (it == faults_.end() || it->second.stage != Stage::kInForce || is_for_runtime(it->second.spec) ||
+      !has_totals(it->second.spec))
+    co_return Value();
+  Probed states = co_await probe_states(fault, Duration());
+  co_return std::move(states.measured);
+}
+
+Async<Agents::Probed> Agents::probe_states(FaultId fault, Duration limit) {
+  const MonotonicTime deadline = monotonic_now() + limit;
   for (;;) {
     const auto known = faults_.find(fault);
     if (known == faults_.end()) co_return Probed{{kHealedMeanwhile}, {}};

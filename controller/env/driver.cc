@@ -32,6 +32,7 @@ class Driver {
   void note_lateness(const RunOutput& output);
   void follow(const Endpoint& endpoint);
   void look_around();
+  void tell_deaths();
   [[nodiscard]] MonotonicTime next_event() const;
 
   RunLoop& loop_;
@@ -97,7 +98,9 @@ RunReport Driver::run() {
     while (!inbox_.empty() && !finished_) {
       const RunInput input = std::move(inbox_.front());
       inbox_.pop_front();
-      step(input);
+      // A death that a fault caused must be told while the fault is still known, or it looks like a crash.
+      if (std::holds_alternative<EnvironmentResult>(input)) tell_deaths();
+      if (!finished_) step(input);
     }
     if (finished_) break;
     if (const MonotonicTime late = monotonic_now(); late >= next_wake_) {
@@ -178,14 +181,16 @@ void Driver::follow(const Endpoint& endpoint) {
 void Driver::look_around() {
   next_look_ = monotonic_now() + kProgressInterval;
   for (; interrupts_ < hooks_.interrupted(); ++interrupts_) inbox_.emplace_back(Interrupt{});
-  for (Cluster::Death& death : cluster_.deaths()) {
-    if (death.replica) {
-      inbox_.emplace_back(*std::move(death.replica));
-    } else {
-      inbox_.emplace_back(Trouble{death.node, std::move(death.reason)});
-    }
-  }
+  tell_deaths();
   hooks_.on_progress(loop_.progress());
+}
+
+void Driver::tell_deaths() {
+  for (Cluster::Death& death : cluster_.deaths()) {
+    if (finished_) return;
+    step(death.replica ? RunInput(*std::move(death.replica))
+                       : RunInput(Trouble{death.node, std::move(death.reason)}));
+  }
 }
 
 MonotonicTime Driver::next_event() const {

@@ -55,12 +55,18 @@ std::optional<FaultSpec> example(std::string_view fault, std::string_view shape)
   return *std::move(spec);
 }
 
+/// What the agents call it.
+std::string_view agents_kind(const FaultSpec& spec) {
+  const auto* disk = std::get_if<DiskFault>(&spec);
+  return disk != nullptr && disk->flipped_bit ? "flip" : fault_kind(spec);
+}
+
 }  // namespace
 
 Status FaultSupport::check(std::string_view fault, std::string_view shape) const {
   const auto spec = example(fault, shape);
   if (spec && is_asked_of_cluster(*spec)) return {};
-  const std::string_view carried_out_as = spec ? fault_kind(*spec) : fault;
+  const std::string_view carried_out_as = spec ? agents_kind(*spec) : fault;
   const auto kind = kinds.find(carried_out_as);
   if (kind == kinds.end() || !is_for_real_nodes(fault, shape))
     return unsupported("real nodes cannot be struck with it yet");
@@ -114,7 +120,7 @@ Result<FaultSupport> ask_agent_program(const std::string& programs) {
 }
 
 bool strikes_programs(const Plan& plan) {
-  constexpr std::array<std::string_view, 3> kKinds = {"clock", "disk", "gray"};
+  constexpr std::array<std::string_view, 4> kKinds = {"power", "clock", "disk", "gray"};
   const auto strikes = [&](std::string_view fault) {
     return std::find(kKinds.begin(), kKinds.end(), fault) != kKinds.end();
   };

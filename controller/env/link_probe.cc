@@ -135,15 +135,17 @@ std::string difference(const Cut& link, const LinkSeen& seen, const PacketFault&
     return seen.arrived == 0 ? ""
                              : fmt::format("{} should lose large packets, but {} came", name, seen.arrived);
   const bool narrow = weather.bytes_per_second > 0;
-  // What shares a narrow line with the load may find no room on it.
-  if (!narrow && !fits_share(sent - std::min(sent, seen.arrived), sent, weather.loss))
+  const std::uint64_t lost = sent - std::min(sent, seen.arrived);
+  // What shares a narrow line with the load may find no room on it: more may be lost there, but not less.
+  const bool crowded_out = narrow && lost * 100 >= sent * weather.loss;
+  if (!crowded_out && !fits_share(lost, sent, weather.loss))
     return fmt::format("{} should lose {} %, but {} of {} datagrams came", name, weather.loss, seen.arrived,
                        sent);
   if (!fits_share(seen.twice, seen.arrived, weather.duplicates))
     return fmt::format("{} should double {} %, but {} of {} came twice", name, weather.duplicates, seen.twice,
                        seen.arrived);
   if (seen.arrived == 0) return narrow ? fmt::format("nothing came over {}", name) : "";
-  if (narrow) {
+  if (narrow && seen.late_min >= weather.delay) {
     if (static_cast<double>(seen.bytes_per_second) <=
         static_cast<double>(weather.bytes_per_second) * kRateSlack)
       return {};
@@ -172,7 +174,8 @@ Value to_value(const LinkMatrix& matrix, const std::map<Cut, PacketFault>& expec
     twice += static_cast<std::int64_t>(it->second.twice);
     overtaken += static_cast<std::int64_t>(it->second.overtaken);
     late += it->second.late_mean.us() * came;
-    rate = std::max(rate, static_cast<std::int64_t>(it->second.bytes_per_second));
+    if (weather.bytes_per_second > 0)
+      rate = std::max(rate, static_cast<std::int64_t>(it->second.bytes_per_second));
   }
   const auto all = static_cast<std::int64_t>(sent * expected.size());
   return Value::Map{{"links", static_cast<std::int64_t>(expected.size())},
@@ -182,6 +185,21 @@ Value to_value(const LinkMatrix& matrix, const std::map<Cut, PacketFault>& expec
                     {"overtaken", overtaken},
                     {"late-us", arrived == 0 ? std::int64_t{0} : late / arrived},
                     {"bytes-per-second", rate}};
+}
+
+Value add_link_measures(const Value& one, const Value& other) {
+  const auto of = [](const Value& measure, std::string_view name) {
+    const Value* figure = measure.find(name);
+    return figure == nullptr ? 0 : *figure->as_int();
+  };
+  Value::Map sum{{"links", of(other, "links")}};
+  for (const char* name : {"sent", "arrived", "twice", "overtaken"})
+    sum[name] = of(one, name) + of(other, name);
+  const std::int64_t arrived = std::max<std::int64_t>(of(one, "arrived") + of(other, "arrived"), 1);
+  sum["late-us"] =
+      (of(one, "late-us") * of(one, "arrived") + of(other, "late-us") * of(other, "arrived") + arrived / 2) /
+      arrived;
+  return sum;
 }
 
 }  // namespace ordeal::env

@@ -47,4 +47,7 @@ struct LinkBurst {
 [[nodiscard]] Value to_value(const LinkMatrix& matrix, const std::map<Cut, PacketFault>& expected,
                              std::uint64_t sent);
 
+/// Two of those, of the same links, as one. The first may be nil.
+[[nodiscard]] Value add_link_measures(const Value& one, const Value& other);
+
 }  // namespace ordeal::env

@@ -26,6 +26,8 @@ namespace fs = std::filesystem;
 
 /// Above the time that a supervisor gives its replica.
 constexpr Duration kStopLimit = seconds(12);
+/// Of one node, one after the other.
+constexpr int kAgentsMax = 3;
 
 Error no_directory(const std::string& path, const std::error_code& error) {
   return {ErrorCode::kPermissionDenied,
@@ -162,7 +164,7 @@ Status LocalCluster::start_child(Member& member, NodeProcess wanted, bool agent)
   options.command = std::move(wanted.command);
   options.environment = std::move(wanted.environment);
   options.user = std::move(wanted.user);
-  logs_.push_back(options.log);
+  if (std::ranges::find(logs_, options.log) == logs_.end()) logs_.push_back(options.log);
   auto process = Process::start(std::move(options));
   if (!process.ok()) return process.error();
   member.children.push_back({*std::move(process), agent});
@@ -233,12 +235,19 @@ std::vector<Cluster::Death> LocalCluster::deaths() {
   std::vector<Death> found;
   for (Member& member : members_) {
     const NodeId node = member.site.self.node;
+    bool agent_killed = false;
     for (Child& child : member.children) {
       const auto how = child.told ? std::nullopt : child.process.ended();
       if (!how) continue;
       child.told = true;
+      if (child.agent && how->starts_with("signal")) agent_killed = true;
       found.push_back(
           {node, fmt::format("{} ended with {}; {}", child.process.name(), *how, log_end(child.process))});
+    }
+    // Its guardian may have died with it. The next agent begins by undoing what the two have left.
+    if (agent_killed && std::ranges::count(member.children, true, &Child::agent) < kAgentsMax) {
+      if (Status started = start_agent(member); !started.ok())
+        found.push_back({node, started.error().message});
     }
     const Process& runner = member.children[0].process;
     std::optional<ReplicaEnd> end =

@@ -1,5 +1,7 @@
 #include "controller/run/expectations.h"
 
+#include "nemesis/faults/repetition.h"
+
 #include <algorithm>
 
 namespace ordeal {
@@ -25,7 +27,9 @@ std::uint64_t operations_expected(const Plan& plan, std::uint64_t most) {
 }
 
 std::uint64_t faults_expected(const Plan& plan) {
-  return plan.fault_events.size() + (plan.random_faults ? 1 : 0);
+  std::uint64_t count = plan.random_faults ? 1 : 0;
+  for (const FaultEvent& event : plan.fault_events) count += strikes_of(event, plan.time_limit, plan.nodes);
+  return count;
 }
 
 std::uint64_t random_faults_expected(const Plan& plan, std::uint64_t most) {

@@ -231,6 +231,8 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
   if (result.outcome == EnvironmentOutcome::kVerified) {
     if (fault.verified) ++counts_.healed;
     output.notes.push_back("gone: " + fault.text);
+    // A rolling event ends at a node that does not come back: going on would take down two at once.
+    if (fault.due.then) schedule_->follow(*fault.due.then, now - load_start_);
     end(id, now);
     return;
   }
@@ -315,6 +317,7 @@ void FaultRunner::record_skipped(const DueFault& due, std::string_view reason, M
   ++counts_.skipped;
   output.notes.push_back(fmt::format("skipped: {} {}: {}", due.request.fault, due.request.target, reason));
   miss(due, fmt::format("{} {}", due.request.fault, due.request.target), reason);
+  if (due.then) schedule_->follow(*due.then, now - load_start_);
   if (due.random) schedule_->random_ended(now - load_start_);
 }
 
@@ -356,7 +359,12 @@ EnvironmentRequestId FaultRunner::ask(decltype(EnvironmentRequest::verb) verb, R
 }
 
 bool FaultRunner::may_have_killed(NodeId node) const {
-  const std::vector<NodeId> struck = down(/*coming_up=*/false);
+  std::vector<NodeId> struck = down(/*coming_up=*/false);
+  for (const auto& [id, fault] : active_) {
+    const auto* disk = std::get_if<DiskFault>(&fault.spec);
+    if (disk != nullptr && disk->flipped_bit)
+      struck.insert(struck.end(), disk->nodes.begin(), disk->nodes.end());
+  }
   return left_down_.contains(node) || std::find(struck.begin(), struck.end(), node) != struck.end();
 }
 

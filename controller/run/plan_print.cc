@@ -29,6 +29,8 @@ std::string event_line(const FaultEvent& event) {
   line += fmt::format(", for: {}, fault: {}", print_duration(event.length), event.request.fault);
   if (!event.request.shape.empty()) line += ", shape: " + event.request.shape;
   if (!event.request.target.empty()) line += ", target: " + quoted_yaml(event.request.target);
+  if (event.every) line += ", every: " + print_duration(*event.every);
+  if (event.rolling) line += ", rolling: " + print_duration(*event.rolling);
   for (const Figure& figure : all_figures()) {
     const auto given = event.request.figures.find(figure.key);
     if (given == event.request.figures.end()) continue;

@@ -5,6 +5,7 @@
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/client.h"
 #include "nemesis/faults/partition.h"
+#include "nemesis/faults/repetition.h"
 #include "nemesis/faults/targets.h"
 #include "workloads/catalog.h"
 
@@ -187,10 +188,14 @@ Problem check_event(const FaultEvent& event, std::size_t number, const Plan& pla
     return PlanProblem{path + ".for", fmt::format("is {}; allowed: {} and more", print_duration(event.length),
                                                   print_duration(kFaultLengthMin))};
   }
-  if (soonest + event.length <= plan.time_limit) return std::nullopt;
-  return PlanProblem{
-      path, fmt::format("lasts until {}, beyond time_limit {}", print_duration(soonest + event.length),
-                        print_duration(plan.time_limit))};
+  if (soonest + event.length > plan.time_limit) {
+    return PlanProblem{
+        path, fmt::format("lasts until {}, beyond time_limit {}", print_duration(soonest + event.length),
+                          print_duration(plan.time_limit))};
+  }
+  status = check_repetition(event, plan.time_limit, plan.nodes);
+  if (status.ok()) return std::nullopt;
+  return PlanProblem{path, fmt::format("cannot be: {}", status.error().message)};
 }
 
 Problem check_faults(const Plan& plan) {

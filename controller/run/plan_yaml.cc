@@ -187,6 +187,11 @@ Reader::Field duration_field(std::string_view name, Duration& into) {
   return {name,
           [&into](const YAML::Node& node, const std::string& path) { read_duration(node, path, into); }};
 }
+Reader::Field duration_field(std::string_view name, std::optional<Duration>& into) {
+  return {name, [&into](const YAML::Node& node, const std::string& path) {
+            read_duration(node, path, into.emplace());
+          }};
+}
 /// True for the first of the two choices.
 Reader::Field choice_field(std::string_view name, bool& into, std::string_view yes, std::string_view no) {
   return {name, [&into, yes, no](const YAML::Node& node, const std::string& path) {
@@ -310,7 +315,9 @@ FaultEvent read_event(const YAML::Node& node, const std::string& path, Reader& r
       duration_field("for", event.length),
       text_field("fault", event.request.fault),
       text_field("shape", event.request.shape),
-      text_field("target", event.request.target)};
+      text_field("target", event.request.target),
+      duration_field("every", event.every),
+      duration_field("rolling", event.rolling)};
   for (const Figure& figure : all_figures()) fields.push_back(figure_field(figure, event.request.figures));
   reader.map(node, path, fields);
   const bool waits = reader.has(path + ".when");

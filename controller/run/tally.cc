@@ -1,5 +1,7 @@
 #include "controller/run/tally.h"
 
+#include "controller/run/expectations.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -67,7 +69,7 @@ std::vector<std::string> Tally::vacuous(const Plan& plan, const FaultRunner& run
   judge_operations(plan, reasons);
   const FaultRunner::Counts& faults = runner.counts();
   const bool asked = plan.random_faults || !plan.fault_events.empty();
-  const bool all_listed = plan.expect_faults >= plan.fault_events.size();
+  const bool all_listed = plan.expect_faults >= faults_expected(plan) - (plan.random_faults ? 1 : 0);
   if (asked && faults.verified < plan.expect_faults) {
     reasons.push_back(fmt::format("{} of {} faults were verified in force; the plan expects at least {}",
                                   faults.verified, faults.asked, plan.expect_faults));

@@ -1,8 +1,8 @@
 ordeal_library(faults
   HEADERS catalog.h clock.h cpu.h describe.h disk.h fault.h figures.h gray.h kill.h members.h packets.h partition.h pause.h power.h
           schedule.h targets.h transfer.h trigger.h
-          client.h
+          client.h memory.h repetition.h shutdown.h
   SOURCES catalog.cc clock.cc cpu.cc describe.cc disk.cc figures.cc gray.cc kill.cc members.cc packets.cc partition.cc pause.cc power.cc
           schedule.cc targets.cc transfer.cc trigger.cc
-          client.cc
+          client.cc memory.cc repetition.cc shutdown.cc
   DEPS ordeal::common)

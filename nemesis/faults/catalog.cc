@@ -7,10 +7,12 @@
 #include "nemesis/faults/gray.h"
 #include "nemesis/faults/kill.h"
 #include "nemesis/faults/members.h"
+#include "nemesis/faults/memory.h"
 #include "nemesis/faults/packets.h"
 #include "nemesis/faults/partition.h"
 #include "nemesis/faults/pause.h"
 #include "nemesis/faults/power.h"
+#include "nemesis/faults/shutdown.h"
 #include "nemesis/faults/transfer.h"
 
 #include <fmt/format.h>
@@ -22,7 +24,7 @@
 namespace ordeal {
 namespace {
 
-const std::array<const Fault*, 11>& all_faults() {
+const std::array<const Fault*, 13>& all_faults() {
   static const Partition partition;
   static const Kill kill;
   static const Pause pause;
@@ -34,8 +36,11 @@ const std::array<const Fault*, 11>& all_faults() {
   static const Gray gray;
   static const Transfer transfer;
   static const Members members;
-  static const std::array<const Fault*, 11> all{&partition, &kill, &pause, &power,    &clock,  &packets,
-                                                &disk,      &cpu,  &gray,  &transfer, &members};
+  static const Shutdown shutdown;
+  static const MemoryQuota memory;
+  static const std::array<const Fault*, 13> all{&partition, &kill,     &pause, &power, &clock,
+                                                &packets,   &disk,     &cpu,   &gray,  &transfer,
+                                                &members,   &shutdown, &memory};
   return all;
 }
 

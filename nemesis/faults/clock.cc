@@ -16,7 +16,7 @@ std::vector<Figure> Clock::figures() const {
   const std::int64_t year = seconds(365LL * 24 * 3600).ns();
   return {{"by", true, {"jump-forward", "jump-back", "strobe"}, 1'000, year},
           {"ppm", false, {"fast", "slow"}, 1, 900'000},
-          {"every", true, {"strobe"}, milliseconds(1).ns(), seconds(60).ns()}};
+          {"period", true, {"strobe"}, milliseconds(1).ns(), seconds(60).ns()}};
 }
 
 Status Clock::check(const FaultRequest& request, std::uint32_t nodes) const {
@@ -35,7 +35,7 @@ Result<FaultSpec> Clock::choose(const FaultRequest& request, const ClusterView& 
   if (request.shape == "fast") fault.rate_ppm = ppm;
   if (request.shape == "slow") fault.rate_ppm = -ppm;
   if (request.shape == "freeze") fault.rate_ppm = -1'000'000;
-  if (request.shape == "strobe") fault.strobe = figure_or(request.figures, "every", milliseconds(250));
+  if (request.shape == "strobe") fault.strobe = figure_or(request.figures, "period", milliseconds(250));
   return FaultSpec(std::move(fault));
 }
 

@@ -5,7 +5,7 @@
 //   jump-back      the wall clock is 30 s behind, or `by`
 //   fast, slow     both clocks run 2 % too fast or too slow, or `ppm` parts of a million
 //   freeze         both clocks stand still
-//   strobe         the wall clock is 30 s ahead (`by`) and right again, in turns of 250 ms (`every`); real
+//   strobe         the wall clock is 30 s ahead (`by`) and right again, in turns of 250 ms (`period`); real
 //   nodes only
 
 #include "nemesis/faults/fault.h"

@@ -5,6 +5,10 @@
 namespace ordeal {
 
 std::vector<std::string_view> Disk::shapes() const {
+  return {"slow", "full", "sync-error", "lie", "unreadable", "flip-bit"};
+}
+
+std::vector<std::string_view> Disk::shapes_drawn() const {
   return {"slow", "full", "sync-error", "lie", "unreadable"};
 }
 
@@ -26,6 +30,7 @@ Result<FaultSpec> Disk::choose(const FaultRequest& request, const ClusterView& c
   fault.failing_sync = request.shape == "sync-error";
   fault.lies = request.shape == "lie";
   fault.unreadable = request.shape == "unreadable";
+  fault.flipped_bit = request.shape == "flip-bit";
   return FaultSpec(std::move(fault));
 }
 

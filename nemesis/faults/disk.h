@@ -4,12 +4,10 @@
 //   slow         a sync takes up to 300 ms, or `delay`
 //   full         there is no room: writes of clients are refused
 //   sync-error   the next sync fails, which ends the node
-//   lie          what is synced is called durable, and is not before the next sync after the fault: a power
-//   loss takes it
-//                (no protocol that counts on a majority of disks promises to survive that)
-//   unreadable   a record of the log reads as an error: a node that needs it ends, and does not start before
-//   the
-//                fault is over
+//   lie          a sync succeeds and makes nothing durable, so a power loss takes the data. No protocol that
+//                counts on a majority of disks promises to survive that.
+//   unreadable   a record of the log reads as an error: a node that needs it ends until the fault is over
+//   flip-bit     the node is killed, a bit of its data is flipped, and it starts again. Real nodes only.
 
 #include "nemesis/faults/fault.h"
 
@@ -19,6 +17,8 @@ class Disk : public Fault {
  public:
   [[nodiscard]] std::string_view name() const override { return "disk"; }
   [[nodiscard]] std::vector<std::string_view> shapes() const override;
+  [[nodiscard]] std::vector<std::string_view> shapes_drawn() const override;
+  [[nodiscard]] bool is_simulated(std::string_view shape) const override { return shape != "flip-bit"; }
   [[nodiscard]] std::vector<Figure> figures() const override;
   [[nodiscard]] Status check(const FaultRequest& request, std::uint32_t nodes) const override;
   [[nodiscard]] Result<FaultSpec> choose(const FaultRequest& request, const ClusterView& cluster,

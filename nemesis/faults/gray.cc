@@ -24,12 +24,17 @@ std::vector<Cut> links_to_peers(const std::vector<NodeId>& nodes, const ClusterV
 }  // namespace
 
 std::vector<std::string_view> Gray::shapes() const {
-  return {"slow-peers", "one-way-loss", "large-packets", "slow-sync", "slow-cpu"};
+  return {"slow-peers", "one-way-loss", "large-packets", "slow-sync", "slow-cpu", "flaky-requests"};
 }
 
 /// Those that every place can do.
 std::vector<std::string_view> Gray::shapes_drawn() const {
   return {"slow-peers", "one-way-loss", "large-packets", "slow-sync"};
+}
+
+std::vector<Figure> Gray::figures() const {
+  return {{"delay", true, {"slow-peers", "slow-sync"}, microseconds(1).ns(), seconds(60).ns()},
+          {"share", false, {"one-way-loss", "slow-cpu", "flaky-requests"}, 1, 100}};
 }
 
 Status Gray::check(const FaultRequest& request, std::uint32_t nodes) const {
@@ -40,17 +45,21 @@ Result<FaultSpec> Gray::choose(const FaultRequest& request, const ClusterView& c
   auto chosen = choose_nodes(request, cluster, shapes(), rng);
   if (!chosen.ok()) return chosen.error();
   const std::vector<NodeId> nodes = std::move(chosen).value();
-  if (request.shape == "slow-cpu") return FaultSpec(CpuFault{nodes, 10});
+  const auto percent = [&](std::int64_t usual) {
+    return static_cast<std::uint32_t>(figure_or(request.figures, "share", usual));
+  };
+  if (request.shape == "slow-cpu") return FaultSpec(CpuFault{nodes, percent(10)});
+  if (request.shape == "flaky-requests") return FaultSpec(RequestFault{nodes, percent(30)});
   if (request.shape == "slow-sync") {
     DiskFault slow;
     slow.nodes = nodes;
-    slow.delay = milliseconds(300);
+    slow.delay = figure_or(request.figures, "delay", milliseconds(300));
     return FaultSpec(std::move(slow));
   }
   PacketFault fault;
   fault.links = links_to_peers(nodes, cluster, request.shape == "large-packets");
-  if (request.shape == "slow-peers") fault.delay = milliseconds(200);
-  if (request.shape == "one-way-loss") fault.loss = 50;
+  if (request.shape == "slow-peers") fault.delay = figure_or(request.figures, "delay", milliseconds(200));
+  if (request.shape == "one-way-loss") fault.loss = percent(50);
   if (request.shape == "large-packets") fault.size_max = 600;
   return FaultSpec(std::move(fault));
 }

@@ -7,8 +7,9 @@
 //   large-packets   packets of more than 600 bytes between it and its peers vanish, small ones pass
 //   slow-sync       each sync of its disk takes up to 300 ms
 //   slow-cpu        its program gets 10 % of one processor
+//   flaky-requests  30 % of its clients' requests get a TCP reset
 //
-// slow-cpu is for real nodes alone.
+// The last two are for real nodes alone.
 
 #include "nemesis/faults/fault.h"
 
@@ -19,7 +20,10 @@ class Gray : public Fault {
   [[nodiscard]] std::string_view name() const override { return "gray"; }
   [[nodiscard]] std::vector<std::string_view> shapes() const override;
   [[nodiscard]] std::vector<std::string_view> shapes_drawn() const override;
-  [[nodiscard]] bool is_simulated(std::string_view shape) const override { return shape != "slow-cpu"; }
+  [[nodiscard]] bool is_simulated(std::string_view shape) const override {
+    return shape != "slow-cpu" && shape != "flaky-requests";
+  }
+  [[nodiscard]] std::vector<Figure> figures() const override;
   [[nodiscard]] Status check(const FaultRequest& request, std::uint32_t nodes) const override;
   [[nodiscard]] Result<FaultSpec> choose(const FaultRequest& request, const ClusterView& cluster,
                                          Rng& rng) const override;

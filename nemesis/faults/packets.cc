@@ -69,6 +69,7 @@ PacketFault weather(const FaultRequest& request) {
   if (request.shape == "throttle")
     fault.bytes_per_second = static_cast<std::uint64_t>(figure_or(figures, "rate", 20'000));
   fault.clogged = request.shape == "clog";
+  fault.sample = static_cast<std::uint32_t>(figure_or(figures, "sample", std::int64_t{0}));
   return fault;
 }
 
@@ -87,7 +88,8 @@ std::vector<Figure> Packets::figures() const {
   return {{"delay", true, {"delay"}, microseconds(1).ns(), longest},
           {"jitter", true, {"delay", "reorder"}, microseconds(1).ns(), longest},
           {"share", false, {"loss", "duplicate", "corrupt"}, 1, 100},
-          {"rate", false, {"throttle"}, 1'000, 4'000'000'000}};
+          {"rate", false, {"throttle"}, 1'000, 4'000'000'000},
+          {"sample", false, {"delay", "loss", "duplicate", "reorder", "corrupt"}, 100, 100'000}};
 }
 
 Status Packets::check(const FaultRequest& request, std::uint32_t nodes) const {

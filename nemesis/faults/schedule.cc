@@ -1,6 +1,7 @@
 #include "nemesis/faults/schedule.h"
 
 #include "nemesis/faults/catalog.h"
+#include "nemesis/faults/repetition.h"
 
 #include <algorithm>
 
@@ -55,7 +56,7 @@ FaultSchedule::FaultSchedule(std::optional<RandomFaults> random, std::vector<Fau
     if (event.trigger) {
       armed_.push_back({std::move(event)});
     } else {
-      events_.push_back(std::move(event));
+      for (FaultEvent& once : occurrences(event, time_limit)) events_.push_back(std::move(once));
     }
   }
   std::stable_sort(events_.begin(), events_.end(), [](const auto& a, const auto& b) { return a.at < b.at; });
@@ -89,7 +90,7 @@ std::optional<Duration> FaultSchedule::next() const {
 std::vector<DueFault> FaultSchedule::take(Duration elapsed) {
   std::vector<DueFault> due;
   for (; next_event_ < events_.size() && events_[next_event_].at <= elapsed; ++next_event_) {
-    due.push_back({events_[next_event_].request, events_[next_event_].length, false});
+    due.push_back(first_step(events_[next_event_], nodes_));
   }
   std::vector<Fired> later;
   for (Fired& fired : fired_) {

@@ -20,3 +20,12 @@ ordeal_integration_test(rootless_test integration rootless_test.cc)
 ordeal_integration_test(hostile_test integration
   hostile_commands_test.cc hostile_disk_test.cc hostile_ground.cc hostile_network_test.cc)
 target_link_libraries(hostile_test PRIVATE ordeal::host)
+
+if(TARGET ordeal-shim)
+  ordeal_integration_test(real_faults_test integration real_faults_test.cc)
+  add_dependencies(real_faults_test ordeal-shim)
+  # The hardest case alone: nothing in the kernel ends these faults. Without the two options it tries all cases.
+  add_test(NAME kill_during_faults COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kill_during_faults $<TARGET_FILE:ordeal>
+                                           --parts agent+guardian+engine --groups processes)
+  set_tests_properties(kill_during_faults PROPERTIES LABELS integration TIMEOUT 300 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
+endif()

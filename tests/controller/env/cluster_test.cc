@@ -280,12 +280,12 @@ TEST_F(Cluster3, NoticesAnAgentThatWasKilled) {
     op.run_until([&] { return op.trouble().has_value(); });
     ASSERT_TRUE(op.trouble().has_value());
     EXPECT_EQ(op.trouble()->node, kN2);
+    EXPECT_EQ(op.ask(ApplyFault{FaultId(1), KillFault{{kN2}}}).outcome, EnvironmentOutcome::kFailed);
     const auto deaths = cluster.deaths();
     ASSERT_EQ(deaths.size(), 1u);
     EXPECT_EQ(deaths[0].node, kN2);
     EXPECT_THAT(deaths[0].reason, HasSubstr("signal 9"));
     EXPECT_THAT(cluster.deaths(), IsEmpty());
-    EXPECT_EQ(op.ask(ApplyFault{FaultId(1), KillFault{{kN2}}}).outcome, EnvironmentOutcome::kFailed);
   });
 }
 

@@ -56,7 +56,8 @@ TEST(FaultSupport, TellsFaultsOfRealNodesFromThoseOfTheSimulator) {
   for (const char* fault :
        {"partition", "kill", "pause", "transfer", "members", "clock", "packets", "disk", "cpu", "gray"})
     EXPECT_TRUE(is_for_real_nodes(fault, "")) << fault;
-  for (const char* fault : {"power", "meteor"}) EXPECT_FALSE(is_for_real_nodes(fault, "")) << fault;
+  EXPECT_TRUE(is_for_real_nodes("power", ""));
+  EXPECT_FALSE(is_for_real_nodes("meteor", ""));
   EXPECT_FALSE(is_for_real_nodes("disk", "lie"));
 }
 

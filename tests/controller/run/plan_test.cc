@@ -29,6 +29,15 @@ std::string refusal(std::string_view text) {
 
 // --- What is read -----------------------------------------------------------------------------------------
 
+TEST(Plan, ExpectsEachStrikeOfEventsThatRepeatOrRoll) {
+  const Plan plan = parsed(
+      "version: 1\nfaults:\n  events:\n"
+      "    - {at: 5s, every: 20s, for: 1s, fault: pause}\n"
+      "    - {at: 3s, rolling: 0s, for: 1s, fault: shutdown, target: all}\n");
+  EXPECT_EQ(plan.expect_faults, 3U + 5U);
+  EXPECT_EQ(parsed(print_plan(plan)), plan);
+}
+
 TEST(Plan, OnlyTheVersionIsNeeded) {
   Plan plain;
   plain.expect_faults = 0;  // no faults, none owed
@@ -140,7 +149,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: partition,\n   "
                 "    shpae: halves}",
                 "plan.yaml:5: unknown key 'shpae'; allowed: at, when, node, count, after, for, fault, shape, "
-                "target, by, ppm, every, delay, jitter, share, rate"},
+                "target, every, rolling, by, ppm, period, delay, jitter, share, rate, sample, headroom"},
         Refused{"version: 1\nnodes: 3\nload: {}\nnodes: 5",
                 "plan.yaml:4: key 'nodes' stands twice, first in line 2"},
         Refused{"nodes: 3", "plan.yaml:1: the plan lacks 'version: 1'"},
@@ -210,7 +219,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: kill}\n    - {at: 1s, for: "
                 "1s, fault: quake}",
                 "plan.yaml:5: faults.events[1] cannot be: unknown fault 'quake'; allowed: partition, kill, "
-                "pause, power, clock, packets, disk, cpu, gray, transfer, members"},
+                "pause, power, clock, packets, disk, cpu, gray, transfer, members, shutdown, memory"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, for: 1s, fault: partition, shape: third}]}",
                 "plan.yaml:2: faults.events[0] cannot be: unknown shape 'third'; allowed: isolate-one, "
                 "halves, majority-ring, bridge, "
@@ -219,7 +228,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "plan.yaml:2: faults.events[0] cannot be: target 'n7' names n7, but the nodes are n1 to n5"},
         Refused{"version: 1\nfaults: {random: {kinds: [quake]}}",
                 "plan.yaml:2: faults.random.kinds is 'quake'; allowed: partition, kill, pause, power, clock, "
-                "packets, disk, cpu, gray, transfer, members"},
+                "packets, disk, cpu, gray, transfer, members, shutdown, memory"},
         Refused{
             "version: 1\nnode:\n  snapshot-evry: 5",
             "plan.yaml:3: node.snapshot-evry is no flag of ordeal-node; allowed: on-follower, read-mode, "

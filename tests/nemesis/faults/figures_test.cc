@@ -44,7 +44,7 @@ TEST(Figures, ReplaceTheUsualMagnitude) {
 
 TEST(Figures, AreRefusedWhereTheyMeanNothing) {
   EXPECT_EQ(refusal_of({"packets", "loss", "n1", {{"delay", 1'000'000}}}),
-            "packets loss takes no 'delay'; allowed: share");
+            "packets loss takes no 'delay'; allowed: share, sample");
   EXPECT_EQ(refusal_of({"kill", "", "n1", {{"share", 5}}}), "kill takes no 'share'");
   EXPECT_EQ(refusal_of({"packets", "loss", "n1", {{"share", 101}}}), "share is 101; allowed: 1 to 100");
   EXPECT_THAT(refusal_of({"packets", "delay", "n1", {{"delay", seconds(61).ns()}}}),

@@ -46,7 +46,7 @@ TEST(KillAndPause, TakeNoShape) {
 
 TEST(FaultCatalog, FindsEveryFaultByItsName) {
   EXPECT_THAT(fault_names(), ElementsAre("partition", "kill", "pause", "power", "clock", "packets", "disk",
-                                         "cpu", "gray", "transfer", "members"));
+                                         "cpu", "gray", "transfer", "members", "shutdown", "memory"));
   for (const std::string_view name : fault_names()) EXPECT_EQ(find_fault(name)->name(), name);
   EXPECT_EQ(find_fault("quake"), nullptr);
 }

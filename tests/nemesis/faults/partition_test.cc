@@ -140,7 +140,7 @@ TEST(Partition, RefusesWhatDoesNotFitAndSaysWhatDoes) {
   EXPECT_EQ(refusal({"quake", "", ""}, 5),
             "unknown fault 'quake'; allowed: partition, kill, pause, power, clock, packets, disk, cpu, gray, "
             "transfer, "
-            "members");
+            "members, shutdown, memory");
 }
 
 TEST(Partition, WithoutAKnownLeaderIsUnavailableForNow) {
