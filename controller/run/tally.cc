@@ -77,6 +77,12 @@ std::vector<std::string> Tally::vacuous(const Plan& plan, const FaultRunner& run
     reasons.push_back(fmt::format("{} of {} faults were applied and not seen in force",
                                   faults.asked - faults.skipped - faults.verified, faults.asked));
   }
+  const auto rolls = [](const FaultEvent& event) { return event.rolling.has_value(); };
+  if (faults.asked < plan.expect_faults &&
+      std::any_of(plan.fault_events.begin(), plan.fault_events.end(), rolls))
+    reasons.emplace_back(
+        "each step of a rolling event waits until the node before is back; if all came back, raise "
+        "time_limit");
   if (all_listed) {
     for (const std::string& missed : runner.missed())
       reasons.push_back("a fault that the plan lists did not come: " + missed);
