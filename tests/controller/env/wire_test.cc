@@ -169,7 +169,8 @@ TEST(NodeWire, ReadsAStatus) {
           "incarnation":2,"pid":4711})",
       kN1);
   ASSERT_TRUE(status.ok());
-  const NodeObservation expected{kN1, true, "leader", Term(3), kN1, LogIndex(120), LogIndex(119)};
+  NodeObservation expected{kN1, true, "leader", Term(3), kN1, LogIndex(120), LogIndex(119)};
+  expected.disconnected.emplace();  // It tells of its peers, and misses none.
   EXPECT_EQ(status->observation, expected);
   EXPECT_EQ(status->members, (Membership{{kN1, kN3}, {kN2}}));
   EXPECT_EQ(status->incarnation, 2u);
