@@ -3,6 +3,7 @@
 #include "common/check.h"
 #include "controller/run/lock_rules.h"
 #include "controller/run/parts.h"
+#include "controller/run/promise.h"
 #include "controller/run/replica_log.h"
 #include "sim/settings.h"
 
@@ -56,7 +57,7 @@ void take_marks(const Marks& marks, const ProtocolRow& protocol, SimResult& resu
 /// Wherever the failure is told of, it is told that the plan asked for it.
 void excuse(const Plan& plan, SimResult& result) {
   if (result.outcome == Outcome::kHistory && !result.beyond_promise)
-    result.beyond_promise = beyond_lock_promise(plan, result.findings);
+    result.beyond_promise = why_beyond_promise(plan, result.findings);
   if (result.bad() && result.beyond_promise)
     result.why += note_beyond_promise(*result.beyond_promise, result.findings);
 }

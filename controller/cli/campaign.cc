@@ -19,6 +19,7 @@
 #include "controller/report/sides.h"
 #include "controller/run/lock_rules.h"
 #include "controller/run/parts.h"
+#include "controller/run/promise.h"
 #include "controller/run/replica_log.h"
 #include "controller/systems/prepare.h"
 #include "controller/systems/system_folder.h"
@@ -265,7 +266,7 @@ class Campaign {
     const Status agreed = check_agreement(summary_, input.findings);
     if (auto live = live_finding(summary_, input.findings)) input.findings.push_back(*std::move(live));
     worst_first(input.findings);
-    if (const auto reason = beyond_lock_promise(options_.plan, input.findings)) {
+    if (const auto reason = why_beyond_promise(options_.plan, input.findings)) {
       input.beyond_promise = true;
       note_beyond_promise(*reason, input.findings);
     }

@@ -44,8 +44,8 @@ LockHazards hazards_of(const Plan& plan) {
       hazards.client_clock_drifts |= drifts;
       continue;
     }
-    // A clock that was set back jumps forward when the fault ends.
-    hazards.server_clock_jumps |= !drifts;
+    // A clock that was set back, slowed or frozen jumps forward when the fault ends.
+    hazards.server_clock_jumps |= shape != "fast";
     // The usual rate of a fast clock is beyond the allowance by itself.
     if (shape == "fast") hazards.server_gain_ppm += figure_or(request.figures, "ppm", lock::kDriftPpm + 1);
   }

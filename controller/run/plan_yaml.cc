@@ -6,6 +6,7 @@
 #include "controller/run/plan_rules.h"
 #include "controller/run/yaml_tree.h"
 #include "nemesis/faults/catalog.h"
+#include "node/protocols/catalog.h"
 #include "workloads/catalog.h"
 
 #include <fmt/format.h>
@@ -442,6 +443,9 @@ Plan parse(std::string_view text) {
   Plan plan;
   Reader reader;
   read_plan(documents.front(), plan, reader);
+  if (const ProtocolRow* protocol = find_protocol(plan.protocol);
+      protocol != nullptr && !reader.has("workload"))
+    plan.workload.name = protocol->workload;
   if (!reader.has("expect.operations"))
     plan.expect_operations = operations_expected(plan, plan.expect_operations);
   if (!reader.has("expect.faults")) plan.expect_faults = faults_expected(plan);

@@ -2,6 +2,7 @@
 
 #include "controller/report/replicas.h"
 #include "controller/report/sides.h"
+#include "controller/run/promise.h"
 #include "sim/shrink.h"
 #include "sim/simulation.h"
 #include "tests/paths.h"
@@ -33,6 +34,30 @@ SimResult from_outside(const Plan& plan) {
 Finding finding_of(const SimResult& result, std::string_view checker) {
   const auto found = std::ranges::find(result.findings, checker, &Finding::checker);
   return found == result.findings.end() ? Finding() : *found;
+}
+
+std::string excuse(const std::string& plan, const char* checker) {
+  Finding finding;
+  finding.checker = checker;
+  finding.verdict = Verdict::kInvalid;
+  return why_beyond_promise(*parse_plan("version: 1\n" + plan, "plan"), {finding}).value_or("none");
+}
+
+TEST(Promise, APlanWithoutAWorkloadHasThatOfItsProtocol) {
+  EXPECT_NE(parse_plan("version: 1\nprotocol: crdt", "plan")->workload.name, "register");
+  EXPECT_EQ(parse_plan("version: 1", "plan")->workload.name, "register");
+}
+
+TEST(Promise, WhatWasNeverPromisedIsToldFromWhatIsBroken) {
+  const std::string clock = "faults: {events: [{at: 1s, for: 2s, fault: clock, target: n1, shape: ";
+  EXPECT_THAT(excuse("protocol: crdt", "linearizable"), HasSubstr("is not linearizable"));
+  EXPECT_EQ(excuse("protocol: raft", "linearizable"), "none");
+  EXPECT_THAT(excuse("protocol: crdt\n" + clock + "jump-forward, by: 3600s}]}", "replicas"),
+              HasSubstr("clock-ahead-max"));
+  EXPECT_EQ(excuse("protocol: crdt\n" + clock + "jump-forward, by: 60s}]}", "replicas"), "none");
+  EXPECT_THAT(excuse("protocol: redlock\nnode: {expiry-clock: wall}\n" + clock + "freeze}]}", "lock-overlap"),
+              HasSubstr("wall clock jumps"));
+  EXPECT_EQ(excuse("protocol: redlock\n" + clock + "freeze}]}", "lock-overlap"), "none");
 }
 
 TEST(CrdtPlans, BothSidesAcceptWritesWhereRaftsMinorityAcceptsNone) {
