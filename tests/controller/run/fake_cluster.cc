@@ -155,7 +155,7 @@ class FakeCluster {
   /// One step, atomically, with sessions.
   std::string execute(const std::string& body) {
     const json::object request = json::parse(body).as_object();
-    if (request.contains("f")) return R"({"type":"ok"})";  // a line for a client program
+    if (request.contains("f")) return R"({"type":"ok","value":null})";  // a line for a client program
     const json::object& step = request.at("steps").as_array().at(0).as_object();
     const auto text = [&](const char* name) { return std::string(step.at(name).as_string()); };
     const auto* session = request.if_contains("session");
