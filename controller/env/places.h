@@ -24,8 +24,8 @@ struct Place {
   /// Returns when every node and agent answers. kUnsupported: this place cannot; else the error says what
   /// does not answer, with the end of its log.
   std::function<Result<std::unique_ptr<Cluster>>(ClusterOptions options)> start;
-  /// Removes what dead runs have left there, and says what. kUnsupported: there is no such place here. Null: nothing
-  /// can be left.
+  /// Removes what dead runs have left there, and says what. kUnsupported: there is no such place here. Null:
+  /// nothing can be left.
   Result<std::vector<std::string>> (*clean)() = nullptr;
   /// The nodes of a cluster that runs already, in words: n1 first. Null: this place starts one.
   std::function<Result<std::vector<std::string>>(const std::string& what)> nodes_of = nullptr;

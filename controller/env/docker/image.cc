@@ -99,10 +99,11 @@ Status pack_others(Packed& packed, const std::vector<std::string>& programs) {
     std::error_code error;
     const std::string file = fs::canonical(*found, error);
     if (is_script(file))
-      return Error{ErrorCode::kUnsupported,
-                   fmt::format("{} is a script, and needs more than can be taken from this machine: name an image "
-                               "that has all of it (`node.image` in system.yaml)",
-                               *found)};
+      return Error{
+          ErrorCode::kUnsupported,
+          fmt::format("{} is a script, and needs more than can be taken from this machine: name an image "
+                      "that has all of it (`node.image` in system.yaml)",
+                      *found)};
     if (Status done = pack(packed, file, file); !done.ok()) return done;
     if (file != *found) packed.links[*found] = file;
   }
