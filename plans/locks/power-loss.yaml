@@ -13,7 +13,10 @@ lock: {ttl: 10s, fencing: none, server_timeout: 500ms}
 node: {durability: no-sync}
 faults:
   events:
-    - {at: 0s, for: 1s, fault: partition, shape: bare-majority, target: clients}
-    - {at: 0s, for: 4s, fault: pause, target: client}
-    - {at: 1s, for: 100ms, fault: power, target: n3}
+    # An agent tracks unsynced writes from its first fault on. The first two events see to that before any lock is taken.
+    - {at: 0s, for: 100ms, fault: pause, target: n3}
+    - {at: 0s, for: 1s, fault: partition, shape: isolate-one, target: clients}
+    - {at: 0s, for: 2s, fault: partition, shape: bare-majority, target: clients}
+    - {at: 0s, for: 3500ms, fault: pause, target: client}
+    - {at: 2s, for: 100ms, fault: power, target: n3}
 expect: {operations: 3}
