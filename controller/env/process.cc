@@ -118,14 +118,25 @@ struct ChildPlan {
   const Identity* identity = nullptr;  ///< null: stays who it is
 };
 
+/// The child has our handlers until `become` resets them, and they would swallow an early SIGTERM.
+pid_t fork_with_signals_blocked() {
+  sigset_t all;
+  sigset_t before;
+  ::sigfillset(&all);
+  ::sigprocmask(SIG_BLOCK, &all, &before);
+  const pid_t pid = ::fork();
+  if (pid != 0) ::sigprocmask(SIG_SETMASK, &before, nullptr);
+  return pid;
+}
+
 /// Between fork and exec: async-signal-safe calls only.
 [[noreturn]] void become(const ChildPlan& plan) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   ::setsid();
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGPIPE, SIGCHLD}) ::signal(signal, SIG_DFL);
   sigset_t none;
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGPIPE, SIGCHLD}) ::signal(signal, SIG_DFL);
   if (plan.network_namespace >= 0 && ::setns(plan.network_namespace, CLONE_NEWNET) != 0)
     ::_exit(kCannotEnter);
   if (::dup2(plan.in, STDIN_FILENO) < 0 || ::dup2(plan.out, STDOUT_FILENO) < 0 ||
@@ -215,7 +226,7 @@ Result<Process> Process::start(Options options) {
                        options.folder.empty() ? nullptr : options.folder.c_str(),
                        options.network_namespace,
                        options.user.empty() ? nullptr : &identity};
-  const pid_t pid = ::fork();
+  const pid_t pid = fork_with_signals_blocked();
   if (pid < 0)
     return Error{ErrorCode::kResourceExhausted,
                  fmt::format("cannot start {}: {}; raise `ulimit -u`", options.name, std::strerror(errno))};
