@@ -88,7 +88,8 @@ ClientPrograms::ClientPrograms(Options options, Transport& transport, OnFailure 
       transport_(transport),
       on_failure_(std::move(on_failure)) {
   ORDEAL_CHECK(on_failure_ != nullptr);
-  std::error_code ignored;  // who starts a program says that its log cannot be written
+  ::signal(SIGPIPE, SIG_IGN);  // a line for a program that has just died must not end the run
+  std::error_code ignored;     // who starts a program says that its log cannot be written
   std::filesystem::create_directories(options_.logs, ignored);
 }
 

@@ -25,8 +25,6 @@ const std::string kId = R"(id=${line#*:}; id=${id%%,*}; )";
 
 class ClientProgram : public testing::Test {
  protected:
-  void SetUp() override { std::signal(SIGPIPE, SIG_IGN); }
-
   ClientPrograms& run(const std::string& script) {
     ClientPrograms::Options options;
     options.command = {"sh", "-c", script};
