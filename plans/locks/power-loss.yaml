@@ -13,7 +13,7 @@ lock: {ttl: 10s, fencing: none, server_timeout: 500ms}
 node: {durability: no-sync}
 faults:
   events:
-    # An agent tracks unsynced writes from its first fault on. The first two events see to that before any lock is taken.
+    # An agent tracks unsynced writes from its first fault or lease on. The first two events see to that before any lock is taken.
     - {at: 0s, for: 100ms, fault: pause, target: n3}
     - {at: 0s, for: 1s, fault: partition, shape: isolate-one, target: clients}
     - {at: 0s, for: 2s, fault: partition, shape: bare-majority, target: clients}
