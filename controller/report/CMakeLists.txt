@@ -36,3 +36,8 @@ ordeal_library(report
   PRIVATE_DEPS Boost::headers Threads::Threads ZLIB::ZLIB)
 target_include_directories(ordeal_report PRIVATE ${CMAKE_BINARY_DIR}/generated)
 add_dependencies(ordeal_report ordeal_build_commit)
+
+if(ORDEAL_SANITIZE MATCHES undefined AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  # clang 14 cannot assemble this check into the server's coroutines: "Cannot represent a difference across sections".
+  set_source_files_properties(serve.cc PROPERTIES COMPILE_OPTIONS -fno-sanitize=function)
+endif()
