@@ -130,7 +130,7 @@ Rows bad_bodies() {
       {"JSON of another shape", txn("[]"), 400, "the body is no JSON object"},
       {"steps of another shape", txn(R"({"steps":5})"), 400, "'steps' must be an array"},
       {"unknown member", txn(R"({"steps":[],"speed":1})"), 400,
-       "unknown member 'speed'; allowed are session, sequence, steps"},
+       "unknown member 'speed'; allowed are session, sequence, token, steps"},
       {"missing key", step(R"("op":"get")"), 400, "a step has no 'key'"},
       {"unknown op", step(R"("op":"frob","key":"x")"), 400,
        "'op' must be get, put, delete, cas, append, add or remove"},
@@ -371,7 +371,8 @@ Rows bad_commands() {
       {"no token, long body", http("PUT", "/faults/f1", "", "Content-Length: 9999999\r\n"), 401,
        "Bearer TOKEN"},
       {"unknown fault", fault(R"("kind":"meteor","ttl_ms":9000)"), 400,
-       "kind must be partition, packets, kill, pause, cpu, clock or disk, not meteor"},
+       "kind must be partition, packets, kill, power, pause, cpu, clock, disk, flip, memory or requests, not "
+       "meteor"},
       {"no fault", fault(R"("ttl_ms":9000)"), 400, "kind is missing"},
       {"fault id with a space", fault(kill, "a%20b"), 400, id},
       {"fault id that leaves", fault(kill, "../x"), 400, id},
