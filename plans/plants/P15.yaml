@@ -1,7 +1,7 @@
 # Brings out P15: a proposer that is pre-empted prepares again at once, without backing off.
 #
-# Two nodes are cut off, and with the bug prepare ever higher ballots without asking anybody. When they are back the highest of them deposes the
-# leader, which prepares a higher one, which deposes that one, and so on.
+# A follower is cut off, and with the bug prepares ever higher ballots without asking anybody. When it is back the highest of them
+# deposes the leader, which prepares a higher one, which deposes the follower, and so on.
 version: 1
 name: P15
 protocol: multipaxos
@@ -16,7 +16,7 @@ load: {concurrency: 20, rate: 400}
 client: {operation_timeout: 1s, attempt_timeout: 400ms, sticky: true}
 faults:
   events:
-    - {at: 2s, for: 2s, fault: partition, shape: halves, target: minority}
+    - {at: 2s, for: 2s, fault: partition, shape: isolate-one, target: follower}
 node:
   election-timeout: 500ms
   heartbeat: 50ms
