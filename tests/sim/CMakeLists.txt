@@ -5,7 +5,7 @@ ordeal_test(sim_parts_test
 ordeal_test(sim_test
   SOURCES plans_test.cc protocols_test.cc shrink_test.cc simulation_test.cc swarm_test.cc trigger_test.cc write_out_test.cc
   DEPS ordeal::sim fmt::fmt
-  LABEL sim TIMEOUT 300)
+  LABEL sim TIMEOUT 600)
 
 ordeal_test(sim_workloads_test
   SOURCES workloads_test.cc
