@@ -23,10 +23,10 @@ Value key_of_step(const Op& op, const Value& key) {
 
 /// What an operation writes, as [w KEY VALUE] and [append KEY ELEMENT].
 std::vector<Value> writes_of(const Op& op) {
-  if (op.f == "write") return {Value::List{"w", op.key, op.value}};
+  if (op.f == "write") return {Value(Value::List{"w", op.key, op.value})};
   const Value::List* list = op.value.as_list();
   if (list == nullptr || op.f == "read" || writes_what_it_expects(op)) return {};
-  if (op.f == "cas" && list->size() == 2) return {Value::List{"w", op.key, list->back()}};
+  if (op.f == "cas" && list->size() == 2) return {Value(Value::List{"w", op.key, list->back()})};
   std::vector<Value> writes;
   for (const Value& step : *list) {
     const std::optional<MicroOp> micro = as_micro_op(step);

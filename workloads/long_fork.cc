@@ -32,7 +32,7 @@ std::optional<Op> LongForkWorkload::next(Rng& rng, ProcessId process) {
   if (progress.group != group) progress = {.group = group, .written = 0};
   if (progress.written == options_.keys_per_group || !rng.chance(1, 4)) return read_all(process, group, rng);
   return make_op(process, "txn", {},
-                 Value::List{Value::List{"w", key_of(group, ++progress.written), std::int64_t{1}}});
+                 Value::List{Value(Value::List{"w", key_of(group, ++progress.written), std::int64_t{1}})});
 }
 
 std::optional<Op> LongForkWorkload::next_final(Rng& rng, ProcessId process) {

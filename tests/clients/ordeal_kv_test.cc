@@ -158,7 +158,7 @@ TEST(OrdealKv, ATransactionOverListsIsOneRequestAndShowsWhatItRead) {
 TEST(OrdealKv, ATransactionOfWhichTheAnswerMakesNoSenseIsInfo) {
   Op txn;
   txn.f = "txn";
-  txn.value = Value::List{Value::List{"append", "l1", 7}};
+  txn.value = Value::List{Value(Value::List{"append", "l1", 7})};
   for (const char* body :
        {R"({"committed":true,"results":[]})", R"({"committed":false,"results":[{"ok":false}]})"}) {
     Bench bench(of_workload("list-append"));

@@ -226,8 +226,9 @@ TEST(VerifyLevels, AcceptsProofsOfSingleOperations) {
 
 TEST(VerifyLevels, AListInARegisterIsNoTransaction) {
   HistoryBuilder history{Value()};
-  history.write(0, Value::List{Value::List{1}});
-  history.invoke(0, "cas", Value::List{Value::List{Value::List{1}}, Value::List{Value::List{2}}});
+  history.write(0, Value::List{Value(Value::List{1})});
+  history.invoke(0, "cas",
+                 Value::List{Value::List{Value(Value::List{1})}, Value::List{Value(Value::List{2})}});
   history.ok(0);
   const KeyProof proof = prove("serializable", history.history());
   EXPECT_EQ(proof.verdict, Verdict::kValid);

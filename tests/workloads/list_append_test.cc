@@ -54,11 +54,11 @@ TEST(ListAppendWorkload, FindsAReadThatMissesAnAppend) {
     op.value = std::move(value);
     history.push_back(std::move(op));
   };
-  const Value append = Value::List{Value::List{"append", "l1", "1"}};
+  const Value append = Value::List{Value(Value::List{"append", "l1", "1"})};
   add(0, OpType::kInvoke, append);
   add(0, OpType::kOk, append);
-  add(1, OpType::kInvoke, Value::List{Value::List{"r", "l1", Value()}});
-  add(1, OpType::kOk, Value::List{Value::List{"r", "l1", Value()}});
+  add(1, OpType::kInvoke, Value::List{Value(Value::List{"r", "l1", Value()})});
+  add(1, OpType::kOk, Value::List{Value(Value::List{"r", "l1", Value()})});
   const auto checkers = ListAppendWorkload({}).checkers();
   ASSERT_EQ(checkers.size(), 1U);
   EXPECT_EQ(checkers[0]->check(history, Budget()).verdict, Verdict::kInvalid);

@@ -42,7 +42,7 @@ TEST(LongForkWorkload, FindsTwoReadsThatSawTheWritesInOppositeOrder) {
   };
   const Value ask = steps("r", {}, {});
   const Done write_one{"txn", steps("w", 1, {}), steps("w", 1, {})};
-  const Value second = Value::List{Value::List{"w", "g1-2", 1}};
+  const Value second = Value::List{Value(Value::List{"w", "g1-2", 1})};
   const Done write_other{"txn", second, second};
   const Done saw_one{"txn", ask, steps("r", 1, {})};
   const Done saw_other{"txn", ask, steps("r", {}, 1)};

@@ -30,9 +30,9 @@ TEST(RwRegisterWorkload, WritesEachValueOnceAndNoKeyTwiceInATransaction) {
 
 TEST(RwRegisterWorkload, FindsAStaleRead) {
   const RwRegisterWorkload workload({});
-  const Value write = Value::List{Value::List{"w", "k1", 5}};
-  const Value read = Value::List{Value::List{"r", "k1", Value()}};
-  const Value read_it = Value::List{Value::List{"r", "k1", 5}};
+  const Value write = Value::List{Value(Value::List{"w", "k1", 5})};
+  const Value read = Value::List{Value(Value::List{"r", "k1", Value()})};
+  const Value read_it = Value::List{Value(Value::List{"r", "k1", 5})};
   EXPECT_EQ(judge(workload, {{"txn", write, write}, {"txn", read, read_it}}).verdict, Verdict::kValid);
   EXPECT_EQ(judge(workload, {{"txn", write, write}, {"txn", read, read}}).verdict, Verdict::kInvalid);
 }

@@ -55,7 +55,7 @@ class Recorder {
   }
   /// A transaction of one step.
   Recorder& add(const Value::List& asked, const Value::List& answer, OpType outcome = OpType::kOk) {
-    return add("txn", {}, Value::List{asked}, Value::List{answer}, outcome);
+    return add("txn", {}, Value::List{Value(asked)}, Value::List{Value(answer)}, outcome);
   }
 
   operator const History&() const { return history_; }  // NOLINT: it stands for what it recorded

@@ -70,7 +70,7 @@ TEST(PlainTransactions, AwditHasThoseThatCommitted) {
 
 TEST(PlainTransactions, SeveralDatabasesDoNotBecomeOne) {
   HistoryBuilder history("a database");
-  history.invoke(1, "txn", Value::List{Value::List{"w", "x", 1}});
+  history.invoke(1, "txn", Value::List{Value(Value::List{"w", "x", 1})});
   history.ok(1);
   for (const OutputFormat format : {OutputFormat::kPlume, OutputFormat::kDbcop})
     EXPECT_THAT(printed(print_history(history.history(), format)),

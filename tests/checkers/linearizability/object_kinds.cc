@@ -35,14 +35,14 @@ std::vector<Value> mutex_effects(const MutexSemantics& semantics, const Op& invo
   const std::int64_t holds = *s[1].as_int();
   if (invoke.f == "release") {
     if (holds == 0 || s[0] != process) return {};
-    return {Value::List{holds == 1 ? Value() : process, holds - 1, s[2]}};
+    return {Value(Value::List{holds == 1 ? Value() : process, holds - 1, s[2]})};
   }
   const bool again = holds > 0;
   if (again && (!semantics.reentrant || s[0] != process)) return {};
-  if (!semantics.fenced) return {Value::List{process, holds + 1, s[2]}};
+  if (!semantics.fenced) return {Value(Value::List{process, holds + 1, s[2]})};
   const std::int64_t last = *s[2].as_int();
   if (!is_ok(completion)) {
-    if (again) return {Value::List{process, holds + 1, s[2]}};
+    if (again) return {Value(Value::List{process, holds + 1, s[2]})};
     std::vector<Value> guesses;
     for (std::int64_t fence = last + 1; fence < last + 4; ++fence)
       guesses.emplace_back(Value::List{process, holds + 1, fence});
@@ -158,12 +158,12 @@ Kind queue_kind() {
             Value::List held = *state.as_list();
             if (invoke.f == "enqueue") {
               held.push_back(invoke.value);
-              return {held};
+              return {Value(held)};
             }
             const Value first = held.empty() ? Value() : held.front();
             if (is_ok(completion) && completion->value != first) return {};
             if (!held.empty()) held.erase(held.begin());
-            return {held};
+            return {Value(held)};
           },
           .invocation =
               [](Rng& rng, std::int64_t) {
@@ -203,7 +203,7 @@ std::vector<Value> registers_effects(const Op& invoke, const Op* completion, con
     if (read && ok && !parts[2].is_nil() && parts[2] != now) return {};
     if (!read) now = parts[2];
   }
-  return {held};
+  return {Value(held)};
 }
 
 Kind registers_kind() {

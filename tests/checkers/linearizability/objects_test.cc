@@ -208,7 +208,9 @@ TEST(Objects, WhatNobodyMadeNeedsNoSearch) {
     Value answer;
   };
   const auto small = [](int client) { return Value(client % 5); };
-  const auto write = [](int client) { return Value(Value::List{Value::List{"w", client % 3, client % 5}}); };
+  const auto write = [](int client) {
+    return Value(Value::List{Value(Value::List{"w", client % 3, client % 5})});
+  };
   const auto list = [](int client) { return Value(Value::List{client % 5, client % 3}); };
   const Value seen = Value::List{1, 99};
   const std::vector<Case> cases = {
@@ -216,8 +218,8 @@ TEST(Objects, WhatNobodyMadeNeedsNoSearch) {
       {make_set(), "add", [](int client) { return Value(client); }, 99, "read", {}, seen},
       {make_append(), "append", small, 99, "read", {}, seen},
       {make_append(), "put", list, seen, "read", {}, seen},
-      {make_multi_register({}), "txn", write, Value::List{Value::List{"w", 1, 99}}, "txn",
-       Value::List{Value::List{"r", 1, {}}}, Value::List{Value::List{"r", 1, 99}}}};
+      {make_multi_register({}), "txn", write, Value::List{Value(Value::List{"w", 1, 99})}, "txn",
+       Value::List{Value(Value::List{"r", 1, {}})}, Value::List{Value(Value::List{"r", 1, 99})}}};
   constexpr int kClients = 30;
   for (const Case& each : cases) {
     HistoryBuilder history;

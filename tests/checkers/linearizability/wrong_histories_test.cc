@@ -345,7 +345,7 @@ TEST(WrongHistories, RecordedOrderDecidesAtEqualTimes) {
 // What an operation without a key did may be what the answers of a key are about.
 TEST(WrongHistories, OperationsWithoutAKeyMayConcernAnyKey) {
   HistoryBuilder history{Value()};
-  history.invoke(0, "txn", Value::List{Value::List{"w", "x", 5}});
+  history.invoke(0, "txn", Value::List{Value(Value::List{"w", "x", 5})});
   history.ok(0);
   history.key("x");
   history.read(1, 5);

@@ -315,7 +315,7 @@ History write_down(const std::vector<ToldOperation>& operations) {
     }
     for (const Told& polled : operation.polls) {
       const Value offset = polled.offset ? Value(*polled.offset) : Value();
-      const Value::List pair = {Value::List{offset, polled.value}};
+      const Value::List pair = {Value(Value::List{offset, polled.value})};
       steps.emplace_back(Value::List{"poll", Value::Map{{std::to_string(polled.key), pair}}});
     }
     if (operation.assigned) {

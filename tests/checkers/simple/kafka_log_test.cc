@@ -219,8 +219,9 @@ TEST(KafkaLog, UnseenIsAViolationAfterFinalPolls) {
 }
 
 TEST(KafkaLog, NamesTheOperationThatItCannotRead) {
-  for (const Value& wrong : {Value(5), Value(Value::List{5}), Value(Value::List{Value::List{":push", 1, 2}}),
-                             Value(Value::List{Value::List{":poll", Value::Map{{"1", Value::List{7}}}}})}) {
+  for (const Value& wrong :
+       {Value(5), Value(Value::List{5}), Value(Value::List{Value(Value::List{":push", 1, 2})}),
+        Value(Value::List{Value(Value::List{":poll", Value::Map{{"1", Value::List{7}}}})})}) {
     Kafka kafka;
     kafka.ok(1, "poll", {Kafka::poll("1", {})});
     kafka.ok(0, "send", {Kafka::send(1, 0, 10)});

@@ -356,9 +356,9 @@ TEST(ListAppend, RefusesWhatIsNoneOfTheWorkload) {
     return read.ok() ? "" : read.error().message;
   };
   EXPECT_THAT(error_of(5), HasSubstr("operation 0: expected a list of micro-operations, found 5"));
-  EXPECT_THAT(error_of(Value::List{Value::List{"append", "x"}}),
+  EXPECT_THAT(error_of(Value::List{Value(Value::List{"append", "x"})}),
               HasSubstr("expected [append KEY ELEMENT] or [r KEY LIST]"));
-  EXPECT_THAT(error_of(Value::List{Value::List{"w", "x", 1}}),
+  EXPECT_THAT(error_of(Value::List{Value(Value::List{"w", "x", 1})}),
               HasSubstr("expected [append KEY ELEMENT] or [r KEY LIST]"));
   const auto twice = read_list_history(history_of(serial({{a("x", 1)}, {a("x", 1)}})));
   EXPECT_THAT(check_list_append(*twice).error().message,

@@ -144,7 +144,7 @@ TEST_F(Cluster3, CutsAndHealsOneDirection) {
     const EnvironmentResult applied = op.ask(ApplyFault{fault, PartitionFault{{{kN1, kN2}}}});
     expect_verified(applied);
     EXPECT_EQ(text_of(applied, "pairs"), "6");
-    EXPECT_EQ(text_of(applied, "cut"), to_text(Value(Value::List{Value::List{"n1", "n2"}})));
+    EXPECT_EQ(text_of(applied, "cut"), to_text(Value(Value::List{Value(Value::List{"n1", "n2"})})));
     expect_verified(op.ask(ProbeFault{fault}));
     const EnvironmentResult removed = op.ask(RemoveFault{fault});
     expect_verified(removed);

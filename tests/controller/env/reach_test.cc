@@ -91,7 +91,7 @@ TEST(Reach, IsRecordedWithTheSilentPairs) {
   ReachMatrix matrix = full_matrix();
   matrix[{kA, kB}] = {};
   EXPECT_EQ(to_text(to_value(matrix)),
-            to_text(Value(Value::Map{{"pairs", 6}, {"cut", Value::List{Value::List{"n1", "n2"}}}})));
+            to_text(Value(Value::Map{{"pairs", 6}, {"cut", Value::List{Value(Value::List{"n1", "n2"})}}})));
 }
 
 }  // namespace

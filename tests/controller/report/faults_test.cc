@@ -212,9 +212,10 @@ TEST(MeasuredCuts, ReadsWhatTheProbeReports) {
 }
 
 TEST(MeasuredCuts, OtherFormsAreNone) {
-  for (const Value& value : {Value(), Value("x"), Value(Value::Map{{"pairs", 3}}),
-                             Value(Value::Map{{"pairs", "x"}, {"cut", Value::List{}}}),
-                             Value(Value::Map{{"pairs", 3}, {"cut", Value::List{Value::List{"n1"}}}})}) {
+  for (const Value& value :
+       {Value(), Value("x"), Value(Value::Map{{"pairs", 3}}),
+        Value(Value::Map{{"pairs", "x"}, {"cut", Value::List{}}}),
+        Value(Value::Map{{"pairs", 3}, {"cut", Value::List{Value(Value::List{"n1"})}}})}) {
     EXPECT_FALSE(measured_cuts(value).has_value()) << to_text(value);
   }
 }
