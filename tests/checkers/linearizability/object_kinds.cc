@@ -236,7 +236,7 @@ Kind registers_kind() {
                 Value::List wrong = steps;
                 (*wrong.back().as_list())[2] = 1;
                 const bool reads = (*wrong.back().as_list())[0] == Value("r");
-                return reads ? std::vector<Value>{steps, wrong} : std::vector<Value>{steps};
+                return reads ? std::vector<Value>{steps, wrong} : std::vector<Value>{Value(steps)};
               }};
 }
 
