@@ -50,7 +50,7 @@ function(ordeal_test name)
     set(ARG_TIMEOUT 120)
   endif()
   if(ORDEAL_SANITIZE)
-    math(EXPR ARG_TIMEOUT "3 * ${ARG_TIMEOUT}") # instrumented code is several times slower
+    math(EXPR ARG_TIMEOUT "5 * ${ARG_TIMEOUT}") # instrumented code is several times slower
   endif()
   add_executable(${name} ${ARG_SOURCES})
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} GTest::gmock GTest::gtest GTest::gtest_main)
