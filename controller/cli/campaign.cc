@@ -254,14 +254,16 @@ class Campaign {
   }
 
   int judge() {
-    fmt::print("checking {} events\n", recorder_->history().size());
+    fmt::print("checking {} events\n", recorder_->events());
     std::fflush(stdout);
     report::ReportInput input;
     input.plan_text = print_plan(options_.plan);
     CheckLimits limits;
     limits.seconds = options_.check_seconds;
     limits.stop = [] { return env::interrupts() > 1; };
-    input.history = recorder_->history();
+    Result<HistoryTable> history = recorder_->read_history();
+    if (!history.ok()) return failed(history.error());
+    input.history = *std::move(history);
     input.findings = check_history(input.history, checkers_, limits);
     const Status agreed = check_agreement(summary_, input.findings);
     if (auto live = live_finding(summary_, input.findings)) input.findings.push_back(*std::move(live));

@@ -1,5 +1,7 @@
 #include "controller/cli/check_report.h"
 
+#include "common/check.h"
+#include "controller/report/events.h"
 #include "controller/report/files.h"
 #include "controller/report/headline/headline.h"
 #include "controller/report/run_json.h"
@@ -9,6 +11,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 
 namespace ordeal::cli {
 namespace {
@@ -53,12 +56,24 @@ bool take_run(const fs::path& run, report::ReportInput& input) {
   return true;
 }
 
+void change_times(HistoryTable& history, const std::function<void(Op&)>& change) {
+  HistoryTable changed;
+  changed.reserve(history.size());
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    Op op = history.op(i);
+    change(op);
+    const Status added = changed.add(op);
+    ORDEAL_CHECK(added.ok());  // It fitted into a table before.
+  }
+  history = std::move(changed);
+}
+
 /// Histories without times have all events at one moment. A picture needs room between them.
 void spread_events(report::ReportInput& input) {
-  for (std::size_t i = 0; i < input.history.size(); ++i) {
-    input.history[i].time = milliseconds(static_cast<std::int64_t>(i));
-    input.history[i].intended.reset();
-  }
+  change_times(input.history, [](Op& op) {
+    op.time = milliseconds(op.index);
+    op.intended.reset();
+  });
   input.timed = false;
   input.time_note =
       "This history has no times. Its events are drawn one millisecond apart: their order is that of the "
@@ -69,8 +84,8 @@ void spread_events(report::ReportInput& input) {
 /// began shortly before the history stays, so that page and checker give the same times.
 Status fit_times(report::ReportInput& input) {
   if (input.history.empty()) return {};
-  const Duration first = input.history.front().time;
-  const Duration last = input.history.back().time;
+  const Duration first = input.history.time(0);
+  const Duration last = report::last_time(input.history);
   if (first == last && input.history.size() > 1) {
     spread_events(input);
     return {};
@@ -82,10 +97,10 @@ Status fit_times(report::ReportInput& input) {
                  "drawn; times are in nanoseconds"};
   }
   if (first >= Duration() && first <= Duration(length)) return {};
-  for (Op& op : input.history) {
+  change_times(input.history, [first](Op& op) {
     op.time = op.time - first;
     if (op.intended) op.intended = *op.intended - first;
-  }
+  });
   input.time_note = fmt::format(
       "Times on this page count from the first event. The clock of the history, which the sentences of the "
       "checker keep, said {} then.",
@@ -103,7 +118,7 @@ std::optional<fs::path> run_directory(const fs::path& history) {
 Result<report::ReportInput> report_input(const CheckReport& report, const fs::path& history,
                                          const std::vector<std::string>& vacuous) {
   report::ReportInput input;
-  input.history = report.history.to_history();
+  input.history = report.history;
   input.findings = report.findings;
   input.info = describe_history(report, history);
   const std::optional<fs::path> run = run_directory(history);

@@ -1,7 +1,10 @@
 #include "controller/cli/recorder.h"
 
+#include "checkers/driver/load_history.h"
 #include "checkers/formats/jsonl.h"
 #include "controller/report/live.h"
+
+#include <fmt/format.h>
 
 namespace ordeal::cli {
 
@@ -16,7 +19,21 @@ void Recorder::append(std::span<const Op> operations) {
     failure_ = status.error();
     return;
   }
-  history_.insert(history_.end(), operations.begin(), operations.end());
+  events_ += operations.size();
+}
+
+Result<HistoryTable> Recorder::read_history() const {
+  if (events_ == 0) return HistoryTable();
+  const std::string file = run_ / report::file_names::kHistory;
+  Result<LoadedHistory> loaded = load_history_file(file, {.format = "jsonl", .memory_bytes = UINT64_MAX});
+  if (loaded.ok() && loaded->history.size() == events_) return std::move(loaded->history);
+  const std::string problem =
+      loaded.ok() ? fmt::format("{} has {} of {} events", file, loaded->history.size(), events_)
+                  : loaded.error().message;
+  return Error{
+      ErrorCode::kCorruption,
+      fmt::format("the history cannot be read back: {}. Leave the store alone while a run writes to it",
+                  problem)};
 }
 
 void Recorder::observe(const NodeObservation& observation, MonotonicTime now) {

@@ -99,7 +99,7 @@ std::vector<Finding> findings_of(const sim::SimResult& result) {
 Status write(const report::RunDirectory& run, report::ReportInput& input) {
   auto writer = run.open_history();
   if (!writer.ok()) return writer.error();
-  Status status = writer->append(input.history);
+  Status status = writer->append(input.history.to_history());
   if (status.ok()) status = run.write_plan_given(input.plan_text);
   if (status.ok()) status = run.write_plan_executed(input.plan_text);
   if (status.ok()) status = run.write_run_info(input.info);

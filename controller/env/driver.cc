@@ -17,7 +17,6 @@ constexpr Duration kProgressInterval = milliseconds(200);
 /// A signal that comes just before the wait does not end it: this is how late it may be noticed.
 constexpr Duration kWaitMax = milliseconds(100);
 constexpr unsigned kInterruptsToBreakOff = 3;
-constexpr std::size_t kSamplesMax = 4'000'000;
 
 class Driver {
  public:
@@ -48,8 +47,8 @@ class Driver {
   unsigned interrupts_ = 0;  ///< told already
   bool finished_ = false;
   RunReport report_;
-  std::vector<Duration> wake_lateness_;
-  std::vector<Duration> invoke_lateness_;
+  LatenessHistogram wake_lateness_;
+  LatenessHistogram invoke_lateness_;
   std::unique_ptr<Contact> contact_;  ///< null: HTTP, and `observer_` is there
   std::optional<Observer> observer_;
   Agents agents_;
@@ -104,7 +103,7 @@ RunReport Driver::run() {
     }
     if (finished_) break;
     if (const MonotonicTime late = monotonic_now(); late >= next_wake_) {
-      if (wake_lateness_.size() < kSamplesMax) wake_lateness_.push_back(late - next_wake_);
+      wake_lateness_.add(late - next_wake_);
       step(Wake{});
     } else {
       transport_.wait(next_event());
@@ -113,8 +112,8 @@ RunReport Driver::run() {
   hooks_.on_progress(loop_.progress());
   report_.finished = finished_;
   report_.length = monotonic_now() - start_;
-  report_.wake = summarize(std::move(wake_lateness_));
-  report_.invoke = summarize(std::move(invoke_lateness_));
+  report_.wake = wake_lateness_.summary();
+  report_.invoke = invoke_lateness_.summary();
   return report_;
 }
 
@@ -166,8 +165,7 @@ void Driver::end_calls(const std::vector<CallId>& calls) {
 
 void Driver::note_lateness(const RunOutput& output) {
   for (const Op& op : output.history) {
-    if (op.type == OpType::kInvoke && op.intended && invoke_lateness_.size() < kSamplesMax)
-      invoke_lateness_.push_back(op.time - *op.intended);
+    if (op.type == OpType::kInvoke && op.intended) invoke_lateness_.add(op.time - *op.intended);
   }
 }
 
@@ -212,15 +210,22 @@ RunReport drive(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks) {
   return Driver(loop, cluster, hooks).run();
 }
 
-Lateness summarize(std::vector<Duration> values) {
-  Lateness lateness;
-  lateness.count = values.size();
-  if (values.empty()) return lateness;
-  std::sort(values.begin(), values.end());
-  const auto quantile = [&](std::size_t percent) { return values[(values.size() - 1) * percent / 100]; };
-  lateness.p50 = quantile(50);
-  lateness.p99 = quantile(99);
-  lateness.max = values.back();
+void LatenessHistogram::add(Duration value) {
+  std::int64_t unit = 1;
+  while (value.ns() / unit >= 1000) unit *= 10;
+  ++counts_[nanoseconds(value.ns() / unit * unit)];
+  ++total_.count;
+  total_.max = std::max(total_.max, value);
+}
+
+Lateness LatenessHistogram::summary() const {
+  Lateness lateness = total_;
+  std::uint64_t below = 0;
+  for (const auto& [value, count] : counts_) {
+    if (below <= (total_.count - 1) * 50 / 100) lateness.p50 = value;
+    if (below <= (total_.count - 1) * 99 / 100) lateness.p99 = value;
+    below += count;
+  }
   return lateness;
 }
 

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -47,7 +48,16 @@ struct RunReport {
 /// Requires: every hook is set; `loop` was not stepped before.
 RunReport drive(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks);
 
-/// Quantiles by sorting; all zero when there are none.
-[[nodiscard]] Lateness summarize(std::vector<Duration> values);
+/// Counts values by their three leading digits, so its memory does not grow with the length of a run.
+class LatenessHistogram {
+ public:
+  void add(Duration value);
+  /// Quantiles are at most 1 % too low, and the maximum is exact. All zero when there are no values.
+  [[nodiscard]] Lateness summary() const;
+
+ private:
+  std::map<Duration, std::uint64_t> counts_;
+  Lateness total_;  ///< without the quantiles
+};
 
 }  // namespace ordeal::env

@@ -17,7 +17,7 @@ add_custom_target(ordeal_build_commit
   VERBATIM)
 
 ordeal_library(report
-  HEADERS accesses.h assets.h browse.h dead_runs.h digest.h document.h encode.h event_axis.h faults.h files.h
+  HEADERS accesses.h assets.h browse.h dead_runs.h digest.h document.h encode.h event_axis.h events.h faults.h files.h
           headline/headline.h headline/named_kind.h headline/outage_tale.h headline/register_kind.h headline/register_operations.h headline/register_tale.h headline/situation.h
           leaders.h live.h machine.h pack.h pages.h reasons.h report.h report_data.h request_rules.h
           run_info.h run_json.h run_lock.h run_query.h sections.h serve.h store.h transaction_figure.h transaction_layout.h

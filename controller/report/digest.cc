@@ -1,6 +1,6 @@
 #include "controller/report/digest.h"
 
-#include "common/check.h"
+#include "controller/report/events.h"
 
 #include <algorithm>
 #include <map>
@@ -8,9 +8,8 @@
 namespace ordeal::report {
 namespace {
 
-Outcome outcome_of(const History& history, const Operation& operation) {
-  if (!operation.complete) return Outcome::kInfo;
-  switch (history[*operation.complete].type) {
+Outcome outcome_of(const HistoryTable& history, std::size_t complete) {
+  switch (history.type(complete)) {
     case OpType::kOk:
       return Outcome::kOk;
     case OpType::kFail:
@@ -22,9 +21,25 @@ Outcome outcome_of(const History& history, const Operation& operation) {
   return Outcome::kInfo;
 }
 
+std::vector<DigestOperation> list_operations(const HistoryTable& history) {
+  const std::vector<OperationRow> rows = history.operations();
+  std::vector<DigestOperation> operations;
+  operations.reserve(rows.size());
+  for (const OperationRow& row : rows) {
+    DigestOperation& operation = operations.emplace_back();
+    operation.invoke = row.invoke;
+    if (!row.completed()) continue;
+    const Op invoke = history.op(row.invoke);
+    operation.complete = row.complete;
+    operation.outcome = outcome_of(history, row.complete);
+    operation.latency = history.time(row.complete) - invoke.intended.value_or(invoke.time);
+  }
+  return operations;
+}
+
 /// Gives lanes in the order of invocation; a lane is free again when the operation of its process ended in
 /// info.
-std::uint32_t assign_lanes(const History& history, std::vector<DigestOperation>& operations) {
+std::uint32_t assign_lanes(const HistoryTable& history, std::vector<DigestOperation>& operations) {
   std::map<ProcessId, std::uint32_t> lane_of;
   std::multimap<std::size_t, std::uint32_t> retiring;  // position of the info -> its lane
   std::set<std::uint32_t> free;
@@ -34,7 +49,7 @@ std::uint32_t assign_lanes(const History& history, std::vector<DigestOperation>&
       free.insert(retiring.begin()->second);
       retiring.erase(retiring.begin());
     }
-    const ProcessId process = history[operation.invoke].process;
+    const ProcessId process = history.process(operation.invoke);
     auto it = lane_of.find(process);
     if (it == lane_of.end()) {
       const std::uint32_t lane = free.empty() ? lanes++ : *free.begin();
@@ -63,7 +78,7 @@ Duration slice_width(Duration end, std::size_t slices_max) {
   return end / static_cast<std::int64_t>(slices_max) + milliseconds(1);
 }
 
-Slices slice(const History& history, const std::vector<DigestOperation>& operations, Duration end,
+Slices slice(const HistoryTable& history, const std::vector<DigestOperation>& operations, Duration end,
              std::size_t slices_max) {
   Slices slices;
   slices.width = slice_width(end, slices_max);
@@ -74,12 +89,12 @@ Slices slice(const History& history, const std::vector<DigestOperation>& operati
   std::vector<std::vector<std::int64_t>> latencies(count);
   for (const DigestOperation& operation : operations) {
     if (!operation.complete) continue;
-    const Duration at = history[*operation.complete].time;
+    const Duration at = history.time(*operation.complete);
     const std::size_t index = static_cast<std::size_t>(at.ns() / slices.width.ns());
     if (operation.outcome == Outcome::kOk) ++slices.ok[index];
     if (operation.outcome == Outcome::kFail) ++slices.fail[index];
     if (operation.outcome == Outcome::kInfo) ++slices.info[index];
-    if (operation.outcome == Outcome::kOk) latencies[index].push_back(latency_of(history, operation).ns());
+    if (operation.outcome == Outcome::kOk) latencies[index].push_back(operation.latency.ns());
   }
   for (std::vector<std::int64_t>& values : latencies) {
     std::sort(values.begin(), values.end());
@@ -91,10 +106,10 @@ Slices slice(const History& history, const std::vector<DigestOperation>& operati
   return slices;
 }
 
-LatencyFigures latency_figures(const History& history, const std::vector<DigestOperation>& operations) {
+LatencyFigures latency_figures(const std::vector<DigestOperation>& operations) {
   std::vector<std::int64_t> values;
   for (const DigestOperation& operation : operations) {
-    if (operation.outcome == Outcome::kOk) values.push_back(latency_of(history, operation).ns());
+    if (operation.outcome == Outcome::kOk) values.push_back(operation.latency.ns());
   }
   if (values.empty()) return {};
   std::sort(values.begin(), values.end());
@@ -104,21 +119,13 @@ LatencyFigures latency_figures(const History& history, const std::vector<DigestO
 
 }  // namespace
 
-Duration latency_of(const History& history, const DigestOperation& operation) {
-  ORDEAL_CHECK(operation.complete.has_value());
-  const Op& invoke = history[operation.invoke];
-  return history[*operation.complete].time - invoke.intended.value_or(invoke.time);
-}
-
-Digest digest(const History& history, std::size_t slices_max) {
+Digest digest(const HistoryTable& history, std::size_t slices_max) {
   Digest result;
-  if (!history.empty()) result.end = history.back().time;
-  for (const Operation& operation : pair_operations(history)) {
-    result.operations.push_back({operation.invoke, operation.complete, outcome_of(history, operation), 0});
-  }
+  result.end = last_time(history);
+  result.operations = list_operations(history);
   result.lanes = assign_lanes(history, result.operations);
   result.slices = slice(history, result.operations, result.end, slices_max);
-  result.latency = latency_figures(history, result.operations);
+  result.latency = latency_figures(result.operations);
   return result;
 }
 

@@ -2,7 +2,7 @@
 // The history, reduced to what pictures need: operations with a lane each, and figures over time that count
 // every operation, also where a picture can show only some. Pure.
 
-#include "common/history.h"
+#include "checkers/history_table.h"
 #include "controller/report/run_info.h"
 
 #include <cstdint>
@@ -20,6 +20,7 @@ struct DigestOperation {
   std::optional<std::size_t> complete;
   Outcome outcome = Outcome::kInfo;
   std::uint32_t lane = 0;
+  Duration latency;  ///< from its planned start where there is one; zero when it did not complete
 };
 
 /// Counts and latencies of the operations that completed in each slice of the run.
@@ -53,16 +54,13 @@ struct Digest {
 };
 
 /// A lane is one client slot: a process that ended in info is never used again, and the process that takes
-/// its place takes its lane. Requires: check_well_formed(history), and no time before 0.
-[[nodiscard]] Digest digest(const History& history, std::size_t slices_max = 240);
+/// its place takes its lane. Requires: history.check_well_formed(), and no time before 0.
+[[nodiscard]] Digest digest(const HistoryTable& history, std::size_t slices_max = 240);
 
 /// Which operations a page shows when there are more than `shown_max`: those whose invocation is in `always`,
 /// then those that did not end ok, then an even choice of the rest. Positions in digest.operations,
 /// ascending.
 [[nodiscard]] std::vector<std::size_t> choose_shown(const Digest& digest, const std::set<std::size_t>& always,
                                                     std::size_t shown_max);
-
-/// Latency of a completed operation, from its planned start where there is one.
-[[nodiscard]] Duration latency_of(const History& history, const DigestOperation& operation);
 
 }  // namespace ordeal::report

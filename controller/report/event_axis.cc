@@ -42,15 +42,15 @@ struct Mark {
   double x = 0;
 };
 
-std::vector<Mark> place_events(const History& history, const std::vector<Span*>& spans, double stretch,
+std::vector<Mark> place_events(const HistoryTable& history, const std::vector<Span*>& spans, double stretch,
                                EventAxis& axis) {
   const std::vector<Event> events = events_of(spans);
   std::vector<Mark> marks;
   double x = kGutter;
-  Duration before = history[events.front().position].time;
+  Duration before = history.time(events.front().position);
   for (const Event& event : events) {
     Span& span = *event.span;
-    const Duration time = history[event.position].time;
+    const Duration time = history.time(event.position);
     x += gap_width(time - before) * stretch;
     before = time;
     if (event.is_end) {
@@ -143,10 +143,10 @@ void assign_rows(EventAxis& axis) {
   axis.band_rows = free_from.size();
 }
 
-std::vector<Interval> intervals_of(const History& history, const std::vector<Span*>& spans) {
+std::vector<Interval> intervals_of(const HistoryTable& history, const std::vector<Span*>& spans) {
   std::vector<Interval> intervals;
   for (const Span* span : spans)
-    intervals.push_back({history[span->invoke].time, history[span->complete.value_or(span->invoke)].time});
+    intervals.push_back({history.time(span->invoke), history.time(span->complete.value_or(span->invoke))});
   std::sort(intervals.begin(), intervals.end(),
             [](const Interval& a, const Interval& b) { return a.from < b.from; });
   return intervals;
@@ -188,7 +188,7 @@ double text_width(std::string_view utf8) {
   return characters * kCharacterWidth;
 }
 
-EventAxis place_spans(const History& history, const std::vector<Span*>& spans,
+EventAxis place_spans(const HistoryTable& history, const std::vector<Span*>& spans,
                       const std::vector<FaultRecord>& faults, std::uint32_t nodes, double width_min) {
   constexpr double kStretchMax = 4;
   EventAxis axis;

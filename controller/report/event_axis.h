@@ -59,7 +59,7 @@ inline constexpr double kAxisHeight = 26;
 
 /// Puts the operations in their places, and makes the axis for them. Gaps grow until the figure is about
 /// `width_min` wide. Requires: `spans` is not empty.
-[[nodiscard]] EventAxis place_spans(const History& history, const std::vector<Span*>& spans,
+[[nodiscard]] EventAxis place_spans(const HistoryTable& history, const std::vector<Span*>& spans,
                                     const std::vector<FaultRecord>& faults, std::uint32_t nodes,
                                     double width_min = 0);
 

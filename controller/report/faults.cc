@@ -221,10 +221,11 @@ Duration FaultRecord::to(Duration history_end) const {
   return history_end;
 }
 
-std::vector<FaultRecord> faults_of(const History& history) {
+std::vector<FaultRecord> faults_of(const HistoryTable& history) {
   std::vector<FaultRecord> faults;
-  for (const Op& op : history) {
-    if (op.process != kNemesisProcess) continue;
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    if (history.process(i) != kNemesisProcess) continue;
+    const Op op = history.op(i);
     if (const auto kind = kind_after(kStart, op.f)) follow_start(op, *kind, faults);
     if (const auto kind = kind_after(kStop, op.f)) follow_stop(op, *kind, faults);
     if (op.f == "heal") follow_heal(op, faults);

@@ -2,8 +2,8 @@
 // The faults of a run, put together from the nemesis's lines in the history: what was asked, when the probe
 // saw it in force and gone, and what it measured.
 
+#include "checkers/history_table.h"
 #include "common/environment.h"
-#include "common/history.h"
 #include "controller/report/run_info.h"
 
 #include <optional>
@@ -44,7 +44,7 @@ struct FaultRecord {
 };
 
 /// In the order of asking. A verified final heal ends every fault that was not seen gone before.
-[[nodiscard]] std::vector<FaultRecord> faults_of(const History& history);
+[[nodiscard]] std::vector<FaultRecord> faults_of(const HistoryTable& history);
 [[nodiscard]] FaultCounts count_faults(const std::vector<FaultRecord>& faults);
 
 /// "n1 | n2 n3" when the cuts part the nodes into groups that cannot talk; "ring n1-n3-n5-n2-n4-n1"; else

@@ -55,7 +55,7 @@ std::optional<LockScene> choose_lock_scene(const ReportInput& input, const Histo
   for (const auto& [key, operations] : locks.resources) {
     for (const GuardedOperation& used : operations) {
       const OperationRow& row = used.operation;
-      if (!row.completed() || input.history[row.complete].error != "fenced") continue;
+      if (!row.completed() || history.pool().as_string(history.error(row.complete)) != "fenced") continue;
       LockScene scene{used.lock,
                       history.time(row.invoke),
                       history.time(row.complete),
@@ -205,9 +205,8 @@ void draw_holds(const std::vector<LockHold>& holds, LockFigure& figure) {
 
 std::string lock_section(const ReportFacts& facts) {
   const ReportInput& input = facts.input;
-  if (!input.timed || std::ranges::none_of(input.history, [](const Op& op) { return op.f == "acquire"; }))
-    return "";
-  const HistoryTable history(input.history);
+  if (!input.timed || !input.history.find_name("acquire")) return "";
+  const HistoryTable& history = input.history;
   const LockHistory locks = read_locks(history);
   const auto scene = choose_lock_scene(input, history, locks);
   if (!scene || !locks.locks.contains(scene->lock)) return "";

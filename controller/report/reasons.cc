@@ -55,7 +55,7 @@ Groups group(const ReportFacts& facts) {
   Groups groups;
   for (const DigestOperation& operation : facts.digest.operations) {
     if (operation.outcome == Outcome::kOk) continue;
-    const Op& op = facts.input.history[operation.complete.value_or(operation.invoke)];
+    const Op op = facts.input.history.op(operation.complete.value_or(operation.invoke));
     std::string reason = operation.complete ? reason_words(op) : "no answer before the end of the history";
     Group& into = groups[{operation.outcome == Outcome::kFail ? "fail" : "info", std::move(reason)}];
     if (into.count++ == 0) into.first = op.time;

@@ -1,6 +1,7 @@
 #include "controller/report/replicas.h"
 
 #include "controller/report/encode.h"
+#include "controller/report/events.h"
 #include "controller/report/wording.h"
 
 #include <fmt/format.h>
@@ -145,24 +146,24 @@ Apart furthest_apart(const ReplicaLog& log, const Heal& heal) {
 }
 
 struct LastRead {
-  const Value* value = nullptr;
+  std::optional<Value> value;
   Duration at;
 };
 
 /// By key, what clients last read at each of the two within that time.
-std::map<Value, std::array<LastRead, 2>> last_reads(const History& history, ReplicaPair nodes, Duration from,
-                                                    Duration to) {
+std::map<Value, std::array<LastRead, 2>> last_reads(const HistoryTable& history, ReplicaPair nodes,
+                                                    Duration from, Duration to) {
   std::map<Value, std::array<LastRead, 2>> reads;
-  for (auto op = std::ranges::lower_bound(history, from, {}, &Op::time);
-       op != history.end() && op->time <= to; ++op) {
-    const std::size_t side = op->node.value() == nodes[0] + 1 ? 0 : 1;
-    if (op->type != OpType::kOk || op->node.value() != nodes[side] + 1) continue;
-    if (op->f == "read") reads[op->key][side] = {&op->value, op->time};
-    if (op->f != "txn" || op->value.as_list() == nullptr) continue;
-    for (const Value& step : *op->value.as_list()) {
+  for (std::size_t i = first_event_from(history, from); i < history.size() && history.time(i) <= to; ++i) {
+    const Op op = history.op(i);
+    const std::size_t side = op.node.value() == nodes[0] + 1 ? 0 : 1;
+    if (op.type != OpType::kOk || op.node.value() != nodes[side] + 1) continue;
+    if (op.f == "read") reads[op.key][side] = {op.value, op.time};
+    if (op.f != "txn" || op.value.as_list() == nullptr) continue;
+    for (const Value& step : *op.value.as_list()) {
       const Value::List* parts = step.as_list();
       if (parts != nullptr && parts->size() == 3 && parts->front() == Value("r"))
-        reads[(*parts)[1]][side] = {&parts->back(), op->time};
+        reads[(*parts)[1]][side] = {parts->back(), op.time};
     }
   }
   return reads;
@@ -182,7 +183,8 @@ std::string read_beside(const LastRead& read, const LastRead& other) {
                      moment_words(read.at));
 }
 
-std::string side_by_side(const ReplicaLog& log, const History& history, const Apart& apart, Duration from) {
+std::string side_by_side(const ReplicaLog& log, const HistoryTable& history, const Apart& apart,
+                         Duration from) {
   std::vector<std::vector<std::string>> rows;
   for (std::size_t origin = 0; origin < log.samples.size(); ++origin) {
     rows.push_back({"updates made by " + name_at(origin)});
@@ -200,8 +202,7 @@ std::string side_by_side(const ReplicaLog& log, const History& history, const Ap
   }
   std::size_t keys = 0;
   for (const auto& [key, reads] : last_reads(history, apart.nodes, from, apart.at)) {
-    if (reads[0].value == nullptr || reads[1].value == nullptr || *reads[0].value == *reads[1].value)
-      continue;
+    if (!reads[0].value || !reads[1].value || *reads[0].value == *reads[1].value) continue;
     if (++keys > kKeysComparedMax) continue;
     rows.push_back({fmt::format("<code>{}</code>", escape_html(value_words(key))),
                     read_beside(reads[0], reads[1]), read_beside(reads[1], reads[0])});
@@ -212,7 +213,7 @@ std::string side_by_side(const ReplicaLog& log, const History& history, const Ap
 }
 
 /// A difference that stayed comes first, then the widest.
-std::string comparisons(const ReplicaLog& log, const History& history) {
+std::string comparisons(const ReplicaLog& log, const HistoryTable& history) {
   std::string html;
   const auto add = [&](const Apart& apart, Duration from, std::string_view when) {
     html += fmt::format("<details{}><summary>{} and {} {}</summary>{}</details>", html.empty() ? " open" : "",
@@ -220,7 +221,7 @@ std::string comparisons(const ReplicaLog& log, const History& history) {
                         side_by_side(log, history, apart, from));
   };
   if (const auto other = log.dissenter())
-    add({{0, *other}, history.back().time}, log.allowed ? log.heals.back().calm_until : Duration(),
+    add({{0, *other}, last_time(history)}, log.allowed ? log.heals.back().calm_until : Duration(),
         "when the run ended");
   std::vector<std::pair<Apart, Duration>> widest;
   for (const Heal& heal : log.heals) {
@@ -239,10 +240,10 @@ std::string comparisons(const ReplicaLog& log, const History& history) {
 
 }  // namespace
 
-std::string replicas_section(const ReplicaLog* log, const History& history) {
+std::string replicas_section(const ReplicaLog* log, const HistoryTable& history) {
   if (log == nullptr || history.empty()) return "";
   return R"(<section id="convergence" aria-labelledby="convergence-h"><h2 id="convergence-h">Convergence</h2>)" +
-         lag_figure(*log, std::max(history.back().time, seconds(1))) + heals_table(*log) +
+         lag_figure(*log, std::max(last_time(history), seconds(1))) + heals_table(*log) +
          comparisons(*log, history) + "</section>";
 }
 

@@ -2,7 +2,7 @@
 // The section of a report on nodes that merge their states: how far each was behind and when, how long they
 // took to converge after each heal, and two of them side by side where they differed. It needs no script.
 
-#include "common/history.h"
+#include "checkers/history_table.h"
 #include "controller/run/replica_log.h"
 
 #include <string>
@@ -10,6 +10,6 @@
 namespace ordeal::report {
 
 /// Empty when `log` is null or the history is empty.
-[[nodiscard]] std::string replicas_section(const ReplicaLog* log, const History& history);
+[[nodiscard]] std::string replicas_section(const ReplicaLog* log, const HistoryTable& history);
 
 }  // namespace ordeal::report

@@ -3,6 +3,7 @@
 #include "common/byte_text.h"
 #include "controller/report/assets.h"
 #include "controller/report/encode.h"
+#include "controller/report/events.h"
 #include "controller/report/headline/headline.h"
 #include "controller/report/health/disagreements.h"
 #include "controller/report/health/health_section.h"
@@ -105,7 +106,7 @@ VerdictRecord make_verdict(const ReportInput& input) {
   record.operations = count_outcomes(input.history);
   record.faults = count_faults(faults_of(input.history));
   record.healed = input.summary.healed;
-  if (!input.history.empty()) record.length = input.history.back().time;
+  record.length = last_time(input.history);
   record.gray_failures = gray_failures(input.info, input.history);
   record.findings = input.findings;
   if (record.verdict == RunVerdict::kInvalid)
@@ -116,11 +117,11 @@ VerdictRecord make_verdict(const ReportInput& input) {
 }
 
 Result<std::string> render_report(const ReportInput& input, const ReportLimits& limits) {
-  if (const Status status = check_well_formed(input.history); !status.ok()) {
+  if (const Status status = input.history.check_well_formed(); !status.ok()) {
     return Error{ErrorCode::kInvalidArgument,
                  "no report can be made of this history: " + status.error().message};
   }
-  if (!input.history.empty() && input.history.front().time < Duration()) {
+  if (!input.history.empty() && input.history.time(0) < Duration()) {
     return Error{ErrorCode::kInvalidArgument,
                  "no report can be made of this history: its times begin before the run did, at 0"};
   }

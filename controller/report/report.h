@@ -16,7 +16,7 @@ namespace ordeal::report {
 struct ReportInput {
   std::string plan_text;  ///< the plan as executed (print_plan); empty: there is none
   RunInfo info;           ///< also who led when; without environment: the history of another tool
-  History history;
+  HistoryTable history;
   std::vector<Finding> findings;
   RunSummary summary;
   std::optional<Headline> headline;  ///< when it is known already; else it is made of the rest

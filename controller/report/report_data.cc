@@ -4,6 +4,7 @@
 #include "controller/report/accesses.h"
 #include "controller/report/document.h"
 #include "controller/report/encode.h"
+#include "controller/report/events.h"
 #include "controller/report/pack.h"
 #include "controller/report/reasons.h"
 #include "controller/report/wording.h"
@@ -74,8 +75,9 @@ Value::Map operations_json(const ReportData& data, std::int64_t unit) {
   std::int64_t before = 0;
   for (const std::size_t i : data.shown) {
     const DigestOperation& operation = data.digest.operations[i];
-    const Op& invoke = data.history[operation.invoke];
-    const Op* complete = operation.complete ? &data.history[*operation.complete] : nullptr;
+    const OperationEvents events(data.history, operation.invoke, operation.complete);
+    const Op& invoke = events.invoke;
+    const Op* complete = events.completion();
     const std::int64_t start = invoke.time.ns() / unit;
     columns.start.push_back(static_cast<std::uint32_t>(start - before));
     before = start;

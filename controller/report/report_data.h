@@ -12,7 +12,7 @@
 namespace ordeal::report {
 
 struct ReportData {
-  const History& history;
+  const HistoryTable& history;
   const Digest& digest;
   const std::vector<FaultRecord>& faults;
   const std::vector<LeaderInterval>& leaders;

@@ -57,14 +57,14 @@ RunVerdict judge(const std::vector<Finding>& findings, const std::vector<std::st
   return vacuous.empty() ? RunVerdict::kValid : RunVerdict::kVacuous;
 }
 
-OutcomeCounts count_outcomes(const History& history) {
+OutcomeCounts count_outcomes(const HistoryTable& history) {
   OutcomeCounts counts;
-  for (const Op& op : history) {
-    if (op.process == kNemesisProcess) continue;
-    if (op.type == OpType::kInvoke) ++counts.invoked;
-    if (op.type == OpType::kOk) ++counts.ok;
-    if (op.type == OpType::kFail) ++counts.fail;
-    if (op.type == OpType::kInfo) ++counts.info;
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    if (history.process(i) == kNemesisProcess) continue;
+    if (history.type(i) == OpType::kInvoke) ++counts.invoked;
+    if (history.type(i) == OpType::kOk) ++counts.ok;
+    if (history.type(i) == OpType::kFail) ++counts.fail;
+    if (history.type(i) == OpType::kInfo) ++counts.info;
   }
   counts.open = counts.invoked - std::min(counts.invoked, counts.ok + counts.fail + counts.info);
   return counts;

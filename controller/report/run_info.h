@@ -99,7 +99,7 @@ struct OutcomeCounts {
 
   friend bool operator==(const OutcomeCounts&, const OutcomeCounts&) = default;
 };
-[[nodiscard]] OutcomeCounts count_outcomes(const History& history);
+[[nodiscard]] OutcomeCounts count_outcomes(const HistoryTable& history);
 
 struct FaultCounts {
   std::uint64_t asked = 0;

@@ -1,6 +1,7 @@
 #include "controller/report/sides.h"
 
 #include "controller/report/encode.h"
+#include "controller/report/events.h"
 #include "controller/report/faults.h"
 #include "controller/report/wording.h"
 
@@ -42,19 +43,19 @@ bool is_plain_write(const Op& op) {
          });
 }
 
-void count_writes(const History& history, Split& split) {
+void count_writes(const HistoryTable& history, Split& split) {
   std::set<ProcessId> writing;
-  for (auto op = std::ranges::lower_bound(history, split.from, {}, &Op::time);
-       op != history.end() && op->time < split.to; ++op) {
-    if (op->type == OpType::kInvoke) {
-      if (is_plain_write(*op)) writing.insert(op->process);
+  for (std::size_t i = first_event_from(history, split.from);
+       i < history.size() && history.time(i) < split.to; ++i) {
+    if (history.type(i) == OpType::kInvoke) {
+      if (is_plain_write(history.op(i))) writing.insert(history.process(i));
       continue;
     }
-    if (writing.erase(op->process) == 0) continue;
+    if (writing.erase(history.process(i)) == 0) continue;
     for (Side& side : split.sides) {
-      if (!std::ranges::binary_search(side.nodes, op->node)) continue;
+      if (!std::ranges::binary_search(side.nodes, history.node(i))) continue;
       ++side.writes;
-      if (op->type == OpType::kOk) ++side.accepted;
+      if (history.type(i) == OpType::kOk) ++side.accepted;
     }
   }
 }
@@ -69,7 +70,7 @@ std::string accepted_words(const Side& side) {
 
 }  // namespace
 
-std::vector<Split> count_sides(const History& history, std::uint32_t nodes) {
+std::vector<Split> count_sides(const HistoryTable& history, std::uint32_t nodes) {
   std::vector<Split> splits;
   for (const FaultRecord& fault : faults_of(history)) {
     if (fault.kind != "partition" || !fault.began || !fault.stop_asked) continue;

@@ -2,7 +2,7 @@
 // What each side of a partition accepted, of any system: the A of the CAP theorem as a count. A write counts
 // when it began and ended while a probe vouched for the partition, for the side of the node that it ended at.
 
-#include "common/history.h"
+#include "checkers/history_table.h"
 
 #include <cstdint>
 #include <string>
@@ -23,8 +23,8 @@ struct Split {
 };
 
 /// Of the partitions that part the nodes into groups, and saw writes; a ring or a bridge has no sides.
-/// Requires: check_well_formed(history).
-[[nodiscard]] std::vector<Split> count_sides(const History& history, std::uint32_t nodes);
+/// Requires: history.check_well_formed().
+[[nodiscard]] std::vector<Split> count_sides(const HistoryTable& history, std::uint32_t nodes);
 /// One line for the terminal, with its line feed, and a section of the report. Both are empty without splits.
 [[nodiscard]] std::string sides_text(const std::vector<Split>& splits);
 [[nodiscard]] std::string sides_section(const std::vector<Split>& splits);

@@ -1,6 +1,7 @@
 #include "controller/report/transaction_figure.h"
 
 #include "controller/report/encode.h"
+#include "controller/report/events.h"
 #include "controller/report/transaction_layout.h"
 #include "controller/report/violation_layout.h"
 #include "controller/report/wording.h"
@@ -128,11 +129,12 @@ std::string arrows_html(const TransactionStory& story) {
          contradiction_html(story);
 }
 
-std::string transactions_list(const History& history, const TransactionStory& story) {
+std::string transactions_list(const HistoryTable& history, const TransactionStory& story) {
   std::string items;
   for (const StoryTransaction& transaction : story.transactions) {
-    const Op& invoke = history[transaction.invoke];
-    const Op* complete = transaction.complete ? &history[*transaction.complete] : nullptr;
+    const OperationEvents events(history, transaction.invoke, transaction.complete);
+    const Op& invoke = events.invoke;
+    const Op* complete = events.completion();
     const NodeId node = complete != nullptr && complete->node != kNoNode ? complete->node : invoke.node;
     std::string lines;
     for (const StoryLine& line : transaction.lines) {
@@ -152,7 +154,7 @@ std::string transactions_list(const History& history, const TransactionStory& st
 
 }  // namespace
 
-std::string transactions_html(const History& history, const Witness& witness,
+std::string transactions_html(const HistoryTable& history, const Witness& witness,
                               const std::vector<FaultRecord>& faults, std::uint32_t nodes, std::size_t id) {
   TransactionStory story = tell_transactions(history, witness);
   if (story.transactions.empty()) return "";

@@ -11,7 +11,7 @@
 namespace ordeal::report {
 
 /// A figure (SVG) and sentences (HTML). Requires: is_about_transactions(history, witness).
-[[nodiscard]] std::string transactions_html(const History& history, const Witness& witness,
+[[nodiscard]] std::string transactions_html(const HistoryTable& history, const Witness& witness,
                                             const std::vector<FaultRecord>& faults, std::uint32_t nodes,
                                             std::size_t id);
 

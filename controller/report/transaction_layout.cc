@@ -145,14 +145,14 @@ class Router {
 
 }  // namespace
 
-TransactionLayout lay_out(const History& history, TransactionStory& story,
+TransactionLayout lay_out(const HistoryTable& history, TransactionStory& story,
                           const std::vector<FaultRecord>& faults, std::uint32_t nodes) {
   TransactionLayout layout;
   std::map<ProcessId, std::size_t> lane_of;
   std::vector<Span*> spans;
   for (StoryTransaction& transaction : story.transactions) {
     transaction.room = width_of(transaction);
-    lane_of[history[transaction.invoke].process] = 0;
+    lane_of[history.process(transaction.invoke)] = 0;
     spans.push_back(&transaction);
   }
   static_cast<EventAxis&>(layout) = place_spans(history, spans, faults, nodes, kWidthMin);
@@ -161,7 +161,7 @@ TransactionLayout lay_out(const History& history, TransactionStory& story,
     layout.lanes.push_back(lane_name(process));
   }
   for (const StoryTransaction& transaction : story.transactions) {
-    layout.boxes.push_back({lane_of.at(history[transaction.invoke].process), 0, height_of(transaction)});
+    layout.boxes.push_back({lane_of.at(history.process(transaction.invoke)), 0, height_of(transaction)});
   }
   const double width = layout.width;
   Router(story, layout).run();

@@ -37,7 +37,7 @@ struct TransactionLayout : EventAxis {
 };
 
 /// Places the story's transactions on the axis. Requires: the story has one.
-[[nodiscard]] TransactionLayout lay_out(const History& history, TransactionStory& story,
+[[nodiscard]] TransactionLayout lay_out(const HistoryTable& history, TransactionStory& story,
                                         const std::vector<FaultRecord>& faults, std::uint32_t nodes);
 
 inline constexpr double kBoxHead = 23;

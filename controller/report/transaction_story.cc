@@ -2,6 +2,7 @@
 
 #include "controller/report/accesses.h"
 #include "controller/report/encode.h"
+#include "controller/report/events.h"
 #include "controller/report/violation_layout.h"
 #include "controller/report/wording.h"
 
@@ -19,17 +20,17 @@ constexpr std::size_t kTransactionsMax = 12;
 constexpr std::size_t kLinesMax = 8;
 constexpr std::size_t kLineCharactersMax = 40;
 
-bool is_operation(const History& history, std::size_t invoke) {
-  return invoke < history.size() && history[invoke].type == OpType::kInvoke &&
-         history[invoke].process != kNemesisProcess;
+bool is_operation(const HistoryTable& history, std::size_t invoke) {
+  return invoke < history.size() && history.type(invoke) == OpType::kInvoke &&
+         history.process(invoke) != kNemesisProcess;
 }
 
 /// The next event of its process.
-const Op* completion_of(const History& history, std::size_t invoke) {
+std::optional<std::size_t> completion_of(const HistoryTable& history, std::size_t invoke) {
   for (std::size_t i = invoke + 1; i < history.size(); ++i) {
-    if (history[i].process == history[invoke].process) return &history[i];
+    if (history.process(i) == history.process(invoke)) return i;
   }
-  return nullptr;
+  return std::nullopt;
 }
 
 bool contains(const Value& list, const Value& element) {
@@ -47,7 +48,7 @@ bool is_circle(const std::vector<WitnessEdge>& edges) {
 
 class StoryTeller {
  public:
-  StoryTeller(const History& history, const Witness& witness) : history_(history), witness_(witness) {}
+  StoryTeller(const HistoryTable& history, const Witness& witness) : history_(history), witness_(witness) {}
 
   TransactionStory run() && {
     choose();
@@ -98,18 +99,19 @@ class StoryTeller {
   }
 
   void add(std::size_t invoke) {
-    const Op* complete = completion_of(history_, invoke);
     StoryTransaction transaction;
     transaction.invoke = invoke;
-    if (complete != nullptr) transaction.complete = static_cast<std::size_t>(complete - history_.data());
+    transaction.complete = completion_of(history_, invoke);
+    const OperationEvents events(history_, invoke, transaction.complete);
+    const Op* complete = events.completion();
     transaction.open_ended = complete == nullptr || complete->type == OpType::kInfo;
     transaction.name = fmt::format("T{}", invoke);
     if (transaction.open_ended) transaction.outcome = "outcome unknown";
     if (complete != nullptr && complete->type == OpType::kFail) transaction.outcome = "aborted";
-    accesses_.push_back(accesses_of(history_[invoke], complete));
+    accesses_.push_back(accesses_of(events.invoke, complete));
     for (const Access& access : accesses_.back()) transaction.lines.push_back({access.text, {}, false});
     if (transaction.lines.empty())
-      transaction.lines.push_back({operation_words(history_[invoke], complete), {}, false});
+      transaction.lines.push_back({operation_words(events.invoke, complete), {}, false});
     story_.transactions.push_back(std::move(transaction));
   }
 
@@ -165,7 +167,7 @@ class StoryTeller {
         return read_write(edge.key, from, to);
       case OrderReason::kSession:
         return fmt::format("{} followed {} in {}", name(to), name(from),
-                           lane_name(history_[edge.to].process));
+                           lane_name(history_.process(edge.to)));
       case OrderReason::kRealTime:
         return fmt::format("{} began after {} was over", name(to), name(from));
       case OrderReason::kObserved:
@@ -241,7 +243,7 @@ class StoryTeller {
     transaction.lines_left_out = before - lines.size();
   }
 
-  const History& history_;
+  const HistoryTable& history_;
   const Witness& witness_;
   std::map<std::size_t, std::size_t> number_of_;  ///< by invocation: place in the story
   std::vector<WitnessEdge> edges_;
@@ -251,18 +253,18 @@ class StoryTeller {
 
 }  // namespace
 
-bool is_about_transactions(const History& history, const Witness& witness) {
+bool is_about_transactions(const HistoryTable& history, const Witness& witness) {
   if (!witness.longest.empty() || !witness.state.empty()) return false;
   if (!witness.edges.empty()) return true;
   return !witness.stuck.empty() &&
          std::all_of(witness.stuck.begin(), witness.stuck.end(), [&](const WitnessStep& step) {
            if (!is_operation(history, step.invoke)) return false;
-           const Op& invoke = history[step.invoke];
-           return invoke.key.is_nil() && !accesses_of(invoke, completion_of(history, step.invoke)).empty();
+           const OperationEvents events(history, step.invoke, completion_of(history, step.invoke));
+           return events.invoke.key.is_nil() && !accesses_of(events.invoke, events.completion()).empty();
          });
 }
 
-TransactionStory tell_transactions(const History& history, const Witness& witness) {
+TransactionStory tell_transactions(const HistoryTable& history, const Witness& witness) {
   return StoryTeller(history, witness).run();
 }
 

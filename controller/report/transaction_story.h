@@ -40,9 +40,9 @@ struct TransactionStory {
 };
 
 /// Whether a witness is about transactions, or about reads and writes that depend on each other.
-[[nodiscard]] bool is_about_transactions(const History& history, const Witness& witness);
+[[nodiscard]] bool is_about_transactions(const HistoryTable& history, const Witness& witness);
 
 /// Dependencies that point outside the history are left out.
-[[nodiscard]] TransactionStory tell_transactions(const History& history, const Witness& witness);
+[[nodiscard]] TransactionStory tell_transactions(const HistoryTable& history, const Witness& witness);
 
 }  // namespace ordeal::report

@@ -1,6 +1,7 @@
 #include "controller/report/violation.h"
 
 #include "controller/report/encode.h"
+#include "controller/report/events.h"
 #include "controller/report/transaction_figure.h"
 #include "controller/report/transaction_story.h"
 #include "controller/report/violation_layout.h"
@@ -37,14 +38,14 @@ std::string draw_lanes(const ViolationLayout& layout, const Frame& frame) {
   return svg;
 }
 
-std::string draw_bars(const History& history, const ViolationLayout& layout, const Frame& frame) {
+std::string draw_bars(const HistoryTable& history, const ViolationLayout& layout, const Frame& frame) {
   std::string svg;
   for (const Bar& bar : layout.bars) {
     const double middle = frame.middle(bar.lane);
     const std::string badge = bar.number > 0 ? fmt::format("{}", bar.number) : bar.guilty ? "✗" : "·";
     const std::string title = fmt::format(
-        "{} {}, from {} to {}", layout.lanes[bar.lane], bar.label, moment_words(history[bar.invoke].time),
-        bar.complete ? moment_words(history[*bar.complete].time) : "the end, without an answer");
+        "{} {}, from {} to {}", layout.lanes[bar.lane], bar.label, moment_words(history.time(bar.invoke)),
+        bar.complete ? moment_words(history.time(*bar.complete)) : "the end, without an answer");
     svg += fmt::format(
         R"(<g class="bar {}"><title>{}</title>{}<circle cx="{:.1f}" cy="{:.1f}" r="9"/>)"
         R"(<text class="badge" x="{:.1f}" y="{:.1f}">{}</text><text class="bar-label" x="{:.1f}" y="{:.1f}">{}</text></g>)",
@@ -58,16 +59,16 @@ std::string draw_bars(const History& history, const ViolationLayout& layout, con
 }
 
 /// The last operation of the order that had its answer before this one was invoked: it must come first.
-const Bar* latest_before(const History& history, const ViolationLayout& layout, const Bar& guilty) {
+const Bar* latest_before(const HistoryTable& history, const ViolationLayout& layout, const Bar& guilty) {
   const Bar* latest = nullptr;
   for (const Bar& bar : layout.bars) {
     if (!bar.ordered() || bar.open_ended || *bar.complete > guilty.invoke) continue;
-    if (latest == nullptr || history[*bar.complete].time >= history[*latest->complete].time) latest = &bar;
+    if (latest == nullptr || history.time(*bar.complete) >= history.time(*latest->complete)) latest = &bar;
   }
   return latest;
 }
 
-std::string draw_arrows(const History& history, const ViolationLayout& layout, const Frame& frame,
+std::string draw_arrows(const HistoryTable& history, const ViolationLayout& layout, const Frame& frame,
                         std::size_t id) {
   std::string svg;
   for (const Bar& bar : layout.bars) {
@@ -84,7 +85,7 @@ std::string draw_arrows(const History& history, const ViolationLayout& layout, c
   return svg;
 }
 
-std::string figure(const History& history, const ViolationLayout& layout, std::size_t id) {
+std::string figure(const HistoryTable& history, const ViolationLayout& layout, std::size_t id) {
   const Frame frame(layout);
   return figure_html(layout, frame.height,
                      "Operations as bars, one lane per process, time from left to right; the list below says "
@@ -94,9 +95,10 @@ std::string figure(const History& history, const ViolationLayout& layout, std::s
                      id);
 }
 
-std::string step_html(const History& history, const ViolationLayout& layout, const Bar& bar) {
-  const Op& invoke = history[bar.invoke];
-  const Op* complete = bar.complete ? &history[*bar.complete] : nullptr;
+std::string step_html(const HistoryTable& history, const ViolationLayout& layout, const Bar& bar) {
+  const OperationEvents events(history, bar.invoke, bar.complete);
+  const Op& invoke = events.invoke;
+  const Op* complete = events.completion();
   const NodeId node = complete != nullptr && complete->node != kNoNode ? complete->node : invoke.node;
   const std::string end = complete == nullptr ? "no answer" : moment_words(complete->time);
   return fmt::format(R"(<strong>{}</strong> <code>{}</code> <span class="when">{} – {}{}</span>)",
@@ -108,7 +110,7 @@ std::string sentence(std::string_view text) {
   return text.empty() ? "" : "<br>" + escape_html(text);
 }
 
-std::string order_html(const History& history, const ViolationLayout& layout) {
+std::string order_html(const HistoryTable& history, const ViolationLayout& layout) {
   std::string items;
   std::size_t first = 0;
   for (const Bar& bar : layout.bars) {
@@ -125,11 +127,11 @@ std::string order_html(const History& history, const ViolationLayout& layout) {
                      before, first, items);
 }
 
-std::string real_time_html(const History& history, const ViolationLayout& layout, const Bar& bar,
+std::string real_time_html(const HistoryTable& history, const ViolationLayout& layout, const Bar& bar,
                            bool timed) {
   const Bar* before = bar.guilty ? latest_before(history, layout, bar) : nullptr;
   if (before == nullptr) return "";
-  const Duration gap = history[bar.invoke].time - history[*before->complete].time;
+  const Duration gap = history.time(bar.invoke) - history.time(*before->complete);
   return fmt::format(
       "<br><span class=\"when\">It began {}after operation {} had been answered, so it must come "
       "after that one.</span>",
@@ -137,7 +139,7 @@ std::string real_time_html(const History& history, const ViolationLayout& layout
 }
 
 /// Without an order all that shows it is told in the order of time; else the guilty first.
-std::string stuck_html(const History& history, const ViolationLayout& layout, bool timed) {
+std::string stuck_html(const HistoryTable& history, const ViolationLayout& layout, bool timed) {
   std::string items;
   std::string bystanders;
   for (const Bar& bar : layout.bars) {
@@ -165,7 +167,7 @@ std::string stuck_html(const History& history, const ViolationLayout& layout, bo
 
 }  // namespace
 
-std::string violation_html(const History& history, const Witness& witness,
+std::string violation_html(const HistoryTable& history, const Witness& witness,
                            const std::vector<FaultRecord>& faults, std::uint32_t nodes, std::size_t id,
                            bool timed) {
   std::string head = witness.key.is_nil()
@@ -188,7 +190,7 @@ std::string violation_html(const History& history, const Witness& witness,
   return article(drawing + order_html(history, layout) + state + stuck_html(history, layout, timed));
 }
 
-std::string how_to_read(const History& history, const std::vector<Finding>& findings) {
+std::string how_to_read(const HistoryTable& history, const std::vector<Finding>& findings) {
   bool ordered = false;
   bool transactions = false;
   bool bystanders = false;

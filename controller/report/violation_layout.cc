@@ -1,6 +1,7 @@
 #include "controller/report/violation_layout.h"
 
 #include "controller/report/encode.h"
+#include "controller/report/events.h"
 #include "controller/report/wording.h"
 
 #include <fmt/format.h>
@@ -16,20 +17,21 @@ constexpr std::size_t kGuiltyShownMax = 16;
 constexpr std::size_t kLabelCharactersMax = 44;
 constexpr double kBarPadding = 34;  ///< beside the label: the badge and some air
 
-Bar make_bar(const History& history, const WitnessStep& step, std::size_t number) {
+Bar make_bar(const HistoryTable& history, const WitnessStep& step, std::size_t number) {
   Bar bar;
   bar.invoke = step.invoke;
   bar.complete = step.complete;
   bar.number = number;
-  const Op* complete = step.complete ? &history[*step.complete] : nullptr;
+  const OperationEvents events(history, step.invoke, step.complete);
+  const Op* complete = events.completion();
   bar.open_ended = complete == nullptr || complete->type == OpType::kInfo;
-  bar.label = clip(operation_words(history[step.invoke], complete), kLabelCharactersMax);
+  bar.label = clip(operation_words(events.invoke, complete), kLabelCharactersMax);
   bar.room = text_width(bar.label) + kBarPadding;
   bar.why = step.text;
   return bar;
 }
 
-void collect_order(const History& history, const Witness& witness, ViolationLayout& layout) {
+void collect_order(const HistoryTable& history, const Witness& witness, ViolationLayout& layout) {
   const std::size_t total = witness.longest.size();
   layout.left_out = total - std::min(total, kOrderShownMax);
   for (std::size_t i = layout.left_out; i < total; ++i) {
@@ -39,7 +41,7 @@ void collect_order(const History& history, const Witness& witness, ViolationLayo
 }
 
 /// Where no order was tried the guilty are told in the order of time.
-void collect_guilty(const History& history, const Witness& witness, ViolationLayout& layout) {
+void collect_guilty(const HistoryTable& history, const Witness& witness, ViolationLayout& layout) {
   std::vector<WitnessStep> steps = witness.stuck;
   std::erase_if(steps, [&](const WitnessStep& step) { return !in_history(history, step); });
   layout.guilty_left_out = steps.size() - std::min(steps.size(), kGuiltyShownMax);
@@ -55,19 +57,19 @@ void collect_guilty(const History& history, const Witness& witness, ViolationLay
   }
 }
 
-void assign_lanes(const History& history, ViolationLayout& layout) {
+void assign_lanes(const HistoryTable& history, ViolationLayout& layout) {
   std::map<ProcessId, std::size_t> lane_of;
-  for (const Bar& bar : layout.bars) lane_of[history[bar.invoke].process] = 0;
+  for (const Bar& bar : layout.bars) lane_of[history.process(bar.invoke)] = 0;
   for (auto& [process, lane] : lane_of) {
     lane = layout.lanes.size();
     layout.lanes.push_back(lane_name(process));
   }
-  for (Bar& bar : layout.bars) bar.lane = lane_of.at(history[bar.invoke].process);
+  for (Bar& bar : layout.bars) bar.lane = lane_of.at(history.process(bar.invoke));
 }
 
 }  // namespace
 
-bool in_history(const History& history, const WitnessStep& step) {
+bool in_history(const HistoryTable& history, const WitnessStep& step) {
   return step.invoke < history.size() && (!step.complete || *step.complete < history.size());
 }
 
@@ -75,7 +77,7 @@ std::string lane_name(ProcessId process) {
   return process == kNemesisProcess ? "faults" : fmt::format("p{}", process);
 }
 
-ViolationLayout lay_out(const History& history, const Witness& witness,
+ViolationLayout lay_out(const HistoryTable& history, const Witness& witness,
                         const std::vector<FaultRecord>& faults, std::uint32_t nodes) {
   ViolationLayout layout;
   layout.ordered = !witness.longest.empty() || !witness.state.empty();

@@ -30,11 +30,11 @@ struct ViolationLayout : EventAxis {
   std::size_t guilty_left_out = 0;  ///< guilty operations that are not shown
 };
 
-[[nodiscard]] ViolationLayout lay_out(const History& history, const Witness& witness,
+[[nodiscard]] ViolationLayout lay_out(const HistoryTable& history, const Witness& witness,
                                       const std::vector<FaultRecord>& faults, std::uint32_t nodes);
 
 /// Whether the positions of a step lie in the history.
-[[nodiscard]] bool in_history(const History& history, const WitnessStep& step);
+[[nodiscard]] bool in_history(const HistoryTable& history, const WitnessStep& step);
 /// The name of a process's lane: "p3", or "faults" for the nemesis.
 [[nodiscard]] std::string lane_name(ProcessId process);
 

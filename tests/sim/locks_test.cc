@@ -126,7 +126,9 @@ TEST(LockReport, DrawsHoldersAndTheLateWrite) {
               AllOf(HasSubstr("the write that did harm"), HasSubstr(R"(class="lock-hold shared")")));
   plan.lock.fencing = Fencing::kMajority;
   report::ReportInput fenced = report_of(plan);
-  for (Op& op : fenced.history) op.key = "<blink>";
+  History history = fenced.history.to_history();
+  for (Op& op : history) op.key = "<blink>";
+  fenced.history = history;
   EXPECT_THAT(report::render_report(fenced).value(),
               AllOf(HasSubstr("refused: token"), Not(HasSubstr("<blink>"))));
 }

@@ -70,14 +70,6 @@ std::string capitalised(std::string text) {
   return text;
 }
 
-History faults_alone(const HistoryTable& history) {
-  History events;
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    if (history.process(i) == kNemesisProcess) events.push_back(history.op(i));
-  }
-  return events;
-}
-
 /// The keys that transactions contradict each other on, where the witness itself has none.
 std::string keys_of(const Witness& witness) {
   constexpr std::size_t kKeysMax = 3;
@@ -95,7 +87,7 @@ class Writer {
       : history_(history),
         leaders_(leaders),
         nodes_(nodes),
-        faults_(faults_of(faults_alone(history))),
+        faults_(faults_of(history)),
         situation_(faults_, leaders_, nodes,
                    history.empty() ? Duration() : history.time(history.size() - 1)) {}
 

@@ -92,10 +92,10 @@ std::vector<Disagreement> find_disagreements(const std::vector<HealthSpan>& heal
   return found;
 }
 
-std::vector<std::string> gray_failures(const RunInfo& info, const History& history) {
+std::vector<std::string> gray_failures(const RunInfo& info, const HistoryTable& history) {
   std::vector<std::string> texts;
-  if (info.health.empty() || history.empty() || history.front().time < Duration() ||
-      !check_well_formed(history).ok())
+  if (info.health.empty() || history.empty() || history.time(0) < Duration() ||
+      !history.check_well_formed().ok())
     return texts;
   const Digest summary = digest(history);
   const std::vector<FaultRecord> faults = faults_of(history);

@@ -24,6 +24,6 @@ struct Disagreement {
                                                            std::uint32_t nodes);
 
 /// The sentences of those that are gray; none when nobody watched the nodes' health.
-[[nodiscard]] std::vector<std::string> gray_failures(const RunInfo& info, const History& history);
+[[nodiscard]] std::vector<std::string> gray_failures(const RunInfo& info, const HistoryTable& history);
 
 }  // namespace ordeal::report

@@ -34,31 +34,36 @@ std::vector<HealthSpan> health_spans(const std::vector<HealthChange>& changes, D
   return spans;
 }
 
-ClientView::ClientView(const History& history, const Digest& digest, const std::vector<FaultRecord>& faults) {
-  std::vector<const Op*> answers;
+ClientView::ClientView(const HistoryTable& history, const Digest& digest,
+                       const std::vector<FaultRecord>& faults) {
   std::vector<Duration> calm;
-  std::map<std::string_view, std::size_t> calm_errors;
+  std::map<Cell, std::size_t> calm_errors;
+  requests_.reserve(digest.operations.size());
   auto fault = faults.begin();  // the first that is not over
   for (const DigestOperation& operation : digest.operations) {
     if (!operation.complete) continue;
-    const Op& invoke = history[operation.invoke];
-    const Op& answer = history[*operation.complete];
-    requests_.push_back({invoke.time, answer.time, latency_of(history, operation),
-                         invoke.node != kNoNode ? invoke.node : answer.node});
-    answers.push_back(&answer);
-    longest_ = std::max(longest_, answer.time - invoke.time);
-    while (fault != faults.end() && fault->to(digest.end) + kAftermath < invoke.time) ++fault;
-    if (fault != faults.end() && fault->asked <= answer.time) continue;
-    calm.push_back(requests_.back().latency);
-    ++calm_errors[answer.error];
+    const Duration asked = history.time(operation.invoke);
+    const Duration answered = history.time(*operation.complete);
+    const NodeId node = history.node(operation.invoke);
+    requests_.push_back(
+        {asked, answered, operation.latency, node != kNoNode ? node : history.node(*operation.complete)});
+    longest_ = std::max(longest_, answered - asked);
+    while (fault != faults.end() && fault->to(digest.end) + kAftermath < asked) ++fault;
+    if (fault != faults.end() && fault->asked <= answered) continue;
+    calm.push_back(operation.latency);
+    ++calm_errors[history.error(*operation.complete)];
   }
   if (calm.size() >= kCalmRequestsMin) calm_p99_ = p99_of(calm);
-  for (std::size_t i = 0; i < answers.size(); ++i) {
+  auto request = requests_.begin();
+  for (const DigestOperation& operation : digest.operations) {
+    if (!operation.complete) continue;
     // A refusal that is common in calm times is an answer: a conflict, a lock that is taken.
-    const std::string& error = answers[i]->error;
-    const bool ordinary = error == "mismatch" || calm_errors[error] * 20 > calm.size();
-    requests_[i].failed =
-        answers[i]->type == OpType::kInfo || (answers[i]->type == OpType::kFail && !ordinary);
+    const Cell error = history.error(*operation.complete);
+    const bool ordinary =
+        history.pool().as_string(error) == "mismatch" || calm_errors[error] * 20 > calm.size();
+    request->failed =
+        operation.outcome == Outcome::kInfo || (operation.outcome == Outcome::kFail && !ordinary);
+    ++request;
   }
 }
 

@@ -27,7 +27,7 @@ struct ClientExperience {
 
 class ClientView {
  public:
-  ClientView(const History& history, const Digest& digest, const std::vector<FaultRecord>& faults);
+  ClientView(const HistoryTable& history, const Digest& digest, const std::vector<FaultRecord>& faults);
 
   /// Of the requests that were open at some moment between the two. kNoNode: whichever node they went to.
   [[nodiscard]] ClientExperience during(Duration from, Duration to, NodeId node) const;

@@ -97,8 +97,9 @@ TEST_F(Chromium, ListsTheOperationsPageByPage) {
   const std::string page = dom(render_report(input).value(), "", "#operations");
   EXPECT_EQ(shown(page, "operations-place"),
             "1 to 50 of " + count_words(count_outcomes(input.history).invoked));
-  const Operation first = pair_operations(input.history).front();
-  const std::string words = operation_words(input.history[first.invoke], &input.history[*first.complete]);
+  const History history = input.history.to_history();
+  const Operation first = pair_operations(history).front();
+  const std::string words = operation_words(history[first.invoke], &history[*first.complete]);
   EXPECT_THAT(page, HasSubstr("<code>" + words + "</code>"));
 }
 
@@ -106,11 +107,13 @@ TEST_F(Chromium, HostileTextRunsNothing) {
   ReportInput input = make_sample({.length = seconds(1), .violation = true});
   const std::string hostile =
       "</script><script>document.title='taken'</script><img src=x onerror=\"document.title='taken'\">";
-  for (Op& op : input.history) {
+  History history = input.history.to_history();
+  for (Op& op : history) {
     if (op.process == kNemesisProcess) continue;
     op.key = hostile;
     if (!op.value.is_nil()) op.value = hostile;
   }
+  input.history = history;
   input.info.name = input.plan_text = input.findings[0].why = hostile;
   const std::string page = dom(render_report(input).value());
   EXPECT_THAT(page, HasSubstr("data-drawn=\"yes\"")) << log_;

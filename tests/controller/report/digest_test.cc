@@ -50,7 +50,7 @@ TEST(Digest, AProcessThatEndedInInfoLeavesItsLane) {
 }
 
 TEST(Digest, OperationsOnOneLaneNeverOverlap) {
-  const History history = make_sample({.seed = 9}).history;
+  const History history = make_sample({.seed = 9}).history.to_history();
   const Digest result = digest(history);
   std::vector<std::size_t> free_from(result.lanes);
   for (const DigestOperation& operation : result.operations) {
@@ -67,7 +67,7 @@ TEST(Digest, WhatNeverCompletedIsInfo) {
 }
 
 TEST(Digest, SlicesCountEveryCompletionOnce) {
-  const History history = make_sample({.seed = 5}).history;
+  const History history = make_sample({.seed = 5}).history.to_history();
   const Digest result = digest(history);
   const OutcomeCounts counts = count_outcomes(history);
   const auto sum = [](const std::vector<std::uint32_t>& v) {
@@ -134,7 +134,7 @@ TEST(Digest, ALongRunHasNoMoreSlicesThanAskedFor) {
 }
 
 TEST(ChooseShown, KeepsTheGuiltyAndWhatDidNotEndOk) {
-  const History history = make_sample({.seed = 7}).history;
+  const History history = make_sample({.seed = 7}).history.to_history();
   const Digest result = digest(history);
   const std::set<std::size_t> always = {result.operations[100].invoke};
   const std::vector<std::size_t> shown = choose_shown(result, always, 1000);

@@ -51,11 +51,11 @@ TEST(Faults, AreVerifiedOnlyByAProbe) {
 
 // Otherwise a figure would show it in force until the final heal.
 TEST(Faults, ThatWereSkippedAreOverAtOnce) {
-  const std::vector<FaultRecord> faults = faults_of(
-      {nemesis(seconds(1), OpType::kInvoke, "start-kill", Value::Map{{"target", "leader"}}),
-       nemesis(seconds(1), OpType::kInfo, "start-kill", Value::Map{{"target", "leader"}, {"skipped", true}},
-               "not asked for: no leader"),
-       nemesis(seconds(9), OpType::kInvoke, "heal", {}), nemesis(seconds(9), OpType::kOk, "heal", {})});
+  const std::vector<FaultRecord> faults = faults_of(History{
+      nemesis(seconds(1), OpType::kInvoke, "start-kill", Value::Map{{"target", "leader"}}),
+      nemesis(seconds(1), OpType::kInfo, "start-kill", Value::Map{{"target", "leader"}, {"skipped", true}},
+              "not asked for: no leader"),
+      nemesis(seconds(9), OpType::kInvoke, "heal", {}), nemesis(seconds(9), OpType::kOk, "heal", {})});
   ASSERT_THAT(faults, SizeIs(1));
   EXPECT_TRUE(faults[0].skipped);
   EXPECT_EQ(faults[0].to(seconds(10)), seconds(1));
@@ -65,10 +65,10 @@ TEST(Faults, HaveTheBoundsThatTheProbeGave) {
   Value began = kill_value(1);
   began.as_map()->insert({{"earliest", 1'100'000'000}, {"latest", 1'200'000'000}, {"measured", "dead"}});
   const std::vector<FaultRecord> faults =
-      faults_of({nemesis(seconds(1), OpType::kInvoke, "start-kill", kill_value(1)),
-                 nemesis(seconds(2), OpType::kOk, "start-kill", began),
-                 nemesis(seconds(5), OpType::kInvoke, "stop-kill", kill_value(1)),
-                 nemesis(seconds(6), OpType::kOk, "stop-kill", kill_value(1))});
+      faults_of(History{nemesis(seconds(1), OpType::kInvoke, "start-kill", kill_value(1)),
+                        nemesis(seconds(2), OpType::kOk, "start-kill", began),
+                        nemesis(seconds(5), OpType::kInvoke, "stop-kill", kill_value(1)),
+                        nemesis(seconds(6), OpType::kOk, "stop-kill", kill_value(1))});
   ASSERT_THAT(faults, SizeIs(1));
   EXPECT_EQ(faults[0].began->earliest, milliseconds(1100));
   EXPECT_EQ(faults[0].began->latest, milliseconds(1200));
@@ -81,10 +81,10 @@ TEST(Faults, HaveTheBoundsThatTheProbeGave) {
 TEST(Faults, ThatNeverBeganAreNotHealed) {
   const Value value = Value::Map{{"fault", 1}, {"kind", "transfer"}, {"node", "n3"}};
   const std::vector<FaultRecord> faults =
-      faults_of({nemesis(seconds(1), OpType::kInvoke, "start-transfer", value),
-                 nemesis(seconds(2), OpType::kInfo, "start-transfer", value, "n1 refuses"),
-                 nemesis(seconds(2), OpType::kInvoke, "stop-transfer", value),
-                 nemesis(seconds(3), OpType::kOk, "stop-transfer", value)});
+      faults_of(History{nemesis(seconds(1), OpType::kInvoke, "start-transfer", value),
+                        nemesis(seconds(2), OpType::kInfo, "start-transfer", value, "n1 refuses"),
+                        nemesis(seconds(2), OpType::kInvoke, "stop-transfer", value),
+                        nemesis(seconds(3), OpType::kOk, "stop-transfer", value)});
   EXPECT_EQ(count_faults(faults), (FaultCounts{1, 0, 0}));
   EXPECT_EQ(describe_targets(faults[0], 3), "n3");
 }
@@ -98,10 +98,10 @@ TEST(Faults, OfMembersSayWhoWasStruckAndHow) {
                                  {"target", "minority"},
                                  {"voters", Value::List{"n3", "n4", "n5"}}};
   const std::vector<FaultRecord> faults =
-      faults_of({nemesis(seconds(1), OpType::kInvoke, "start-members", value),
-                 nemesis(seconds(2), OpType::kOk, "start-members", value),
-                 nemesis(seconds(3), OpType::kInvoke, "stop-members", value),
-                 nemesis(seconds(4), OpType::kOk, "stop-members", value)});
+      faults_of(History{nemesis(seconds(1), OpType::kInvoke, "start-members", value),
+                        nemesis(seconds(2), OpType::kOk, "start-members", value),
+                        nemesis(seconds(3), OpType::kInvoke, "stop-members", value),
+                        nemesis(seconds(4), OpType::kOk, "stop-members", value)});
   ASSERT_THAT(faults, SizeIs(1));
   EXPECT_THAT(faults[0].nodes, ElementsAre(NodeId(1), NodeId(2)));
   EXPECT_EQ(describe_targets(faults[0], 5), "demote n1 n2");
@@ -113,17 +113,17 @@ TEST(Faults, ThatTheClusterDeclinedAreCounted) {
   Value declined = asked;
   declined.as_map()->emplace("declined", true);
   const std::vector<FaultRecord> faults =
-      faults_of({nemesis(seconds(1), OpType::kInvoke, "start-transfer", asked),
-                 nemesis(seconds(2), OpType::kInfo, "start-transfer", declined, "n1 refuses")});
+      faults_of(History{nemesis(seconds(1), OpType::kInvoke, "start-transfer", asked),
+                        nemesis(seconds(2), OpType::kInfo, "start-transfer", declined, "n1 refuses")});
   EXPECT_EQ(count_faults(faults), (FaultCounts{1, 0, 0, 1}));
 }
 
 TEST(Faults, OfOneKindThatOverlapAreToldApartByTheirNumber) {
   const std::vector<FaultRecord> faults =
-      faults_of({nemesis(seconds(1), OpType::kInvoke, "start-kill", kill_value(1)),
-                 nemesis(seconds(2), OpType::kInvoke, "start-kill", kill_value(2)),
-                 nemesis(seconds(3), OpType::kOk, "start-kill", kill_value(2)),
-                 nemesis(seconds(4), OpType::kInfo, "start-kill", kill_value(1), "no")});
+      faults_of(History{nemesis(seconds(1), OpType::kInvoke, "start-kill", kill_value(1)),
+                        nemesis(seconds(2), OpType::kInvoke, "start-kill", kill_value(2)),
+                        nemesis(seconds(3), OpType::kOk, "start-kill", kill_value(2)),
+                        nemesis(seconds(4), OpType::kInfo, "start-kill", kill_value(1), "no")});
   ASSERT_THAT(faults, SizeIs(2));
   EXPECT_FALSE(faults[0].began.has_value());
   EXPECT_TRUE(faults[1].began.has_value());
@@ -170,9 +170,9 @@ TEST(Faults, StrangeValuesAreNoCrash) {
        {Value(), Value(7), Value("x"), Value(Value::Map{{"cuts", "x"}, {"nodes", 3}, {"earliest", "y"}}),
         Value(Value::Map{{"cuts", Value::List{1, Value::List{"n1"}, Value::List{"x", "y"}}}})}) {
     const std::vector<FaultRecord> faults =
-        faults_of({nemesis(seconds(1), OpType::kInvoke, "start-odd", value),
-                   nemesis(seconds(2), OpType::kOk, "stop-odd", value),
-                   nemesis(seconds(3), OpType::kOk, "stop-other", value)});
+        faults_of(History{nemesis(seconds(1), OpType::kInvoke, "start-odd", value),
+                          nemesis(seconds(2), OpType::kOk, "stop-odd", value),
+                          nemesis(seconds(3), OpType::kOk, "stop-other", value)});
     ASSERT_THAT(faults, SizeIs(1));
     EXPECT_THAT(faults[0].nodes, IsEmpty());
   }

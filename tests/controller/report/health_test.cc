@@ -29,12 +29,13 @@ ReportInput run_with(const Struck& struck) {
   ReportInput input;
   input.info.nodes = 2;
   input.info.health = {{NodeId(1), {}, true, PeerView::kFine}, {NodeId(2), {}, true, PeerView::kFine}};
+  History history;
   const auto add = [&](Op op, Duration length, OpType outcome) {
-    input.history.push_back(op);
+    history.push_back(op);
     op.time += length;
     op.type = outcome;
     if (outcome != OpType::kOk) op.error = struck.error;
-    input.history.push_back(op);
+    history.push_back(op);
   };
   for (int i = 0; i < 200; ++i) {
     Op op;
@@ -53,10 +54,8 @@ ReportInput run_with(const Struck& struck) {
     op.value = Value::Map{{"fault", 1}, {"shape", struck.shape}, {"nodes", Value::List{Value("n2")}}};
     add(op, {}, OpType::kOk);
   }
-  std::stable_sort(input.history.begin(), input.history.end(),
-                   [](const Op& a, const Op& b) { return a.time < b.time; });
-  std::int64_t index = 0;
-  for (Op& op : input.history) op.index = index++;
+  std::stable_sort(history.begin(), history.end(), [](const Op& a, const Op& b) { return a.time < b.time; });
+  input.history = history;
   return input;
 }
 

@@ -4,6 +4,7 @@
 #include "checkers/simple/outages.h"
 #include "common/byte_text.h"
 #include "controller/report/encode.h"
+#include "controller/report/events.h"
 #include "controller/report/faults.h"
 #include "controller/report/wording.h"
 #include "tests/controller/report/sample.h"
@@ -49,17 +50,15 @@ TEST(Report, SaysThatAKillShowsRecoveryAndNotDurability) {
 /// An operation that was refused like this by the node.
 void add_refused(ReportInput& input, std::uint32_t node, const std::string& error) {
   Op op;
-  op.index = static_cast<std::int64_t>(input.history.size());
-  op.time = input.history.back().time;
+  op.time = last_time(input.history);
   op.process = ProcessId(100'000);
   op.f = "read";
   op.key = "r1";
   op.node = NodeId(node);
-  input.history.push_back(op);
-  ++op.index;
+  ASSERT_TRUE(input.history.add(op).ok());
   op.type = OpType::kFail;
   op.error = error;
-  input.history.push_back(op);
+  ASSERT_TRUE(input.history.add(op).ok());
 }
 
 TEST(Report, SaysOfEachFaultWhoWasNotServed) {
@@ -168,12 +167,14 @@ TEST(Report, LinksTheMessagesBesideTheirDiagram) {
 
 ReportInput hostile_input() {
   ReportInput input = make_sample({.length = seconds(2), .violation = true});
-  for (Op& op : input.history) {
+  History history = input.history.to_history();
+  for (Op& op : history) {
     if (op.process == kNemesisProcess) continue;
     op.key = kHostile;
     if (!op.value.is_nil()) op.value = kHostile;
     if (!op.error.empty()) op.error = kHostile;
   }
+  input.history = history;
   input.info.name = input.info.protocol = input.info.environment = kHostile;
   input.info.plants = input.info.repeat = input.info.command = {kHostile};
   input.info.versions = {{kHostile, kHostile}};
@@ -209,7 +210,8 @@ TEST(Report, TextOfTheRunNeverBecomesMarkup) {
 
 TEST(Report, HostileFaultsNeverBecomeMarkup) {
   ReportInput input = make_sample({.length = seconds(2)});
-  for (Op& op : input.history) {
+  History history = input.history.to_history();
+  for (Op& op : history) {
     if (op.process != kNemesisProcess) continue;
     const std::size_t dash = op.f.find('-');
     op.f = op.f.substr(0, dash + 1) + kHostile;
@@ -217,6 +219,7 @@ TEST(Report, HostileFaultsNeverBecomeMarkup) {
         {"fault", kHostile}, {"kind", kHostile}, {"nodes", Value::List{kHostile}}, {"measured", kHostile}};
     if (op.type == OpType::kOk) op.type = OpType::kInfo, op.error = kHostile;
   }
+  input.history = history;
   const std::string html = render_report(input).value();
   EXPECT_THAT(html, Not(HasSubstr("<script>alert")));
   EXPECT_THAT(html, Not(HasSubstr("<img")));
@@ -268,16 +271,18 @@ TEST(Report, ARunWithoutOperationsStillHasAReport) {
 
 TEST(Report, RefusesAHistoryThatIsNotWellFormed) {
   ReportInput input = make_sample({.length = seconds(1)});
-  input.history[5].index = 77;
+  ASSERT_TRUE(input.history.add(input.history.op(0)).ok());
   const Result<std::string> html = render_report(input);
   ASSERT_FALSE(html.ok());
   EXPECT_EQ(html.error().code, ErrorCode::kInvalidArgument);
-  EXPECT_THAT(html.error().message, HasSubstr("its index is 77"));
+  EXPECT_THAT(html.error().message, HasSubstr("time"));
 }
 
 TEST(Report, RefusesTimesBeforeTheRun) {
   ReportInput input = make_sample({.length = seconds(1)});
-  input.history.front().time = Duration(-1);
+  History history = input.history.to_history();
+  history.front().time = Duration(-1);
+  input.history = history;
   const Result<std::string> html = render_report(input);
   ASSERT_FALSE(html.ok());
   EXPECT_THAT(html.error().message, HasSubstr("begin before"));

@@ -278,13 +278,15 @@ ReportInput make_sample(const SampleOptions& options) {
   ReportInput input;
   const std::vector<Planned> faults = planned_faults(options);
   std::vector<Attempt> attempts = make_attempts(options, faults);
-  answer(attempts, input.history);
+  History history;
+  answer(attempts, history);
   int id = 0;
-  for (const Planned& fault : faults) add_fault(fault, ++id, options.nodes, input.history);
-  put_in_order(input.history);
+  for (const Planned& fault : faults) add_fault(fault, ++id, options.nodes, history);
+  put_in_order(history);
   input.info = sample_info(options);
   Finding finding{"linearizable", Verdict::kValid, "All keys are linearizable.", {}, {}};
-  if (options.violation) finding = plant_stale_read(input.history, faults);
+  if (options.violation) finding = plant_stale_read(history, faults);
+  input.history = history;
   const OutcomeCounts counts = count_outcomes(input.history);
   finding.details = Value::Map{{"keys", static_cast<std::int64_t>(options.keys)},
                                {"operations", static_cast<std::int64_t>(counts.invoked)},

@@ -112,7 +112,7 @@ TEST(Store, ReadsBackWhatARunWrote) {
   ASSERT_TRUE(run.write_run_info(sample.info).ok());
   ASSERT_TRUE(run.write_verdict(make_verdict(sample)).ok());
   HistoryWriter writer = run.open_history().value();
-  ASSERT_TRUE(writer.append(sample.history).ok());
+  ASSERT_TRUE(writer.append(sample.history.to_history()).ok());
 
   const std::vector<RunEntry> entries = store.list(kStarted).value();
   ASSERT_THAT(entries, SizeIs(1));
@@ -122,7 +122,7 @@ TEST(Store, ReadsBackWhatARunWrote) {
   EXPECT_EQ(entries[0].verdict->verdict, RunVerdict::kInvalid);
   EXPECT_EQ(entries[0].verdict->operations, count_outcomes(sample.history));
   const std::string text = read_file(store.path_of(entries[0]) / file_names::kHistory).value();
-  EXPECT_EQ(parse_jsonl(text).value().history, sample.history);
+  EXPECT_EQ(parse_jsonl(text).value().history, sample.history.to_history());
 }
 
 TEST(Store, ListsNewestFirstAcrossNames) {

@@ -109,8 +109,10 @@ void plant_circle(History& history, Duration at) {
 
 ReportInput make_transactions_sample(const SampleOptions& options) {
   ReportInput input = make_sample(options);
-  turn_into_transactions(input.history);
-  plant_circle(input.history, options.length / 40 * 29);
+  History history = input.history.to_history();
+  turn_into_transactions(history);
+  plant_circle(history, options.length / 40 * 29);
+  input.history = history;
   input.info.name = "list-append";
   input.info.workload = "list-append";
   input.findings = {make_consistency_checker("serializable")->check(input.history, {})};

@@ -92,7 +92,7 @@ TEST(Violation, NamesTheGuiltyTheStateAndWhy) {
   EXPECT_THAT(html, HasSubstr("had been overwritten"));
   EXPECT_THAT(html, HasSubstr("so it must come after that one"));
   EXPECT_THAT(html, HasSubstr("class=\"arrow\""));
-  const Op& guilty = violated.input.history[violated.witness().stuck[0].invoke];
+  const Op guilty = violated.input.history.op(violated.witness().stuck[0].invoke);
   EXPECT_THAT(html, HasSubstr("<strong>p" + std::to_string(guilty.process.value()) + "</strong>"));
 }
 
@@ -132,7 +132,7 @@ TEST(Violation, OperationsThatShowItByThemselvesAreToldInTheOrderOfTime) {
 TEST(Violation, WhoDidNothingWrongIsNotAccused) {
   Violated violated;
   Witness& witness = violated.input.findings.at(0).witnesses.at(0);
-  const Operation first = pair_operations(violated.input.history).front();
+  const Operation first = pair_operations(violated.input.history.to_history()).front();
   witness.stuck.push_back({first.invoke, first.complete, "wrote it long ago", /*bystander=*/true});
   const ViolationLayout layout = violated.layout();
   EXPECT_FALSE(layout.bars.back().guilty);
@@ -170,7 +170,7 @@ TEST(Violation, DrawsAFewOfVeryManyGuiltyAndCountsTheRest) {
 TEST(ViolationLayout, OfManyFaultsShowsThoseDuringAnOperation) {
   const Violated violated;
   Witness witness = lost_element(violated);
-  const Operation first = pair_operations(violated.input.history).front();
+  const Operation first = pair_operations(violated.input.history.to_history()).front();
   witness.stuck[1] = {first.invoke, first.complete, "long ago"};
   std::vector<FaultRecord> faults;
   for (int i = 0; i < 4; ++i) faults.insert(faults.end(), violated.faults.begin(), violated.faults.end());

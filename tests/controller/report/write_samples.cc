@@ -23,14 +23,15 @@ using ordeal::report::ReportInput;
 ReportInput make_set_sample() {
   ReportInput input = make_sample(
       {.seed = 5, .clients = 6, .length = ordeal::seconds(30), .think = ordeal::milliseconds(200)});
-  std::vector<ordeal::Operation> operations = ordeal::pair_operations(input.history);
+  ordeal::History history = input.history.to_history();
+  std::vector<ordeal::Operation> operations = ordeal::pair_operations(history);
   std::stable_sort(operations.begin(), operations.end(), [&](const auto& a, const auto& b) {
-    return input.history[*a.complete].version.value_or(0) < input.history[*b.complete].version.value_or(0);
+    return history[*a.complete].version.value_or(0) < history[*b.complete].version.value_or(0);
   });
   ordeal::Value::List elements;
   for (const ordeal::Operation& operation : operations) {
-    ordeal::Op& invoke = input.history[operation.invoke];
-    ordeal::Op& complete = input.history[*operation.complete];
+    ordeal::Op& invoke = history[operation.invoke];
+    ordeal::Op& complete = history[*operation.complete];
     const bool reads = invoke.f == "read";
     invoke.f = complete.f = reads ? "read" : "add";
     invoke.key = complete.key = ordeal::Value();
@@ -40,6 +41,7 @@ ReportInput make_set_sample() {
     // The element is there for a while, and then it is not.
     if (elements.size() == 120) elements.erase(elements.begin() + 100);
   }
+  input.history = history;
   input.info.workload = "set";
   input.findings = {ordeal::make_set_full_checker(ordeal::StaleReads::kAllowed)->check(input.history, {})};
   return input;
