@@ -138,9 +138,10 @@ int check_command(const CheckCommandOptions& options) {
   Result<CheckReport> report = check_file(history, check);
   if (!report.ok()) return refused(report.error());
   // Whoever names a model wants to know that alone.
-  std::optional<Finding> recovery;
-  if (run && options.model.empty() && !report->transactions) recovery = judge_recovery(*run, report->history);
-  if (recovery) report->findings.push_back(*std::move(recovery));
+  if (run && options.model.empty() && !report->transactions) {
+    for (Finding& finding : judge_beside_model(*run, report->history, check.limits))
+      report->findings.push_back(std::move(finding));
+  }
   if (report->verdict() == Verdict::kInvalid) vacuous.clear();  // It proves that something is wrong.
   for (const std::string& note : report->notes) fmt::print(stderr, "note: {}\n", note);
   fmt::print("{}", headline_text(headline_of(*report, history)));

@@ -33,6 +33,30 @@ std::optional<Plan> executed_plan(const fs::path& run) {
   return plan.ok() ? std::optional(*std::move(plan)) : std::nullopt;
 }
 
+std::vector<std::unique_ptr<Checker>> checkers_of_workload(const std::optional<Plan>& plan) {
+  if (!plan) return {};
+  const auto workload = make_workload(*plan);
+  if (!workload.ok()) return {};  // Ignored: parse_plan took it.
+  return make_checkers(**workload, *plan);
+}
+
+/// Simulated machines may be too slow for that.
+bool is_held_to_recovery(const fs::path& run, const Plan& plan) {
+  if (!was_simulated(run)) return true;
+  const Result<sim::Settings> settings = sim::Settings::read(plan);
+  return settings.ok() && sim::judges_recovery(plan, *settings);
+}
+
+/// It came from the nodes' status, which the history does not hold, so it cannot be judged again.
+std::optional<Finding> stored_replica_finding(const fs::path& run) {
+  const Result<std::string> text = report::read_file(run / report::file_names::kVerdict);
+  if (!text.ok()) return std::nullopt;  // Ignored, as the next: vacuous_reasons tells of it.
+  const Result<report::VerdictRecord> record = report::parse_verdict(*text);
+  if (!record.ok()) return std::nullopt;
+  const auto found = std::ranges::find(record->findings, "replicas", &Finding::checker);
+  return found == record->findings.end() ? std::nullopt : std::optional(*found);
+}
+
 }  // namespace
 
 std::vector<std::string> vacuous_reasons(const fs::path& run) {
@@ -51,11 +75,8 @@ std::vector<std::string> vacuous_reasons(const fs::path& run) {
 }
 
 std::string model_of_workload(const fs::path& run) {
-  const std::optional<Plan> plan = executed_plan(run);
-  if (!plan) return {};
-  const auto workload = make_workload(*plan);
-  if (!workload.ok()) return {};  // Ignored: parse_plan took it.
-  const auto checkers = make_checkers(**workload, *plan);
+  const auto checkers = checkers_of_workload(executed_plan(run));
+  if (checkers.empty()) return {};
   const auto named = [&](const ModelInfo& model) { return model.name == checkers.front()->name(); };
   return std::ranges::any_of(list_models(), named) ? std::string(checkers.front()->name()) : std::string();
 }
@@ -65,14 +86,18 @@ void worst_first(std::vector<Finding>& findings) {
                    [](const Finding& a, const Finding& b) { return a.verdict > b.verdict; });
 }
 
-std::optional<Finding> judge_recovery(const fs::path& run, const HistoryTable& history) {
+std::vector<Finding> judge_beside_model(const fs::path& run, const HistoryTable& history,
+                                        const CheckLimits& limits) {
+  std::vector<Finding> findings;
   const std::optional<Plan> plan = executed_plan(run);
-  if (!plan) return std::nullopt;
-  if (was_simulated(run)) {
-    const Result<sim::Settings> settings = sim::Settings::read(*plan);
-    if (!settings.ok() || !sim::judges_recovery(*plan, *settings)) return std::nullopt;
+  if (auto checkers = checkers_of_workload(plan); checkers.size() > 1) {
+    checkers.erase(checkers.begin());
+    findings = check_history(history, checkers, limits);
   }
-  return make_recovery_checker(*plan)->check(history, {});
+  if (auto replicas = stored_replica_finding(run)) findings.push_back(*std::move(replicas));
+  if (plan && is_held_to_recovery(run, *plan))
+    findings.push_back(make_recovery_checker(*plan)->check(history, {}));
+  return findings;
 }
 
 }  // namespace ordeal::cli

@@ -2,10 +2,9 @@
 // What a run's directory says of the run beside its history: why it proves nothing, and what its plan
 // expects. For `ordeal check`, which judges a stored run as the run judged itself.
 
-#include "checkers/checker.h"
+#include "checkers/driver/driver.h"
 
 #include <filesystem>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,9 +21,9 @@ namespace ordeal::cli {
 /// So that the first line says what is wrong; else the order stays.
 void worst_first(std::vector<Finding>& findings);
 
-/// Whether the cluster served when it had to, as the run's plan expects it. None without a plan, and when the
-/// run was on simulated machines that are too slow to be held to it. Requires: history.check_well_formed().
-[[nodiscard]] std::optional<Finding> judge_recovery(const std::filesystem::path& run,
-                                                    const HistoryTable& history);
+/// What the run was judged by beside that model: the other checkers of its workload, whether its replicas
+/// converged, and whether the cluster served when it had to. Requires: history.check_well_formed().
+[[nodiscard]] std::vector<Finding> judge_beside_model(const std::filesystem::path& run,
+                                                      const HistoryTable& history, const CheckLimits& limits);
 
 }  // namespace ordeal::cli

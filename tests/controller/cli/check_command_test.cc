@@ -93,6 +93,30 @@ TEST_F(CheckOfARun, IsJudgedByTheModelOfItsWorkload) {
   EXPECT_EQ(check(), kExitInvalid);
 }
 
+TEST_F(CheckOfARun, IsJudgedByEveryCheckerOfItsWorkload) {
+  static_cast<void>(
+      directory_.write("history.jsonl",
+                       R"({"index":0,"time":1,"process":0,"type":"invoke","f":"txn","value":[["w","x",1]]}
+{"index":1,"time":2,"process":0,"type":"ok","f":"txn","value":[["w","x",1]]}
+)"));
+  static_cast<void>(directory_.write("plan.executed.yaml",
+                                     "version: 1\nprotocol: crdt\nworkload: {name: causal-session}\n"));
+  EXPECT_EQ(check("", "again.html"), kExitValid);
+  const std::string html = report::read_file(path("again.html")).value();
+  EXPECT_THAT(html, HasSubstr("causal-convergence"));
+  EXPECT_THAT(html, HasSubstr("writes-follow-reads"));
+}
+
+TEST_F(CheckOfARun, WhoseReplicasDidNotConvergeStaysInvalid) {
+  report::VerdictRecord record;
+  record.findings = {{"linearizable", Verdict::kInvalid, "this is judged anew", {}, {}}};
+  static_cast<void>(directory_.write("verdict.json", report::print_verdict(record)));
+  EXPECT_EQ(check(), kExitValid);
+  record.findings = {{"replicas", Verdict::kInvalid, "their states differ", {}, {}}};
+  static_cast<void>(directory_.write("verdict.json", report::print_verdict(record)));
+  EXPECT_EQ(check(), kExitInvalid);
+}
+
 TEST_F(CheckOfARun, ThatProvedSomethingIsValid) {
   write_verdict({});
   EXPECT_EQ(check(), kExitValid);
