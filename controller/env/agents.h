@@ -149,6 +149,7 @@ class Agents {
   Async<Nothing> look_after(NodeId node);
   Async<Status> tell_agent(NodeId node, std::string method, std::string path, std::string body);
   Async<Status> tell_addresses(NodeId node);
+  void follow_move(const Endpoint& found);
   Async<Status> bring_back(NodeId node);
   /// Both move `earliest` on to the last moment at which the node was seen not to be there.
   Async<Status> start_again(NodeId node, MonotonicTime deadline, MonotonicTime& earliest);

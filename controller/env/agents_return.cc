@@ -87,6 +87,13 @@ Async<Status> Agents::tell_addresses(NodeId node) {
   co_return told;
 }
 
+void Agents::follow_move(const Endpoint& found) {
+  for (const Endpoint& moved : move_endpoint(endpoints_, found)) {
+    ++moves_;
+    if (events_.moved) events_.moved(moved);
+  }
+}
+
 Async<Status> Agents::bring_back(NodeId node) {
   Presence& presence = presence_.at(node);
   MonotonicTime earliest = presence.left;  // at which it may have begun to run again
@@ -96,10 +103,9 @@ Async<Status> Agents::bring_back(NodeId node) {
   const Duration until_started = monotonic_now() - earliest;
   const Result<Endpoint> found = co_await find_again(node, deadline, earliest);
   if (!found.ok()) co_return found.error();
-  for (const Endpoint& moved : move_endpoint(endpoints_, *found)) {
-    ++moves_;
-    if (events_.moved) events_.moved(moved);
-  }
+  follow_move(*found);
+  if (const auto since = runtime_->started_unasked(node))
+    earliest = std::min(earliest, std::max(*since, presence.left));
   const MonotonicTime end = monotonic_now() + kCatchUpLimit;
   for (;;) {
     Status done = co_await catch_up(node, end);
@@ -142,6 +148,10 @@ Async<Result<Endpoint>> Agents::find_again(NodeId node, MonotonicTime deadline, 
     const MonotonicTime asked = monotonic_now();
     Result<Endpoint> found = co_await runtime_->locate(transport_, endpoint(node));
     if (found.ok()) {
+      // The node may run seconds before its agent does. At an address that is nobody's, the others can cut it
+      // off already.
+      const auto is_there = [&](const Endpoint& one) { return one.host() == found->host(); };
+      if (std::none_of(endpoints_.begin(), endpoints_.end(), is_there)) follow_move(*found);
       std::vector<HttpRequest> requests;
       requests.push_back(to_agent(node, "GET", "", ""));
       requests[0].url = found->agent_url() + "/node";

@@ -11,6 +11,7 @@
 #include "controller/env/cluster.h"
 #include "controller/env/transport.h"
 
+#include <optional>
 #include <vector>
 
 namespace ordeal::env {
@@ -48,6 +49,10 @@ class NodeRuntime {
   /// True: after a kill the node is brought to kPaused first, and runs once its agent has the faults in
   /// force.
   [[nodiscard]] virtual bool starts_paused() const { return false; }
+  /// When the node last began to run, if the runtime starts nodes without waiting for bring().
+  [[nodiscard]] virtual std::optional<MonotonicTime> started_unasked(NodeId /*node*/) const {
+    return std::nullopt;
+  }
   /// How long a node may take to come back.
   [[nodiscard]] virtual Duration return_limit() const { return seconds(12); }
   /// Nodes that have gone unasked since the last call. Cheap. Without it a lease that cannot be renewed shows

@@ -39,11 +39,13 @@ struct FakeRuntime : NodeRuntime {
     last.node = kLeaves;
     co_return last;
   }
+  std::optional<MonotonicTime> started_unasked(NodeId) const override { return started; }
   Duration return_limit() const override { return {}; }
   std::vector<NodeId> take_lost() override { return std::exchange(lost, {}); }
 
   Condition condition = Condition::kRunning;
   std::uint64_t starts = 1;
+  std::optional<MonotonicTime> started;
   Status refusal;
   std::deque<Endpoint> places;  ///< one for each question, the last for ever
   std::vector<NodeId> lost;
@@ -156,6 +158,27 @@ TEST_F(NodesThatReturn, OneThatNobodyAskedToLeaveIsCutOffAgain) {
   verified(ProbeFault{FaultId(1)});
   EXPECT_THAT(to_full_text(verified(RemoveFault{FaultId(1)})), HasSubstr(R"("planned": false)"));
   EXPECT_THAT(troubles, IsEmpty());
+}
+
+TEST_F(NodesThatReturn, TheOthersLearnANewAddressBeforeAnAgentAnswersThere) {
+  const Listener silent = listen_on_loopback(3);
+  runtime.places = {Endpoint{kLeaves, "127.0.0.3", "", 0, 0, silent.port}};
+  runtime.lost = {kLeaves};
+  std::vector<std::string> told;
+  run_until([&] {
+    if (told.empty()) told = heard(1);
+    return !told.empty();
+  });
+  EXPECT_THAT(told, ElementsAre(HasSubstr(R"("n2":["127.0.0.3"])")));
+}
+
+TEST_F(NodesThatReturn, OneThatIsStartedDuringItsKillIsUnguardedFromThen) {
+  runtime.started = monotonic_now();
+  verified(ApplyFault{FaultId(2), KillFault{{kLeaves}}});
+  cut();
+  const Value measured = verified(RemoveFault{FaultId(2)});
+  const Value& returned = measured.find("returned")->as_list()->front();
+  EXPECT_EQ(*returned.find("unguarded_ms")->as_int(), *returned.find("away_ms")->as_int());
 }
 
 TEST_F(NodesThatReturn, OneThatIsLateIsTroubleAndLearnsWhatWasHealedMeanwhile) {
