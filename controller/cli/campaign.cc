@@ -40,6 +40,7 @@ constexpr const char* kSystemCopy = "system";
 /// Says on standard error what went wrong.
 int failed(const Error& error) {
   fmt::print(stderr, "ordeal run: {}\n", error.message);
+  if (error.code == ErrorCode::kUnavailable && env::interrupts() > 0) return kExitUnknown;
   return error.code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
 }
 

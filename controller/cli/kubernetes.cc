@@ -4,6 +4,7 @@
 #include "controller/cli/numbers.h"
 #include "controller/env/k8s/image.h"
 #include "controller/env/k8s/job.h"
+#include "controller/env/k8s/leftovers.h"
 #include "controller/env/k8s/place.h"
 #include "controller/env/namespaces.h"
 #include "controller/env/process.h"
@@ -19,6 +20,7 @@
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <map>
 
 namespace ordeal::cli {
 namespace {
@@ -53,20 +55,45 @@ Result<env::k8s::Orders> job_orders(const RunCommandOptions& options, Plan plan)
   return orders;
 }
 
-Status keep_job_file(const std::filesystem::path& store, const std::string& path,
-                     const std::string& content) {
+/// Unlike fmt::print it does not throw when the terminal has gone: the store is still to be fetched then.
+void show_job_line(const std::string& line) {
+  std::puts(line.c_str());
+  std::fflush(stdout);
+}
+
+/// Makes the folder. Another Job may have begun its run in the same second.
+std::filesystem::path claim_run_folder(const std::filesystem::path& wanted) {
+  std::error_code error;  // Ignored: writing the first file says why.
+  std::filesystem::create_directories(wanted.parent_path(), error);
+  std::filesystem::path folder = wanted;
+  for (int number = 2; !std::filesystem::create_directory(folder, error) && !error; ++number)
+    folder = fmt::format("{}-{:03}", wanted.string(), number);
+  if (folder != wanted)
+    show_job_line(fmt::format("note: {} is taken; this run is in {}", wanted.string(), folder.string()));
+  return folder;
+}
+
+/// `runs`: for the folder that each run should have, the one that it got.
+Status keep_job_file(const std::filesystem::path& store, std::map<std::string, std::filesystem::path>& runs,
+                     const std::string& path, const std::string& content) {
+  namespace fs = std::filesystem;
   const auto parts = report::split_path("/" + path);
   if (!parts || parts->size() < 3)
     return Error{ErrorCode::kInternal, "the Job's store lists a file outside of any run"};
-  std::filesystem::path file = store;
-  for (const std::string& part : *parts) file /= part;
+  const fs::path name = (*parts)[0];
+  const fs::path wanted = store / name / (*parts)[1];
+  fs::path& run = runs[wanted];
+  if (run.empty()) run = claim_run_folder(wanted);
+  fs::path file = run;
+  for (std::size_t i = 2; i < parts->size(); ++i) file /= (*parts)[i];
   std::error_code ignored;  // writing the file says why
-  std::filesystem::create_directories(file.parent_path(), ignored);
+  fs::create_directories(file.parent_path(), ignored);
   Status kept = report::replace_file(file, content, report::Durable::kNo);
+  // Modes do not travel, and a repeat of the run starts programs from this folder.
+  if ((*parts)[2] == "system") fs::permissions(file, fs::perms::owner_exec, fs::perm_options::add, ignored);
   if (!kept.ok() || parts->back() != report::file_names::kRunInfo) return kept;
-  const std::filesystem::path name = (*parts)[0];
-  kept = report::replace_link(store / name / report::file_names::kLatest, (*parts)[1]);
-  return kept.ok() ? report::replace_link(store / report::file_names::kLatest, name / (*parts)[1]) : kept;
+  kept = report::replace_link(store / name / report::file_names::kLatest, run.filename());
+  return kept.ok() ? report::replace_link(store / report::file_names::kLatest, name / run.filename()) : kept;
 }
 
 int run_as_job(const RunCommandOptions& options, const Plan& plan, env::k8s::Orders orders) {
@@ -76,11 +103,11 @@ int run_as_job(const RunCommandOptions& options, const Plan& plan, env::k8s::Ord
     const std::string_view there = env::k8s::kJobStore;
     if (const std::size_t at = line.find(there); at != std::string::npos)
       line.replace(at, there.size(), options.store);
-    fmt::print("{}\n", line);
-    std::fflush(stdout);
+    show_job_line(line);
   };
+  std::map<std::string, std::filesystem::path> runs;
   const auto keep = [&](const std::string& path, const std::string& content) {
-    return keep_job_file(options.store, path, content);
+    return keep_job_file(options.store, runs, path, content);
   };
   const Result<int> code =
       env::k8s::run_job({options.kubernetes, !options.attach.empty(), std::move(orders), limit, show, keep});
@@ -114,13 +141,21 @@ Status write_image(const ImageCommandOptions& options) {
 
 }  // namespace
 
+std::vector<CLI::Option*> add_namespace_options(CLI::App& command, env::k8s::Settings& settings) {
+  std::vector<CLI::Option*> added = {
+      command.add_option("-n,--namespace", settings.name_space, "default: that of the context"),
+      command.add_option("--context", settings.context, "of the kubeconfig; default: the current one"),
+      command.add_option("--kubeconfig", settings.kubeconfig, "default: KUBECONFIG, else ~/.kube/config")};
+  for (CLI::Option* option : added) option->check(not_empty())->group("Kubernetes");
+  return added;
+}
+
 void add_kubernetes_options(CLI::App& command, env::k8s::Settings& settings) {
   const auto add = [&](const char* flag, std::string& value, const char* text) {
     return command.add_option(flag, value, text)->check(not_empty())->group("Kubernetes");
   };
   add("--image", settings.image, "image with Ordeal's programs; see `ordeal image`");
-  add("--namespace", settings.name_space, "default: that of the context");
-  add("--context", settings.context, "of the kubeconfig; default: the current one");
+  add_namespace_options(command, settings);
   add("--storage-class", settings.storage_class, "of the nodes' volumes; none: data stay in the pod");
   add("--statefulset", settings.stateful_set, "use this one, applied from k8s/, instead of making one")
       ->excludes("--storage-class");
@@ -149,7 +184,13 @@ Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const P
   if (options.dry_run && attach.empty() && settings.controller == "auto") return ours;  // to know takes a pod
   const Result<bool> needed = env::k8s::needs_job(settings, attach);
   if (!needed.ok()) return needed.error();
-  if (!*needed) return ours;
+  if (!*needed) {
+    if (options.dry_run) return ours;
+    Status ready = attach.empty() ? Status() : env::k8s::try_image(settings, attach);
+    if (ready.ok()) ready = env::k8s::relay_job_interrupt(settings);
+    if (!ready.ok()) return ready.error();
+    return ours;
+  }
   if (settings.controller == "auto")
     fmt::print("pods cannot be reached from here, so the controller has to run as a Job\n");
   std::fflush(stdout);
@@ -165,6 +206,21 @@ Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const P
       env::run_in_these_namespaces([&] { return run_as_job(options, plan, *std::move(orders)); });
   if (!code.ok()) return code.error();
   return std::optional(*code);
+}
+
+int clean_namespace_command(const env::k8s::Settings& settings) {
+  const auto refuse = [](const Error& error) {
+    fmt::print(stderr, "ordeal doctor: {}\n", error.message);
+    return error.code == ErrorCode::kInternal ? kExitInternal : kExitArguments;
+  };
+  const auto access = env::k8s::find_access(settings);
+  if (!access.ok()) return refuse(access.error());
+  env::k8s::Api api(*access);
+  const auto lines = env::k8s::remove_dead_runs(api);
+  if (!lines.ok()) return refuse(lines.error());
+  for (const std::string& line : *lines) fmt::print("k8s: {}\n", line);
+  if (lines->empty()) fmt::print("k8s: nothing was left in namespace {}\n", access->name_space);
+  return kExitValid;
 }
 
 void add_image_options(CLI::App& command, ImageCommandOptions& options) {

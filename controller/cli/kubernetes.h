@@ -10,6 +10,8 @@
 
 namespace ordeal::cli {
 
+/// The flags that choose a cluster and a namespace in it.
+std::vector<CLI::Option*> add_namespace_options(CLI::App& command, env::k8s::Settings& settings);
 void add_kubernetes_options(CLI::App& command, env::k8s::Settings& settings);
 /// kInvalidArgument: a flag would do nothing where this run takes place.
 [[nodiscard]] Status check_kubernetes_options(const RunCommandOptions& options, bool on_kubernetes);
@@ -18,6 +20,10 @@ void add_kubernetes_options(CLI::App& command, env::k8s::Settings& settings);
 /// is this process's. `attach`: as ClusterOptions::attach.
 [[nodiscard]] Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const Plan& plan,
                                                      const std::string& attach);
+
+/// `ordeal doctor --clean` with one of those flags. Without, it speaks to no cluster: the current one may be
+/// any.
+[[nodiscard]] int clean_namespace_command(const env::k8s::Settings& settings);
 
 struct ImageCommandOptions {
   std::string tag = "ordeal:local";

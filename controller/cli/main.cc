@@ -47,6 +47,7 @@ struct Commands {
   report::ServeOptions serve;
   std::string store = "store";
   bool clean = false;
+  env::k8s::Settings to_clean;
   std::string topic;
   std::function<int()> chosen;
 
@@ -96,9 +97,16 @@ struct Commands {
         app.add_subcommand("doctor", "what this machine can do, and what to install for the rest");
     command->add_option("--store", store, "folder that will keep the runs; its disk is measured")
         ->check(not_empty());
-    command->add_flag("--clean", clean, "remove what killed runs have left, and nothing else");
-    command->callback(
-        [this] { chosen = [this] { return clean ? clean_command() : doctor_command(store); }; });
+    CLI::Option* cleans = command->add_flag(
+        "--clean", clean,
+        "remove what killed runs have left, and nothing else; on Kubernetes with --namespace");
+    for (CLI::Option* option : add_namespace_options(*command, to_clean)) option->needs(cleans);
+    command->callback([this] {
+      chosen = [this] {
+        if (to_clean != env::k8s::Settings()) return clean_namespace_command(to_clean);
+        return clean ? clean_command() : doctor_command(store);
+      };
+    });
   }
 
   void add_image(CLI::App& app) {

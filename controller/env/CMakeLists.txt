@@ -13,6 +13,6 @@ ordeal_library(env
   PRIVATE_DEPS CURL::libcurl Boost::json)
 
 target_sources(ordeal_env
-  PRIVATE k8s/access.cc k8s/api.cc k8s/pods.cc k8s/log_stream.cc k8s/rights.cc k8s/bundle.cc k8s/manifests.cc k8s/job.cc k8s/image.cc k8s/target.cc k8s/place.cc k8s/pod_cluster.cc k8s/started.cc k8s/attached.cc
-  PUBLIC FILE_SET HEADERS FILES k8s/access.h k8s/api.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/log_stream.h k8s/manifests.h k8s/place.h k8s/pod_cluster.h k8s/pods.h k8s/rights.h k8s/settings.h k8s/started.h k8s/target.h)
+  PRIVATE k8s/access.cc k8s/api.cc k8s/pods.cc k8s/log_stream.cc k8s/rights.cc k8s/bundle.cc k8s/manifests.cc k8s/job.cc k8s/image.cc k8s/target.cc k8s/place.cc k8s/pod_cluster.cc k8s/started.cc k8s/attached.cc k8s/leftovers.cc
+  PUBLIC FILE_SET HEADERS FILES k8s/access.h k8s/api.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/leftovers.h k8s/log_stream.h k8s/manifests.h k8s/place.h k8s/pod_cluster.h k8s/pods.h k8s/rights.h k8s/settings.h k8s/started.h k8s/target.h)
 target_link_libraries(ordeal_env PRIVATE yaml-cpp)

@@ -69,7 +69,6 @@ started() {
   kill -TERM "$controller"
   ends 2
   eventually nothing_left
-  ! says 'runs as Job' > /dev/null || return 0 # which is deleted without a verdict
   all_verified 1
   [[ $(grep -c '^vacuous' said) == 1 ]]
   says 'vacuous: interrupted'
@@ -145,6 +144,11 @@ refusals() {
   says 'Pod Security: baseline'
   kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce-
   run 0 "${etcd[@]}" --dry-run
+  kubectl config view --raw --flatten | sed 's/^    server:/    tls-server-name: kubernetes.default.svc\n&/' > named.conf
+  run 0 "${etcd[@]}" --dry-run --kubeconfig named.conf
+  sed -i 's/kubernetes.default.svc/another/' named.conf
+  run 255 "${etcd[@]}" --dry-run --kubeconfig named.conf
+  says certificate
   [[ ! $(k get pods -o jsonpath='{..ephemeralContainers}') ]]
   nothing_left
 
@@ -245,4 +249,86 @@ other_system() {
   each_fault
   run 0 --env k8s --system ./etcd --plan plan.yaml
   all_verified 3
+}
+
+# However a run as a Job is ended, its verdict comes home.
+job_interrupted() {
+  local from=office
+  plan 10m "at: 1s, for: 9m, $cut, target: n1"
+  begin --env k8s --controller job --plan plan.yaml
+  awaits 'in force: partition'
+  kill -INT "$controller"
+  ends 2
+  all_verified 1
+  [[ -s store/latest/report.html ]]
+  eventually nothing_left
+  kill_in_partition --env k8s --controller job --store killed
+  eventually test -s killed/latest/report.html
+  echo "the report is here after $SECONDS s"
+  eventually nothing_left
+}
+
+# An ephemeral container cannot be removed, and the kubelet would try to pull its image for ever.
+wrong_image() {
+  start_etcd
+  image=k8s-lab.local/none:1 run 254 "${etcd[@]}"
+  says 'must be able to pull the image'
+  [[ ! $(k get pods -o jsonpath='{..ephemeralContainers}') ]]
+  eventually nothing_left
+}
+
+# A run that is ended while its agents start is in nobody's way. Of two that begin together, one gets the pods.
+rivals() {
+  local first codes=0
+  start_etcd
+  plan 15s "at: 1s, for: 1s, $cut, target: n1"
+  begin "${etcd[@]}" --plan plan.yaml
+  k wait --for=jsonpath='{.spec.ephemeralContainers[0].name}' --timeout=180s pod/etcd-2
+  kill -TERM "$controller"
+  ends 2
+  begin "${etcd[@]}" --plan plan.yaml
+  first=$controller
+  begin "${etcd[@]}" --plan plan.yaml
+  wait "$first" || codes=$?
+  ends $((254 - codes))
+  says 'has the agent of another run'
+  says 'verdict: valid'
+}
+
+# The kubelet ends a node whose liveness probe fails in a partition. Whatever its exit code, that is no crash.
+liveness() {
+  sed -e 's|/version, port: 2379}, periodSeconds: 10, failureThreshold: 6}|/health, port: 2379}, periodSeconds: 2, failureThreshold: 3}\
+          startupProbe: {httpGet: {path: /health, port: 2379}, periodSeconds: 2, failureThreshold: 300}|' \
+    -e "s|^          command:|& [sh, -c, 'trap \"exit 1\" TERM; \"\$@\" \& wait', sh]\n          args:|" "$tests/etcd.yaml" > etcd.yaml
+  tests=. start_etcd
+  plan 10m "at: 1s, for: 9m, $cut, target: n1"
+  begin "${etcd[@]}" --plan plan.yaml
+  awaits 'n1 (crashed|was killed)'
+  kill -TERM "$controller"
+  ends 2
+  says 'failed liveness probe'
+}
+
+# What somebody does to the kubeconfig during a series of runs does not send the next one elsewhere.
+context_switched() {
+  start_etcd
+  cp "$KUBECONFIG" own.conf
+  plan 3s "at: 1s, for: 1s, $cut, target: n1"
+  KUBECONFIG=own.conf begin "${etcd[@]}" --plan plan.yaml --test-count 2
+  awaits 'load begins'
+  sed -i 's/:6443/:1/' own.conf
+  ends 0
+}
+
+cleaned() {
+  local clean=("$ordeal" doctor --clean --namespace "$namespace") campaign
+  plan 10m "at: 1s, for: 9m, $cut, target: n1"
+  begin --env k8s --plan plan.yaml
+  awaits 'in force: partition'
+  "${clean[@]}" | grep 'k8s: kept ordeal-.*its controller runs'
+  campaign=$(pgrep --parent "$controller")
+  kill -KILL "$(pgrep --parent "$campaign" ordeal-care)" "$campaign"
+  ends 255
+  "${clean[@]}" | grep 'k8s: removed ordeal-'
+  eventually nothing_left
 }

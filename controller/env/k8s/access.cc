@@ -35,6 +35,9 @@ struct ConfigEntry {
     return field && field.IsScalar() ? field.Scalar() : std::string();
   }
   [[nodiscard]] Result<std::string> pem(const std::string& name) const {
+    if (const std::string data = text(name + "-data"); data == "DATA+OMITTED" || data == "REDACTED")
+      return invalid_argument(fmt::format(
+          "{}-data of the kubeconfig is {}: save it with `kubectl config view --raw`", name, data));
     const auto bytes = decode_base64(text(name + "-data"));
     if (!bytes) return invalid_argument(fmt::format("{}-data of the kubeconfig is not base64", name));
     if (!bytes->empty() || text(name).empty()) return std::string(*bytes);
@@ -69,9 +72,9 @@ Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& contex
   }
   const ConfigEntry& cluster = entries.at("cluster " + context.text("cluster"));
   const ConfigEntry& user = entries.at("user " + context.text("user"));
-  // To pass over one of these would mean acting as somebody else than kubectl does, or on another server.
-  for (const char* field : {"as", "auth-provider", "username", "tls-server-name"}) {
-    if (user.fields[field] || cluster.fields[field])
+  // To pass over one of these would mean acting as somebody else than kubectl does.
+  for (const char* field : {"as", "auth-provider", "username"}) {
+    if (user.fields[field])
       return invalid_argument(
           fmt::format("`{}` of the kubeconfig is not supported: use a context with a certificate, a token or "
                       "an exec plugin",
@@ -83,6 +86,7 @@ Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& contex
   if (!access.server.starts_with("https://") && !access.server.starts_with("http://"))
     return invalid_argument(
         fmt::format("server '{}' of the kubeconfig: write https://HOST:PORT", access.server));
+  access.server_name = cluster.text("tls-server-name");
   access.proxy = cluster.text("proxy-url");
   access.insecure = cluster.text("insecure-skip-tls-verify") == "true";
   if (!context.text("namespace").empty()) access.name_space = context.text("namespace");
@@ -166,7 +170,7 @@ Result<Access> read_kubeconfig(const std::vector<std::string>& files, std::strin
 }
 
 Result<Access> find_access(const Settings& settings) {
-  const std::string named = variable("KUBECONFIG");
+  const std::string named = settings.kubeconfig.empty() ? variable("KUBECONFIG") : settings.kubeconfig;
   std::istringstream paths(named.empty() ? variable("HOME") + "/.kube/config" : named);
   std::vector<std::string> files;
   for (std::string path; std::getline(paths, path, ':');) {
@@ -176,7 +180,8 @@ Result<Access> find_access(const Settings& settings) {
   const bool chosen = !named.empty() || !settings.context.empty();
   if (files.empty() && (chosen || variable("KUBERNETES_SERVICE_HOST").empty()))
     return invalid_argument(
-        fmt::format("there is no kubeconfig at {}: set KUBECONFIG to that of your cluster", paths.str()));
+        fmt::format("there is no kubeconfig at {}: name that of your cluster by KUBECONFIG or --kubeconfig",
+                    paths.str()));
   auto access = files.empty() ? read_service_account() : read_kubeconfig(files, settings.context);
   if (!access.ok()) return access;
   if (!settings.name_space.empty()) access->name_space = settings.name_space;

@@ -11,8 +11,9 @@
 namespace ordeal::env::k8s {
 
 struct Access {
-  std::string server;  ///< "https://10.0.0.1:6443"
-  std::string proxy;   ///< empty: as the environment says
+  std::string server;       ///< "https://10.0.0.1:6443"
+  std::string server_name;  ///< in its certificate; empty: the host of `server`
+  std::string proxy;        ///< empty: as the environment says
   std::string name_space = "default";
   bool in_pod = false;
   bool insecure = false;
@@ -27,7 +28,7 @@ struct Access {
   std::vector<std::string> plugin_environment;
 };
 
-/// From KUBECONFIG, else ~/.kube/config, else the pod's service account. kInvalidArgument says what to mend.
+/// From the kubeconfig, else the pod's service account. kInvalidArgument says what to mend.
 [[nodiscard]] Result<Access> find_access(const Settings& settings);
 /// From these files, of which the first that has a name decides what it means, as for kubectl.
 [[nodiscard]] Result<Access> read_kubeconfig(const std::vector<std::string>& files, std::string context);

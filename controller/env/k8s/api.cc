@@ -39,6 +39,22 @@ void set_credentials(CURL* easy, Access& access) {
   curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, access.insecure ? 0L : 2L);
 }
 
+/// libcurl checks the certificate against the URL's host. So where that has another name, the URL gets it,
+/// and the list that is returned leads to the true host.
+curl_slist* set_url(CURL* easy, const Access& access, const std::string& path) {
+  std::string url = access.server + path;
+  curl_slist* route = nullptr;
+  if (!access.server_name.empty()) {
+    const std::size_t begin = url.find("//") + 2;
+    const std::size_t size = url.find_first_of(":/", url[begin] == '[' ? url.find(']') : begin) - begin;
+    route = curl_slist_append(nullptr, fmt::format("::{}:", url.substr(begin, size)).c_str());
+    url.replace(begin, size, access.server_name);
+    curl_easy_setopt(easy, CURLOPT_CONNECT_TO, route);
+  }
+  curl_easy_setopt(easy, CURLOPT_URL, url.c_str());
+  return route;
+}
+
 Error refusal_of(const Question& question, long status, const std::string& body) {
   constexpr std::size_t kShown = 200;
   std::string words = text_at(read_json(body), "/message");
@@ -73,12 +89,13 @@ struct Request::Transfer {
   CURLM* multi;
   CURL* easy = curl_easy_init();
   curl_slist* headers = nullptr;
+  curl_slist* route = nullptr;
   std::string received;
   std::optional<CURLcode> end;
 
   Transfer(CURLM* all, Access& access, const Question& question) : multi(all) {
     ORDEAL_CHECK(easy != nullptr);
-    curl_easy_setopt(easy, CURLOPT_URL, (access.server + question.path).c_str());
+    route = set_url(easy, access, question.path);
     curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
     curl_easy_setopt(easy, CURLOPT_USERAGENT, "ordeal");
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
@@ -110,6 +127,7 @@ struct Request::Transfer {
     curl_multi_remove_handle(multi, easy);
     curl_easy_cleanup(easy);
     curl_slist_free_all(headers);
+    curl_slist_free_all(route);
   }
 
   [[nodiscard]] long status() const {

@@ -43,8 +43,8 @@ class Moment {
   Fd timer_;
 };
 
-/// Asks this run's agents to heal and to end, which Kubernetes cannot make them do. One that is still
-/// starting finds no token, and ends too.
+/// Asks this run's agents to heal and to end, which Kubernetes cannot make them do. One that is starting
+/// may have its token already, and is waited for; one that starts later finds none, and ends.
 Status send_agents_away(Api& api, PodWatch& watch, const std::string& run, const std::string& token) {
   const Status removed = api.remove("secrets/" + run);
   const Status ended = watch.wait_until(kEndLimit, [&] {
@@ -52,8 +52,8 @@ Status send_agents_away(Api& api, PodWatch& watch, const std::string& run, const
     std::vector<HttpRequest> requests;
     for (const auto& [name, pod] : watch.pods()) {
       for (const auto& [called, container] : pod.containers) {
-        if (!called.starts_with(run) || !container.running) continue;
-        requests.push_back(to_pod_agent(pod.ipv4, token, "POST", "/quit"));
+        if (!called.starts_with(run) || !(container.running || container.starting())) continue;
+        if (container.running) requests.push_back(to_pod_agent(pod.ipv4, token, "POST", "/quit"));
         status = not_yet(fmt::format("the agent in {} still runs; it ends by itself within 2 minutes", name));
       }
     }
@@ -92,8 +92,10 @@ class AttachedSet final : public PodCluster {
     });
     Bundle bundle;
     bundle.add(kTokenKey, token_);
-    if (const auto made = create_owner(api_, run_, bundle); !made.ok()) return made.error();
-    return meet_agents();
+    if (const auto made = create_owner(api_, run_, bundle, docker::controller_name()); !made.ok())
+      return made.error();
+    const Status claimed = claim();
+    return claimed.ok() ? meet_agents() : claimed;
   }
 
   std::vector<std::string> stop() override {
@@ -173,6 +175,26 @@ class AttachedSet final : public PodCluster {
     std::optional<Request> change;
   };
 
+  /// Of runs that begin together, the one whose agent is first in the first pod goes on: the API server takes
+  /// the patch only if that pod is still as we saw it, without another's agent.
+  Status claim() {
+    constexpr int kTriesMax = 10;
+    Member& first = members_.front();
+    first.agent = fmt::format("{}-{}", run_, ++agents_);
+    for (int tries = 1;; ++tries) {
+      const auto seen = api_.ask({"GET", api_.path("pods/" + first.pod)});
+      if (!seen.ok()) return seen.error();
+      Target again = target_;
+      if (Status vacant = add_pod(again, *seen); !vacant.ok()) return vacant;
+      const Pod pod = parse_pod(*seen);
+      visits_[first.node].joined = pod.container(target_.container).id;
+      const auto added = api_.ask(addition_of_agent(first, pod.version));
+      if (added.ok()) return {};
+      if (added.error().code != ErrorCode::kUnavailable || tries == kTriesMax)
+        return explain_policy(added.error(), api_.access().name_space);
+    }
+  }
+
   [[nodiscard]] HttpRequest kill_request(NodeId node, const Pod& pod) const {
     KillFault kill;
     kill.nodes = {node};
@@ -206,8 +228,7 @@ class AttachedSet final : public PodCluster {
       return {};
     visit.joined = node.id;
     member.agent = fmt::format("{}-{}", run_, ++agents_);
-    visit.change.emplace(
-        api_, Question{"PATCH", api_.path("pods/" + member.pod + "/ephemeralcontainers"), patch_for(member)});
+    visit.change.emplace(api_, addition_of_agent(member));
     return not_yet(pod.hindrance(member.agent));
   }
 
@@ -223,12 +244,14 @@ class AttachedSet final : public PodCluster {
                                         fmt::format(R"({{"preconditions":{{"uid":"{}"}}}})", pod.uid)});
   }
 
-  [[nodiscard]] std::string patch_for(const Member& member) const {
+  [[nodiscard]] Question addition_of_agent(const Member& member, const std::string& version = {}) const {
     std::vector<std::string> command =
         command_of_agent({endpoints_[member.node.value() - 1], {}, "", ""}, "", false);
     command.insert(command.end(), {"--alone-max", "120"});
     if (traces_) command.insert(command.end(), {"--target-pid", "1"});
-    return ephemeral_patch({run_, member.agent, image_, command, traces_ ? target_.container : ""});
+    return {
+        "PATCH", api_.path("pods/" + member.pod + "/ephemeralcontainers"),
+        ephemeral_patch({run_, member.agent, image_, command, traces_ ? target_.container : "", version})};
   }
 
   const std::string image_;
@@ -242,10 +265,9 @@ class AttachedSet final : public PodCluster {
 
 }  // namespace
 
-Result<std::unique_ptr<Cluster>> attach_to_stateful_set(const Settings& settings, ClusterOptions options) {
-  auto access = find_access(settings);
-  if (!access.ok()) return access.error();
-  auto cluster = std::make_unique<AttachedSet>(settings.image, std::move(options), *std::move(access));
+Result<std::unique_ptr<Cluster>> attach_to_stateful_set(const Settings& settings, Access access,
+                                                        ClusterOptions options) {
+  auto cluster = std::make_unique<AttachedSet>(settings.image, std::move(options), std::move(access));
   if (Status status = cluster->set_up(); !status.ok()) return status.error();
   return std::unique_ptr<Cluster>(std::move(cluster));
 }

@@ -3,14 +3,14 @@
 // pauses, it shares the processes of the node's container and ends with that, so each start gets a new one.
 
 #include "controller/env/cluster.h"
-#include "controller/env/k8s/settings.h"
+#include "controller/env/k8s/access.h"
 
 #include <memory>
 
 namespace ordeal::env::k8s {
 
 /// As Place::start.
-[[nodiscard]] Result<std::unique_ptr<Cluster>> attach_to_stateful_set(const Settings& settings,
+[[nodiscard]] Result<std::unique_ptr<Cluster>> attach_to_stateful_set(const Settings& settings, Access access,
                                                                       ClusterOptions options);
 
 }  // namespace ordeal::env::k8s

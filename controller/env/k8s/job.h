@@ -23,8 +23,13 @@ struct JobOptions {
 
 /// kPermissionDenied, with the Role to apply.
 [[nodiscard]] Status check_job_rights(const Settings& settings);
-/// The controller's exit code. The Job goes at the end, at an interrupt, and when this process is killed.
+/// The controller's exit code. At an interrupt, and when this process is killed, the controller is
+/// interrupted; its store is fetched all the same. Then the Job goes.
 [[nodiscard]] Result<int> run_job(JobOptions options);
+/// In such a Job, starts a process that passes that interrupt on to this one; elsewhere it does nothing.
+/// Kubernetes signals a container only by ending its pod, store and all, so the sign is a ConfigMap with the
+/// Job's name. Requires: no other thread.
+[[nodiscard]] Status relay_job_interrupt(const Settings& settings);
 
 inline constexpr const char* kJobStore = "/data/store";
 

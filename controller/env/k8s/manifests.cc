@@ -1,6 +1,7 @@
 #include "controller/env/k8s/manifests.h"
 
 #include "controller/env/addresses.h"
+#include "controller/env/docker/leftovers.h"
 #include "controller/env/k8s/json.h"
 
 #include <fmt/format.h>
@@ -11,6 +12,8 @@ namespace {
 using Texts = std::vector<std::string>;
 
 constexpr const char* kInstanceLabel = "app.kubernetes.io/instance";
+/// A pod that asks for nothing gets the processor last, is evicted first, and is refused under a quota.
+constexpr const char* kResources = R"({"requests": {"cpu": "100m", "memory": "64Mi"}})";
 
 /// Braces would mean a copy to one compiler and a list to another.
 json::array list_of(json::object only) {
@@ -20,14 +23,15 @@ json::array list_of(json::object only) {
 }
 
 json::object labels_of(const std::string& run) {
-  return {{"app.kubernetes.io/managed-by", "ordeal"}, {kInstanceLabel, run}};
+  return {{kManagerLabel, "ordeal"}, {kInstanceLabel, run}};
 }
 
-std::string manifest(const Owner& owner, json::object fields) {
+std::string manifest(const Owner& owner, json::object fields, const std::string& controller = {}) {
   json::object metadata = {{"name", owner.name}, {"labels", labels_of(owner.name)}};
   if (!owner.uid.empty())
     metadata["ownerReferences"] =
         list_of({{"apiVersion", "v1"}, {"kind", "Secret"}, {"name", owner.name}, {"uid", owner.uid}});
+  if (!controller.empty()) metadata["annotations"].emplace_object()[docker::kControllerLabel] = controller;
   fields["metadata"] = std::move(metadata);
   return json::serialize(fields);
 }
@@ -51,8 +55,7 @@ json::object pod_container(const std::string& name, const std::string& image, co
   json::object container = bare_container(name, image, command, capabilities);
   container["env"] =
       json::parse(R"([{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}])");
-  // A pod that asks for nothing gets the processor last and is evicted first.
-  container["resources"] = json::parse(R"({"requests": {"cpu": "100m", "memory": "64Mi"}})");
+  container["resources"] = json::parse(kResources);
   json::array& mounts = container["volumeMounts"].emplace_array();
   for (const auto& [volume, path] :
        {std::pair("bundle", kBundleFolder), std::pair("shared", kSharedFolder),
@@ -108,10 +111,12 @@ json::object node_pod(const std::string& image, const System& system) {
 
 }  // namespace
 
-Result<Owner> create_owner(Api& api, const std::string& run, const Bundle& bundle) {
+Result<Owner> create_owner(Api& api, const std::string& run, const Bundle& bundle,
+                           const std::string& controller) {
   const auto data = bundle.data();
   if (!data.ok()) return data.error();
-  const auto made = api.ask({"POST", api.path("secrets"), manifest({run}, {{"data", read_json(*data)}})});
+  const auto made =
+      api.ask({"POST", api.path("secrets"), manifest({run}, {{"data", read_json(*data)}}, controller)});
   if (!made.ok()) return made.error();
   return Owner{run, text_at(read_json(*made), "/metadata/uid")};
 }
@@ -143,14 +148,18 @@ std::string stateful_set_manifest(const Owner& owner, const Settings& settings, 
   return manifest(owner, {{"spec", spec}});
 }
 
-std::string scout_manifest(const std::string& run, const std::string& image) {
-  const json::object spec = {
-      {"restartPolicy", "Never"},
-      {"activeDeadlineSeconds", 300},
-      {"terminationGracePeriodSeconds", 0},
-      {"automountServiceAccountToken", false},
-      {"containers",
-       list_of(bare_container(kAgentContainer, image, {"ordeal", "serve"}, agent_capabilities()))}};
+std::string scout_manifest(const std::string& run, const std::string& image, std::string_view like) {
+  json::object container = bare_container(kAgentContainer, image, {"ordeal", "serve"}, agent_capabilities());
+  container["resources"] = json::parse(kResources);
+  json::object spec = {{"restartPolicy", "Never"},
+                       {"activeDeadlineSeconds", 300},
+                       {"terminationGracePeriodSeconds", 0},
+                       {"automountServiceAccountToken", false},
+                       {"containers", list_of(container)}};
+  const json::value model = read_json(like);
+  for (const std::string field : {"nodeName", "tolerations", "imagePullSecrets", "serviceAccountName"}) {
+    if (const json::value& value = part_at(model, "/spec/" + field); !value.is_null()) spec[field] = value;
+  }
   return manifest({run}, {{"spec", spec}});
 }
 
@@ -163,10 +172,13 @@ std::string ephemeral_patch(const EphemeralAgent& agent) {
   const json::object token = {{"name", agent.run}, {"key", kTokenKey}, {"optional", true}};
   container["env"] =
       list_of({{"name", "ORDEAL_AGENT_TOKEN"}, {"valueFrom", json::object{{"secretKeyRef", token}}}});
-  return fmt::format(R"({{"spec":{{"ephemeralContainers":[{}]}}}})", json::serialize(container));
+  json::object patch;
+  patch["spec"].emplace_object()["ephemeralContainers"] = list_of(container);
+  if (!agent.version.empty()) patch["metadata"].emplace_object()["resourceVersion"] = agent.version;
+  return json::serialize(patch);
 }
 
-std::string account_manifest(const Owner& owner) {
+std::string empty_manifest(const Owner& owner) {
   return manifest(owner, {});
 }
 

@@ -19,6 +19,7 @@ inline constexpr const char* kNodeContainer = "node";
 inline constexpr const char* kControllerContainer = "controller";
 inline constexpr const char* kStoreContainer = "store";
 
+inline constexpr const char* kManagerLabel = "app.kubernetes.io/managed-by";
 inline constexpr const char* kTokenKey = "token";  ///< in the bundle
 inline constexpr int kStorePort = 8080;
 
@@ -26,27 +27,33 @@ struct Owner {
   std::string name;      ///< of the run
   std::string uid = {};  ///< of its Secret; empty: there is none
 };
-/// Makes the Secret.
-[[nodiscard]] Result<Owner> create_owner(Api& api, const std::string& run, const Bundle& bundle);
+/// Makes the Secret. `controller`: the process without which the run is dead (docker::controller_name);
+/// empty: none.
+[[nodiscard]] Result<Owner> create_owner(Api& api, const std::string& run, const Bundle& bundle,
+                                         const std::string& controller);
 /// Finds all that has this run's name.
 [[nodiscard]] std::string run_selector(const std::string& run);
 
 [[nodiscard]] std::string service_manifest(const Owner& owner);
 [[nodiscard]] std::string stateful_set_manifest(const Owner& owner, const Settings& settings,
                                                 const System& system, std::uint32_t nodes);
-/// A pod with an agent's image and rights that does nothing, for some minutes at most.
-[[nodiscard]] std::string scout_manifest(const std::string& run, const std::string& image);
+/// A pod with an agent's image and rights that does nothing, for some minutes at most. `like`: a pod, in
+/// JSON, on whose machine and with whose credentials it is to pull the image.
+[[nodiscard]] std::string scout_manifest(const std::string& run, const std::string& image,
+                                         std::string_view like = {});
 
 struct EphemeralAgent {
   std::string run;
   std::string name;
   std::string image;
   std::vector<std::string> command;
-  std::string target;  ///< the container whose processes it may trace; empty: none
+  std::string target;        ///< the container whose processes it may trace; empty: none
+  std::string version = {};  ///< that the pod must still have; empty: any
 };
 [[nodiscard]] std::string ephemeral_patch(const EphemeralAgent& agent);
 
-[[nodiscard]] std::string account_manifest(const Owner& owner);
+/// Of what needs no more than a name: a ServiceAccount, a ConfigMap.
+[[nodiscard]] std::string empty_manifest(const Owner& owner);
 [[nodiscard]] std::string role_manifest(const Owner& owner, const Rights& rights);
 [[nodiscard]] std::string binding_manifest(const Owner& owner);
 /// A controller, and beside it a server of its store, which stays until the Job is deleted or `limit` is

@@ -33,8 +33,7 @@ Status check_image_given(const Settings& settings) {
       "says how to make one");
 }
 
-Result<FaultSupport> examine_namespace(const Settings& settings) {
-  const auto access = find_access(settings);
+Result<FaultSupport> examine_namespace(const Settings& settings, const Result<Access>& access) {
   if (!access.ok()) return access.error();
   Api api(*access);
   const bool borrows = !settings.stateful_set.empty();
@@ -52,8 +51,8 @@ Result<FaultSupport> examine_namespace(const Settings& settings) {
   return support;
 }
 
-Result<Target> examine_target(const Settings& settings, const std::string& what) {
-  const auto access = find_access(settings);
+Result<Target> examine_target(const Settings& settings, const Result<Access>& access,
+                              const std::string& what) {
   if (!access.ok()) return access.error();
   Api api(*access);
   if (Status allowed = check_rights(api, rights_to_attach(), "ordeal-attach"); !allowed.ok())
@@ -84,16 +83,18 @@ bool can_reach(const std::string& address) {
          errno == ECONNREFUSED;
 }
 
-Result<bool> scout_is_out_of_reach(Api& api, const std::string& image) {
+/// kInvalidArgument: the image is of no use. `like`: as for scout_manifest.
+Result<bool> scout_is_out_of_reach(Api& api, const std::string& image, std::string_view like = {}) {
   const std::string name = docker::draw_run_name();
   const docker::Caretaker caretaker(
       [&] { static_cast<void>(Api(api.access()).remove("pods/" + name).ok()); });
-  if (const auto made = api.ask({"POST", api.path("pods"), scout_manifest(name, image)}); !made.ok())
-    return made.error();
+  if (const auto made = api.ask({"POST", api.path("pods"), scout_manifest(name, image, like)}); !made.ok())
+    return not_yet(made.error().message);
   PodWatch watch(api, run_selector(name));
-  const Status runs = watch.wait_until(kPodStartLimit, [&] {
+  const Status runs = watch.wait_until(kPodStartLimit, [&]() -> Status {
     const Pod pod = watch.pod(name);
     const Status pulled = pod.check_image(kAgentContainer);
+    if (pulled.ok() && pod.failed) return Error{ErrorCode::kInternal, pod.hindrance(kAgentContainer)};
     return !pulled.ok() || pod.runs(kAgentContainer) ? pulled : not_yet(pod.hindrance(kAgentContainer));
   });
   const bool reached = runs.ok() && can_reach(watch.pod(name).ipv4);
@@ -107,6 +108,7 @@ Result<bool> scout_is_out_of_reach(Api& api, const std::string& image) {
 
 void configure_place(Place& place, const Settings& settings, const std::string& attach) {
   for (const auto& [flag, value] : {std::pair("--context", settings.context),
+                                    {"--kubeconfig", settings.kubeconfig},
                                     {"--namespace", settings.name_space},
                                     {"--image", settings.image},
                                     {"--client-image", settings.client_image},
@@ -115,29 +117,49 @@ void configure_place(Place& place, const Settings& settings, const std::string& 
     if (!value.empty()) place.flags.push_back(fmt::format("{}={}", flag, value));
   }
   place.remote = true;
+  // Read once: a `kubectl config use-context` during a series of runs must not send the next to another
+  // cluster. Each start comes after an examination, which has refused an error.
+  const Result<Access> access = find_access(settings);
   if (attach.empty()) {
-    place.ask_faults = [settings](const std::string&) { return examine_namespace(settings); };
-    place.start = [settings](ClusterOptions options) {
-      return start_stateful_set(settings, std::move(options));
+    place.ask_faults = [settings, access](const std::string&) { return examine_namespace(settings, access); };
+    place.start = [settings, access](ClusterOptions options) {
+      return start_stateful_set(settings, *access, std::move(options));
     };
     return;
   }
   const auto target = std::make_shared<Target>();  // nodes_of is asked first
-  place.nodes_of = [settings, target](const std::string& what) -> Result<std::vector<std::string>> {
-    auto found = examine_target(settings, what);
+  place.nodes_of = [settings, access, target](const std::string& what) -> Result<std::vector<std::string>> {
+    auto found = examine_target(settings, access, what);
     if (!found.ok()) return found.error();
     *target = *std::move(found);
     std::vector<std::string> names;
     for (std::size_t i = 0; i < target->pods.size(); ++i)
-      names.push_back(
-          fmt::format("{} (container {}) at {}", target->pods[i], target->container, target->addresses[i]));
+      names.push_back(fmt::format("{} (container {}) at {}, in namespace {} of {}", target->pods[i],
+                                  target->container, target->addresses[i], access->name_space,
+                                  access->server));
     return names;
   };
   place.ask_faults = [target](const std::string&) { return support_of(*target); };
   place.check_plan = [target](const Plan& plan) { return check_pauses(*target, plan); };
-  place.start = [settings](ClusterOptions options) {
-    return attach_to_stateful_set(settings, std::move(options));
+  place.start = [settings, access](ClusterOptions options) {
+    return attach_to_stateful_set(settings, *access, std::move(options));
   };
+}
+
+Status try_image(const Settings& settings, const std::string& attach) {
+  const auto access = find_access(settings);
+  if (!access.ok()) return access.error();
+  Api api(*access);
+  const auto missing = missing_rights(api, {{"pods", {"create", "delete"}}});
+  if (!missing.ok()) return missing.error();
+  if (!missing->empty()) return {};
+  const auto target = find_target(api, attach);
+  if (!target.ok()) return target.error();
+  const auto pod = api.ask({"GET", api.path("pods/" + target->pods.front())});
+  if (!pod.ok()) return pod.error();
+  const auto tried = scout_is_out_of_reach(api, settings.image, *pod);
+  // Ignored: a quota or a full machine that keeps the scout out says nothing about the image.
+  return tried.ok() || tried.error().code != ErrorCode::kInvalidArgument ? Status() : tried.error();
 }
 
 Result<bool> needs_job(const Settings& settings, const std::string& attach) {

@@ -11,6 +11,10 @@ namespace ordeal::env::k8s {
 /// As Place::configure.
 void configure_place(Place& place, const Settings& settings, const std::string& attach);
 
+/// Starts the image in a pod of ours, where we may make one. In a pod that is attached to, a container whose
+/// image cannot be pulled would stay and be tried for ever. kInvalidArgument: the image is of no use.
+[[nodiscard]] Status try_image(const Settings& settings, const std::string& attach);
+
 /// Whether the controller has to run in the cluster, since pods cannot be reached from here. Without `attach`
 /// it starts a pod to find out.
 [[nodiscard]] Result<bool> needs_job(const Settings& settings, const std::string& attach);

@@ -1,5 +1,6 @@
 #include "controller/env/k8s/pod_cluster.h"
 
+#include "common/byte_text.h"
 #include "controller/env/addresses.h"
 #include "controller/env/beside.h"
 #include "controller/env/clocks.h"
@@ -149,9 +150,14 @@ void PodCluster::note_end(Member& member, const Pod& pod) {
   if (node.ended_id.empty() || node.ended_id == member.known_end || striking) return;
   member.known_end = node.ended_id;
   if (pod.deleted || node.end_reason.ends_with("Unknown")) return;
-  const bool outside =
-      node.exit_code == 0 || node.exit_code == 128 + SIGKILL || node.exit_code == 128 + SIGTERM;
-  const std::string how = fmt::format("exit code {} ({})", node.exit_code, node.end_reason);
+  bool outside = node.exit_code == 0 || node.exit_code == 128 + SIGKILL || node.exit_code == 128 + SIGTERM;
+  // A program may answer the kubelet's SIGTERM with any exit code. The load waits for this one question: an
+  // end that was told later could miss the history.
+  const std::string stopped = options_.attach.empty() ? "" : printable(why_stopped(api_, pod, container_));
+  outside = outside || !stopped.empty() || node.end_reason == "StartError";
+  const std::string code =
+      node.end_reason == kEndNotKept ? "an unknown exit code" : fmt::format("exit code {}", node.exit_code);
+  const std::string how = fmt::format("{} ({})", code, stopped.empty() ? node.end_reason : stopped);
   deaths_.push_back({member.node,
                      fmt::format("container {} of {} ended with {}", container_, member.pod, how),
                      NodeDeath{member.node, how, "", outside}});
@@ -166,8 +172,11 @@ std::vector<NodeId> PodCluster::take_lost() {
   watch_->poll();
   std::vector<NodeId> lost;
   for (Member& member : members_) {
-    if (member.awaited && !find_agent(member).ok()) continue;
     const Pod pod = pod_of(member);
+    if (const Container& node = pod.container(container_);
+        node.running && std::exchange(member.node_id, node.id) != node.id)
+      member.started = monotonic_now();
+    if (member.awaited && !find_agent(member).ok()) continue;
     if (member.agent_id.empty() ||
         (pod.runs(member.agent) && pod.container(member.agent).id == member.agent_id))
       continue;
@@ -175,6 +184,14 @@ std::vector<NodeId> PodCluster::take_lost() {
     lost.push_back(member.node);
   }
   return lost;
+}
+
+std::optional<MonotonicTime> PodCluster::started_unasked(NodeId node) const {
+  const Member& member = members_.at(node.value() - 1);
+  // Our own nodes wait for their agents.
+  if (options_.attach.empty() || pod_of(member).container(container_).id != member.node_id)
+    return std::nullopt;
+  return member.started;
 }
 
 /// A system owes service while a minority is away. When more are, the history has to say that somebody else

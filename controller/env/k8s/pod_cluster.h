@@ -24,6 +24,7 @@ class PodCluster : public Cluster, public NodeRuntime {
 
   Async<Result<Endpoint>> locate(Transport& transport, Endpoint last) override;
   [[nodiscard]] std::vector<NodeId> take_lost() override;
+  [[nodiscard]] std::optional<MonotonicTime> started_unasked(NodeId node) const override;
   [[nodiscard]] Duration return_limit() const override { return kPodStartLimit; }
 
  protected:
@@ -36,6 +37,8 @@ class PodCluster : public Cluster, public NodeRuntime {
     std::string agent_id;   ///< of the container that the controller speaks to; empty: it is away
     std::string pod_uid;    ///< of the pod that this was in
     std::string known_end;  ///< id of the node's last container whose end is no news
+    std::string node_id;    ///< of the node's last container that was seen to run
+    MonotonicTime started;  ///< when that was first seen
     bool awaited = false;   ///< located, though Kubernetes does not say yet that its agent runs
     bool killed = false;    ///< by the plan, and not sought since
     bool strayed = false;   ///< it is sought though the plan did not end it, and the history does not say so

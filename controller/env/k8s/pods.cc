@@ -16,6 +16,7 @@ Container read_container(const json::value& status) {
   Container container;
   container.id = text_at(status, "/containerID");
   container.running = part_at(status, "/state/running").is_object();
+  container.start = text_at(status, "/state/running/startedAt");
   container.restarts = static_cast<std::uint64_t>(number_at(status, "/restartCount"));
   container.waiting = text_at(status, "/state/waiting/reason");
   if (const std::string words = text_at(status, "/state/waiting/message"); !words.empty())
@@ -25,6 +26,7 @@ Container read_container(const json::value& status) {
   container.ended_id = text_at(end, "/containerID");
   container.exit_code = static_cast<int>(number_at(end, "/exitCode"));
   container.end_reason = text_at(end, "/reason");
+  container.ended_start = text_at(end, "/startedAt");
   if (container.end_reason == "StartError") container.waiting = "StartError: " + text_at(end, "/message");
   return container;
 }
@@ -33,6 +35,8 @@ Pod read_pod(const json::value& object) {
   Pod pod;
   pod.name = text_at(object, "/metadata/name");
   pod.uid = text_at(object, "/metadata/uid");
+  pod.version = text_at(object, "/metadata/resourceVersion");
+  pod.failed = text_at(object, "/status/phase") == "Failed";
   pod.deleted = !text_at(object, "/metadata/deletionTimestamp").empty();
   for (const json::value& entry : list_at(object, "/status/podIPs")) {
     const std::string address = text_at(entry, "/ip");
@@ -51,7 +55,46 @@ Pod read_pod(const json::value& object) {
   return pod;
 }
 
+/// A container may be followed by the next without a word about its end, which must not go unnoticed.
+Pod with_untold_ends(Pod pod, const Pod& before) {
+  if (pod.uid != before.uid) return pod;
+  for (auto& [name, now] : pod.containers) {
+    const Container& last = before.container(name);
+    if (!now.end_reason.empty()) continue;
+    const bool untold = last.running && now.id != last.id;
+    now.ended_id = untold ? last.id : last.ended_id;
+    now.ended_start = untold ? last.start : last.ended_start;
+    now.end_reason = untold ? kEndNotKept : last.end_reason;
+    now.exit_code = untold ? 0 : last.exit_code;
+  }
+  return pod;
+}
+
 }  // namespace
+
+Pod parse_pod(std::string_view text) {
+  return read_pod(read_json(text));
+}
+
+std::string why_stopped(Api& api, const Pod& pod, const std::string& container) {
+  const std::string fields =
+      fmt::format("reason=Killing,involvedObject.uid={},involvedObject.fieldPath=spec.containers{{{}}}",
+                  pod.uid, container);
+  const auto answer = api.ask({"GET", api.path("events?fieldSelector=" + docker::url_encode(fields))});
+  if (!answer.ok()) return {};  // Ignored: then the exit code decides.
+  const json::value events = read_json(*answer);
+  for (const json::value& event : list_at(events, "/items")) {
+    // Times of one machine and of one width compare as text.
+    if (text_at(event, "/lastTimestamp") > pod.container(container).ended_start)
+      return text_at(event, "/message");
+  }
+  return {};
+}
+
+bool Container::starting() const {
+  return !running && end_reason.empty() &&
+         (waiting.empty() || waiting == "ContainerCreating" || waiting == "PodInitializing");
+}
 
 const Container& Pod::container(const std::string& called) const {
   static const Container missing;
@@ -121,9 +164,11 @@ void PodWatch::take_list(const std::string& body) {
     return;
   }
   listed_ = true;
-  pods_.clear();
-  for (const json::value& item : list_at(list, "/items"))
-    pods_[text_at(item, "/metadata/name")] = read_pod(item);
+  std::map<std::string, Pod> before = std::exchange(pods_, {});
+  for (const json::value& item : list_at(list, "/items")) {
+    const std::string name = text_at(item, "/metadata/name");
+    pods_[name] = with_untold_ends(read_pod(item), before[name]);
+  }
 }
 
 void PodWatch::take_event(const std::string& line) {
@@ -133,7 +178,8 @@ void PodWatch::take_event(const std::string& line) {
   // An ERROR, such as 410, has no version, and so a new list follows.
   version_ = text_at(event, "/object/metadata/resourceVersion");
   const Pod changed = read_pod(part_at(event, "/object"));
-  if (type == "ADDED" || type == "MODIFIED") pods_[changed.name] = changed;
+  if (type == "ADDED" || type == "MODIFIED")
+    pods_[changed.name] = with_untold_ends(changed, pod(changed.name));
   if (type == "DELETED") pods_.erase(changed.name);
 }
 

@@ -12,22 +12,32 @@
 
 namespace ordeal::env::k8s {
 
+/// Container::end_reason when the kubelet has removed a container before telling how it ended.
+inline constexpr const char* kEndNotKept = "Kubernetes has not kept it";
+
 struct Container {
   std::string id;  ///< another at each start; empty before the first
   bool running = false;
+  std::string start;    ///< if it runs: since when, by its machine's clock
   std::string waiting;  ///< why it does not start: "ErrImagePull: ..."
   std::uint64_t restarts = 0;
   // Of the last start that has ended.
   std::string ended_id;  ///< empty: none has
   int exit_code = 0;
-  std::string end_reason;  ///< "Error", "OOMKilled"; "Unknown" when its machine went down
+  std::string end_reason;   ///< "Error", "OOMKilled"; "Unknown" when its machine went down
+  std::string ended_start;  ///< its `start`
+
+  /// It has never run, and nothing says that it will not.
+  [[nodiscard]] bool starting() const;
 };
 
 struct Pod {
   std::string name;
-  std::string uid;  ///< empty: there is no such pod now
+  std::string uid;      ///< empty: there is no such pod now
+  std::string version;  ///< another after each change
   std::string ipv4;
   std::string ipv6;
+  bool failed = false;                          ///< for good, as when its machine has no room for it
   bool deleted = false;                         ///< and not gone yet
   std::string unscheduled;                      ///< why it has no machine
   std::map<std::string, Container> containers;  ///< of all kinds, by name
@@ -40,6 +50,12 @@ struct Pod {
   /// kInvalidArgument: waiting for that container is in vain, because of its image.
   [[nodiscard]] Status check_image(const std::string& called) const;
 };
+
+/// From the API's JSON.
+[[nodiscard]] Pod parse_pod(std::string_view text);
+/// The kubelet's words, if it was the kubelet that last ended this container: "... failed liveness probe".
+/// Empty if not, or if nobody can say. Waits for the API server.
+[[nodiscard]] std::string why_stopped(Api& api, const Pod& pod, const std::string& container);
 
 /// Lists, then watches from there. A watch that drops goes on where it was; after 410 it lists again.
 class PodWatch {

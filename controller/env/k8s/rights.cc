@@ -22,16 +22,16 @@ Rights rights_to_start(const Settings& settings) {
 }
 
 Rights rights_to_attach() {
-  return {{"statefulsets", {"get"}},
-          {"pods", {"get", "list", "watch"}},
-          {"pods/log", {"get"}},
-          {"pods/ephemeralcontainers", {"patch"}},
-          {"secrets", {"create", "delete"}}};
+  return {
+      {"statefulsets", {"get"}}, {"pods", {"get", "list", "watch"}},      {"pods/log", {"get"}},
+      {"events", {"list"}},      {"pods/ephemeralcontainers", {"patch"}}, {"secrets", {"create", "delete"}}};
 }
 
 Rights rights_for_job() {
-  return {{"jobs", {"create", "delete"}}, {"secrets", {"create", "delete"}}, {"serviceaccounts", {"create"}},
-          {"roles", {"create"}},          {"rolebindings", {"create"}},      {"pods/proxy", {"get"}}};
+  return {{"jobs", {"create", "delete"}},   {"secrets", {"create", "delete"}},
+          {"serviceaccounts", {"create"}},  {"roles", {"create"}},
+          {"rolebindings", {"create"}},     {"pods/proxy", {"get"}},
+          {"configmaps", {"create", "get"}}};
 }
 
 Result<std::vector<std::string>> missing_rights(Api& api, const Rights& rights) {

@@ -6,6 +6,7 @@
 namespace ordeal::env::k8s {
 
 struct Settings {
+  std::string kubeconfig;           ///< empty: KUBECONFIG, else ~/.kube/config
   std::string context;              ///< of the kubeconfig; empty: the current one
   std::string name_space;           ///< empty: that of the context
   std::string image;                ///< has our programs in its PATH

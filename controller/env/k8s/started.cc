@@ -82,7 +82,7 @@ class StartedCluster final : public PodCluster {
     const auto bundle = make_bundle(name_);
     if (!bundle.ok()) return bundle.error();
     take_charge();
-    const auto owner = create_owner(api_, name_, *bundle);
+    const auto owner = create_owner(api_, name_, *bundle, docker::controller_name());
     if (!owner.ok()) return owner.error();
     if (auto made = api_.ask({"POST", api_.path("services"), service_manifest(*owner)}); !made.ok())
       return made.error();
@@ -229,10 +229,9 @@ class StartedCluster final : public PodCluster {
 
 }  // namespace
 
-Result<std::unique_ptr<Cluster>> start_stateful_set(const Settings& settings, ClusterOptions options) {
-  auto access = find_access(settings);
-  if (!access.ok()) return access.error();
-  auto cluster = std::make_unique<StartedCluster>(settings, std::move(options), *std::move(access));
+Result<std::unique_ptr<Cluster>> start_stateful_set(const Settings& settings, Access access,
+                                                    ClusterOptions options) {
+  auto cluster = std::make_unique<StartedCluster>(settings, std::move(options), std::move(access));
   if (Status status = cluster->set_up(); !status.ok()) return status.error();
   return std::unique_ptr<Cluster>(std::move(cluster));
 }

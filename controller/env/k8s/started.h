@@ -4,14 +4,14 @@
 // comes back.
 
 #include "controller/env/cluster.h"
-#include "controller/env/k8s/settings.h"
+#include "controller/env/k8s/access.h"
 
 #include <memory>
 
 namespace ordeal::env::k8s {
 
 /// As Place::start.
-[[nodiscard]] Result<std::unique_ptr<Cluster>> start_stateful_set(const Settings& settings,
+[[nodiscard]] Result<std::unique_ptr<Cluster>> start_stateful_set(const Settings& settings, Access access,
                                                                   ClusterOptions options);
 
 }  // namespace ordeal::env::k8s

@@ -2,6 +2,7 @@
 
 #include "controller/env/addresses.h"
 #include "controller/env/k8s/json.h"
+#include "controller/env/k8s/pods.h"
 #include "controller/env/k8s/rights.h"
 
 #include <fmt/format.h>
@@ -46,6 +47,15 @@ const json::value* find_named(const json::array& list, const std::string& name) 
   return found == list.end() ? nullptr : found;
 }
 
+bool can_hold_data(const json::value& pod, const json::value& mount) {
+  const json::value* volume = find_named(list_at(pod, "/spec/volumes"), text_at(mount, "/name"));
+  if (volume == nullptr) return false;
+  for (const char* kind : {"/configMap", "/secret", "/projected", "/downwardAPI"}) {
+    if (part_at(*volume, kind).is_object()) return false;
+  }
+  return !flag_at(mount, "/readOnly");
+}
+
 /// `container` is of the pod's spec.
 void add_limits(Target& target, const json::value& pod, const json::value& container) {
   const std::string name = text_at(pod, "/metadata/name");
@@ -61,6 +71,10 @@ void add_limits(Target& target, const json::value& pod, const json::value& conta
                         kind, text_at(volume, "/name"));
     }
   }
+  const json::array& mounts = list_at(container, "/volumeMounts");
+  if (std::none_of(mounts.begin(), mounts.end(),
+                   [&](const json::value& mount) { return can_hold_data(pod, mount); }))
+    target.forgets = true;
   const json::value& probe = part_at(container, "/livenessProbe");
   if (!probe.is_object()) return;
   // At worst the first probe that fails begins with the pause.
@@ -111,23 +125,18 @@ Status add_pod(Target& target, std::string_view pod_json) {
     return invalid_argument(
         fmt::format("{} has no container '{}'; it has {}", name, target.container, fmt::join(names, ", ")));
   }
-  const json::value* status = find_named(list_at(pod, "/status/containerStatuses"), target.container);
-  if (status == nullptr || !part_at(*status, "/state/running").is_object())
-    return invalid_argument(fmt::format("{} does not run; a campaign begins with all nodes up", name));
-  for (const json::value& added : list_at(pod, "/status/ephemeralContainerStatuses")) {
-    if (text_at(added, "/name").starts_with("ordeal-") && part_at(added, "/state/running").is_object())
+  const Pod state = parse_pod(pod_json);
+  if (!state.runs(target.container))
+    return invalid_argument(state.hindrance(target.container) + "; a campaign begins with all nodes up");
+  for (const json::value& added : list_at(pod, "/spec/ephemeralContainers")) {
+    const std::string agent = text_at(added, "/name");
+    if (agent.starts_with("ordeal-") && (state.container(agent).running || state.container(agent).starting()))
       return invalid_argument(fmt::format(
           "{} has the agent of another run, {}; if that run is dead, the agent ends within 2 minutes", name,
-          text_at(added, "/name")));
+          agent));
   }
-  std::string address;
-  for (const json::value& entry : list_at(pod, "/status/podIPs")) {
-    if (text_at(entry, "/ip").find(':') == std::string::npos) address = text_at(entry, "/ip");
-  }
-  if (address.empty())
-    return invalid_argument(fmt::format("{} has no IPv4 address, which its agent needs", name));
   target.pods.push_back(name);
-  target.addresses.push_back(address);
+  target.addresses.push_back(state.ipv4);
   add_limits(target, pod, *container);
   return {};
 }
@@ -168,6 +177,9 @@ FaultSupport support_of(const Target& target) {
             "instead, since " +
                 target.why_no_deletion;
   support.kinds["kill"] = {true, "Kubernetes starts the container again at once; " + back_off, {}};
+  if (target.forgets)
+    support.kinds["kill"].detail +=
+        ". The container has no volume to write to, so a kill ERASES THE NODE'S DATA";
   support.kinds["pause"] = {true,
                             target.silence_max ? fmt::format("shorter than {}, for the liveness probe",
                                                              to_text(*target.silence_max))

@@ -33,6 +33,7 @@ struct Target {
   std::string container;                ///< the node's
   std::string why_no_process;           ///< empty: the node is process 1 of its container
   std::string why_no_deletion;          ///< empty: a pod may be replaced to spare it the kubelet's back-off
+  bool forgets = false;                 ///< what the node writes goes with its container
   std::optional<Duration> silence_max;  ///< that its liveness probe bears
 };
 /// `what`: "NAME" or "NAME:CONTAINER". kNotFound, kInvalidArgument: it cannot be tested as it is, and why.

@@ -99,6 +99,25 @@ TEST(KubernetesApi, ATokenThatHasExpiredIsReadAgain) {
   EXPECT_THAT(server.requests(), ElementsAre(HasSubstr("Bearer old\r"), HasSubstr("Bearer new\r")));
 }
 
+TEST(KubernetesApi, AServerIsAskedAtItsAddressUnderTheNameOfItsCertificate) {
+  Playback server({recorded("pod")});
+  Access access = server.access();
+  access.server_name = "api.localhost";
+  EXPECT_TRUE(Api(access).ask({"GET", "/pods"}).ok());
+  EXPECT_THAT(server.requests(), ElementsAre(HasSubstr("Host: api.localhost:")));
+}
+
+TEST(KubernetesEvents, WhatEndedAnEarlierContainerExcusesNoCrash) {
+  Playback server(std::vector<std::string>(
+      2, R"(200 {"items":[{"lastTimestamp":"2026-01-01T00:00:05Z","message":"probe"}]})"));
+  Api api(server.access());
+  Pod pod;
+  pod.containers["db"].ended_start = "2026-01-01T00:00:01Z";
+  EXPECT_EQ(why_stopped(api, pod, "db"), "probe");
+  pod.containers["db"].ended_start = "2026-01-01T00:00:05Z";
+  EXPECT_EQ(why_stopped(api, pod, "db"), "");
+}
+
 TEST(KubernetesWatch, GoesOnFromTheLastWholeEventWhenItDrops) {
   const std::string events = recorded("watch");
   const std::size_t second = events.find('\n', 4) + 1;
@@ -119,6 +138,22 @@ TEST(KubernetesWatch, ListsAgainWhenItsVersionHasExpired) {
   EXPECT_TRUE(watch.pod("db-0").runs("db-0"));
   EXPECT_TRUE(watch.wait_until_gone(seconds(60)).ok());
   EXPECT_THAT(server.requests().at(2), Not(HasSubstr("watch=true")));
+}
+
+TEST(KubernetesWatch, NoticesARestartThoughTheKubeletTellsOfNoEnd) {
+  std::string restarted = recorded("pod").substr(4);
+  const std::string first = parse_pod(restarted).container("db-0").id;
+  restarted.replace(restarted.find(first), first.size(), "second");
+  std::erase(restarted, '\n');
+  const std::string event = R"({"type":"MODIFIED","object":)" + restarted + "}\n";
+  Playback server({recorded("list"), "200\n" + event + event});
+  Api api(server.access());
+  PodWatch watch(api, "app=db");
+  const auto is_new = [&] {
+    return watch.pod("db-0").container("db-0").id == "second" ? Status() : not_yet("");
+  };
+  ASSERT_TRUE(watch.wait_until(seconds(60), is_new).ok());
+  EXPECT_EQ(watch.pod("db-0").container("db-0").ended_id, first);
 }
 
 TEST(KubernetesWatch, PodsThatCannotBeListedAreNotGone) {

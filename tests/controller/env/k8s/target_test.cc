@@ -40,6 +40,24 @@ TEST(KubernetesTarget, APodThatHoldsDataIsNeverDeleted) {
   EXPECT_THAT(target.why_no_deletion, HasSubstr("emptyDir data"));
 }
 
+TEST(KubernetesTarget, SaysWhenAKillErasesTheData) {
+  for (const std::string kind : {"configMap", "persistentVolumeClaim"}) {
+    std::string pod = pod_with(R"("volumeMounts":[{"name":"v"}])", R"("containers":[{)");
+    pod.insert(pod.find(R"("containers":[{)"), R"("volumes":[{"name":"v",")" + kind + R"(":{}}],)");
+    Target target;
+    ASSERT_EQ(complaint(add_pod(target, pod)), "");
+    EXPECT_EQ(support_of(target).kinds["kill"].detail.find("ERASES") != std::string::npos,
+              kind == "configMap");
+  }
+}
+
+TEST(KubernetesTarget, AnAgentThatIsOnlyStartingHoldsThePodToo) {
+  Target target;
+  EXPECT_THAT(complaint(add_pod(target, pod_with(R"("ephemeralContainers":[{"name":"ordeal-1-1"}])"))),
+              HasSubstr("another run"));
+  EXPECT_EQ(complaint(add_pod(target, pod_with(R"("ephemeralContainers":[{"name":"debugger"}])"))), "");
+}
+
 TEST(KubernetesTarget, APauseMustEndBeforeTheLivenessProbeGivesUp) {
   Target target;
   ASSERT_TRUE(
@@ -100,6 +118,9 @@ TEST(Kubeconfig, SaysWhatIsWrong) {
   EXPECT_THAT(complaint(read_kubeconfig({file}, "a")), HasSubstr("ca.pem: No such file"));
   EXPECT_THAT(complaint(read_kubeconfig({file}, "b")), HasSubstr("`as` of the kubeconfig is not supported"));
   EXPECT_THAT(complaint(read_kubeconfig({file}, "c")), HasSubstr("no context 'c'"));
+  std::string viewed = kKubeconfig;
+  viewed.insert(viewed.find("certificate-authority"), "certificate-authority-data: DATA+OMITTED, ");
+  EXPECT_THAT(complaint(read_kubeconfig({folder.write("viewed", viewed)}, "")), HasSubstr("view --raw"));
   for (const char* text : {"{", "word", "users: [1]"})
     EXPECT_THAT(complaint(read_kubeconfig({folder.write("bad", text)}, "")), HasSubstr("is no kubeconfig"))
         << text;

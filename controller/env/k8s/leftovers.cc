@@ -1,0 +1,39 @@
+#include "controller/env/k8s/leftovers.h"
+
+#include "controller/env/docker/leftovers.h"
+#include "controller/env/k8s/json.h"
+#include "controller/env/k8s/manifests.h"
+
+#include <fmt/format.h>
+
+namespace ordeal::env::k8s {
+
+Result<std::vector<std::string>> remove_dead_runs(Api& api) {
+  const auto answer = api.ask({"GET", api.path("secrets?labelSelector=" +
+                                               docker::url_encode(fmt::format("{}=ordeal", kManagerLabel)))});
+  if (!answer.ok()) return answer.error();
+  const json::value list = read_json(*answer);
+  std::vector<std::string> lines;
+  for (const json::value& secret : list_at(list, "/items")) {
+    const std::string run = text_at(secret, "/metadata/name");
+    switch (
+        docker::life_of(text_at(secret, fmt::format("/metadata/annotations/{}", docker::kControllerLabel)))) {
+      case docker::Life::kDead:
+        if (Status removed = api.remove("secrets/" + run); !removed.ok()) return removed.error();
+        lines.push_back("removed " + run);
+        break;
+      case docker::Life::kAlive:
+        lines.push_back(fmt::format("kept {}: its controller runs", run));
+        break;
+      case docker::Life::kUnknown:
+        lines.push_back(
+            fmt::format("kept {0} of {1}: its controller is a Job, or cannot be seen from here; "
+                        "`kubectl -n {2} delete secret {0}` removes the run",
+                        run, text_at(secret, "/metadata/creationTimestamp"), api.access().name_space));
+        break;
+    }
+  }
+  return lines;
+}
+
+}  // namespace ordeal::env::k8s
