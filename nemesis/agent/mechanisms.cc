@@ -75,7 +75,8 @@ std::unique_ptr<Mechanism> make_request_resets(const Options& options, const Cap
   Status possible;
   if (const Capability& expiry = capabilities.at(kKernelExpiry); !expiry.available)
     possible = Error{ErrorCode::kUnsupported, "its rule would not expire by itself: " + expiry.detail};
-  return std::make_unique<RequestResets>(options.peers, options.listen.substr(options.listen.rfind(':') + 1),
+  return std::make_unique<RequestResets>(options.peers, options.clients,
+                                         options.listen.substr(options.listen.rfind(':') + 1),
                                          needed_families(options, capabilities), std::move(possible));
 }
 

@@ -12,9 +12,15 @@ namespace ordeal::agent {
 namespace {
 
 /// What CLI11 cannot check by itself.
-Status complete(Options& options, const std::string& node, const std::vector<std::string>& peers) {
+Status complete(Options& options, const std::string& node, const std::vector<std::string>& peers,
+                const std::vector<std::string>& clients) {
   for (const std::string& peer : peers) {
     if (Status added = add_peer(options.peers, peer); !added) return added;
+  }
+  for (const std::string& client : clients) {
+    if (!options.peers.contains(member_id(client)))
+      return invalid_argument(fmt::format("--client {}: name it with --peer too", client));
+    options.clients.insert(member_id(client));
   }
   for (const auto& [flag, value] :
        {std::pair{"--node", node}, {"--listen", options.listen}, {"--state", options.state}}) {
@@ -37,6 +43,7 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
   Options& options = parsed.options;
   std::string node;
   std::vector<std::string> peers;
+  std::vector<std::string> clients;
   CLI::App app("ordeal-agent carries out faults on the node beside it.", "ordeal-agent");
   app.set_version_flag("--version", std::string("ordeal-agent ") + ORDEAL_VERSION);
   app.add_option("--node", node, "this node's name, such as n1 or etcd-0");
@@ -54,6 +61,7 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
                  "file that POST /ready makes, for a node that waits for it");
   app.add_option("--peer", peers,
                  "n1=IPV4,IPV6: a member with its addresses, if known; once per member, itself included");
+  app.add_option("--client", clients, "a peer that is a client of the system: its requests can be reset");
   app.add_option("--probe-port", options.probe_port, "UDP port of the probes, the same on every node")
       ->check(CLI::Range(1, 65535))
       ->capture_default_str();
@@ -82,7 +90,7 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
   }
   options.alone_max = seconds(alone_seconds);
   if (options.capabilities) return parsed;
-  if (Status completed = complete(options, node, peers); !completed) return completed.error();
+  if (Status completed = complete(options, node, peers, clients); !completed) return completed.error();
   if (target == 0) return parsed;
   const auto found = find_target(target);
   if (!found) return found.error();

@@ -7,6 +7,7 @@
 #include "nemesis/agent/proc.h"
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,7 @@ struct Options {
   bool open_metrics = false;  ///< GET /metrics needs no token
   std::string ready_file;     ///< made by POST /ready; empty: none
   Peers peers;
+  std::set<NodeId> clients;  ///< those peers that are clients of the system
   std::uint16_t probe_port = 7001;
   std::string state;
   std::string shim_record;    ///< empty: the node's program was started without libordeal_shim.so

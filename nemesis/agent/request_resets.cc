@@ -70,6 +70,7 @@ std::string RequestResets::rules(Family family, MonotonicTime deadline) const {
   spare("-i lo");
   spare("-p tcp --dport " + agent_port_);
   for (const auto& [node, addresses] : peers_) {
+    if (clients_.contains(node)) continue;
     for (const std::string& address : addresses.of(family)) spare("-s " + address);
   }
   for (const char* request : kHealthRequests)

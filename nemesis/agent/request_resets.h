@@ -6,12 +6,16 @@
 #include "nemesis/agent/mechanism.h"
 #include "nemesis/agent/peers.h"
 
+#include <set>
+
 namespace ordeal::agent {
 
 class RequestResets : public Mechanism {
  public:
-  RequestResets(Peers peers, std::string agent_port, std::vector<Family> families, Status possible)
+  RequestResets(Peers peers, std::set<NodeId> clients, std::string agent_port, std::vector<Family> families,
+                Status possible)
       : peers_(std::move(peers)),
+        clients_(std::move(clients)),
         agent_port_(std::move(agent_port)),
         families_(std::move(families)),
         possible_(std::move(possible)) {}
@@ -32,6 +36,7 @@ class RequestResets : public Mechanism {
   [[nodiscard]] std::string rules(Family family, MonotonicTime deadline) const;
 
   Peers peers_;
+  std::set<NodeId> clients_;  ///< peers that are not spared
   std::string agent_port_;
   std::vector<Family> families_;
   Status possible_;

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::int64_t kDelayUsMax = 60'000'000;
 constexpr std::int64_t kRateMin = 1'000;  // a full packet takes a second and a half
-constexpr std::int64_t kSizeMin = 100;    // below that not even a connection is made
+constexpr std::int64_t kSizeMin = 60;     // below that not even a connection over IPv4 is made
 constexpr std::int64_t kSizeMax = 65'535;
 constexpr std::int64_t kRateMax = 10'000'000'000;
 
