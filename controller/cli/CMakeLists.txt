@@ -9,5 +9,5 @@ ordeal_library(cli
   DEPS ordeal::checker_base ordeal::formats ordeal::report ordeal::run CLI11::CLI11
   PRIVATE_DEPS ordeal::checker_driver ordeal::duties ordeal::env ordeal::faults ordeal::large_blocks ordeal::protocols ordeal::sim ordeal::systems ordeal::workloads)
 
-ordeal_program(ordeal SOURCES main.cc DEPS ordeal::cli)
+ordeal_program(ordeal SOURCES main.cc DEPS ordeal::cli ordeal::systems)
 target_compile_definitions(ordeal PRIVATE "ORDEAL_VERSION=\"${PROJECT_VERSION}\"")

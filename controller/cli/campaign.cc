@@ -7,6 +7,7 @@
 #include "controller/cli/recorder.h"
 #include "controller/cli/stored_run.h"
 #include "controller/cli/verdict_text.h"
+#include "controller/env/beside.h"
 #include "controller/env/clocks.h"
 #include "controller/env/doctor.h"
 #include "controller/env/driver.h"
@@ -21,6 +22,7 @@
 #include "controller/run/parts.h"
 #include "controller/run/promise.h"
 #include "controller/run/replica_log.h"
+#include "controller/systems/holders.h"
 #include "controller/systems/prepare.h"
 #include "controller/systems/system_folder.h"
 
@@ -186,25 +188,21 @@ class Campaign {
     cluster_options.log_directory = logs;
     cluster_options.data_directory =
         options_.system ? std::filesystem::path(places.data) : run_.path() / "data";
+    env::ask_for_holders(plan, cluster_options);
     auto cluster = options_.place->start(std::move(cluster_options));
     if (!cluster.ok()) return cluster.error();
     // A cluster that runs already may hold what an earlier run wrote.
     if (!options_.attach.empty())
       plan.system.key_prefix = fmt::format("{}-", env::now().wall.ns() / 1'000'000);
-    if (options_.system) {
-      const auto contact = [&](std::uint32_t clients) {
-        return env::foreign_contact(*options_.system, plan.system, places, **cluster, clients);
-      };
-      if (Status ready = prepare_system(contact(0), plan, **cluster); !ready.ok()) return ready;
-      contact_ = contact(client_programs_at_start(plan));
-    }
+    const Result<ClientHosting> hosting = prepare_load(plan, places, **cluster);
+    if (!hosting.ok()) return hosting.error();
     auto workload = make_workload(plan);
     if (!workload.ok()) return workload.error();
     auto writer = run_.open_history();
     if (!writer.ok()) return writer.error();
 
     const MonotonicTime start = env::monotonic_now();
-    RunLoop loop(plan, options_.seed, *std::move(workload), &make_client, start);
+    RunLoop loop(plan, options_.seed, *std::move(workload), &make_client, start, *hosting);
     recorder_.emplace(*std::move(writer), run_.path(), start);
     watch(loop, **cluster);
     end_ = env::monotonic_now();
@@ -217,6 +215,27 @@ class Campaign {
     checkers_.push_back(make_recovery_checker(options_.plan));
     if (recorder_->failure()) return *recorder_->failure();
     return {};
+  }
+
+  /// Sets the system up and starts the clients.
+  Result<ClientHosting> prepare_load(Plan& plan, const env::ForeignPlaces& places, env::Cluster& cluster) {
+    env::ClientPrograms::Options programs;
+    if (options_.system) {
+      const auto contact = [&](std::uint32_t clients) {
+        return env::foreign_contact(*options_.system, plan.system, places, cluster, clients);
+      };
+      if (Status ready = prepare_system(contact(0), plan, cluster); !ready.ok()) return ready.error();
+      // Holders bring their own programs. Then ours only ask whether the cluster serves.
+      contact_ = contact(cluster.clients().empty() ? client_programs_at_start(plan) : plan.nodes);
+      programs = env::client_program_options(*options_.system, plan.system, places, cluster);
+    }
+    if (env::strikes_programs(plan)) {
+      if (Status tracked = env::begin_tracking_writes(cluster); !tracked.ok()) return tracked.error();
+    }
+    Result<ClientHosting> hosting = env::start_holders(plan, programs, cluster);
+    if (hosting.ok()) fmt::print("{}", env::describe_holders(plan, *hosting));
+    std::fflush(stdout);
+    return hosting;
   }
 
   /// The plan becomes what the client program can do.

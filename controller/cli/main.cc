@@ -10,6 +10,7 @@
 #include "controller/cli/run_command.h"
 #include "controller/cli/sim_command.h"
 #include "controller/report/serve.h"
+#include "controller/systems/holder_process.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -34,6 +35,13 @@ int serve_command(const report::ServeOptions& options) {
   });
   if (status.ok()) return kExitValid;
   fmt::print(stderr, "ordeal serve: {}\n", status.error().message);
+  return status.error().code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
+}
+
+int holder_command() {
+  const Status status = env::run_holder(fileno(stdin));
+  if (status.ok()) return kExitValid;
+  fmt::print(stderr, "ordeal holder: {}\n", status.error().message);
   return status.error().code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
 }
 
@@ -129,6 +137,8 @@ struct Commands {
 };
 
 int run_program(int argc, char** argv) {
+  // Only a run starts this, so the help does not list it.
+  if (argc == 2 && std::string(argv[1]) == env::kHolderCommand) return holder_command();
   CLI::App app("Ordeal finds out whether a replicated system keeps its promises.", "ordeal");
   app.set_version_flag("--version", std::string("ordeal ") + ORDEAL_VERSION);
   app.require_subcommand(1);

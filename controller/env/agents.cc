@@ -156,7 +156,8 @@ Async<EnvironmentResult> Agents::heal_all() {
   EnvironmentResult result;
   result.earliest = monotonic_now();
   faults_.clear();
-  std::vector<NodeId> nodes = all_nodes();
+  std::vector<NodeId> nodes;  // and clients
+  for (const Endpoint& each : endpoints_) nodes.push_back(each.node);
   Status status = co_await erase("/faults", std::move(nodes));
   if (runtime_ != nullptr) {
     Status settled = co_await settle_conditions(all_nodes());
@@ -352,7 +353,9 @@ HttpRequest Agents::to_node(NodeId node, std::string method, std::string_view pa
 
 std::vector<NodeId> Agents::all_nodes() const {
   std::vector<NodeId> nodes;
-  for (const Endpoint& endpoint : endpoints_) nodes.push_back(endpoint.node);
+  for (const Endpoint& endpoint : endpoints_) {
+    if (!endpoint.client) nodes.push_back(endpoint.node);
+  }
   return nodes;
 }
 

@@ -333,7 +333,8 @@ Async<Agents::Probed> Agents::probe_processes(FaultId fault, bool expected_in_fo
     if (!expected_in_force) std::erase_if(nodes, [&](NodeId node) { return struck_by_another(node, fault); });
     std::vector<Result<ProcessState>> states = co_await look_at_processes(fault, nodes);
     std::vector<HttpRequest> requests;
-    const bool ask_health = !expected_in_force && node_api_ == NodeApi::kOurs;
+    const bool of_client = !nodes.empty() && endpoint(nodes.front()).client;
+    const bool ask_health = !expected_in_force && !of_client && node_api_ == NodeApi::kOurs;
     if (ask_health) {
       for (const NodeId node : nodes) requests.push_back(to_node(node, "GET", "/healthz"));
     }

@@ -1,6 +1,7 @@
 #include "controller/env/beside.h"
 
 #include "controller/env/addresses.h"
+#include "controller/env/agent_wire.h"
 #include "controller/env/clocks.h"
 #include "controller/env/fd.h"
 #include "nemesis/shim/record.h"
@@ -23,6 +24,8 @@ namespace {
 
 constexpr Duration kAskAgain = milliseconds(50);
 constexpr Duration kHealthTimeout = seconds(1);
+constexpr Duration kFirstLease = seconds(10);
+constexpr Duration kFirstLeaseLimit = seconds(20);
 
 struct HealthCheck {
   const Healthy* wanted;
@@ -87,8 +90,26 @@ std::vector<std::string> agent_command(const NodeSite& site, const AgentFiles& f
     command.insert(command.end(),
                    {"--peer", fmt::format("{}{}{}", node_name(peer.node), addresses.empty() ? "" : "=",
                                           fmt::join(addresses, ","))});
+    if (peer.client) command.insert(command.end(), {"--client", node_name(peer.node)});
   }
   return command;
+}
+
+std::vector<Endpoint> endpoints_with_clients(const Cluster& cluster) {
+  std::vector<Endpoint> all = cluster.endpoints();
+  for (const Cluster::PlacedClient& client : cluster.clients()) all.push_back(client.endpoint);
+  return all;
+}
+
+// An agent begins at its first lease, which would otherwise come seconds into the load.
+Status begin_tracking_writes(const Cluster& cluster) {
+  std::vector<Healthy> agents;
+  for (const Endpoint& node : cluster.endpoints()) {
+    agents.push_back({"the agent of " + node_name(node.node),
+                      {"POST", node.agent_url() + "/lease", lease_body(kFirstLease), cluster.token()},
+                      [] { return std::string("see its log"); }});
+  }
+  return wait_until_healthy(agents, kFirstLeaseLimit, [] { return Status(); });
 }
 
 HttpRequest node_health_request(const System& system, const Endpoint& node) {

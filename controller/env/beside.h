@@ -29,6 +29,12 @@ struct AgentFiles {
 /// The command line of the agent at a node.
 [[nodiscard]] std::vector<std::string> agent_command(const NodeSite& site, const AgentFiles& files);
 
+/// Everybody who has an agent: the nodes, then the clients at places of their own.
+[[nodiscard]] std::vector<Endpoint> endpoints_with_clients(const Cluster& cluster);
+
+/// Tells the agents that the system is set up: from now on a power loss takes what is not synced.
+[[nodiscard]] Status begin_tracking_writes(const Cluster& cluster);
+
 /// Something that must answer 200 before a cluster counts as started.
 struct Healthy {
   std::string name;  ///< "ordeal-node of n1"

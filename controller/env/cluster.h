@@ -28,6 +28,7 @@ struct Endpoint {
   std::uint16_t peer_port = 0;
   std::uint16_t agent_port = 0;
   std::vector<std::string> more_addresses = {};  ///< by which others may reach it too: a cut closes them all
+  bool client = false;  ///< no node of the system: a client at a place of its own, numbered after the nodes
 
   /// What other nodes and the controller call it: its IPv4 address if it has one, else "[fd00::2]".
   [[nodiscard]] std::string host() const;
@@ -102,6 +103,9 @@ struct ClusterOptions {
   bool preloads = false;
   Duration start_timeout = seconds(20);
   const Plan* plan = nullptr;  ///< for places that learn only at the start what they can do; valid until then
+  /// So many clients want a place of their own, with address and agent. A place gives one to all or to none.
+  std::uint32_t clients = 0;
+  std::function<NodeProcess(const NodeSite& site)> client_process = {};
 };
 
 /// A cluster that a run can be driven against, wherever it is.
@@ -116,6 +120,13 @@ class Cluster {
   [[nodiscard]] virtual const std::vector<Endpoint>& endpoints() const = 0;
   /// What the agents take as the controller's.
   [[nodiscard]] virtual const std::string& token() const = 0;
+
+  struct PlacedClient {
+    Endpoint endpoint;
+    int channel = -1;  ///< a stream socket whose other end is its standard input; open until stop()
+  };
+  /// In order; empty: none was wanted, or this place cannot do it.
+  [[nodiscard]] virtual std::vector<PlacedClient> clients() const { return {}; }
 
   /// Of nodes that only their own runtime can end and start; null: their agents do it.
   [[nodiscard]] virtual NodeRuntime* runtime() { return nullptr; }

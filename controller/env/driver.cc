@@ -1,7 +1,9 @@
 #include "controller/env/driver.h"
 
 #include "controller/env/agents.h"
+#include "controller/env/beside.h"
 #include "controller/env/clocks.h"
+#include "controller/env/line_channel.h"
 #include "controller/env/observer.h"
 #include "controller/env/transport.h"
 
@@ -40,6 +42,7 @@ class Driver {
   Transport transport_;
   std::deque<RunInput> inbox_;  ///< what came, in order, not yet told
   std::map<NodeId, std::string> api_urls_;
+  std::map<NodeId, LineChannel> clients_;  ///< at places of their own
   std::map<CallId, Transport::Id> calls_;  ///< that are open
   MonotonicTime start_;
   MonotonicTime next_wake_;
@@ -61,13 +64,15 @@ Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
       start_(monotonic_now()),
       next_wake_(start_),
       next_look_(start_),
-      agents_(cluster.endpoints(), cluster.token(), hooks.make_contact ? NodeApi::kNone : NodeApi::kOurs,
-              transport_,
+      agents_(endpoints_with_clients(cluster), cluster.token(),
+              hooks.make_contact ? NodeApi::kNone : NodeApi::kOurs, transport_,
               {[this](EnvironmentResult result) { inbox_.emplace_back(std::move(result)); },
                [this](Trouble trouble) { inbox_.emplace_back(std::move(trouble)); },
                [this](const Endpoint& endpoint) { follow(endpoint); }, hooks.on_note},
               cluster.runtime()) {
   for (const Endpoint& endpoint : cluster.endpoints()) api_urls_[endpoint.node] = endpoint.api_url();
+  for (const Cluster::PlacedClient& client : cluster.clients())
+    clients_.try_emplace(client.endpoint.node, client.channel, transport_);
   const auto observed = [this](NodeObservation observation) {
     hooks_.on_observation(observation);
     inbox_.emplace_back(std::move(observation));
@@ -141,6 +146,8 @@ void Driver::send(Call call) {
       inbox_.emplace_back(CallClosed{id, answer.sent, std::move(answer.reason)});
     }
   };
+  if (const auto client = clients_.find(call.endpoint); client != clients_.end())
+    return client->second.ask(std::move(call.body), done);
   if (contact_) {
     calls_[id] = contact_->start(std::move(call), done);
     return;

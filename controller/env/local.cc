@@ -9,10 +9,12 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <signal.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <charconv>
 #include <cstring>
@@ -95,6 +97,7 @@ std::string log_end(const Process& process) {
 
 LocalCluster::LocalCluster(ClusterOptions options) : options_(std::move(options)) {
   endpoints_ = plan_endpoints(options_.nodes, has_ipv6());
+  if (options_.nodes + options_.clients > kNodesMax) options_.clients = 0;
   if (options_.programs.empty()) options_.programs = program_folder();
   if (options_.preloads) shim_ = shim::find_library(options_.programs);
   memory_kills_ = count_memory_kills();
@@ -118,7 +121,11 @@ Status LocalCluster::set_up() {
   if (Status status = make_data(); !status.ok()) return status;
   if (Status status = make_network(); !status.ok()) return status;
   for (Member& member : members_) {
-    if (Status status = start_node(member); !status.ok()) return status;
+    std::error_code error;
+    fs::create_directories(member.site.data, error);
+    if (error) return no_directory(member.site.data, error);
+    if (Status status = member.site.self.client ? start_client(member) : start_node(member); !status.ok())
+      return status;
     if (Status status = start_agent(member); !status.ok()) return status;
   }
   return wait_until_started();
@@ -136,7 +143,9 @@ Status LocalCluster::make_data() {
 
 Status LocalCluster::make_network() {
   std::vector<std::string> paths;
-  for (const Endpoint& endpoint : endpoints_) {
+  std::vector<Endpoint> all = plan_endpoints(options_.nodes + options_.clients, has_ipv6());
+  for (Endpoint& endpoint : all) {
+    endpoint.client = endpoint.node.value() > options_.nodes;
     auto made = make_network_namespace();
     if (!made.ok()) return made.error();
     Member member;
@@ -147,7 +156,7 @@ Status LocalCluster::make_network() {
     paths.push_back(fmt::format("/proc/{}/fd/{}", ::getpid(), member.network_namespace.get()));
     members_.push_back(std::move(member));
   }
-  if (Status status = run_ip(bridge_commands(endpoints_, paths), -1); !status.ok()) return status;
+  if (Status status = run_ip(bridge_commands(all, paths), -1); !status.ok()) return status;
   for (const Member& member : members_) {
     if (Status status = run_ip(node_commands(member.site.self), member.network_namespace.get()); !status.ok())
       return status;
@@ -155,7 +164,7 @@ Status LocalCluster::make_network() {
   return {};
 }
 
-Status LocalCluster::start_child(Member& member, NodeProcess wanted, bool agent) {
+Status LocalCluster::start_child(Member& member, NodeProcess wanted, bool agent, int input) {
   const NodeId node = member.site.self.node;
   Process::Options options;
   options.name = fmt::format("{} of {}", fs::path(wanted.command.at(0)).filename().string(), node_name(node));
@@ -163,6 +172,11 @@ Status LocalCluster::start_child(Member& member, NodeProcess wanted, bool agent)
   options.network_namespace = member.network_namespace.get();
   options.command = std::move(wanted.command);
   options.environment = std::move(wanted.environment);
+  if (!agent && !shim_.empty()) {
+    for (std::string& variable : shim_environment(shim_, member.site))
+      options.environment.push_back(std::move(variable));
+  }
+  options.input = input;
   options.user = std::move(wanted.user);
   if (std::ranges::find(logs_, options.log) == logs_.end()) logs_.push_back(options.log);
   auto process = Process::start(std::move(options));
@@ -172,18 +186,31 @@ Status LocalCluster::start_child(Member& member, NodeProcess wanted, bool agent)
 }
 
 Status LocalCluster::start_node(Member& member) {
-  std::error_code error;
-  fs::create_directories(member.site.data, error);
-  if (error) return no_directory(member.site.data, error);
   if (Status given = give_to(options_.system.user, member.site.data); !given.ok()) return given;
-  const std::vector<std::string> shim =
-      shim_.empty() ? std::vector<std::string>() : shim_environment(shim_, member.site);
   for (NodeProcess& process : options_.system.processes(member.site)) {
-    process.environment.insert(process.environment.end(), shim.begin(), shim.end());
     if (Status given = give_to(process.user, member.site.data); !given.ok()) return given;
     if (Status status = start_child(member, std::move(process), false); !status.ok()) return status;
   }
   return {};
+}
+
+Status LocalCluster::start_client(Member& member) {
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
+    return Error{
+        ErrorCode::kResourceExhausted,
+        fmt::format("cannot make a socket for a client: {}; raise `ulimit -n`", std::strerror(errno))};
+  member.channel = Fd(ends[0]);
+  const Fd its_end(ends[1]);
+  return start_child(member, options_.client_process(member.site), false, its_end.get());
+}
+
+std::vector<Cluster::PlacedClient> LocalCluster::clients() const {
+  std::vector<PlacedClient> found;
+  for (const Member& member : members_) {
+    if (member.site.self.client) found.push_back({member.site.self, member.channel.get()});
+  }
+  return found;
 }
 
 Status LocalCluster::start_agent(Member& member) {
@@ -195,9 +222,11 @@ Status LocalCluster::start_agent(Member& member) {
   agent.name = "agent";
   // Each node has its own tables: a lock of its own too, where the user may write.
   agent.environment = {fmt::format("XTABLES_LOCKFILE={}/xtables.lock", state)};
+  NodeSite site = member.site;
+  site.all = endpoints_with_clients(*this);
   agent.command =
-      agent_command(member.site, {options_.programs + "/ordeal-agent", options_.data_directory + "/token",
-                                  state, shim_.empty() ? "" : shim_record(member.site)});
+      agent_command(site, {options_.programs + "/ordeal-agent", options_.data_directory + "/token", state,
+                           shim_.empty() ? "" : shim_record(member.site)});
   return start_child(member, std::move(agent), true);
 }
 
@@ -224,7 +253,7 @@ Status LocalCluster::wait_until_started() {
     const auto add = [&](const Process& process, HttpRequest request) {
       wanted.push_back({process.name(), std::move(request), [&process] { return log_end(process); }});
     };
-    if (!options_.system.health_path.empty())
+    if (!options_.system.health_path.empty() && !member.site.self.client)
       add(member.children[0].process, node_health_request(options_.system, member.site.self));
     add(member.children.back().process, agent_health_request(member.site.self, token_));
   }
@@ -254,6 +283,12 @@ std::vector<Cluster::Death> LocalCluster::deaths() {
         find_replica_end(node, member.site.pid_file, runner.log(), memory_kills_, member.replica_dead);
     if (!end) continue;
     member.replica_dead = end->incarnation;
+    if (member.site.self.client) {
+      // No crash of the system. Its supervisor keeps the channel open, and nobody must wait there.
+      ::shutdown(member.channel.get(), SHUT_RDWR);
+      found.push_back({node, fmt::format("the client ended with {}; {}", end->death.how, log_end(runner))});
+      continue;
+    }
     std::string reason =
         fmt::format("the replica {} with {}; {}", end->death.outside ? "was ended" : "ended by itself",
                     end->death.how, log_end(runner));

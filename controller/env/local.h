@@ -1,6 +1,7 @@
 #pragma once
 // A cluster on this machine: a bridge, one network namespace per node, in each the system's processes and the
-// agent. Lives in the private namespaces of the run (namespaces.h), so that nothing outlives it.
+// agent; the same for each client that wants a place. Lives in the private namespaces of the run
+// (namespaces.h), so that nothing outlives it.
 
 #include "controller/env/addresses.h"
 #include "controller/env/cluster.h"
@@ -24,6 +25,7 @@ class LocalCluster : public Cluster {
 
   [[nodiscard]] const std::vector<Endpoint>& endpoints() const override { return endpoints_; }
   [[nodiscard]] const std::string& token() const override { return token_; }
+  [[nodiscard]] std::vector<PlacedClient> clients() const override;
   [[nodiscard]] std::vector<Death> deaths() override;
   [[nodiscard]] std::vector<std::string> logs() const override { return logs_; }
   std::vector<std::string> stop() override;
@@ -38,6 +40,7 @@ class LocalCluster : public Cluster {
   struct Member {
     NodeSite site;
     Fd network_namespace;
+    Fd channel;                      ///< to a client
     std::vector<Child> children;     ///< the agent last
     std::uint64_t replica_dead = 0;  ///< told by deaths() already: an incarnation
   };
@@ -47,8 +50,9 @@ class LocalCluster : public Cluster {
   Status make_data();
   Status make_network();
   Status start_node(Member& member);
+  Status start_client(Member& member);
   Status start_agent(Member& member);
-  Status start_child(Member& member, NodeProcess wanted, bool agent);
+  Status start_child(Member& member, NodeProcess wanted, bool agent, int input = -1);
   Status wait_until_started();
   Status find_dead();
 

@@ -27,6 +27,10 @@ MonotonicTime Arrivals::take(MonotonicTime now) {
   return planned;
 }
 
+void Arrivals::resume(MonotonicTime now) {
+  if (!open_) next_ = std::max(next_, now);
+}
+
 Duration Arrivals::gap() {
   if (mean_gap_ns_ == 0) return Duration();
   return Duration(open_ ? rng_.exponential(mean_gap_ns_) : rng_.between(0, 2 * mean_gap_ns_));

@@ -21,6 +21,8 @@ class Arrivals {
   [[nodiscard]] MonotonicTime next() const { return next_; }
   /// Uses the next arrival up and gives its planned time. Requires: next() <= now.
   MonotonicTime take(MonotonicTime now);
+  /// The load was held back on purpose: a closed loop does not make up for that in a burst.
+  void resume(MonotonicTime now);
 
  private:
   [[nodiscard]] Duration gap();

@@ -1,13 +1,22 @@
 #include "controller/run/client_pool.h"
 
+#include "controller/run/holder_link.h"
+#include "controller/run/parts.h"
+
 namespace ordeal {
 
-ClientPool::ClientPool(const Plan& plan, ClientFactory make_client, const Rng& rng)
-    : plan_(plan), make_client_(make_client), rng_(rng) {
+ClientPool::ClientPool(const Plan& plan, ClientFactory make_client, const Rng& rng, ClientHosting hosting)
+    : plan_(plan), make_client_(make_client), rng_(rng), faults_(hosting, plan.nodes, clients_max(plan)) {
   ORDEAL_CHECK(make_client != nullptr);
 }
 
 ClientPool::Slot ClientPool::add(ProcessId process) {
+  slots_.emplace_back().placed = faults_.holders().has_value();
+  renew(slots_.size() - 1, process);
+  return slots_.size() - 1;
+}
+
+ClientPool::Slot ClientPool::add_prober(ProcessId process) {
   slots_.emplace_back();
   renew(slots_.size() - 1, process);
   return slots_.size() - 1;
@@ -17,7 +26,8 @@ void ClientPool::renew(Slot slot, ProcessId process) {
   ORDEAL_CHECK(!busy(slot));
   SlotState& state = slots_[slot];
   state.process = process;
-  state.client = make_client_(process, plan_);
+  state.client =
+      state.placed ? make_holder_link(faults_.holders()->holder_of(process)) : make_client_(process, plan_);
   ORDEAL_CHECK(state.client != nullptr);
   state.rng = rng_.split("client", static_cast<std::uint64_t>(process.value()));
 }
@@ -29,7 +39,8 @@ ClientPool::Started ClientPool::invoke(Slot slot, const Op& op, Now now, RunOutp
   const std::size_t calls_before = output.calls.size();
   Started started;
   started.ended = feed(slot, now, Invoke{op}, output);
-  if (output.calls.size() == calls_before + 1) started.node = output.calls[calls_before].endpoint;
+  if (output.calls.size() == calls_before + 1 && !slots_[slot].placed)
+    started.node = output.calls[calls_before].endpoint;
   return started;
 }
 
@@ -51,10 +62,11 @@ std::optional<MonotonicTime> ClientPool::next_timer() const {
   return std::get<MonotonicTime>(*first);
 }
 
-// A client is paused at a stage, where it waits for a timer and nothing else: holding that back stops it.
+// A client is caught at a stage, where it waits for a timer and nothing else: holding that back stops it.
 const ClientPool::TimerKey* ClientPool::first_timer() const {
   for (const TimerKey& key : timers_) {
-    if (!faults_.paused(std::get<Slot>(key))) return &key;
+    const Slot slot = std::get<Slot>(key);
+    if (!faults_.holds_back(slot, slots_[slot].process)) return &key;
   }
   return nullptr;
 }
@@ -83,7 +95,8 @@ std::optional<ClientPool::Ended> ClientPool::feed(Slot slot, Now now, const Clie
   SlotState& state = slots_[slot];
   const Now its_time = faults_.clock(slot, now);
   ClientOutput said = state.client->on(its_time, state.rng, input);
-  if (said.stage) faults_.reached(slot, state.process, *said.stage, now.monotonic);
+  if (said.stage && (state.placed || !faults_.holders()))
+    faults_.reached(slot, state.process, *said.stage, now.monotonic);
   for (const WireId id : said.cancels) {
     const auto it = state.calls.find(id);
     if (it == state.calls.end()) continue;  // answered meanwhile

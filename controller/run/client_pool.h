@@ -28,9 +28,11 @@ class ClientPool {
   };
 
   /// `plan` must outlive the pool. Each process draws from a stream of its own of `rng`.
-  ClientPool(const Plan& plan, ClientFactory make_client, const Rng& rng);
+  ClientPool(const Plan& plan, ClientFactory make_client, const Rng& rng, ClientHosting hosting);
 
   Slot add(ProcessId process);
+  /// For a client that is no part of the load. It never has a place of its own.
+  Slot add_prober(ProcessId process);
   /// A new client in place of one whose process is used up. Requires: !busy(slot).
   void renew(Slot slot, ProcessId process);
   [[nodiscard]] std::size_t size() const { return slots_.size(); }
@@ -62,6 +64,7 @@ class ClientPool {
   using TimerKey = std::tuple<MonotonicTime, Slot, TimerId>;
   struct SlotState {
     ProcessId process;
+    bool placed = false;  ///< `client` is the link to a holder
     std::unique_ptr<Client> client;
     Rng rng{0};
     std::optional<Op> open;
@@ -77,7 +80,7 @@ class ClientPool {
   std::optional<Ended> feed(Slot slot, Now now, const ClientInput& input, RunOutput& output);
   /// The client's name of a call, which is not waited for any more from now on.
   std::optional<Wire> take_call(CallId call);
-  /// The earliest of a client that is not paused; null: none.
+  /// The earliest of a client that is not held back; null: none.
   [[nodiscard]] const TimerKey* first_timer() const;
   void drop_pending(Slot slot, RunOutput& output);
 

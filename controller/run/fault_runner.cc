@@ -49,6 +49,8 @@ void FaultRunner::begin(FaultSchedule schedule, MonotonicTime load_start) {
 void FaultRunner::run_due(MonotonicTime now, const ClusterView& cluster, RunOutput& output) {
   for (const EnvironmentResult& of_clients : clients_.take_results(now)) result(of_clients, now, output);
   pass_deadlines(now, output);
+  for (EnvironmentRequest& request : clients_.take_requests())
+    output.environment.push_back(std::move(request));
   if (stopped_ || !schedule_) return;
   for (DueFault& due : schedule_->take(now - load_start_)) {
     waiting_.push_back({std::move(due), now, now + kChooseGiveUp});

@@ -18,7 +18,7 @@ ProcessId first_prober(const Plan& plan, const Workload& workload) {
 
 Readiness::Readiness(ClientPool& pool, const Plan& plan, const Workload& workload)
     : pool_(pool),
-      slot_(pool.add(first_prober(plan, workload))),
+      slot_(pool.add_prober(first_prober(plan, workload))),
       probe_(workload.probe()),
       next_(pool.process(slot_)) {}
 

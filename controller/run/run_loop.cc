@@ -26,7 +26,7 @@ constexpr Duration kLateMax = seconds(1);  ///< of an open loop, before it is wo
 // --- Construction -----------------------------------------------------------------------------------------
 
 RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workload> the_workload,
-                      ClientFactory make_client, MonotonicTime at)
+                      ClientFactory make_client, MonotonicTime at, ClientHosting hosting)
     : plan(std::move(the_plan)),
       powers(powers_of(plan)),
       rng(seed),
@@ -35,7 +35,7 @@ RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workloa
       now{at, WallTime()},
       phase_start(at),
       recorder(at),
-      clients(plan, make_client, rng),
+      clients(plan, make_client, rng, hosting),
       readiness(clients, plan, *workload),
       cluster(plan.nodes),
       agreement(plan.nodes, at),
@@ -163,7 +163,7 @@ bool RunLoop::State::run_load() {
   }
   faults.run_due(now.monotonic, cluster.view(), *output);
   if (powers.merges) agreement.follow_faults(now.monotonic, faults.quiet());
-  dispatch_load();
+  if (!hold_load()) dispatch_load();
   return false;
 }
 
@@ -261,8 +261,8 @@ MonotonicTime RunLoop::State::next_wake() const {
   consider(faults.next_due());
   if (phase == RunPhase::kConverging) consider(agreement.next_due(now.monotonic));
   if (!resting.empty()) consider(resting.front().first);
-  if (phase == RunPhase::kLoad) {
-    consider(load_start + plan.time_limit);
+  if (phase == RunPhase::kLoad) consider(load_start + plan.time_limit);
+  if (phase == RunPhase::kLoad && !load_held) {
     if (const auto* schedule = workload->schedule()) {
       if (next_scheduled < schedule->size()) consider(load_start + (*schedule)[next_scheduled].at);
     } else if (!starved) {
@@ -276,8 +276,9 @@ MonotonicTime RunLoop::State::next_wake() const {
 // --- The class --------------------------------------------------------------------------------------------
 
 RunLoop::RunLoop(Plan plan, std::uint64_t seed, std::unique_ptr<Workload> workload, ClientFactory make_client,
-                 MonotonicTime start)
-    : state_(std::make_unique<State>(std::move(plan), seed, std::move(workload), make_client, start)) {}
+                 MonotonicTime start, ClientHosting hosting)
+    : state_(
+          std::make_unique<State>(std::move(plan), seed, std::move(workload), make_client, start, hosting)) {}
 
 RunLoop::~RunLoop() = default;
 

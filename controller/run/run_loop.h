@@ -118,11 +118,18 @@ struct RunSummary {
 
 using ClientFactory = std::unique_ptr<Client> (*)(ProcessId process, const Plan& plan);
 
+/// Where the clients of the load run, which decides how their faults are carried out.
+enum class ClientHosting : std::uint8_t {
+  kSimulated,
+  kInController,  ///< beside real nodes; the history marks their faults as emulated
+  kOwnPlaces,     ///< client i is a process at the endpoint `plan.nodes + 1 + i` (holder_link.h)
+};
+
 class RunLoop {
  public:
   /// `seed` is the run's; the plan's own is not looked at. History times count from `start`.
   RunLoop(Plan plan, std::uint64_t seed, std::unique_ptr<Workload> workload, ClientFactory make_client,
-          MonotonicTime start);
+          MonotonicTime start, ClientHosting hosting = ClientHosting::kSimulated);
   RunLoop(const RunLoop&) = delete;
   RunLoop& operator=(const RunLoop&) = delete;
   ~RunLoop();

@@ -4,6 +4,7 @@
 #include "controller/run/run_state.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace ordeal {
 namespace {
@@ -24,6 +25,14 @@ Op question(const Op& invoke) {
 }
 
 }  // namespace
+
+/// No operation starts while all clients are being cut off, so that a plan can rely on the cut from its `at`
+/// on.
+bool RunLoop::State::hold_load() {
+  const bool was_held = std::exchange(load_held, clients.faults().cutting_all());
+  if (was_held && !load_held) arrivals.resume(now.monotonic);
+  return load_held;
+}
 
 void RunLoop::State::dispatch_load() {
   if (const auto* schedule = workload->schedule()) return dispatch_schedule(*schedule);

@@ -23,13 +23,15 @@ struct RunLoop::State {
   using Slot = ClientPool::Slot;
 
   State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workload> the_workload, ClientFactory make_client,
-        MonotonicTime at);
+        MonotonicTime at, ClientHosting hosting);
 
   // What the driver tells.
   void on(const Wake&) {}
   void on(const CallReply& reply) { finish(clients.reply(reply, now, *output)); }
   void on(const CallClosed& closed) { finish(clients.closed(closed, now, *output)); }
-  void on(const EnvironmentResult& result) { faults.result(result, now.monotonic, *output); }
+  void on(const EnvironmentResult& result) {
+    faults.result(clients.faults().settle(result), now.monotonic, *output);
+  }
   void on(const NodeObservation& observation);
   void on(const NodeEvent& event) { faults.happened(event, now.monotonic); }
   void on(const Trouble& trouble);
@@ -49,6 +51,7 @@ struct RunLoop::State {
   void begin_done();
 
   // The load.
+  bool hold_load();
   void dispatch_load();
   void dispatch_schedule(const std::vector<ScheduledOp>& schedule);
   bool dispatch_final_reads();
@@ -83,6 +86,7 @@ struct RunLoop::State {
   MonotonicTime load_start;  ///< set when the load begins
   MonotonicTime load_end;    ///< set when it ends
   bool load_began = false;
+  bool load_held = false;  ///< by hold_load
   bool interrupted = false;
   bool hurried = false;  ///< interrupted twice: no final reads
   bool stopped_at_violation = false;

@@ -166,14 +166,20 @@ System foreign_system(const SystemDescription& system, const SystemPlan& plan, c
   return started;
 }
 
-ContactFactory foreign_contact(const SystemDescription& system, const SystemPlan& plan,
-                               const ForeignPlaces& places, const Cluster& cluster, std::uint32_t clients) {
+ClientPrograms::Options client_program_options(const SystemDescription& system, const SystemPlan& plan,
+                                               const ForeignPlaces& places, const Cluster& cluster) {
   ClientPrograms::Options options;
   const std::vector<NodeWords> nodes = words_of(cluster.endpoints(), "", places.folder);
   options.command = fill_in(system.client, words_at(system, nodes, 0, chosen_of(plan)));
   options.folder = places.folder;
   options.logs = places.logs + "/clients";
   for (const NodeWords& node : nodes) options.nodes[node.name] = node.host;
+  return options;
+}
+
+ContactFactory foreign_contact(const SystemDescription& system, const SystemPlan& plan,
+                               const ForeignPlaces& places, const Cluster& cluster, std::uint32_t clients) {
+  const ClientPrograms::Options options = client_program_options(system, plan, places, cluster);
   return [options, clients](Transport& transport, Contact::Events events) -> std::unique_ptr<Contact> {
     auto contact = std::make_unique<ProgramContact>(options, transport, std::move(events));
     contact->start_clients(clients, transport);

@@ -5,6 +5,7 @@
 #include "controller/env/cluster.h"
 #include "controller/env/contact.h"
 #include "controller/run/plan.h"
+#include "controller/systems/client_programs.h"
 #include "controller/systems/description.h"
 
 #include <string>
@@ -31,6 +32,10 @@ struct ForeignPlaces {
 [[nodiscard]] System foreign_system(const SystemDescription& system, const SystemPlan& plan,
                                     const ForeignPlaces& places);
 
+[[nodiscard]] ClientPrograms::Options client_program_options(const SystemDescription& system,
+                                                             const SystemPlan& plan,
+                                                             const ForeignPlaces& places,
+                                                             const Cluster& cluster);
 /// Client programs instead of HTTP, of which the first `clients` are started at once.
 [[nodiscard]] ContactFactory foreign_contact(const SystemDescription& system, const SystemPlan& plan,
                                              const ForeignPlaces& places, const Cluster& cluster,

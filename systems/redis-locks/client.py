@@ -59,6 +59,8 @@ def run(op):
         for node in op["nodes"] if op["f"] == "setup" else [op["node"]]:
             for port in (LOCKS, RESOURCE):
                 call({**op, "node": node}, port, "ping")
+        # Or a first lock request into a partition would be retransmitted, and granted when it heals.
+        connections.clear()
         return {"type": "ok"}
     if op["f"] not in SCRIPTS:
         return {"type": "fail", "error": "unsupported"}

@@ -13,6 +13,7 @@ function(ordeal_integration_test name label)
 endfunction()
 
 ordeal_integration_test(campaign_test campaign campaign_test.cc)
+add_dependencies(campaign_test ordeal-supervisor)
 ordeal_integration_test(conformance_test campaign conformance_test.cc)
 target_link_libraries(conformance_test PRIVATE ordeal::formats fmt::fmt)
 ordeal_integration_test(dead_man_test integration dead_man_test.cc)
@@ -24,6 +25,8 @@ target_link_libraries(hostile_test PRIVATE ordeal::host)
 if(TARGET ordeal-shim)
   ordeal_integration_test(real_faults_test integration real_faults_test.cc)
   add_dependencies(real_faults_test ordeal-shim)
+  ordeal_integration_test(holders_test integration holders_test.cc)
+  add_dependencies(holders_test ordeal-shim ordeal-supervisor)
   # The hardest case alone: nothing in the kernel ends these faults. Without the two options it tries all cases.
   add_test(NAME kill_during_faults COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kill_during_faults $<TARGET_FILE:ordeal>
                                            --parts agent+guardian+engine --groups processes)

@@ -1,0 +1,118 @@
+#include "controller/run/holder_link.h"
+
+#include "checkers/formats/json_text.h"
+
+#include <utility>
+
+namespace ordeal {
+namespace {
+
+/// Nil when the line has none.
+Value field_of(const Result<Value>& line, std::string_view name) {
+  const Value* found = line.ok() ? line->find(name) : nullptr;
+  return found == nullptr ? Value() : *found;
+}
+
+std::string text_field_of(const Result<Value>& line, std::string_view name) {
+  const Value field = field_of(line, name);
+  return field.as_string() == nullptr ? "" : *field.as_string();
+}
+
+class HolderLink : public Client {
+ public:
+  explicit HolderLink(NodeId holder) : holder_(holder) {}
+
+  ClientOutput on(Now now, Rng& rng, const ClientInput& input) override {
+    if (const auto* invoke = std::get_if<Invoke>(&input)) return begin(invoke->op, rng);
+    if (const auto* reply = std::get_if<WireReply>(&input)) return hear(parse_json(reply->body), now);
+    if (const auto* closed = std::get_if<WireClosed>(&input))
+      return give_up(closed->sent || begun_ ? OpType::kInfo : OpType::kFail, closed->reason);
+    return ask({});
+  }
+
+ private:
+  ClientOutput begin(const Op& op, Rng& rng) {
+    argument_ = op.value;
+    begun_ = false;
+    return ask({{"process", op.process.value()},
+                {"seed", static_cast<std::int64_t>(rng.next())},
+                {"f", op.f},
+                {"key", op.key},
+                {"value", op.value}});
+  }
+
+  ClientOutput ask(Value::Map question) {
+    ClientOutput output;
+    output.sends.push_back({++last_wire_, holder_, "", "", print_json(std::move(question))});
+    return output;
+  }
+
+  ClientOutput hear(const Result<Value>& answer, Now now) {
+    ClientOutput output;
+    if (const Value stage = field_of(answer, "stage"); stage.as_int() != nullptr) {
+      begun_ = true;
+      output.stage = static_cast<HolderStage>(*stage.as_int());
+      output.timers.push_back({++last_timer_, now.monotonic});
+      return output;
+    }
+    const auto type = parse_op_type(text_field_of(answer, "type"));
+    if (!type || type == OpType::kInvoke) return give_up(OpType::kInfo, "the holder's answer makes no sense");
+    ClientOutcome& outcome = output.outcome.emplace();
+    outcome.type = *type;
+    outcome.value = field_of(answer, "value");
+    outcome.error = text_field_of(answer, "error");
+    if (const Value extra = field_of(answer, "extra"); extra.as_map() != nullptr)
+      outcome.extra = *extra.as_map();
+    return output;
+  }
+
+  [[nodiscard]] ClientOutput give_up(OpType type, std::string why) const {
+    ClientOutput output;
+    ClientOutcome& outcome = output.outcome.emplace();
+    outcome.type = type;
+    outcome.value = argument_;
+    outcome.error = std::move(why);
+    return output;
+  }
+
+  const NodeId holder_;
+  WireId last_wire_;
+  TimerId last_timer_;
+  Value argument_;      ///< of the open operation
+  bool begun_ = false;  ///< the holder is known to have started on it
+};
+
+}  // namespace
+
+std::unique_ptr<Client> make_holder_link(NodeId holder) {
+  return std::make_unique<HolderLink>(holder);
+}
+
+Result<HolderQuestion> parse_holder_question(std::string_view line) {
+  const Result<Value> question = parse_json(line);
+  if (!question.ok()) return question.error();
+  if (*question == Value(Value::Map())) return HolderQuestion();
+  const Value process = field_of(question, "process");
+  const Value seed = field_of(question, "seed");
+  if (process.as_int() == nullptr || *process.as_int() < 0 || seed.as_int() == nullptr)
+    return invalid_argument("an operation needs a process and a seed");
+  Op op;
+  op.process = ProcessId(*process.as_int());
+  op.f = text_field_of(question, "f");
+  op.key = field_of(question, "key");
+  op.value = field_of(question, "value");
+  return HolderQuestion{std::move(op), static_cast<std::uint64_t>(*seed.as_int())};
+}
+
+std::string holder_answer(HolderStage stage) {
+  return print_json(Value::Map{{"stage", static_cast<int>(stage)}});
+}
+
+std::string holder_answer(const ClientOutcome& outcome) {
+  return print_json(Value::Map{{"type", to_text(outcome.type)},
+                               {"value", outcome.value},
+                               {"error", outcome.error},
+                               {"extra", outcome.extra}});
+}
+
+}  // namespace ordeal
