@@ -96,6 +96,8 @@ std::string measured_html(const FaultRecord& fault, std::uint32_t nodes) {
   // A picture of a hundred nodes would be no picture.
   constexpr std::uint32_t kMatrixNodesMax = 16;
   const std::optional<MeasuredCuts> cuts = measured_cuts(fault.measured);
+  if (cuts && !fault.clients.empty())  // The matrix has nodes only.
+    return fmt::format("{} of {} directions let nothing through", cuts->cuts.size(), cuts->pairs);
   if (cuts && nodes <= kMatrixNodesMax) return matrix_svg(fault, *cuts, nodes);
   std::string words = describe_measured(fault.measured);
   if (const Value* totals = fault.measured_after.find("totals"))
