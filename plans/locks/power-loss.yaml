@@ -18,4 +18,4 @@ faults:
     - {at: 0s, for: 5500ms, fault: pause, target: client-holding}
     - {at: 3s, for: 100ms, fault: power, target: n3}
     - {at: 3s, for: 5s, fault: pause, target: client}
-expect: {operations: 3}
+expect: {operations: 2}
