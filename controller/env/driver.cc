@@ -195,6 +195,8 @@ void Driver::tell_deaths() {
     if (finished_) return;
     step(death.replica ? RunInput(*std::move(death.replica))
                        : RunInput(Trouble{death.node, std::move(death.reason)}));
+    // The run ends, and without final reads: what a dead client fails to do would be blamed on the system.
+    if (clients_.contains(death.node)) inbox_.insert(inbox_.end(), 2, Interrupt{});
   }
 }
 

@@ -47,6 +47,11 @@ void HolderFaults::settle(EnvironmentResult& result) {
   if (fault == applying_.end()) return;
   if (Value::Map* measured = result.measured.as_map(); measured != nullptr && fault->second.process)
     measured->emplace("process", fault->second.process->value());
+  if (const auto* partition = std::get_if<PartitionFault>(&fault->second.spec);
+      partition != nullptr && partition->cuts.empty()) {
+    result.outcome = EnvironmentOutcome::kDeclined;
+    result.reason = "it cuts nothing, since a majority is all nodes; use at least 3";
+  }
   applying_.erase(fault);
 }
 

@@ -3,6 +3,7 @@
 #include "checkers/formats/json_text.h"
 #include "controller/env/clocks.h"
 #include "controller/env/line_channel.h"
+#include "controller/env/namespaces.h"
 #include "controller/run/lock_rules.h"
 #include "controller/run/parts.h"
 #include "controller/systems/holder_process.h"
@@ -16,6 +17,9 @@
 namespace ordeal::env {
 namespace {
 
+/// Probes go between all pairs, and each pair takes entries of the kernel's neighbour tables. All namespaces
+/// of the machine share those, and by default they hold 1,024.
+constexpr std::uint32_t kNodesAndHoldersMax = 20;
 constexpr Duration kHolderStartLimit = seconds(60);
 constexpr Duration kHolderLookAgain = milliseconds(50);
 
@@ -32,7 +36,7 @@ NodeProcess supervised_holder(const std::string& programs, const NodeSite& site)
 }  // namespace
 
 void ask_for_holders(const Plan& plan, ClusterOptions& options) {
-  if (!uses_locks(plan) || clients_max(plan) > kHoldersMax) return;
+  if (!uses_locks(plan) || plan.nodes + clients_max(plan) > kNodesAndHoldersMax) return;
   options.clients = clients_max(plan);
   options.client_process = [programs = options.programs](const NodeSite& site) {
     return supervised_holder(programs, site);
@@ -59,6 +63,7 @@ Result<ClientHosting> start_holders(const Plan& plan, const ClientPrograms::Opti
     if (const auto deaths = cluster.deaths(); !deaths.empty())
       return Error{ErrorCode::kUnavailable,
                    fmt::format("{}: {}", node_name(deaths.front().node), deaths.front().reason)};
+    if (interrupts() > 0) return Error{ErrorCode::kUnavailable, "interrupted while the lock clients started"};
     if (monotonic_now() >= end)
       return Error{ErrorCode::kUnavailable,
                    fmt::format("only {} of {} lock clients were ready after {}; lower load.concurrency",
@@ -74,9 +79,9 @@ std::string describe_holders(const Plan& plan, ClientHosting hosting) {
     return fmt::format("lock clients: a process each, with network and agent of its own, named from n{} on\n",
                        plan.nodes + 1);
   return fmt::format(
-      "lock clients: inside the controller, which emulates their faults; up to {} get places of their own "
-      "with --env local\n",
-      kHoldersMax);
+      "lock clients: inside the controller, which emulates their faults; places of their own need --env "
+      "local and at most {} nodes and clients together\n",
+      kNodesAndHoldersMax);
 }
 
 }  // namespace ordeal::env

@@ -6,13 +6,9 @@
 #include "controller/run/plan.h"
 #include "controller/systems/client_programs.h"
 
-#include <cstdint>
 #include <string>
 
 namespace ordeal::env {
-
-/// Each has an agent, and a probe of the network grows with the square of their number.
-inline constexpr std::uint32_t kHoldersMax = 32;
 
 /// Asks for a place for each client of the plan, if they take locks and are not too many.
 /// Requires: `options.programs` is set.

@@ -4,17 +4,18 @@ import socket
 import sys
 
 LOCKS, RESOURCE = 6379, 6380
-# Each script answers {1, value}, or {0, value} when its condition does not hold.
+# Each script answers {1, value}, or {0, value} when its condition does not hold. No value is `false`: a shorter
+# reply would be as small as a TCP handshake, and get through a one-way partition.
 NAMES = """local key, counter, value, token, ttl = KEYS[1], KEYS[2], ARGV[1], tonumber(ARGV[2]), ARGV[3]
 local highest = tonumber(redis.call('get', counter) or 0)
 """
-IF_OWNER = "if redis.call('get', key) ~= value then return {0} end "
+IF_OWNER = "if redis.call('get', key) ~= value then return {0, false} end "
 SCRIPTS = {
-    "acquire": (LOCKS, """if not redis.call('set', key, value, 'NX', 'PX', ttl) then return {0} end
+    "acquire": (LOCKS, """if not redis.call('set', key, value, 'NX', 'PX', ttl) then return {0, false} end
                           return {1, redis.call('incr', counter)}"""),
-    "extend": (LOCKS, IF_OWNER + "return {redis.call('pexpire', key, ttl)}"),
-    "release": (LOCKS, IF_OWNER + "return {redis.call('del', key)}"),
-    "advance": (LOCKS, "if token > highest then redis.call('set', counter, token) end return {1}"),
+    "extend": (LOCKS, IF_OWNER + "return {redis.call('pexpire', key, ttl), false}"),
+    "release": (LOCKS, IF_OWNER + "return {redis.call('del', key), false}"),
+    "advance": (LOCKS, "if token > highest then redis.call('set', counter, token) end return {1, false}"),
     "read": (RESOURCE, """if token > 0 then
                             if token <= highest then return {0, highest} end
                             redis.call('set', counter, token)
@@ -22,7 +23,7 @@ SCRIPTS = {
                           return {1, redis.call('get', key)}"""),
     "write": (RESOURCE, """if token > 0 and token ~= highest then return {0, highest} end
                            redis.call('set', key, value)
-                           return {1}"""),
+                           return {1, false}"""),
 }
 connections = {}
 
@@ -66,9 +67,9 @@ def run(op):
         return {"type": "fail", "error": "unsupported"}
     port, script = SCRIPTS[op["f"]]
     keys = (op["key"], "fence:" + op["key"])
-    done, *found = call(op, port, "eval", NAMES + script, len(keys), *keys, op["value"], op["token"], op["ttl_ms"])
+    done, found = call(op, port, "eval", NAMES + script, len(keys), *keys, op["value"], op["token"], op["ttl_ms"])
     outcome = {"type": "ok"} if done else {"type": "fail", "error": "mismatch"}
-    return {**outcome, "value": found[0] if found else None}
+    return {**outcome, "value": found}
 
 
 for request in map(json.loads, sys.stdin):

@@ -68,8 +68,8 @@ faults:
               ContainsRegex(R"("lost_bytes":[1-9])"));
 }
 
-TEST_F(RealHolders, OneThatDiesIsNoCrashOfTheSystem) {
-  Program run(command("time_limit: 10m\nload: {concurrency: 2, rate: 40}"));
+TEST_F(RealHolders, OneThatDiesEndsTheRunAndTheSystemIsNotBlamed) {
+  Program run(command("time_limit: 10m\nload: {concurrency: 1, rate: 40}"));
   ASSERT_TRUE(run.wait_for_text("load begins", seconds(120)));
   // The supervisor and its child, which takes the holder with it.
   const std::vector<pid_t> both =
@@ -77,15 +77,22 @@ TEST_F(RealHolders, OneThatDiesIsNoCrashOfTheSystem) {
   ASSERT_EQ(both.size(), 2U);
   ::kill(parent_of(both[0]) == both[1] ? both[0] : both[1], SIGKILL);
   EXPECT_TRUE(run.wait_for_text("n2: the client ended with signal 9", seconds(60)));
-  run.send(SIGINT);
   const Finished ended = run.wait(seconds(120));
   EXPECT_EQ(ended.exit_code, 2) << ended.out << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("vacuous: n2: the client ended"));
 }
 
+TEST_F(RealHolders, APartitionThatCutsNothingIsNotVerified) {
+  const Finished run = run_program(command(R"(time_limit: 1s
+load: {concurrency: 1, rate: 40}
+faults: {events: [{at: 0s, for: 100ms, fault: partition, shape: bare-majority, target: clients}]})"),
+                                   seconds(180));
+  EXPECT_THAT(run.out, AllOf(HasSubstr("0 verified in force"), HasSubstr("it cuts nothing")));
+}
+
 TEST_F(RealHolders, TooManyStayInTheControllerAndTheHistorySaysSo) {
   EXPECT_THAT(history_of_valid(R"(time_limit: 2s
-load: {concurrency: 33, rate: 200}
+load: {concurrency: 20, rate: 200}
 client: {operation_timeout: 500ms}
 faults: {events: [{at: 0s, for: 100ms, fault: pause, target: client-acquiring}]})"),
               HasSubstr(R"("emulated":true)"));
