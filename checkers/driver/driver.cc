@@ -371,9 +371,16 @@ Result<CheckReport> check_file(const std::string& path, const CheckOptions& opti
       report.transactions ? report.transactions->access_count() : report.history.operations().size();
   if (Status fit = check_fitness(report, options); !fit.ok()) return fit.error();
   const Clock::time_point read = Clock::now();
-  Result<Finding> finding = check_loaded(report, options.model, options.limits);
-  if (!finding.ok()) return finding.error();
-  report.findings.push_back(*std::move(finding));
+  const bool given = !options.checkers.empty() && !report.transactions && report.operations > 0;
+  if (given) {
+    const BudgetClock clock(options.limits);
+    for (const auto& checker : options.checkers)
+      report.findings.push_back(judge(*checker, report.history, clock, thread_count(options.limits)));
+  } else {
+    Result<Finding> finding = check_loaded(report, options.model, options.limits);
+    if (!finding.ok()) return finding.error();
+    report.findings.push_back(*std::move(finding));
+  }
   if (options.model.empty()) add_model_note(report);
   add_initial_note(report);
   if (options.prove) {
@@ -382,10 +389,11 @@ Result<CheckReport> check_file(const std::string& path, const CheckOptions& opti
     if (!proofs.ok()) return proofs.error();
     report.proofs = *std::move(proofs);
   }
-  if (options.minimise && report.verdict() == Verdict::kInvalid) {
+  if (options.minimise && report.findings.front().verdict == Verdict::kInvalid) {
     const Result<std::unique_ptr<Checker>> checker =
         make_model_checker(report.transactions ? level_without_times(report.model) : report.model);
-    Result<History> small = minimise_report(report, **checker, options.limits);
+    Result<History> small =
+        minimise_report(report, given ? *options.checkers.front() : **checker, options.limits);
     if (!small.ok()) return small.error();
     report.minimised = *std::move(small);
   }

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,9 @@ struct CheckOptions {
   bool needs_times = false;  ///< refuse a history without them, before it is checked
   bool prove = false;        ///< also say what the verdict rests on; takes as long again
   bool minimise = false;     ///< also find a small part of a bad history; has as much time again
+  /// In place of the model's own checker, when whoever made the history knows more, such as a bank's total.
+  /// Requires: the first is a checker of `model`.
+  std::span<const std::unique_ptr<Checker>> checkers = {};
 };
 
 struct CheckReport : LoadedHistory {

@@ -10,6 +10,7 @@
 #include "controller/cli/verdict_text.h"
 #include "controller/report/machine.h"
 #include "controller/report/run_info.h"
+#include "controller/run/lock_rules.h"
 
 #include <fmt/format.h>
 
@@ -128,6 +129,9 @@ int check_command(const CheckCommandOptions& options) {
   if (run) vacuous = vacuous_reasons(*run);
   CheckOptions check;
   check.model = run && options.model.empty() ? model_of_workload(*run) : options.model;
+  std::vector<std::unique_ptr<Checker>> checkers;
+  if (run && options.model.empty()) checkers = checkers_of_workload(*run);
+  check.checkers = checkers;
   check.format = options.format;
   check.limits.seconds = options.seconds;
   check.limits.memory_bytes = options.memory_mb << 20;
@@ -139,9 +143,11 @@ int check_command(const CheckCommandOptions& options) {
   if (!report.ok()) return refused(report.error());
   // Whoever names a model wants to know that alone.
   if (run && options.model.empty() && !report->transactions) {
-    for (Finding& finding : judge_beside_model(*run, report->history, check.limits))
+    for (Finding& finding : judge_cluster(*run, report->history))
       report->findings.push_back(std::move(finding));
   }
+  if (const auto reason = run ? why_run_beyond_promise(*run, report->findings) : std::nullopt)
+    note_beyond_promise(*reason, report->findings);
   if (report->verdict() == Verdict::kInvalid) vacuous.clear();  // It proves that something is wrong.
   for (const std::string& note : report->notes) fmt::print(stderr, "note: {}\n", note);
   fmt::print("{}", headline_text(headline_of(*report, history)));

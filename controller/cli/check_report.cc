@@ -1,6 +1,7 @@
 #include "controller/cli/check_report.h"
 
 #include "common/check.h"
+#include "controller/cli/stored_run.h"
 #include "controller/report/events.h"
 #include "controller/report/files.h"
 #include "controller/report/headline/headline.h"
@@ -125,6 +126,7 @@ Result<report::ReportInput> report_input(const CheckReport& report, const fs::pa
   if (!run || !take_run(*run, input)) {
     if (Status fitted = fit_times(input); !fitted.ok()) return fitted.error();
   }
+  input.beyond_promise = run && why_run_beyond_promise(*run, report.findings);
   input.summary.vacuous = vacuous;
   input.headline = headline_of(report, history);  // The times above may be made up.
   return input;

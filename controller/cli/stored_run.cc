@@ -5,6 +5,7 @@
 #include "controller/report/run_json.h"
 #include "controller/report/store.h"
 #include "controller/run/parts.h"
+#include "controller/run/promise.h"
 #include "sim/settings.h"
 #include "sim/simulation.h"
 
@@ -31,13 +32,6 @@ std::optional<Plan> executed_plan(const fs::path& run) {
   if (!text.ok()) return std::nullopt;
   Result<Plan> plan = parse_plan(*text, report::file_names::kPlanExecuted);
   return plan.ok() ? std::optional(*std::move(plan)) : std::nullopt;
-}
-
-std::vector<std::unique_ptr<Checker>> checkers_of_workload(const std::optional<Plan>& plan) {
-  if (!plan) return {};
-  const auto workload = make_workload(*plan);
-  if (!workload.ok()) return {};  // Ignored: parse_plan took it.
-  return make_checkers(**workload, *plan);
 }
 
 /// Simulated machines may be too slow for that.
@@ -74,8 +68,16 @@ std::vector<std::string> vacuous_reasons(const fs::path& run) {
   return record->vacuous;
 }
 
+std::vector<std::unique_ptr<Checker>> checkers_of_workload(const fs::path& run) {
+  const std::optional<Plan> plan = executed_plan(run);
+  if (!plan) return {};
+  const auto workload = make_workload(*plan);
+  if (!workload.ok()) return {};  // Ignored: parse_plan took it.
+  return make_checkers(**workload, *plan);
+}
+
 std::string model_of_workload(const fs::path& run) {
-  const auto checkers = checkers_of_workload(executed_plan(run));
+  const auto checkers = checkers_of_workload(run);
   if (checkers.empty()) return {};
   const auto named = [&](const ModelInfo& model) { return model.name == checkers.front()->name(); };
   return std::ranges::any_of(list_models(), named) ? std::string(checkers.front()->name()) : std::string();
@@ -86,14 +88,14 @@ void worst_first(std::vector<Finding>& findings) {
                    [](const Finding& a, const Finding& b) { return a.verdict > b.verdict; });
 }
 
-std::vector<Finding> judge_beside_model(const fs::path& run, const HistoryTable& history,
-                                        const CheckLimits& limits) {
+std::optional<std::string> why_run_beyond_promise(const fs::path& run, const std::vector<Finding>& findings) {
+  const std::optional<Plan> plan = executed_plan(run);
+  return plan ? why_beyond_promise(*plan, findings) : std::nullopt;
+}
+
+std::vector<Finding> judge_cluster(const fs::path& run, const HistoryTable& history) {
   std::vector<Finding> findings;
   const std::optional<Plan> plan = executed_plan(run);
-  if (auto checkers = checkers_of_workload(plan); checkers.size() > 1) {
-    checkers.erase(checkers.begin());
-    findings = check_history(history, checkers, limits);
-  }
   if (auto replicas = stored_replica_finding(run)) findings.push_back(*std::move(replicas));
   if (plan && is_held_to_recovery(run, *plan))
     findings.push_back(make_recovery_checker(*plan)->check(history, {}));

@@ -2,9 +2,11 @@
 // What a run's directory says of the run beside its history: why it proves nothing, and what its plan
 // expects. For `ordeal check`, which judges a stored run as the run judged itself.
 
-#include "checkers/driver/driver.h"
+#include "checkers/checker.h"
 
 #include <filesystem>
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,15 +17,22 @@ namespace ordeal::cli {
 /// run is described there.
 [[nodiscard]] std::vector<std::string> vacuous_reasons(const std::filesystem::path& run);
 
+/// With the options that the run's plan gave them; empty without a plan.
+[[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers_of_workload(const std::filesystem::path& run);
+
 /// The model by which the run's workload was judged; empty when it is the usual one, or nobody says.
 [[nodiscard]] std::string model_of_workload(const std::filesystem::path& run);
 
 /// So that the first line says what is wrong; else the order stays.
 void worst_first(std::vector<Finding>& findings);
 
-/// What the run was judged by beside that model: the other checkers of its workload, whether its replicas
-/// converged, and whether the cluster served when it had to. Requires: history.check_well_formed().
-[[nodiscard]] std::vector<Finding> judge_beside_model(const std::filesystem::path& run,
-                                                      const HistoryTable& history, const CheckLimits& limits);
+/// What the run was judged by beside its workload: whether its replicas converged, and whether the cluster
+/// served when it had to. Requires: history.check_well_formed().
+[[nodiscard]] std::vector<Finding> judge_cluster(const std::filesystem::path& run,
+                                                 const HistoryTable& history);
+
+/// why_beyond_promise by the run's plan; none without a plan.
+[[nodiscard]] std::optional<std::string> why_run_beyond_promise(const std::filesystem::path& run,
+                                                                const std::vector<Finding>& findings);
 
 }  // namespace ordeal::cli

@@ -117,6 +117,36 @@ TEST_F(CheckOfARun, WhoseReplicasDidNotConvergeStaysInvalid) {
   EXPECT_EQ(check(), kExitInvalid);
 }
 
+TEST_F(CheckOfARun, KeepsTheOptionsOfItsCheckers) {
+  static_cast<void>(directory_.write(
+      "history.jsonl",
+      R"({"index":0,"time":1,"process":0,"type":"invoke","f":"read","key":"bank","value":[0,1]}
+{"index":1,"time":2,"process":0,"type":"ok","f":"read","key":"bank","value":[107,100]}
+)"));
+  static_cast<void>(
+      directory_.write("plan.executed.yaml", "version: 1\nworkload: {name: bank, accounts: 2}\n"));
+  EXPECT_EQ(check(), kExitInvalid) << "all reads agree, but the bank began with 200";
+}
+
+TEST_F(CheckOfARun, TellsWhatWasNeverPromisedFromABrokenPromise) {
+  static_cast<void>(directory_.write(
+      "history.jsonl",
+      report::read_file(path("history.jsonl")).value() +
+          R"({"index":2,"time":3,"process":1,"type":"invoke","f":"read","key":"x","value":null}
+{"index":3,"time":4,"process":1,"type":"ok","f":"read","key":"x","value":null}
+)"));
+  write_run_info();
+  const auto report_by = [&](const std::string& protocol) {
+    static_cast<void>(directory_.write("plan.executed.yaml",
+                                       "version: 1\nworkload: {name: register}\nprotocol: " + protocol));
+    EXPECT_EQ(check("", "again.html"), kExitInvalid);
+    return report::read_file(path("again.html")).value();
+  };
+  EXPECT_THAT(report_by("raft"), HasSubstr("broke its promise"));
+  EXPECT_THAT(report_by("crdt"),
+              testing::AllOf(HasSubstr("crdt is not linearizable"), Not(HasSubstr("broke its promise"))));
+}
+
 TEST_F(CheckOfARun, ThatProvedSomethingIsValid) {
   write_verdict({});
   EXPECT_EQ(check(), kExitValid);
