@@ -97,6 +97,10 @@ Result<Where> find_where(RunCommandOptions& options) {
   if (options.attach.empty()) return Where{place, "", {}};
   const auto nodes = place.nodes_of(attachment->what);
   if (!nodes.ok()) return nodes.error();
+  if (options.plan.nodes && *options.plan.nodes != nodes->size())
+    return invalid_argument(
+        fmt::format("--nodes is {}, but {} has {}, and all of them are tested; leave --nodes out",
+                    *options.plan.nodes, options.attach, nodes->size()));
   options.plan.nodes = static_cast<std::uint32_t>(nodes->size());
   return Where{place, attachment->what, *nodes};
 }

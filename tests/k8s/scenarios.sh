@@ -133,6 +133,8 @@ refusals() {
   start_etcd
   run 254 --env k8s --statefulset etcd
   says 'use --attach statefulset/etcd'
+  run 254 "${etcd[@]}" --nodes 2
+  says 'leave --nodes out'
   plan 2m 'at: 1s, for: 1m, fault: pause, target: one'
   run 254 "${etcd[@]}" --plan plan.yaml
   says 'restarts etcd-0 after about 51.000s of silence'
