@@ -164,7 +164,7 @@ std::optional<std::string> beyond_lock_promise(const Plan& plan, const std::vect
 std::string note_beyond_promise(std::string_view reason, std::vector<Finding>& findings) {
   std::string note = fmt::format("; but the plan goes beyond what is promised: {}", reason);
   for (Finding& finding : findings) {
-    if (finding.verdict == Verdict::kInvalid) finding.why += note;
+    if (finding.verdict == Verdict::kInvalid && !finding.why.ends_with(note)) finding.why += note;
   }
   return note;
 }
