@@ -34,6 +34,9 @@ class Driver {
   void follow(const Endpoint& endpoint);
   void look_around();
   void tell_deaths();
+  /// The second interrupt skips the final reads: what a dead client fails to do would be blamed on the
+  /// system.
+  void end_without_clients() { inbox_.insert(inbox_.end(), 2, Interrupt{}); }
   [[nodiscard]] MonotonicTime next_event() const;
 
   RunLoop& loop_;
@@ -81,7 +84,7 @@ Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
     contact_ = hooks_.make_contact(transport_, {observed,
                                                 [this](std::string why) {
                                                   inbox_.emplace_back(Trouble{NodeId(1), std::move(why)});
-                                                  inbox_.emplace_back(Interrupt{});
+                                                  end_without_clients();
                                                 },
                                                 hooks_.on_note});
     next_wake_ = monotonic_now();  // that took a while, and was nobody's lateness
@@ -195,8 +198,7 @@ void Driver::tell_deaths() {
     if (finished_) return;
     step(death.replica ? RunInput(*std::move(death.replica))
                        : RunInput(Trouble{death.node, std::move(death.reason)}));
-    // The run ends, and without final reads: what a dead client fails to do would be blamed on the system.
-    if (clients_.contains(death.node)) inbox_.insert(inbox_.end(), 2, Interrupt{});
+    if (clients_.contains(death.node)) end_without_clients();
   }
 }
 

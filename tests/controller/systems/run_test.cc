@@ -55,6 +55,32 @@ TEST(SystemRun, AClientProgramThatCannotStartIsQuotedBeforeTheLoad) {
   EXPECT_THAT(run.err, HasSubstr("no module named toydb"));
 }
 
+TEST(SystemRun, AClientProgramThatBreaksUnderLoadDoesNotAccuseTheSystem) {
+  const TemporaryDirectory folder;
+  static_cast<void>(folder.write("system.yaml", R"(version: 1
+name: toy
+nodes: 1
+node: {processes: {toy: [sleep, 1000]}}
+client: [python3, client.py]
+workloads: [register]
+)"));
+  static_cast<void>(folder.write("client.py", R"(import json, os, sys
+for number, line in enumerate(sys.stdin):
+    asked = json.loads(line)
+    if number > 50 and asked["f"] == "write":
+        open("broken", "w").close()
+    if os.path.exists("broken"):
+        sys.exit("the client has a bug")
+    outcome = "fail" if asked["f"] in ("write", "cas") else "ok"
+    print(json.dumps({"id": asked["id"], "type": outcome, "value": None}), flush=True)
+)"));
+  const std::string plan = folder.write("plan.yaml", "version: 1\nexpect: {recovery: 60s}\n");
+  const TemporaryDirectory store;
+  const Finished run = run_system(folder.path(), store, {"--plan", plan, "--concurrency", "1"});
+  EXPECT_EQ(run.exit_code, 2) << run.out << run.err;
+  EXPECT_THAT(run.out, HasSubstr("the client has a bug"));
+}
+
 TEST(SystemRun, WhatIsNotInstalledIsNamedWithItsCommand) {
   const TemporaryDirectory folder;
   static_cast<void>(folder.write("system.yaml",
