@@ -76,6 +76,7 @@ Output Core::step(Now now, Rng& rng, std::span<const Input> inputs) {
 void Core::finish(Output& output) {
   if (failed_) {
     // What this step decided hangs on records that cannot be read: none of it leaves.
+    roll_back_counts();
     output.refusals = std::move(out_.refusals);
     output.events = std::move(out_.events);
     output.next_wake = now_.monotonic + seconds(3600);
@@ -92,8 +93,19 @@ void Core::finish(Output& output) {
   output = std::move(out_);
 }
 
+/// The status must not count updates that never reached the store.
+void Core::roll_back_counts() {
+  VersionVector stored;
+  for (const Dot& dot : has_.counts()) {
+    const auto before = raised_.find(dot.actor);
+    stored.raise(before == raised_.end() ? dot : Dot{dot.actor, before->second});
+  }
+  has_ = std::move(stored);
+  raised_.clear();
+}
+
 void Core::write_figures() {
-  for (const Actor actor : raised_)
+  for (const auto& [actor, before] : raised_)
     batch_.put(Space::kLog, log_key('v', actor), big_endian_key(has_.at(actor)));
   raised_.clear();
   Encoder meta;
@@ -197,7 +209,9 @@ ProtocolStatus Core::status() const {
     if (origin < status.updates.size()) status.updates[origin] += count;
   }
   status.entries_live = census_.live;
-  status.entries_held = census_.entries + has_.sum() - log_.gone().sum() + early_.size();
+  // A step that failed may have cut the log beyond the counts that were rolled back.
+  const std::uint64_t logged = has_.sum() - std::min(has_.sum(), log_.gone().sum());
+  status.entries_held = census_.entries + logged + early_.size();
   for (const Plant& plant : plants_.active()) status.plants.emplace_back(plant.id);
   return status;
 }

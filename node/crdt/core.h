@@ -89,6 +89,7 @@ class Core final : public Protocol {
   void answer(RequestId id, kv::Reply reply, Ticket after);
   void finish(Output& output);
   void write_figures();
+  void roll_back_counts();
   void event(std::string name, std::string text);
   /// What is common enough to fill a log is told once in a life.
   void event_once(std::string_view name, std::string_view text);
@@ -179,7 +180,7 @@ class Core final : public Protocol {
   Rng* rng_ = nullptr;
   Output out_;
   Batch batch_;
-  std::set<Actor> raised_;  ///< their counts are to be written
+  std::map<Actor, std::uint64_t> raised_;  ///< whose counts are to be written, and what those were before
   std::vector<Event> first_events_;
   std::set<std::string, std::less<>> told_once_;
 };

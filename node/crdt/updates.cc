@@ -56,10 +56,10 @@ void Core::remember_deletion(const Change& change) {
 }
 
 void Core::count_as_seen(const Dot& dot) {
+  raised_.try_emplace(dot.actor, has_.at(dot.actor));
   has_.raise(dot);
   frontier_.raise(dot);
   raised_in_.raise({dot.actor, digests_sent_ + 1});
-  raised_.insert(dot.actor);
 }
 
 // --- Taken from others ------------------------------------------------------------------------------------

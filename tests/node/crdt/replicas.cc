@@ -67,6 +67,12 @@ void Replicas::lose_disk(std::uint32_t n) {
   nodes_.at(n).store = std::make_unique<host::MapState>();
 }
 
+void Replicas::damage(std::uint32_t n, Bytes key) {
+  Batch batch;
+  batch.put(Space::kState, std::move(key), "?");
+  nodes_.at(n).store->change(std::move(batch));
+}
+
 void Replicas::step(std::uint32_t n, std::vector<Input> inputs) {
   Node& node = nodes_.at(n);
   if (node.core != nullptr) take(n, node.core->step(clock(n), rng_, inputs));

@@ -50,6 +50,8 @@ class Replicas {
   /// What is not on the disk is gone.
   void lose_power(std::uint32_t n);
   void lose_disk(std::uint32_t n);
+  /// Overwrites the record of a key with bytes that do not decode.
+  void damage(std::uint32_t n, Bytes key);
   void start(std::uint32_t n);
   [[nodiscard]] bool runs(std::uint32_t n) const { return nodes_.at(n).core != nullptr; }
 

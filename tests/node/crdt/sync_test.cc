@@ -36,6 +36,21 @@ TEST(CrdtSync, AStateArrivesThoughItsReceiverRestartsHalfWay) {
   EXPECT_TRUE(nodes.agree());
 }
 
+TEST(CrdtSync, AStepThatMeetsAReadErrorCountsNoneOfItsUpdates) {
+  Replicas nodes(2, [](CrdtConfig& config) { config.push_interval = milliseconds(10); });
+  nodes.now(1, kv::StepKind::kPut, "earlier", "1");
+  nodes.deliver_all();
+  const ProtocolStatus before = nodes.status(2);
+  ASSERT_THAT(before.updates, ::testing::ElementsAre(1U, 0U));
+  nodes.damage(2, "damaged");
+  for (const char* key : {"sound", "damaged"}) nodes.now(1, kv::StepKind::kPut, key, "1");  // one push
+  nodes.elapse(seconds(1));
+  ASSERT_FALSE(nodes.status(2).serving);
+  EXPECT_EQ(nodes.status(2).updates, before.updates);
+  EXPECT_EQ(nodes.status(2).digest, before.digest);
+  EXPECT_EQ(nodes.broken(), "");
+}
+
 TEST(CrdtSync, TombstonesStayUntilAllHaveSeenThemAndThenAllGo) {
   Replicas nodes(3);
   nodes.loses = touches_n2;
