@@ -34,7 +34,7 @@ std::optional<Plan> executed_plan(const fs::path& run) {
   return plan.ok() ? std::optional(*std::move(plan)) : std::nullopt;
 }
 
-/// Simulated machines may be too slow for that.
+/// Simulated machines may be too slow to recover in the time that the plan allows.
 bool is_held_to_recovery(const fs::path& run, const Plan& plan) {
   if (!was_simulated(run)) return true;
   const Result<sim::Settings> settings = sim::Settings::read(plan);
@@ -44,7 +44,7 @@ bool is_held_to_recovery(const fs::path& run, const Plan& plan) {
 /// It came from the nodes' status, which the history does not hold, so it cannot be judged again.
 std::optional<Finding> stored_replica_finding(const fs::path& run) {
   const Result<std::string> text = report::read_file(run / report::file_names::kVerdict);
-  if (!text.ok()) return std::nullopt;  // Ignored, as the next: vacuous_reasons tells of it.
+  if (!text.ok()) return std::nullopt;  // Ignored: vacuous_reasons reports a missing or damaged file.
   const Result<report::VerdictRecord> record = report::parse_verdict(*text);
   if (!record.ok()) return std::nullopt;
   const auto found = std::ranges::find(record->findings, "replicas", &Finding::checker);

@@ -4,7 +4,7 @@ import socket
 import sys
 
 LOCKS, RESOURCE = 6379, 6380
-# Each script answers {1, value}, or {0, value} when its condition does not hold. No value is `false`: a shorter
+# Each script answers {1, value}, or {0, value} when its condition does not hold. `false` stands for no value: a shorter
 # reply would be as small as a TCP handshake, and get through a one-way partition.
 NAMES = """local key, counter, value, token, ttl = KEYS[1], KEYS[2], ARGV[1], tonumber(ARGV[2]), ARGV[3]
 local highest = tonumber(redis.call('get', counter) or 0)
