@@ -55,8 +55,7 @@ rocksdb::DBOptions database_options(const RocksOptions& how) {
   options.max_total_wal_size = 4 * how.write_buffer_bytes;
   options.max_background_jobs = 2;
   options.max_open_files = 512;
-  options.keep_log_file_num = 2;
-  options.info_log_level = rocksdb::InfoLogLevel::WARN_LEVEL;
+  options.info_log = make_info_log();
   options.stats_dump_period_sec = 0;
   options.stats_persist_period_sec = 0;
   return options;
@@ -215,7 +214,8 @@ Result<std::unique_ptr<RocksDatabase>> RocksDatabase::open(const RocksOptions& h
   std::unique_ptr<RocksDatabase> database(new RocksDatabase());
   const auto file_system =
       with_plants(how.file_system ? how.file_system : rocksdb::FileSystem::Default(), how.plants);
-  database->env_ = rocksdb::NewCompositeEnv(file_system);
+  database->env_ = rocksdb::NewCompositeEnv(
+      with_allocated_wal(file_system, [&wait = database->wait_for_room_] { return wait && wait(); }));
   if (Status made = make_directory(*database->env_, how.directory); !made.ok()) return made.error();
   std::vector<rocksdb::ColumnFamilyDescriptor> families;
   for (const char* name : {"default", "log", "state"}) families.emplace_back(name, family_options(how));

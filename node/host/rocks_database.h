@@ -8,6 +8,7 @@
 #include "node/host/durable_mark.h"
 #include "node/host/duties/snapshot_stream.h"
 #include "node/host/overlay.h"
+#include "node/host/rocks_full_disk.h"
 #include "node/host/rocks_options.h"
 #include "node/store.h"
 
@@ -22,6 +23,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace ordeal::host {
@@ -51,6 +53,8 @@ class RocksDatabase {
   [[nodiscard]] rocksdb::DB& db() { return *db_; }
   /// A write or a sync of the log file failed: what follows cannot be appended any more. Only becomes true.
   [[nodiscard]] bool log_write_failed() const { return watcher_->log_write_failed; }
+  /// Until this is set, a write that finds no room in the log file fails. Requires: no write is under way.
+  void on_full_disk(WaitForRoom wait) { wait_for_room_ = std::move(wait); }
 
   /// Notes that everything written so far is durable. To be called after each synced write.
   [[nodiscard]] Status note_durable();
@@ -109,6 +113,7 @@ class RocksDatabase {
   [[nodiscard]] static Bytes end_of(Space space, Generation generation);
 
   std::shared_ptr<Watcher> watcher_;
+  WaitForRoom wait_for_room_;
   std::unique_ptr<rocksdb::Env> env_;  // outlives db_ and mark_
   std::unique_ptr<DurableMark> mark_;
   std::unique_ptr<rocksdb::WalFilter> no_gaps_;  // asked while the database opens

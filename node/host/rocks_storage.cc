@@ -108,6 +108,7 @@ class RocksStorage : public Storage {
   void start(StorageSink& sink) override {
     sink_ = &sink;
     look_at_space();
+    database_->on_full_disk([this] { return pause_as_full(); });
     thread_ = std::thread([this] { work(); });
   }
 
@@ -120,6 +121,7 @@ class RocksStorage : public Storage {
     }
     wake_.notify_one();
     thread_.join();
+    database_->on_full_disk({});
   }
 
   void write(Ticket ticket, Batch batch) override {
@@ -230,8 +232,7 @@ class RocksStorage : public Storage {
     rocksdb::Status status = database_->db().Write(options, &batch_);
     // A flush in the background found no room, and RocksDB takes no writes until it is told to go on.
     while (status.IsNoSpace() && !database_->log_write_failed()) {
-      full_ = true;
-      if (!pause()) return full();
+      if (!pause_as_full()) return full();
       // Ignored: the write that follows says whether it helped.
       static_cast<void>(database_->db().Resume());
       status = database_->db().Write(options, &batch_);
@@ -258,15 +259,15 @@ class RocksStorage : public Storage {
     const std::uint64_t needed = floor + 2 * batch_.GetDataSize();
     if (free_bytes_ < kAmpleBytes) look_at_space();
     while (free_bytes_ < needed) {
-      full_ = true;
-      if (!pause()) return false;
+      if (!pause_as_full()) return false;
       look_at_space();
     }
     return true;
   }
 
   /// False when the node stops.
-  bool pause() {
+  bool pause_as_full() {
+    full_ = true;
     std::unique_lock lock(mutex_);
     return !wake_.wait_for(lock, kSpacePeriod, [this] { return stopping_; });
   }

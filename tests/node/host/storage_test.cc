@@ -2,6 +2,7 @@
 
 #include "node/host/memory_storage.h"
 #include "node/host/rocks_storage.h"
+#include "tests/node/host/filling_disk.h"
 #include "tests/node/host/recording_sink.h"
 #include "tests/support/program.h"
 
@@ -492,6 +493,38 @@ TEST_F(RocksStorageTest, TableThatFindsNoRoomIsWaitedFor) {
   disk->full = false;
   ASSERT_TRUE(node->wait_durable(ticket)) << node->sink.failure()->message;
   EXPECT_EQ(content(*node->storage, Space::kLog).size(), ticket);
+}
+
+// RocksDB's own logger aborts the process at the first message after a write of it has failed.
+TEST_F(RocksStorageTest, DiagnosticsNeedNoRoomOnTheDisk) {
+  const auto node = open();
+  EXPECT_FALSE(std::filesystem::exists(path() + "/LOG"));
+}
+
+// A flush in the background takes the room after the storage has looked, so `free_bytes_` stays high.
+TEST_F(RocksStorageTest, LogThatFindsNoRoomIsWaitedFor) {
+  for (const bool room_returns : {false, true}) {
+    SCOPED_TRACE(room_returns ? "room returns" : "the node stops first");
+    const auto disk = std::make_shared<FillingDisk>();
+    file_system_ = disk;
+    free_bytes_ = 1UL << 40;
+    {
+      const auto node = open();
+      disk->fill();
+      node->storage->write(Ticket(1), put(Space::kLog, "a", Bytes(1'000'000, 'x')));
+      node->storage->flush();
+      while (!node->storage->disk_full() && !node->sink.failure()) std::this_thread::yield();
+      EXPECT_EQ(node->sink.syncs(), 0U);
+      if (room_returns) {
+        disk->make_room();
+        ASSERT_TRUE(node->wait_durable(1));
+      }
+      node->storage->stop();
+      ASSERT_FALSE(node->sink.failure()) << node->sink.failure()->message;
+    }
+    disk->make_room();
+    EXPECT_EQ(content(*open()->storage, Space::kLog).size(), room_returns ? 1U : 0U);
+  }
 }
 
 TEST_F(RocksStorageTest, StopsCleanlyWhileABatchIsHeld) {
