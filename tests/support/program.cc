@@ -96,7 +96,8 @@ bool Program::wait_for_text(const std::string& text, std::chrono::seconds limit)
 }
 
 void Program::send(int signal) const {
-  kill(pid_, signal);
+  // After wait() the id is -1, which would mean every process.
+  if (pid_ > 0) kill(pid_, signal);
 }
 
 Finished Program::wait(std::chrono::seconds limit) {

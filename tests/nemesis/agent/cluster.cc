@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
+#include <sys/wait.h>
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
@@ -90,6 +91,14 @@ std::vector<std::string> Cluster::agent_command(int node) const {
 void Cluster::start_agent(int node) {
   agents_[node] = std::make_unique<Program>(agent_command(node));
   EXPECT_TRUE(agents_[node]->wait_for_text("listens on", kStartLimit));
+}
+
+void Cluster::kill_agent(int node) {
+  const Program& agent = *agents_.at(node);
+  agent.send(SIGKILL);
+  siginfo_t ended{};
+  // Not reaped here, so that Program still ends its process group.
+  EXPECT_EQ(waitid(P_PID, static_cast<id_t>(agent.pid()), &ended, WEXITED | WNOWAIT), 0);
 }
 
 pid_t Cluster::guardian(int node) const {

@@ -55,7 +55,8 @@ class Cluster {
   void start_agent(int node);
   [[nodiscard]] ordeal::test::Program& agent(int node) { return *agents_.at(node); }
   [[nodiscard]] pid_t guardian(int node) const;
-  void kill_agent(int node) { agents_.at(node)->send(SIGKILL); }
+  /// Returns once it has ended: until then it holds the lock that the next agent needs.
+  void kill_agent(int node);
 
  private:
   int nodes_;
