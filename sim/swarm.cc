@@ -410,6 +410,9 @@ Plan draw_plan(const SwarmOptions& options, std::uint64_t seed) {
   }
   Rng machines = rng.split("machines");
   draw_machines(machines, mood, plan);
+  // Convergence is judged by final reads, and an attempt shorter than the round trip gets no answer.
+  if (protocol != nullptr && protocol->powers.merges)
+    plan.client.attempt_timeout = std::max(plan.client.attempt_timeout, plan.sim.client_delay_max * 2);
   Rng faults = rng.split("faults");
   draw_faults(faults, mood, plan);
   if (uses_locks(plan)) draw_locking(rng.split("locks"), plan);
