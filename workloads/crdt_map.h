@@ -33,6 +33,7 @@ class CrdtMapWorkload : public Workload {
   void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
   [[nodiscard]] Op probe() const override { return make_op({}, "read", kProbeKey, fields_); }
+  [[nodiscard]] bool compares_final_reads() const override { return true; }
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 

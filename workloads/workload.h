@@ -63,6 +63,8 @@ class Workload {
   [[nodiscard]] virtual std::optional<Op> next_final(Rng& rng, ProcessId process) = 0;
   /// A final read has ended. `next_final` is asked again then, also when it had nothing more to give.
   virtual void completed_final(const Op& /*invoke*/, const Op& /*completion*/) {}
+  /// Final reads of one key must agree, so no write may be open while they run.
+  [[nodiscard]] virtual bool compares_final_reads() const { return false; }
   /// An operation on kProbeKey that each client of this workload can do: answered, the system serves.
   [[nodiscard]] virtual Op probe() const { return make_op({}, "read", kProbeKey); }
   /// Time-outs of these are `fail`, not `info`: they change nothing.

@@ -82,9 +82,10 @@ bool RunLoop::State::dispatch_final_reads() {
     left = op.has_value();
     if (!left) break;
     idle.pop_front();
+    // A client program may read more strictly then, and checkers of convergence compare the marked reads.
+    if ((!plan.system.folder.empty() || powers.merges) && !load_overlaps_comparison())
+      op->extra["final"] = true;
     final_ops.insert(slot);
-    // A client program may read more strictly then.
-    if (!plan.system.folder.empty() || powers.merges) op->extra["final"] = true;
     start(slot, std::move(*op), std::nullopt);
   }
   return left;

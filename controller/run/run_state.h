@@ -43,6 +43,9 @@ struct RunLoop::State {
   bool run_starting();
   bool run_load();
   bool run_healing();
+  [[nodiscard]] bool load_overlaps_comparison() const;
+  [[nodiscard]] bool drains_load() const;
+  [[nodiscard]] Duration settle_timeout() const;
   bool run_converging();
   bool run_final_reads();
   void begin_load();

@@ -51,8 +51,8 @@ TEST_P(EachWorkload, IsValidOnRaftUnderTheUsualFaults) {
 }
 
 TEST_P(EachWorkload, IsValidInASwarm) {
-  // These compare final reads of several nodes after the last write. On Raft a run may have none, and end
-  // unknown: followers redirect, or a write is still open.
+  // These compare final reads of several nodes. Where Raft's followers redirect, only the leader answers, and
+  // the run ends unknown.
   const bool merges = GetParam().starts_with("crdt-") || GetParam() == "causal-register";
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const SwarmOptions options{.protocol = merges ? "crdt" : "raft",
@@ -65,6 +65,32 @@ TEST_P(EachWorkload, IsValidInASwarm) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Workloads, EachWorkload, ::testing::ValuesIn(drawn_workloads()), test_name);
+
+TEST(FinalReads, ThatAreComparedWaitForOpenWrites) {
+  // The cut ends with the load, so the clients of n1 and n2 still wait when the cluster serves again.
+  Plan plan = *parse_plan(R"(version: 1
+time_limit: 3s
+load: {concurrency: 20, rate: 300}
+client: {operation_timeout: 5s, retry: false}
+faults: {events: [{at: 2500ms, for: 490ms, fault: partition, shape: halves, target: "n1,n2"}]}
+)",
+                          "plan");
+  for (const char* workload : {"causal-register", "crdt-register", "crdt-counter", "crdt-set", "crdt-map"}) {
+    plan.workload.name = workload;
+    for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+      const SimResult result = run_plan(plan, seed);
+      EXPECT_EQ(result.outcome, Outcome::kGood) << workload << ", seed " << seed << ": " << result.why;
+    }
+  }
+}
+
+TEST(FinalReads, AreAnsweredWhereASwarmDrawsDistantClientsAndShortAttempts) {
+  const SwarmOptions options{.protocol = "crdt", .plants = {}, .time_limit = seconds(5), .workload = {}};
+  for (const std::uint64_t seed : {10395U, 13112U, 23856U}) {
+    const SimResult result = run_plan(draw_plan(options, seed), seed);
+    EXPECT_EQ(result.outcome, Outcome::kGood) << "seed " << seed << ": " << result.why;
+  }
+}
 
 struct Hunted {
   const char* workload;
