@@ -4,6 +4,7 @@
 #include "node/host/rocks_plants.h"
 
 #include <fmt/format.h>
+#include <rocksdb/convenience.h>
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/options.h>
 #include <rocksdb/table.h>
@@ -257,6 +258,9 @@ RocksDatabase::~RocksDatabase() {
   watcher_->db = nullptr;
   // Ignored: an older mark watches over less.
   if (mark_) static_cast<void>(mark_->sync());
+  // A compaction that meets a full disk just as Close() begins can start a recovery that Close() fails to
+  // cancel, and then waits for until there is room. So background work ends first.
+  rocksdb::CancelAllBackgroundWork(db_.get(), /*wait=*/true);
   for (rocksdb::ColumnFamilyHandle* handle : families_) db_->DestroyColumnFamilyHandle(handle);
   // Ignored: everything that was promised is in the log file already.
   static_cast<void>(db_->Close());
