@@ -228,6 +228,21 @@ class NodeOnDisk {
     EXPECT_THAT(answer, HasSubstr(R"("outcome":"definite")"));
     return refuses;
   }
+  /// Writes the keys 0, 1, ... until one is refused. The refusal need not last: a flush that ends frees room.
+  void write_until_refused(const std::string& value) const {
+    std::string answer;
+    int key = 0;
+    EXPECT_TRUE(eventually(60, [&] {
+      // Without a pause, so that writes compete with flushes for the room.
+      do {
+        answer = put(std::to_string(key++), value);
+      } while (status_of(answer) == 200 && key < 300);
+      return status_of(answer) != 200 && status_of(answer) != 504;
+    }));
+    EXPECT_EQ(status_of(answer), 507);
+    EXPECT_THAT(answer, HasSubstr(R"("code":"disk_full")"));
+    EXPECT_THAT(answer, HasSubstr(R"("outcome":"definite")"));
+  }
   const Mounted& disk() { return disk_; }
   Program& program() { return *program_; }
 
@@ -289,13 +304,7 @@ TEST_F(HostileDisk, FullWhileAllIsWritten) {
   NodeOnDisk node(1, directory_.path(), free_ports(2));
   ASSERT_TRUE(node.takes_writes_in_the_end());
   // Nobody takes the room away but the node itself, with what it is told to keep.
-  int written = 0;
-  const std::string value(kMib, 'v');
-  std::string answer = node.put("0", value);
-  while (status_of(answer) == 200 && written < 200) answer = node.put(std::to_string(++written), value);
-  EXPECT_THAT(status_of(answer), AnyOf(504, 507)) << answer.substr(0, 300);
-  EXPECT_TRUE(node.refuses_writes_in_the_end());
-  EXPECT_GT(written, 0);
+  node.write_until_refused(std::string(kMib, 'v'));
   EXPECT_EQ(status_of(node.get("0")), 200);
   expect_clean_end(node.program());
 }
@@ -305,13 +314,10 @@ TEST_F(HostileDisk, FullOfTablesRefusesWritesAndStartsAgain) {
   NodeOnDisk node(1, directory_.path(), free_ports(2), "500ms", {.mib = 300, .reserve_mib = 64});
   ASSERT_TRUE(node.takes_writes_in_the_end());
   node.disk().fill(220 * kMib);
-  int written = 0;
-  const std::string value(kMib - 1024, 'v');
-  std::string answer = node.put("0", value);
-  while (status_of(answer) == 200 && written < 300) answer = node.put(std::to_string(++written), value);
-  EXPECT_THAT(status_of(answer), AnyOf(504, 507)) << answer.substr(0, 300);
-  EXPECT_TRUE(node.refuses_writes_in_the_end());
-  EXPECT_TRUE(node.says(R"("disk_full":true)"));
+  EXPECT_TRUE(eventually(60, [&] {
+    node.write_until_refused(std::string(kMib - 1024, 'v'));
+    return node.says(R"("disk_full":true)");
+  }));
   EXPECT_EQ(status_of(node.get("0")), 200);
   expect_clean_end(node.program());
   node.start();
