@@ -14,6 +14,7 @@
 #include <filesystem>
 #include <fstream>
 #include <sstream>
+#include <stdexcept>
 
 namespace ordeal::agent::test {
 namespace {
@@ -89,6 +90,8 @@ std::vector<std::string> Cluster::agent_command(int node) const {
 }
 
 void Cluster::start_agent(int node) {
+  // Waits for the end of the one before, which holds the lock of the state folder until then.
+  agents_.erase(node);
   agents_[node] = std::make_unique<Program>(agent_command(node));
   EXPECT_TRUE(agents_[node]->wait_for_text("listens on", kStartLimit));
 }
@@ -110,8 +113,7 @@ pid_t Cluster::guardian(int node) const {
     const auto comm = read_small_file("/proc/" + name + "/comm");
     if (stat && comm && stat->parent == parent && *comm == "ordeal-guardian\n") return stat->pid;
   }
-  ADD_FAILURE() << "agent " << parent << " has no guardian";
-  return 0;
+  throw std::runtime_error(fmt::format("agent {} has no guardian", parent));
 }
 
 HttpAnswer Cluster::call(int node, const std::string& method, const std::string& target,

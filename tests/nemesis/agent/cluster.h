@@ -55,7 +55,7 @@ class Cluster {
   void start_agent(int node);
   [[nodiscard]] ordeal::test::Program& agent(int node) { return *agents_.at(node); }
   [[nodiscard]] pid_t guardian(int node) const;
-  /// Returns once it has ended: until then it holds the lock that the next agent needs.
+  /// Returns once it has ended.
   void kill_agent(int node);
 
  private:

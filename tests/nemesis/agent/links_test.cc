@@ -17,6 +17,7 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
+#include <stdexcept>
 
 namespace ordeal::agent::test {
 namespace {
@@ -25,7 +26,7 @@ using ::testing::HasSubstr;
 
 constexpr int kPackets = 20'000;
 constexpr int kGapUs = 50;
-constexpr double kDeviations = 3.29;  // 99.9 % of a normal distribution
+constexpr double kDeviations = 5;  // the engine is not seeded: a right one fails once in two million checks
 
 void expect_share(double count, double of, double share) {
   const double deviation = std::sqrt(of * share * (1 - share));
@@ -86,8 +87,7 @@ class Links : public ::testing::Test {
       if (stat && comm && stat->parent == cluster().agent(1).pid() && *comm == "ordeal-packets\n")
         return stat->pid;
     }
-    ADD_FAILURE() << "the agent has no packet engine";
-    return 0;
+    throw std::runtime_error("the agent has no packet engine");
   }
 
  private:
@@ -137,7 +137,7 @@ TEST_F(Links, LetTheShareThatWasAskedOvertakeTheOthers) {
   const auto list = cluster().ask(1, "GET", "/faults");
   const auto& counts = list.at("faults").at(0).at("packets").at("n2").as_object();
   expect_share(counts.at("early").to_number<double>(), seen.sent, 0.1);
-  expect_late(seen, 17.9);  // nine of ten are 20 ms late
+  expect_late(seen, 20);  // nine of ten are 20 ms late
   EXPECT_GT(seen.overtaken, seen.sent / 2) << "those behind an early one came after it";
 }
 
@@ -201,8 +201,12 @@ TEST_F(Links, LetGoWhoeverIsKilled) {
   cluster().ask(1, "DELETE", "/faults");
 
   strike(R"("clogged":true)");
+  const auto guardian = read_stat(cluster().guardian(1));
+  ASSERT_TRUE(guardian.has_value());
   kill_and_see("agent", {cluster().agent(1).pid()});
-  EXPECT_TRUE(wait_until([&] { return !rules_left(); }, seconds(15)));
+  // It sweeps several times, and would take the rules of the next agent too.
+  EXPECT_TRUE(wait_until([&] { return !is_alive({guardian->pid, guardian->start_ticks}); }, seconds(15)));
+  EXPECT_FALSE(rules_left());
 
   cluster().start_agent(1);
   strike(R"("clogged":true)");

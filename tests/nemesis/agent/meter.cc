@@ -68,9 +68,11 @@ void receive_all(int socket, const std::atomic<std::int64_t>& end_ns, std::size_
   double bytes = 0;
   std::int64_t first = 0;
   std::int64_t last = 0;
-  while (monotonic_now().ns() < end_ns) {
+  std::vector<double> delays;
+  for (bool queued = true; queued || monotonic_now().ns() < end_ns;) {
     pollfd polled{socket, POLLIN, 0};
-    if (poll(&polled, 1, 10) <= 0) continue;
+    queued = poll(&polled, 1, 10) > 0;
+    if (!queued) continue;
     const ssize_t size = recv(socket, data.data(), data.size(), 0);
     const std::int64_t now = monotonic_now().ns();
     Datagram datagram{};
@@ -83,7 +85,7 @@ void receive_all(int socket, const std::atomic<std::int64_t>& end_ns, std::size_
     }
     seen[datagram.sequence] = true;
     const double late = static_cast<double>(now - datagram.sent_ns) / 1e6;
-    metered.late_ms += late;
+    delays.push_back(late);
     metered.late_ms_max = std::max(metered.late_ms_max, late);
     if (datagram.sequence < highest) ++metered.overtaken;
     highest = std::max(highest, datagram.sequence);
@@ -93,7 +95,8 @@ void receive_all(int socket, const std::atomic<std::int64_t>& end_ns, std::size_
       bytes += static_cast<double>(size) + static_cast<double>(overhead);
     last = now;
   }
-  metered.late_ms /= std::max(1.0, metered.arrived);
+  std::ranges::sort(delays);
+  if (!delays.empty()) metered.late_ms = delays[delays.size() / 2];
   if (last > first) metered.bytes_per_second = bytes * 1e9 / static_cast<double>(last - first);
 }
 
