@@ -193,28 +193,13 @@ bool RunLoop::State::run_healing() {
     readiness.reset(now.monotonic);
   }
   readiness.run_due(now, may_serve(), *output);
-  const bool waited_enough = now.monotonic >= *recovery_start + settle_timeout();
-  if ((!readiness.ready() || drains_load()) && !waited_enough && !hurried) return false;
+  const bool waited_enough = now.monotonic >= *recovery_start + kSettleTimeout;
+  if (!readiness.ready() && !waited_enough && !hurried) return false;
   if (!powers.merges) return begin_final_reads(), true;
   phase = RunPhase::kConverging;
   phase_start = now.monotonic;
   agreement.begin(now.monotonic, *recovery_start, plan.expect_recovery);
   return true;
-}
-
-/// An open write could take effect between two final reads that are compared.
-bool RunLoop::State::load_overlaps_comparison() const {
-  return workload->compares_final_reads() && open_operations() > final_ops.size();
-}
-
-/// Where nodes merge, the wait for convergence does this.
-bool RunLoop::State::drains_load() const {
-  return !powers.merges && load_overlaps_comparison();
-}
-
-/// Half of the time to recover stays for the final reads, so that our wait is not taken for an outage.
-Duration RunLoop::State::settle_timeout() const {
-  return drains_load() ? std::max(kSettleTimeout, plan.expect_recovery / 2) : kSettleTimeout;
 }
 
 bool RunLoop::State::run_converging() {
@@ -231,7 +216,7 @@ std::optional<Duration> RunLoop::State::phase_limit() const {
     return plan.expect_recovery + (tally.recovered() ? kFinalReadsTimeout : kBeyondRecovery);
   if (phase == RunPhase::kConverging) return plan.expect_recovery;
   if (phase != RunPhase::kHealing) return std::nullopt;
-  if (recovery_start) return *recovery_start + settle_timeout() - phase_start;
+  if (recovery_start) return *recovery_start + kSettleTimeout - phase_start;
   return heal_asked ? std::nullopt : std::optional(kFaultsGoneTimeout);
 }
 

@@ -71,6 +71,10 @@ void RunLoop::State::dispatch_schedule(const std::vector<ScheduledOp>& schedule)
 bool RunLoop::State::dispatch_final_reads() {
   bool left = true;
   while (left && !idle.empty()) {
+    // An open write could take effect between two reads that are compared. Until the load has drained, reads
+    // only show when the cluster serves again, and are repeated later.
+    const bool early = workload->compares_final_reads() && open_operations() > final_ops.size();
+    if (early && tally.recovered()) break;
     const Slot slot = idle.front();
     std::optional<Op> op;
     if (unread.empty()) {
@@ -82,10 +86,10 @@ bool RunLoop::State::dispatch_final_reads() {
     left = op.has_value();
     if (!left) break;
     idle.pop_front();
-    // A client program may read more strictly then, and checkers of convergence compare the marked reads.
-    if ((!plan.system.folder.empty() || powers.merges) && !load_overlaps_comparison())
-      op->extra["final"] = true;
     final_ops.insert(slot);
+    if (early) early_reads.insert(slot);
+    // A client program may read more strictly then, and checkers of convergence compare the marked reads.
+    if (!early && (!plan.system.folder.empty() || powers.merges)) op->extra["final"] = true;
     start(slot, std::move(*op), std::nullopt);
   }
   return left;
@@ -136,6 +140,7 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended> ended) {
   op.attempt = outcome.attempt;
   op.extra = std::move(outcome.extra);
   const bool final = final_ops.erase(slot) > 0;
+  const bool early = early_reads.erase(slot) > 0;
   tally.completed(op, final);
   if (final) {
     workload->completed_final(ended->invoke, op);
@@ -143,7 +148,7 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended> ended) {
     workload->completed(ended->invoke, op);
   }
   // Until the cluster serves somebody, it is asked: that is how the history knows for how long it did not.
-  if (final && !tally.recovered()) unread.push_back(question(ended->invoke));
+  if (early || (final && !tally.recovered())) unread.push_back(question(ended->invoke));
   starved = false;
   if (op.type == OpType::kInfo) clients.renew(slot, clients.process(slot) + clients_max(plan));
   const bool refused = op.type == OpType::kFail && op.error != "mismatch";

@@ -43,9 +43,6 @@ struct RunLoop::State {
   bool run_starting();
   bool run_load();
   bool run_healing();
-  [[nodiscard]] bool load_overlaps_comparison() const;
-  [[nodiscard]] bool drains_load() const;
-  [[nodiscard]] Duration settle_timeout() const;
   bool run_converging();
   bool run_final_reads();
   void begin_load();
@@ -116,6 +113,7 @@ struct RunLoop::State {
   std::size_t next_scheduled = 0;          ///< of a workload with a schedule
   std::map<Slot, std::deque<Op>> waiting;  ///< due, and their client is not free
   std::set<Slot> final_ops;                ///< slots whose open operation is a final read
+  std::set<Slot> early_reads;              ///< of these, begun too early to be compared
   std::deque<Op> unread;                   ///< final reads to be asked again
   bool heal_asked = false;
   std::optional<MonotonicTime> recovery_start;  ///< when the heal was verified, or given up

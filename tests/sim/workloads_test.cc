@@ -72,6 +72,7 @@ TEST(FinalReads, ThatAreComparedWaitForOpenWrites) {
 time_limit: 3s
 load: {concurrency: 20, rate: 300}
 client: {operation_timeout: 5s, retry: false}
+expect: {recovery: 4s}
 faults: {events: [{at: 2500ms, for: 490ms, fault: partition, shape: halves, target: "n1,n2"}]}
 )",
                           "plan");
