@@ -36,12 +36,6 @@ class Lock : public rocksdb::FileLock {
   std::string path_;
 };
 
-class SilentLogger : public rocksdb::Logger {
- public:
-  using rocksdb::Logger::Logv;
-  void Logv(const char* /*format*/, va_list /*arguments*/) override {}
-};
-
 /// One open file; what the four kinds of RocksDB's files have in common.
 class Opened {
  public:
@@ -184,11 +178,6 @@ class FaultyFileSystem : public rocksdb::FileSystem {
                         std::unique_ptr<rocksdb::FSDirectory>* result, IODebugContext*) override {
     if (!disk_.is_directory(path)) return status_of(DiskError::kNotFound, path);
     *result = std::make_unique<OpenedDirectory>(disk_, path);
-    return IOStatus::OK();
-  }
-  IOStatus NewLogger(const std::string&, const IOOptions&, std::shared_ptr<rocksdb::Logger>* result,
-                     IODebugContext*) override {
-    *result = std::make_shared<SilentLogger>();
     return IOStatus::OK();
   }
 

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
+#include <spdlog/spdlog.h>
 
 #include <cstdlib>
 #include <iostream>
@@ -17,6 +18,13 @@
 
 namespace ordeal::test {
 namespace {
+
+/// RocksDB warns of each of the thousands of faults, which would bury a failure.
+class WithoutWarnings : public ::testing::Environment {
+  void SetUp() override { spdlog::set_level(spdlog::level::err); }
+};
+[[maybe_unused]] const auto* const kWithoutWarnings =
+    ::testing::AddGlobalTestEnvironment(new WithoutWarnings);
 
 struct Seeds {
   std::uint64_t first = 1;
