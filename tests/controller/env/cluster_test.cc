@@ -24,7 +24,6 @@
 #include <filesystem>
 #include <fstream>
 #include <functional>
-#include <iterator>
 #include <optional>
 #include <string>
 
@@ -32,6 +31,7 @@ namespace ordeal::env {
 namespace {
 
 namespace fs = std::filesystem;
+using test::read_file;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
@@ -260,8 +260,7 @@ TEST_F(Cluster3, TheLastHealBringsTheMembersBack) {
 /// In the private PID namespace every process with this command line is one of ours.
 pid_t find_process(const std::string& program, const std::string& node, const std::string& without = "\n") {
   for (const auto& entry : fs::directory_iterator("/proc")) {
-    std::ifstream file(entry.path() / "cmdline", std::ios::binary);
-    std::string line{std::istreambuf_iterator<char>(file), {}};
+    std::string line = read_file(entry.path() / "cmdline");
     std::replace(line.begin(), line.end(), '\0', ' ');
     if (line.find("/" + program + " ") != std::string::npos &&
         line.find(" " + node + " ") != std::string::npos && line.find(without) == std::string::npos)
@@ -344,8 +343,7 @@ TEST_F(Cluster3, NoticesAReplicaThatSomebodyKilled) {
 int processes_naming(const std::string& directory) {
   int count = 0;
   for (const auto& entry : fs::directory_iterator("/proc")) {
-    std::ifstream file(entry.path() / "cmdline", std::ios::binary);
-    const std::string line{std::istreambuf_iterator<char>(file), {}};
+    const std::string line = read_file(entry.path() / "cmdline");
     count += line.find(directory) != std::string::npos ? 1 : 0;
   }
   return count;
@@ -391,11 +389,6 @@ TEST_F(Cluster3, SaysWhichProgramIsMissing) {
     ASSERT_FALSE(cluster.ok());
     EXPECT_THAT(cluster.error().message, HasSubstr("/no/such/folder/ordeal-node"));
   });
-}
-
-std::string read_file(const std::string& path) {
-  std::ifstream file(path);
-  return {std::istreambuf_iterator<char>(file), {}};
 }
 
 /// Two programs of anybody's: the place starts them as it is told, and cuts their network like any other.
