@@ -304,7 +304,9 @@ TEST_F(HostileDisk, FullWhileAllIsWritten) {
   NodeOnDisk node(1, directory_.path(), free_ports(2));
   ASSERT_TRUE(node.takes_writes_in_the_end());
   // Nobody takes the room away but the node itself, with what it is told to keep.
-  node.write_until_refused(std::string(kMib, 'v'));
+  const std::string value(kMib, 'v');
+  ASSERT_EQ(status_of(node.put("0", value)), 200);
+  node.write_until_refused(value);
   EXPECT_EQ(status_of(node.get("0")), 200);
   expect_clean_end(node.program());
 }

@@ -128,8 +128,8 @@ TEST_F(Agents, KernelLetsGoWhenAgentAndGuardianAreKilled) {
   const UdpLink link_ipv6("n2", "n1", Cluster::ipv6(1));
   ASSERT_TRUE(link.passes());
   constexpr int kLeaseMs = 4000;
-  cluster().ask(1, "PUT", "/faults/a", partition(R"("n2")", kLeaseMs));
   const MonotonicTime asked = monotonic_now();
+  cluster().ask(1, "PUT", "/faults/a", partition(R"("n2")", kLeaseMs));
   kill(cluster().guardian(1), SIGKILL);
   cluster().kill_agent(1);
   EXPECT_FALSE(link.passes());

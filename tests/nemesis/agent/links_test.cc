@@ -24,9 +24,9 @@ namespace {
 
 using ::testing::HasSubstr;
 
-constexpr int kPackets = 20'000;
+constexpr int kPackets = 47'000;  // enough to hold each share to less than one percentage point
 constexpr int kGapUs = 50;
-constexpr double kDeviations = 5;  // the engine is not seeded: a right one fails once in two million checks
+constexpr double kDeviations = 5;  // chance alone exceeds this about once in two million checks
 
 void expect_share(double count, double of, double share) {
   const double deviation = std::sqrt(of * share * (1 - share));
@@ -136,8 +136,9 @@ TEST_F(Links, LetTheShareThatWasAskedOvertakeTheOthers) {
   EXPECT_EQ(seen.arrived, seen.sent);
   const auto list = cluster().ask(1, "GET", "/faults");
   const auto& counts = list.at("faults").at(0).at("packets").at("n2").as_object();
-  expect_share(counts.at("early").to_number<double>(), seen.sent, 0.1);
-  expect_late(seen, 20);  // nine of ten are 20 ms late
+  const auto early = counts.at("early").to_number<double>();
+  expect_share(early, seen.sent, 0.1);
+  expect_late(seen, 20 * (1 - early / seen.sent) - 0.1);  // the others are 20 ms late
   EXPECT_GT(seen.overtaken, seen.sent / 2) << "those behind an early one came after it";
 }
 

@@ -68,7 +68,6 @@ void receive_all(int socket, const std::atomic<std::int64_t>& end_ns, std::size_
   double bytes = 0;
   std::int64_t first = 0;
   std::int64_t last = 0;
-  std::vector<double> delays;
   for (bool queued = true; queued || monotonic_now().ns() < end_ns;) {
     pollfd polled{socket, POLLIN, 0};
     queued = poll(&polled, 1, 10) > 0;
@@ -85,7 +84,7 @@ void receive_all(int socket, const std::atomic<std::int64_t>& end_ns, std::size_
     }
     seen[datagram.sequence] = true;
     const double late = static_cast<double>(now - datagram.sent_ns) / 1e6;
-    delays.push_back(late);
+    metered.late_ms += late;
     metered.late_ms_max = std::max(metered.late_ms_max, late);
     if (datagram.sequence < highest) ++metered.overtaken;
     highest = std::max(highest, datagram.sequence);
@@ -95,8 +94,7 @@ void receive_all(int socket, const std::atomic<std::int64_t>& end_ns, std::size_
       bytes += static_cast<double>(size) + static_cast<double>(overhead);
     last = now;
   }
-  std::ranges::sort(delays);
-  if (!delays.empty()) metered.late_ms = delays[delays.size() / 2];
+  metered.late_ms /= std::max(1.0, metered.arrived);
   if (last > first) metered.bytes_per_second = bytes * 1e9 / static_cast<double>(last - first);
 }
 

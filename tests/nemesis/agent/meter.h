@@ -24,7 +24,7 @@ struct Metered {
   double arrived = 0;  ///< distinct ones
   double twice = 0;
   double overtaken = 0;  ///< that came after a later one
-  double late_ms = 0;    ///< median, which one stall of the machine does not move
+  double late_ms = 0;    ///< mean
   double late_ms_max = 0;
   bool prompt = false;          ///< false: other processes may have kept sender, receiver and engine waiting
   double bytes_per_second = 0;  ///< with headers, from the first arrival to the last
