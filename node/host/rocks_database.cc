@@ -258,8 +258,8 @@ RocksDatabase::~RocksDatabase() {
   watcher_->db = nullptr;
   // Ignored: an older mark watches over less.
   if (mark_) static_cast<void>(mark_->sync());
-  // A compaction that meets a full disk just as Close() begins can start a recovery that Close() fails to
-  // cancel, and then waits for until there is room. So background work ends first.
+  // Background work ends first. If a compaction meets a full disk just as Close() begins, Close() can miss
+  // the recovery that this starts, and blocks until the disk has room.
   rocksdb::CancelAllBackgroundWork(db_.get(), /*wait=*/true);
   for (rocksdb::ColumnFamilyHandle* handle : families_) db_->DestroyColumnFamilyHandle(handle);
   // Ignored: everything that was promised is in the log file already.
