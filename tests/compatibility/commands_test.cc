@@ -3,23 +3,25 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <chrono>
 #include <filesystem>
 #include <map>
 #include <sstream>
 #include <string>
 #include <vector>
 
-#include "tests/paths.h"
+#include "tests/compatibility/releases.h"
 #include "tests/support/program.h"
 
 namespace ordeal::test {
 namespace {
 
 using ::testing::AllOf;
+using ::testing::AnyOf;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-const std::string kOld = ORDEAL_SOURCE_DIR "/tests/compatibility/0.1";
 constexpr int kBadArguments = 254;
 
 std::vector<std::string> lines_of(const std::string& text) {
@@ -36,37 +38,52 @@ std::vector<std::string> words_of(const std::string& line) {
   return words;
 }
 
-/// Plans whose file names say that only the simulator takes them, or that any place does.
-std::vector<std::string> plans(bool of_simulator) {
-  std::vector<std::string> files;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(kOld + "/plans")) {
-    const std::string path = entry.path();
-    const bool simulated =
-        path.find("/sim/") != std::string::npos || path.find("simulated") != std::string::npos;
-    if (entry.path().extension() == ".yaml" && simulated == of_simulator) files.push_back(path);
+class Offered : public ::testing::TestWithParam<Release> {
+ protected:
+  static std::string file(const std::string& name) { return fixture(GetParam().path + ('/' + name)); }
+
+  /// The YAML files below a folder of the release, if it has that folder.
+  static std::vector<std::string> yaml_files(const std::string& folder) {
+    std::vector<std::string> files;
+    if (!std::filesystem::exists(file(folder))) return files;
+    for (const auto& entry : std::filesystem::recursive_directory_iterator(file(folder))) {
+      if (entry.path().extension() == ".yaml") files.push_back(entry.path());
+    }
+    return files;
   }
-  return files;
-}
+
+  /// The names of all plans, such as "plants/R5". Those that begin with "every-" were not shipped.
+  static std::vector<std::string> plan_names() {
+    std::vector<std::string> names;
+    for (const std::filesystem::path plan : yaml_files("plans"))
+      names.push_back(plan.lexically_relative(file("plans")).replace_extension());
+    EXPECT_EQ(names.size(), GetParam().plans);
+    return names;
+  }
+  static std::string plan_file(const std::string& name) { return file("plans/" + name + ".yaml"); }
+};
 
 // A flag that nobody knows ends each command before it does anything, and it is the only one to be refused.
-TEST(Compatibility, EveryFlagIsAccepted) {
-  const std::vector<std::string> commands = lines_of(read_file(kOld + "/commands.txt"));
-  ASSERT_GE(commands.size(), 9U);
+TEST_P(Offered, EveryFlagIsAccepted) {
+  const std::vector<std::string> commands = lines_of(read_file(file("commands.txt")));
+  ASSERT_EQ(commands.size(), GetParam().commands);
   for (const std::string& line : commands) {
     std::vector<std::string> command = words_of(line);
     command.push_back("--not-a-flag");
     const Finished finished = run_program(command);
     EXPECT_EQ(finished.exit_code, kBadArguments) << line;
-    EXPECT_THAT(finished.err, HasSubstr("The following argument was not expected: --not-a-flag\n")) << line;
+    EXPECT_THAT(finished.err, AnyOf(HasSubstr("The following argument was not expected: --not-a-flag\n"),
+                                    HasSubstr("unknown argument '--not-a-flag'")))
+        << line;
   }
   for (const char* program : {"ordeal", "ordeal-agent"})
     EXPECT_EQ(run_program({program, "--version"}).exit_code, 0) << program;
 }
 
-TEST(Compatibility, EveryNameIsListed) {
+TEST_P(Offered, EveryNameIsListed) {
   std::map<std::string, std::string> lists;
-  const std::vector<std::string> names = lines_of(read_file(kOld + "/names.txt"));
-  ASSERT_GE(names.size(), 100U);
+  const std::vector<std::string> names = lines_of(read_file(file("names.txt")));
+  ASSERT_EQ(names.size(), GetParam().names);
   for (const std::string& line : names) {
     const std::vector<std::string> topic_and_name = words_of(line);
     std::string& list = lists[topic_and_name[0]];
@@ -77,29 +94,64 @@ TEST(Compatibility, EveryNameIsListed) {
   }
 }
 
-TEST(Compatibility, EverySettingOfANodesFileIsAccepted) {
-  const Finished finished = run_program({"ordeal-node", "--config", kOld + "/node-config.yaml"});
-  EXPECT_THAT(finished.out + finished.err, HasSubstr("/dev/null/kept"));
-  EXPECT_EQ(finished.exit_code, 255) << finished.err;
-}
-
-// The store cannot be made, which is found when the plan has been accepted.
-TEST(Compatibility, RealNodesTakeEveryPlan) {
-  ASSERT_GE(plans(false).size(), 20U);
-  for (const std::string& plan : plans(false)) {
-    const Finished finished = run_program({"ordeal", "run", "--plan", plan, "--store", "/dev/null/store"});
-    EXPECT_THAT(finished.err, AllOf(HasSubstr("/dev/null/store"), Not(HasSubstr(plan)))) << plan;
-    EXPECT_NE(finished.exit_code, kBadArguments) << plan;
+TEST_P(Offered, EverySettingOfANodesFileIsAccepted) {
+  std::vector<std::string> configs = yaml_files("node-configs");
+  if (configs.empty()) configs.push_back(file("node-config.yaml"));
+  for (const std::string& config : configs) {
+    const Finished finished = run_program({"ordeal-node", "--config", config});
+    EXPECT_THAT(finished.out + finished.err, HasSubstr("/dev/null/kept")) << config;
+    EXPECT_EQ(finished.exit_code, 255) << finished.err;
   }
 }
 
-TEST(Compatibility, TheSimulatorRunsPlans) {
-  for (const char* name : {"every-key", "every-simulated-fault", "shrunk/R5", "shrunk/R19", "shrunk/R20",
-                           "shrunk/R22", "plants/R8"}) {
-    const Finished finished = run_program(
-        {"ordeal", "sim", "--plan", kOld + "/plans/" + name + ".yaml", "--seed", "1", "--no-store"});
+TEST_P(Offered, ShippedPlansAreFoundByName) {
+  for (const std::string& name : plan_names()) {
+    if (name.starts_with("every-")) continue;
+    EXPECT_THAT(run_program({"ordeal", "run", "--plan", name, "--not-a-flag"}).err,
+                HasSubstr("not expected: --not-a-flag\n"));
+  }
+}
+
+// The store cannot be created, which Ordeal notices only after it has accepted the plan.
+void expect_accepted(const std::string& plan, const Finished& finished) {
+  const auto says = [&](const char* text) { return finished.err.find(text) != std::string::npos; };
+  // This machine may lack Redis or the means for a fault. "cannot be struck" is a refusal on every machine.
+  if (says("redis-server is missing") || (says("cannot be done here") && !says("cannot be struck"))) return;
+  EXPECT_THAT(finished.err, AllOf(HasSubstr("/dev/null/store"), Not(HasSubstr(plan)))) << plan;
+  EXPECT_NE(finished.exit_code, kBadArguments) << plan;
+}
+
+TEST_P(Offered, RealNodesTakeEveryPlan) {
+  constexpr std::size_t kAtOnce = 6;
+  std::vector<std::string> plans;
+  for (const std::string& name : plan_names()) {
+    if (name.find("/sim/") == std::string::npos && name.find("simulated") == std::string::npos)
+      plans.push_back(plan_file(name));
+  }
+  for (std::size_t first = 0; first < plans.size(); first += kAtOnce) {
+    std::map<std::string, Program> running;
+    for (std::size_t i = first; i < std::min(first + kAtOnce, plans.size()); ++i)
+      running.try_emplace(plans[i], std::vector<std::string>{"ordeal", "run", "--plan", plans[i], "--store",
+                                                             "/dev/null/store"});
+    for (auto& [plan, program] : running) expect_accepted(plan, program.wait(std::chrono::seconds(60)));
+  }
+}
+
+TEST_P(Offered, TheSimulatorRunsPlans) {
+  for (const std::string& name : plan_names()) {
+    const bool chosen = name.starts_with("every-") || name.starts_with("shrunk/") || name == "plants/R8";
+    if (!chosen || name == "every-real-fault" || name == "every-system-key") continue;
+    const Finished finished =
+        run_program({"ordeal", "sim", "--plan", plan_file(name), "--seed", "1", "--no-store"});
     EXPECT_TRUE(finished.exit_code == 0 || finished.exit_code == 1) << name << '\n' << finished.err;
   }
+}
+
+INSTANTIATE_TEST_SUITE_P(Compatibility, Offered, releases(), NameByPath());
+
+TEST(Compatibility, TheSupervisorFollowsOrders) {
+  const Finished finished = run_program({"ordeal-supervisor", "--orders", fixture("0.2/orders.json")});
+  EXPECT_EQ(finished.out, "hello\n") << finished.err;
 }
 
 }  // namespace

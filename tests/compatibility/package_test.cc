@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/paths.h"
+#include "tests/compatibility/releases.h"
 #include "tests/support/program.h"
 
 namespace ordeal::test {
@@ -21,8 +21,7 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::StartsWith;
 
-const std::string kOld = ORDEAL_SOURCE_DIR "/tests/compatibility/0.1";
-const std::string kExamples = kOld + "/checkers-library";
+const std::string kExamples = fixture("0.1/checkers-library");
 const std::string kValid = kExamples + "/valid.jsonl";
 const std::string kStale = kExamples + "/stale-read.jsonl";
 
@@ -45,13 +44,17 @@ class CompatiblePackage : public ::testing::Test {
   TemporaryDirectory folder_;
 };
 
-TEST_F(CompatiblePackage, HasEveryHeader) {
-  std::istringstream headers(read_file(kOld + "/installed-headers.txt"));
-  int count = 0;
+class InstalledHeaders : public CompatiblePackage, public ::testing::WithParamInterface<Release> {};
+
+TEST_P(InstalledHeaders, AreAllThere) {
+  std::istringstream headers(read_file(fixture(GetParam().path) + "/installed-headers.txt"));
+  std::size_t count = 0;
   for (std::string name; std::getline(headers, name); ++count)
     EXPECT_TRUE(std::filesystem::exists(prefix() + '/' + name)) << name;
-  EXPECT_EQ(count, 146);
+  EXPECT_EQ(count, GetParam().headers);
 }
+
+INSTANTIATE_TEST_SUITE_P(Compatibility, InstalledHeaders, releases(), NameByPath());
 
 TEST_F(CompatiblePackage, BuildsTheExamples) {
   const std::string build = folder_.path() + "/build";

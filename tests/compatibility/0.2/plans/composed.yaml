@@ -1,0 +1,14 @@
+# Six faults at once: delay, loss and a narrow line on one link, a partition elsewhere, a wrong clock on a third node and
+# a slow disk on a fourth. Each is probed with the others in force.
+version: 1
+name: composed
+time_limit: 14s
+load: {rate: 100}
+faults:
+  events:
+    - {at: 2s, for: 8s, fault: packets, shape: delay, target: "n1>n2", delay: 50ms}
+    - {at: 2s, for: 8s, fault: packets, shape: loss, target: "n1>n2", share: 20}
+    - {at: 2s, for: 8s, fault: packets, shape: throttle, target: "n1>n2", rate: 500000}
+    - {at: 2s, for: 8s, fault: partition, shape: isolate-one, target: n5}
+    - {at: 2s, for: 8s, fault: clock, shape: jump-forward, target: n3}
+    - {at: 2s, for: 8s, fault: disk, shape: slow, target: n4, delay: 50ms}

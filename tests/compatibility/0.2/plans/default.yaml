@@ -1,0 +1,33 @@
+# The campaign of `./run` without arguments: partitions, kills and pauses for a minute, drawn from the seed, and leaders more
+# often than their share. docs/formats/plan.md says what each setting means.
+version: 1
+name: default
+protocol: raft
+nodes: 5
+time_limit: 1m
+workload:
+  name: register
+  keys: 8
+  operations_per_key: 400
+  concurrency_per_key: 4
+  values: unique
+  mix: {read: 5, write: 3, cas: 2}
+load:
+  mode: closed
+  concurrency: 20
+  rate: 500
+client:
+  operation_timeout: 1s
+  attempt_timeout: 400ms
+  retry: false
+  sticky: true
+faults:
+  random:
+    kinds: [partition, partition, kill, pause]
+    shapes: [isolate-one, isolate-one, halves, majority-ring, bridge, one-way, random]
+    targets: [leader, leader, follower, minority, one]
+    gap: [500ms, 1500ms]
+    duration: [2s, 3500ms]
+node: {}
+plants: []
+expect: {operations: 2000, faults: 4}

@@ -1,0 +1,7 @@
+version: 1
+name: counter
+protocol: raft
+nodes: 3
+time_limit: 2s
+workload: {name: counter, keys: 2, additions_per_key: 64}
+load: {concurrency: 4, rate: 100}

@@ -1,0 +1,12 @@
+# Only two of five nodes are left. For any `--protocol`, and also for `--workload lock`.
+version: 1
+name: minority
+nodes: 5
+time_limit: 10s
+workload: {name: register, keys: 2, mix: {read: 1, write: 1}}
+load: {concurrency: 5, rate: 60}
+client: {operation_timeout: 500ms, sticky: false}
+faults:
+  events:
+    - {at: 2s, for: 5s, fault: kill, target: majority}
+sim: {delay: [1ms, 20ms]}   # slow enough for a read to overtake replication

@@ -1,0 +1,19 @@
+# The first holder gets its lock from n1, n2 and n3 alone, and is slow, though well within its lease.
+# The clock of n3 jumps, so the lock expires there, and n3, n4 and n5 grant it to a second client.
+# With `--fencing majority` the resource refuses the first holder's write.
+version: 1
+name: clock-jump
+protocol: redlock
+nodes: 5
+time_limit: 7s
+workload: {name: lock, keys: 1, extensions_max: 0}
+load: {concurrency: 2, rate: 10}
+client: {operation_timeout: 1s}
+lock: {ttl: 10s, fencing: none, server_timeout: 300ms, retry_delay: 300ms}
+node: {expiry-clock: wall}
+faults:
+  events:
+    - {at: 0s, for: 2500ms, fault: partition, shape: bare-majority, target: clients}
+    - {at: 0s, for: 6s, fault: pause, target: client}
+    - {at: 3s, for: 3s, fault: clock, shape: jump-forward, target: n3}
+expect: {operations: 3}

@@ -1,0 +1,15 @@
+# A holder checks its lease, and is paused before it writes. The lock expires, another client updates the value, and the first writes over that.
+# With `--fencing majority` the resource refuses the first holder's write.
+version: 1
+name: pause
+protocol: redlock
+nodes: 5
+time_limit: 3s
+workload: {name: lock, keys: 1, extensions_max: 0}
+load: {concurrency: 2, rate: 40}
+client: {operation_timeout: 1s}
+lock: {ttl: 800ms, fencing: none, server_timeout: 500ms}
+faults:
+  events:
+    - {at: 200ms, for: 2s, fault: pause, target: client}
+expect: {operations: 3}

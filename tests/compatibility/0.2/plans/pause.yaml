@@ -1,0 +1,14 @@
+# Nothing but pauses, a majority among them: a paused leader does not know that it was deposed, and answers what is still in its
+# sockets when it goes on.
+version: 1
+name: pause
+time_limit: 60s
+load: {concurrency: 20, rate: 500}
+client: {operation_timeout: 1s, attempt_timeout: 400ms}
+faults:
+  random:
+    kinds: [pause]
+    targets: [leader, leader, follower, minority, majority, one]
+    gap: [500ms, 1500ms]
+    duration: [1s, 4s]
+expect: {operations: 2000, faults: 6}

@@ -1,0 +1,17 @@
+# Brings out C8: the logical clock begins at the wall clock again after a restart.
+#
+# The clock of a node that is cut off goes back by half a minute, and it restarts. What it then writes over values that it has is older than they are.
+version: 1
+name: C8
+protocol: crdt
+time_limit: 8s
+workload: {name: causal-register}
+load: {concurrency: 15, rate: 200}
+client: {operation_timeout: 1s, sticky: true}
+faults:
+  events:
+    - {at: 1s, for: 6s, fault: partition, shape: isolate-one, target: n1}
+    - {at: 2s, for: 5s, fault: clock, shape: jump-back, target: n1}
+    - {at: 3s, for: 500ms, fault: kill, target: n1}
+plants: [C8]
+expect: {faults: 1}

@@ -1,0 +1,17 @@
+# ../locks/restart.yaml with servers that sync, and should remember.
+version: 1
+name: L4
+protocol: redlock
+nodes: 5
+time_limit: 7s
+workload: {name: lock, keys: 1, extensions_max: 0}
+load: {concurrency: 2, rate: 10}
+client: {operation_timeout: 1s}
+lock: {ttl: 10s, server_timeout: 300ms, retry_delay: 300ms}
+plants: [L4]
+faults:
+  events:
+    - {at: 0s, for: 2500ms, fault: partition, shape: bare-majority, target: clients}
+    - {at: 0s, for: 6s, fault: pause, target: client}
+    - {at: 3s, for: 100ms, fault: kill, target: n3}
+expect: {operations: 3}

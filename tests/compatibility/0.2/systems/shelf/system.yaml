@@ -1,0 +1,11 @@
+# The small store of docs/your-own-database.md. With `--set reads=first` its bug is mended.
+version: 1
+name: shelf
+options: {reads: [nearest, first]}
+lists: {everybody: {each: "{{host}}", between: ","}}
+needs: {python3: apt-get install python3}
+node:
+  processes:
+    shelf: [python3, "{{folder}}/server.py", "{{host}}", "{{data}}/shelf.log", "{{everybody}}"]
+client: [python3, client.py, "{{reads}}"]
+workloads: [register]

@@ -1,0 +1,254 @@
+"""System folders and client programs that were written for 0.2 keep working.
+
+The environment variable ORDEAL is the path of the program under test.
+"""
+import concurrent.futures
+import json
+import os
+import pathlib
+import re
+import shlex
+import subprocess
+import sys
+import tempfile
+import unittest
+
+RELEASE = pathlib.Path(__file__).resolve().parent / "0.2"
+LEDGER = RELEASE / "ledger"
+PLACEHOLDERS = {"N": r"[1-9]\d*", "K": '"[a-z0-9-]{1,32}"', "T": '"[^"]*"'}
+SHORT_PLAN = {
+    "version": 1,
+    "nodes": 2,
+    "time_limit": "1s",
+    "seed": 7,
+    "load": {"concurrency": 2, "rate": 100},
+    "expect": {"operations": 1},
+}
+
+
+def ordeal_run(*arguments):
+    # Use this interpreter, because python3 on PATH may be a slow wrapper.
+    path = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]
+    return subprocess.run(
+        [os.environ["ORDEAL"], "run", *arguments],
+        env={**os.environ, "PATH": path},
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=200,
+    )
+
+
+def json_lines(file):
+    return [
+        json.loads(line)
+        for line in file.read_text().splitlines()
+        if line.startswith("{")
+    ]
+
+
+def pinned_requests():
+    """Maps (workload, f) to the patterns of key and value."""
+    pinned = {}
+    for line in (RELEASE / "requests.txt").read_text().splitlines():
+        if not line.startswith("#"):
+            workload, f, *patterns = line.split()
+            pinned[workload, f] = [
+                re.sub("[NKT]", lambda word: PLACEHOLDERS[word[0]], one)
+                for one in patterns
+            ]
+    return pinned
+
+
+class Run:
+    """A finished run, with the requests that its client programs received."""
+
+    def __init__(self, store, *arguments):
+        self.finished = ordeal_run("--store", store, *arguments)
+        self.folder = pathlib.Path(store, "latest")
+        self.requests = [
+            line
+            for log in self.folder.glob("nodes/clients/**/*.log")
+            for line in json_lines(log)
+        ]
+
+    def read(self, name):
+        return (self.folder / name).read_text()
+
+
+class SystemTest(unittest.TestCase):
+    def assert_valid(self, run):
+        self.assertEqual(run.finished.returncode, 0, run.finished.stdout)
+
+    def assert_requests(self, run, workload):
+        """Allows new fields and operations, which old clients tolerate."""
+        pinned = {
+            f: patterns
+            for (name, f), patterns in pinned_requests().items()
+            if name == workload
+        }
+        self.assertLessEqual(
+            {"setup", "status", *pinned},
+            {request["f"] for request in run.requests},
+        )
+        for request in run.requests:
+            numbers = ["id", "timeout_ms"]
+            self.assertIn(request["node"], request["nodes"])
+            for name, address in request["nodes"].items():
+                self.assertRegex(f"{name} {address}", r"^n\d \d+(\.\d+){3}$")
+            if request["f"] in pinned:
+                self.assertEqual(request["workload"], workload)
+                numbers += (
+                    ["token", "ttl_ms"] if workload == "lock" else ["process"]
+                )
+                for field, pattern in zip(
+                    ("key", "value"), pinned[request["f"]]
+                ):
+                    text = json.dumps(
+                        request[field], separators=(",", ":"), sort_keys=True
+                    )
+                    self.assertRegex(text, f"^({pattern})$", request)
+            for field in numbers:
+                self.assertIsInstance(request[field], int, request)
+
+
+class ShippedSystems(SystemTest):
+    def test_old_files_and_shipped_names_take_the_old_options(self):
+        lines = (RELEASE / "systems.txt").read_text().splitlines()
+        self.assertEqual(
+            {line.split()[0] for line in lines},
+            set(os.listdir(RELEASE / "systems")),
+        )
+        for name, *flags in map(shlex.split, lines):
+            for system in RELEASE / "systems" / name, name:
+                with self.subTest(system=system, flags=flags):
+                    finished = ordeal_run(
+                        "--dry-run", "--system", system, *flags
+                    )
+                    # The check for the database comes after file and options.
+                    if (
+                        finished.returncode,
+                        " is missing: apt-get " in finished.stdout,
+                    ) != (255, True):
+                        self.assertEqual(
+                            finished.returncode, 0, finished.stdout
+                        )
+
+
+class EveryKey(SystemTest):
+    @classmethod
+    def setUpClass(cls):
+        store = cls.enterClassContext(tempfile.TemporaryDirectory())
+        cls.ledger = Run(store, "--plan", LEDGER / "plan.yaml")
+
+    def setUp(self):
+        self.assert_valid(self.ledger)
+
+    def test_words_are_replaced_in_files_and_logs_are_kept(self):
+        hosts = self.ledger.requests[0]["nodes"]
+        self.assertEqual(
+            self.ledger.read("nodes/n2/words.txt").splitlines(),
+            [
+                "name n2",
+                "id 2",
+                "host " + hosts["n2"],
+                "ip " + hosts["n2"],
+                "first " + hosts["n1"],
+                "members n1={n1};n2={n2}".format(**hosts),
+                "ids 1,2",
+                "braces {kept}",
+            ],
+        )
+
+    def test_steps_run_once_on_their_nodes(self):
+        for node, role in ("n1", "first"), ("n2", "others"):
+            printed = re.findall(
+                "^(?:before|after) .*",
+                self.ledger.read(f"nodes/{node}/steps.log"),
+                re.M,
+            )
+            self.assertEqual(
+                printed, ["before all", "before " + role, "after all"]
+            )
+
+    def test_processes_get_their_environment_and_their_stop_signal(self):
+        self.assertIn(
+            "hello from n2\n", self.ledger.read("nodes/n2/greeter.log")
+        )
+        self.assertIn(
+            "stopped by USR2\n", self.ledger.read("nodes/n2/server.log")
+        )
+
+    def test_the_run_records_the_version_and_the_leader(self):
+        info = json.loads(self.ledger.read("run.json"))
+        self.assertIn("ledger 1.0", info["versions"].values())
+        self.assertEqual(
+            {(leader["node"], leader["term"]) for leader in info["leaders"]},
+            {("n1", 7)},
+        )
+
+    def test_requests(self):
+        self.assert_requests(self.ledger, "register")
+        self.assertEqual(
+            {
+                request["f"]
+                for request in self.ledger.requests
+                if request.get("final") is True
+            },
+            {"read"},
+        )
+        self.assertEqual(
+            {
+                request["timeout_ms"]
+                for request in self.ledger.requests
+                if "process" in request
+            },
+            {5000},
+        )
+
+    def test_answers_reach_the_history(self):
+        history = [
+            op
+            for op in json_lines(self.ledger.folder / "history.jsonl")
+            if isinstance(op.get("process"), int)
+        ]
+        self.assertEqual(
+            {op["node"] for op in history if op["type"] == "ok"}, {"n1"}
+        )
+        self.assertNotIn(str, {type(op.get("value")) for op in history})
+        unknown = [
+            op
+            for op in history
+            if op["type"] == "info" and op["error"] == "third read"
+        ]
+        self.assertTrue(unknown)
+        for op in unknown:
+            own = [one for one in history if one["process"] == op["process"]]
+            self.assertIs(own[-1], op)
+
+
+class EveryWorkload(SystemTest):
+    def test_runs_are_valid_and_requests_keep_their_form(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        workloads = sorted(
+            {workload for workload, _ in pinned_requests()} - {"register"}
+        )
+        self.assertEqual(len(workloads), 15)
+
+        def run(workload):
+            plan = {**SHORT_PLAN, "workload": {"name": workload}}
+            if workload == "lock":
+                plan["lock"] = {"ttl": "10s", "server_timeout": "5s"}
+            file = folder / f"{workload}.yaml"
+            file.write_text(json.dumps(plan))
+            return Run(folder / workload, "--plan", file, "--system", LEDGER)
+
+        with concurrent.futures.ThreadPoolExecutor(5) as pool:
+            for workload, finished in zip(workloads, pool.map(run, workloads)):
+                with self.subTest(workload):
+                    self.assert_valid(finished)
+                    self.assert_requests(finished, workload)
+
+
+if __name__ == "__main__":
+    unittest.main()
