@@ -58,11 +58,11 @@ if(ORDEAL_ONLY_CHECKERS)
   return()
 endif()
 
+add_subdirectory(os)
 add_subdirectory(workloads)
 add_subdirectory(clients)
 add_subdirectory(nemesis)
 add_subdirectory(node)
-add_subdirectory(sim)
 add_subdirectory(controller)
 add_subdirectory(verify)
 

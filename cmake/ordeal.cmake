@@ -100,7 +100,7 @@ function(ordeal_compile_options target)
                                              -fno-omit-frame-pointer)
     target_link_options(${target} PRIVATE -fsanitize=${ORDEAL_SANITIZE})
     # These folders mostly wait for sockets and processes: optimising their instrumented code takes minutes and saves seconds.
-    if(CMAKE_CURRENT_SOURCE_DIR MATCHES "/(controller/(cli|env|systems)|nemesis/agent)$")
+    if(CMAKE_CURRENT_SOURCE_DIR MATCHES "/(controller/(campaign|cli|env|systems)|nemesis/agent)$")
       target_compile_options(${target} PRIVATE -O0)
     endif()
     if(ORDEAL_SANITIZE STREQUAL "thread" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")

@@ -6,10 +6,10 @@
 #include "bench/harness/idle_server.h"
 #include "bench/harness/plain_curl.h"
 #include "checkers/formats/jsonl.h"
-#include "controller/env/clocks.h"
-#include "controller/env/driver.h"
+#include "controller/env/driver/driver.h"
 #include "controller/run/parts.h"
-#include "controller/systems/program_contact.h"
+#include "controller/systems/external/program_contact.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <sys/resource.h>

@@ -1,7 +1,7 @@
 // How fast the simulator is: five nodes at 50 operations a second, with and without invariants, interleaved;
 // virtual time to real time, events a second, and the share of time that the invariants take.
 
-#include "sim/simulation.h"
+#include "controller/sim/simulation.h"
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>

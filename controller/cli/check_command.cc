@@ -2,15 +2,15 @@
 
 #include "checkers/driver/driver.h"
 #include "checkers/driver/large_blocks.h"
+#include "controller/campaign/check_report.h"
+#include "controller/campaign/stored_run.h"
 #include "controller/cli/check_outputs.h"
-#include "controller/cli/check_report.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/numbers.h"
-#include "controller/cli/stored_run.h"
 #include "controller/cli/verdict_text.h"
-#include "controller/report/machine.h"
-#include "controller/report/run_info.h"
-#include "controller/run/lock_rules.h"
+#include "controller/plan/lock_rules.h"
+#include "controller/store/machine.h"
+#include "controller/store/run_info.h"
 
 #include <fmt/format.h>
 

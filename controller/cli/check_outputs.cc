@@ -2,7 +2,7 @@
 
 #include "checkers/formats/certificate.h"
 #include "checkers/formats/jsonl.h"
-#include "controller/cli/check_report.h"
+#include "controller/campaign/check_report.h"
 #include "controller/cli/output_file.h"
 
 #include <fmt/format.h>

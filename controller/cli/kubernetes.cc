@@ -7,10 +7,10 @@
 #include "controller/env/k8s/leftovers.h"
 #include "controller/env/k8s/place.h"
 #include "controller/env/namespaces.h"
-#include "controller/env/process.h"
-#include "controller/report/browse.h"
-#include "controller/report/files.h"
-#include "controller/systems/system_folder.h"
+#include "controller/serve/browse.h"
+#include "controller/systems/external/system_folder.h"
+#include "os/files.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 

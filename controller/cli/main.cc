@@ -9,7 +9,7 @@
 #include "controller/cli/numbers.h"
 #include "controller/cli/run_command.h"
 #include "controller/cli/sim_command.h"
-#include "controller/report/serve.h"
+#include "controller/serve/serve.h"
 #include "controller/systems/holder_process.h"
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 #include "controller/cli/output_file.h"
 
-#include "controller/report/files.h"
+#include "os/files.h"
 
 #include <fmt/format.h>
 

@@ -2,8 +2,8 @@
 
 #include "controller/cli/numbers.h"
 #include "controller/cli/shipped_files.h"
-#include "controller/run/expectations.h"
-#include "controller/run/protocol_rules.h"
+#include "controller/plan/expectations.h"
+#include "controller/plan/protocol_rules.h"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 // The flags that describe a run, and the plan that they and a plan file make together. Flags outrank the
 // file.
 
-#include "controller/run/plan.h"
+#include "controller/plan/plan.h"
 
 #include <CLI/CLI.hpp>
 

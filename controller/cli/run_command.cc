@@ -1,17 +1,17 @@
 #include "controller/cli/run_command.h"
 
-#include "controller/cli/campaign.h"
+#include "controller/campaign/campaign.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/run_table.h"
-#include "controller/env/fd.h"
 #include "controller/env/places.h"
-#include "controller/env/process.h"
-#include "controller/run/plan_rules.h"
+#include "controller/plan/plan_rules.h"
 #include "node/host/duties/storage_plants.h"
 #include "node/kv/plants.h"
 #include "node/protocols/catalog.h"
+#include "os/fd.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

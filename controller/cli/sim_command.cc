@@ -1,19 +1,19 @@
 #include "controller/cli/sim_command.h"
 
+#include "controller/campaign/live_finding.h"
+#include "controller/campaign/sim_hunt.h"
+#include "controller/campaign/sim_report.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/interrupt.h"
-#include "controller/cli/live_finding.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/sim_flags.h"
-#include "controller/cli/sim_hunt.h"
-#include "controller/cli/sim_report.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/env/fault_support.h"
-#include "sim/settings.h"
-#include "sim/shrink.h"
-#include "sim/simulation.h"
-#include "sim/swarm.h"
+#include "controller/sim/search/shrink.h"
+#include "controller/sim/search/swarm.h"
+#include "controller/sim/settings.h"
+#include "controller/sim/simulation.h"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 // Findings for a terminal.
 
 #include "checkers/checker.h"
-#include "controller/report/run_info.h"
+#include "controller/store/run_info.h"
 
 #include <string>
 

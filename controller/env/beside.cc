@@ -1,10 +1,10 @@
 #include "controller/env/beside.h"
 
 #include "controller/env/addresses.h"
-#include "controller/env/agent_wire.h"
-#include "controller/env/clocks.h"
-#include "controller/env/fd.h"
+#include "controller/env/wire/agent_wire.h"
 #include "nemesis/shim/record.h"
+#include "os/clocks.h"
+#include "os/fd.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

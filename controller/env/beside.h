@@ -3,7 +3,7 @@
 
 #include "common/result.h"
 #include "controller/env/cluster.h"
-#include "controller/env/transport.h"
+#include "controller/env/wire/transport.h"
 
 #include <functional>
 #include <string>

@@ -1,11 +1,11 @@
 #include "controller/env/doctor.h"
 
-#include "controller/env/agent_wire.h"
-#include "controller/env/clocks.h"
 #include "controller/env/fault_support.h"
-#include "controller/env/fd.h"
 #include "controller/env/namespaces.h"
-#include "controller/env/process.h"
+#include "controller/env/wire/agent_wire.h"
+#include "os/clocks.h"
+#include "os/fd.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 

@@ -1,9 +1,9 @@
 #include "controller/env/fault_support.h"
 
-#include "controller/env/agent_wire.h"
 #include "controller/env/namespaces.h"
-#include "controller/env/process.h"
+#include "controller/env/wire/agent_wire.h"
 #include "nemesis/faults/catalog.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -3,7 +3,7 @@
 // what is asked of the cluster itself, leadership and membership, needs no agent.
 
 #include "common/result.h"
-#include "controller/run/plan_rules.h"
+#include "controller/plan/plan_rules.h"
 
 #include <map>
 #include <string>

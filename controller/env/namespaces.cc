@@ -1,7 +1,7 @@
 #include "controller/env/namespaces.h"
 
-#include "controller/env/fd.h"
-#include "controller/env/process.h"
+#include "os/fd.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 #include "controller/env/docker/attached.h"
 #include "controller/env/docker/cluster.h"
 #include "controller/env/k8s/place.h"
-#include "controller/env/local.h"
+#include "controller/env/local/local.h"
 #include "controller/env/namespaces.h"
 
 #include <fmt/format.h>

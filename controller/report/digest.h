@@ -3,7 +3,7 @@
 // every operation, also where a picture can show only some. Pure.
 
 #include "checkers/history_table.h"
-#include "controller/report/run_info.h"
+#include "controller/store/run_info.h"
 
 #include <cstdint>
 #include <optional>

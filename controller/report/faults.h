@@ -4,7 +4,7 @@
 
 #include "checkers/history_table.h"
 #include "common/environment.h"
-#include "controller/report/run_info.h"
+#include "controller/store/run_info.h"
 
 #include <optional>
 #include <set>

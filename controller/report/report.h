@@ -4,8 +4,8 @@
 // page's content security policy names the hashes of our own scripts and nothing else runs.
 
 #include "checkers/checker.h"
-#include "controller/report/run_info.h"
 #include "controller/run/run_loop.h"
+#include "controller/store/run_info.h"
 
 #include <optional>
 #include <string>

@@ -3,9 +3,9 @@
 #include "checkers/simple/outages.h"
 #include "controller/report/encode.h"
 #include "controller/report/reasons.h"
-#include "controller/report/run_query.h"
-#include "controller/report/store.h"
 #include "controller/report/wording.h"
+#include "controller/serve/run_query.h"
+#include "controller/store/store.h"
 
 #include <fmt/format.h>
 

@@ -7,7 +7,7 @@
 
 #include "common/prng.h"
 #include "common/time.h"
-#include "controller/run/plan.h"
+#include "controller/plan/plan.h"
 
 #include <optional>
 

@@ -5,7 +5,7 @@
 #include "clients/lock/client.h"
 #include "clients/ordeal_kv.h"
 #include "clients/program_client.h"
-#include "controller/run/lock_rules.h"
+#include "controller/plan/lock_rules.h"
 #include "node/protocols/catalog.h"
 #include "workloads/catalog.h"
 

@@ -4,7 +4,7 @@
 #include "checkers/checker.h"
 #include "common/client.h"
 #include "common/result.h"
-#include "controller/run/plan.h"
+#include "controller/plan/plan.h"
 #include "workloads/workload.h"
 
 #include <memory>

@@ -13,7 +13,7 @@
 #include "common/node_event.h"
 #include "common/prng.h"
 #include "common/time.h"
-#include "controller/run/plan.h"
+#include "controller/plan/plan.h"
 #include "workloads/workload.h"
 
 #include <cstdint>

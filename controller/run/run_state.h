@@ -2,12 +2,12 @@
 // All that the run loop holds, and its steps: run_loop.cc has the phases, run_operations.cc what clients do
 // in them.
 
+#include "controller/plan/protocol_rules.h"
 #include "controller/run/agreement.h"
 #include "controller/run/arrivals.h"
 #include "controller/run/client_pool.h"
 #include "controller/run/cluster_watch.h"
 #include "controller/run/fault_runner.h"
-#include "controller/run/protocol_rules.h"
 #include "controller/run/readiness.h"
 #include "controller/run/recorder.h"
 #include "controller/run/run_loop.h"

@@ -1,6 +1,6 @@
 #include "controller/run/tally.h"
 
-#include "controller/run/expectations.h"
+#include "controller/plan/expectations.h"
 
 #include <fmt/format.h>
 

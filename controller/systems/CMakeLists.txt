@@ -1,5 +1,11 @@
 ordeal_library(systems
-  HEADERS client_programs.h description.h foreign.h prepare.h program_contact.h system_folder.h holder_process.h holders.h
-  SOURCES client_programs.cc description.cc foreign.cc prepare.cc program_contact.cc system_folder.cc holder_process.cc holders.cc
+  HEADERS holder_process.h holders.h
+          builtin/ordeal_system.h
+          external/client_programs.h external/description.h external/foreign.h external/prepare.h external/program_contact.h
+          external/system_folder.h
+  SOURCES holder_process.cc holders.cc
+          builtin/ordeal_system.cc
+          external/client_programs.cc external/description.cc external/foreign.cc external/prepare.cc external/program_contact.cc
+          external/system_folder.cc
   DEPS ordeal::common ordeal::env ordeal::run
   PRIVATE_DEPS ordeal::clients ordeal::consistency ordeal::formats ordeal::workloads Boost::json)

@@ -1,10 +1,10 @@
 #include "controller/systems/holder_process.h"
 
-#include "controller/env/clocks.h"
-#include "controller/env/fd.h"
-#include "controller/env/line_channel.h"
+#include "controller/env/wire/line_channel.h"
 #include "controller/run/holder_link.h"
 #include "controller/run/parts.h"
+#include "os/clocks.h"
+#include "os/fd.h"
 
 #include <fmt/format.h>
 #include <boost/json.hpp>

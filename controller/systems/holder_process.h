@@ -3,8 +3,8 @@
 // standard input is a socket to the controller. The first line there is its setup, which it answers when it
 // is ready; the others are those of controller/run/holder_link.h.
 
-#include "controller/run/plan.h"
-#include "controller/systems/client_programs.h"
+#include "controller/plan/plan.h"
+#include "controller/systems/external/client_programs.h"
 
 #include <string>
 #include <vector>

@@ -1,12 +1,12 @@
 #include "controller/systems/holders.h"
 
 #include "checkers/formats/json_text.h"
-#include "controller/env/clocks.h"
-#include "controller/env/line_channel.h"
 #include "controller/env/namespaces.h"
-#include "controller/run/lock_rules.h"
+#include "controller/env/wire/line_channel.h"
+#include "controller/plan/lock_rules.h"
 #include "controller/run/parts.h"
 #include "controller/systems/holder_process.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 

@@ -3,8 +3,8 @@
 // holder (holder_process.h) is told before the run.
 
 #include "controller/env/cluster.h"
-#include "controller/run/plan.h"
-#include "controller/systems/client_programs.h"
+#include "controller/plan/plan.h"
+#include "controller/systems/external/client_programs.h"
 
 #include <string>
 

@@ -92,7 +92,7 @@ struct MessageWords {
   Subject subject = Subject::kOther;
 };
 
-/// A situation that a hunt should have been in, beside those of the simulator (sim/marks.h).
+/// A situation that a hunt should have been in, beside those of the simulator (controller/sim/marks.h).
 struct CoveragePoint {
   std::string_view event;  ///< reached when a core tells of it (Event::name)
   std::string_view text;   ///< "a request came twice"

@@ -1,6 +1,6 @@
 // Plans of earlier releases are read by this one.
 
-#include "controller/run/plan.h"
+#include "controller/plan/plan.h"
 
 #include <gtest/gtest.h>
 

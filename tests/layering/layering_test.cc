@@ -83,14 +83,15 @@ TEST(Rules, RefusesFolderThatTheTableForbids) {
 TEST(Rules, RefusesCoreThatIsNamedOutsideOfItsRow) {
   for (const std::string line : {"#include \"node/raft/raft.h\"", "make_raft(config);", "class RaftNode {};",
                                  "if (protocol == \"raft\") return;", "constexpr int kRaft = 1;"}) {
-    EXPECT_THAT(check_cores({"sim/world.cc", "\n" + line + "\n"}), ElementsAre(HasSubstr("sim/world.cc:2")))
+    EXPECT_THAT(check_cores({"controller/sim/world.cc", "\n" + line + "\n"}),
+                ElementsAre(HasSubstr("controller/sim/world.cc:2")))
         << line;
     EXPECT_THAT(check_cores({"node/protocols/raft_row.cc", line}), IsEmpty());
     EXPECT_THAT(check_cores({"node/protocols/settings.cc", line}), ElementsAre(HasSubstr("names raft")));
   }
   for (const std::string line : {"// as in Raft", "/* raft */ int x;", "const Path draft = beside(path);",
                                  "std::string protocol = \"raft\";"})
-    EXPECT_THAT(check_cores({"sim/world.cc", line}), IsEmpty()) << line;
+    EXPECT_THAT(check_cores({"controller/sim/world.cc", line}), IsEmpty()) << line;
 }
 
 TEST(Rules, RefusesLibraryThatTheTableForbids) {

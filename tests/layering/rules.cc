@@ -72,7 +72,7 @@ const std::vector<Folder> kFolders = {
      false},
     {"controller/report/headline",
      {"common", "checkers", "controller/report/encode.h", "controller/report/faults.h",
-      "controller/report/run_info.h", "controller/report/wording.h"},
+      "controller/store/run_info.h", "controller/report/wording.h"},
      {"fmt"},
      true},
     {"controller/systems",

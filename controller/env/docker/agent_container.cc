@@ -1,7 +1,7 @@
 #include "controller/env/docker/agent_container.h"
 
 #include "controller/env/beside.h"
-#include "controller/env/docker/image.h"
+#include "controller/env/container/image.h"
 #include "controller/env/docker/leftovers.h"
 
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 // network of each.
 
 #include "controller/env/docker/containers.h"
-#include "controller/env/runtime.h"
+#include "controller/env/faults/runtime.h"
 
 #include <string>
 #include <vector>

@@ -3,7 +3,7 @@
 
 #include "common/result.h"
 #include "controller/env/docker/engine.h"
-#include "controller/env/runtime.h"
+#include "controller/env/faults/runtime.h"
 
 #include <map>
 #include <optional>

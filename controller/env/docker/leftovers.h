@@ -5,7 +5,7 @@
 
 #include "controller/env/docker/containers.h"
 #include "controller/env/docker/engine.h"
-#include "controller/env/fd.h"
+#include "os/fd.h"
 
 #include <sys/types.h>
 

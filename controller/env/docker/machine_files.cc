@@ -1,6 +1,6 @@
 #include "controller/env/docker/machine_files.h"
 
-#include "controller/env/process.h"
+#include "os/process.h"
 
 #include <algorithm>
 #include <filesystem>

@@ -1,9 +1,9 @@
 #include "controller/env/k8s/access.h"
 
 #include "common/byte_text.h"
-#include "controller/env/fd.h"
 #include "controller/env/k8s/json.h"
-#include "controller/env/process.h"
+#include "os/fd.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,8 +1,8 @@
 #include "controller/env/k8s/api.h"
 
 #include "common/byte_text.h"
-#include "controller/env/clocks.h"
 #include "controller/env/k8s/json.h"
+#include "os/clocks.h"
 
 #include <curl/curl.h>
 #include <fmt/format.h>

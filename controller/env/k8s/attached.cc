@@ -1,10 +1,10 @@
 #include "controller/env/k8s/attached.h"
 
-#include "controller/env/clocks.h"
-#include "controller/env/fd.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/pod_cluster.h"
 #include "controller/env/k8s/target.h"
+#include "os/clocks.h"
+#include "os/fd.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

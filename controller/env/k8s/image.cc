@@ -1,10 +1,10 @@
 #include "controller/env/k8s/image.h"
 
-#include "controller/env/docker/archive.h"
-#include "controller/env/fd.h"
+#include "controller/env/container/archive.h"
 #include "controller/env/k8s/json.h"
-#include "controller/env/process.h"
 #include "nemesis/shim/find_library.h"
+#include "os/fd.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 

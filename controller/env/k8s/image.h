@@ -3,7 +3,7 @@
 // images of others.
 
 #include "common/result.h"
-#include "controller/env/docker/image.h"
+#include "controller/env/container/image.h"
 
 #include <string>
 #include <vector>

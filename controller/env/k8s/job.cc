@@ -1,13 +1,13 @@
 #include "controller/env/k8s/job.h"
 
 #include "common/byte_text.h"
-#include "controller/env/clocks.h"
 #include "controller/env/docker/agent_container.h"
 #include "controller/env/docker/leftovers.h"
 #include "controller/env/k8s/image.h"
 #include "controller/env/k8s/log_stream.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/namespaces.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #include "controller/env/k8s/log_stream.h"
 
-#include "controller/env/clocks.h"
 #include "controller/env/docker/engine.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 

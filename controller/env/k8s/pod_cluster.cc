@@ -3,11 +3,11 @@
 #include "common/byte_text.h"
 #include "controller/env/addresses.h"
 #include "controller/env/beside.h"
-#include "controller/env/clocks.h"
 #include "controller/env/docker/agent_container.h"
 #include "controller/env/fault_support.h"
 #include "controller/env/k8s/manifests.h"
-#include "controller/env/process.h"
+#include "os/clocks.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 

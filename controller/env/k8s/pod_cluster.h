@@ -4,8 +4,8 @@
 
 #include "controller/env/cluster.h"
 #include "controller/env/docker/leftovers.h"
+#include "controller/env/faults/runtime.h"
 #include "controller/env/k8s/log_stream.h"
-#include "controller/env/runtime.h"
 
 #include <deque>
 #include <optional>

@@ -1,9 +1,9 @@
 #include "controller/env/k8s/pods.h"
 
-#include "controller/env/clocks.h"
 #include "controller/env/docker/engine.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/namespaces.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 

@@ -1,14 +1,14 @@
 #include "controller/env/k8s/started.h"
 
 #include "controller/env/beside.h"
+#include "controller/env/container/image.h"
 #include "controller/env/docker/engine.h"
-#include "controller/env/docker/image.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/pod_cluster.h"
 #include "controller/env/k8s/target.h"
-#include "controller/env/process.h"
 #include "controller/env/replica_end.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 

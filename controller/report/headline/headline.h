@@ -4,7 +4,7 @@
 // operations that they name, the faults and the leaders; what nobody recorded is left out.
 
 #include "checkers/checker.h"
-#include "controller/report/run_info.h"
+#include "controller/store/run_info.h"
 
 #include <vector>
 

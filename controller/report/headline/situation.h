@@ -2,7 +2,7 @@
 // What was broken at a moment of a run, and who led, in words that fit into a sentence.
 
 #include "controller/report/faults.h"
-#include "controller/report/run_info.h"
+#include "controller/store/run_info.h"
 
 #include <optional>
 #include <string>

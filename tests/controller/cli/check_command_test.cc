@@ -3,8 +3,8 @@
 #include "controller/cli/check_command.h"
 
 #include "controller/cli/exit_code.h"
-#include "controller/report/files.h"
-#include "controller/report/run_json.h"
+#include "controller/store/run_json.h"
+#include "os/files.h"
 #include "tests/support/program.h"
 
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 #include "controller/cli/convert_command.h"
 
 #include "controller/cli/exit_code.h"
-#include "controller/report/files.h"
+#include "os/files.h"
 #include "tests/support/program.h"
 
 #include <fcntl.h>

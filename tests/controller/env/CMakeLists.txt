@@ -1,13 +1,13 @@
-ordeal_test(env_test SOURCES addresses_test.cc cluster_state_test.cc driver_test.cc fault_support_test.cc link_probe_test.cc reach_test.cc replica_end_test.cc wire_test.cc
+ordeal_test(env_test SOURCES addresses_test.cc faults/cluster_state_test.cc driver/driver_test.cc fault_support_test.cc faults/link_probe_test.cc wire/reach_test.cc replica_end_test.cc wire/wire_test.cc
             DEPS ordeal::env ordeal::test_support)
-ordeal_test(env_docker_test SOURCES docker/archive_test.cc docker/engine_test.cc docker/replies_test.cc
+ordeal_test(env_docker_test SOURCES container/archive_test.cc docker/engine_test.cc docker/replies_test.cc
             DEPS ordeal::env ordeal::test_support)
-ordeal_test(env_agents_test SOURCES agents_test.cc agents_return_test.cc DEPS ordeal::env LABEL integration)
-ordeal_test(env_transport_test SOURCES transport_test.cc DEPS ordeal::env LABEL integration)
+ordeal_test(env_agents_test SOURCES faults/agents_test.cc faults/agents_return_test.cc DEPS ordeal::env LABEL integration)
+ordeal_test(env_transport_test SOURCES wire/transport_test.cc DEPS ordeal::env LABEL integration)
 ordeal_test(env_namespaces_test SOURCES namespaces_test.cc DEPS ordeal::env LABEL integration)
 ordeal_test(env_doctor_test SOURCES doctor_test.cc DEPS ordeal::env ordeal::test_support LABEL integration)
 if(TARGET ordeal-node AND TARGET ordeal-agent)
-  ordeal_test(env_cluster_test SOURCES cluster_test.cc DEPS ordeal::env ordeal::test_support LABEL integration TIMEOUT 300
+  ordeal_test(env_cluster_test SOURCES local/cluster_test.cc DEPS ordeal::systems ordeal::test_support LABEL integration TIMEOUT 300
               RUN_SERIAL)
   add_dependencies(env_cluster_test ordeal-node ordeal-agent)
 endif()

@@ -1,7 +1,7 @@
 #pragma once
 // A listening socket on a free port of loopback, for the servers that tests play.
 
-#include "controller/env/fd.h"
+#include "os/fd.h"
 
 #include <gtest/gtest.h>
 

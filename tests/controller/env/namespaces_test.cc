@@ -3,9 +3,9 @@
 
 #include "controller/env/namespaces.h"
 
-#include "controller/env/clocks.h"
-#include "controller/env/fd.h"
-#include "controller/env/process.h"
+#include "os/clocks.h"
+#include "os/fd.h"
+#include "os/process.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

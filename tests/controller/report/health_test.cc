@@ -1,8 +1,8 @@
 // Gray failures are told when health check and clients disagree, and only then.
 
-#include "controller/report/health/health_log.h"
 #include "controller/report/report.h"
-#include "controller/report/run_json.h"
+#include "controller/store/health_log.h"
+#include "controller/store/run_json.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

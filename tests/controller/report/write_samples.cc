@@ -3,7 +3,7 @@
 
 #include "checkers/linearizability/linearizable.h"
 #include "checkers/simple/set_full.h"
-#include "controller/report/files.h"
+#include "os/files.h"
 #include "tests/controller/report/transactions_sample.h"
 
 #include <algorithm>

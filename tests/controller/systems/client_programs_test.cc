@@ -1,8 +1,8 @@
 // Client programs that do what they should not, as small shell scripts.
 
-#include "controller/systems/client_programs.h"
+#include "controller/systems/external/client_programs.h"
 
-#include "controller/env/clocks.h"
+#include "os/clocks.h"
 #include "tests/support/program.h"
 
 #include <gmock/gmock.h>

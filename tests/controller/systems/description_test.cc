@@ -1,4 +1,4 @@
-#include "controller/systems/description.h"
+#include "controller/systems/external/description.h"
 
 #include "tests/paths.h"
 #include "tests/support/program.h"

@@ -144,7 +144,8 @@ TEST(CrdtRandom, AllNodesHaveTheSameInTheEnd) {
     ASSERT_EQ(Schedule(seed, {}).run(), "") << "seed " << seed;
 }
 
-// Those whose violation is one of order alone (C7, C8, C13, C14) are clients' to see: tests/sim.
+// Those whose violation is one of order alone (C7, C8, C13, C14) are clients' to see:
+// tests/controller/sim.
 TEST(CrdtRandom, PlantedBugsShow) {
   for (const char* plant : {"C1", "C2", "C3", "C4", "C5", "C6", "C9", "C10", "C11", "C12"}) {
     std::string found;

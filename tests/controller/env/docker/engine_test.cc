@@ -1,8 +1,8 @@
 // Answers of a Docker engine (20.10, API 1.41), as it gave them, and what is made of them.
 
 #include "controller/env/docker/engine.h"
+#include "controller/env/container/image.h"
 #include "controller/env/docker/containers.h"
-#include "controller/env/docker/image.h"
 #include "controller/env/docker/leftovers.h"
 #include "controller/env/docker/targets.h"
 

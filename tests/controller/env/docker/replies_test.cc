@@ -1,9 +1,9 @@
 // What goes wrong with an engine, played from replies that Docker 20.10 gave (ids and unread members cut).
 
-#include "controller/env/clocks.h"
 #include "controller/env/docker/container_runtime.h"
 #include "controller/env/docker/leftovers.h"
 #include "controller/env/docker/targets.h"
+#include "os/clocks.h"
 #include "tests/controller/env/fake_server.h"
 #include "tests/support/program.h"
 

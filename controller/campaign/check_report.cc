@@ -1,0 +1,143 @@
+#include "controller/campaign/check_report.h"
+
+#include "common/check.h"
+#include "controller/campaign/stored_run.h"
+#include "controller/report/events.h"
+#include "controller/report/headline/headline.h"
+#include "controller/store/run_json.h"
+#include "controller/store/store.h"
+#include "os/files.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+
+namespace ordeal::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::uint32_t highest_node(const HistoryTable& history) {
+  std::uint32_t highest = 0;
+  for (std::size_t i = 0; i < history.size(); ++i) highest = std::max(highest, history.node(i).value());
+  return highest;
+}
+
+/// What is known of a history that nothing lies beside.
+report::RunInfo describe_history(const CheckReport& report, const fs::path& path) {
+  report::RunInfo info;
+  info.name = path.filename().string();
+  info.workload = report.model;
+  info.nodes = highest_node(report.history);
+  info.versions = {{"format", std::string(to_text(report.format))}, {"model", report.model}};
+  return info;
+}
+
+/// Nothing when no run is described there: the history need not be of one.
+std::optional<report::RunInfo> read_run_info(const fs::path& run) {
+  const Result<std::string> text = report::read_file(run / report::file_names::kRunInfo);
+  if (!text.ok()) return std::nullopt;
+  Result<report::RunInfo> info = report::parse_run_info(*text);
+  return info.ok() ? std::optional(*std::move(info)) : std::nullopt;
+}
+
+/// False when no run is described there.
+bool take_run(const fs::path& run, report::ReportInput& input) {
+  std::optional<report::RunInfo> info = read_run_info(run);
+  if (!info) return false;
+  input.info = *std::move(info);
+  const Result<std::string> plan = report::read_file(run / report::file_names::kPlanExecuted);
+  if (plan.ok()) input.plan_text = *plan;
+  const Result<std::string> verdict = report::read_file(run / report::file_names::kVerdict);
+  const Result<report::VerdictRecord> record =
+      verdict.ok() ? report::parse_verdict(*verdict) : Result<report::VerdictRecord>(verdict.error());
+  input.summary.healed = record.ok() && record->healed;
+  return true;
+}
+
+void change_times(HistoryTable& history, const std::function<void(Op&)>& change) {
+  HistoryTable changed;
+  changed.reserve(history.size());
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    Op op = history.op(i);
+    change(op);
+    const Status added = changed.add(op);
+    ORDEAL_CHECK(added.ok());  // It fitted into a table before.
+  }
+  history = std::move(changed);
+}
+
+/// Histories without times have all events at one moment. A picture needs room between them.
+void spread_events(report::ReportInput& input) {
+  change_times(input.history, [](Op& op) {
+    op.time = milliseconds(op.index);
+    op.intended.reset();
+  });
+  input.timed = false;
+  input.time_note =
+      "This history has no times. Its events are drawn one millisecond apart: their order is that of the "
+      "history, lengths and distances say nothing.";
+}
+
+/// Other tools count from where they like, such as the time of day; pictures begin at zero. A clock that
+/// began shortly before the history stays, so that page and checker give the same times.
+Status fit_times(report::ReportInput& input) {
+  if (input.history.empty()) return {};
+  const Duration first = input.history.time(0);
+  const Duration last = report::last_time(input.history);
+  if (first == last && input.history.size() > 1) {
+    spread_events(input);
+    return {};
+  }
+  std::int64_t length = 0;
+  if (__builtin_sub_overflow(last.ns(), first.ns(), &length)) {
+    return Error{ErrorCode::kInvalidArgument,
+                 "the first and the last time of this history lie more than 292 years apart, which cannot be "
+                 "drawn; times are in nanoseconds"};
+  }
+  if (first >= Duration() && first <= Duration(length)) return {};
+  change_times(input.history, [first](Op& op) {
+    op.time = op.time - first;
+    if (op.intended) op.intended = *op.intended - first;
+  });
+  input.time_note = fmt::format(
+      "Times on this page count from the first event. The clock of the history, which the sentences of the "
+      "checker keep, said {} then.",
+      to_text(first));
+  return {};
+}
+
+}  // namespace
+
+std::optional<fs::path> run_directory(const fs::path& history) {
+  if (history.filename() != report::file_names::kHistory) return {};
+  return history.parent_path();
+}
+
+Result<report::ReportInput> report_input(const CheckReport& report, const fs::path& history,
+                                         const std::vector<std::string>& vacuous) {
+  report::ReportInput input;
+  input.history = report.history;
+  input.findings = report.findings;
+  input.info = describe_history(report, history);
+  const std::optional<fs::path> run = run_directory(history);
+  if (!run || !take_run(*run, input)) {
+    if (Status fitted = fit_times(input); !fitted.ok()) return fitted.error();
+  }
+  input.beyond_promise = run && why_run_beyond_promise(*run, report.findings);
+  input.summary.vacuous = vacuous;
+  input.headline = headline_of(report, history);  // The times above may be made up.
+  return input;
+}
+
+report::Headline headline_of(const CheckReport& report, const fs::path& history) {
+  if (report.verdict() != Verdict::kInvalid) return {};
+  std::optional<report::RunInfo> info;
+  if (const std::optional<fs::path> run = run_directory(history)) info = read_run_info(*run);
+  if (!info) info = describe_history(report, history);
+  return report::make_headline(report.history, report.findings, info->leaders, info->nodes);
+}
+
+}  // namespace ordeal::cli

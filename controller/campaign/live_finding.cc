@@ -1,0 +1,54 @@
+#include "controller/campaign/live_finding.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ordeal::cli {
+namespace {
+
+/// What was seen during the load is an answer; that the cluster did not serve neither confirms nor denies it.
+bool judges_answers(const Finding& finding) {
+  return finding.checker != "availability";
+}
+
+}  // namespace
+
+std::optional<Finding> live_finding(const RunSummary& summary, const std::vector<Finding>& findings) {
+  const std::optional<LiveViolation>& violation = summary.progress.violation;
+  if (!violation) return std::nullopt;
+  Finding finding;
+  finding.checker = "live";
+  finding.details = Value::Map{{"invoke", violation->invoke}, {"complete", violation->answer.index}};
+  if (const Status agreed = check_agreement(summary, findings); !agreed.ok()) {
+    finding.why = agreed.error().message;
+    return finding;
+  }
+  finding.verdict = Verdict::kInvalid;
+  if (summary.stopped_at_violation) {
+    finding.why = fmt::format("the load was ended early, after {}, by a violation at {}",
+                              to_text(summary.progress.elapsed), to_text(*violation));
+    return finding;
+  }
+  const auto invalid = [](const Finding& each) {
+    return judges_answers(each) && each.verdict == Verdict::kInvalid;
+  };
+  if (std::any_of(findings.begin(), findings.end(), invalid)) return std::nullopt;
+  finding.why = fmt::format("during the load there was a violation at {}", to_text(*violation));
+  return finding;
+}
+
+Status check_agreement(const RunSummary& summary, const std::vector<Finding>& findings) {
+  const std::optional<LiveViolation>& violation = summary.progress.violation;
+  const auto valid = [](const Finding& finding) {
+    return !judges_answers(finding) || finding.verdict == Verdict::kValid;
+  };
+  if (!violation || findings.empty() || !std::all_of(findings.begin(), findings.end(), valid)) return {};
+  return Error{ErrorCode::kInternal,
+               fmt::format("the checkers disagree: during the load there was a violation at {} ({}), and {} "
+                           "finds the whole history valid; this is a bug of ordeal, please report it with "
+                           "history.jsonl",
+                           to_text(*violation), to_text(violation->answer), findings.front().checker)};
+}
+
+}  // namespace ordeal::cli

@@ -1,0 +1,66 @@
+#include "controller/campaign/recorder.h"
+
+#include "checkers/driver/load_history.h"
+#include "checkers/formats/jsonl.h"
+#include "controller/store/live.h"
+
+#include <fmt/format.h>
+
+namespace ordeal::cli {
+
+void Recorder::append(std::span<const Op> operations) {
+  if (failure_ || operations.empty()) return;
+  std::string lines;
+  for (const Op& op : operations) {
+    lines += print_jsonl(op);
+    lines += '\n';
+  }
+  if (Status status = writer_.append(lines); !status.ok()) {
+    failure_ = status.error();
+    return;
+  }
+  events_ += operations.size();
+}
+
+Result<HistoryTable> Recorder::read_history() const {
+  if (events_ == 0) return HistoryTable();
+  const std::string file = run_ / report::file_names::kHistory;
+  Result<LoadedHistory> loaded = load_history_file(file, {.format = "jsonl", .memory_bytes = UINT64_MAX});
+  if (loaded.ok() && loaded->history.size() == events_) return std::move(loaded->history);
+  const std::string problem =
+      loaded.ok() ? fmt::format("{} has {} of {} events", file, loaded->history.size(), events_)
+                  : loaded.error().message;
+  return Error{
+      ErrorCode::kCorruption,
+      fmt::format("the history cannot be read back: {}. Leave the store alone while a run writes to it",
+                  problem)};
+}
+
+void Recorder::observe(const NodeObservation& observation, MonotonicTime now) {
+  health_.observe(now - start_, observation);
+  leaders_.observe(now - start_, observation);
+}
+
+void Recorder::progress(const RunProgress& progress, MonotonicTime now) {
+  const std::string_view phase = to_text(progress.phase);
+  if (phases_.empty() || phases_.back().name != phase) {
+    if (!phases_.empty()) phases_.back().to = now - start_;
+    phases_.push_back({.name = std::string(phase), .from = now - start_, .to = now - start_});
+  }
+  if (last_live_ && now - *last_live_ < seconds(1)) return;
+  last_live_ = now;
+  if (Status status = report::write_live(run_, progress); !status.ok() && !failure_)
+    failure_ = status.error();
+}
+
+std::vector<report::LeaderInterval> Recorder::leaders(MonotonicTime end) const {
+  return leaders_.intervals(end - start_);
+}
+
+std::vector<report::PhaseSpan> Recorder::phases(MonotonicTime end) const {
+  std::vector<report::PhaseSpan> phases = phases_;
+  if (!phases.empty()) phases.back().to = end - start_;
+  return phases;
+}
+
+}  // namespace ordeal::cli

@@ -1,0 +1,105 @@
+#include "controller/campaign/stored_run.h"
+
+#include "checkers/driver/models.h"
+#include "controller/plan/promise.h"
+#include "controller/run/parts.h"
+#include "controller/sim/settings.h"
+#include "controller/sim/simulation.h"
+#include "controller/store/run_json.h"
+#include "controller/store/store.h"
+#include "os/files.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ordeal::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool was_simulated(const fs::path& run) {
+  const Result<std::string> text = report::read_file(run / report::file_names::kRunInfo);
+  const Result<report::RunInfo> info =
+      text.ok() ? report::parse_run_info(*text) : Result<report::RunInfo>(text.error());
+  return info.ok() && info->environment == "sim";
+}
+
+/// None: the history need not be of a run, or its plan is of a later version, whose expectations are not
+/// ours.
+std::optional<Plan> executed_plan(const fs::path& run) {
+  const Result<std::string> text = report::read_file(run / report::file_names::kPlanExecuted);
+  if (!text.ok()) return std::nullopt;
+  Result<Plan> plan = parse_plan(*text, report::file_names::kPlanExecuted);
+  return plan.ok() ? std::optional(*std::move(plan)) : std::nullopt;
+}
+
+/// Simulated machines may be too slow to recover in the time that the plan allows.
+bool is_held_to_recovery(const fs::path& run, const Plan& plan) {
+  if (!was_simulated(run)) return true;
+  const Result<sim::Settings> settings = sim::Settings::read(plan);
+  return settings.ok() && sim::judges_recovery(plan, *settings);
+}
+
+/// It came from the nodes' status, which the history does not hold, so it cannot be judged again.
+std::optional<Finding> stored_replica_finding(const fs::path& run) {
+  const Result<std::string> text = report::read_file(run / report::file_names::kVerdict);
+  if (!text.ok()) return std::nullopt;  // Ignored: vacuous_reasons reports a missing or damaged file.
+  const Result<report::VerdictRecord> record = report::parse_verdict(*text);
+  if (!record.ok()) return std::nullopt;
+  const auto found = std::ranges::find(record->findings, "replicas", &Finding::checker);
+  return found == record->findings.end() ? std::nullopt : std::optional(*found);
+}
+
+}  // namespace
+
+std::vector<std::string> vacuous_reasons(const fs::path& run) {
+  const fs::path file = run / report::file_names::kVerdict;
+  const Result<std::string> text = report::read_file(file);
+  if (!text.ok() && text.error().code == ErrorCode::kNotFound) {
+    std::error_code ignored;  // Ignored: what cannot be asked about is no run.
+    if (!fs::exists(run / report::file_names::kRunInfo, ignored)) return {};
+    return {
+        "the run has no verdict, for it goes on, or its controller was killed; what it recorded is judged"};
+  }
+  if (!text.ok()) return {text.error().message};
+  const Result<report::VerdictRecord> record = report::parse_verdict(*text);
+  if (!record.ok()) return {fmt::format("{}: {}", file.string(), record.error().message)};
+  return record->vacuous;
+}
+
+std::vector<std::unique_ptr<Checker>> checkers_of_workload(const fs::path& run) {
+  const std::optional<Plan> plan = executed_plan(run);
+  if (!plan) return {};
+  const auto workload = make_workload(*plan);
+  if (!workload.ok()) return {};  // Ignored: parse_plan took it.
+  return make_checkers(**workload, *plan);
+}
+
+std::string model_of_workload(const fs::path& run) {
+  const auto checkers = checkers_of_workload(run);
+  if (checkers.empty()) return {};
+  const auto named = [&](const ModelInfo& model) { return model.name == checkers.front()->name(); };
+  return std::ranges::any_of(list_models(), named) ? std::string(checkers.front()->name()) : std::string();
+}
+
+void worst_first(std::vector<Finding>& findings) {
+  std::stable_sort(findings.begin(), findings.end(),
+                   [](const Finding& a, const Finding& b) { return a.verdict > b.verdict; });
+}
+
+std::optional<std::string> why_run_beyond_promise(const fs::path& run, const std::vector<Finding>& findings) {
+  const std::optional<Plan> plan = executed_plan(run);
+  return plan ? why_beyond_promise(*plan, findings) : std::nullopt;
+}
+
+std::vector<Finding> judge_cluster(const fs::path& run, const HistoryTable& history) {
+  std::vector<Finding> findings;
+  const std::optional<Plan> plan = executed_plan(run);
+  if (auto replicas = stored_replica_finding(run)) findings.push_back(*std::move(replicas));
+  if (plan && is_held_to_recovery(run, *plan))
+    findings.push_back(make_recovery_checker(*plan)->check(history, {}));
+  return findings;
+}
+
+}  // namespace ordeal::cli

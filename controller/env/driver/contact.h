@@ -1,0 +1,40 @@
+#pragma once
+// How a run speaks to a system whose nodes are not ours: who carries the clients' requests, and who asks the
+// nodes how they are. Without one, the driver does both over HTTP.
+
+#include "controller/env/wire/transport.h"
+#include "controller/run/run_loop.h"
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace ordeal::env {
+
+class Contact {
+ public:
+  struct Events {
+    std::function<void(NodeObservation)> observed;  ///< when a node says something new
+    std::function<void(std::string)> broken;        ///< once: nothing can be asked any more, and why
+    std::function<void(const std::string&)> noted;  ///< for who watches the run
+  };
+
+  Contact() = default;
+  Contact(const Contact&) = delete;
+  Contact& operator=(const Contact&) = delete;
+  virtual ~Contact() = default;
+
+  /// As Transport::start; the answer's status is 200 when there is one.
+  virtual Transport::Id start(Call call, Transport::Callback callback) = 0;
+  virtual void cancel(Transport::Id id) = 0;
+  /// The node is at this host from now on.
+  virtual void move(NodeId node, const std::string& host) = 0;
+  virtual void run_due(MonotonicTime now) = 0;
+  [[nodiscard]] virtual std::optional<MonotonicTime> next_due() const = 0;
+};
+
+/// `transport` outlives the contact; events come from its wait and from run_due.
+using ContactFactory = std::function<std::unique_ptr<Contact>(Transport& transport, Contact::Events events)>;
+
+}  // namespace ordeal::env

@@ -1,0 +1,243 @@
+#include "controller/env/driver/driver.h"
+
+#include "controller/env/beside.h"
+#include "controller/env/driver/observer.h"
+#include "controller/env/faults/agents.h"
+#include "controller/env/wire/line_channel.h"
+#include "controller/env/wire/transport.h"
+#include "os/clocks.h"
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <utility>
+
+namespace ordeal::env {
+namespace {
+
+constexpr Duration kProgressInterval = milliseconds(200);
+/// A signal that comes just before the wait does not end it: this is how late it may be noticed.
+constexpr Duration kWaitMax = milliseconds(100);
+constexpr unsigned kInterruptsToBreakOff = 3;
+
+class Driver {
+ public:
+  Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks);
+
+  RunReport run();
+
+ private:
+  void step(const RunInput& input);
+  void send(Call call);
+  void end_calls(const std::vector<CallId>& calls);
+  void note_lateness(const RunOutput& output);
+  void follow(const Endpoint& endpoint);
+  void look_around();
+  void tell_deaths();
+  /// The second interrupt skips the final reads: what a dead client fails to do would be blamed on the
+  /// system.
+  void end_without_clients() { inbox_.insert(inbox_.end(), 2, Interrupt{}); }
+  [[nodiscard]] MonotonicTime next_event() const;
+
+  RunLoop& loop_;
+  Cluster& cluster_;
+  const DriverHooks& hooks_;
+  Transport transport_;
+  std::deque<RunInput> inbox_;  ///< what came, in order, not yet told
+  std::map<NodeId, std::string> api_urls_;
+  std::map<NodeId, LineChannel> clients_;  ///< at places of their own
+  std::map<CallId, Transport::Id> calls_;  ///< that are open
+  MonotonicTime start_;
+  MonotonicTime next_wake_;
+  MonotonicTime next_look_;
+  unsigned interrupts_ = 0;  ///< told already
+  bool finished_ = false;
+  RunReport report_;
+  LatenessHistogram wake_lateness_;
+  LatenessHistogram invoke_lateness_;
+  std::unique_ptr<Contact> contact_;  ///< null: HTTP, and `observer_` is there
+  std::optional<Observer> observer_;
+  Agents agents_;
+};
+
+Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
+    : loop_(loop),
+      cluster_(cluster),
+      hooks_(hooks),
+      start_(monotonic_now()),
+      next_wake_(start_),
+      next_look_(start_),
+      agents_(endpoints_with_clients(cluster), cluster.token(),
+              hooks.make_contact ? NodeApi::kNone : NodeApi::kOurs, transport_,
+              {[this](EnvironmentResult result) { inbox_.emplace_back(std::move(result)); },
+               [this](Trouble trouble) { inbox_.emplace_back(std::move(trouble)); },
+               [this](const Endpoint& endpoint) { follow(endpoint); }, hooks.on_note},
+              cluster.runtime()) {
+  for (const Endpoint& endpoint : cluster.endpoints()) api_urls_[endpoint.node] = endpoint.api_url();
+  for (const Cluster::PlacedClient& client : cluster.clients())
+    clients_.try_emplace(client.endpoint.node, client.channel, transport_);
+  const auto observed = [this](NodeObservation observation) {
+    hooks_.on_observation(observation);
+    inbox_.emplace_back(std::move(observation));
+  };
+  if (hooks_.make_contact) {
+    contact_ = hooks_.make_contact(transport_, {observed,
+                                                [this](std::string why) {
+                                                  inbox_.emplace_back(Trouble{NodeId(1), std::move(why)});
+                                                  end_without_clients();
+                                                },
+                                                hooks_.on_note});
+    next_wake_ = monotonic_now();  // that took a while, and was nobody's lateness
+  } else {
+    observer_.emplace(
+        cluster.endpoints(), transport_,
+        Observer::Callbacks{observed, [this](NodeEvent event) { inbox_.emplace_back(std::move(event)); }});
+  }
+}
+
+RunReport Driver::run() {
+  while (!finished_ && hooks_.interrupted() < kInterruptsToBreakOff) {
+    const MonotonicTime at = monotonic_now();
+    if (at >= next_look_) look_around();
+    if (observer_) observer_->run_due(at);
+    if (contact_) contact_->run_due(at);
+    agents_.run_due(at);
+    while (!inbox_.empty() && !finished_) {
+      const RunInput input = std::move(inbox_.front());
+      inbox_.pop_front();
+      // A death that a fault caused must be told while the fault is still known, or it looks like a crash.
+      if (std::holds_alternative<EnvironmentResult>(input)) tell_deaths();
+      if (!finished_) step(input);
+    }
+    if (finished_) break;
+    if (const MonotonicTime late = monotonic_now(); late >= next_wake_) {
+      wake_lateness_.add(late - next_wake_);
+      step(Wake{});
+    } else {
+      transport_.wait(next_event());
+    }
+  }
+  hooks_.on_progress(loop_.progress());
+  report_.finished = finished_;
+  report_.length = monotonic_now() - start_;
+  report_.wake = wake_lateness_.summary();
+  report_.invoke = invoke_lateness_.summary();
+  return report_;
+}
+
+void Driver::step(const RunInput& input) {
+  RunOutput output = loop_.step(now(), input);
+  ++report_.steps;
+  if (!output.history.empty()) hooks_.on_history(output.history);
+  end_calls(output.cancels);
+  for (Call& call : output.calls) send(std::move(call));
+  for (EnvironmentRequest& request : output.environment) agents_.request(std::move(request));
+  for (const std::string& note : output.notes) hooks_.on_note(note);
+  note_lateness(output);
+  next_wake_ = output.next_wake;
+  finished_ = output.finished;
+}
+
+void Driver::send(Call call) {
+  const CallId id = call.call;
+  ++report_.calls;
+  const auto done = [this, id](HttpAnswer answer) {
+    calls_.erase(id);
+    if (answer.answered) {
+      inbox_.emplace_back(CallReply{id, answer.status, std::move(answer.body)});
+    } else {
+      inbox_.emplace_back(CallClosed{id, answer.sent, std::move(answer.reason)});
+    }
+  };
+  if (const auto client = clients_.find(call.endpoint); client != clients_.end())
+    return client->second.ask(std::move(call.body), done);
+  if (contact_) {
+    calls_[id] = contact_->start(std::move(call), done);
+    return;
+  }
+  const auto url = api_urls_.find(call.endpoint);
+  ORDEAL_CHECK(url != api_urls_.end());
+  HttpRequest request;
+  request.method = std::move(call.method);
+  request.url = url->second + call.target;
+  request.body = std::move(call.body);
+  calls_[id] = transport_.start(std::move(request), done);
+}
+
+void Driver::end_calls(const std::vector<CallId>& calls) {
+  for (const CallId id : calls) {
+    const auto it = calls_.find(id);
+    if (it == calls_.end()) continue;  // its answer is in the inbox, and will be ignored
+    contact_ ? contact_->cancel(it->second) : transport_.cancel(it->second);
+    calls_.erase(it);
+  }
+}
+
+void Driver::note_lateness(const RunOutput& output) {
+  for (const Op& op : output.history) {
+    if (op.type == OpType::kInvoke && op.intended) invoke_lateness_.add(op.time - *op.intended);
+  }
+}
+
+void Driver::follow(const Endpoint& endpoint) {
+  api_urls_[endpoint.node] = endpoint.api_url();
+  if (observer_) observer_->move(endpoint);
+  if (contact_) contact_->move(endpoint.node, endpoint.host());
+}
+
+/// What nobody sends us: signals, programs that died, the time to show progress.
+void Driver::look_around() {
+  next_look_ = monotonic_now() + kProgressInterval;
+  for (; interrupts_ < hooks_.interrupted(); ++interrupts_) inbox_.emplace_back(Interrupt{});
+  tell_deaths();
+  hooks_.on_progress(loop_.progress());
+}
+
+void Driver::tell_deaths() {
+  for (Cluster::Death& death : cluster_.deaths()) {
+    if (finished_) return;
+    step(death.replica ? RunInput(*std::move(death.replica))
+                       : RunInput(Trouble{death.node, std::move(death.reason)}));
+    if (clients_.contains(death.node)) end_without_clients();
+  }
+}
+
+MonotonicTime Driver::next_event() const {
+  if (!inbox_.empty()) return monotonic_now();
+  MonotonicTime next = std::min({next_wake_, next_look_, monotonic_now() + kWaitMax});
+  if (const auto due = observer_ ? observer_->next_due() : contact_->next_due()) next = std::min(next, *due);
+  if (const auto due = agents_.next_due()) next = std::min(next, *due);
+  return next;
+}
+
+}  // namespace
+
+RunReport drive(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks) {
+  ORDEAL_CHECK(hooks.on_history != nullptr);
+  ORDEAL_CHECK(hooks.on_progress != nullptr);
+  ORDEAL_CHECK(hooks.on_note != nullptr);
+  ORDEAL_CHECK(hooks.on_observation != nullptr);
+  ORDEAL_CHECK(hooks.interrupted != nullptr);
+  return Driver(loop, cluster, hooks).run();
+}
+
+void LatenessHistogram::add(Duration value) {
+  std::int64_t unit = 1;
+  while (value.ns() / unit >= 1000) unit *= 10;
+  ++counts_[nanoseconds(value.ns() / unit * unit)];
+  ++total_.count;
+  total_.max = std::max(total_.max, value);
+}
+
+Lateness LatenessHistogram::summary() const {
+  Lateness lateness = total_;
+  std::uint64_t below = 0;
+  for (const auto& [value, count] : counts_) {
+    if (below <= (total_.count - 1) * 50 / 100) lateness.p50 = value;
+    if (below <= (total_.count - 1) * 99 / 100) lateness.p99 = value;
+    below += count;
+  }
+  return lateness;
+}
+
+}  // namespace ordeal::env

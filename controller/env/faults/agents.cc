@@ -1,0 +1,369 @@
+#include "controller/env/faults/agents.h"
+
+#include "os/clocks.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace ordeal::env {
+namespace {
+
+constexpr Duration kRenewal = seconds(3);
+constexpr Duration kRenewalAgain = milliseconds(300);
+constexpr Duration kRenewalTimeout = seconds(3);
+/// Without a renewal for so long an agent is lost: soon after it faults lapse by themselves.
+constexpr Duration kSilenceMax = seconds(8);
+/// Refused so often in a row: no process listens any more. On a busy machine an agent may only be slow.
+constexpr int kRefusalsMax = 3;
+/// Above what an agent allows itself for a start of the replica (8 s) or a kill (6 s).
+constexpr Duration kAgentTimeout = seconds(9);
+constexpr Duration kNodeTimeout = seconds(1);
+
+EnvironmentResult failed(const Error& error, MonotonicTime earliest) {
+  EnvironmentResult result;
+  result.outcome =
+      error.code == ErrorCode::kUnsupported ? EnvironmentOutcome::kUnsupported : EnvironmentOutcome::kFailed;
+  result.reason = error.message;
+  result.earliest = earliest;
+  result.latest = monotonic_now();
+  return result;
+}
+
+}  // namespace
+
+Agents::Agents(std::vector<Endpoint> endpoints, std::string token, NodeApi nodes, Transport& transport,
+               Events events, NodeRuntime* runtime)
+    : endpoints_(std::move(endpoints)),
+      token_(std::move(token)),
+      node_api_(nodes),
+      transport_(transport),
+      events_(std::move(events)),
+      runtime_(runtime),
+      // Nonces of a controller that ran before on the same agents must not come again.
+      last_nonce_(static_cast<std::uint64_t>(monotonic_now().ns()) / 1'000) {
+  for (const Endpoint& endpoint : endpoints_) {
+    presence_[endpoint.node].address = endpoint.host();
+    flows_.start(keep_lease(endpoint));
+    if (runtime_ != nullptr) flows_.start(look_after(endpoint.node));
+  }
+  if (runtime_ != nullptr) flows_.start(watch_runtime());
+}
+
+void Agents::request(EnvironmentRequest request) {
+  flows_.start(serve(std::move(request)));
+}
+
+Async<Nothing> Agents::serve(EnvironmentRequest request) {
+  EnvironmentResult result;
+  if (auto* apply_verb = std::get_if<ApplyFault>(&request.verb)) {
+    result = co_await apply(std::move(*apply_verb));
+  } else if (const auto* remove_verb = std::get_if<RemoveFault>(&request.verb)) {
+    Value totals = co_await read_totals(remove_verb->fault);
+    result = co_await remove(remove_verb->fault);
+    add_returns(result.measured);
+    if (Value::Map* measured = result.measured.as_map(); measured != nullptr && !totals.is_nil())
+      measured->emplace("totals", std::move(totals));
+  } else if (const auto* probe_verb = std::get_if<ProbeFault>(&request.verb)) {
+    result = co_await probe(probe_verb->fault);
+  } else {
+    result = co_await heal_all();
+    add_returns(result.measured);
+  }
+  result.id = request.id;
+  events_.result(std::move(result));
+  co_return Nothing{};
+}
+
+// --- Verbs -----------------------------------------------------------------------------------------------
+
+Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
+  const FaultId fault = verb.fault;
+  if (is_asked_of_cluster(verb.spec)) {
+    faults_.insert_or_assign(fault, Known{verb.spec, {}, Stage::kApplying, {}, {}});
+    EnvironmentResult asked = co_await ask_cluster(fault, std::move(verb.spec));
+    co_return asked;
+  }
+  auto bodies = fault_bodies(verb.spec, kLease);
+  if (!bodies.ok()) co_return failed(bodies.error(), monotonic_now());
+  std::vector<NodeId> nodes;
+  for (const auto& [node, body] : *bodies) nodes.push_back(node);
+  faults_.insert_or_assign(fault, Known{verb.spec, nodes, Stage::kApplying, {}, {}, *bodies});
+  if (std::holds_alternative<KillFault>(verb.spec)) co_await note_incarnations(fault);
+  EnvironmentResult result;
+  result.earliest = monotonic_now();
+  Status put_status = co_await put(fault, std::move(*bodies));
+  if (!put_status.ok()) {
+    if (put_status.error().code == ErrorCode::kUnsupported) {
+      // Another agent may have done its part already; unsupported promises that nothing was done.
+      Status undone = co_await take_back(fault);
+      if (undone.ok()) faults_.erase(fault);
+    }
+    co_return failed(put_status.error(), result.earliest);
+  }
+  result.latest = monotonic_now();
+  Probed probed = co_await probe_in_force(fault);
+  result.measured = std::move(probed.measured);
+  if (!probed.wrong.empty()) {
+    result.outcome = EnvironmentOutcome::kUnverified;
+    result.reason = fmt::format("{}", fmt::join(probed.wrong, "; "));
+    co_return result;
+  }
+  result.outcome = EnvironmentOutcome::kVerified;
+  if (const auto it = faults_.find(fault); it != faults_.end()) it->second.stage = Stage::kInForce;
+  co_return result;
+}
+
+Async<EnvironmentResult> Agents::remove(FaultId fault) {
+  EnvironmentResult result;
+  result.earliest = monotonic_now();
+  result.latest = result.earliest;
+  result.outcome = EnvironmentOutcome::kVerified;
+  if (!faults_.contains(fault)) co_return result;  // removed before: idempotent
+  Status status = co_await take_back(fault);
+  if (!status.ok()) co_return failed(status.error(), result.earliest);
+  Probed probed = co_await probe_gone(fault);
+  result.latest = monotonic_now();
+  result.measured = std::move(probed.measured);
+  if (probed.wrong.empty()) {
+    faults_.erase(fault);
+  } else {
+    result.outcome = EnvironmentOutcome::kUnverified;
+    result.reason = fmt::format("{}", fmt::join(probed.wrong, "; "));
+  }
+  co_return result;
+}
+
+Async<EnvironmentResult> Agents::probe(FaultId fault) {
+  EnvironmentResult result;
+  result.earliest = monotonic_now();
+  result.latest = result.earliest;
+  if (!faults_.contains(fault)) {
+    result.outcome = EnvironmentOutcome::kUnverified;
+    result.reason = "this fault was never applied, or was removed";
+    co_return result;
+  }
+  Probed probed = co_await probe_in_force(fault);
+  result.latest = monotonic_now();
+  result.measured = std::move(probed.measured);
+  result.outcome = probed.wrong.empty() ? EnvironmentOutcome::kVerified : EnvironmentOutcome::kUnverified;
+  result.reason = fmt::format("{}", fmt::join(probed.wrong, "; "));
+  co_return result;
+}
+
+Async<EnvironmentResult> Agents::heal_all() {
+  EnvironmentResult result;
+  result.earliest = monotonic_now();
+  faults_.clear();
+  std::vector<NodeId> nodes;  // and clients
+  for (const Endpoint& each : endpoints_) nodes.push_back(each.node);
+  Status status = co_await erase("/faults", std::move(nodes));
+  if (runtime_ != nullptr) {
+    Status settled = co_await settle_conditions(all_nodes());
+    if (status.ok()) status = std::move(settled);
+  }
+  if (!status.ok()) co_return failed(status.error(), result.earliest);
+  Probed reach = co_await probe_reach(std::nullopt, false);
+  result.measured = std::move(reach.measured);
+  std::vector<std::string> wrong = std::move(reach.wrong);
+  const MonotonicTime deadline = monotonic_now() + kServingLimit;
+  if (wrong.empty() && members_struck_) {
+    Probed members = co_await settle_members(std::nullopt, deadline);
+    wrong = std::move(members.wrong);
+  }
+  if (wrong.empty()) {
+    Probed serving = co_await probe_serving(deadline);
+    wrong = std::move(serving.wrong);
+  }
+  result.latest = monotonic_now();
+  result.outcome = wrong.empty() ? EnvironmentOutcome::kVerified : EnvironmentOutcome::kUnverified;
+  result.reason = fmt::format("{}", fmt::join(wrong, "; "));
+  co_return result;
+}
+
+Async<Nothing> Agents::keep_lease(Endpoint endpoint) {
+  MonotonicTime renewed = monotonic_now();
+  int refusals = 0;
+  Duration pause = kRenewal;
+  for (;;) {
+    co_await alarms_.at(monotonic_now() + pause);
+    const Presence& presence = presence_.at(endpoint.node);
+    if (was_away(endpoint.node, renewed)) refusals = 0;
+    renewed = std::max(renewed, presence.returned);
+    if (presence.absent) continue;
+    std::vector<HttpRequest> requests;
+    requests.push_back(to_agent(endpoint.node, "POST", "/lease", lease_body(kLease)));
+    requests.back().timeout = kRenewalTimeout;
+    const std::vector<FaultId> faults = in_force_on(endpoint.node);
+    const MonotonicTime asked = monotonic_now();
+    std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+    pause = kRenewalAgain;
+    if (was_away(endpoint.node, asked)) continue;
+    if (answers[0].answered && answers[0].status == 200) {
+      tell_lapsed(endpoint.node, faults, answers[0]);
+      renewed = asked;
+      refusals = 0;
+      pause = kRenewal;
+      continue;
+    }
+    refusals = answers[0].sent ? 0 : refusals + 1;
+    if (refusals < kRefusalsMax && monotonic_now() - renewed < kSilenceMax) continue;
+    if (runtime_ != nullptr) {
+      lose(endpoint.node, renewed);
+      continue;
+    }
+    events_.trouble(
+        {endpoint.node, "its agent was lost: " + answer_error(answers[0], endpoint.node).message});
+    co_return Nothing{};
+  }
+}
+
+std::vector<FaultId> Agents::in_force_on(NodeId node) const {
+  std::vector<FaultId> found;
+  for (const auto& [fault, known] : faults_) {
+    const std::vector<NodeId>& nodes = known.nodes;
+    if (known.stage == Stage::kInForce && !is_for_runtime(known.spec) &&
+        std::find(nodes.begin(), nodes.end(), node) != nodes.end())
+      found.push_back(fault);
+  }
+  return found;
+}
+
+/// Of `faults`, in force when the agent was asked, those that are meant to be so still.
+void Agents::tell_lapsed(NodeId node, const std::vector<FaultId>& faults, const HttpAnswer& answer) {
+  const auto states = parse_fault_states(answer, node);
+  for (const FaultId fault : faults) {
+    const auto it = faults_.find(fault);
+    if (it == faults_.end() || it->second.stage != Stage::kInForce || it->second.lapsed.contains(node))
+      continue;
+    std::string why;
+    if (!states.ok()) {
+      why = states.error().message;
+    } else if (const auto state = states->find(fault_name(fault)); state == states->end()) {
+      why = "its lease ran out";
+    } else if (state->second.state != "in-force") {
+      why = fmt::format("{}: {}", state->second.state, state->second.reason);
+    } else {
+      continue;
+    }
+    it->second.lapsed.insert(node);
+    events_.trouble({node, fmt::format("fault {} ({}) let go before its time: {}", fault_name(fault),
+                                       fault_kind(it->second.spec), why)});
+  }
+}
+
+// --- Requests to several agents --------------------------------------------------------------------------
+
+Async<Status> Agents::put(FaultId fault, std::map<NodeId, std::string> bodies) {
+  std::vector<NodeId> nodes;
+  std::vector<HttpRequest> requests;
+  if (const auto known = faults_.find(fault); known != faults_.end() && is_for_runtime(known->second.spec)) {
+    for (const auto& [node, body] : bodies) nodes.push_back(node);
+    Status settled = co_await settle_conditions(std::move(nodes));
+    co_return settled;
+  }
+  const MonotonicTime asked = monotonic_now();
+  for (auto& [node, body] : bodies) {
+    if (was_away(node, asked)) continue;  // it gets the fault when it returns
+    nodes.push_back(node);
+    requests.push_back(to_agent(node, "PUT", fault_path(fault), std::move(body)));
+  }
+  std::vector<HttpAnswer> answers = co_await ask_agents(std::move(requests));
+  Status first;
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    Status status = judge_fault_answer(answers[i], nodes[i], "in-force");
+    if (status.ok() || was_away(nodes[i], asked)) continue;
+    // What was tried and failed outranks what is unsupported, which promises that nothing was done.
+    if (first.ok() || first.error().code == ErrorCode::kUnsupported) first = std::move(status);
+  }
+  co_return first;
+}
+
+Async<Status> Agents::take_back(FaultId fault) {
+  const auto it = faults_.find(fault);
+  if (it == faults_.end()) co_return Status();
+  it->second.stage = Stage::kRemoving;
+  if (is_for_runtime(it->second.spec)) {
+    Status settled = co_await settle_conditions(it->second.nodes);
+    co_return settled;
+  }
+  Status erased = co_await erase(fault_path(fault), it->second.nodes);
+  co_return erased;
+}
+
+Async<Status> Agents::erase(std::string path, std::vector<NodeId> nodes) {
+  const MonotonicTime asked = monotonic_now();
+  const auto misses_it = [&](NodeId node) {
+    if (presence_.at(node).absent) presence_.at(node).missed_removals.insert(path);
+    return was_away(node, asked);
+  };
+  std::erase_if(nodes, misses_it);
+  std::vector<HttpRequest> requests;
+  for (const NodeId node : nodes) requests.push_back(to_agent(node, "DELETE", path, ""));
+  std::vector<HttpAnswer> answers = co_await ask_agents(std::move(requests));
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    const bool done = answers[i].answered && answers[i].status == 200;
+    if (!done && !misses_it(nodes[i])) co_return answer_error(answers[i], nodes[i]);
+  }
+  co_return Status();
+}
+
+Async<std::vector<HttpAnswer>> Agents::ask_agents(std::vector<HttpRequest> requests) {
+  constexpr int kAttempts = 4;
+  const MonotonicTime end = monotonic_now() + kRenewalTimeout;
+  const auto is_broken = [](const HttpAnswer& answer) { return answer.sent && !answer.answered; };
+  for (int attempt = 1;; ++attempt) {
+    std::vector<HttpAnswer> answers = co_await fetch(transport_, requests);
+    if (runtime_ == nullptr || attempt == kAttempts || monotonic_now() >= end ||
+        std::none_of(answers.begin(), answers.end(), is_broken))
+      co_return answers;
+  }
+}
+
+/// So that it can be seen later that another process came up, not that the first survived.
+Async<Nothing> Agents::note_incarnations(FaultId fault) {
+  std::vector<NodeId> nodes = faults_.at(fault).nodes;
+  std::vector<Result<ProcessState>> states = co_await look_at_processes(fault, nodes);
+  const auto it = faults_.find(fault);
+  if (it == faults_.end()) co_return Nothing{};
+  for (std::size_t i = 0; i < states.size(); ++i) {
+    // Ignored when it fails: then any incarnation will do, and the PUT will meet the same trouble.
+    if (states[i].ok()) it->second.incarnations[nodes[i]] = states[i]->incarnation;
+  }
+  co_return Nothing{};
+}
+
+HttpRequest Agents::to_agent(NodeId node, std::string method, std::string_view path, std::string body) const {
+  HttpRequest request = to_node(node, std::move(method), path, std::move(body));
+  request.url = endpoint(node).agent_url() + std::string(path);
+  request.bearer_token = token_;
+  request.timeout = kAgentTimeout;
+  return request;
+}
+
+HttpRequest Agents::to_node(NodeId node, std::string method, std::string_view path, std::string body) const {
+  HttpRequest request;
+  request.method = std::move(method);
+  request.url = endpoint(node).api_url() + std::string(path);
+  request.body = std::move(body);
+  request.timeout = kNodeTimeout;
+  return request;
+}
+
+std::vector<NodeId> Agents::all_nodes() const {
+  std::vector<NodeId> nodes;
+  for (const Endpoint& endpoint : endpoints_) {
+    if (!endpoint.client) nodes.push_back(endpoint.node);
+  }
+  return nodes;
+}
+
+const Endpoint& Agents::endpoint(NodeId node) const {
+  const auto it = std::find_if(endpoints_.begin(), endpoints_.end(),
+                               [node](const Endpoint& endpoint) { return endpoint.node == node; });
+  ORDEAL_CHECK(it != endpoints_.end());
+  return *it;
+}
+
+}  // namespace ordeal::env

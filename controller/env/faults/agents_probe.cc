@@ -1,0 +1,382 @@
+// The probes of Agents: whether what was asked for is to be seen.
+
+#include "controller/env/faults/agents.h"
+#include "controller/env/faults/link_probe.h"
+#include "controller/env/wire/node_wire.h"
+#include "os/clocks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+namespace ordeal::env {
+namespace {
+
+constexpr std::uint32_t kDatagrams = 20;
+/// Few enough for the socket buffer of an agent without privileges.
+constexpr std::uint32_t kSampleBurst = 100;
+constexpr Duration kSampleLimit = seconds(25);
+/// From the agents' word that the datagrams are on their way until they have surely been counted.
+constexpr Duration kCollectDelay = milliseconds(60);
+
+std::string health_problem(const HttpAnswer& answer, NodeId node) {
+  if (answer.answered && answer.status == 200) return {};
+  return answer.answered ? fmt::format("{} is not healthy: {} {}", node_name(node), answer.status,
+                                       answer.body.substr(0, 120))
+                         : fmt::format("{} does not answer /healthz: {}", node_name(node), answer.reason);
+}
+
+bool has_totals(const FaultSpec& spec) {
+  if (const auto* kill = std::get_if<KillFault>(&spec)) return kill->clean;
+  return !is_asked_of_cluster(spec) && !std::holds_alternative<PartitionFault>(spec) &&
+         !std::holds_alternative<PauseFault>(spec);
+}
+
+}  // namespace
+
+Async<Agents::Probed> Agents::probe_in_force(FaultId fault) {
+  const auto it = faults_.find(fault);
+  if (it == faults_.end()) co_return Probed{{kHealedMeanwhile}, {}};
+  if (is_asked_of_cluster(it->second.spec)) {
+    Probed cluster = co_await probe_cluster(it->second.spec);
+    co_return cluster;
+  }
+  if (std::holds_alternative<PartitionFault>(it->second.spec)) {
+    Probed reach = co_await probe_reach(fault, true);
+    co_return reach;
+  }
+  if (std::holds_alternative<PacketFault>(it->second.spec)) {
+    Probed links = co_await probe_links(fault, true);
+    co_return links;
+  }
+  if (std::holds_alternative<CpuFault>(it->second.spec) && is_for_runtime(it->second.spec)) {
+    Probed cpu = co_await probe_cpu(it->second.nodes);
+    co_return cpu;
+  }
+  if (!std::holds_alternative<KillFault>(it->second.spec) &&
+      !std::holds_alternative<PauseFault>(it->second.spec)) {
+    Probed states = co_await probe_states(fault);
+    co_return states;
+  }
+  Probed processes = co_await probe_processes(fault, true);
+  co_return processes;
+}
+
+Async<Agents::Probed> Agents::probe_gone(FaultId fault) {
+  const auto it = faults_.find(fault);
+  if (it == faults_.end()) co_return Probed{};
+  if (std::holds_alternative<TransferFault>(it->second.spec)) co_return Probed{};  // nothing to take away
+  if (std::holds_alternative<MembersFault>(it->second.spec)) {
+    Probed members = co_await settle_members(fault, monotonic_now() + kGoneLimit);
+    co_return members;
+  }
+  if (std::holds_alternative<PartitionFault>(it->second.spec)) {
+    Probed reach = co_await probe_reach(fault, false);
+    co_return reach;
+  }
+  if (std::holds_alternative<PacketFault>(it->second.spec)) {
+    Probed links = co_await probe_links(fault, false);
+    co_return links;
+  }
+  const bool replaced = std::holds_alternative<KillFault>(it->second.spec) && is_for_runtime(it->second.spec);
+  Probed processes = co_await probe_processes(fault, false);
+  if (replaced && processes.wrong.empty() && !expectation(std::nullopt, true).cut.empty()) {
+    // The nodes have new rules, and perhaps new addresses: what was cut must be cut still.
+    Probed reach = co_await probe_reach(std::nullopt, true);
+    processes.wrong = std::move(reach.wrong);
+    if (Value::Map* measured = processes.measured.as_map())
+      measured->emplace("reach", std::move(reach.measured));
+  }
+  co_return processes;
+}
+
+// --- Partitions ------------------------------------------------------------------------------------------
+
+/// What other partitions cut stays cut when this one goes; what they are just changing may be either.
+ReachExpectation Agents::expectation(std::optional<FaultId> in_question, bool expected_in_force) const {
+  ReachExpectation expected;
+  expected.pairs = ordered_pairs(present_endpoints());
+  std::set<Cut> changing;
+  for (const auto& [id, known] : faults_) {
+    // Datagrams may be late or lost there without any cut.
+    if (const auto* packets = std::get_if<PacketFault>(&known.spec))
+      changing.insert(packets->links.begin(), packets->links.end());
+    const auto* partition = std::get_if<PartitionFault>(&known.spec);
+    if (partition == nullptr) continue;
+    const bool this_one = id == in_question;
+    if (this_one && !expected_in_force) continue;
+    auto& cuts = this_one || known.stage == Stage::kInForce ? expected.cut : changing;
+    cuts.insert(partition->cuts.begin(), partition->cuts.end());
+  }
+  for (const Cut& cut : changing) {
+    if (!expected.cut.contains(cut)) expected.unknown.insert(cut);
+  }
+  return expected;
+}
+
+Async<Agents::Probed> Agents::probe_reach(std::optional<FaultId> in_question, bool expected_in_force) {
+  const MonotonicTime deadline = monotonic_now() + (expected_in_force ? kInForceLimit : kGoneLimit);
+  for (;;) {
+    // A node that is away has no network: nothing passes, and nobody could count it.
+    std::vector<NodeId> nodes;
+    for (const Endpoint& present : present_endpoints()) nodes.push_back(present.node);
+    const std::map<Cut, Families> pairs = ordered_pairs(present_endpoints());
+    const std::uint64_t nonce = ++last_nonce_;
+    std::vector<HttpRequest> emits;
+    for (const NodeId node : nodes)
+      emits.push_back(to_agent(node, "POST", "/probe", emit_body(nonce, kDatagrams)));
+    std::vector<HttpAnswer> emitted = co_await fetch(transport_, std::move(emits));
+    co_await alarms_.at(monotonic_now() + kCollectDelay);
+    std::vector<HttpRequest> collects;
+    for (const NodeId node : nodes) collects.push_back(to_agent(node, "POST", "/probe", collect_body(nonce)));
+    std::vector<HttpAnswer> collected = co_await fetch(transport_, std::move(collects));
+
+    Probed probed;
+    ReachMatrix matrix;
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      if (Status status = judge_emitted(emitted[i], nodes[i], pairs, kDatagrams); !status.ok())
+        probed.wrong.push_back(status.error().message);
+      if (Status status = parse_collected(collected[i], nodes[i], matrix); !status.ok())
+        probed.wrong.push_back(status.error().message);
+    }
+    if (probed.wrong.empty()) probed.wrong = differences(matrix, expectation(in_question, expected_in_force));
+    probed.measured = to_value(matrix);
+    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(monotonic_now() + kProbeAgain);
+  }
+}
+
+// --- Links -----------------------------------------------------------------------------------------------
+
+std::vector<PacketFault> Agents::packet_faults(FaultId in_question, bool expected_in_force) const {
+  std::vector<PacketFault> faults;
+  for (const auto& [id, known] : faults_) {
+    const auto* packets = std::get_if<PacketFault>(&known.spec);
+    // Also those on their way: faults that begin together on one link can only be seen together.
+    const bool counts = id == in_question ? expected_in_force : known.stage != Stage::kRemoving;
+    if (packets != nullptr && counts) faults.push_back(*packets);
+  }
+  return faults;
+}
+
+std::map<Cut, PacketFault> Agents::expected_links(FaultId fault, bool expected_in_force) const {
+  // What a partition cuts shows nothing of a delay.
+  const ReachExpectation cuts = expectation(std::nullopt, false);
+  std::map<Cut, PacketFault> expected;
+  for (const Cut& link : std::get<PacketFault>(faults_.at(fault).spec).links) {
+    if (!cuts.cut.contains(link) && cuts.pairs.contains(link))
+      expected.emplace(link, weather_of(link, packet_faults(fault, expected_in_force)));
+  }
+  return expected;
+}
+
+Async<Agents::Probed> Agents::probe_links(FaultId fault, bool expected_in_force) {
+  const MonotonicTime deadline = monotonic_now() + (expected_in_force ? kInForceLimit : kGoneLimit);
+  for (;;) {
+    if (!faults_.contains(fault)) co_return Probed{{kHealedMeanwhile}, {}};
+    std::map<Cut, PacketFault> expected = expected_links(fault, expected_in_force);
+    const std::uint32_t sample = std::get<PacketFault>(faults_.at(fault).spec).sample;
+    Probed probed;
+    if (!expected.empty()) {
+      Probed seen = co_await look_at_links(expected);
+      probed = std::move(seen);
+      if (probed.wrong.empty() && expected_in_force && sample > 0) {
+        Value sampled = co_await sample_links(std::move(expected), sample);
+        probed.measured = std::move(sampled);
+      }
+    } else if (expected_in_force) {
+      probed.wrong.emplace_back(
+          "all of its links are cut or lead to a node that is away, so that nothing shows it");
+    }
+    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(monotonic_now() + kProbeAgain);
+  }
+}
+
+Async<Value> Agents::sample_links(std::map<Cut, PacketFault> expected, std::uint32_t sample) {
+  const MonotonicTime deadline = monotonic_now() + kSampleLimit;
+  const auto wanted = static_cast<std::int64_t>(sample * expected.size());
+  Value sum;
+  do {
+    Probed round = co_await look_at_links(expected, kSampleBurst);
+    sum = add_link_measures(sum, round.measured);
+  } while (*sum.find("sent")->as_int() < wanted && monotonic_now() < deadline);
+  co_return sum;
+}
+
+Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected, std::uint32_t count) {
+  const std::map<Cut, Families> pairs = ordered_pairs(endpoints_);
+  std::set<NodeId> senders;
+  std::set<NodeId> receivers;
+  for (const auto& [link, weather] : expected) {
+    senders.insert(link.from);
+    receivers.insert(link.to);
+  }
+  LinkBurst burst = burst_for(expected);
+  if (count > 0 && burst.padding == 0) burst.count = count;
+  const std::uint64_t nonce = ++last_nonce_;
+  std::vector<HttpRequest> emits;
+  for (const NodeId node : senders)
+    emits.push_back(to_agent(node, "POST", "/probe", emit_body(nonce, burst.count, burst.padding)));
+  std::vector<HttpAnswer> emitted = co_await fetch(transport_, std::move(emits));
+  co_await alarms_.at(monotonic_now() + burst.wait);
+  std::vector<HttpRequest> collects;
+  for (const NodeId node : receivers)
+    collects.push_back(to_agent(node, "POST", "/probe", collect_body(nonce)));
+  std::vector<HttpAnswer> collected = co_await fetch(transport_, std::move(collects));
+
+  Probed probed;
+  LinkMatrix matrix;
+  std::size_t i = 0;
+  for (const NodeId node : senders) {
+    if (Status status = judge_emitted(emitted[i++], node, pairs, burst.count); !status.ok())
+      probed.wrong.push_back(status.error().message);
+  }
+  i = 0;
+  for (const NodeId node : receivers) {
+    if (Status status = parse_timings(collected[i++], node, matrix); !status.ok())
+      probed.wrong.push_back(status.error().message);
+  }
+  std::uint64_t sent = 0;
+  const bool measured = probed.wrong.empty();
+  for (const auto& [link, weather] : expected) {
+    const Families families = pairs.at(link);
+    sent = std::uint64_t{burst.count} * ((families.ipv4 ? 1U : 0U) + (families.ipv6 ? 1U : 0U));
+    std::string problem = measured ? difference(link, matrix[link], weather, sent) : "";
+    if (!problem.empty()) probed.wrong.push_back(std::move(problem));
+  }
+  probed.measured = to_value(matrix, expected, sent);
+  co_return probed;
+}
+
+// --- Programs --------------------------------------------------------------------------------------------
+
+Async<Value> Agents::read_totals(FaultId fault) {
+  const auto it = faults_.find(fault);
+  if (it == faults_.end() || it->second.stage != Stage::kInForce || is_for_runtime(it->second.spec) ||
+      !has_totals(it->second.spec))
+    co_return Value();
+  Probed states = co_await probe_states(fault, Duration());
+  co_return std::move(states.measured);
+}
+
+Async<Agents::Probed> Agents::probe_states(FaultId fault, Duration limit) {
+  const MonotonicTime deadline = monotonic_now() + limit;
+  for (;;) {
+    const auto known = faults_.find(fault);
+    if (known == faults_.end()) co_return Probed{{kHealedMeanwhile}, {}};
+    const std::vector<NodeId> nodes = known->second.nodes;
+    std::vector<HttpRequest> requests;
+    for (const NodeId node : nodes) requests.push_back(to_agent(node, "GET", "/faults", ""));
+    std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+    Probed probed;
+    Value::Map measured;
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      const auto states = parse_fault_states(answers[i], nodes[i]);
+      if (!states.ok()) {
+        probed.wrong.push_back(states.error().message);
+        continue;
+      }
+      const auto state = states->find(fmt::format("f{}", fault));
+      const bool in_force = state != states->end() && state->second.state == "in-force";
+      if (!in_force)
+        probed.wrong.push_back(
+            fmt::format("{}: {}", node_name(nodes[i]),
+                        state == states->end() ? "its agent has no such fault" : state->second.reason));
+      if (state == states->end()) continue;
+      Value::Map counters;
+      for (const auto& [name, count] : state->second.counters) counters.emplace(name, count);
+      measured.emplace(node_name(nodes[i]), std::move(counters));
+    }
+    probed.measured = std::move(measured);
+    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(monotonic_now() + kProbeAgain);
+  }
+}
+
+// --- Processes -------------------------------------------------------------------------------------------
+
+bool Agents::struck_by_another(NodeId node, FaultId but) const {
+  return std::any_of(faults_.begin(), faults_.end(), [&](const auto& entry) {
+    if (entry.first == but) return false;
+    const std::vector<NodeId> down = nodes_down(entry.second.spec);
+    return std::find(down.begin(), down.end(), node) != down.end();
+  });
+}
+
+std::string Agents::process_problem(NodeId node, const Known& known, const ProcessState& state,
+                                    bool expected_in_force) const {
+  const bool kill = std::holds_alternative<KillFault>(known.spec);
+  if (expected_in_force) {
+    if (kill) return state.alive ? fmt::format("{} is still alive (pid {})", node_name(node), state.pid) : "";
+    return state.alive && state.threads_stopped
+               ? ""
+               : fmt::format("not all threads of {} are stopped (state {})", node_name(node), state.state);
+  }
+  if (!state.alive) return fmt::format("{} does not run", node_name(node));
+  if (state.threads_stopped) return fmt::format("{} is still stopped", node_name(node));
+  const auto before = known.incarnations.find(node);
+  if (kill && before != known.incarnations.end() && state.incarnation <= before->second)
+    return fmt::format("{} has not been started again (incarnation {})", node_name(node), state.incarnation);
+  return {};
+}
+
+Async<Agents::Probed> Agents::probe_processes(FaultId fault, bool expected_in_force) {
+  const MonotonicTime deadline = monotonic_now() + (expected_in_force ? kInForceLimit : kGoneLimit);
+  for (;;) {
+    Probed probed;
+    const auto known = faults_.find(fault);
+    if (known == faults_.end()) co_return Probed{{kHealedMeanwhile}, {}};
+    std::vector<NodeId> nodes = known->second.nodes;
+    // A node that another fault holds down cannot show that this one is gone.
+    if (!expected_in_force) std::erase_if(nodes, [&](NodeId node) { return struck_by_another(node, fault); });
+    std::vector<Result<ProcessState>> states = co_await look_at_processes(fault, nodes);
+    std::vector<HttpRequest> requests;
+    const bool of_client = !nodes.empty() && endpoint(nodes.front()).client;
+    const bool ask_health = !expected_in_force && !of_client && node_api_ == NodeApi::kOurs;
+    if (ask_health) {
+      for (const NodeId node : nodes) requests.push_back(to_node(node, "GET", "/healthz"));
+    }
+    std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+    const auto still = faults_.find(fault);
+    if (still == faults_.end()) co_return Probed{{kHealedMeanwhile}, {}};
+    Value::Map measured;
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      const Result<ProcessState>& state = states[i];
+      std::string problem = state.ok() ? process_problem(nodes[i], still->second, *state, expected_in_force)
+                                       : state.error().message;
+      if (problem.empty() && ask_health) problem = health_problem(answers[i], nodes[i]);
+      if (!problem.empty()) probed.wrong.push_back(std::move(problem));
+      if (state.ok()) {
+        measured.emplace(node_name(nodes[i]),
+                         Value::Map{{"alive", state->alive},
+                                    {"stopped", state->threads_stopped},
+                                    {"incarnation", static_cast<std::int64_t>(state->incarnation)}});
+      }
+    }
+    probed.measured = std::move(measured);
+    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(monotonic_now() + kProbeAgain);
+  }
+}
+
+/// Whether every process is up again. Whether they serve together is what clients say, and the verdict.
+Async<Agents::Probed> Agents::probe_serving(MonotonicTime deadline) {
+  if (node_api_ == NodeApi::kNone) co_return Probed{};
+  const std::vector<NodeId> nodes = all_nodes();
+  for (;;) {
+    std::vector<HttpRequest> requests;
+    for (const NodeId node : nodes) requests.push_back(to_node(node, "GET", "/healthz"));
+    std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+    Probed probed;
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      std::string problem = health_problem(answers[i], nodes[i]);
+      if (!problem.empty()) probed.wrong.push_back(std::move(problem));
+    }
+    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(monotonic_now() + kProbeAgain);
+  }
+}
+
+}  // namespace ordeal::env

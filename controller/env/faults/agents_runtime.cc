@@ -1,0 +1,123 @@
+// Faults that Agents asks of a runtime instead of the agents: kills, pauses and limits of processor time.
+
+#include "controller/env/faults/agents.h"
+#include "os/clocks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ordeal::env {
+
+bool Agents::is_for_runtime(const FaultSpec& spec) const {
+  return runtime_ != nullptr && runtime_->carries_out(spec);
+}
+
+Agents::Wanted Agents::wanted_of(NodeId node) const {
+  Wanted wanted;
+  for (const auto& [id, known] : faults_) {
+    if (!is_for_runtime(known.spec) || known.stage == Stage::kRemoving ||
+        std::find(known.nodes.begin(), known.nodes.end(), node) == known.nodes.end())
+      continue;
+    if (const auto* cpu = std::get_if<CpuFault>(&known.spec)) {
+      wanted.share = wanted.share == 0 ? cpu->share : std::min(wanted.share, cpu->share);
+    } else if (const auto* kill = std::get_if<KillFault>(&known.spec)) {
+      wanted.clean = kill->clean && (wanted.clean || wanted.condition != Condition::kDead);
+      wanted.condition = Condition::kDead;
+    } else if (wanted.condition != Condition::kDead) {
+      wanted.condition = Condition::kPaused;
+    }
+  }
+  return wanted;
+}
+
+/// All at once: nodes that one fault kills must not outlive each other.
+Async<Status> Agents::settle_conditions(std::vector<NodeId> nodes) {
+  std::map<NodeId, Status> results;
+  for (const NodeId node : nodes) flows_.start(settle_in_turn(node, results));
+  while (results.size() < nodes.size()) co_await alarms_.at(monotonic_now() + kTurnAgain);
+  for (const auto& [node, result] : results) {
+    if (!result.ok()) co_return result;
+  }
+  co_return Status();
+}
+
+Async<Nothing> Agents::settle_in_turn(NodeId node, std::map<NodeId, Status>& results) {
+  Presence& presence = presence_.at(node);
+  while (presence.settling) co_await alarms_.at(monotonic_now() + kTurnAgain);
+  presence.settling = true;
+  Status done = co_await settle(node);
+  presence.settling = false;
+  results.emplace(node, std::move(done));
+  co_return Nothing{};
+}
+
+Async<Status> Agents::settle(NodeId node) {
+  Presence& presence = presence_.at(node);
+  const Wanted wanted = wanted_of(node);
+  if (presence.share != wanted.share) {
+    presence.share = std::nullopt;
+    Status limited = co_await runtime_->limit_cpu(transport_, node, wanted.share);
+    if (!limited.ok()) co_return limited;
+    presence.share = wanted.share;
+  }
+  if (wanted.condition == Condition::kDead) {
+    if (!presence.absent) presence.left = monotonic_now();
+    presence.absent = true;
+    presence.lost = false;
+  } else if (presence.absent) {
+    Status back = co_await bring_back(node);
+    if (!back.ok() || (wanted.condition == Condition::kRunning && !runtime_->starts_paused())) co_return back;
+  }
+  if (wanted.clean) {
+    Status ended = co_await runtime_->shut_down(transport_, node);
+    co_return ended;
+  }
+  Status done = co_await runtime_->bring(transport_, node, wanted.condition);
+  co_return done;
+}
+
+/// The kernel counts periods only while there is a limit, and the node runs.
+Async<Agents::Probed> Agents::probe_cpu(std::vector<NodeId> nodes) {
+  const MonotonicTime deadline = monotonic_now() + kInForceLimit;
+  std::map<NodeId, CpuPeriods> first;
+  for (;;) {
+    Probed probed;
+    Value::Map measured;
+    for (const NodeId node : nodes) {
+      const Result<CpuPeriods> seen = co_await runtime_->count_periods(transport_, node);
+      if (!seen.ok()) {
+        probed.wrong.push_back(seen.error().message);
+        continue;
+      }
+      const CpuPeriods& before = first.try_emplace(node, *seen).first->second;
+      if (seen->periods <= before.periods)
+        probed.wrong.push_back(fmt::format("the kernel has not held {} to a limit", node_name(node)));
+      measured.emplace(node_name(node), Value::Map{{"periods", seen->periods - before.periods},
+                                                   {"held", seen->held - before.held}});
+    }
+    probed.measured = std::move(measured);
+    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(monotonic_now() + kProbeAgain);
+  }
+}
+
+/// Of each, in order, by whoever carries the fault out.
+Async<std::vector<Result<ProcessState>>> Agents::look_at_processes(FaultId fault, std::vector<NodeId> nodes) {
+  std::vector<Result<ProcessState>> states;
+  if (is_for_runtime(faults_.at(fault).spec)) {
+    for (const NodeId node : nodes) {
+      auto state = co_await runtime_->look(transport_, node);
+      states.push_back(std::move(state));
+    }
+    co_return states;
+  }
+  std::vector<HttpRequest> requests;
+  requests.reserve(nodes.size());
+  for (const NodeId node : nodes) requests.push_back(to_agent(node, "POST", "/probe", process_probe_body()));
+  std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+  for (std::size_t i = 0; i < nodes.size(); ++i) states.push_back(parse_process_state(answers[i], nodes[i]));
+  co_return states;
+}
+
+}  // namespace ordeal::env

@@ -1,0 +1,335 @@
+#include "controller/env/local/local.h"
+
+#include "controller/env/beside.h"
+#include "controller/env/replica_end.h"
+#include "nemesis/shim/find_library.h"
+
+#include <fmt/format.h>
+
+#include <fcntl.h>
+#include <sched.h>
+#include <signal.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <charconv>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+
+namespace ordeal::env {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Above the time that a supervisor gives its replica.
+constexpr Duration kStopLimit = seconds(12);
+/// Of one node, one after the other.
+constexpr int kAgentsMax = 3;
+
+Error no_directory(const std::string& path, const std::error_code& error) {
+  return {ErrorCode::kPermissionDenied,
+          fmt::format("cannot make {}: {}; choose another place, or free space", path, error.message())};
+}
+
+/// A new network namespace, held by a descriptor alone; this process stays where it is.
+Result<Fd> make_network_namespace() {
+  const Fd home(::open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC));
+  if (!home.open() || ::unshare(CLONE_NEWNET) != 0)
+    return Error{
+        ErrorCode::kUnsupported,
+        fmt::format("cannot make a network namespace: {}; see `ordeal doctor`", std::strerror(errno))};
+  Fd made(::open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC));
+  ORDEAL_CHECK(::setns(home.get(), CLONE_NEWNET) == 0);
+  if (!made.open())
+    return Error{ErrorCode::kResourceExhausted,
+                 fmt::format("cannot hold a network namespace: {}; raise `ulimit -n`", std::strerror(errno))};
+  return made;
+}
+
+Status run_ip(const std::string& commands, int network_namespace) {
+  auto output = run_command({"ip", "-batch", "-"}, commands, network_namespace);
+  if (!output.ok())
+    return Error{ErrorCode::kUnsupported, output.error().code == ErrorCode::kNotFound
+                                              ? "there is no program `ip`: apt-get install iproute2"
+                                              : fmt::format("cannot run `ip`: {}", output.error().message)};
+  if (output->exit_code == 0) return {};
+  return Error{
+      ErrorCode::kUnsupported,
+      fmt::format("`ip` could not build the network: {}; the commands were:\n{}", output->text, commands)};
+}
+
+/// Whether addresses can be given in this network namespace: a kernel may lack IPv6, or have it switched off.
+bool has_ipv6() {
+  std::ifstream setting("/proc/sys/net/ipv6/conf/default/disable_ipv6");
+  int disabled = 1;
+  return setting >> disabled && disabled == 0;
+}
+
+/// Processes of this PID namespace other than init and this one.
+std::vector<std::string> strangers() {
+  std::vector<std::string> found;
+  std::error_code error;
+  for (const auto& entry : fs::directory_iterator("/proc", error)) {
+    const std::string name = entry.path().filename();
+    int pid = 0;
+    const auto [end, problem] = std::from_chars(name.data(), name.data() + name.size(), pid);
+    if (problem != std::errc() || *end != '\0' || pid <= 1 || pid == ::getpid()) continue;
+    std::error_code zombie;  // has no program any more; init is about to reap it
+    if (fs::read_symlink(entry.path() / "exe", zombie).empty()) continue;
+    std::ifstream comm(entry.path() / "comm");
+    std::string command;
+    std::getline(comm, command);
+    found.push_back(fmt::format("{} (pid {})", command, pid));
+  }
+  return found;
+}
+
+std::string log_end(const Process& process) {
+  return fmt::format("the end of {}:\n{}", process.log(), tail(process.log()));
+}
+
+}  // namespace
+
+LocalCluster::LocalCluster(ClusterOptions options) : options_(std::move(options)) {
+  endpoints_ = plan_endpoints(options_.nodes, has_ipv6());
+  if (options_.nodes + options_.clients > kNodesMax) options_.clients = 0;
+  if (options_.programs.empty()) options_.programs = program_folder();
+  if (options_.preloads) shim_ = shim::find_library(options_.programs);
+  memory_kills_ = count_memory_kills();
+}
+
+LocalCluster::~LocalCluster() {
+  // Ignored: who wants to know what had to be killed calls stop().
+  stop();
+}
+
+Result<std::unique_ptr<LocalCluster>> LocalCluster::start(ClusterOptions options) {
+  if (options.nodes < 1 || options.nodes > kNodesMax)
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("a local cluster has 1 to {} nodes, not {}", kNodesMax, options.nodes)};
+  std::unique_ptr<LocalCluster> cluster(new LocalCluster(std::move(options)));
+  if (Status status = cluster->set_up(); !status.ok()) return status.error();
+  return cluster;
+}
+
+Status LocalCluster::set_up() {
+  if (Status status = make_data(); !status.ok()) return status;
+  if (Status status = make_network(); !status.ok()) return status;
+  for (Member& member : members_) {
+    std::error_code error;
+    fs::create_directories(member.site.data, error);
+    if (error) return no_directory(member.site.data, error);
+    if (Status status = member.site.self.client ? start_client(member) : start_node(member); !status.ok())
+      return status;
+    if (Status status = start_agent(member); !status.ok()) return status;
+  }
+  return wait_until_started();
+}
+
+Status LocalCluster::make_data() {
+  std::error_code error;
+  fs::create_directories(options_.data_directory, error);
+  if (error) return no_directory(options_.data_directory, error);
+  auto token = make_token(options_.data_directory + "/token");
+  if (!token.ok()) return token.error();
+  token_ = *std::move(token);
+  return {};
+}
+
+Status LocalCluster::make_network() {
+  std::vector<std::string> paths;
+  std::vector<Endpoint> all = plan_endpoints(options_.nodes + options_.clients, has_ipv6());
+  for (Endpoint& endpoint : all) {
+    endpoint.client = endpoint.node.value() > options_.nodes;
+    auto made = make_network_namespace();
+    if (!made.ok()) return made.error();
+    Member member;
+    member.network_namespace = std::move(made).value();
+    const std::string data = fmt::format("{}/{}", options_.data_directory, node_name(endpoint.node));
+    member.site = {endpoint, endpoints_, data, data + "/pid.json"};
+    // `ip` is another process: it finds the namespace through our descriptor.
+    paths.push_back(fmt::format("/proc/{}/fd/{}", ::getpid(), member.network_namespace.get()));
+    members_.push_back(std::move(member));
+  }
+  if (Status status = run_ip(bridge_commands(all, paths), -1); !status.ok()) return status;
+  for (const Member& member : members_) {
+    if (Status status = run_ip(node_commands(member.site.self), member.network_namespace.get()); !status.ok())
+      return status;
+  }
+  return {};
+}
+
+Status LocalCluster::start_child(Member& member, NodeProcess wanted, bool agent, int input) {
+  const NodeId node = member.site.self.node;
+  Process::Options options;
+  options.name = fmt::format("{} of {}", fs::path(wanted.command.at(0)).filename().string(), node_name(node));
+  options.log = fmt::format("{}/{}-{}.log", options_.log_directory, wanted.name, node);
+  options.network_namespace = member.network_namespace.get();
+  options.command = std::move(wanted.command);
+  options.environment = std::move(wanted.environment);
+  if (!agent && !shim_.empty()) {
+    for (std::string& variable : shim_environment(shim_, member.site))
+      options.environment.push_back(std::move(variable));
+  }
+  options.input = input;
+  options.user = std::move(wanted.user);
+  if (std::ranges::find(logs_, options.log) == logs_.end()) logs_.push_back(options.log);
+  auto process = Process::start(std::move(options));
+  if (!process.ok()) return process.error();
+  member.children.push_back({*std::move(process), agent});
+  return {};
+}
+
+Status LocalCluster::start_node(Member& member) {
+  if (Status given = give_to(options_.system.user, member.site.data); !given.ok()) return given;
+  for (NodeProcess& process : options_.system.processes(member.site)) {
+    if (Status given = give_to(process.user, member.site.data); !given.ok()) return given;
+    if (Status status = start_child(member, std::move(process), false); !status.ok()) return status;
+  }
+  return {};
+}
+
+Status LocalCluster::start_client(Member& member) {
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
+    return Error{
+        ErrorCode::kResourceExhausted,
+        fmt::format("cannot make a socket for a client: {}; raise `ulimit -n`", std::strerror(errno))};
+  member.channel = Fd(ends[0]);
+  const Fd its_end(ends[1]);
+  return start_child(member, options_.client_process(member.site), false, its_end.get());
+}
+
+std::vector<Cluster::PlacedClient> LocalCluster::clients() const {
+  std::vector<PlacedClient> found;
+  for (const Member& member : members_) {
+    if (member.site.self.client) found.push_back({member.site.self, member.channel.get()});
+  }
+  return found;
+}
+
+Status LocalCluster::start_agent(Member& member) {
+  const std::string state = member.site.data + "/agent";
+  std::error_code error;
+  fs::create_directories(state, error);
+  if (error) return no_directory(state, error);
+  NodeProcess agent;
+  agent.name = "agent";
+  // Each node has its own tables: a lock of its own too, where the user may write.
+  agent.environment = {fmt::format("XTABLES_LOCKFILE={}/xtables.lock", state)};
+  NodeSite site = member.site;
+  site.all = endpoints_with_clients(*this);
+  agent.command =
+      agent_command(site, {options_.programs + "/ordeal-agent", options_.data_directory + "/token", state,
+                           shim_.empty() ? "" : shim_record(member.site)});
+  return start_child(member, std::move(agent), true);
+}
+
+Status LocalCluster::find_dead() {
+  const std::string refusal = fmt::format("exit code {}", options_.system.bad_settings_exit_code);
+  for (Member& member : members_) {
+    for (Child& child : member.children) {
+      const auto how = child.process.ended();
+      if (!how) continue;
+      if (!child.agent && *how == refusal)
+        return Error{ErrorCode::kInvalidArgument,
+                     fmt::format("{} refuses its settings (see `node` in the plan):\n{}",
+                                 child.process.name(), tail(child.process.log()))};
+      return Error{ErrorCode::kUnavailable,
+                   fmt::format("{} ended with {}; {}", child.process.name(), *how, log_end(child.process))};
+    }
+  }
+  return {};
+}
+
+Status LocalCluster::wait_until_started() {
+  std::vector<Healthy> wanted;
+  for (const Member& member : members_) {
+    const auto add = [&](const Process& process, HttpRequest request) {
+      wanted.push_back({process.name(), std::move(request), [&process] { return log_end(process); }});
+    };
+    if (!options_.system.health_path.empty() && !member.site.self.client)
+      add(member.children[0].process, node_health_request(options_.system, member.site.self));
+    add(member.children.back().process, agent_health_request(member.site.self, token_));
+  }
+  return wait_until_healthy(wanted, options_.start_timeout, [this] { return find_dead(); });
+}
+
+std::vector<Cluster::Death> LocalCluster::deaths() {
+  std::vector<Death> found;
+  for (Member& member : members_) {
+    const NodeId node = member.site.self.node;
+    bool agent_killed = false;
+    for (Child& child : member.children) {
+      const auto how = child.told ? std::nullopt : child.process.ended();
+      if (!how) continue;
+      child.told = true;
+      if (child.agent && how->starts_with("signal")) agent_killed = true;
+      found.push_back(
+          {node, fmt::format("{} ended with {}; {}", child.process.name(), *how, log_end(child.process))});
+    }
+    // Its guardian may have died with it. The next agent begins by undoing what the two have left.
+    if (agent_killed && std::ranges::count(member.children, true, &Child::agent) < kAgentsMax) {
+      if (Status started = start_agent(member); !started.ok())
+        found.push_back({node, started.error().message});
+    }
+    const Process& runner = member.children[0].process;
+    std::optional<ReplicaEnd> end =
+        find_replica_end(node, member.site.pid_file, runner.log(), memory_kills_, member.replica_dead);
+    if (!end) continue;
+    member.replica_dead = end->incarnation;
+    if (member.site.self.client) {
+      // No crash of the system. Its supervisor keeps the channel open, and nobody must wait there.
+      ::shutdown(member.channel.get(), SHUT_RDWR);
+      found.push_back({node, fmt::format("the client ended with {}; {}", end->death.how, log_end(runner))});
+      continue;
+    }
+    std::string reason =
+        fmt::format("the replica {} with {}; {}", end->death.outside ? "was ended" : "ended by itself",
+                    end->death.how, log_end(runner));
+    found.push_back({node, std::move(reason), std::move(end->death)});
+  }
+  return found;
+}
+
+std::vector<std::string> LocalCluster::stop() {
+  std::vector<std::string> problems;
+  if (stopped_) return problems;
+  stopped_ = true;
+  // Agents first: a dying agent takes its faults away, and nobody strikes a node that is being stopped.
+  for (const bool agents : {true, false}) {
+    std::vector<Process*> ending;
+    for (Member& member : members_) {
+      for (Child& child : member.children) {
+        if (child.agent == agents) ending.push_back(&child.process);
+      }
+    }
+    for (Process* process : ending) process->signal(SIGTERM);
+    for (Process* process : ending) {
+      if (!process->wait(kStopLimit))
+        problems.push_back(
+            fmt::format("{} did not stop within {} and was killed", process->name(), to_text(kStopLimit)));
+    }
+  }
+  if (::getppid() == 1) {  // only in a PID namespace of our own is every stranger one of ours
+    for (const std::string& stranger : strangers())
+      problems.push_back(fmt::format("left behind: {}", stranger));
+  }
+  for (const Member& member : members_) {
+    std::error_code error;
+    fs::remove_all(member.site.data, error);
+    if (error) problems.push_back(fmt::format("cannot remove {}: {}", member.site.data, error.message()));
+  }
+  std::error_code error;
+  fs::remove(options_.data_directory + "/token", error);
+  fs::remove(options_.data_directory, error);  // Ignored: not empty when the caller keeps other things there
+  members_.clear();
+  return problems;
+}
+
+}  // namespace ordeal::env

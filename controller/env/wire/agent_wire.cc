@@ -1,0 +1,341 @@
+#include "controller/env/wire/agent_wire.h"
+
+#include <fmt/format.h>
+#include <boost/json.hpp>
+
+#include <algorithm>
+
+namespace ordeal::env {
+namespace {
+
+namespace json = boost::json;
+
+/// Null when the text is no JSON object.
+std::optional<json::object> parse_object(std::string_view text) {
+  boost::system::error_code error;
+  json::value root = json::parse(json::string_view(text.data(), text.size()), error);
+  if (error || !root.is_object()) return std::nullopt;
+  return std::move(root.get_object());
+}
+
+std::string text_of(const json::object& object, std::string_view key) {
+  const json::value* value = object.if_contains(key);
+  if (value == nullptr || !value->is_string()) return {};
+  return std::string(value->get_string());
+}
+
+std::int64_t integer_of(const json::object& object, std::string_view key) {
+  const json::value* value = object.if_contains(key);
+  if (value == nullptr) return 0;
+  boost::system::error_code error;
+  const auto number = value->to_number<std::int64_t>(error);
+  return error ? 0 : number;
+}
+
+bool bool_of(const json::object& object, std::string_view key) {
+  const json::value* value = object.if_contains(key);
+  return value != nullptr && value->is_bool() && value->get_bool();
+}
+
+json::array names_of(const std::vector<NodeId>& nodes) {
+  json::array names;
+  for (const NodeId node : nodes) names.emplace_back(node_name(node));
+  return names;
+}
+
+/// Of every fault in a list, whatever its kind.
+bool is_general(json::string_view member) {
+  return member == "asked_ns" || member == "done_ns" || member == "expires_in_ms";
+}
+
+Error not_understood(const HttpAnswer& answer, NodeId node) {
+  return {ErrorCode::kInternal,
+          fmt::format("{}'s agent gave an answer that is not in docs/formats/agent-api.md: {}",
+                      node_name(node), answer.body.substr(0, 200))};
+}
+
+ErrorCode code_of(int status) {
+  switch (status) {
+    case 401:
+      return ErrorCode::kPermissionDenied;
+    case 422:
+      return ErrorCode::kUnsupported;
+    default:
+      return ErrorCode::kInternal;
+  }
+}
+
+std::uint32_t count_of(const json::object& object, std::string_view key) {
+  return static_cast<std::uint32_t>(std::clamp<std::int64_t>(integer_of(object, key), 0, UINT32_MAX));
+}
+
+/// A figure that is zero is as usual.
+void put_figure(json::object& body, const char* name, std::int64_t figure) {
+  if (figure != 0) body[name] = figure;
+}
+
+/// At the node to which the packets go.
+std::string packets_body(const PacketFault& fault, const std::vector<NodeId>& from, Duration lease) {
+  constexpr std::int64_t kPpmOfPercent = 10'000;
+  json::object body{{"kind", "packets"}, {"from", names_of(from)}, {"ttl_ms", lease.ms()}};
+  put_figure(body, "delay_us", fault.delay.us());
+  put_figure(body, "jitter_us", fault.jitter.us());
+  put_figure(body, "loss_ppm", fault.loss * kPpmOfPercent);
+  put_figure(body, "duplicates_ppm", fault.duplicates * kPpmOfPercent);
+  put_figure(body, "corrupt_ppm", fault.corrupt * kPpmOfPercent);
+  put_figure(body, "size_max", fault.size_max);
+  put_figure(body, "bytes_per_second", static_cast<std::int64_t>(fault.bytes_per_second));
+  if (fault.overtaking) body["overtaking"] = true;
+  if (fault.clogged) body["clogged"] = true;
+  return json::serialize(body);
+}
+
+/// A kind of fault that is missing here does not compile: it must be said how agents are asked for it, or
+/// that they cannot be.
+struct BodiesOf {
+  using Bodies = std::map<NodeId, std::string>;
+
+  Duration lease;
+
+  Result<Bodies> operator()(const PartitionFault& fault) const {
+    std::map<NodeId, std::vector<NodeId>> drops;
+    for (const Cut& cut : fault.cuts) drops[cut.to].push_back(cut.from);
+    Bodies bodies;
+    for (const auto& [node, from] : drops) bodies[node] = partition_body(from, lease);
+    return bodies;
+  }
+  Result<Bodies> operator()(const KillFault& fault) const {
+    if (fault.clean) return same_for(fault.nodes, json::object{{"kind", "kill"}, {"clean", true}});
+    return same_for(fault.nodes, "kill");
+  }
+  Result<Bodies> operator()(const PauseFault& fault) const { return same_for(fault.nodes, "pause"); }
+  Result<Bodies> operator()(const PowerFault& fault) const { return same_for(fault.nodes, "power"); }
+  Result<Bodies> operator()(const ClockFault& fault) const {
+    json::object body{{"kind", "clock"}};
+    put_figure(body, "wall_jump_us", fault.wall_jump.us());
+    put_figure(body, "rate_ppm", fault.rate_ppm);
+    put_figure(body, "strobe_us", fault.strobe.us());
+    return same_for(fault.nodes, std::move(body));
+  }
+  Result<Bodies> operator()(const PacketFault& fault) const {
+    std::map<NodeId, std::vector<NodeId>> sources;
+    for (const Cut& link : fault.links) sources[link.to].push_back(link.from);
+    Bodies bodies;
+    for (const auto& [node, from] : sources) bodies[node] = packets_body(fault, from, lease);
+    return bodies;
+  }
+  Result<Bodies> operator()(const DiskFault& fault) const {
+    if (fault.lies) return no_mechanism("disk, shape lie");
+    if (fault.unreadable) return no_mechanism("disk, shape unreadable");
+    if (fault.flipped_bit) return same_for(fault.nodes, "flip");
+    json::object body{{"kind", "disk"}};
+    put_figure(body, "sync_delay_us", fault.delay.us());
+    if (fault.full) body["full"] = true;
+    if (fault.failing_sync) body["sync_fails"] = true;
+    return same_for(fault.nodes, std::move(body));
+  }
+  Result<Bodies> operator()(const CpuFault& fault) const {
+    return same_for(fault.nodes, json::object{{"kind", "cpu"}, {"share_percent", fault.share}});
+  }
+  Result<Bodies> operator()(const MemoryFault& fault) const {
+    return same_for(fault.nodes, json::object{{"kind", "memory"}, {"headroom_bytes", fault.headroom_bytes}});
+  }
+  Result<Bodies> operator()(const RequestFault& fault) const {
+    return same_for(fault.nodes, json::object{{"kind", "requests"}, {"share_percent", fault.share}});
+  }
+  Result<Bodies> operator()(const TransferFault&) const { return no_mechanism("transfer"); }
+  Result<Bodies> operator()(const MembersFault&) const { return no_mechanism("members"); }
+
+  Result<Bodies> same_for(const std::vector<NodeId>& nodes, std::string_view kind) const {
+    Bodies bodies;
+    for (const NodeId node : nodes) bodies[node] = process_fault_body(kind, lease);
+    return bodies;
+  }
+  Result<Bodies> same_for(const std::vector<NodeId>& nodes, json::object body) const {
+    body["ttl_ms"] = lease.ms();
+    Bodies bodies;
+    for (const NodeId node : nodes) bodies[node] = json::serialize(body);
+    return bodies;
+  }
+  static Error no_mechanism(std::string_view kind) {
+    return {ErrorCode::kUnsupported, fmt::format("no agent has a mechanism for faults of kind {}", kind)};
+  }
+};
+
+}  // namespace
+
+std::string fault_name(FaultId fault) {
+  return fmt::format("f{}", fault);
+}
+
+std::string fault_path(FaultId fault) {
+  return "/faults/" + fault_name(fault);
+}
+
+std::string peers_body(const std::vector<Endpoint>& endpoints) {
+  json::object body;
+  for (const Endpoint& endpoint : endpoints)
+    body[node_name(endpoint.node)] = json::value_from(endpoint.addresses());
+  return json::serialize(body);
+}
+
+std::string partition_body(const std::vector<NodeId>& drop_from, Duration lease) {
+  return json::serialize(
+      json::object{{"kind", "partition"}, {"drop_from", names_of(drop_from)}, {"ttl_ms", lease.ms()}});
+}
+
+std::string process_fault_body(std::string_view kind, Duration lease) {
+  return json::serialize(
+      json::object{{"kind", json::string_view(kind.data(), kind.size())}, {"ttl_ms", lease.ms()}});
+}
+
+std::string lease_body(Duration lease) {
+  return json::serialize(json::object{{"ttl_ms", lease.ms()}});
+}
+
+std::string process_probe_body() {
+  return R"({"kind":"process"})";
+}
+
+std::string emit_body(std::uint64_t nonce, std::uint32_t count, std::uint32_t padding) {
+  json::object body{{"kind", "emit"}, {"nonce", nonce}, {"count", count}};
+  if (padding > 0) body["padding"] = padding;
+  return json::serialize(body);
+}
+
+std::string collect_body(std::uint64_t nonce) {
+  return json::serialize(json::object{{"kind", "collect"}, {"nonce", nonce}});
+}
+
+Result<std::map<NodeId, std::string>> fault_bodies(const FaultSpec& spec, Duration lease) {
+  return std::visit(BodiesOf{lease}, spec);
+}
+
+bool is_asked_of_cluster(const FaultSpec& spec) {
+  return std::holds_alternative<TransferFault>(spec) || std::holds_alternative<MembersFault>(spec);
+}
+
+Error answer_error(const HttpAnswer& answer, NodeId node) {
+  if (!answer.answered)
+    return {ErrorCode::kUnavailable,
+            fmt::format("{}'s agent does not answer: {}", node_name(node), answer.reason)};
+  std::string code;
+  std::string message;
+  if (const auto root = parse_object(answer.body)) {
+    if (const json::value* error = root->if_contains("error"); error != nullptr && error->is_object()) {
+      code = text_of(error->get_object(), "code");
+      message = text_of(error->get_object(), "message");
+    }
+  }
+  return {code_of(answer.status),
+          fmt::format("{}'s agent: {} {}: {}", node_name(node), answer.status, code, message)};
+}
+
+Status judge_fault_answer(const HttpAnswer& answer, NodeId node, std::string_view expected_state) {
+  if (!answer.answered || answer.status != 200) return answer_error(answer, node);
+  const auto root = parse_object(answer.body);
+  if (!root) return not_understood(answer, node);
+  const std::string state = text_of(*root, "state");
+  if (state == expected_state) return {};
+  return Error{ErrorCode::kInternal, fmt::format("{}'s agent says {} instead of {}: {}", node_name(node),
+                                                 state, expected_state, text_of(*root, "reason"))};
+}
+
+Status judge_node_answer(const HttpAnswer& answer, NodeId node) {
+  if (!answer.answered || answer.status != 200) return answer_error(answer, node);
+  const auto root = parse_object(answer.body);
+  if (!root) return not_understood(answer, node);
+  const std::string name = text_of(*root, "node");
+  if (name == node_name(node)) return {};
+  return Error{ErrorCode::kUnavailable,
+               fmt::format("the agent at {}'s address is that of {}", node_name(node), name)};
+}
+
+Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& answer, NodeId node) {
+  if (!answer.answered || answer.status != 200) return answer_error(answer, node);
+  const auto root = parse_object(answer.body);
+  const json::value* all = root ? root->if_contains("faults") : nullptr;
+  if (all == nullptr || !all->is_array()) return not_understood(answer, node);
+  std::map<std::string, FaultState> states;
+  for (const json::value& fault : all->get_array()) {
+    if (!fault.is_object()) return not_understood(answer, node);
+    const json::object& object = fault.get_object();
+    FaultState& state =
+        states[text_of(object, "fault")] = {text_of(object, "state"), text_of(object, "reason"), {}};
+    for (const auto& member : object) {
+      if (member.value().is_int64() && !is_general(member.key()))
+        state.counters[std::string(member.key())] = member.value().get_int64();
+    }
+    const json::value* lateness = object.if_contains("lateness_us");
+    if (lateness == nullptr || !lateness->is_object()) continue;
+    for (const char* quantile : {"p50", "p99", "max"})
+      state.counters[fmt::format("lateness_{}_us", quantile)] = integer_of(lateness->get_object(), quantile);
+  }
+  return states;
+}
+
+Result<ProcessState> parse_process_state(const HttpAnswer& answer, NodeId node) {
+  if (!answer.answered || answer.status != 200) return answer_error(answer, node);
+  const auto root = parse_object(answer.body);
+  if (!root || !root->contains("alive")) return not_understood(answer, node);
+  ProcessState state;
+  state.pid = integer_of(*root, "replica");
+  state.alive = bool_of(*root, "alive");
+  state.state = text_of(*root, "state");
+  state.threads_stopped = bool_of(*root, "threads_stopped");
+  state.incarnation = static_cast<std::uint64_t>(std::max<std::int64_t>(integer_of(*root, "incarnation"), 0));
+  return state;
+}
+
+Status judge_emitted(const HttpAnswer& answer, NodeId node, const std::map<Cut, Families>& pairs,
+                     std::uint32_t count) {
+  if (!answer.answered || answer.status != 200) return answer_error(answer, node);
+  const auto root = parse_object(answer.body);
+  const json::value* sent = root ? root->if_contains("emit") : nullptr;
+  if (sent == nullptr || !sent->is_object()) return not_understood(answer, node);
+  for (const auto& [pair, families] : pairs) {
+    if (pair.from != node) continue;
+    const json::value* peer = sent->get_object().if_contains(node_name(pair.to));
+    if (peer == nullptr || !peer->is_object()) return not_understood(answer, node);
+    const std::uint32_t ipv4 = count_of(peer->get_object(), "ipv4");
+    const std::uint32_t ipv6 = count_of(peer->get_object(), "ipv6");
+    if (ipv4 != (families.ipv4 ? count : 0) || ipv6 != (families.ipv6 ? count : 0))
+      return Error{
+          ErrorCode::kInternal,
+          fmt::format("{} sent {} IPv4 and {} IPv6 datagrams to {} instead of {}: nothing was measured",
+                      node_name(node), ipv4, ipv6, node_name(pair.to), count)};
+  }
+  return {};
+}
+
+Status parse_collected(const HttpAnswer& answer, NodeId node, ReachMatrix& matrix) {
+  if (!answer.answered || answer.status != 200) return answer_error(answer, node);
+  const auto root = parse_object(answer.body);
+  const json::value* arrived = root ? root->if_contains("collect") : nullptr;
+  if (arrived == nullptr || !arrived->is_object()) return not_understood(answer, node);
+  for (const auto& peer : arrived->get_object()) {
+    const NodeId from = parse_node_name({peer.key().data(), peer.key().size()});
+    if (from == kNoNode || !peer.value().is_object()) return not_understood(answer, node);
+    const json::object& counts = peer.value().get_object();
+    matrix[Cut{from, node}] = {count_of(counts, "ipv4"), count_of(counts, "ipv6")};
+  }
+  return {};
+}
+
+Result<std::vector<Capability>> parse_capabilities(std::string_view body) {
+  const auto root = parse_object(body);
+  const json::value* all = root ? root->if_contains("capabilities") : nullptr;
+  const Error wrong{ErrorCode::kInvalidArgument, "no capabilities as in docs/formats/agent-api.md"};
+  if (all == nullptr || !all->is_object()) return wrong;
+  std::vector<Capability> found;
+  for (const auto& entry : all->get_object()) {
+    if (!entry.value().is_object()) return wrong;
+    const json::object& capability = entry.value().get_object();
+    if (!capability.contains("available")) return wrong;
+    found.push_back({std::string(entry.key()), bool_of(capability, "available"),
+                     text_of(capability, "detail"), text_of(capability, "install")});
+  }
+  return found;
+}
+
+}  // namespace ordeal::env

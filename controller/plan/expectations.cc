@@ -1,0 +1,49 @@
+#include "controller/plan/expectations.h"
+
+#include "nemesis/faults/repetition.h"
+
+#include <algorithm>
+
+namespace ordeal {
+namespace {
+
+/// Of what the rate allows: the rest may fall to faults and to a busy machine.
+constexpr std::uint64_t kShareOfTheRate = 15;
+/// What it takes to put a fault in force and to take it away, with the probes.
+constexpr Duration kAroundAFault = seconds(2);
+constexpr Duration kRecovery = seconds(15);
+/// Elections are split at times; so many in a row are not.
+constexpr int kElections = 10;
+
+}  // namespace
+
+std::uint64_t operations_expected(const Plan& plan, std::uint64_t most) {
+  if (plan.workload.name == "script")
+    return std::min<std::uint64_t>(most, (plan.workload.operations.size() + 1) / 2);
+  if (plan.load.rate == 0) return most;
+  const auto length_ms = static_cast<std::uint64_t>(plan.time_limit.ms());
+  const std::uint64_t all = plan.load.rate * length_ms / 1000;
+  return std::clamp<std::uint64_t>(all / kShareOfTheRate, 1, std::max<std::uint64_t>(most, 1));
+}
+
+std::uint64_t faults_expected(const Plan& plan) {
+  std::uint64_t count = plan.random_faults ? 1 : 0;
+  for (const FaultEvent& event : plan.fault_events) count += strikes_of(event, plan.time_limit, plan.nodes);
+  return count;
+}
+
+std::uint64_t random_faults_expected(const Plan& plan, std::uint64_t most) {
+  if (!plan.random_faults) return 0;
+  const Duration each = plan.random_faults->gap_max + plan.random_faults->duration_max + kAroundAFault;
+  return std::clamp<std::uint64_t>(static_cast<std::uint64_t>(plan.time_limit.ns() / each.ns()), 1, most);
+}
+
+Duration recovery_expected(const Plan& plan) {
+  const auto flag = plan.node_flags.find("election-timeout");
+  if (flag == plan.node_flags.end()) return kRecovery;
+  const Result<Duration> election = parse_duration(flag->second);
+  // Ignored: the rules of the plan refuse it.
+  return election.ok() ? std::max(kRecovery, *election * kElections) : kRecovery;
+}
+
+}  // namespace ordeal

@@ -1,0 +1,172 @@
+#include "controller/plan/lock_rules.h"
+
+#include "clients/lock/options.h"
+#include "controller/plan/protocol_rules.h"
+#include "nemesis/faults/client.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ordeal {
+namespace {
+
+/// Those that the plan lists, and those that it may draw.
+std::vector<FaultRequest> possible_faults(const Plan& plan) {
+  std::vector<FaultRequest> all;
+  all.reserve(plan.fault_events.size());
+  for (const FaultEvent& event : plan.fault_events) all.push_back(event.request);
+  if (!plan.random_faults) return all;
+  for (const std::string& kind : plan.random_faults->kinds) {
+    for (FaultRequest& request : fitting_requests(*plan.random_faults, kind, plan.nodes))
+      all.push_back(std::move(request));
+  }
+  return all;
+}
+
+/// What a plan's faults do to the things that a lock relies on.
+struct LockHazards {
+  bool restart = false;
+  bool server_clock_jumps = false;
+  std::int64_t server_gain_ppm = 0;  ///< if all such faults met on one server
+  bool client_clock_drifts = false;
+};
+
+LockHazards hazards_of(const Plan& plan) {
+  LockHazards hazards;
+  for (const FaultRequest& request : possible_faults(plan)) {
+    const std::string& shape = request.shape;
+    hazards.restart |= request.fault == "kill" || request.fault == "power" || request.fault == "shutdown" ||
+                       request.fault == "memory" || (request.fault == "disk" && shape != "slow");
+    if (request.fault != "clock") continue;
+    const bool drifts = shape == "fast" || shape == "slow" || shape == "freeze";
+    if (targets_clients(request.target)) {
+      hazards.client_clock_drifts |= drifts;
+      continue;
+    }
+    // A clock that was set back, slowed or frozen jumps forward when the fault ends.
+    hazards.server_clock_jumps |= shape != "fast";
+    // The usual rate of a fast clock is beyond the allowance by itself.
+    if (shape == "fast") hazards.server_gain_ppm += figure_or(request.figures, "ppm", lock::kDriftPpm + 1);
+  }
+  return hazards;
+}
+
+/// Of servers that are not ours nothing is known, so nothing is taken for granted.
+Endurance lock_server_endurance(const Plan& plan) {
+  if (!plan.system.folder.empty()) return {.patience = {}, .keeps_locks = false, .wall_clock = true};
+  CoreConfig config;
+  config.settings = plan.node_flags;
+  return find_protocol(plan.protocol)->endurance(config);
+}
+
+std::optional<std::string> why_two_may_hold(const Plan& plan) {
+  const LockHazards hazards = hazards_of(plan);
+  if (hazards.client_clock_drifts)
+    return "a client's clock runs at a wrong rate, and clients time their leases by it";
+  if (!has_lock_servers(plan)) return std::nullopt;
+  const Endurance servers = lock_server_endurance(plan);
+  if (hazards.server_clock_jumps && servers.wall_clock)
+    return "a server's wall clock jumps, and Redlock assumes that a lock lasts its ttl on every server";
+  if (hazards.server_gain_ppm > lock::kDriftPpm)
+    return "a server's clock gains more than the 1 % that clients allow for";
+  if (hazards.restart && !servers.keeps_locks && servers.restart_delay < plan.lock.ttl)
+    return "a server restarts, which Redlock survives only if it syncs every lock or then grants none for a "
+           "ttl";
+  return std::nullopt;
+}
+
+std::optional<std::string> why_tokens_may_go_back(const Plan& plan) {
+  if (!has_lock_servers(plan)) return std::nullopt;
+  if (plan.lock.fencing == Fencing::kNaive)
+    return "naive tokens come from counters that different majorities do not share";
+  if (hazards_of(plan).restart && !lock_server_endurance(plan).keeps_locks)
+    return "a server restarts, and the counters behind the tokens may not be synced";
+  return why_two_may_hold(plan);
+}
+
+std::optional<std::string> why_not_promised(const Plan& plan, std::string_view checker) {
+  if (checker == "lock-overlap") return why_two_may_hold(plan);
+  if (checker == "lock-fencing") return why_tokens_may_go_back(plan);
+  if (checker == "availability" || plan.lock.fencing != Fencing::kNone) return std::nullopt;
+  return why_two_may_hold(plan).value_or(
+      "the resource checks no fencing token, and no lock that expires can stop a write that comes late");
+}
+
+std::optional<PlanProblem> problem_without_locks(const Plan& plan) {
+  constexpr std::string_view kCure = "no client takes a lock; use the workload lock, or the protocol redlock";
+  if (plan.lock != LockPlan()) return PlanProblem{"lock", fmt::format("is set, but {}", kCure)};
+  for (const FaultRequest& request : possible_faults(plan)) {
+    if (targets_clients(request.target))
+      return PlanProblem{"faults", fmt::format("has the target {}, but {}", request.target, kCure)};
+  }
+  return std::nullopt;
+}
+
+std::optional<PlanProblem> problem_of_lock_times(const LockPlan& lock) {
+  struct Range {
+    const char* path;
+    Duration value;
+    Duration low;
+    Duration high;
+  };
+  for (const Range& range : {Range{"lock.ttl", lock.ttl, milliseconds(10), seconds(3600)},
+                             Range{"lock.work", lock.work, Duration(), lock.ttl},
+                             Range{"lock.server_timeout", lock.server_timeout, milliseconds(1), seconds(60)},
+                             Range{"lock.retry_delay", lock.retry_delay, milliseconds(1), seconds(60)}}) {
+    if (range.low <= range.value && range.value <= range.high) continue;
+    return PlanProblem{range.path, fmt::format("is {}; allowed: {} to {}", print_duration(range.value),
+                                               print_duration(range.low), print_duration(range.high))};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool uses_locks(const Plan& plan) {
+  return plan.workload.name == "lock" || powers_of(plan).locks;
+}
+
+bool has_lock_servers(const Plan& plan) {
+  return !plan.system.folder.empty() || powers_of(plan).locks;
+}
+
+std::optional<PlanProblem> find_problem_of_locks(const Plan& plan) {
+  if (!uses_locks(plan)) return problem_without_locks(plan);
+  const std::string& workload = plan.workload.name;
+  if (workload != "lock" && workload != "register" && workload != "script")
+    return PlanProblem{"workload.name", fmt::format("is '{}'; allowed with {}: lock, register, script",
+                                                    workload, plan.protocol)};
+  if (!has_lock_servers(plan) && !powers_of(plan).log)
+    return PlanProblem{"workload.name", fmt::format("is lock, which needs lock servers or a replicated log, "
+                                                    "and {} has neither; see `ordeal list protocols`",
+                                                    plan.protocol)};
+  return problem_of_lock_times(plan.lock);
+}
+
+bool lock_plan_asks_for(const Plan& plan, std::string_view checker) {
+  if (plan.lock.fencing == Fencing::kNone) return checker != "lock-fencing";
+  return plan.lock.fencing == Fencing::kNaive || !why_not_promised(plan, checker);
+}
+
+std::optional<std::string> beyond_lock_promise(const Plan& plan, const std::vector<Finding>& findings) {
+  if (!uses_locks(plan)) return std::nullopt;
+  std::optional<std::string> reason;
+  for (const Finding& finding : findings) {
+    if (finding.verdict != Verdict::kInvalid) continue;
+    auto why = why_not_promised(plan, finding.checker);
+    if (!why) return std::nullopt;
+    if (!reason) reason = std::move(why);
+  }
+  return reason;
+}
+
+std::string note_beyond_promise(std::string_view reason, std::vector<Finding>& findings) {
+  std::string note = fmt::format("; but the plan goes beyond what is promised: {}", reason);
+  for (Finding& finding : findings) {
+    if (finding.verdict == Verdict::kInvalid && !finding.why.ends_with(note)) finding.why += note;
+  }
+  return note;
+}
+
+}  // namespace ordeal

@@ -1,0 +1,36 @@
+#pragma once
+// Plans with locks: what they may say, and what the lock promises under their settings and faults
+// (docs/locks.md). A violation is reported in any case; this decides whether it is called a broken promise.
+
+#include "checkers/checker.h"
+#include "controller/plan/plan.h"
+#include "controller/plan/plan_rules.h"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ordeal {
+
+/// Whether the plan's clients take locks.
+[[nodiscard]] bool uses_locks(const Plan& plan);
+/// Whether they do it by Redlock; else by a lease in a replicated store. Requires: uses_locks.
+[[nodiscard]] bool has_lock_servers(const Plan& plan);
+
+/// Of the section `lock`, the workload and faults of clients. Requires: protocol and faults exist.
+[[nodiscard]] std::optional<PlanProblem> find_problem_of_locks(const Plan& plan);
+
+/// Whether this checker of the workload has a say in the verdict. Full fencing is there to make a second
+/// holder harmless, so where the plan provokes one, only harm counts.
+[[nodiscard]] bool lock_plan_asks_for(const Plan& plan, std::string_view checker);
+
+/// Why the plan's lock does not promise what these findings call invalid. None: nothing is invalid, the plan
+/// has no locks, or a promise is broken.
+[[nodiscard]] std::optional<std::string> beyond_lock_promise(const Plan& plan,
+                                                             const std::vector<Finding>& findings);
+
+/// Adds the reason to each invalid finding, and returns the words that it added.
+std::string note_beyond_promise(std::string_view reason, std::vector<Finding>& findings);
+
+}  // namespace ordeal

@@ -1,0 +1,142 @@
+#include "controller/plan/lock_rules.h"
+#include "controller/plan/plan.h"
+#include "nemesis/faults/catalog.h"
+#include "workloads/catalog.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <iterator>
+
+namespace ordeal {
+namespace {
+
+std::string list(const std::vector<std::string>& items) {
+  return fmt::format("[{}]", fmt::join(items, ", "));
+}
+
+std::string range(Duration low, Duration high) {
+  return fmt::format("[{}, {}]", print_duration(low), print_duration(high));
+}
+
+std::string event_line(const FaultEvent& event) {
+  std::string line = fmt::format("    - {{at: {}", print_duration(event.at));
+  if (event.trigger) {
+    line += fmt::format(", when: {}", traits(event.trigger->kind).name);
+    if (!event.trigger->node.empty()) line += ", node: " + quoted_yaml(event.trigger->node);
+    line += fmt::format(", count: {}, after: {}", event.trigger->count, print_duration(event.trigger->after));
+  }
+  line += fmt::format(", for: {}, fault: {}", print_duration(event.length), event.request.fault);
+  if (!event.request.shape.empty()) line += ", shape: " + event.request.shape;
+  if (!event.request.target.empty()) line += ", target: " + quoted_yaml(event.request.target);
+  if (event.every) line += ", every: " + print_duration(*event.every);
+  if (event.rolling) line += ", rolling: " + print_duration(*event.rolling);
+  for (const Figure& figure : all_figures()) {
+    const auto given = event.request.figures.find(figure.key);
+    if (given == event.request.figures.end()) continue;
+    line += fmt::format(
+        ", {}: {}", figure.key,
+        figure.is_duration ? print_duration(Duration(given->second)) : fmt::format("{}", given->second));
+  }
+  return line + "}\n";
+}
+
+std::string workload_part(const WorkloadPlan& workload) {
+  const WorkloadKind* kind = find_workload(workload.name);
+  return fmt::format("workload:\n  name: {}\n{}", workload.name,
+                     kind == nullptr ? "" : kind->print(workload));
+}
+
+std::string load_and_client_parts(const LoadPlan& load, const ClientPlan& client) {
+  return fmt::format(
+      "load:\n"
+      "  mode: {}\n"
+      "  concurrency: {}\n"
+      "  rate: {}\n"
+      "client:\n"
+      "  operation_timeout: {}\n"
+      "  attempt_timeout: {}\n"
+      "  retry: {}\n"
+      "  sticky: {}\n"
+      "  tokens: {}\n",
+      load.open ? "open" : "closed", load.concurrency, load.rate, print_duration(client.operation_timeout),
+      print_duration(client.attempt_timeout), client.retry, client.sticky, client.tokens);
+}
+
+std::string faults_part(const Plan& plan) {
+  if (!plan.random_faults && plan.fault_events.empty()) return "faults: {}\n";
+  std::string out = "faults:\n";
+  if (plan.random_faults) {
+    const RandomFaults& random = *plan.random_faults;
+    out += fmt::format(
+        "  random:\n"
+        "    kinds: {}\n"
+        "    shapes: {}\n"
+        "    targets: {}\n"
+        "    gap: {}\n"
+        "    duration: {}\n",
+        list(random.kinds), list(random.shapes), list(random.targets), range(random.gap_min, random.gap_max),
+        range(random.duration_min, random.duration_max));
+  }
+  if (!plan.fault_events.empty()) out += "  events:\n";
+  for (const FaultEvent& event : plan.fault_events) out += event_line(event);
+  return out;
+}
+
+/// Nothing when the nodes are ours.
+std::string system_part(const SystemPlan& system) {
+  if (system.folder.empty()) return {};
+  std::string out = fmt::format("system:\n  folder: {}\n", quoted_yaml(system.folder));
+  if (!system.level.empty()) out += fmt::format("  {}: {}\n", kSystemPromise, system.level);
+  for (const auto& [name, value] : system.options) out += fmt::format("  {}: {}\n", name, quoted_yaml(value));
+  return out;
+}
+
+std::string lock_part(const LockPlan& lock) {
+  return fmt::format("lock: {{ttl: {}, fencing: {}, work: {}, server_timeout: {}, retry_delay: {}}}\n",
+                     print_duration(lock.ttl), kFencingNames[static_cast<std::size_t>(lock.fencing)],
+                     print_duration(lock.work), print_duration(lock.server_timeout),
+                     print_duration(lock.retry_delay));
+}
+
+std::string node_part(const Plan& plan) {
+  if (plan.node_flags.empty()) return "node: {}\n";
+  std::string out = "node:\n";
+  for (const auto& [name, value] : plan.node_flags)
+    out += fmt::format("  {}: {}\n", name, quoted_yaml(value));
+  return out;
+}
+
+/// Nothing when it is as usual: a plan for real machines need not speak of it.
+std::string sim_part(const SimPlan& sim) {
+  if (sim == SimPlan()) return {};
+  return fmt::format(
+      "sim: {{delay: {}, delays: {}, slow: {}, slow_max: {}, loss: {}, duplicates: {}, overtaking: {}, "
+      "bandwidth: {}, "
+      "kept_by_cuts: {}, sync: {}, client_delay: {}, client_loss: {}}}\n",
+      range(sim.delay_min, sim.delay_max), sim.exponential ? "exponential" : "uniform", sim.slow,
+      print_duration(sim.slow_max), sim.loss, sim.duplicates, sim.overtaking, sim.bandwidth, sim.kept_by_cuts,
+      range(sim.sync_min, sim.sync_max), range(sim.client_delay_min, sim.client_delay_max), sim.client_loss);
+}
+
+}  // namespace
+
+std::string print_plan(const Plan& plan) {
+  std::string out =
+      fmt::format("version: 1\nname: {}\nprotocol: {}\nnodes: {}\ntime_limit: {}\nstop_at_violation: {}\n",
+                  quoted_yaml(plan.name), plan.protocol, plan.nodes, print_duration(plan.time_limit),
+                  plan.stop_at_violation);
+  if (plan.seed) out += fmt::format("seed: {}\n", *plan.seed);
+  out += system_part(plan.system);
+  out += workload_part(plan.workload);
+  out += load_and_client_parts(plan.load, plan.client);
+  if (uses_locks(plan)) out += lock_part(plan.lock);
+  out += faults_part(plan);
+  out += node_part(plan);
+  out += sim_part(plan.sim);
+  out += fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}}}\n", list(plan.plants),
+                     plan.expect_operations, plan.expect_faults, print_duration(plan.expect_recovery));
+  return out;
+}
+
+}  // namespace ordeal

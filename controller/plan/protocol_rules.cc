@@ -1,0 +1,212 @@
+#include "controller/plan/protocol_rules.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <vector>
+
+namespace ordeal {
+namespace {
+
+using Kind = CoreSetting::Kind;
+
+/// Flags that the environment gives to every node.
+constexpr std::array<std::string_view, 17> kEnvironmentFlags = {
+    "id",           "cluster",     "data",   "listen",           "peer-listen",
+    "peer",         "voter",       "join",   "disk-reserve-mib", "receive-timeout",
+    "idle-timeout", "clients-max", "config", "protocol",         "plant",
+    "supervised",   "pid-file"};
+
+/// Flags that a plan may set whatever the protocol is.
+constexpr std::array<CoreSetting, 4> kHostSettings = {{
+    {"on-follower", Kind::kWord, "forward", "what a node does with a request for another",
+     "forward, redirect"},
+    {"request-timeout", Kind::kDuration, "5s", "for a request that was passed on"},
+    {"storage", Kind::kWord, "rocksdb", "where the data is", "rocksdb, memory"},
+    {"log-level", Kind::kWord, "info", "how much the node says", "trace, debug, info, warn, error, off"},
+}};
+
+std::vector<std::string_view> setting_names(const ProtocolRow& protocol) {
+  std::vector<std::string_view> names;
+  for (const CoreSetting& setting : kHostSettings) names.push_back(setting.name);
+  for (const CoreSetting& setting : protocol.settings) names.insert(names.end() - 3, setting.name);
+  return names;
+}
+
+const CoreSetting* find_known(const ProtocolRow& protocol, std::string_view name) {
+  const CoreSetting* of_host = find_setting(kHostSettings, name);
+  return of_host != nullptr ? of_host : find_setting(protocol.settings, name);
+}
+
+/// Said of a setting that is another protocol's, taken by the run, or nobody's.
+std::string_view why_unknown(std::string_view name) {
+  if (std::find(kEnvironmentFlags.begin(), kEnvironmentFlags.end(), name) != kEnvironmentFlags.end())
+    return "is set by the run itself";
+  for (const ProtocolRow* other : protocol_rows()) {
+    if (find_setting(other->settings, name) != nullptr) return "is a setting of another protocol";
+  }
+  return "is no flag of ordeal-node";
+}
+
+/// What faults may ask of a system that is not ours: its client says who leads, and no more is known.
+const ProtocolRow& foreign_row() {
+  static const ProtocolRow row = [] {
+    ProtocolRow foreign{};
+    foreign.name = "a system of another maker";
+    foreign.powers.leader = true;
+    return foreign;
+  }();
+  return row;
+}
+
+const ProtocolRow& protocol_of(const Plan& plan) {
+  if (!plan.system.folder.empty()) return foreign_row();
+  const ProtocolRow* protocol = find_protocol(plan.protocol);
+  ORDEAL_CHECK(protocol != nullptr);
+  return *protocol;
+}
+
+bool is_of_leaders(std::string_view target) {
+  return target == "leader" || target == "follower";
+}
+
+Status missing(const ProtocolRow& protocol, std::string_view what) {
+  return invalid_argument(fmt::format("{} {}", protocol.name, what));
+}
+
+constexpr std::string_view kNoLeader =
+    "has no leader; allowed: minority, majority, one, all, or nodes such as n1,n3";
+
+std::optional<PlanProblem> problem_of_random(const RandomFaults& random, const ProtocolRow& protocol) {
+  for (const std::string& kind : random.kinds) {
+    if (const Status status = check_powers(protocol, FaultRequest{kind, "", ""}); !status.ok())
+      return PlanProblem{"faults.random.kinds", fmt::format("has {}, but {}", kind, status.error().message)};
+  }
+  for (const std::string& target : random.targets) {
+    if (protocol.powers.leader || !is_of_leaders(target)) continue;
+    return PlanProblem{"faults.random.targets",
+                       fmt::format("has {}, but {} {}", target, protocol.name, kNoLeader)};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Status check_powers(const ProtocolRow& protocol, const FaultRequest& request) {
+  if (request.fault == "transfer" && !protocol.powers.transfer)
+    return missing(protocol, "cannot hand leadership over");
+  if (request.fault == "members" && !protocol.powers.members)
+    return missing(protocol, "has a fixed membership");
+  if (is_of_leaders(request.target) && !protocol.powers.leader) return missing(protocol, kNoLeader);
+  return {};
+}
+
+Status check_powers(const ProtocolRow& protocol, const FaultTrigger& trigger) {
+  const std::string_view name = traits(trigger.kind).name;
+  const auto never = [&](std::string_view has_no) {
+    return missing(protocol, fmt::format("has no {}, so that {} never comes", has_no, name));
+  };
+  switch (trigger.kind) {
+    case NodeEventKind::kLeaderElected:
+    case NodeEventKind::kLeaderSteppedDown:
+    case NodeEventKind::kElectionStarted:
+    case NodeEventKind::kVoteGranted:
+    case NodeEventKind::kTermChanged:
+      if (!protocol.powers.leader) return never("leader");
+      break;
+    case NodeEventKind::kEntryAppended:
+    case NodeEventKind::kEntryCommitted:
+    case NodeEventKind::kLogCut:
+    case NodeEventKind::kLogCompacted:
+    case NodeEventKind::kSnapshotStarted:
+    case NodeEventKind::kSnapshotInstalled:
+      if (!protocol.powers.log) return never("log");
+      break;
+    case NodeEventKind::kMembersChanged:
+      if (!protocol.powers.members) return never("change of members");
+      break;
+    case NodeEventKind::kTransferStarted:
+      if (!protocol.powers.transfer) return never("hand-over");
+      break;
+    case NodeEventKind::kNodeStarted:
+    case NodeEventKind::kBeforeSync:
+    case NodeEventKind::kAfterSync:
+      break;
+  }
+  const bool role =
+      !trigger.node.empty() && parse_node_name(trigger.node.substr(0, trigger.node.find(','))) == kNoNode;
+  if (role && !protocol.powers.leader) return missing(protocol, "has no roles; name nodes such as n1,n3");
+  return {};
+}
+
+std::optional<PlanProblem> find_problem_of_settings(const Plan& plan) {
+  if (!plan.system.folder.empty()) {
+    if (plan.node_flags.empty() && plan.plants.empty()) return std::nullopt;
+    return PlanProblem{plan.plants.empty() ? "node" : "plants",
+                       "is for our own nodes, and the plan has a system of another maker"};
+  }
+  const ProtocolRow& protocol = protocol_of(plan);
+  for (const auto& [name, value] : plan.node_flags) {
+    const CoreSetting* setting = find_known(protocol, name);
+    if (setting == nullptr) {
+      return PlanProblem{"node." + name, fmt::format("{}; allowed: {}", why_unknown(name),
+                                                     fmt::join(setting_names(protocol), ", "))};
+    }
+    if (!check_value(*setting, value).ok())
+      return PlanProblem{"node." + name,
+                         fmt::format("is '{}'; allowed: {}", value, allowed_values(*setting))};
+  }
+  return std::nullopt;
+}
+
+std::optional<PlanProblem> find_problem_of_powers(const Plan& plan) {
+  const ProtocolRow& protocol = protocol_of(plan);
+  if (plan.random_faults) {
+    if (auto problem = problem_of_random(*plan.random_faults, protocol)) return problem;
+  }
+  for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
+    const FaultEvent& event = plan.fault_events[i];
+    Status status = check_powers(protocol, event.request);
+    if (status.ok() && event.trigger) status = check_powers(protocol, *event.trigger);
+    if (!status.ok())
+      return PlanProblem{fmt::format("faults.events[{}]", i),
+                         fmt::format("cannot be: {}", status.error().message)};
+  }
+  return std::nullopt;
+}
+
+void drop_foreign_settings(const ProtocolRow& protocol, Plan& plan) {
+  std::erase_if(plan.node_flags, [&](const auto& flag) {
+    const CoreSetting* setting = find_known(protocol, flag.first);
+    return setting == nullptr || !check_value(*setting, flag.second).ok();
+  });
+}
+
+ProtocolPowers powers_of(const Plan& plan) {
+  if (!plan.system.folder.empty()) return {};
+  const ProtocolRow* protocol = find_protocol(plan.protocol);
+  return protocol == nullptr ? ProtocolPowers{.leader = true} : protocol->powers;
+}
+
+Plan default_plan_of(const ProtocolRow& protocol) {
+  Plan plan = default_plan();
+  plan.protocol = protocol.name;
+  plan.workload.name = protocol.workload;
+  if (!protocol.powers.leader) std::erase_if(plan.random_faults->targets, is_of_leaders);
+  if (protocol.powers.locks) {
+    // Each operation is rounds to all servers, which never talk to each other: it is clients that get cut
+    // off.
+    plan.load.concurrency = 6;
+    plan.load.rate = 150;
+    plan.expect_operations = 600;
+    plan.random_faults->kinds = {"pause", "pause", "kill", "partition"};
+    plan.random_faults->shapes = {"isolate-one", "halves", "one-way"};
+    plan.random_faults->targets = {"client", "client", "client", "minority"};
+  }
+  return plan;
+}
+
+}  // namespace ordeal

@@ -1,0 +1,10 @@
+ordeal_library(serve
+  HEADERS browse.h pages.h request_rules.h run_query.h serve.h
+  SOURCES browse.cc pages.cc request_rules.cc run_query.cc serve.cc
+  DEPS ordeal::report
+  PRIVATE_DEPS Boost::headers Threads::Threads)
+
+if(ORDEAL_SANITIZE MATCHES undefined AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  # clang 14 cannot assemble this check into the server's coroutines: "Cannot represent a difference across sections".
+  set_source_files_properties(serve.cc PROPERTIES COMPILE_OPTIONS -fno-sanitize=function)
+endif()

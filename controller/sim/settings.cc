@@ -1,0 +1,126 @@
+#include "controller/sim/settings.h"
+
+#include "nemesis/faults/catalog.h"
+#include "node/kv/plants.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+
+namespace ordeal::sim {
+namespace {
+
+constexpr Duration kPeriodMin = milliseconds(1);
+
+/// A flag of ordeal-node that concerns the core; what concerns the process alone means nothing here.
+Status set_flag(const std::string& name, const std::string& value, const ProtocolRow& protocol,
+                CoreConfig& core) {
+  if (name == "on-follower") core.forward = value == "forward";
+  if (name == "request-timeout") {
+    const auto timeout = parse_node_duration(value);
+    if (!timeout.ok()) return invalid_argument(fmt::format("node.{}: {}", name, timeout.error().message));
+    core.request_timeout = *timeout;
+  }
+  const CoreSetting* setting = find_setting(protocol.settings, name);
+  if (setting == nullptr) return {};
+  if (const Status status = check_value(*setting, value); !status.ok())
+    return invalid_argument(fmt::format("node.{}: {}", name, status.error().message));
+  core.settings[name] = value;
+  return {};
+}
+
+/// Each period is an event of its own: without a least one, a run of a second would take hours.
+Status check_periods(const ProtocolRow& protocol, const CoreConfig& core) {
+  const SettingReader settings(protocol.settings, core.settings);
+  for (const CoreSetting& setting : protocol.settings) {
+    if (!setting.periodic || settings.duration(setting.name) >= kPeriodMin) continue;
+    return invalid_argument(fmt::format("node.{} is {}; the simulator takes {} and more", setting.name,
+                                        to_text(settings.duration(setting.name)), to_text(kPeriodMin)));
+  }
+  return {};
+}
+
+/// The core names its own settings: the same names as the flags', but for one.
+Error as_flag(Error error) {
+  const std::size_t colon = error.message.find(": ");
+  std::string name = error.message.substr(0, colon);
+  if (colon == std::string::npos || name.find(' ') != std::string::npos) return error;
+  std::replace(name.begin(), name.end(), '_', '-');
+  if (name == "forward-timeout") name = "request-timeout";
+  error.message = fmt::format("node.{} {}", name, error.message.substr(colon + 2));
+  std::replace(error.message.begin(), error.message.end(), '_', '-');
+  return error;
+}
+
+/// Whether simulated machines have what the plan strikes.
+Status check_simulated(const Plan& plan) {
+  const auto refuse = [](std::string_view where, std::string_view fault, std::string_view shape) {
+    return invalid_argument(
+        fmt::format("{} is {}{}{}, for which only real nodes have what it takes; run the plan with "
+                    "`ordeal run`",
+                    where, fault, shape.empty() ? "" : " ", shape));
+  };
+  for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
+    const FaultRequest& request = plan.fault_events[i].request;
+    if (!find_fault(request.fault)->is_simulated(request.shape))
+      return refuse(fmt::format("faults.events[{}].fault", i), request.fault, request.shape);
+  }
+  if (!plan.random_faults) return {};
+  for (const std::string& kind : plan.random_faults->kinds) {
+    for (const FaultRequest& request : fitting_requests(*plan.random_faults, kind, plan.nodes)) {
+      if (!find_fault(kind)->is_simulated(request.shape))
+        return refuse("faults.random.kinds", kind, request.shape);
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<Settings> Settings::read(const Plan& plan) {
+  Settings settings;
+  if (Status status = check_simulated(plan); !status.ok()) return status.error();
+  settings.protocol_ = find_protocol(plan.protocol);
+  if (settings.protocol_ == nullptr)
+    return invalid_argument(
+        fmt::format("there is no protocol '{}'; allowed: {}", plan.protocol, protocol_names()));
+  for (const std::string& plant : plan.plants) {
+    if (!plant.starts_with('S')) continue;
+    return Error{
+        ErrorCode::kInvalidArgument,
+        fmt::format(
+            "{} is planted in the storage of ordeal-node, which the simulator has another in the place of; "
+            "host_power_loss_test brings it out",
+            plant)};
+  }
+  for (const auto& [name, value] : plan.node_flags) {
+    if (Status status = set_flag(name, value, *settings.protocol_, settings.core_); !status.ok())
+      return status.error();
+  }
+  if (Status status = check_periods(*settings.protocol_, settings.core_); !status.ok()) return status.error();
+  for (std::uint32_t n = 1; n <= plan.nodes; ++n) settings.core_.voters.push_back(NodeId(n));
+  settings.core_.plants = plan.plants;
+  if (settings.protocol_->powers.log) settings.machine_ = kv::take_plants(settings.core_.plants);
+  settings.endurance_ = settings.protocol_->endurance(settings.core_);
+  const SimPlan& sim = plan.sim;
+  settings.weather_ = {sim.delay_min, sim.delay_max,  sim.exponential, sim.slow,      sim.slow_max,
+                       sim.loss,      sim.duplicates, sim.overtaking,  sim.bandwidth, sim.kept_by_cuts};
+  settings.client_way_ = {sim.client_delay_min, sim.client_delay_max, sim.client_loss};
+  settings.disk_.sync_min = sim.sync_min;
+  settings.disk_.sync_max = sim.sync_max;
+  const host::MapState nothing;
+  Rng rng(0);
+  const auto core = settings.make_protocol(NodeId(1), nothing, LogIndex(), Now{}, rng);
+  if (!core.ok()) return as_flag(core.error());
+  return settings;
+}
+
+Result<std::unique_ptr<Protocol>> Settings::make_protocol(NodeId self, const StoreView& store,
+                                                          LogIndex applied, Now now, Rng& rng) const {
+  CoreConfig core = core_;
+  core.self = self;
+  return protocol_->make(core, store, applied, now, rng);
+}
+
+}  // namespace ordeal::sim

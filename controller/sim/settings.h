@@ -1,0 +1,82 @@
+#pragma once
+// A plan as the simulated machines take it: the flags that ordeal-node would get become a core's
+// configuration, the section `sim` becomes network and disks.
+
+#include "common/prng.h"
+#include "common/result.h"
+#include "controller/plan/plan.h"
+#include "controller/sim/network.h"
+#include "controller/sim/storage.h"
+#include "node/kv/state_machine.h"
+#include "node/protocol.h"
+#include "node/protocols/catalog.h"
+#include "node/store.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <memory>
+#include <optional>
+
+namespace ordeal::sim {
+
+/// Shares are of 1,000.
+struct ClientWay {
+  Duration delay_min;
+  Duration delay_max;
+  std::uint32_t loss = 0;
+};
+
+class Settings {
+ public:
+  /// kInvalidArgument: a flag's value, a plant or a combination that the node would refuse too.
+  [[nodiscard]] static Result<Settings> read(const Plan& plan);
+
+  [[nodiscard]] Result<std::unique_ptr<Protocol>> make_protocol(NodeId self, const StoreView& store,
+                                                                LogIndex applied, Now now, Rng& rng) const;
+  /// As in host::MapSnapshots.
+  [[nodiscard]] std::optional<char> left_out_of_snapshots() const {
+    return ordeal::left_out_of_snapshots(*protocol_, core_.plants);
+  }
+  [[nodiscard]] const ProtocolRow& protocol() const { return *protocol_; }
+
+  /// Of what executes the log.
+  [[nodiscard]] const kv::StateMachineOptions& machine() const { return machine_; }
+
+  [[nodiscard]] const Weather& weather() const { return weather_; }
+  [[nodiscard]] const DiskHealth& disk() const { return disk_; }
+  /// The way between a client and a node.
+  [[nodiscard]] const ClientWay& client_way() const { return client_way_; }
+  [[nodiscard]] Duration request_timeout() const { return core_.request_timeout; }
+  /// Or what a protocol without elections has instead: Endurance::patience.
+  [[nodiscard]] Duration election_timeout() const { return endurance_.patience; }
+  /// Whether nodes pass requests on.
+  [[nodiscard]] bool forwards() const { return core_.forward; }
+  /// Whether a node that is heard but deaf leaves the others in peace.
+  [[nodiscard]] bool bears_deaf_nodes() const { return endurance_.deaf_nodes; }
+  /// Nobody makes progress when an election, with its messages and the syncs of candidate and voter, takes
+  /// as long as an election timeout; and nobody is answered when a request that a follower passes on, which
+  /// takes as many, is given up before.
+  [[nodiscard]] bool can_be_live() const {
+    return weather_.delay_max * 4 + disk_.sync_max * 2 < std::min(endurance_.patience, core_.request_timeout);
+  }
+  /// Whether answers stay right on a node whose clock is wrong by so many millionths.
+  [[nodiscard]] bool bears_clock_rate(std::int64_t ppm) const {
+    return !endurance_.clock_drift_max ||
+           std::abs(ppm) * (endurance_.patience.ns() / 1'000'000) < endurance_.clock_drift_max->ns();
+  }
+  /// How far each node's clocks may be from the world's when it begins.
+  [[nodiscard]] Duration clock_offset_max() const { return seconds(10); }
+
+ private:
+  Settings() = default;
+
+  const ProtocolRow* protocol_ = nullptr;
+  CoreConfig core_;  ///< but for `self`
+  kv::StateMachineOptions machine_;
+  Endurance endurance_;
+  Weather weather_;
+  DiskHealth disk_;
+  ClientWay client_way_;
+};
+
+}  // namespace ordeal::sim

@@ -1,0 +1,158 @@
+#include "controller/sim/simulation.h"
+
+#include "common/check.h"
+#include "controller/plan/lock_rules.h"
+#include "controller/plan/promise.h"
+#include "controller/run/parts.h"
+#include "controller/run/replica_log.h"
+#include "controller/sim/settings.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace ordeal::sim {
+namespace {
+
+// What makes a run count: enough to have seen something.
+constexpr Duration kLengthMin = seconds(60);
+constexpr std::uint64_t kCompletedMin = 500;
+constexpr std::uint64_t kFaultsMin = 3;
+
+constexpr std::uint32_t kClientLossMax = 50;  ///< of 1,000; with more, who is not served says little
+
+constexpr Duration kBesideTheLoad = seconds(300);  ///< start, heal and final reads end long before
+
+/// The history shows what the liveness phase looks for after it: a cluster that does not serve.
+constexpr std::string_view kLivenessKind = "liveness";
+
+void judge_history(const std::vector<std::unique_ptr<Checker>>& checkers, const SimOptions& options,
+                   SimResult& result) {
+  Budget budget;
+  budget.steps_max = options.checker_steps_max;
+  for (const auto& checker : checkers) {
+    Finding finding = checker->check(result.history, budget);
+    const bool invalid = finding.verdict == Verdict::kInvalid;
+    const bool first = result.outcome == Outcome::kGood || (invalid && !result.bad());
+    if (finding.verdict != Verdict::kValid && first) {
+      const bool dead = finding.checker == "availability";
+      result.outcome = !invalid ? Outcome::kUnknown : dead ? Outcome::kLiveness : Outcome::kHistory;
+      result.kind = dead ? kLivenessKind : finding.checker;
+      result.why = finding.why;
+    }
+    result.findings.push_back(std::move(finding));
+  }
+}
+
+void take_marks(const Marks& marks, const ProtocolRow& protocol, SimResult& result) {
+  for (std::size_t i = 0; i < kMarkCount; ++i) {
+    const auto mark = static_cast<Mark>(i);
+    if (marks.reached(mark)) result.marks.push_back(mark);
+    if (!can_reach(mark, protocol.powers)) result.beside_the_point.push_back(mark);
+  }
+  for (std::size_t i = 0; i < protocol.coverage.size(); ++i)
+    result.own_marks.emplace_back(protocol.coverage[i].text, marks.own_reached()[i]);
+}
+
+/// Wherever the failure is told of, it is told that the plan asked for it.
+void excuse(const Plan& plan, SimResult& result) {
+  if (result.outcome == Outcome::kHistory && !result.beyond_promise)
+    result.beyond_promise = why_beyond_promise(plan, result.findings);
+  if (result.bad() && result.beyond_promise)
+    result.why += note_beyond_promise(*result.beyond_promise, result.findings);
+}
+
+}  // namespace
+
+std::string_view to_text(Outcome outcome) {
+  switch (outcome) {
+    case Outcome::kGood:
+      return "good";
+    case Outcome::kInvariant:
+      return "invariant";
+    case Outcome::kHistory:
+      return "history";
+    case Outcome::kLiveness:
+      return "liveness";
+    case Outcome::kNode:
+      return "node";
+    case Outcome::kUnknown:
+      return "unknown";
+  }
+  return "unknown";
+}
+
+bool judges_recovery(const Plan& plan, const Settings& settings) {
+  // A request takes four messages and two syncs; a client that gives up before is not served by any system.
+  const Weather& weather = settings.weather();
+  const Duration message = weather.delay_max + (weather.slow > 0 ? weather.slow_max : Duration());
+  const Duration request = message * 4 + settings.disk().sync_max * 2;
+  const Duration patience = plan.client.retry ? plan.client.attempt_timeout : plan.client.operation_timeout;
+  // One client alone may lose all its messages for a while.
+  const std::uint32_t loss_max = plan.load.concurrency > 1 ? kClientLossMax : 0;
+  // On a link that keeps order a slow message holds up all behind it, so that many slow ones make every
+  // message slow. No election is sure to end when one message outlasts its timeout.
+  constexpr std::uint32_t kManySlow = 200;  // of a thousand
+  const bool jammed = settings.protocol().powers.leader && !weather.overtaking && weather.slow >= kManySlow &&
+                      message > settings.election_timeout();
+  return settings.can_be_live() && !jammed && plan.sim.client_loss <= loss_max && request < patience;
+}
+
+bool SimResult::counts() const {
+  return length >= kLengthMin && completed() >= kCompletedMin &&
+         summary.progress.faults_verified >= kFaultsMin;
+}
+
+Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOptions& options) {
+  if (Status status = check_plan(plan); !status.ok()) return status.error();
+  auto settings = Settings::read(plan);
+  if (!settings.ok()) return settings.error();
+  auto workload = make_workload(plan);
+  if (!workload.ok()) return workload.error();
+
+  SimResult result;
+  result.seed = seed;
+  const CheckContext context(fmt::format("seed {} of plan {}", seed, plan.name));
+  World world(plan, *settings, seed,
+              {options.invariants, options.sound_messages, options.spectator, options.before_start});
+  RunLoop loop(plan, seed, std::move(*workload), &make_client, MonotonicTime());
+  world.run(loop, plan.time_limit + plan.expect_recovery + kBesideTheLoad);
+  result.summary = loop.summary();
+  result.length = world.now() - MonotonicTime();
+  Marks marks = world.marks();  // What comes after, the liveness phase has made to happen.
+  std::optional<std::string> stuck;
+  if (!world.broken() && result.summary.progress.phase != RunPhase::kDone)
+    stuck = "the run did not come to its end";
+  if (!world.broken() && !stuck && options.liveness && settings->can_be_live()) {
+    stuck = world.check_liveness();
+    result.liveness_checked = true;
+  }
+  result.beyond_promise = world.beyond_promise();
+  result.notes = world.notes();
+  if (world.broken()) {
+    result.outcome = world.broken()->refused_by ? Outcome::kNode : Outcome::kInvariant;
+    result.kind = world.broken()->violation.invariant;
+    result.why = fmt::format("after event {}, at {}: {}", world.broken()->event,
+                             to_text(world.broken()->at - MonotonicTime()), world.broken()->violation.text);
+    result.broken_at = world.broken()->at;
+  }
+  result.history = world.history();
+  std::vector<std::unique_ptr<Checker>> checkers = make_checkers(loop.workload(), plan);
+  add_replica_checker(result.summary.replicas, checkers);
+  if (judges_recovery(plan, *settings)) checkers.push_back(make_recovery_checker(plan));
+  judge_history(checkers, options, result);
+  if (stuck && !result.bad()) {
+    result.outcome = Outcome::kLiveness;
+    result.kind = kLivenessKind;
+    result.why = std::move(*stuck);
+    result.broken_at = world.now();
+  }
+  excuse(plan, result);
+  result.events = world.events();
+  result.trace_hash = world.trace_hash();
+  if (plan.workload.name == "register" && plan.workload.unique_values) marks.recorded(result.history);
+  take_marks(marks, settings->protocol(), result);
+  return result;
+}
+
+}  // namespace ordeal::sim

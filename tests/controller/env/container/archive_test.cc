@@ -1,0 +1,36 @@
+#include "controller/env/container/archive.h"
+
+#include "os/process.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace ordeal::env::docker {
+namespace {
+
+using testing::HasSubstr;
+
+TEST(DockerArchive, TarReadsWhatWasAdded) {
+  Archive archive;
+  const std::string deep = "/opt/" + std::string(90, 'd') + "/" + std::string(60, 'e') + "/program";
+  ASSERT_TRUE(archive.add_folder("/tmp", 01777).ok());
+  ASSERT_TRUE(archive.add_file(deep, std::string(1000, 'x'), 0755).ok());
+  ASSERT_TRUE(archive.add_file("/etc/empty", "").ok());
+  ASSERT_TRUE(archive.add_link("/usr/sbin/iptables", "/usr/sbin/xtables-nft-multi").ok());
+  const std::string bytes = std::move(archive).finish();
+  EXPECT_EQ(bytes.size() % 512, 0U);
+  const auto listed = run_command({"tar", "-tvf", "-"}, bytes);
+  ASSERT_TRUE(listed.ok());
+  EXPECT_EQ(listed->exit_code, 0) << listed->text;
+  EXPECT_THAT(listed->text, HasSubstr("drwxrwxrwt"));
+  EXPECT_THAT(listed->text, HasSubstr("1000 1970-01-01 00:00 " + deep.substr(1)));
+  EXPECT_THAT(listed->text, HasSubstr("usr/sbin/iptables -> /usr/sbin/xtables-nft-multi"));
+}
+
+TEST(DockerArchive, APathThatTheFormatCannotSayIsRefused) {
+  Archive archive;
+  EXPECT_EQ(archive.add_file("/" + std::string(101, 'x'), "").error().code, ErrorCode::kUnsupported);
+}
+
+}  // namespace
+}  // namespace ordeal::env::docker

@@ -1,0 +1,1 @@
+ordeal_test(plan_test SOURCES plan_test.cc plans_test.cc protocol_rules_test.cc DEPS ordeal::run Boost::json)
