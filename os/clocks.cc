@@ -4,7 +4,7 @@
 
 #include <ctime>
 
-namespace ordeal::env {
+namespace ordeal::os {
 namespace {
 
 std::int64_t read(clockid_t clock) {
@@ -23,4 +23,4 @@ Now now() {
   return {monotonic_now(), WallTime(read(CLOCK_REALTIME))};
 }
 
-}  // namespace ordeal::env
+}  // namespace ordeal::os

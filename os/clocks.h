@@ -3,11 +3,11 @@
 
 #include "common/time.h"
 
-namespace ordeal::env {
+namespace ordeal::os {
 
 /// CLOCK_MONOTONIC.
 [[nodiscard]] MonotonicTime monotonic_now();
 /// Both clocks, read one right after the other.
 [[nodiscard]] Now now();
 
-}  // namespace ordeal::env
+}  // namespace ordeal::os

@@ -9,7 +9,7 @@
 #include <cerrno>
 #include <system_error>
 
-namespace ordeal::report {
+namespace ordeal::os {
 namespace fs = std::filesystem;
 namespace {
 
@@ -141,4 +141,4 @@ Status replace_link(const fs::path& link, const fs::path& target) {
   return path_error("link", link, failure);
 }
 
-}  // namespace ordeal::report
+}  // namespace ordeal::os

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace ordeal::report {
+namespace ordeal::os {
 
 /// kNotFound when absent; kResourceExhausted when larger than `bytes_max`.
 [[nodiscard]] Result<std::string> read_file(const std::filesystem::path& path,
@@ -30,4 +30,4 @@ enum class Durable : std::uint8_t {
 /// An Error for a failed system call on a path.
 [[nodiscard]] Error path_error(std::string_view action, const std::filesystem::path& path, int error_number);
 
-}  // namespace ordeal::report
+}  // namespace ordeal::os

@@ -26,7 +26,7 @@
 #include <fstream>
 #include <utility>
 
-namespace ordeal::env {
+namespace ordeal::os {
 namespace {
 
 constexpr int kCannotExec = 127;
@@ -364,4 +364,4 @@ std::string program_folder() {
   return error ? "." : path.parent_path().string();
 }
 
-}  // namespace ordeal::env
+}  // namespace ordeal::os

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace ordeal::env {
+namespace ordeal::os {
 
 /// A long-lived child. It is killed with this object, and by the kernel when this process dies.
 class Process {
@@ -76,4 +76,4 @@ struct CommandOutput {
 /// The folder of the running program.
 [[nodiscard]] std::string program_folder();
 
-}  // namespace ordeal::env
+}  // namespace ordeal::os

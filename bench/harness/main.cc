@@ -149,7 +149,7 @@ Plan plan_for(const Target& target, double length, std::uint32_t rate) {
 Measured measure(const Target& target, double length, std::uint32_t rate) {
   const Plan plan = plan_for(target, length, rate);
   auto workload = make_workload(plan);
-  const MonotonicTime start = env::monotonic_now();
+  const MonotonicTime start = os::monotonic_now();
   RunLoop loop(plan, 1, *std::move(workload), target.make_client, start);
   OneEndpoint cluster(target.port);
   std::ofstream history(std::filesystem::temp_directory_path() / "ordeal-bench-harness.jsonl");
@@ -159,7 +159,7 @@ Measured measure(const Target& target, double length, std::uint32_t rate) {
   Measured measured;
   env::DriverHooks hooks;
   hooks.on_history = [&](std::span<const Op> operations) {
-    if (!began) began = {env::monotonic_now(), own_seconds()};
+    if (!began) began = {os::monotonic_now(), own_seconds()};
     std::string lines;
     for (const Op& op : operations) {
       lines += print_jsonl(op);
@@ -173,7 +173,7 @@ Measured measure(const Target& target, double length, std::uint32_t rate) {
   hooks.on_note = [&](const std::string& note) {
     if (note != "load ended; healing" || !began) return;
     const auto finished = static_cast<double>(done);
-    measured.rate = finished / (env::monotonic_now() - began->first).seconds();
+    measured.rate = finished / (os::monotonic_now() - began->first).seconds();
     measured.per_core = finished / (own_seconds() - began->second);
     interrupts = kBreakOff;
   };

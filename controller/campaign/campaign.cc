@@ -63,7 +63,7 @@ report::RunInfo describe(const CampaignOptions& options, const std::filesystem::
   report::RunInfo info;
   info.name = options.plan.name;
   info.seed = options.seed;
-  info.started = env::now().wall;
+  info.started = os::now().wall;
   info.command = options.argv;
   info.repeat = repeat_command(options, run);
   info.environment = options.place->name;
@@ -193,7 +193,7 @@ class Campaign {
     if (!cluster.ok()) return cluster.error();
     // A cluster that runs already may hold what an earlier run wrote.
     if (!options_.attach.empty())
-      plan.system.key_prefix = fmt::format("{}-", env::now().wall.ns() / 1'000'000);
+      plan.system.key_prefix = fmt::format("{}-", os::now().wall.ns() / 1'000'000);
     const Result<ClientHosting> hosting = prepare_load(plan, places, **cluster);
     if (!hosting.ok()) return hosting.error();
     auto workload = make_workload(plan);
@@ -201,11 +201,11 @@ class Campaign {
     auto writer = run_.open_history();
     if (!writer.ok()) return writer.error();
 
-    const MonotonicTime start = env::monotonic_now();
+    const MonotonicTime start = os::monotonic_now();
     RunLoop loop(plan, options_.seed, *std::move(workload), &make_client, start, *hosting);
     recorder_.emplace(*std::move(writer), run_.path(), start);
     watch(loop, **cluster);
-    end_ = env::monotonic_now();
+    end_ = os::monotonic_now();
     summary_ = loop.summary();
     if (options_.system) env::keep_logs(*options_.system, plan.system, places, **cluster);
     for (const std::string& left : (*cluster)->stop()) fmt::print(stderr, "note: {}\n", left);
@@ -259,10 +259,10 @@ class Campaign {
     env::DriverHooks hooks;
     hooks.on_history = [&](std::span<const Op> operations) { recorder_->append(operations); };
     hooks.on_observation = [&](const NodeObservation& observation) {
-      recorder_->observe(observation, env::monotonic_now());
+      recorder_->observe(observation, os::monotonic_now());
     };
     hooks.on_progress = [&](const RunProgress& progress) {
-      const MonotonicTime now = env::monotonic_now();
+      const MonotonicTime now = os::monotonic_now();
       line.show(progress, now);
       recorder_->progress(progress, now);
     };
@@ -295,7 +295,7 @@ class Campaign {
     input.summary = summary_;
     // A run that shows what is wrong proves something, though it could not do all that its plan expects.
     if (report::judge(input.findings, {}) == report::RunVerdict::kInvalid) input.summary.vacuous.clear();
-    info_.ended = env::now().wall;
+    info_.ended = os::now().wall;
     info_.leaders = recorder_->leaders(end_);
     info_.health = recorder_->health();
     info_.phases = recorder_->phases(end_);
@@ -332,9 +332,9 @@ class Campaign {
 }  // namespace
 
 int run_campaign(const CampaignOptions& options) {
-  const std::vector<report::SweptRun> swept = report::sweep_dead_runs(options.store, env::now().wall);
+  const std::vector<report::SweptRun> swept = report::sweep_dead_runs(options.store, os::now().wall);
   if (!swept.empty()) fmt::print("{}\n", report::to_text(swept));
-  auto run = report::Store(options.store).create(options.plan.name, env::now().wall);
+  auto run = report::Store(options.store).create(options.plan.name, os::now().wall);
   if (!run.ok()) return failed(run.error());
   return Campaign(options, *std::move(run)).execute();
 }

@@ -37,7 +37,7 @@ report::RunInfo describe_history(const CheckReport& report, const fs::path& path
 
 /// Nothing when no run is described there: the history need not be of one.
 std::optional<report::RunInfo> read_run_info(const fs::path& run) {
-  const Result<std::string> text = report::read_file(run / report::file_names::kRunInfo);
+  const Result<std::string> text = os::read_file(run / report::file_names::kRunInfo);
   if (!text.ok()) return std::nullopt;
   Result<report::RunInfo> info = report::parse_run_info(*text);
   return info.ok() ? std::optional(*std::move(info)) : std::nullopt;
@@ -48,9 +48,9 @@ bool take_run(const fs::path& run, report::ReportInput& input) {
   std::optional<report::RunInfo> info = read_run_info(run);
   if (!info) return false;
   input.info = *std::move(info);
-  const Result<std::string> plan = report::read_file(run / report::file_names::kPlanExecuted);
+  const Result<std::string> plan = os::read_file(run / report::file_names::kPlanExecuted);
   if (plan.ok()) input.plan_text = *plan;
-  const Result<std::string> verdict = report::read_file(run / report::file_names::kVerdict);
+  const Result<std::string> verdict = os::read_file(run / report::file_names::kVerdict);
   const Result<report::VerdictRecord> record =
       verdict.ok() ? report::parse_verdict(*verdict) : Result<report::VerdictRecord>(verdict.error());
   input.summary.healed = record.ok() && record->healed;

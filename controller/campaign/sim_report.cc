@@ -63,7 +63,7 @@ report::RunInfo describe(const Plan& plan, std::uint64_t seed, const SimReportOp
   report::RunInfo info;
   info.name = plan.name;
   info.seed = seed;
-  info.started = env::now().wall;
+  info.started = os::now().wall;
   info.command = options.argv;
   info.repeat = {
       "ordeal", "sim", "--plan", run / report::file_names::kPlanExecuted, "--seed", std::to_string(seed)};
@@ -173,14 +173,14 @@ Result<StoredSim> store_sim_run(const Plan& plan, std::uint64_t seed, const SimR
   const sim::SimOptions how = sim::judged_by(options.for_real_nodes);
   const auto known = sim::simulate(plan, seed, how);
   if (!known.ok()) return known.error();
-  auto run = report::Store(options.store).create(plan.name, env::now().wall);
+  auto run = report::Store(options.store).create(plan.name, os::now().wall);
   if (!run.ok()) return run.error();
   auto watched = watch(plan, seed, *known, how, *run);
   if (!watched.ok()) return watched.error();
   report::ReportInput input;
   input.plan_text = print_plan(plan);
   input.info = describe(plan, seed, options, run->path());
-  input.info.ended = env::now().wall;
+  input.info.ended = os::now().wall;
   input.info.leaders = std::move(watched->leaders);
   if (watched->result.summary.stopped_at_violation) {
     const RunProgress& progress = watched->result.summary.progress;

@@ -19,7 +19,7 @@ namespace {
 namespace fs = std::filesystem;
 
 bool was_simulated(const fs::path& run) {
-  const Result<std::string> text = report::read_file(run / report::file_names::kRunInfo);
+  const Result<std::string> text = os::read_file(run / report::file_names::kRunInfo);
   const Result<report::RunInfo> info =
       text.ok() ? report::parse_run_info(*text) : Result<report::RunInfo>(text.error());
   return info.ok() && info->environment == "sim";
@@ -28,7 +28,7 @@ bool was_simulated(const fs::path& run) {
 /// None: the history need not be of a run, or its plan is of a later version, whose expectations are not
 /// ours.
 std::optional<Plan> executed_plan(const fs::path& run) {
-  const Result<std::string> text = report::read_file(run / report::file_names::kPlanExecuted);
+  const Result<std::string> text = os::read_file(run / report::file_names::kPlanExecuted);
   if (!text.ok()) return std::nullopt;
   Result<Plan> plan = parse_plan(*text, report::file_names::kPlanExecuted);
   return plan.ok() ? std::optional(*std::move(plan)) : std::nullopt;
@@ -43,7 +43,7 @@ bool is_held_to_recovery(const fs::path& run, const Plan& plan) {
 
 /// It came from the nodes' status, which the history does not hold, so it cannot be judged again.
 std::optional<Finding> stored_replica_finding(const fs::path& run) {
-  const Result<std::string> text = report::read_file(run / report::file_names::kVerdict);
+  const Result<std::string> text = os::read_file(run / report::file_names::kVerdict);
   if (!text.ok()) return std::nullopt;  // Ignored: vacuous_reasons reports a missing or damaged file.
   const Result<report::VerdictRecord> record = report::parse_verdict(*text);
   if (!record.ok()) return std::nullopt;
@@ -55,7 +55,7 @@ std::optional<Finding> stored_replica_finding(const fs::path& run) {
 
 std::vector<std::string> vacuous_reasons(const fs::path& run) {
   const fs::path file = run / report::file_names::kVerdict;
-  const Result<std::string> text = report::read_file(file);
+  const Result<std::string> text = os::read_file(file);
   if (!text.ok() && text.error().code == ErrorCode::kNotFound) {
     std::error_code ignored;  // Ignored: what cannot be asked about is no run.
     if (!fs::exists(run / report::file_names::kRunInfo, ignored)) return {};

@@ -41,7 +41,7 @@ Result<env::k8s::Orders> job_orders(const RunCommandOptions& options, Plan plan)
   }
   std::error_code error;
   std::filesystem::create_directories(options.store, error);
-  if (error) return report::path_error("make the directory", options.store, error.value());
+  if (error) return os::path_error("make the directory", options.store, error.value());
   if (!plan.system.folder.empty()) {
     // By way of the store, so that a store in the system's folder is left out.
     const std::string copy = std::filesystem::absolute(options.store) / fmt::format(".system-{}", ::getpid());
@@ -88,12 +88,12 @@ Status keep_job_file(const std::filesystem::path& store, std::map<std::string, s
   for (std::size_t i = 2; i < parts->size(); ++i) file /= (*parts)[i];
   std::error_code ignored;  // writing the file says why
   fs::create_directories(file.parent_path(), ignored);
-  Status kept = report::replace_file(file, content, report::Durable::kNo);
+  Status kept = os::replace_file(file, content, os::Durable::kNo);
   // Modes do not travel, and a repeat of the run starts programs from this folder.
   if ((*parts)[2] == "system") fs::permissions(file, fs::perms::owner_exec, fs::perm_options::add, ignored);
   if (!kept.ok() || parts->back() != report::file_names::kRunInfo) return kept;
-  kept = report::replace_link(store / name / report::file_names::kLatest, run.filename());
-  return kept.ok() ? report::replace_link(store / report::file_names::kLatest, name / run.filename()) : kept;
+  kept = os::replace_link(store / name / report::file_names::kLatest, run.filename());
+  return kept.ok() ? os::replace_link(store / report::file_names::kLatest, name / run.filename()) : kept;
 }
 
 int run_as_job(const RunCommandOptions& options, const Plan& plan, env::k8s::Orders orders) {
@@ -131,10 +131,10 @@ Status write_image(const ImageCommandOptions& options) {
   if (last == std::string::npos || last == 0 || tag[last] != ':' || last + 1 == tag.size() ||
       !std::all_of(tag.begin(), tag.end(), fits))
     return invalid_argument(fmt::format("--tag {}: write [REGISTRY/]NAME:VERSION", tag));
-  const auto archive = env::k8s::make_image_archive(tag, {env::program_folder(), options.with, options.user});
+  const auto archive = env::k8s::make_image_archive(tag, {os::program_folder(), options.with, options.user});
   if (!archive.ok()) return archive.error();
   if (!(std::ofstream(options.output, std::ios::binary) << *archive << std::flush))
-    return report::path_error("write", options.output, errno);
+    return os::path_error("write", options.output, errno);
   fmt::print(stderr, "{} is in {} ({} MB)\n", tag, options.output, archive->size() / 1'000'000);
   return {};
 }

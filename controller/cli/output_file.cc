@@ -37,10 +37,10 @@ Status write_stream(const fs::path& output, std::string_view text) {
   struct stat found {};
   const bool standard = ::stat(output.c_str(), &found) == 0 && is_standard_output(found);
   std::FILE* file = standard ? stdout : std::fopen(output.c_str(), "w");
-  if (file == nullptr) return report::path_error("write", output, errno);
+  if (file == nullptr) return os::path_error("write", output, errno);
   const bool written = std::fwrite(text.data(), 1, text.size(), file) == text.size();
   const bool ended = (standard ? std::fflush(file) : std::fclose(file)) == 0;
-  return written && ended ? Status() : report::path_error("write", output, errno);
+  return written && ended ? Status() : os::path_error("write", output, errno);
 }
 
 }  // namespace
@@ -92,9 +92,9 @@ Status write_output_folder(const fs::path& output, std::span<const PrintedFile> 
   const fs::path folder = without_slash(output);
   std::error_code error;
   if (!fs::create_directory(folder, error))
-    return report::path_error("make", folder, error ? error.value() : EEXIST);
+    return os::path_error("make", folder, error ? error.value() : EEXIST);
   for (const PrintedFile& file : files) {
-    if (Status written = report::replace_file(folder / file.name, file.text); !written.ok()) {
+    if (Status written = os::replace_file(folder / file.name, file.text); !written.ok()) {
       fs::remove_all(folder, error);  // Ignored: what went wrong first is told.
       return written;
     }
@@ -103,7 +103,7 @@ Status write_output_folder(const fs::path& output, std::span<const PrintedFile> 
 }
 
 Status write_output_file(const fs::path& output, std::string_view text) {
-  return is_stream(output) ? write_stream(output, text) : report::replace_file(place_of_output(output), text);
+  return is_stream(output) ? write_stream(output, text) : os::replace_file(place_of_output(output), text);
 }
 
 }  // namespace ordeal::cli

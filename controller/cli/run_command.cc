@@ -118,7 +118,7 @@ void print_place(const env::FaultSupport& support, const std::vector<std::string
 Status check_place(const MadePlan& made, const RunCommandOptions& run, const env::Place& where,
                    const std::vector<std::string>& nodes) {
   const PlanOptions& options = run.plan;
-  const Result<env::FaultSupport> support = where.ask_faults(env::program_folder());
+  const Result<env::FaultSupport> support = where.ask_faults(os::program_folder());
   if (!support.ok()) return support.error();
   if (run.dry_run || !nodes.empty()) print_place(*support, nodes);
   const auto problem = support->find_problem(made.plan);
@@ -210,7 +210,7 @@ class Slate {
 
  private:
   static constexpr std::size_t kTextMax = 65536;
-  env::Fd file_;
+  os::Fd file_;
 };
 
 int isolated(const CampaignOptions& campaign) {
@@ -281,7 +281,7 @@ int run_command(const RunCommandOptions& given) {
   campaign.store = options.store;
   // Here, where the path means what it means to the caller: in namespaces of its own a program in a chroot
   // sees its path from the machine's root.
-  campaign.programs = env::program_folder();
+  campaign.programs = os::program_folder();
   campaign.check_seconds = options.check_seconds;
   campaign.argv = options.argv;
   const std::uint64_t first = campaign.plan.seed ? *campaign.plan.seed : draw_seed();

@@ -53,7 +53,7 @@ Result<std::string> make_token(const std::string& file) {
     return Error{ErrorCode::kInternal, "getrandom gave too few bytes"};
   std::string token;
   for (const unsigned char byte : bytes) token += fmt::format("{:02x}", byte);
-  const Fd written(::open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  const os::Fd written(::open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   if (written.open() &&
       ::write(written.get(), token.data(), token.size()) == static_cast<ssize_t>(token.size()))
     return token;
@@ -130,7 +130,7 @@ HttpRequest agent_health_request(const Endpoint& node, const std::string& token)
 Status wait_until_healthy(const std::vector<Healthy>& all, Duration limit,
                           const std::function<Status()>& find_dead) {
   Transport transport;
-  const MonotonicTime deadline = monotonic_now() + limit;
+  const MonotonicTime deadline = os::monotonic_now() + limit;
   std::vector<HealthCheck> checks;
   for (const Healthy& wanted : all) checks.push_back({&wanted});
   for (;;) {
@@ -144,13 +144,13 @@ Status wait_until_healthy(const std::vector<Healthy>& all, Duration limit,
         check.last = std::move(answer);
       });
     }
-    const MonotonicTime gap_end = monotonic_now() + kAskAgain;
-    while (monotonic_now() < gap_end) transport.wait(gap_end);
+    const MonotonicTime gap_end = os::monotonic_now() + kAskAgain;
+    while (os::monotonic_now() < gap_end) transport.wait(gap_end);
     const auto sick =
         std::find_if(checks.begin(), checks.end(), [](const HealthCheck& check) { return !check.healthy; });
     if (sick == checks.end()) return {};
     const bool refused = sick->last.answered && sick->last.status == 401;
-    if (refused || monotonic_now() >= deadline) return not_in_time(*sick, limit);
+    if (refused || os::monotonic_now() >= deadline) return not_in_time(*sick, limit);
   }
 }
 

@@ -43,7 +43,7 @@ DoctorCheck check_namespaces() {
 }
 
 DoctorCheck check_program(const std::string& name, const std::string& package, Need need) {
-  const auto path = find_program(name);
+  const auto path = os::find_program(name);
   return make_check(name, need, path.has_value(), path.value_or("not found"), "apt-get install " + package);
 }
 
@@ -68,7 +68,7 @@ std::vector<Trial> trials() {
 }
 
 /// The first line that is not empty, or how it ended.
-std::string gist(const CommandOutput& output) {
+std::string gist(const os::CommandOutput& output) {
   const std::size_t begin = std::min(output.text.find_first_not_of("\n "), output.text.size());
   std::string line = output.text.substr(begin, output.text.find('\n', begin) - begin);
   return line.empty() ? fmt::format("exit code {}", output.exit_code) : line;
@@ -76,7 +76,7 @@ std::string gist(const CommandOutput& output) {
 
 /// Empty when it worked.
 std::string problem_of(const Trial& trial) {
-  const auto output = run_command(trial.command, trial.input);
+  const auto output = os::run_command(trial.command, trial.input);
   if (!output.ok()) return output.error().message;
   return output->exit_code == 0 ? "" : gist(*output);
 }
@@ -85,8 +85,8 @@ std::string problem_of(const Trial& trial) {
 std::vector<std::string> try_in_scratch_network(const std::vector<Trial>& list) {
   std::array<int, 2> fds{};
   if (::pipe2(fds.data(), O_CLOEXEC) != 0) return {};
-  const Fd read_end(fds[0]);
-  Fd write_end(fds[1]);
+  const os::Fd read_end(fds[0]);
+  os::Fd write_end(fds[1]);
   // One more process, since namespaces cannot be left again.
   const pid_t child = ::fork();
   if (child < 0) return {};
@@ -105,7 +105,7 @@ std::vector<std::string> try_in_scratch_network(const std::vector<Trial>& list) 
   std::array<char, 4096> buffer{};
   for (ssize_t n = 0; (n = ::read(read_end.get(), buffer.data(), buffer.size())) > 0;)
     text.append(buffer.data(), static_cast<std::size_t>(n));
-  wait_for_child(child);
+  os::wait_for_child(child);
   std::vector<std::string> lines;
   for (std::size_t end = 0; (end = text.find('\n')) != std::string::npos; text.erase(0, end + 1))
     lines.push_back(text.substr(0, end));
@@ -130,7 +130,7 @@ void add_trials(std::vector<DoctorCheck>& checks) {
 void add_agent_capabilities(const std::string& programs, std::vector<DoctorCheck>& checks) {
   const std::string agent = programs + "/ordeal-agent";
   if (::access(agent.c_str(), X_OK) != 0) return;  // said by its own check
-  const auto output = run_command({agent, "--capabilities"});
+  const auto output = os::run_command({agent, "--capabilities"});
   auto capabilities = output.ok() ? parse_capabilities(output->text) : output.error();
   const auto faults = output.ok() ? parse_fault_support(output->text) : output.error();
   if (!capabilities.ok() || !faults.ok()) {
@@ -197,26 +197,26 @@ DoctorCheck check_cores() {
 
 Result<double> measure_sync_rate(const std::string& directory, Duration length) {
   const std::string path = fmt::format("{}/ordeal-sync-rate-{}", directory, ::getpid());
-  const Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0600));
+  const os::Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0600));
   if (!file.open())
     return Error{ErrorCode::kPermissionDenied, fmt::format("cannot write in {}: {}; choose another directory",
                                                            directory, std::strerror(errno))};
   ::unlink(path.c_str());  // gone with the descriptor, however this ends
   const std::array<char, 256> bytes{};
-  const MonotonicTime start = monotonic_now();
+  const MonotonicTime start = os::monotonic_now();
   std::uint64_t count = 0;
-  while (monotonic_now() - start < length) {
+  while (os::monotonic_now() - start < length) {
     if (::write(file.get(), bytes.data(), bytes.size()) != static_cast<ssize_t>(bytes.size()) ||
         ::fdatasync(file.get()) != 0)
       return Error{ErrorCode::kResourceExhausted,
                    fmt::format("cannot write in {}: {}; free space there", directory, std::strerror(errno))};
     ++count;
   }
-  return static_cast<double>(count) / (monotonic_now() - start).seconds();
+  return static_cast<double>(count) / (os::monotonic_now() - start).seconds();
 }
 
 std::vector<DoctorCheck> examine_machine(const DoctorOptions& options) {
-  const std::string programs = options.programs.empty() ? program_folder() : options.programs;
+  const std::string programs = options.programs.empty() ? os::program_folder() : options.programs;
   const std::string data = options.data_directory.empty() ? "." : options.data_directory;
   std::vector<DoctorCheck> checks;
   checks.push_back(check_namespaces());

@@ -111,7 +111,7 @@ Result<FaultSupport> ask_agent_program(const std::string& programs) {
         ErrorCode::kNotFound,
         fmt::format("cannot run {}: {}; build it (target ordeal-agent) or name the folder of the programs",
                     agent, std::strerror(errno))};
-  const auto output = run_command({agent, "--capabilities"});
+  const auto output = os::run_command({agent, "--capabilities"});
   if (!output.ok()) return output.error();
   if (output->exit_code != 0)
     return Error{ErrorCode::kInternal,

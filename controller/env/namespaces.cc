@@ -82,7 +82,7 @@ Error forbidden(std::string_view what, int error) {
 }
 
 Status write_text(const char* path, const std::string& text) {
-  const Fd file(::open(path, O_WRONLY | O_CLOEXEC));
+  const os::Fd file(::open(path, O_WRONLY | O_CLOEXEC));
   if (file.open() && ::write(file.get(), text.data(), text.size()) == static_cast<ssize_t>(text.size()))
     return {};
   return forbidden(fmt::format("cannot write {}", path), errno);
@@ -172,14 +172,14 @@ std::optional<int> reap(pid_t inside) {
 }
 
 struct Pipe {
-  Fd read;
-  Fd write;
+  os::Fd read;
+  os::Fd write;
 };
 
 std::optional<Pipe> make_pipe() {
   std::array<int, 2> fds{};
   if (::pipe2(fds.data(), O_CLOEXEC) != 0) return std::nullopt;
-  return Pipe{Fd(fds[0]), Fd(fds[1])};
+  return Pipe{os::Fd(fds[0]), os::Fd(fds[1])};
 }
 
 [[noreturn]] void run_init(const std::function<int()>& inside, Pipe lifeline, Pipe report,
@@ -303,7 +303,7 @@ Status try_private_namespaces() {
   }
   report->write.close();
   const std::string problem = read_all(report->read.get());
-  const int status = wait_for_child(child);
+  const int status = os::wait_for_child(child);
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
   return Error{ErrorCode::kUnsupported, problem.empty() ? why_forbidden() : problem};
 }

@@ -178,7 +178,7 @@ BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at
   if (!slash_at_end) return redirect("/runs/" + percent_encode(entry->id) + "/");
   std::optional<LiveRecord> live;
   if (entry->state == RunState::kRunning) {
-    const Result<std::string> text = read_file(path / file_names::kLive);
+    const Result<std::string> text = os::read_file(path / file_names::kLive);
     Result<LiveRecord> record = text.ok() ? parse_live(*text) : Result<LiveRecord>(text.error());
     if (record.ok()) live = *std::move(record);
   }

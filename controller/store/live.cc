@@ -59,7 +59,7 @@ Result<LiveRecord> parse_live(std::string_view text) {
 }
 
 Status write_live(const std::filesystem::path& run, const RunProgress& progress) {
-  return replace_file(run / file_names::kLive, print_live(progress), Durable::kNo);
+  return os::replace_file(run / file_names::kLive, print_live(progress), os::Durable::kNo);
 }
 
 void remove_live(const std::filesystem::path& run) {

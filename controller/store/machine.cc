@@ -16,7 +16,7 @@ namespace {
 
 /// The value of PRETTY_NAME in os-release, or nothing.
 std::string distribution() {
-  const Result<std::string> text = read_file("/etc/os-release");
+  const Result<std::string> text = os::read_file("/etc/os-release");
   if (!text.ok()) return {};
   constexpr std::string_view kKey = "PRETTY_NAME=\"";
   const std::size_t at = text->find(kKey);

@@ -29,7 +29,7 @@ std::string directory_time(WallTime started) {
 Status make_directories(const fs::path& path) {
   std::error_code error;
   fs::create_directories(path, error);
-  if (error) return path_error("make the directory", path, error.value());
+  if (error) return os::path_error("make the directory", path, error.value());
   return {};
 }
 
@@ -68,14 +68,14 @@ RunEntry read_entry(const fs::path& root, std::string id, WallTime now) {
   RunEntry entry;
   entry.id = std::move(id);
   const fs::path path = root / entry.id;
-  if (const Result<std::string> text = read_file(path / file_names::kRunInfo); !text.ok()) {
+  if (const Result<std::string> text = os::read_file(path / file_names::kRunInfo); !text.ok()) {
     note_problem(entry, text.error());
   } else if (Result<RunInfo> info = parse_run_info(*text); !info.ok()) {
     note_problem(entry, info.error());
   } else {
     entry.info = std::move(info).value();
   }
-  if (const Result<std::string> text = read_file(path / file_names::kVerdict); text.ok()) {
+  if (const Result<std::string> text = os::read_file(path / file_names::kVerdict); text.ok()) {
     Result<VerdictRecord> verdict = parse_verdict(*text);
     if (verdict.ok()) {
       entry.verdict = std::move(verdict).value();
@@ -132,7 +132,7 @@ std::string_view to_text(RunState state) {
 
 Result<HistoryWriter> HistoryWriter::open(const fs::path& path) {
   const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  if (descriptor < 0) return path_error("write", path, errno);
+  if (descriptor < 0) return os::path_error("write", path, errno);
   return HistoryWriter(descriptor, path);
 }
 
@@ -178,7 +178,7 @@ Status HistoryWriter::failed(std::string_view written, int error_number) {
     [[maybe_unused]] const int result =
         ::ftruncate(descriptor_, status.st_size - static_cast<off_t>(written.size() - whole));
   }
-  failure_ = path_error("append to", path_, error_number);
+  failure_ = os::path_error("append to", path_, error_number);
   failure_->message += "; what was recorded before is kept, the run cannot go on";
   return *failure_;
 }
@@ -186,21 +186,21 @@ Status HistoryWriter::failed(std::string_view written, int error_number) {
 // --- RunDirectory -----------------------------------------------------------------------------------------
 
 Status RunDirectory::write_plan_given(std::string_view yaml) const {
-  return replace_file(path_ / file_names::kPlanGiven, yaml);
+  return os::replace_file(path_ / file_names::kPlanGiven, yaml);
 }
 Status RunDirectory::write_plan_executed(std::string_view yaml) const {
-  return replace_file(path_ / file_names::kPlanExecuted, yaml);
+  return os::replace_file(path_ / file_names::kPlanExecuted, yaml);
 }
 Status RunDirectory::write_run_info(const RunInfo& info) const {
-  return replace_file(path_ / file_names::kRunInfo, print_run_info(info));
+  return os::replace_file(path_ / file_names::kRunInfo, print_run_info(info));
 }
 Status RunDirectory::write_verdict(const VerdictRecord& record) const {
   // A verdict must not outlive what it judges.
-  if (Status synced = sync_file(path_ / file_names::kHistory); !synced.ok()) return synced;
-  return replace_file(path_ / file_names::kVerdict, print_verdict(record));
+  if (Status synced = os::sync_file(path_ / file_names::kHistory); !synced.ok()) return synced;
+  return os::replace_file(path_ / file_names::kVerdict, print_verdict(record));
 }
 Status RunDirectory::write_report(std::string_view html) const {
-  return replace_file(path_ / file_names::kReport, html);
+  return os::replace_file(path_ / file_names::kReport, html);
 }
 Result<HistoryWriter> RunDirectory::open_history() const {
   return HistoryWriter::open(path_ / file_names::kHistory);
@@ -222,11 +222,11 @@ Result<RunDirectory> Store::create(std::string_view name, WallTime started) cons
     const std::string leaf = attempt == 1 ? time : fmt::format("{}-{:03}", time, attempt);
     if (::mkdir((parent / leaf).c_str(), 0755) != 0) {
       if (errno == EEXIST) continue;
-      return path_error("make the directory", parent / leaf, errno);
+      return os::path_error("make the directory", parent / leaf, errno);
     }
-    if (const Status status = replace_link(parent / file_names::kLatest, leaf); !status.ok())
+    if (const Status status = os::replace_link(parent / file_names::kLatest, leaf); !status.ok())
       return status.error();
-    const Status status = replace_link(root_ / file_names::kLatest, fs::path(directory) / leaf);
+    const Status status = os::replace_link(root_ / file_names::kLatest, fs::path(directory) / leaf);
     if (!status.ok()) return status.error();
     return RunDirectory(parent / leaf, directory + "/" + leaf, RunLock::take(parent / leaf));
   }

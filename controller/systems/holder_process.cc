@@ -59,9 +59,9 @@ class Holder {
   Status run() {
     controller_.listen([this](const HttpAnswer& line) { set_up(line.body); });
     MonotonicTime resumed;
-    for (MonotonicTime at = monotonic_now(); !end_;) {
+    for (MonotonicTime at = os::monotonic_now(); !end_;) {
       transport_.wait(at_stage_ || timers_.empty() ? at + kHolderStall : timers_.begin()->first);
-      const MonotonicTime before = std::exchange(at, now().monotonic);
+      const MonotonicTime before = std::exchange(at, os::now().monotonic);
       if (at - before >= kHolderStall) resumed = at;
       // The programs were stopped with us, and must not be replaced for that silence.
       if (programs_ && at - resumed >= kHolderStall) programs_->run_due(at);
@@ -116,12 +116,12 @@ class Holder {
       inbox_.pop_front();
       return input;
     }
-    if (timers_.empty() || monotonic_now() < timers_.begin()->first) return std::nullopt;
+    if (timers_.empty() || os::monotonic_now() < timers_.begin()->first) return std::nullopt;
     return TimerFired{timers_.extract(timers_.begin()).mapped()};
   }
 
   void feed(const ClientInput& input) {
-    ClientOutput said = client_->on(now(), rng_, input);
+    ClientOutput said = client_->on(os::now(), rng_, input);
     for (const WireId id : said.cancels) cancel(id);
     for (const WireRequest& request : said.sends) calls_[request.id] = send(request);
     for (const TimerRequest& timer : said.timers) timers_.emplace(timer.at, timer.id);
@@ -161,7 +161,7 @@ class Holder {
 
   Transport transport_;
   LineChannel controller_;
-  Fd tick_;
+  os::Fd tick_;
   HolderSetup setup_;
   std::optional<ClientPrograms> programs_;  ///< none: HTTP
   std::size_t programs_started_ = 0;

@@ -58,17 +58,17 @@ Result<ClientHosting> start_holders(const Plan& plan, const ClientPrograms::Opti
           if (answer.answered) ++ready;
         });
   }
-  const MonotonicTime end = monotonic_now() + kHolderStartLimit;
+  const MonotonicTime end = os::monotonic_now() + kHolderStartLimit;
   while (ready < channels.size()) {
     if (const auto deaths = cluster.deaths(); !deaths.empty())
       return Error{ErrorCode::kUnavailable,
                    fmt::format("{}: {}", node_name(deaths.front().node), deaths.front().reason)};
     if (interrupts() > 0) return Error{ErrorCode::kUnavailable, "interrupted while the lock clients started"};
-    if (monotonic_now() >= end)
+    if (os::monotonic_now() >= end)
       return Error{ErrorCode::kUnavailable,
                    fmt::format("only {} of {} lock clients were ready after {}; lower load.concurrency",
                                ready, channels.size(), to_text(kHolderStartLimit))};
-    transport.wait(monotonic_now() + kHolderLookAgain);
+    transport.wait(os::monotonic_now() + kHolderLookAgain);
   }
   return ClientHosting::kOwnPlaces;
 }

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-namespace ordeal::report {
+namespace ordeal::os {
 namespace {
 
 namespace fs = std::filesystem;
@@ -42,14 +42,14 @@ void note_sync(int descriptor) {
       {fs::read_symlink("/proc/self/fd/" + std::to_string(descriptor), error), content(watched)});
 }
 
-}  // namespace ordeal::report
+}  // namespace ordeal::os
 
 extern "C" int fsync(int descriptor) {
-  ordeal::report::note_sync(descriptor);
+  ordeal::note_sync(descriptor);
   return static_cast<int>(::syscall(SYS_fsync, descriptor));
 }
 
-namespace ordeal::report {
+namespace ordeal::os {
 namespace {
 
 class Files : public ::testing::Test {
@@ -61,7 +61,7 @@ class Files : public ::testing::Test {
   }
   [[nodiscard]] fs::path folder() const { return fs::canonical(temporary_.path()); }
 
-  const TemporaryDirectory temporary_;
+  const report::TemporaryDirectory temporary_;
 };
 
 // 1. The disk gets the new name. 2. The power is lost. 3. The content was never written: the file is empty.
@@ -105,4 +105,4 @@ TEST_F(Files, BareNameIsWrittenWhereTheProgramStands) {
 }
 
 }  // namespace
-}  // namespace ordeal::report
+}  // namespace ordeal::os

@@ -39,7 +39,7 @@ Error lacks(const std::string& program, std::string_view remedy) {
 /// A file with all that the loader will look for.
 Status pack(Packed& packed, const std::string& path, const std::string& file) {
   if (!packed.files.emplace(path, file).second) return {};
-  const auto said = run_command({"ldd", file});
+  const auto said = os::run_command({"ldd", file});
   if (!said.ok()) return lacks("ldd", "apt-get install libc-bin");
   if (said->exit_code != 0) return {};  // static
   const auto libraries = libraries_in(said->text);
@@ -62,7 +62,7 @@ Status pack_ours(Packed& packed, const std::string& programs) {
 /// The tools are names of one program, which looks for its extensions beside its library.
 Status pack_packet_filter(Packed& packed) {
   for (const char* tool : kFilterTools) {
-    const auto found = find_program(tool);
+    const auto found = os::find_program(tool);
     if (!found) return lacks(tool, "apt-get install iptables");
     std::error_code error;
     const std::string program = fs::canonical(*found, error);
@@ -92,7 +92,7 @@ bool is_script(const std::string& file) {
 
 Status pack_others(Packed& packed, const std::vector<std::string>& programs) {
   for (const std::string& program : programs) {
-    const auto found = program.find('/') == std::string::npos ? find_program(program)
+    const auto found = program.find('/') == std::string::npos ? os::find_program(program)
                        : fs::exists(program)                  ? std::optional(program)
                                                               : std::nullopt;
     if (!found) return lacks(program, "install it, or name an image that has it (`node.image`)");

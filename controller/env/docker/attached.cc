@@ -60,7 +60,7 @@ AttachedCluster::AttachedCluster(ClusterOptions options, Engine engine, std::vec
       targets_(std::move(targets)),
       runtime_(engine_.socket()),
       started_(std::time(nullptr)) {
-  if (options_.programs.empty()) options_.programs = program_folder();
+  if (options_.programs.empty()) options_.programs = os::program_folder();
   options_.data_directory = fs::absolute(options_.data_directory);
   options_.log_directory = fs::absolute(options_.log_directory);
   for (const ContainerState& target : targets_) {
@@ -112,7 +112,7 @@ Status AttachedCluster::set_up() {
                       [this, id = *agent, log = log_of(i, "agent")] {
                         // Ignored: then the end of the file says less.
                         static_cast<void>(keep_output(engine_, id, log).ok());
-                        return fmt::format("the end of {}:\n{}", log, tail(log));
+                        return fmt::format("the end of {}:\n{}", log, os::tail(log));
                       }});
   }
   return wait_until_healthy(wanted, options_.start_timeout, [] { return Status(); });

@@ -48,7 +48,7 @@ DockerCluster::DockerCluster(ClusterOptions options, Engine engine)
       engine_(std::move(engine)),
       run_(draw_run_name()),
       memory_kills_(count_memory_kills()) {
-  if (options_.programs.empty()) options_.programs = program_folder();
+  if (options_.programs.empty()) options_.programs = os::program_folder();
   if (options_.preloads) shim_ = shim::find_library(options_.programs);
   // A container has the same folders, and another place to work in.
   options_.data_directory = fs::absolute(options_.data_directory);
@@ -116,7 +116,7 @@ Status DockerCluster::make_folders() {
     std::error_code error;
     fs::create_directories(member.site.data, error);
     if (error) return cannot_make(member.site.data, error);
-    if (Status given = give_to(options_.system.user, member.site.data); !given.ok()) return given;
+    if (Status given = os::give_to(options_.system.user, member.site.data); !given.ok()) return given;
   }
   auto token = make_token(options_.data_directory + "/token");
   if (!token.ok()) return token.error();
@@ -210,16 +210,16 @@ std::vector<DockerCluster::Ended> DockerCluster::take_ended() {
 std::string DockerCluster::log_end(const Part& part) const {
   // Ignored: then the end of the file says less.
   static_cast<void>(keep_output(engine_, part.id, part.log).ok());
-  return fmt::format("the end of {}:\n{}", part.log, tail(part.log));
+  return fmt::format("the end of {}:\n{}", part.log, os::tail(part.log));
 }
 
 Status DockerCluster::check_alive() {
   for (const auto& [member, part, exit_code] : take_ended()) {
     if (!part->agent && exit_code == options_.system.bad_settings_exit_code) {
       static_cast<void>(log_end(*part));
-      return Error{
-          ErrorCode::kInvalidArgument,
-          fmt::format("{} refuses its settings (see `node` in the plan):\n{}", part->name, tail(part->log))};
+      return Error{ErrorCode::kInvalidArgument,
+                   fmt::format("{} refuses its settings (see `node` in the plan):\n{}", part->name,
+                               os::tail(part->log))};
     }
     return Error{ErrorCode::kUnavailable,
                  fmt::format("{} ended with exit code {}; {}", part->name, exit_code, log_end(*part))};

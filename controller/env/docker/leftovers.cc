@@ -266,8 +266,8 @@ Caretaker::Caretaker(const std::function<void()>& duty) {
   std::array<int, 2> ends{};
   // Without a caretaker the two other lines are left.
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return;
-  Fd watched(ends[0]);
-  lifeline_ = Fd(ends[1]);
+  os::Fd watched(ends[0]);
+  lifeline_ = os::Fd(ends[1]);
   pid_ = ::fork();
   if (pid_ != 0) return;
   ::prctl(PR_SET_NAME, "ordeal-care");

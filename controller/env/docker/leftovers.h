@@ -58,7 +58,7 @@ class Caretaker {
   void dismiss();
 
  private:
-  Fd lifeline_;
+  os::Fd lifeline_;
   pid_t pid_ = -1;
 };
 

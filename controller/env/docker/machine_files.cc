@@ -26,7 +26,7 @@ std::vector<std::string> programs_to_pack(const System& system) {
   std::erase_if(programs, [&](const std::string& program) {
     // Before the nodes' folders are known, "{{folder}}/server" is a path that does not exist.
     const std::string path =
-        program.find('/') == std::string::npos ? find_program(program).value_or("") : program;
+        program.find('/') == std::string::npos ? os::find_program(program).value_or("") : program;
     std::error_code missing;
     const std::string file = std::filesystem::canonical(path, missing);
     if (missing) return !path.empty();

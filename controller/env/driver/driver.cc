@@ -64,7 +64,7 @@ Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
     : loop_(loop),
       cluster_(cluster),
       hooks_(hooks),
-      start_(monotonic_now()),
+      start_(os::monotonic_now()),
       next_wake_(start_),
       next_look_(start_),
       agents_(endpoints_with_clients(cluster), cluster.token(),
@@ -87,7 +87,7 @@ Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
                                                   end_without_clients();
                                                 },
                                                 hooks_.on_note});
-    next_wake_ = monotonic_now();  // that took a while, and was nobody's lateness
+    next_wake_ = os::monotonic_now();  // that took a while, and was nobody's lateness
   } else {
     observer_.emplace(
         cluster.endpoints(), transport_,
@@ -97,7 +97,7 @@ Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
 
 RunReport Driver::run() {
   while (!finished_ && hooks_.interrupted() < kInterruptsToBreakOff) {
-    const MonotonicTime at = monotonic_now();
+    const MonotonicTime at = os::monotonic_now();
     if (at >= next_look_) look_around();
     if (observer_) observer_->run_due(at);
     if (contact_) contact_->run_due(at);
@@ -110,7 +110,7 @@ RunReport Driver::run() {
       if (!finished_) step(input);
     }
     if (finished_) break;
-    if (const MonotonicTime late = monotonic_now(); late >= next_wake_) {
+    if (const MonotonicTime late = os::monotonic_now(); late >= next_wake_) {
       wake_lateness_.add(late - next_wake_);
       step(Wake{});
     } else {
@@ -119,14 +119,14 @@ RunReport Driver::run() {
   }
   hooks_.on_progress(loop_.progress());
   report_.finished = finished_;
-  report_.length = monotonic_now() - start_;
+  report_.length = os::monotonic_now() - start_;
   report_.wake = wake_lateness_.summary();
   report_.invoke = invoke_lateness_.summary();
   return report_;
 }
 
 void Driver::step(const RunInput& input) {
-  RunOutput output = loop_.step(now(), input);
+  RunOutput output = loop_.step(os::now(), input);
   ++report_.steps;
   if (!output.history.empty()) hooks_.on_history(output.history);
   end_calls(output.cancels);
@@ -187,7 +187,7 @@ void Driver::follow(const Endpoint& endpoint) {
 
 /// What nobody sends us: signals, programs that died, the time to show progress.
 void Driver::look_around() {
-  next_look_ = monotonic_now() + kProgressInterval;
+  next_look_ = os::monotonic_now() + kProgressInterval;
   for (; interrupts_ < hooks_.interrupted(); ++interrupts_) inbox_.emplace_back(Interrupt{});
   tell_deaths();
   hooks_.on_progress(loop_.progress());
@@ -203,8 +203,8 @@ void Driver::tell_deaths() {
 }
 
 MonotonicTime Driver::next_event() const {
-  if (!inbox_.empty()) return monotonic_now();
-  MonotonicTime next = std::min({next_wake_, next_look_, monotonic_now() + kWaitMax});
+  if (!inbox_.empty()) return os::monotonic_now();
+  MonotonicTime next = std::min({next_wake_, next_look_, os::monotonic_now() + kWaitMax});
   if (const auto due = observer_ ? observer_->next_due() : contact_->next_due()) next = std::min(next, *due);
   if (const auto due = agents_.next_due()) next = std::min(next, *due);
   return next;

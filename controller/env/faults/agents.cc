@@ -27,7 +27,7 @@ EnvironmentResult failed(const Error& error, MonotonicTime earliest) {
       error.code == ErrorCode::kUnsupported ? EnvironmentOutcome::kUnsupported : EnvironmentOutcome::kFailed;
   result.reason = error.message;
   result.earliest = earliest;
-  result.latest = monotonic_now();
+  result.latest = os::monotonic_now();
   return result;
 }
 
@@ -42,7 +42,7 @@ Agents::Agents(std::vector<Endpoint> endpoints, std::string token, NodeApi nodes
       events_(std::move(events)),
       runtime_(runtime),
       // Nonces of a controller that ran before on the same agents must not come again.
-      last_nonce_(static_cast<std::uint64_t>(monotonic_now().ns()) / 1'000) {
+      last_nonce_(static_cast<std::uint64_t>(os::monotonic_now().ns()) / 1'000) {
   for (const Endpoint& endpoint : endpoints_) {
     presence_[endpoint.node].address = endpoint.host();
     flows_.start(keep_lease(endpoint));
@@ -86,13 +86,13 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
     co_return asked;
   }
   auto bodies = fault_bodies(verb.spec, kLease);
-  if (!bodies.ok()) co_return failed(bodies.error(), monotonic_now());
+  if (!bodies.ok()) co_return failed(bodies.error(), os::monotonic_now());
   std::vector<NodeId> nodes;
   for (const auto& [node, body] : *bodies) nodes.push_back(node);
   faults_.insert_or_assign(fault, Known{verb.spec, nodes, Stage::kApplying, {}, {}, *bodies});
   if (std::holds_alternative<KillFault>(verb.spec)) co_await note_incarnations(fault);
   EnvironmentResult result;
-  result.earliest = monotonic_now();
+  result.earliest = os::monotonic_now();
   Status put_status = co_await put(fault, std::move(*bodies));
   if (!put_status.ok()) {
     if (put_status.error().code == ErrorCode::kUnsupported) {
@@ -102,7 +102,7 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
     }
     co_return failed(put_status.error(), result.earliest);
   }
-  result.latest = monotonic_now();
+  result.latest = os::monotonic_now();
   Probed probed = co_await probe_in_force(fault);
   result.measured = std::move(probed.measured);
   if (!probed.wrong.empty()) {
@@ -117,14 +117,14 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
 
 Async<EnvironmentResult> Agents::remove(FaultId fault) {
   EnvironmentResult result;
-  result.earliest = monotonic_now();
+  result.earliest = os::monotonic_now();
   result.latest = result.earliest;
   result.outcome = EnvironmentOutcome::kVerified;
   if (!faults_.contains(fault)) co_return result;  // removed before: idempotent
   Status status = co_await take_back(fault);
   if (!status.ok()) co_return failed(status.error(), result.earliest);
   Probed probed = co_await probe_gone(fault);
-  result.latest = monotonic_now();
+  result.latest = os::monotonic_now();
   result.measured = std::move(probed.measured);
   if (probed.wrong.empty()) {
     faults_.erase(fault);
@@ -137,7 +137,7 @@ Async<EnvironmentResult> Agents::remove(FaultId fault) {
 
 Async<EnvironmentResult> Agents::probe(FaultId fault) {
   EnvironmentResult result;
-  result.earliest = monotonic_now();
+  result.earliest = os::monotonic_now();
   result.latest = result.earliest;
   if (!faults_.contains(fault)) {
     result.outcome = EnvironmentOutcome::kUnverified;
@@ -145,7 +145,7 @@ Async<EnvironmentResult> Agents::probe(FaultId fault) {
     co_return result;
   }
   Probed probed = co_await probe_in_force(fault);
-  result.latest = monotonic_now();
+  result.latest = os::monotonic_now();
   result.measured = std::move(probed.measured);
   result.outcome = probed.wrong.empty() ? EnvironmentOutcome::kVerified : EnvironmentOutcome::kUnverified;
   result.reason = fmt::format("{}", fmt::join(probed.wrong, "; "));
@@ -154,7 +154,7 @@ Async<EnvironmentResult> Agents::probe(FaultId fault) {
 
 Async<EnvironmentResult> Agents::heal_all() {
   EnvironmentResult result;
-  result.earliest = monotonic_now();
+  result.earliest = os::monotonic_now();
   faults_.clear();
   std::vector<NodeId> nodes;  // and clients
   for (const Endpoint& each : endpoints_) nodes.push_back(each.node);
@@ -167,7 +167,7 @@ Async<EnvironmentResult> Agents::heal_all() {
   Probed reach = co_await probe_reach(std::nullopt, false);
   result.measured = std::move(reach.measured);
   std::vector<std::string> wrong = std::move(reach.wrong);
-  const MonotonicTime deadline = monotonic_now() + kServingLimit;
+  const MonotonicTime deadline = os::monotonic_now() + kServingLimit;
   if (wrong.empty() && members_struck_) {
     Probed members = co_await settle_members(std::nullopt, deadline);
     wrong = std::move(members.wrong);
@@ -176,18 +176,18 @@ Async<EnvironmentResult> Agents::heal_all() {
     Probed serving = co_await probe_serving(deadline);
     wrong = std::move(serving.wrong);
   }
-  result.latest = monotonic_now();
+  result.latest = os::monotonic_now();
   result.outcome = wrong.empty() ? EnvironmentOutcome::kVerified : EnvironmentOutcome::kUnverified;
   result.reason = fmt::format("{}", fmt::join(wrong, "; "));
   co_return result;
 }
 
 Async<Nothing> Agents::keep_lease(Endpoint endpoint) {
-  MonotonicTime renewed = monotonic_now();
+  MonotonicTime renewed = os::monotonic_now();
   int refusals = 0;
   Duration pause = kRenewal;
   for (;;) {
-    co_await alarms_.at(monotonic_now() + pause);
+    co_await alarms_.at(os::monotonic_now() + pause);
     const Presence& presence = presence_.at(endpoint.node);
     if (was_away(endpoint.node, renewed)) refusals = 0;
     renewed = std::max(renewed, presence.returned);
@@ -196,7 +196,7 @@ Async<Nothing> Agents::keep_lease(Endpoint endpoint) {
     requests.push_back(to_agent(endpoint.node, "POST", "/lease", lease_body(kLease)));
     requests.back().timeout = kRenewalTimeout;
     const std::vector<FaultId> faults = in_force_on(endpoint.node);
-    const MonotonicTime asked = monotonic_now();
+    const MonotonicTime asked = os::monotonic_now();
     std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
     pause = kRenewalAgain;
     if (was_away(endpoint.node, asked)) continue;
@@ -208,7 +208,7 @@ Async<Nothing> Agents::keep_lease(Endpoint endpoint) {
       continue;
     }
     refusals = answers[0].sent ? 0 : refusals + 1;
-    if (refusals < kRefusalsMax && monotonic_now() - renewed < kSilenceMax) continue;
+    if (refusals < kRefusalsMax && os::monotonic_now() - renewed < kSilenceMax) continue;
     if (runtime_ != nullptr) {
       lose(endpoint.node, renewed);
       continue;
@@ -263,7 +263,7 @@ Async<Status> Agents::put(FaultId fault, std::map<NodeId, std::string> bodies) {
     Status settled = co_await settle_conditions(std::move(nodes));
     co_return settled;
   }
-  const MonotonicTime asked = monotonic_now();
+  const MonotonicTime asked = os::monotonic_now();
   for (auto& [node, body] : bodies) {
     if (was_away(node, asked)) continue;  // it gets the fault when it returns
     nodes.push_back(node);
@@ -293,7 +293,7 @@ Async<Status> Agents::take_back(FaultId fault) {
 }
 
 Async<Status> Agents::erase(std::string path, std::vector<NodeId> nodes) {
-  const MonotonicTime asked = monotonic_now();
+  const MonotonicTime asked = os::monotonic_now();
   const auto misses_it = [&](NodeId node) {
     if (presence_.at(node).absent) presence_.at(node).missed_removals.insert(path);
     return was_away(node, asked);
@@ -311,11 +311,11 @@ Async<Status> Agents::erase(std::string path, std::vector<NodeId> nodes) {
 
 Async<std::vector<HttpAnswer>> Agents::ask_agents(std::vector<HttpRequest> requests) {
   constexpr int kAttempts = 4;
-  const MonotonicTime end = monotonic_now() + kRenewalTimeout;
+  const MonotonicTime end = os::monotonic_now() + kRenewalTimeout;
   const auto is_broken = [](const HttpAnswer& answer) { return answer.sent && !answer.answered; };
   for (int attempt = 1;; ++attempt) {
     std::vector<HttpAnswer> answers = co_await fetch(transport_, requests);
-    if (runtime_ == nullptr || attempt == kAttempts || monotonic_now() >= end ||
+    if (runtime_ == nullptr || attempt == kAttempts || os::monotonic_now() >= end ||
         std::none_of(answers.begin(), answers.end(), is_broken))
       co_return answers;
   }

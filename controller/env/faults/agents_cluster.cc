@@ -28,7 +28,7 @@ bool is_unsupported(const Status& answer) {
 
 Async<EnvironmentResult> Agents::ask_cluster(FaultId fault, FaultSpec spec) {
   EnvironmentResult result;
-  result.earliest = monotonic_now();
+  result.earliest = os::monotonic_now();
   Probed probed;
   if (const auto* transfer = std::get_if<TransferFault>(&spec)) {
     probed = co_await hand_over(fault, transfer->target);
@@ -36,7 +36,7 @@ Async<EnvironmentResult> Agents::ask_cluster(FaultId fault, FaultSpec spec) {
     members_struck_ = true;
     probed = co_await settle_members(fault, result.earliest + kInForceLimit);
   }
-  result.latest = monotonic_now();
+  result.latest = os::monotonic_now();
   result.measured = std::move(probed.measured);
   result.reason = fmt::format("{}", fmt::join(probed.wrong, "; "));
   if (probed.unsupported) {
@@ -55,7 +55,7 @@ Async<EnvironmentResult> Agents::ask_cluster(FaultId fault, FaultSpec spec) {
 /// Asks until a leader agrees, or may have agreed, and then never again: while it hands over it takes no
 /// requests, and once it has handed over the target refuses them.
 Async<Agents::Probed> Agents::hand_over(FaultId fault, NodeId target) {
-  const MonotonicTime deadline = monotonic_now() + kInForceLimit;
+  const MonotonicTime deadline = os::monotonic_now() + kInForceLimit;
   Status asked = Error{ErrorCode::kUnavailable, "nobody was asked"};
   for (;;) {
     Probed probed;
@@ -71,8 +71,8 @@ Async<Agents::Probed> Agents::hand_over(FaultId fault, NodeId target) {
     if (!asked.ok()) probed.wrong.push_back(asked.error().message);
     probed.unsupported = is_unsupported(asked);
     if (probed.unsupported || never(asked)) co_return probed;
-    if (monotonic_now() >= deadline) co_return probed;
-    co_await alarms_.at(monotonic_now() + kProbeAgain);
+    if (os::monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
 }
 
@@ -99,8 +99,8 @@ Async<Agents::Probed> Agents::settle_members(std::optional<FaultId> fault, Monot
     }
     if (fault && !faults_.contains(*fault)) co_return Probed{{kHealedMeanwhile}, {}};
     if (wanted != wanted_members()) probed.wrong.emplace_back("other members were wanted meanwhile");
-    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
-    co_await alarms_.at(monotonic_now() + kProbeAgain);
+    if (probed.wrong.empty() || os::monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
 }
 

@@ -68,7 +68,7 @@ Async<Agents::Probed> Agents::probe_gone(FaultId fault) {
   if (it == faults_.end()) co_return Probed{};
   if (std::holds_alternative<TransferFault>(it->second.spec)) co_return Probed{};  // nothing to take away
   if (std::holds_alternative<MembersFault>(it->second.spec)) {
-    Probed members = co_await settle_members(fault, monotonic_now() + kGoneLimit);
+    Probed members = co_await settle_members(fault, os::monotonic_now() + kGoneLimit);
     co_return members;
   }
   if (std::holds_alternative<PartitionFault>(it->second.spec)) {
@@ -116,7 +116,7 @@ ReachExpectation Agents::expectation(std::optional<FaultId> in_question, bool ex
 }
 
 Async<Agents::Probed> Agents::probe_reach(std::optional<FaultId> in_question, bool expected_in_force) {
-  const MonotonicTime deadline = monotonic_now() + (expected_in_force ? kInForceLimit : kGoneLimit);
+  const MonotonicTime deadline = os::monotonic_now() + (expected_in_force ? kInForceLimit : kGoneLimit);
   for (;;) {
     // A node that is away has no network: nothing passes, and nobody could count it.
     std::vector<NodeId> nodes;
@@ -127,7 +127,7 @@ Async<Agents::Probed> Agents::probe_reach(std::optional<FaultId> in_question, bo
     for (const NodeId node : nodes)
       emits.push_back(to_agent(node, "POST", "/probe", emit_body(nonce, kDatagrams)));
     std::vector<HttpAnswer> emitted = co_await fetch(transport_, std::move(emits));
-    co_await alarms_.at(monotonic_now() + kCollectDelay);
+    co_await alarms_.at(os::monotonic_now() + kCollectDelay);
     std::vector<HttpRequest> collects;
     for (const NodeId node : nodes) collects.push_back(to_agent(node, "POST", "/probe", collect_body(nonce)));
     std::vector<HttpAnswer> collected = co_await fetch(transport_, std::move(collects));
@@ -142,8 +142,8 @@ Async<Agents::Probed> Agents::probe_reach(std::optional<FaultId> in_question, bo
     }
     if (probed.wrong.empty()) probed.wrong = differences(matrix, expectation(in_question, expected_in_force));
     probed.measured = to_value(matrix);
-    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
-    co_await alarms_.at(monotonic_now() + kProbeAgain);
+    if (probed.wrong.empty() || os::monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
 }
 
@@ -172,7 +172,7 @@ std::map<Cut, PacketFault> Agents::expected_links(FaultId fault, bool expected_i
 }
 
 Async<Agents::Probed> Agents::probe_links(FaultId fault, bool expected_in_force) {
-  const MonotonicTime deadline = monotonic_now() + (expected_in_force ? kInForceLimit : kGoneLimit);
+  const MonotonicTime deadline = os::monotonic_now() + (expected_in_force ? kInForceLimit : kGoneLimit);
   for (;;) {
     if (!faults_.contains(fault)) co_return Probed{{kHealedMeanwhile}, {}};
     std::map<Cut, PacketFault> expected = expected_links(fault, expected_in_force);
@@ -189,19 +189,19 @@ Async<Agents::Probed> Agents::probe_links(FaultId fault, bool expected_in_force)
       probed.wrong.emplace_back(
           "all of its links are cut or lead to a node that is away, so that nothing shows it");
     }
-    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
-    co_await alarms_.at(monotonic_now() + kProbeAgain);
+    if (probed.wrong.empty() || os::monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
 }
 
 Async<Value> Agents::sample_links(std::map<Cut, PacketFault> expected, std::uint32_t sample) {
-  const MonotonicTime deadline = monotonic_now() + kSampleLimit;
+  const MonotonicTime deadline = os::monotonic_now() + kSampleLimit;
   const auto wanted = static_cast<std::int64_t>(sample * expected.size());
   Value sum;
   do {
     Probed round = co_await look_at_links(expected, kSampleBurst);
     sum = add_link_measures(sum, round.measured);
-  } while (*sum.find("sent")->as_int() < wanted && monotonic_now() < deadline);
+  } while (*sum.find("sent")->as_int() < wanted && os::monotonic_now() < deadline);
   co_return sum;
 }
 
@@ -220,7 +220,7 @@ Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected,
   for (const NodeId node : senders)
     emits.push_back(to_agent(node, "POST", "/probe", emit_body(nonce, burst.count, burst.padding)));
   std::vector<HttpAnswer> emitted = co_await fetch(transport_, std::move(emits));
-  co_await alarms_.at(monotonic_now() + burst.wait);
+  co_await alarms_.at(os::monotonic_now() + burst.wait);
   std::vector<HttpRequest> collects;
   for (const NodeId node : receivers)
     collects.push_back(to_agent(node, "POST", "/probe", collect_body(nonce)));
@@ -262,7 +262,7 @@ Async<Value> Agents::read_totals(FaultId fault) {
 }
 
 Async<Agents::Probed> Agents::probe_states(FaultId fault, Duration limit) {
-  const MonotonicTime deadline = monotonic_now() + limit;
+  const MonotonicTime deadline = os::monotonic_now() + limit;
   for (;;) {
     const auto known = faults_.find(fault);
     if (known == faults_.end()) co_return Probed{{kHealedMeanwhile}, {}};
@@ -290,8 +290,8 @@ Async<Agents::Probed> Agents::probe_states(FaultId fault, Duration limit) {
       measured.emplace(node_name(nodes[i]), std::move(counters));
     }
     probed.measured = std::move(measured);
-    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
-    co_await alarms_.at(monotonic_now() + kProbeAgain);
+    if (probed.wrong.empty() || os::monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
 }
 
@@ -323,7 +323,7 @@ std::string Agents::process_problem(NodeId node, const Known& known, const Proce
 }
 
 Async<Agents::Probed> Agents::probe_processes(FaultId fault, bool expected_in_force) {
-  const MonotonicTime deadline = monotonic_now() + (expected_in_force ? kInForceLimit : kGoneLimit);
+  const MonotonicTime deadline = os::monotonic_now() + (expected_in_force ? kInForceLimit : kGoneLimit);
   for (;;) {
     Probed probed;
     const auto known = faults_.find(fault);
@@ -356,8 +356,8 @@ Async<Agents::Probed> Agents::probe_processes(FaultId fault, bool expected_in_fo
       }
     }
     probed.measured = std::move(measured);
-    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
-    co_await alarms_.at(monotonic_now() + kProbeAgain);
+    if (probed.wrong.empty() || os::monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
 }
 
@@ -374,8 +374,8 @@ Async<Agents::Probed> Agents::probe_serving(MonotonicTime deadline) {
       std::string problem = health_problem(answers[i], nodes[i]);
       if (!problem.empty()) probed.wrong.push_back(std::move(problem));
     }
-    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
-    co_await alarms_.at(monotonic_now() + kProbeAgain);
+    if (probed.wrong.empty() || os::monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
 }
 

@@ -46,7 +46,7 @@ void Agents::lose(NodeId node, MonotonicTime last_seen) {
 
 Async<Nothing> Agents::watch_runtime() {
   for (;;) {
-    const MonotonicTime last_look = monotonic_now();
+    const MonotonicTime last_look = os::monotonic_now();
     co_await alarms_.at(last_look + kProbeAgain);
     for (const NodeId node : runtime_->take_lost()) lose(node, last_look);
   }
@@ -57,7 +57,7 @@ Async<Nothing> Agents::look_after(NodeId node) {
   Presence& presence = presence_.at(node);
   bool given_up = false;
   for (;;) {
-    co_await alarms_.at(monotonic_now() + kProbeAgain);
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
     if (presence.lost) {
       std::map<NodeId, Status> results;
       co_await settle_in_turn(node, results);
@@ -97,23 +97,23 @@ void Agents::follow_move(const Endpoint& found) {
 Async<Status> Agents::bring_back(NodeId node) {
   Presence& presence = presence_.at(node);
   MonotonicTime earliest = presence.left;  // at which it may have begun to run again
-  const MonotonicTime deadline = monotonic_now() + runtime_->return_limit();
+  const MonotonicTime deadline = os::monotonic_now() + runtime_->return_limit();
   Status started = co_await start_again(node, deadline, earliest);
   if (!started.ok()) co_return started;
-  const Duration until_started = monotonic_now() - earliest;
+  const Duration until_started = os::monotonic_now() - earliest;
   const Result<Endpoint> found = co_await find_again(node, deadline, earliest);
   if (!found.ok()) co_return found.error();
   follow_move(*found);
   if (const auto since = runtime_->started_unasked(node))
     earliest = std::min(earliest, std::max(*since, presence.left));
-  const MonotonicTime end = monotonic_now() + kCatchUpLimit;
+  const MonotonicTime end = os::monotonic_now() + kCatchUpLimit;
   for (;;) {
     Status done = co_await catch_up(node, end);
     if (done.ok()) break;
-    if (monotonic_now() >= end) co_return done;
-    co_await alarms_.at(monotonic_now() + kProbeAgain);
+    if (os::monotonic_now() >= end) co_return done;
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
-  presence.returned = monotonic_now();
+  presence.returned = os::monotonic_now();
   const bool held = !presence.lost && runtime_->starts_paused();
   note_return(node, held ? until_started : presence.returned - earliest);
   presence.absent = false;
@@ -127,25 +127,25 @@ Async<Status> Agents::start_again(NodeId node, MonotonicTime deadline, Monotonic
   if (!lost) {
     // In order: Docker gives each the first free address, so that they get back the ones they had.
     starting_.insert(node);
-    while (*starting_.begin() != node) co_await alarms_.at(monotonic_now() + kTurnAgain);
-    earliest = monotonic_now();
+    while (*starting_.begin() != node) co_await alarms_.at(os::monotonic_now() + kTurnAgain);
+    earliest = os::monotonic_now();
   }
   for (;;) {
-    const MonotonicTime asked = monotonic_now();
+    const MonotonicTime asked = os::monotonic_now();
     Status started = co_await runtime_->bring(transport_, node, first);
     starting_.erase(node);
-    if (started.ok() || !lost || monotonic_now() >= deadline) co_return started;
+    if (started.ok() || !lost || os::monotonic_now() >= deadline) co_return started;
     earliest = asked;
-    co_await alarms_.at(monotonic_now() + kProbeAgain);
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
 }
 
 /// A runtime may tell the old address for a while, and another node may have that by now.
 Async<Result<Endpoint>> Agents::find_again(NodeId node, MonotonicTime deadline, MonotonicTime& earliest) {
   // A start that took all the time still leaves the agent some.
-  deadline = std::max(deadline, monotonic_now() + kCatchUpLimit);
+  deadline = std::max(deadline, os::monotonic_now() + kCatchUpLimit);
   for (;;) {
-    const MonotonicTime asked = monotonic_now();
+    const MonotonicTime asked = os::monotonic_now();
     Result<Endpoint> found = co_await runtime_->locate(transport_, endpoint(node));
     if (found.ok()) {
       // The node may run seconds before its agent does. At an address that is nobody's, the others can cut it
@@ -161,8 +161,8 @@ Async<Result<Endpoint>> Agents::find_again(NodeId node, MonotonicTime deadline, 
     } else {
       earliest = asked;
     }
-    if (found.ok() || monotonic_now() >= deadline) co_return found;
-    co_await alarms_.at(monotonic_now() + kProbeAgain);
+    if (found.ok() || os::monotonic_now() >= deadline) co_return found;
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
 }
 
@@ -175,10 +175,10 @@ Async<Status> Agents::catch_up(NodeId node, MonotonicTime deadline) {
   if (!guarded.ok()) co_return guarded;
   for (const auto& other : presence_) {
     while (!other.second.absent && other.second.moves_told < moves) {
-      if (monotonic_now() >= deadline)
+      if (os::monotonic_now() >= deadline)
         co_return Error{ErrorCode::kUnavailable, fmt::format("{}'s agent has not taken the new address of {}",
                                                              node_name(other.first), node_name(node))};
-      co_await alarms_.at(monotonic_now() + kTurnAgain);
+      co_await alarms_.at(os::monotonic_now() + kTurnAgain);
     }
   }
   Status ready = co_await tell_agent(node, "POST", "/ready", "");

@@ -35,7 +35,7 @@ Agents::Wanted Agents::wanted_of(NodeId node) const {
 Async<Status> Agents::settle_conditions(std::vector<NodeId> nodes) {
   std::map<NodeId, Status> results;
   for (const NodeId node : nodes) flows_.start(settle_in_turn(node, results));
-  while (results.size() < nodes.size()) co_await alarms_.at(monotonic_now() + kTurnAgain);
+  while (results.size() < nodes.size()) co_await alarms_.at(os::monotonic_now() + kTurnAgain);
   for (const auto& [node, result] : results) {
     if (!result.ok()) co_return result;
   }
@@ -44,7 +44,7 @@ Async<Status> Agents::settle_conditions(std::vector<NodeId> nodes) {
 
 Async<Nothing> Agents::settle_in_turn(NodeId node, std::map<NodeId, Status>& results) {
   Presence& presence = presence_.at(node);
-  while (presence.settling) co_await alarms_.at(monotonic_now() + kTurnAgain);
+  while (presence.settling) co_await alarms_.at(os::monotonic_now() + kTurnAgain);
   presence.settling = true;
   Status done = co_await settle(node);
   presence.settling = false;
@@ -62,7 +62,7 @@ Async<Status> Agents::settle(NodeId node) {
     presence.share = wanted.share;
   }
   if (wanted.condition == Condition::kDead) {
-    if (!presence.absent) presence.left = monotonic_now();
+    if (!presence.absent) presence.left = os::monotonic_now();
     presence.absent = true;
     presence.lost = false;
   } else if (presence.absent) {
@@ -79,7 +79,7 @@ Async<Status> Agents::settle(NodeId node) {
 
 /// The kernel counts periods only while there is a limit, and the node runs.
 Async<Agents::Probed> Agents::probe_cpu(std::vector<NodeId> nodes) {
-  const MonotonicTime deadline = monotonic_now() + kInForceLimit;
+  const MonotonicTime deadline = os::monotonic_now() + kInForceLimit;
   std::map<NodeId, CpuPeriods> first;
   for (;;) {
     Probed probed;
@@ -97,8 +97,8 @@ Async<Agents::Probed> Agents::probe_cpu(std::vector<NodeId> nodes) {
                                                    {"held", seen->held - before.held}});
     }
     probed.measured = std::move(measured);
-    if (probed.wrong.empty() || monotonic_now() >= deadline) co_return probed;
-    co_await alarms_.at(monotonic_now() + kProbeAgain);
+    if (probed.wrong.empty() || os::monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
 }
 

@@ -119,14 +119,14 @@ Result<Access> read_service_account() {
 }
 
 Status run_plugin(Access& access) {
-  const Fd output(::memfd_create("credentials", MFD_CLOEXEC));
-  const Fd errors(::memfd_create("errors", MFD_CLOEXEC));
-  const auto path = [](const Fd& file) { return fmt::format("/proc/self/fd/{}", file.get()); };
-  auto process = Process::start({.name = "the kubeconfig's credential plugin",
-                                 .command = access.plugin,
-                                 .environment = access.plugin_environment,
-                                 .log = path(errors),
-                                 .output = output.get()});
+  const os::Fd output(::memfd_create("credentials", MFD_CLOEXEC));
+  const os::Fd errors(::memfd_create("errors", MFD_CLOEXEC));
+  const auto path = [](const os::Fd& file) { return fmt::format("/proc/self/fd/{}", file.get()); };
+  auto process = os::Process::start({.name = "the kubeconfig's credential plugin",
+                                     .command = access.plugin,
+                                     .environment = access.plugin_environment,
+                                     .log = path(errors),
+                                     .output = output.get()});
   if (!process.ok()) return process.error();
   process->wait(seconds(60));
   const auto said = read_bytes(path(output));
@@ -139,7 +139,7 @@ Status run_plugin(Access& access) {
   } else if (access.token.empty()) {
     return Error{ErrorCode::kPermissionDenied,
                  fmt::format("{} gave no credentials; log in, so that `kubectl get pods` works. It said:\n{}",
-                             access.plugin[0], tail(path(errors)))};
+                             access.plugin[0], os::tail(path(errors)))};
   }
   return {};
 }

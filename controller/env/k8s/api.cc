@@ -142,7 +142,7 @@ Request::Request(Api& api, Question question) : api_(api), question_(std::move(q
 Request::~Request() = default;
 
 std::optional<Result<std::string>> Request::poll() {
-  if (monotonic_now() < next_try_) return std::nullopt;
+  if (os::monotonic_now() < next_try_) return std::nullopt;
   if (!transfer_) transfer_ = std::make_unique<Transfer>(api_.multi_, api_.access_, question_);
   int count = 0;
   curl_multi_perform(api_.multi_, &count);
@@ -168,7 +168,7 @@ bool Request::plan_retry() {
   if (transfer_->status() != 429 || ++throttled_ > kThrottledMax) return false;
   curl_off_t after = 0;
   curl_easy_getinfo(transfer_->easy, CURLINFO_RETRY_AFTER, &after);
-  next_try_ = monotonic_now() + std::max(milliseconds(100), seconds(std::min<curl_off_t>(after, 10)));
+  next_try_ = os::monotonic_now() + std::max(milliseconds(100), seconds(std::min<curl_off_t>(after, 10)));
   return true;
 }
 

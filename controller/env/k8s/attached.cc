@@ -40,7 +40,7 @@ class Moment {
 
  private:
   Transport& transport_;
-  Fd timer_;
+  os::Fd timer_;
 };
 
 /// Asks this run's agents to heal and to end, which Kubernetes cannot make them do. One that is starting
@@ -139,7 +139,7 @@ class AttachedSet final : public PodCluster {
     requests.push_back(kill_request(node, before));
     std::vector<HttpAnswer> answers = co_await fetch(transport, std::move(requests));
     // The agent dies with the node and may not answer. The proof is the kubelet's word.
-    for (const MonotonicTime end = monotonic_now() + kEndLimit; monotonic_now() < end;) {
+    for (const MonotonicTime end = os::monotonic_now() + kEndLimit; os::monotonic_now() < end;) {
       watch_->poll();
       visit.dead = pod_of(member).container(target_.container).ended_id == visit.killed;
       if (visit.dead) co_return Status();

@@ -26,10 +26,10 @@ constexpr const char* kArchitecture = "amd64";
 #endif
 
 Result<std::string> sha256_of(const std::string& bytes) {
-  const Fd file(::memfd_create("layer", MFD_CLOEXEC));
+  const os::Fd file(::memfd_create("layer", MFD_CLOEXEC));
   const std::string path = fmt::format("/proc/{}/fd/{}", ::getpid(), file.get());
   const bool written = static_cast<bool>(std::ofstream(path, std::ios::binary) << bytes << std::flush);
-  const auto said = run_command({"sha256sum", path});
+  const auto said = os::run_command({"sha256sum", path});
   if (!said.ok()) return said.error();
   if (!written || said->exit_code != 0)
     return Error{ErrorCode::kInternal, "cannot hash the image: " + said->text};
@@ -67,7 +67,7 @@ Result<std::string> make_image_archive(const std::string& tag, const docker::Ima
 }
 
 Status copy_programs(const std::string& folder) {
-  const std::string programs = program_folder();
+  const std::string programs = os::program_folder();
   FilesByName files = {{"ordeal", programs + "/ordeal"},
                        {"ordeal-supervisor", programs + "/ordeal-supervisor"}};
   if (const std::string shim = shim::find_library(programs); !shim.empty()) files["libordeal_shim.so"] = shim;

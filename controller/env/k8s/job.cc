@@ -85,10 +85,10 @@ Status follow_job(Api& api, PodWatch& watch, Pod& pod, const Owner& owner, const
 Status fetch_store(Api& api, const Pod& pod, const JobOptions& options) {
   const auto get = [&](const std::string& path) {
     // The server may only be starting, when the controller has ended at once.
-    for (const MonotonicTime end = monotonic_now() + seconds(10);; api.wait()) {
+    for (const MonotonicTime end = os::monotonic_now() + seconds(10);; api.wait()) {
       auto answer =
           api.ask({"GET", api.path(fmt::format("pods/{}:{}/proxy/{}", pod.name, kStorePort, path))});
-      if (answer.ok() || monotonic_now() >= end) return answer;
+      if (answer.ok() || os::monotonic_now() >= end) return answer;
     }
   };
   const auto list = get("files");

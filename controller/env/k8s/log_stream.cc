@@ -23,7 +23,7 @@ std::vector<std::string> LogStream::take(const Pod& pod, const std::string& name
     if (result) {
       complete_ = result->ok() && last_request_;
       request_.reset();
-      next_try_ = monotonic_now() + milliseconds(500);
+      next_try_ = os::monotonic_now() + milliseconds(500);
     }
   }
   const std::string& id = pod.container(name).id;
@@ -34,7 +34,7 @@ std::vector<std::string> LogStream::take(const Pod& pod, const std::string& name
     newest_.clear();
     complete_ = false;
     open(pod, name);
-  } else if (!request_ && !complete_ && monotonic_now() >= next_try_) {
+  } else if (!request_ && !complete_ && os::monotonic_now() >= next_try_) {
     open(pod, name);
   }
   return lines;

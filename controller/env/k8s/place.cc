@@ -76,7 +76,7 @@ bool can_reach(const std::string& address) {
   pod.sin_family = AF_INET;
   pod.sin_port = htons(kAgentPort);
   if (::inet_pton(AF_INET, address.c_str(), &pod.sin_addr) != 1) return false;
-  const Fd socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const os::Fd socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const timeval limit{3, 0};
   ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
   return ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&pod), sizeof pod) != 0 &&

@@ -175,7 +175,7 @@ std::vector<NodeId> PodCluster::take_lost() {
     const Pod pod = pod_of(member);
     if (const Container& node = pod.container(container_);
         node.running && std::exchange(member.node_id, node.id) != node.id)
-      member.started = monotonic_now();
+      member.started = os::monotonic_now();
     if (member.awaited && !find_agent(member).ok()) continue;
     if (member.agent_id.empty() ||
         (pod.runs(member.agent) && pod.container(member.agent).id == member.agent_id))
@@ -198,7 +198,7 @@ std::optional<MonotonicTime> PodCluster::started_unasked(NodeId node) const {
 /// ended them, or the outage would be blamed on the system. The API server takes most of a minute to miss a
 /// machine, so a node counts as away while the controller keeps seeking it.
 void PodCluster::note_search(Member& member) {
-  const MonotonicTime at = monotonic_now();
+  const MonotonicTime at = os::monotonic_now();
   const auto is_away = [at](const Member& one) { return at - one.sought < seconds(3); };
   if (std::exchange(member.killed, false)) {
     member.strayed = false;
@@ -236,8 +236,8 @@ void PodCluster::drain_logs() {
     };
     return lags(member.agent_log, member.agent) || lags(member.node_log, container_);
   };
-  const MonotonicTime end = monotonic_now() + seconds(3);
-  for (poll(); monotonic_now() < end && std::any_of(members_.begin(), members_.end(), is_due); poll())
+  const MonotonicTime end = os::monotonic_now() + seconds(3);
+  for (poll(); os::monotonic_now() < end && std::any_of(members_.begin(), members_.end(), is_due); poll())
     api_.wait();
 }
 
@@ -247,7 +247,7 @@ std::string PodCluster::log_of(const Member& member, std::string_view what) cons
 
 std::string PodCluster::log_end(const Member& member, std::string_view what) {
   drain_logs();
-  return fmt::format("the end of {}:\n{}", log_of(member, what), tail(log_of(member, what)));
+  return fmt::format("the end of {}:\n{}", log_of(member, what), os::tail(log_of(member, what)));
 }
 
 std::vector<std::string> PodCluster::logs() const {
@@ -267,7 +267,7 @@ std::vector<HttpAnswer> fetch_now(std::vector<HttpRequest> requests) {
       --missing;
     });
   }
-  while (missing > 0) transport.wait(monotonic_now() + milliseconds(100));
+  while (missing > 0) transport.wait(os::monotonic_now() + milliseconds(100));
   return answers;
 }
 

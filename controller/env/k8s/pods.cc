@@ -132,7 +132,7 @@ PodWatch::PodWatch(Api& api, const std::string& selector)
     : api_(api), path_(api.path("pods?labelSelector=" + docker::url_encode(selector))) {}
 
 void PodWatch::poll() {
-  if (monotonic_now() < next_try_) return;
+  if (os::monotonic_now() < next_try_) return;
   const bool watching = !version_.empty();
   if (!request_) {
     const std::string from =
@@ -152,7 +152,7 @@ void PodWatch::poll() {
   } else if (!watching) {
     take_list(**result);
   }
-  if (watching || version_.empty()) next_try_ = monotonic_now() + kWatchAgain;
+  if (watching || version_.empty()) next_try_ = os::monotonic_now() + kWatchAgain;
 }
 
 void PodWatch::take_list(const std::string& body) {
@@ -184,13 +184,13 @@ void PodWatch::take_event(const std::string& line) {
 }
 
 Status PodWatch::wait_until(Duration limit, const std::function<Status()>& reached) {
-  const MonotonicTime end = monotonic_now() + limit;
+  const MonotonicTime end = os::monotonic_now() + limit;
   for (const unsigned before = interrupts(); interrupts() == before; api_.wait()) {
     poll();
     if (!listed_ && !failure_.ok()) return failure_;
     Status status = listed_ ? reached() : not_yet("Kubernetes has not listed the pods");
     if (status.ok() || status.error().code != ErrorCode::kUnavailable) return status;
-    if (monotonic_now() >= end)
+    if (os::monotonic_now() >= end)
       return not_yet(fmt::format("after {}: {}", to_text(limit), status.error().message));
   }
   return not_yet("interrupted");

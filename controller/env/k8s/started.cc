@@ -217,7 +217,8 @@ class StartedCluster final : public PodCluster {
     if (death->outside && (pod.deleted || pod.uid != member.pod_uid)) return;
     deaths_.push_back(
         {member.node,
-         fmt::format("the replica ended with {}; the end of {}:\n{}", death->how, log, tail(log)), death});
+         fmt::format("the replica ended with {}; the end of {}:\n{}", death->how, log, os::tail(log)),
+         death});
   }
 
   const Settings settings_;

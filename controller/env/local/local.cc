@@ -37,13 +37,13 @@ Error no_directory(const std::string& path, const std::error_code& error) {
 }
 
 /// A new network namespace, held by a descriptor alone; this process stays where it is.
-Result<Fd> make_network_namespace() {
-  const Fd home(::open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC));
+Result<os::Fd> make_network_namespace() {
+  const os::Fd home(::open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC));
   if (!home.open() || ::unshare(CLONE_NEWNET) != 0)
     return Error{
         ErrorCode::kUnsupported,
         fmt::format("cannot make a network namespace: {}; see `ordeal doctor`", std::strerror(errno))};
-  Fd made(::open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC));
+  os::Fd made(::open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC));
   ORDEAL_CHECK(::setns(home.get(), CLONE_NEWNET) == 0);
   if (!made.open())
     return Error{ErrorCode::kResourceExhausted,
@@ -52,7 +52,7 @@ Result<Fd> make_network_namespace() {
 }
 
 Status run_ip(const std::string& commands, int network_namespace) {
-  auto output = run_command({"ip", "-batch", "-"}, commands, network_namespace);
+  auto output = os::run_command({"ip", "-batch", "-"}, commands, network_namespace);
   if (!output.ok())
     return Error{ErrorCode::kUnsupported, output.error().code == ErrorCode::kNotFound
                                               ? "there is no program `ip`: apt-get install iproute2"
@@ -89,8 +89,8 @@ std::vector<std::string> strangers() {
   return found;
 }
 
-std::string log_end(const Process& process) {
-  return fmt::format("the end of {}:\n{}", process.log(), tail(process.log()));
+std::string log_end(const os::Process& process) {
+  return fmt::format("the end of {}:\n{}", process.log(), os::tail(process.log()));
 }
 
 }  // namespace
@@ -98,7 +98,7 @@ std::string log_end(const Process& process) {
 LocalCluster::LocalCluster(ClusterOptions options) : options_(std::move(options)) {
   endpoints_ = plan_endpoints(options_.nodes, has_ipv6());
   if (options_.nodes + options_.clients > kNodesMax) options_.clients = 0;
-  if (options_.programs.empty()) options_.programs = program_folder();
+  if (options_.programs.empty()) options_.programs = os::program_folder();
   if (options_.preloads) shim_ = shim::find_library(options_.programs);
   memory_kills_ = count_memory_kills();
 }
@@ -166,7 +166,7 @@ Status LocalCluster::make_network() {
 
 Status LocalCluster::start_child(Member& member, NodeProcess wanted, bool agent, int input) {
   const NodeId node = member.site.self.node;
-  Process::Options options;
+  os::Process::Options options;
   options.name = fmt::format("{} of {}", fs::path(wanted.command.at(0)).filename().string(), node_name(node));
   options.log = fmt::format("{}/{}-{}.log", options_.log_directory, wanted.name, node);
   options.network_namespace = member.network_namespace.get();
@@ -179,16 +179,16 @@ Status LocalCluster::start_child(Member& member, NodeProcess wanted, bool agent,
   options.input = input;
   options.user = std::move(wanted.user);
   if (std::ranges::find(logs_, options.log) == logs_.end()) logs_.push_back(options.log);
-  auto process = Process::start(std::move(options));
+  auto process = os::Process::start(std::move(options));
   if (!process.ok()) return process.error();
   member.children.push_back({*std::move(process), agent});
   return {};
 }
 
 Status LocalCluster::start_node(Member& member) {
-  if (Status given = give_to(options_.system.user, member.site.data); !given.ok()) return given;
+  if (Status given = os::give_to(options_.system.user, member.site.data); !given.ok()) return given;
   for (NodeProcess& process : options_.system.processes(member.site)) {
-    if (Status given = give_to(process.user, member.site.data); !given.ok()) return given;
+    if (Status given = os::give_to(process.user, member.site.data); !given.ok()) return given;
     if (Status status = start_child(member, std::move(process), false); !status.ok()) return status;
   }
   return {};
@@ -200,8 +200,8 @@ Status LocalCluster::start_client(Member& member) {
     return Error{
         ErrorCode::kResourceExhausted,
         fmt::format("cannot make a socket for a client: {}; raise `ulimit -n`", std::strerror(errno))};
-  member.channel = Fd(ends[0]);
-  const Fd its_end(ends[1]);
+  member.channel = os::Fd(ends[0]);
+  const os::Fd its_end(ends[1]);
   return start_child(member, options_.client_process(member.site), false, its_end.get());
 }
 
@@ -239,7 +239,7 @@ Status LocalCluster::find_dead() {
       if (!child.agent && *how == refusal)
         return Error{ErrorCode::kInvalidArgument,
                      fmt::format("{} refuses its settings (see `node` in the plan):\n{}",
-                                 child.process.name(), tail(child.process.log()))};
+                                 child.process.name(), os::tail(child.process.log()))};
       return Error{ErrorCode::kUnavailable,
                    fmt::format("{} ended with {}; {}", child.process.name(), *how, log_end(child.process))};
     }
@@ -250,7 +250,7 @@ Status LocalCluster::find_dead() {
 Status LocalCluster::wait_until_started() {
   std::vector<Healthy> wanted;
   for (const Member& member : members_) {
-    const auto add = [&](const Process& process, HttpRequest request) {
+    const auto add = [&](const os::Process& process, HttpRequest request) {
       wanted.push_back({process.name(), std::move(request), [&process] { return log_end(process); }});
     };
     if (!options_.system.health_path.empty() && !member.site.self.client)
@@ -278,7 +278,7 @@ std::vector<Cluster::Death> LocalCluster::deaths() {
       if (Status started = start_agent(member); !started.ok())
         found.push_back({node, started.error().message});
     }
-    const Process& runner = member.children[0].process;
+    const os::Process& runner = member.children[0].process;
     std::optional<ReplicaEnd> end =
         find_replica_end(node, member.site.pid_file, runner.log(), memory_kills_, member.replica_dead);
     if (!end) continue;
@@ -303,14 +303,14 @@ std::vector<std::string> LocalCluster::stop() {
   stopped_ = true;
   // Agents first: a dying agent takes its faults away, and nobody strikes a node that is being stopped.
   for (const bool agents : {true, false}) {
-    std::vector<Process*> ending;
+    std::vector<os::Process*> ending;
     for (Member& member : members_) {
       for (Child& child : member.children) {
         if (child.agent == agents) ending.push_back(&child.process);
       }
     }
-    for (Process* process : ending) process->signal(SIGTERM);
-    for (Process* process : ending) {
+    for (os::Process* process : ending) process->signal(SIGTERM);
+    for (os::Process* process : ending) {
       if (!process->wait(kStopLimit))
         problems.push_back(
             fmt::format("{} did not stop within {} and was killed", process->name(), to_text(kStopLimit)));

@@ -33,14 +33,14 @@ class LocalCluster : public Cluster {
  private:
   /// A child with its part in the cluster.
   struct Child {
-    Process process;
+    os::Process process;
     bool agent = false;
     bool told = false;  ///< by deaths() already
   };
   struct Member {
     NodeSite site;
-    Fd network_namespace;
-    Fd channel;                      ///< to a client
+    os::Fd network_namespace;
+    os::Fd channel;                  ///< to a client
     std::vector<Child> children;     ///< the agent last
     std::uint64_t replica_dead = 0;  ///< told by deaths() already: an incarnation
   };

@@ -132,8 +132,8 @@ struct Transport::State {
   void call_back();
 
   CURLM* multi = nullptr;
-  Fd epoll;
-  Fd timer;
+  os::Fd epoll;
+  os::Fd timer;
   std::optional<MonotonicTime> curl_deadline;  ///< when libcurl wants to be called at the latest
   Id last_id = 0;
   std::unordered_map<Id, std::unique_ptr<Transfer>> transfers;
@@ -153,8 +153,8 @@ Transport::State::State() {
   curl_multi_setopt(multi, CURLMOPT_TIMERFUNCTION, &State::set_timer);
   curl_multi_setopt(multi, CURLMOPT_TIMERDATA, this);
   curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, kConnectionsMax);
-  epoll = Fd(::epoll_create1(EPOLL_CLOEXEC));
-  timer = Fd(::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK));
+  epoll = os::Fd(::epoll_create1(EPOLL_CLOEXEC));
+  timer = os::Fd(::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK));
   ORDEAL_CHECK(epoll.open());
   ORDEAL_CHECK(timer.open());
   epoll_event event{};
@@ -192,7 +192,7 @@ int Transport::State::set_timer(CURLM*, long timeout_ms, void* data) {
   if (timeout_ms < 0) {
     state->curl_deadline.reset();
   } else {
-    state->curl_deadline = monotonic_now() + milliseconds(timeout_ms);
+    state->curl_deadline = os::monotonic_now() + milliseconds(timeout_ms);
   }
   return 0;
 }
@@ -324,7 +324,7 @@ void Transport::wait(MonotonicTime until) {
     }
     if (fd != state.timer.get()) state.act(fd, curl_events(events[static_cast<std::size_t>(i)].events));
   }
-  if (state.curl_deadline && *state.curl_deadline <= monotonic_now()) {
+  if (state.curl_deadline && *state.curl_deadline <= os::monotonic_now()) {
     state.curl_deadline.reset();  // it fires once: libcurl says nothing more when no timer is left
     state.act(CURL_SOCKET_TIMEOUT, 0);
   }

@@ -42,7 +42,7 @@ NodeProcess replica_process(const OrdealNodes& nodes, const NodeSite& site) {
 }  // namespace
 
 System ordeal_system(OrdealNodes nodes) {
-  if (nodes.programs.empty()) nodes.programs = program_folder();
+  if (nodes.programs.empty()) nodes.programs = os::program_folder();
   System system;
   system.name = "ordeal";
   system.health_path = "/healthz";

@@ -56,7 +56,7 @@ class StoredSimRun : public testing::Test {
     run_ = std::filesystem::path(stored->report).parent_path();
   }
   [[nodiscard]] std::string read(const char* name) const {
-    auto text = report::read_file(run_ / name);
+    auto text = os::read_file(run_ / name);
     EXPECT_TRUE(text.ok()) << name;
     return text.ok() ? *text : "";
   }

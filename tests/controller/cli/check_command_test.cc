@@ -71,7 +71,7 @@ TEST_F(CheckOfARun, ThatWasKilledProvesNothing) {
 
 TEST_F(CheckOfARun, ThatWasKilledMayHaveShownAViolation) {
   write_run_info();
-  std::string history = report::read_file(path("history.jsonl")).value();
+  std::string history = os::read_file(path("history.jsonl")).value();
   history +=
       R"({"index":2,"time":3,"process":1,"type":"invoke","f":"read","key":"x","value":null}
 {"index":3,"time":4,"process":1,"type":"ok","f":"read","key":"x","value":"2"}
@@ -102,7 +102,7 @@ TEST_F(CheckOfARun, IsJudgedByEveryCheckerOfItsWorkload) {
   static_cast<void>(directory_.write("plan.executed.yaml",
                                      "version: 1\nprotocol: crdt\nworkload: {name: causal-session}\n"));
   EXPECT_EQ(check("", "again.html"), kExitValid);
-  const std::string html = report::read_file(path("again.html")).value();
+  const std::string html = os::read_file(path("again.html")).value();
   EXPECT_THAT(html, HasSubstr("causal-convergence"));
   EXPECT_THAT(html, HasSubstr("writes-follow-reads"));
 }
@@ -131,7 +131,7 @@ TEST_F(CheckOfARun, KeepsTheOptionsOfItsCheckers) {
 TEST_F(CheckOfARun, TellsWhatWasNeverPromisedFromABrokenPromise) {
   static_cast<void>(directory_.write(
       "history.jsonl",
-      report::read_file(path("history.jsonl")).value() +
+      os::read_file(path("history.jsonl")).value() +
           R"({"index":2,"time":3,"process":1,"type":"invoke","f":"read","key":"x","value":null}
 {"index":3,"time":4,"process":1,"type":"ok","f":"read","key":"x","value":null}
 )"));
@@ -140,7 +140,7 @@ TEST_F(CheckOfARun, TellsWhatWasNeverPromisedFromABrokenPromise) {
     static_cast<void>(directory_.write("plan.executed.yaml",
                                        "version: 1\nworkload: {name: register}\nprotocol: " + protocol));
     EXPECT_EQ(check("", "again.html"), kExitInvalid);
-    return report::read_file(path("again.html")).value();
+    return os::read_file(path("again.html")).value();
   };
   EXPECT_THAT(report_by("raft"), HasSubstr("broke its promise"));
   EXPECT_THAT(report_by("crdt"),
@@ -170,9 +170,9 @@ TEST_F(CheckOfARun, ThatWasVacuousStaysSoWhenItsHistoryIsNamed) {
 TEST_F(CheckOfARun, SaysNothingOfAnotherHistoryBesideIt) {
   write_run_info();
   write_verdict({"no fault was in force"});
-  static_cast<void>(directory_.write("other.jsonl", report::read_file(path("history.jsonl")).value()));
+  static_cast<void>(directory_.write("other.jsonl", os::read_file(path("history.jsonl")).value()));
   EXPECT_EQ(check("other.jsonl", "report.html"), kExitValid);
-  const std::string html = report::read_file(path("report.html")).value();
+  const std::string html = os::read_file(path("report.html")).value();
   EXPECT_THAT(html, HasSubstr("data-testid=\"plan-name\">other.jsonl"));
   EXPECT_THAT(html, Not(HasSubstr("data-testid=\"seed\"")));
 }
@@ -182,7 +182,7 @@ TEST_F(CheckOfARun, MakesTheReportWithWhatLiesBesideTheHistory) {
   write_verdict({});
   static_cast<void>(directory_.write("plan.executed.yaml", "name: of the store\n"));
   EXPECT_EQ(check("", "again.html"), kExitValid);
-  const std::string html = report::read_file(path("again.html")).value();
+  const std::string html = os::read_file(path("again.html")).value();
   EXPECT_THAT(html, HasSubstr("data-testid=\"verdict\">Valid"));
   EXPECT_THAT(html, HasSubstr("data-testid=\"seed\">42"));
   EXPECT_THAT(html, HasSubstr("name: of the store"));
@@ -190,7 +190,7 @@ TEST_F(CheckOfARun, MakesTheReportWithWhatLiesBesideTheHistory) {
 
 TEST_F(CheckOfARun, MakesTheReportOfAHistoryThatNothingLiesBeside) {
   EXPECT_EQ(check("history.jsonl", "report.html"), kExitValid);
-  EXPECT_THAT(report::read_file(path("report.html")).value(),
+  EXPECT_THAT(os::read_file(path("report.html")).value(),
               HasSubstr("data-testid=\"plan-name\">history.jsonl"));
 }
 
@@ -209,8 +209,7 @@ TEST_F(CheckOfARun, DrawsTimesBeforeZeroFromTheirStart) {
   static_cast<void>(
       directory_.write("old.jsonl", history_at({-9'000'000'000'000, -8'000'000'000'000, 1'000, 3'000})));
   EXPECT_EQ(check("old.jsonl", "report.html"), kExitValid);
-  EXPECT_THAT(report::read_file(path("report.html")).value(),
-              HasSubstr("data-testid=\"duration\">150 min 0 s"));
+  EXPECT_THAT(os::read_file(path("report.html")).value(), HasSubstr("data-testid=\"duration\">150 min 0 s"));
 }
 
 TEST_F(CheckOfARun, DrawsTimesOfDayFromTheirStart) {
@@ -218,13 +217,13 @@ TEST_F(CheckOfARun, DrawsTimesOfDayFromTheirStart) {
   static_cast<void>(directory_.write(
       "day.jsonl", history_at({kDay, kDay + 1'000'000, kDay + 2'000'000, kDay + 4'000'000})));
   EXPECT_EQ(check("day.jsonl", "report.html"), kExitValid);
-  EXPECT_THAT(report::read_file(path("report.html")).value(), HasSubstr("data-testid=\"duration\">4.00 ms"));
+  EXPECT_THAT(os::read_file(path("report.html")).value(), HasSubstr("data-testid=\"duration\">4.00 ms"));
 }
 
 TEST_F(CheckOfARun, DrawsAHistoryWithoutTimesByItsOrder) {
   static_cast<void>(directory_.write("order.jsonl", history_at({0, 0, 0, 0})));
   EXPECT_EQ(check("order.jsonl", "report.html"), kExitValid);
-  const std::string html = report::read_file(path("report.html")).value();
+  const std::string html = os::read_file(path("report.html")).value();
   EXPECT_THAT(html, HasSubstr("data-testid=\"time-note\">This history has no times."));
   for (const std::string absent :
        {"data-testid=\"duration\"", "a second</small>", "id=\"latency\"", "#latency"})
@@ -235,13 +234,13 @@ TEST_F(CheckOfARun, TakesASingleEventForNoHistoryWithoutTimes) {
   const std::string history = history_at({5, 0, 0, 0});
   static_cast<void>(directory_.write("one.jsonl", history.substr(0, history.find('\n') + 1)));
   EXPECT_EQ(check("one.jsonl", "report.html"), kExitValid);
-  EXPECT_THAT(report::read_file(path("report.html")).value(), Not(HasSubstr("This history has no")));
+  EXPECT_THAT(os::read_file(path("report.html")).value(), Not(HasSubstr("This history has no")));
 }
 
 TEST_F(CheckOfARun, KeepsTimesThatBeginSoonAfterZero) {
   static_cast<void>(directory_.write("soon.jsonl", history_at({1'000'000, 2'000'000, 3'000'000, 4'000'000})));
   EXPECT_EQ(check("soon.jsonl", "report.html"), kExitValid);
-  const std::string html = report::read_file(path("report.html")).value();
+  const std::string html = os::read_file(path("report.html")).value();
   EXPECT_THAT(html, HasSubstr("data-testid=\"duration\">4.00 ms"));
   EXPECT_THAT(html, Not(HasSubstr("time-note")));
 }
@@ -275,7 +274,7 @@ TEST_F(CheckOfARun, SaysThatAFormatHasNoTimesBeforeItChecks) {
   EXPECT_EQ(printed.exit_code, kExitArguments);
   EXPECT_THAT(printed.err, HasSubstr("have no times"));
   EXPECT_EQ(printed.out, "");
-  EXPECT_FALSE(report::read_file(options.report).ok());
+  EXPECT_FALSE(os::read_file(options.report).ok());
 }
 
 /// The options that name a file to write.
@@ -301,12 +300,12 @@ TEST_P(CheckOutput, ThatCannotBeWrittenIsRefusedBeforeTheCheck) {
 }
 
 TEST_P(CheckOutput, NeverReplacesTheHistory) {
-  const std::string before = report::read_file(path("history.jsonl")).value();
+  const std::string before = os::read_file(path("history.jsonl")).value();
   const Printed printed =
       check_to(path("../") + std::filesystem::path(directory_.path()).filename().string() + "/history.jsonl");
   EXPECT_EQ(printed.exit_code, kExitArguments);
   EXPECT_THAT(printed.err, HasSubstr("would replace the history"));
-  EXPECT_EQ(report::read_file(path("history.jsonl")).value(), before);
+  EXPECT_EQ(os::read_file(path("history.jsonl")).value(), before);
 }
 
 TEST_P(CheckOutput, ComesAfterTheVerdict) {

@@ -44,28 +44,28 @@ class Convert : public testing::Test {
 
 TEST_F(Convert, WritesTheHistoryOfARun) {
   ASSERT_EQ(convert(directory_.path(), "porcupine-kv"), kExitValid);
-  EXPECT_EQ(*report::read_file(output()),
+  EXPECT_EQ(*os::read_file(output()),
             "{:process 0, :type :invoke, :f :put, :key \"x\", :value \"1\"}\n"
             "{:process 0, :type :ok, :f :put, :key \"x\", :value \"1\"}\n");
 }
 
 TEST_F(Convert, WhatItWroteCanBeConvertedBack) {
   const std::string history = std::string(directory_.path()) + "/history.jsonl";
-  const std::string before = *report::read_file(history);
+  const std::string before = *os::read_file(history);
   ASSERT_EQ(convert(history, "edn"), kExitValid);
   ASSERT_EQ(convert(output(), "jsonl", "again"), kExitValid);
-  EXPECT_EQ(*report::read_file(std::string(directory_.path()) + "/again"), before);
+  EXPECT_EQ(*os::read_file(std::string(directory_.path()) + "/again"), before);
 }
 
 // What it writes may say less than the history, which may be the only one.
 TEST_F(Convert, NeverReplacesTheHistory) {
   const std::string history = std::string(directory_.path()) + "/history.jsonl";
-  const std::string before = *report::read_file(history);
+  const std::string before = *os::read_file(history);
   std::filesystem::create_symlink("history.jsonl", std::string(directory_.path()) + "/link");
   for (const std::string name : {"history.jsonl", "link"}) {
     EXPECT_EQ(convert(directory_.path(), "elle-edn", name), kExitArguments) << name;
     EXPECT_EQ(convert(history, "elle-edn", name), kExitArguments) << name;
-    EXPECT_EQ(*report::read_file(history), before);
+    EXPECT_EQ(*os::read_file(history), before);
   }
 }
 
@@ -80,7 +80,7 @@ TEST_F(Convert, ReplacesWhatALinkLeadsTo) {
   std::filesystem::create_symlink("file", output());
   ASSERT_EQ(convert(directory_.path(), "edn"), kExitValid);
   EXPECT_TRUE(std::filesystem::is_symlink(output()));
-  EXPECT_THAT(*report::read_file(file), testing::StartsWith("{:process 0"));
+  EXPECT_THAT(*os::read_file(file), testing::StartsWith("{:process 0"));
 }
 
 TEST_F(Convert, WritesIntoAPipeAndLeavesIt) {
@@ -107,7 +107,7 @@ TEST_F(Convert, WritesNothingElseToStandardOutput) {
 
 TEST_F(Convert, WritesAFolderThatIsNotThereYet) {
   ASSERT_EQ(convert(directory_.path(), "cobra", "out/"), kExitValid);
-  EXPECT_THAT(*report::read_file(output() + "/T0.log"), testing::StartsWith("S"));
+  EXPECT_THAT(*os::read_file(output() + "/T0.log"), testing::StartsWith("S"));
   for (const std::string name : {"out", "out/", "absent/out"})
     EXPECT_EQ(convert(directory_.path(), "cobra", name), kExitArguments) << name;
   EXPECT_EQ(convert(output(), "cobra", "out/in"), kExitArguments);
@@ -117,7 +117,7 @@ TEST_F(Convert, WritesNothingWhenTheFormatCannotSayIt) {
   static_cast<void>(directory_.write("plume", "w(1,10,0,0)\n"));
   EXPECT_EQ(convert(std::string(directory_.path()) + "/plume", "edn"), kExitArguments);
   EXPECT_EQ(convert(directory_.path(), "xml"), kExitArguments);
-  EXPECT_FALSE(report::read_file(output()).ok());
+  EXPECT_FALSE(os::read_file(output()).ok());
 }
 
 }  // namespace

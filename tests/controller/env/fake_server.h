@@ -35,14 +35,14 @@ class FakeNode {
  private:
   void serve() {
     for (;;) {
-      const Fd connection(::accept4(listener_.socket.get(), nullptr, nullptr, SOCK_CLOEXEC));
+      const os::Fd connection(::accept4(listener_.socket.get(), nullptr, nullptr, SOCK_CLOEXEC));
       if (!connection.open()) return;
       const auto answer = answer_(read_request(connection));
       if (answer) ::send(connection.get(), answer->data(), answer->size(), MSG_NOSIGNAL);
     }
   }
 
-  static std::string read_request(const Fd& connection) {
+  static std::string read_request(const os::Fd& connection) {
     std::string text;
     for (;;) {
       const std::size_t end = text.find("\r\n\r\n");

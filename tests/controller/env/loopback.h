@@ -14,13 +14,13 @@
 namespace ordeal::env {
 
 struct Listener {
-  Fd socket;
+  os::Fd socket;
   std::uint16_t port = 0;
 };
 
 /// At 127.0.0.`host`.
 inline Listener listen_on_loopback(std::uint8_t host = 1) {
-  Listener listener{Fd(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0))};
+  Listener listener{os::Fd(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0))};
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK - 1 + host);

@@ -64,21 +64,21 @@ struct Pipe {
   Pipe() {
     std::array<int, 2> fds{};
     EXPECT_EQ(::pipe2(fds.data(), O_CLOEXEC), 0);
-    read = Fd(fds[0]);
-    write = Fd(fds[1]);
+    read = os::Fd(fds[0]);
+    write = os::Fd(fds[1]);
   }
-  Fd read;
-  Fd write;
+  os::Fd read;
+  os::Fd write;
 };
 
 /// One line; empty at the end.
-std::string read_line(const Fd& fd) {
+std::string read_line(const os::Fd& fd) {
   std::string line;
   for (char c = 0; ::read(fd.get(), &c, 1) == 1 && c != '\n';) line += c;
   return line;
 }
 
-void say(const Fd& fd, const std::string& line) {
+void say(const os::Fd& fd, const std::string& line) {
   const std::string text = line + "\n";
   EXPECT_EQ(::write(fd.get(), text.data(), text.size()), static_cast<ssize_t>(text.size()));
 }
@@ -86,7 +86,7 @@ void say(const Fd& fd, const std::string& line) {
 /// A run in a child of the test: `inside` reports by lines.
 class ChildRun {
  public:
-  explicit ChildRun(const std::function<int(const Fd&)>& inside) {
+  explicit ChildRun(const std::function<int(const os::Fd&)>& inside) {
     pid_ = ::fork();
     if (pid_ != 0) {
       pipe_.write.close();
@@ -100,14 +100,14 @@ class ChildRun {
   ~ChildRun() {
     if (!waited_) {
       ::kill(pid_, SIGKILL);
-      wait_for_child(pid_);
+      os::wait_for_child(pid_);
     }
   }
   [[nodiscard]] pid_t pid() const { return pid_; }
   [[nodiscard]] std::string line() const { return read_line(pipe_.read); }
   int wait() {
     waited_ = true;
-    return wait_for_child(pid_);
+    return os::wait_for_child(pid_);
   }
 
  private:
@@ -117,7 +117,7 @@ class ChildRun {
 };
 
 /// Inside: says where it is, leaves an orphan that would live for ever, and stays.
-int settle(const Fd& report) {
+int settle(const os::Fd& report) {
   if (::fork() == 0) {
     if (::fork() == 0) {
       for (;;) ::pause();
@@ -145,9 +145,9 @@ bool any_in_use(const std::set<std::string>& names) {
 
 /// The kernel takes a moment to tear a namespace down; what is left for good is left after ten seconds too.
 bool gone(const std::set<std::string>& names) {
-  const MonotonicTime limit = monotonic_now() + seconds(10);
+  const MonotonicTime limit = os::monotonic_now() + seconds(10);
   while (any_in_use(names)) {
-    if (monotonic_now() > limit) return false;
+    if (os::monotonic_now() > limit) return false;
     ::poll(nullptr, 0, 10);
   }
   return true;
@@ -184,14 +184,14 @@ class Namespaces : public testing::Test {
 };
 
 TEST_F(Namespaces, GiveTheExitCodeOfTheInside) {
-  ChildRun run([](const Fd&) { return 7; });
+  ChildRun run([](const os::Fd&) { return 7; });
   const int status = run.wait();
   ASSERT_TRUE(WIFEXITED(status));
   EXPECT_EQ(WEXITSTATUS(status), 7);
 }
 
 TEST_F(Namespaces, ShowTheInsideOnlyItself) {
-  ChildRun run([](const Fd& report) {
+  ChildRun run([](const os::Fd& report) {
     say(report, fs::exists("/proc/1/ns/pid") && fs::exists("/proc/2") ? "own" : "foreign");
     say(report,
         std::to_string(::getpid()) + " " + std::to_string(::getppid()) + " " + std::to_string(::geteuid()));
@@ -203,7 +203,7 @@ TEST_F(Namespaces, ShowTheInsideOnlyItself) {
 }
 
 TEST_F(Namespaces, AreGoneWhenTheInsideReturns) {
-  ChildRun run([](const Fd& report) {
+  ChildRun run([](const os::Fd& report) {
     std::string line;
     for (const char* kind : kKinds) line += namespace_of("self", kind) + " ";
     if (::fork() == 0) {
@@ -244,7 +244,7 @@ TEST_F(Namespaces, AreGoneWhenTheInsideIsKilled) {
 }
 
 TEST_F(Namespaces, HandTwoInterruptsOnAndKillAtTheThird) {
-  ChildRun run([](const Fd& report) {
+  ChildRun run([](const os::Fd& report) {
     unsigned told = 0;
     say(report, "ready");
     for (;;) {
@@ -264,16 +264,16 @@ TEST_F(Namespaces, HandTwoInterruptsOnAndKillAtTheThird) {
 }
 
 TEST_F(Namespaces, ReapOrphans) {
-  ChildRun run([](const Fd& report) {
+  ChildRun run([](const os::Fd& report) {
     const pid_t middle = ::fork();
     if (middle == 0) {
       if (::fork() == 0) ::_exit(0);
       ::_exit(0);
     }
-    wait_for_child(middle);
+    os::wait_for_child(middle);
     // Only init and this process are left in the end.
-    const MonotonicTime limit = monotonic_now() + seconds(10);
-    for (bool alone = false; !alone && monotonic_now() < limit;) {
+    const MonotonicTime limit = os::monotonic_now() + seconds(10);
+    for (bool alone = false; !alone && os::monotonic_now() < limit;) {
       alone = true;
       for (pid_t pid = 3; pid < 50; ++pid) alone = alone && !fs::exists("/proc/" + std::to_string(pid));
       if (alone) say(report, "alone");
@@ -294,7 +294,7 @@ TEST_F(Namespaces, NeedNoRoot) {
     ::prctl(PR_SET_DUMPABLE,
             1);  // as it is after exec; setuid has cleared it, and /proc/self would be root's
     const auto result = run_in_private_namespaces([] {
-      const auto output = run_command({"ip", "link", "add", "ordeal0", "type", "bridge"});
+      const auto output = os::run_command({"ip", "link", "add", "ordeal0", "type", "bridge"});
       return output.ok() && output->exit_code == 0 && ::geteuid() == 0 ? 0 : 3;
     });
     say(report.write, result.ok() ? std::to_string(*result) : result.error().message);
@@ -302,7 +302,7 @@ TEST_F(Namespaces, NeedNoRoot) {
   }
   report.write.close();
   const std::string line = read_line(report.read);
-  wait_for_child(child);
+  os::wait_for_child(child);
   if (line.find("user namespace") != std::string::npos)
     GTEST_SKIP() << "NOT TESTED, forbidden here: " << line;
   EXPECT_EQ(line, "0");
@@ -324,7 +324,7 @@ TEST_F(Namespaces, SayWhichSettingForbidsThem) {
   }
   report.write.close();
   const std::string line = read_line(report.read);
-  wait_for_child(child);
+  os::wait_for_child(child);
   if (line == "skip") GTEST_SKIP() << "NOT TESTED, user namespaces are forbidden here";
   EXPECT_THAT(line, HasSubstr("user.max_pid_namespaces is 0"));
   EXPECT_THAT(line, HasSubstr("sysctl user.max_pid_namespaces="));
@@ -342,7 +342,7 @@ TEST_F(Namespaces, EndWhenStartedWithSigchldIgnored) {
       const auto code = run_in_private_namespaces([] { return 7; });
       ::_exit(code.ok() ? *code : 1);
     }
-    const int status = wait_for_child(child);
+    const int status = os::wait_for_child(child);
     EXPECT_TRUE(WIFEXITED(status)) << "it did not end, signal " << WTERMSIG(status);
     EXPECT_EQ(WEXITSTATUS(status), 7);
   }

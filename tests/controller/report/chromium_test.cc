@@ -39,7 +39,7 @@ class Chromium : public ::testing::Test {
   /// often refuse; the page is ours.
   std::string dom(const std::string& html, const std::string& flags = "", const std::string& fragment = "") {
     const std::filesystem::path page = temporary_.path() / "report.html";
-    EXPECT_TRUE(replace_file(page, html).ok());
+    EXPECT_TRUE(os::replace_file(page, html).ok());
     const std::string command =
         "timeout 60 " + browser_ +
         " --headless --no-sandbox --disable-gpu --user-data-dir=" + (temporary_.path() / "profile").string() +
@@ -53,7 +53,7 @@ class Chromium : public ::testing::Test {
       out.append(buffer, size);
     }
     EXPECT_EQ(::pclose(pipe), 0) << command;
-    log_ = read_file(temporary_.path() / "log").value();
+    log_ = os::read_file(temporary_.path() / "log").value();
     return out;
   }
 

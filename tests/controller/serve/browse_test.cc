@@ -35,7 +35,7 @@ class Browse : public ::testing::Test {
   Browse() {
     invalid_ = add(make_sample({.seed = 2, .length = seconds(2), .violation = true}));
     valid_ = add(make_sample({.seed = 3, .length = seconds(4)}));
-    EXPECT_TRUE(replace_file(temporary_.path() / "secret", "SECRET").ok());
+    EXPECT_TRUE(os::replace_file(temporary_.path() / "secret", "SECRET").ok());
   }
 
   std::string add(const ReportInput& input) {
@@ -44,7 +44,7 @@ class Browse : public ::testing::Test {
     EXPECT_TRUE(run.write_verdict(make_verdict(input)).ok());
     EXPECT_TRUE(run.write_report("<!DOCTYPE html>the report").ok());
     fs::create_directories(run.path() / "nodes" / "n1");
-    EXPECT_TRUE(replace_file(run.path() / "nodes" / "n1" / "node.log", "a line\n").ok());
+    EXPECT_TRUE(os::replace_file(run.path() / "nodes" / "n1" / "node.log", "a line\n").ok());
     return run.id();
   }
 
@@ -134,7 +134,7 @@ TEST_F(Browse, ServesFilesWithSafeTypes) {
 }
 
 TEST_F(Browse, AnHtmlFileThatIsNotTheReportIsText) {
-  ASSERT_TRUE(replace_file(store_.root() / valid_ / "nodes" / "n1" / "report.html", "<script>").ok());
+  ASSERT_TRUE(os::replace_file(store_.root() / valid_ / "nodes" / "n1" / "report.html", "<script>").ok());
   const BrowseResponse response = get("/runs/" + valid_ + "/nodes/n1/report.html");
   EXPECT_EQ(response.header("Content-Type"), "text/plain; charset=utf-8");
   EXPECT_THAT(std::string(response.header("Content-Security-Policy")), HasSubstr("sandbox"));

@@ -100,7 +100,7 @@ TEST_F(Serve, AnswersOverHttp) {
 TEST_F(Serve, SendsAFileWholeAndItsHeadWithoutABody) {
   std::filesystem::create_directories(temporary_.path() / "a" / "t" / "nodes");
   const std::string content(300'000, 'x');
-  ASSERT_TRUE(replace_file(temporary_.path() / "a" / "t" / "nodes" / "big.log", content).ok());
+  ASSERT_TRUE(os::replace_file(temporary_.path() / "a" / "t" / "nodes" / "big.log", content).ok());
   start();
   const std::string answer = get("/runs/a/t/nodes/big.log");
   EXPECT_THAT(answer, HasSubstr("Content-Length: 300000\r\n"));

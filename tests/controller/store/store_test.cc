@@ -75,11 +75,11 @@ TEST(Store, PointsLatestAtTheNewestRun) {
 
 TEST(Store, RefusesToReplaceAFileThatIsInTheWayOfALink) {
   const TemporaryDirectory temporary;
-  ASSERT_TRUE(replace_file(temporary.path() / "latest", "mine").ok());
+  ASSERT_TRUE(os::replace_file(temporary.path() / "latest", "mine").ok());
   const Result<RunDirectory> run = Store(temporary.path()).create("a", kStarted);
   ASSERT_FALSE(run.ok());
   EXPECT_THAT(run.error().message, HasSubstr("is in the way"));
-  EXPECT_EQ(read_file(temporary.path() / "latest").value(), "mine");
+  EXPECT_EQ(os::read_file(temporary.path() / "latest").value(), "mine");
 }
 
 TEST(Store, MakesAnyNameOneHarmlessDirectory) {
@@ -121,7 +121,7 @@ TEST(Store, ReadsBackWhatARunWrote) {
   EXPECT_EQ(entries[0].info->seed, sample.info.seed);
   EXPECT_EQ(entries[0].verdict->verdict, RunVerdict::kInvalid);
   EXPECT_EQ(entries[0].verdict->operations, count_outcomes(sample.history));
-  const std::string text = read_file(store.path_of(entries[0]) / file_names::kHistory).value();
+  const std::string text = os::read_file(store.path_of(entries[0]) / file_names::kHistory).value();
   EXPECT_EQ(parse_jsonl(text).value().history, sample.history.to_history());
 }
 
@@ -140,7 +140,7 @@ TEST(Store, ListsNewestFirstAcrossNames) {
 TEST(Store, AnAbsentRootIsEmptyAndAFileIsAnError) {
   const TemporaryDirectory temporary;
   EXPECT_THAT(Store(temporary.path() / "none").list(kStarted).value(), IsEmpty());
-  ASSERT_TRUE(replace_file(temporary.path() / "file", "").ok());
+  ASSERT_TRUE(os::replace_file(temporary.path() / "file", "").ok());
   EXPECT_THAT(Store(temporary.path() / "file").list(kStarted).error().message, HasSubstr("no directory"));
 }
 
@@ -159,8 +159,9 @@ TEST(Store, OpensARunWhoseDocumentsAreHalfWritten) {
   const TemporaryDirectory temporary;
   const Store store(temporary.path());
   const RunDirectory run = store.create("a", kStarted).value();
-  ASSERT_TRUE(replace_file(run.path() / file_names::kRunInfo, R"({"format": 1, "na)").ok());
-  ASSERT_TRUE(replace_file(run.path() / file_names::kVerdict, R"({"format": 1, "verdict": "perhaps"})").ok());
+  ASSERT_TRUE(os::replace_file(run.path() / file_names::kRunInfo, R"({"format": 1, "na)").ok());
+  ASSERT_TRUE(
+      os::replace_file(run.path() / file_names::kVerdict, R"({"format": 1, "verdict": "perhaps"})").ok());
   const RunEntry entry = store.find(run.id(), kStarted).value();
   EXPECT_FALSE(entry.info.has_value());
   EXPECT_FALSE(entry.verdict.has_value());
@@ -188,15 +189,15 @@ TEST(HistoryWriter, AKilledWriterLosesOnlyTheTornLine) {
   const fs::path path = temporary.path() / "history.jsonl";
   HistoryWriter writer = HistoryWriter::open(path).value();
   for (std::int64_t i = 0; i < 10; ++i) ASSERT_TRUE(writer.append(History{invoke_op(i, "v")}).ok());
-  const std::string whole = read_file(path).value();
+  const std::string whole = os::read_file(path).value();
   const std::size_t last_line = whole.rfind('\n', whole.size() - 2) + 1;
   for (std::size_t size = last_line; size < whole.size(); ++size) {
     fs::resize_file(path, size);
-    const ParsedHistory parsed = parse_jsonl(read_file(path).value()).value();
+    const ParsedHistory parsed = parse_jsonl(os::read_file(path).value()).value();
     const bool only_newline_lost = size + 1 == whole.size();
     EXPECT_EQ(parsed.history.size(), only_newline_lost ? 10U : 9U) << "cut to " << size << " bytes";
     EXPECT_TRUE(check_well_formed(parsed.history).ok());
-    ASSERT_TRUE(replace_file(path, whole).ok());
+    ASSERT_TRUE(os::replace_file(path, whole).ok());
   }
 }
 
@@ -205,7 +206,7 @@ TEST(HistoryWriter, AddsToWhatIsThere) {
   const fs::path path = temporary.path() / "history.jsonl";
   ASSERT_TRUE(HistoryWriter::open(path).value().append("{}\n").ok());
   ASSERT_TRUE(HistoryWriter::open(path).value().append("[]\n").ok());
-  EXPECT_EQ(read_file(path).value(), "{}\n[]\n");
+  EXPECT_EQ(os::read_file(path).value(), "{}\n[]\n");
 }
 
 // A limit on file size makes write(2) stop short and then fail, as a full disk does.
@@ -242,38 +243,38 @@ TEST(HistoryWriter, AFullDiskKeepsWholeLinesAndStopsTheRun) {
     EXPECT_THAT(status.error().message, HasSubstr("history.jsonl"));
     EXPECT_THAT(status.error().message, HasSubstr("free some space"));
   }
-  EXPECT_EQ(read_file(path).value(), "0123456789\nabcdefghij\n");
+  EXPECT_EQ(os::read_file(path).value(), "0123456789\nabcdefghij\n");
   EXPECT_FALSE(writer.append("after a gap\n").ok()) << "space came back, but lines are missing in between";
 }
 
 TEST(Files, ReplacingLeavesTheOldContentWhenTheDiskIsFull) {
   const TemporaryDirectory temporary;
   const fs::path path = temporary.path() / "run.json";
-  ASSERT_TRUE(replace_file(path, "old").ok());
+  ASSERT_TRUE(os::replace_file(path, "old").ok());
   {
     const FileSizeLimit limit(10);
-    const Status status = replace_file(path, std::string(100, 'x'));
+    const Status status = os::replace_file(path, std::string(100, 'x'));
     ASSERT_FALSE(status.ok());
     EXPECT_EQ(status.error().code, ErrorCode::kResourceExhausted);
   }
-  EXPECT_EQ(read_file(path).value(), "old");
+  EXPECT_EQ(os::read_file(path).value(), "old");
   EXPECT_THAT(list_files(temporary.path()), SizeIs(1)) << "the draft was not removed";
 }
 
 TEST(Files, ReadsNoMoreThanAllowed) {
   const TemporaryDirectory temporary;
-  ASSERT_TRUE(replace_file(temporary.path() / "a", std::string(100, 'x')).ok());
-  EXPECT_EQ(read_file(temporary.path() / "a", 99).error().code, ErrorCode::kResourceExhausted);
-  EXPECT_EQ(read_file(temporary.path() / "none").error().code, ErrorCode::kNotFound);
+  ASSERT_TRUE(os::replace_file(temporary.path() / "a", std::string(100, 'x')).ok());
+  EXPECT_EQ(os::read_file(temporary.path() / "a", 99).error().code, ErrorCode::kResourceExhausted);
+  EXPECT_EQ(os::read_file(temporary.path() / "none").error().code, ErrorCode::kNotFound);
 }
 
 TEST(Files, ListsRegularFilesOnly) {
   const TemporaryDirectory temporary;
   fs::create_directories(temporary.path() / "nodes" / "n1");
-  ASSERT_TRUE(replace_file(temporary.path() / "nodes" / "n1" / "node.log", "hello").ok());
-  ASSERT_TRUE(replace_file(temporary.path() / "run.json", "{}").ok());
+  ASSERT_TRUE(os::replace_file(temporary.path() / "nodes" / "n1" / "node.log", "hello").ok());
+  ASSERT_TRUE(os::replace_file(temporary.path() / "run.json", "{}").ok());
   fs::create_directories(temporary.path() / "data" / "n1");
-  ASSERT_TRUE(replace_file(temporary.path() / "data" / "n1" / "000012.sst", "...").ok());
+  ASSERT_TRUE(os::replace_file(temporary.path() / "data" / "n1" / "000012.sst", "...").ok());
   fs::create_symlink("/etc/passwd", temporary.path() / "nodes" / "passwd");
   ASSERT_EQ(::mkfifo((temporary.path() / "pipe").c_str(), 0600), 0);
   const std::vector<RunFile> files = list_files(temporary.path());

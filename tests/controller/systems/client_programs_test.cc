@@ -47,11 +47,12 @@ class ClientProgram : public testing::Test {
   }
 
   void wait_until(const std::function<bool()>& done) {
-    const MonotonicTime end = monotonic_now() + seconds(60);
-    while (!done() && monotonic_now() < end) {
-      programs_->run_due(monotonic_now());
+    const MonotonicTime end = os::monotonic_now() + seconds(60);
+    while (!done() && os::monotonic_now() < end) {
+      programs_->run_due(os::monotonic_now());
       if (!done())
-        transport_.wait(std::min(programs_->next_due().value_or(end), monotonic_now() + milliseconds(50)));
+        transport_.wait(
+            std::min(programs_->next_due().value_or(end), os::monotonic_now() + milliseconds(50)));
     }
     EXPECT_TRUE(done());
   }

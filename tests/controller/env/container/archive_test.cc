@@ -19,7 +19,7 @@ TEST(DockerArchive, TarReadsWhatWasAdded) {
   ASSERT_TRUE(archive.add_link("/usr/sbin/iptables", "/usr/sbin/xtables-nft-multi").ok());
   const std::string bytes = std::move(archive).finish();
   EXPECT_EQ(bytes.size() % 512, 0U);
-  const auto listed = run_command({"tar", "-tvf", "-"}, bytes);
+  const auto listed = os::run_command({"tar", "-tvf", "-"}, bytes);
   ASSERT_TRUE(listed.ok());
   EXPECT_EQ(listed->exit_code, 0) << listed->text;
   EXPECT_THAT(listed->text, HasSubstr("drwxrwxrwt"));

@@ -39,7 +39,7 @@ std::string container(const char* state) {
 }
 
 Listener listen_at(const std::string& path) {
-  Listener listener{Fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0))};
+  Listener listener{os::Fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0))};
   sockaddr_un address{AF_UNIX, {}};
   path.copy(address.sun_path, sizeof address.sun_path - 1);
   EXPECT_EQ(::bind(listener.socket.get(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
@@ -65,7 +65,7 @@ class DockerReplies : public testing::Test {
   }
   /// Its error; empty: it went well.
   std::string outcome(Async<Status> work) {
-    for (work.resume(); !work.done();) transport.wait(monotonic_now() + seconds(1));
+    for (work.resume(); !work.done();) transport.wait(os::monotonic_now() + seconds(1));
     const Status status = work.await_resume();
     return status.ok() ? "" : status.error().message;
   }

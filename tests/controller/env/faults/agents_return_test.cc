@@ -79,10 +79,10 @@ class NodesThatReturn : public testing::Test {
   }
 
   void run_until(const std::function<bool()>& done) {
-    const MonotonicTime give_up = monotonic_now() + seconds(60);
-    while (!done() && monotonic_now() < give_up) {
+    const MonotonicTime give_up = os::monotonic_now() + seconds(60);
+    while (!done() && os::monotonic_now() < give_up) {
       transport.wait(agents.next_due().value_or(give_up));
-      agents.run_due(monotonic_now());
+      agents.run_due(os::monotonic_now());
     }
     EXPECT_TRUE(done());
   }
@@ -173,7 +173,7 @@ TEST_F(NodesThatReturn, TheOthersLearnANewAddressBeforeAnAgentAnswersThere) {
 }
 
 TEST_F(NodesThatReturn, OneThatIsStartedDuringItsKillIsUnguardedFromThen) {
-  runtime.started = monotonic_now();
+  runtime.started = os::monotonic_now();
   verified(ApplyFault{FaultId(2), KillFault{{kLeaves}}});
   cut();
   const Value measured = verified(RemoveFault{FaultId(2)});

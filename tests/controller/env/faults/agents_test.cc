@@ -88,10 +88,10 @@ std::vector<EnvironmentResult> apply(FakeCluster& cluster, const std::vector<Fau
                  [](const Trouble&) {}});
   for (std::uint32_t i = 1; i <= specs.size(); ++i)
     agents.request({EnvironmentRequestId(i), ApplyFault{FaultId(i), specs[i - 1]}});
-  const MonotonicTime give_up = monotonic_now() + seconds(30);
-  while (results.size() < specs.size() && monotonic_now() < give_up) {
+  const MonotonicTime give_up = os::monotonic_now() + seconds(30);
+  while (results.size() < specs.size() && os::monotonic_now() < give_up) {
     transport.wait(std::min(give_up, agents.next_due().value_or(give_up)));
-    agents.run_due(monotonic_now());
+    agents.run_due(os::monotonic_now());
   }
   EXPECT_EQ(results.size(), specs.size());
   std::vector<EnvironmentResult> list;

@@ -44,7 +44,7 @@ class Playback {
  private:
   void serve(const std::vector<std::string>& replies) {
     for (const std::string& reply : replies) {
-      const Fd client(::accept4(listener_.socket.get(), nullptr, nullptr, SOCK_CLOEXEC));
+      const os::Fd client(::accept4(listener_.socket.get(), nullptr, nullptr, SOCK_CLOEXEC));
       if (!client.open()) return;
       std::string& request = requests_.emplace_back();
       for (char c = 0; !request.ends_with("\r\n\r\n") && ::read(client.get(), &c, 1) == 1;) request += c;

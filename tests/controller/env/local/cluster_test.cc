@@ -66,7 +66,7 @@ class Cluster3 : public testing::Test {
       });
       ::_exit(result.ok() ? *result : 99);
     }
-    const int status = wait_for_child(child);
+    const int status = os::wait_for_child(child);
     EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == 0) << "see the failures above; logs:\n" << logs();
   }
 
@@ -84,7 +84,7 @@ class Cluster3 : public testing::Test {
     std::string text;
     for (const auto& entry : fs::directory_iterator(directory_.path())) {
       if (entry.path().extension() == ".log")
-        text += entry.path().string() + ":\n" + tail(entry.path()) + "\n";
+        text += entry.path().string() + ":\n" + os::tail(entry.path()) + "\n";
     }
     return text;
   }
@@ -110,9 +110,9 @@ class Operator {
   }
 
   void run_until(const std::function<bool()>& done, Duration limit = seconds(30)) {
-    const MonotonicTime end = monotonic_now() + limit;
-    while (!done() && monotonic_now() < end) {
-      agents_.run_due(monotonic_now());
+    const MonotonicTime end = os::monotonic_now() + limit;
+    while (!done() && os::monotonic_now() < end) {
+      agents_.run_due(os::monotonic_now());
       transport_.wait(std::min(end, agents_.next_due().value_or(end)));
     }
   }
@@ -361,13 +361,13 @@ TEST_F(Cluster3, IsGoneWhenTheOuterProcessIsKilled) {
     });
     ::_exit(ended.ok() ? *ended : 99);
   }
-  const MonotonicTime limit = monotonic_now() + seconds(40);
-  while (!fs::exists(ready) && monotonic_now() < limit) ::poll(nullptr, 0, 20);
+  const MonotonicTime limit = os::monotonic_now() + seconds(40);
+  while (!fs::exists(ready) && os::monotonic_now() < limit) ::poll(nullptr, 0, 20);
   ASSERT_TRUE(fs::exists(ready)) << logs();
   EXPECT_GE(processes_naming(directory_.path()), 9);  // three supervisors, three replicas, three agents
   ::kill(outer, SIGKILL);
-  wait_for_child(outer);
-  while (processes_naming(directory_.path()) > 0 && monotonic_now() < limit) ::poll(nullptr, 0, 20);
+  os::wait_for_child(outer);
+  while (processes_naming(directory_.path()) > 0 && os::monotonic_now() < limit) ::poll(nullptr, 0, 20);
   EXPECT_EQ(processes_naming(directory_.path()), 0);
 }
 
@@ -463,7 +463,7 @@ TEST_F(Cluster3, IsDrivenThroughAWholeRun) {
     ASSERT_TRUE(check_plan(plan).ok()) << check_plan(plan).error().message;
     auto workload = make_workload(plan);
     ASSERT_TRUE(workload.ok());
-    RunLoop loop(plan, 42, std::move(*workload), &make_client, monotonic_now());
+    RunLoop loop(plan, 42, std::move(*workload), &make_client, os::monotonic_now());
     History history;
     std::string notes;
     DriverHooks hooks = silent_hooks();
@@ -492,7 +492,7 @@ TEST_F(Cluster3, EndsSoonWhenInterrupted) {
     plan.expect_faults = 0;
     auto workload = make_workload(plan);
     ASSERT_TRUE(workload.ok());
-    RunLoop loop(plan, 42, std::move(*workload), &make_client, monotonic_now());
+    RunLoop loop(plan, 42, std::move(*workload), &make_client, os::monotonic_now());
     bool loaded = false;
     DriverHooks hooks = silent_hooks();
     hooks.on_progress = [&](const RunProgress& progress) {

@@ -37,8 +37,8 @@ class Server {
   explicit Server(std::vector<Answer> script) : script_(std::move(script)) {
     std::array<int, 2> fds{};
     EXPECT_EQ(::pipe2(fds.data(), O_CLOEXEC), 0);
-    stop_read_ = Fd(fds[0]);
-    stop_write_ = Fd(fds[1]);
+    stop_read_ = os::Fd(fds[0]);
+    stop_write_ = os::Fd(fds[1]);
     thread_ = std::thread([this] { serve(); });
   }
   ~Server() {
@@ -56,7 +56,7 @@ class Server {
 
  private:
   struct Connection {
-    Fd fd;
+    os::Fd fd;
     std::string input;
   };
 
@@ -71,7 +71,7 @@ class Server {
         if (fds[i + 2].revents != 0 && !read_from(open[i])) open.erase(open.begin() + static_cast<long>(i));
       }
       if (fds[1].revents != 0) {
-        open.push_back({Fd(::accept4(listener_.socket.get(), nullptr, nullptr, SOCK_CLOEXEC)), {}});
+        open.push_back({os::Fd(::accept4(listener_.socket.get(), nullptr, nullptr, SOCK_CLOEXEC)), {}});
         ++connections_;
       }
     }
@@ -120,8 +120,8 @@ class Server {
 
   std::vector<Answer> script_;
   Listener listener_ = listen_on_loopback();
-  Fd stop_read_;
-  Fd stop_write_;
+  os::Fd stop_read_;
+  os::Fd stop_write_;
   std::atomic<int> requests_{0};
   std::atomic<int> connections_{0};
   std::string last_head_;
@@ -140,15 +140,15 @@ HttpRequest post(const std::string& url, Duration timeout = seconds(20)) {
 HttpAnswer run(Transport& transport, HttpRequest request) {
   std::optional<HttpAnswer> answer;
   transport.start(std::move(request), [&](HttpAnswer got) { answer = std::move(got); });
-  const MonotonicTime limit = monotonic_now() + seconds(30);
-  while (!answer && monotonic_now() < limit) transport.wait(limit);
+  const MonotonicTime limit = os::monotonic_now() + seconds(30);
+  while (!answer && os::monotonic_now() < limit) transport.wait(limit);
   EXPECT_TRUE(answer.has_value()) << "no callback";
   return answer.value_or(HttpAnswer{});
 }
 
 /// A port on which nobody listens.
 std::string refused_url() {
-  const Fd probe(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const os::Fd probe(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
@@ -254,7 +254,7 @@ TEST(Transport, CancelsWithoutACallbackAndDropsTheConnection) {
   Transport transport;
   bool called = false;
   const Transport::Id id = transport.start(post(server.url()), [&](HttpAnswer) { called = true; });
-  while (server.requests() == 0) transport.wait(monotonic_now() + milliseconds(5));
+  while (server.requests() == 0) transport.wait(os::monotonic_now() + milliseconds(5));
   transport.cancel(id);
   EXPECT_EQ(transport.open(), 0u);
   EXPECT_TRUE(run(transport, post(server.url())).answered);
@@ -273,17 +273,17 @@ TEST(Transport, LetsACallbackCancelAnotherThatEndedWithIt) {
       transport.cancel(ids[1 - i]);
     });
   }
-  const MonotonicTime limit = monotonic_now() + seconds(10);
-  while (transport.open() > 0 && monotonic_now() < limit) transport.wait(limit);
+  const MonotonicTime limit = os::monotonic_now() + seconds(10);
+  while (transport.open() > 0 && os::monotonic_now() < limit) transport.wait(limit);
   EXPECT_GE(called, 1);
   EXPECT_EQ(transport.open(), 0u);
 }
 
 TEST(Transport, WaitsUntilTheInstantAndNoLonger) {
   Transport transport;
-  const MonotonicTime until = monotonic_now() + milliseconds(20);
+  const MonotonicTime until = os::monotonic_now() + milliseconds(20);
   transport.wait(until);
-  EXPECT_GE(monotonic_now(), until);
+  EXPECT_GE(os::monotonic_now(), until);
 }
 
 TEST(Transport, SleepsAfterARequestThatTimedOut) {
@@ -291,10 +291,10 @@ TEST(Transport, SleepsAfterARequestThatTimedOut) {
   Transport transport;
   bool ended = false;
   transport.start(post(server.url(), milliseconds(20)), [&](const HttpAnswer&) { ended = true; });
-  while (!ended) transport.wait(monotonic_now() + seconds(20));
-  const MonotonicTime until = monotonic_now() + milliseconds(100);
+  while (!ended) transport.wait(os::monotonic_now() + seconds(20));
+  const MonotonicTime until = os::monotonic_now() + milliseconds(100);
   int waits = 0;
-  for (; monotonic_now() < until; ++waits) transport.wait(until);
+  for (; os::monotonic_now() < until; ++waits) transport.wait(until);
   EXPECT_LE(waits, 5);  // A timer of libcurl that has fired is not due again and again: that was thousands.
 }
 
@@ -305,8 +305,8 @@ TEST(Transport, ManyAtOnce) {
   for (int i = 0; i < 64; ++i)
     transport.start(post(server.url()),
                     [&](const HttpAnswer& answer) { answered += answer.answered ? 1 : 0; });
-  const MonotonicTime limit = monotonic_now() + seconds(20);
-  while (transport.open() > 0 && monotonic_now() < limit) transport.wait(limit);
+  const MonotonicTime limit = os::monotonic_now() + seconds(20);
+  while (transport.open() > 0 && os::monotonic_now() < limit) transport.wait(limit);
   EXPECT_EQ(answered, 64);
 }
 
