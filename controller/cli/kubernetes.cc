@@ -7,6 +7,7 @@
 #include "controller/env/k8s/leftovers.h"
 #include "controller/env/k8s/place.h"
 #include "controller/env/namespaces.h"
+#include "controller/plan/system_kind.h"
 #include "controller/serve/browse.h"
 #include "controller/systems/external/system_folder.h"
 #include "os/files.h"
@@ -42,7 +43,7 @@ Result<env::k8s::Orders> job_orders(const RunCommandOptions& options, Plan plan)
   std::error_code error;
   std::filesystem::create_directories(options.store, error);
   if (error) return os::path_error("make the directory", options.store, error.value());
-  if (!plan.system.folder.empty()) {
+  if (system_kind(plan).has_folder) {
     // By way of the store, so that a store in the system's folder is left out.
     const std::string copy = std::filesystem::absolute(options.store) / fmt::format(".system-{}", ::getpid());
     Status added = env::copy_system_folder(plan.system.folder, copy);
@@ -194,7 +195,7 @@ Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const P
   if (settings.controller == "auto")
     fmt::print("pods cannot be reached from here, so the controller has to run as a Job\n");
   std::fflush(stdout);
-  if (!plan.system.folder.empty() && settings.client_image.empty())
+  if (system_kind(plan).has_client_programs && settings.client_image.empty())
     return invalid_argument(
         "--client-image is missing: an image in which the Job can run the system's client program, such as "
         "python:3-slim");

@@ -4,6 +4,7 @@
 #include "controller/cli/shipped_files.h"
 #include "controller/plan/expectations.h"
 #include "controller/plan/protocol_rules.h"
+#include "controller/plan/system_kind.h"
 
 #include <fmt/format.h>
 
@@ -66,7 +67,8 @@ void adapt_expectations(const PlanOptions& options, const std::string& given, Pl
   const auto written = [&](std::string_view path) { return !given.empty() && plan_says(given, path); };
   const Plan usual = given.empty() ? default_plan() : Plan();
   // How fast a system of another maker is, nobody here knows.
-  const std::uint64_t most = plan.system.folder.empty() ? usual.expect_operations : Plan().expect_operations;
+  const std::uint64_t most =
+      system_kind(plan).has_known_speed ? usual.expect_operations : Plan().expect_operations;
   if (!written("expect.operations")) plan.expect_operations = operations_expected(plan, most);
   if (given.empty()) {
     plan.expect_faults = random_faults_expected(plan, usual.expect_faults);
@@ -87,18 +89,18 @@ std::string folder_in_plan(const std::string& named, const std::string& plan_fil
 Status choose_system(const PlanOptions& options, Plan& plan) {
   if (!options.system.empty()) {
     plan.system = {options.system, {}};
-  } else if (!plan.system.folder.empty()) {
+  } else if (system_kind(plan).has_folder) {
     plan.system.folder = folder_in_plan(plan.system.folder, options.plan_file);
   }
   for (const std::string& setting : options.settings) {
     const std::size_t sign = setting.find('=');
-    if (plan.system.folder.empty())
+    if (!system_kind(plan).has_folder)
       return Error{ErrorCode::kInvalidArgument, "--set is for a system that --system or the plan names"};
     if (sign == std::string::npos || sign == 0)
       return Error{ErrorCode::kInvalidArgument, fmt::format("--set {}: write NAME=VALUE", setting)};
     plan.system.options[setting.substr(0, sign)] = setting.substr(sign + 1);
   }
-  if (plan.system.folder.empty()) return {};
+  if (!system_kind(plan).has_folder) return {};
   const std::filesystem::path folder = std::filesystem::absolute(plan.system.folder) / "";
   plan.system.folder = folder.lexically_normal().parent_path().string();
   if (options.plan_file.empty()) {

@@ -1,5 +1,5 @@
 ordeal_library(env
-  HEADERS addresses.h beside.h cluster.h doctor.h fault_support.h namespaces.h places.h replica_end.h
+  HEADERS addresses.h beside.h cluster.h doctor.h fault_support.h namespaces.h place.h places.h replica_end.h
           container/archive.h container/image.h
           docker/agent_container.h docker/attached.h docker/cluster.h docker/container_runtime.h docker/containers.h
           docker/engine.h docker/leftovers.h docker/machine_files.h docker/targets.h

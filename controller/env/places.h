@@ -2,41 +2,13 @@
 // Where a run can take place, as `--env` names it. A new place is a file that implements Cluster, and a row
 // in places.cc.
 
-#include "controller/env/cluster.h"
-#include "controller/env/fault_support.h"
-#include "controller/env/k8s/settings.h"
+#include "controller/env/place.h"
 
-#include <functional>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace ordeal::env {
-
-struct Place {
-  std::string_view name;
-  std::string_view text;  ///< for `--help`
-  /// What can be done there to nodes, asked before anything is started. `programs`: folder of ordeal-agent.
-  std::function<Result<FaultSupport>(const std::string& programs)> ask_faults;
-  /// Runs `inside` where `start` may be called, and gives its exit code. Requires: no other thread.
-  Result<int> (*enter)(const std::function<int()>& inside);
-  /// Returns when every node and agent answers. kUnsupported: this place cannot; else the error says what
-  /// does not answer, with the end of its log.
-  std::function<Result<std::unique_ptr<Cluster>>(ClusterOptions options)> start;
-  /// Removes what dead runs have left there, and says what. kUnsupported: there is no such place here. Null:
-  /// nothing can be left.
-  Result<std::vector<std::string>> (*clean)() = nullptr;
-  /// The nodes of a cluster that runs already, in words: n1 first. Null: this place starts one.
-  std::function<Result<std::vector<std::string>>(const std::string& what)> nodes_of = nullptr;
-  /// Completes a copy of a row that needs settings. Null: the row is complete.
-  void (*configure)(Place& place, const k8s::Settings& settings, const std::string& attach) = nullptr;
-  char separator = ':';  ///< after its name in `--attach`
-  /// kInvalidArgument: the plan's faults are possible there, but not as it has them. May be null.
-  std::function<Status(const Plan& plan)> check_plan = nullptr;
-  std::vector<std::string> flags = {};  ///< that give its settings again
-  bool remote = false;                  ///< its nodes do not run this machine's programs
-};
 
 /// The first is the default.
 [[nodiscard]] const std::vector<Place>& places();

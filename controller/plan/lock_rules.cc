@@ -2,6 +2,7 @@
 
 #include "clients/lock/options.h"
 #include "controller/plan/protocol_rules.h"
+#include "controller/plan/system_kind.h"
 #include "nemesis/faults/client.h"
 
 #include <fmt/format.h>
@@ -52,20 +53,12 @@ LockHazards hazards_of(const Plan& plan) {
   return hazards;
 }
 
-/// Of servers that are not ours nothing is known, so nothing is taken for granted.
-Endurance lock_server_endurance(const Plan& plan) {
-  if (!plan.system.folder.empty()) return {.patience = {}, .keeps_locks = false, .wall_clock = true};
-  CoreConfig config;
-  config.settings = plan.node_flags;
-  return find_protocol(plan.protocol)->endurance(config);
-}
-
 std::optional<std::string> why_two_may_hold(const Plan& plan) {
   const LockHazards hazards = hazards_of(plan);
   if (hazards.client_clock_drifts)
     return "a client's clock runs at a wrong rate, and clients time their leases by it";
   if (!has_lock_servers(plan)) return std::nullopt;
-  const Endurance servers = lock_server_endurance(plan);
+  const Endurance servers = system_kind(plan).lock_server_endurance(plan);
   if (hazards.server_clock_jumps && servers.wall_clock)
     return "a server's wall clock jumps, and Redlock assumes that a lock lasts its ttl on every server";
   if (hazards.server_gain_ppm > lock::kDriftPpm)
@@ -80,7 +73,7 @@ std::optional<std::string> why_tokens_may_go_back(const Plan& plan) {
   if (!has_lock_servers(plan)) return std::nullopt;
   if (plan.lock.fencing == Fencing::kNaive)
     return "naive tokens come from counters that different majorities do not share";
-  if (hazards_of(plan).restart && !lock_server_endurance(plan).keeps_locks)
+  if (hazards_of(plan).restart && !system_kind(plan).lock_server_endurance(plan).keeps_locks)
     return "a server restarts, and the counters behind the tokens may not be synced";
   return why_two_may_hold(plan);
 }
@@ -128,7 +121,7 @@ bool uses_locks(const Plan& plan) {
 }
 
 bool has_lock_servers(const Plan& plan) {
-  return !plan.system.folder.empty() || powers_of(plan).locks;
+  return system_kind(plan).has_lock_servers(plan);
 }
 
 std::optional<PlanProblem> find_problem_of_locks(const Plan& plan) {

@@ -1,5 +1,6 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/plan.h"
+#include "controller/plan/system_kind.h"
 #include "nemesis/faults/catalog.h"
 #include "workloads/catalog.h"
 
@@ -84,8 +85,9 @@ std::string faults_part(const Plan& plan) {
 }
 
 /// Nothing when the nodes are ours.
-std::string system_part(const SystemPlan& system) {
-  if (system.folder.empty()) return {};
+std::string system_part(const Plan& plan) {
+  if (!system_kind(plan).has_folder) return {};
+  const SystemPlan& system = plan.system;
   std::string out = fmt::format("system:\n  folder: {}\n", quoted_yaml(system.folder));
   if (!system.level.empty()) out += fmt::format("  {}: {}\n", kSystemPromise, system.level);
   for (const auto& [name, value] : system.options) out += fmt::format("  {}: {}\n", name, quoted_yaml(value));
@@ -127,7 +129,7 @@ std::string print_plan(const Plan& plan) {
                   quoted_yaml(plan.name), plan.protocol, plan.nodes, print_duration(plan.time_limit),
                   plan.stop_at_violation);
   if (plan.seed) out += fmt::format("seed: {}\n", *plan.seed);
-  out += system_part(plan.system);
+  out += system_part(plan);
   out += workload_part(plan.workload);
   out += load_and_client_parts(plan.load, plan.client);
   if (uses_locks(plan)) out += lock_part(plan.lock);

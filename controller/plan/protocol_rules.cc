@@ -1,5 +1,7 @@
 #include "controller/plan/protocol_rules.h"
 
+#include "controller/plan/system_kind.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -49,24 +51,6 @@ std::string_view why_unknown(std::string_view name) {
     if (find_setting(other->settings, name) != nullptr) return "is a setting of another protocol";
   }
   return "is no flag of ordeal-node";
-}
-
-/// What faults may ask of a system that is not ours: its client says who leads, and no more is known.
-const ProtocolRow& foreign_row() {
-  static const ProtocolRow row = [] {
-    ProtocolRow foreign{};
-    foreign.name = "a system of another maker";
-    foreign.powers.leader = true;
-    return foreign;
-  }();
-  return row;
-}
-
-const ProtocolRow& protocol_of(const Plan& plan) {
-  if (!plan.system.folder.empty()) return foreign_row();
-  const ProtocolRow* protocol = find_protocol(plan.protocol);
-  ORDEAL_CHECK(protocol != nullptr);
-  return *protocol;
 }
 
 bool is_of_leaders(std::string_view target) {
@@ -143,12 +127,12 @@ Status check_powers(const ProtocolRow& protocol, const FaultTrigger& trigger) {
 }
 
 std::optional<PlanProblem> find_problem_of_settings(const Plan& plan) {
-  if (!plan.system.folder.empty()) {
+  if (!system_kind(plan).takes_node_settings) {
     if (plan.node_flags.empty() && plan.plants.empty()) return std::nullopt;
     return PlanProblem{plan.plants.empty() ? "node" : "plants",
                        "is for our own nodes, and the plan has a system of another maker"};
   }
-  const ProtocolRow& protocol = protocol_of(plan);
+  const ProtocolRow& protocol = system_kind(plan).protocol(plan);
   for (const auto& [name, value] : plan.node_flags) {
     const CoreSetting* setting = find_known(protocol, name);
     if (setting == nullptr) {
@@ -163,7 +147,7 @@ std::optional<PlanProblem> find_problem_of_settings(const Plan& plan) {
 }
 
 std::optional<PlanProblem> find_problem_of_powers(const Plan& plan) {
-  const ProtocolRow& protocol = protocol_of(plan);
+  const ProtocolRow& protocol = system_kind(plan).protocol(plan);
   if (plan.random_faults) {
     if (auto problem = problem_of_random(*plan.random_faults, protocol)) return problem;
   }
@@ -186,9 +170,7 @@ void drop_foreign_settings(const ProtocolRow& protocol, Plan& plan) {
 }
 
 ProtocolPowers powers_of(const Plan& plan) {
-  if (!plan.system.folder.empty()) return {};
-  const ProtocolRow* protocol = find_protocol(plan.protocol);
-  return protocol == nullptr ? ProtocolPowers{.leader = true} : protocol->powers;
+  return system_kind(plan).powers(plan);
 }
 
 Plan default_plan_of(const ProtocolRow& protocol) {

@@ -6,6 +6,7 @@
 #include "clients/ordeal_kv.h"
 #include "clients/program_client.h"
 #include "controller/plan/lock_rules.h"
+#include "controller/plan/system_kind.h"
 #include "node/protocols/catalog.h"
 #include "workloads/catalog.h"
 
@@ -24,7 +25,13 @@ bool leader_has_clients(const Plan& plan) {
   return !redirects || plan.client.retry || !plan.client.sticky || plan.load.concurrency >= plan.nodes;
 }
 
-std::unique_ptr<Client> make_lock_client(ProcessId process, std::uint32_t client, const Plan& plan) {
+std::uint32_t client_of(ProcessId process, const Plan& plan) {
+  ORDEAL_CHECK(process.value() >= 0);
+  return static_cast<std::uint32_t>(static_cast<std::uint64_t>(process.value()) % clients_max(plan));
+}
+
+std::unique_ptr<Client> make_lock_client(ProcessId process, const Plan& plan) {
+  const std::uint32_t client = client_of(process, plan);
   lock::ClientOptions options;
   options.lock = plan.lock;
   options.process = process;
@@ -33,7 +40,7 @@ std::unique_ptr<Client> make_lock_client(ProcessId process, std::uint32_t client
   options.home = NodeId(1 + client % plan.nodes);
   options.wait_max = plan.client.operation_timeout;
   options.registers = plan.workload.name != "lock";
-  if (!plan.system.folder.empty()) options.first_program = 1 + client * plan.nodes;
+  if (system_kind(plan).has_client_programs) options.first_program = 1 + client * plan.nodes;
   options.key_prefix = plan.system.key_prefix;
   options.plants = plan.plants;
   return lock::make_client(std::move(options));
@@ -51,7 +58,7 @@ std::uint32_t clients_max(const Plan& plan) {
 
 Result<std::unique_ptr<Workload>> make_workload(const Plan& plan) {
   WorkloadPlan workload = plan.workload;
-  workload.numbers = !plan.system.folder.empty();
+  workload.numbers = system_kind(plan).has_client_programs;
   return make_workload(workload);
 }
 
@@ -75,25 +82,27 @@ std::unique_ptr<Checker> make_recovery_checker(const Plan& plan) {
   return make_availability_checker(limits);
 }
 
+std::unique_ptr<Client> make_program_client(ProcessId process, const Plan& plan) {
+  const std::uint32_t client = client_of(process, plan);
+  if (uses_locks(plan)) return make_lock_client(process, plan);
+  ProgramClientOptions options;
+  options.program = fmt::format("client-{}", client + 1);
+  options.workload = plan.workload.name;
+  options.nodes = plan.nodes;
+  options.home = NodeId(1 + client % plan.nodes);
+  options.sticky = plan.client.sticky;
+  options.operation_timeout = plan.client.operation_timeout;
+  options.key_prefix = plan.system.key_prefix;
+  return std::make_unique<ProgramClient>(process, std::move(options));
+}
+
 std::unique_ptr<Client> make_client(ProcessId process, const Plan& plan) {
-  ORDEAL_CHECK(process.value() >= 0);
-  const auto client = static_cast<std::uint64_t>(process.value()) % clients_max(plan);
-  if (uses_locks(plan)) return make_lock_client(process, static_cast<std::uint32_t>(client), plan);
-  if (!plan.system.folder.empty()) {
-    ProgramClientOptions options;
-    options.program = fmt::format("client-{}", client + 1);
-    options.workload = plan.workload.name;
-    options.nodes = plan.nodes;
-    options.home = NodeId(static_cast<std::uint32_t>(1 + client % plan.nodes));
-    options.sticky = plan.client.sticky;
-    options.operation_timeout = plan.client.operation_timeout;
-    options.key_prefix = plan.system.key_prefix;
-    return std::make_unique<ProgramClient>(process, std::move(options));
-  }
+  const std::uint32_t client = client_of(process, plan);
+  if (uses_locks(plan)) return make_lock_client(process, plan);
   OrdealKvOptions options;
   options.workload = plan.workload.name;
   options.nodes = plan.nodes;
-  options.home = NodeId(static_cast<std::uint32_t>(1 + client % plan.nodes));
+  options.home = NodeId(1 + client % plan.nodes);
   options.sticky = plan.client.sticky;
   options.retry = plan.client.retry;
   options.operation_timeout = plan.client.operation_timeout;

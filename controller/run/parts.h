@@ -34,5 +34,7 @@ namespace ordeal {
 /// A ClientFactory for ordeal-node. A process that ended info is followed by process + clients_max, so that
 /// process mod clients_max says which client this is: client i keeps to node 1 + i mod n.
 [[nodiscard]] std::unique_ptr<Client> make_client(ProcessId process, const Plan& plan);
+/// A ClientFactory for systems with a client program. Clients are numbered as in make_client.
+[[nodiscard]] std::unique_ptr<Client> make_program_client(ProcessId process, const Plan& plan);
 
 }  // namespace ordeal

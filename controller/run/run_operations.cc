@@ -1,5 +1,6 @@
 // Operations of a run: who starts the next one, and what becomes of it.
 
+#include "controller/plan/system_kind.h"
 #include "controller/run/parts.h"
 #include "controller/run/run_state.h"
 
@@ -89,7 +90,7 @@ bool RunLoop::State::dispatch_final_reads() {
     final_ops.insert(slot);
     if (early) early_reads.insert(slot);
     // A client program may read more strictly then, and checkers of convergence compare the marked reads.
-    if (!early && (!plan.system.folder.empty() || powers.merges)) op->extra["final"] = true;
+    if (!early && (system_kind(plan).has_client_programs || powers.merges)) op->extra["final"] = true;
     start(slot, std::move(*op), std::nullopt);
   }
   return left;
@@ -107,7 +108,7 @@ std::optional<ClientPool::Slot> RunLoop::State::free_slot() {
 
 std::optional<MonotonicTime> RunLoop::State::next_growth() const {
   if (!plan.load.open || load_slots.size() >= clients_max(plan)) return std::nullopt;
-  if (plan.system.folder.empty()) return arrivals.next();
+  if (!system_kind(plan).has_client_programs) return arrivals.next();
   return std::max(arrivals.next(), last_growth) + kProgramGap;
 }
 

@@ -2,7 +2,7 @@
 // Kubernetes as a place: all that is asked before a run, and where its controller has to be.
 
 #include "controller/env/k8s/settings.h"
-#include "controller/env/places.h"
+#include "controller/env/place.h"
 
 #include <string>
 

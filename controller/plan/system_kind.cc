@@ -1,0 +1,73 @@
+#include "controller/plan/system_kind.h"
+
+#include "common/check.h"
+
+namespace ordeal {
+namespace {
+
+const ProtocolRow& builtin_row(const Plan& plan) {
+  const ProtocolRow* protocol = find_protocol(plan.protocol);
+  ORDEAL_CHECK(protocol != nullptr);
+  return *protocol;
+}
+
+ProtocolPowers builtin_powers(const Plan& plan) {
+  const ProtocolRow* protocol = find_protocol(plan.protocol);
+  return protocol == nullptr ? ProtocolPowers{.leader = true} : protocol->powers;
+}
+
+Endurance builtin_endurance(const Plan& plan) {
+  CoreConfig config;
+  config.settings = plan.node_flags;
+  return builtin_row(plan).endurance(config);
+}
+
+/// What faults may ask of a system that is not ours: its client says who leads, and no more is known.
+const ProtocolRow& foreign_row(const Plan& /*plan*/) {
+  static const ProtocolRow row = [] {
+    ProtocolRow foreign{};
+    foreign.name = "a system of another maker";
+    foreign.powers.leader = true;
+    return foreign;
+  }();
+  return row;
+}
+
+/// Of servers that are not ours nothing is known, so nothing is taken for granted.
+Endurance foreign_endurance(const Plan& /*plan*/) {
+  return {.patience = {}, .keeps_locks = false, .wall_clock = true};
+}
+
+constexpr SystemKind kBuiltinKind = {
+    .id = SystemKind::Id::kBuiltin,
+    .has_folder = false,
+    .takes_node_settings = true,
+    .has_client_programs = false,
+    .has_known_speed = true,
+    .can_be_simulated = true,
+    .protocol = builtin_row,
+    .powers = builtin_powers,
+    .has_lock_servers = [](const Plan& plan) { return builtin_powers(plan).locks; },
+    .lock_server_endurance = builtin_endurance,
+};
+
+constexpr SystemKind kExternalKind = {
+    .id = SystemKind::Id::kExternal,
+    .has_folder = true,
+    .takes_node_settings = false,
+    .has_client_programs = true,
+    .has_known_speed = false,
+    .can_be_simulated = false,
+    .protocol = foreign_row,
+    .powers = [](const Plan&) { return ProtocolPowers(); },
+    .has_lock_servers = [](const Plan&) { return true; },
+    .lock_server_endurance = foreign_endurance,
+};
+
+}  // namespace
+
+const SystemKind& system_kind(const Plan& plan) {
+  return plan.system.folder.empty() ? kBuiltinKind : kExternalKind;
+}
+
+}  // namespace ordeal
