@@ -1,4 +1,4 @@
-set(commit_header ${CMAKE_BINARY_DIR}/generated/controller/report/build_commit.h)
+set(commit_header ${CMAKE_BINARY_DIR}/generated/controller/store/build_commit.h)
 add_custom_target(ordeal_build_commit
   COMMAND ${CMAKE_COMMAND} -DOUTPUT=${commit_header} -DSOURCE_DIR=${PROJECT_SOURCE_DIR} -DVERSION=${PROJECT_VERSION} -P
           ${CMAKE_CURRENT_SOURCE_DIR}/build_commit.cmake
