@@ -7,6 +7,8 @@
 #include "bench/harness/plain_curl.h"
 #include "checkers/formats/jsonl.h"
 #include "controller/env/driver/driver.h"
+#include "controller/env/driver/http_contact.h"
+#include "controller/env/faults/agent_injector.h"
 #include "controller/run/parts.h"
 #include "controller/systems/external/program_contact.h"
 #include "os/clocks.h"
@@ -80,6 +82,7 @@ class NoContact : public env::Contact {
  public:
   env::Transport::Id start(Call, env::Transport::Callback) override { return 0; }
   void cancel(env::Transport::Id) override {}
+  void move(const env::Endpoint&) override {}
   void run_due(MonotonicTime) override {}
   [[nodiscard]] std::optional<MonotonicTime> next_due() const override { return std::nullopt; }
 };
@@ -102,13 +105,9 @@ class OneEndpoint : public env::Cluster {
   std::string token_;
 };
 
-std::unique_ptr<Client> client_of_run(ProcessId process, const Plan& plan) {
-  return make_client(process, plan);
-}
-
 struct Target {
   std::string name;
-  ClientFactory make_client = &client_of_run;
+  ClientFactory make_client = &ordeal::make_client;
   env::ContactFactory make_contact = {};
   std::uint16_t port = 0;
   bool writes_only = true;  ///< its answers to reads would contradict each other
@@ -178,7 +177,9 @@ Measured measure(const Target& target, double length, std::uint32_t rate) {
     interrupts = kBreakOff;
   };
   hooks.interrupted = [&] { return interrupts; };
-  hooks.make_contact = target.make_contact;
+  hooks.make_contact = target.make_contact ? target.make_contact : env::http_contact(cluster.endpoints());
+  hooks.make_injector =
+      env::agent_injector(cluster, target.make_contact ? env::NodeApi::kNone : env::NodeApi::kOurs);
   measured.late = env::drive(loop, cluster, hooks).invoke;
   return measured;
 }
@@ -224,6 +225,7 @@ int run(double length) {
   fmt::print("{:<32} {:>8.0f}/s\n", "the same, a bare libcurl loop",
              plain_curl_rate(server.port(), kClients, length));
   show({.name = fmt::format("{} client programs in Python", kClients),
+        .make_client = &make_program_client,
         .make_contact = python_programs(folder)},
        length);
   std::filesystem::remove_all(folder);

@@ -3,6 +3,7 @@
 
 #include "controller/env/cluster.h"
 #include "controller/env/fault_support.h"
+#include "controller/env/faults/agent_injector.h"
 
 #include <functional>
 #include <memory>
@@ -38,6 +39,8 @@ struct Place {
   std::function<Status(const Plan& plan)> check_plan = nullptr;
   std::vector<std::string> flags = {};  ///< that give its settings again
   bool remote = false;                  ///< its nodes do not run this machine's programs
+  /// Makes what injects faults into a cluster that `start` returned.
+  FaultInjectorFactory (*injector)(Cluster& cluster, NodeApi nodes) = agent_injector;
 };
 
 }  // namespace ordeal::env

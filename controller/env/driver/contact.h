@@ -1,7 +1,8 @@
 #pragma once
-// How a run speaks to a system whose nodes are not ours: who carries the clients' requests, and who asks the
-// nodes how they are. Without one, the driver does both over HTTP.
+// How a run speaks to the system under test: a Contact carries the clients' requests, and asks the nodes how
+// they are.
 
+#include "controller/env/cluster.h"
 #include "controller/env/wire/transport.h"
 #include "controller/run/run_loop.h"
 
@@ -18,6 +19,8 @@ class Contact {
     std::function<void(NodeObservation)> observed;  ///< when a node says something new
     std::function<void(std::string)> broken;        ///< once: nothing can be asked any more, and why
     std::function<void(const std::string&)> noted;  ///< for who watches the run
+    /// After the observation that showed it. Only nodes that report their events need it.
+    std::function<void(NodeEvent)> happened = {};
   };
 
   Contact() = default;
@@ -28,8 +31,8 @@ class Contact {
   /// As Transport::start; the answer's status is 200 when there is one.
   virtual Transport::Id start(Call call, Transport::Callback callback) = 0;
   virtual void cancel(Transport::Id id) = 0;
-  /// The node is at this host from now on.
-  virtual void move(NodeId node, const std::string& host) = 0;
+  /// The node is there from now on.
+  virtual void move(const Endpoint& endpoint) = 0;
   virtual void run_due(MonotonicTime now) = 0;
   [[nodiscard]] virtual std::optional<MonotonicTime> next_due() const = 0;
 };

@@ -1,8 +1,5 @@
 #include "controller/env/driver/driver.h"
 
-#include "controller/env/beside.h"
-#include "controller/env/driver/observer.h"
-#include "controller/env/faults/agents.h"
 #include "controller/env/wire/line_channel.h"
 #include "controller/env/wire/transport.h"
 #include "os/clocks.h"
@@ -31,7 +28,6 @@ class Driver {
   void send(Call call);
   void end_calls(const std::vector<CallId>& calls);
   void note_lateness(const RunOutput& output);
-  void follow(const Endpoint& endpoint);
   void look_around();
   void tell_deaths();
   /// The second interrupt skips the final reads: what a dead client fails to do would be blamed on the
@@ -43,8 +39,7 @@ class Driver {
   Cluster& cluster_;
   const DriverHooks& hooks_;
   Transport transport_;
-  std::deque<RunInput> inbox_;  ///< what came, in order, not yet told
-  std::map<NodeId, std::string> api_urls_;
+  std::deque<RunInput> inbox_;             ///< what came, in order, not yet told
   std::map<NodeId, LineChannel> clients_;  ///< at places of their own
   std::map<CallId, Transport::Id> calls_;  ///< that are open
   MonotonicTime start_;
@@ -55,9 +50,8 @@ class Driver {
   RunReport report_;
   LatenessHistogram wake_lateness_;
   LatenessHistogram invoke_lateness_;
-  std::unique_ptr<Contact> contact_;  ///< null: HTTP, and `observer_` is there
-  std::optional<Observer> observer_;
-  Agents agents_;
+  std::unique_ptr<Contact> contact_;
+  std::unique_ptr<FaultInjector> injector_;
 };
 
 Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
@@ -66,42 +60,32 @@ Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
       hooks_(hooks),
       start_(os::monotonic_now()),
       next_wake_(start_),
-      next_look_(start_),
-      agents_(endpoints_with_clients(cluster), cluster.token(),
-              hooks.make_contact ? NodeApi::kNone : NodeApi::kOurs, transport_,
-              {[this](EnvironmentResult result) { inbox_.emplace_back(std::move(result)); },
-               [this](Trouble trouble) { inbox_.emplace_back(std::move(trouble)); },
-               [this](const Endpoint& endpoint) { follow(endpoint); }, hooks.on_note},
-              cluster.runtime()) {
-  for (const Endpoint& endpoint : cluster.endpoints()) api_urls_[endpoint.node] = endpoint.api_url();
+      next_look_(start_) {
+  const auto tell = [this](auto input) { inbox_.emplace_back(std::move(input)); };
+  const auto moved = [this](const Endpoint& endpoint) {
+    if (contact_) contact_->move(endpoint);  // Null while it is being made, which waits on the transport.
+  };
+  injector_ = hooks_.make_injector(transport_, {tell, tell, moved, hooks.on_note});
   for (const Cluster::PlacedClient& client : cluster.clients())
     clients_.try_emplace(client.endpoint.node, client.channel, transport_);
   const auto observed = [this](NodeObservation observation) {
     hooks_.on_observation(observation);
     inbox_.emplace_back(std::move(observation));
   };
-  if (hooks_.make_contact) {
-    contact_ = hooks_.make_contact(transport_, {observed,
-                                                [this](std::string why) {
-                                                  inbox_.emplace_back(Trouble{NodeId(1), std::move(why)});
-                                                  end_without_clients();
-                                                },
-                                                hooks_.on_note});
-    next_wake_ = os::monotonic_now();  // that took a while, and was nobody's lateness
-  } else {
-    observer_.emplace(
-        cluster.endpoints(), transport_,
-        Observer::Callbacks{observed, [this](NodeEvent event) { inbox_.emplace_back(std::move(event)); }});
-  }
+  const auto broken = [this](std::string why) {
+    inbox_.emplace_back(Trouble{NodeId(1), std::move(why)});
+    end_without_clients();
+  };
+  contact_ = hooks_.make_contact(transport_, {observed, broken, hooks_.on_note, tell});
+  next_wake_ = os::monotonic_now();  // that took a while, and was nobody's lateness
 }
 
 RunReport Driver::run() {
   while (!finished_ && hooks_.interrupted() < kInterruptsToBreakOff) {
     const MonotonicTime at = os::monotonic_now();
     if (at >= next_look_) look_around();
-    if (observer_) observer_->run_due(at);
-    if (contact_) contact_->run_due(at);
-    agents_.run_due(at);
+    contact_->run_due(at);
+    injector_->run_due(at);
     while (!inbox_.empty() && !finished_) {
       const RunInput input = std::move(inbox_.front());
       inbox_.pop_front();
@@ -131,7 +115,7 @@ void Driver::step(const RunInput& input) {
   if (!output.history.empty()) hooks_.on_history(output.history);
   end_calls(output.cancels);
   for (Call& call : output.calls) send(std::move(call));
-  for (EnvironmentRequest& request : output.environment) agents_.request(std::move(request));
+  for (EnvironmentRequest& request : output.environment) injector_->request(std::move(request));
   for (const std::string& note : output.notes) hooks_.on_note(note);
   note_lateness(output);
   next_wake_ = output.next_wake;
@@ -151,24 +135,14 @@ void Driver::send(Call call) {
   };
   if (const auto client = clients_.find(call.endpoint); client != clients_.end())
     return client->second.ask(std::move(call.body), done);
-  if (contact_) {
-    calls_[id] = contact_->start(std::move(call), done);
-    return;
-  }
-  const auto url = api_urls_.find(call.endpoint);
-  ORDEAL_CHECK(url != api_urls_.end());
-  HttpRequest request;
-  request.method = std::move(call.method);
-  request.url = url->second + call.target;
-  request.body = std::move(call.body);
-  calls_[id] = transport_.start(std::move(request), done);
+  calls_[id] = contact_->start(std::move(call), done);
 }
 
 void Driver::end_calls(const std::vector<CallId>& calls) {
   for (const CallId id : calls) {
     const auto it = calls_.find(id);
     if (it == calls_.end()) continue;  // its answer is in the inbox, and will be ignored
-    contact_ ? contact_->cancel(it->second) : transport_.cancel(it->second);
+    contact_->cancel(it->second);
     calls_.erase(it);
   }
 }
@@ -177,12 +151,6 @@ void Driver::note_lateness(const RunOutput& output) {
   for (const Op& op : output.history) {
     if (op.type == OpType::kInvoke && op.intended) invoke_lateness_.add(op.time - *op.intended);
   }
-}
-
-void Driver::follow(const Endpoint& endpoint) {
-  api_urls_[endpoint.node] = endpoint.api_url();
-  if (observer_) observer_->move(endpoint);
-  if (contact_) contact_->move(endpoint.node, endpoint.host());
 }
 
 /// What nobody sends us: signals, programs that died, the time to show progress.
@@ -205,8 +173,8 @@ void Driver::tell_deaths() {
 MonotonicTime Driver::next_event() const {
   if (!inbox_.empty()) return os::monotonic_now();
   MonotonicTime next = std::min({next_wake_, next_look_, os::monotonic_now() + kWaitMax});
-  if (const auto due = observer_ ? observer_->next_due() : contact_->next_due()) next = std::min(next, *due);
-  if (const auto due = agents_.next_due()) next = std::min(next, *due);
+  if (const auto due = contact_->next_due()) next = std::min(next, *due);
+  if (const auto due = injector_->next_due()) next = std::min(next, *due);
   return next;
 }
 
@@ -218,6 +186,8 @@ RunReport drive(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks) {
   ORDEAL_CHECK(hooks.on_note != nullptr);
   ORDEAL_CHECK(hooks.on_observation != nullptr);
   ORDEAL_CHECK(hooks.interrupted != nullptr);
+  ORDEAL_CHECK(hooks.make_contact != nullptr);
+  ORDEAL_CHECK(hooks.make_injector != nullptr);
   return Driver(loop, cluster, hooks).run();
 }
 

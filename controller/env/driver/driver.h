@@ -4,6 +4,7 @@
 
 #include "controller/env/cluster.h"
 #include "controller/env/driver/contact.h"
+#include "controller/env/driver/fault_injector.h"
 #include "controller/run/run_loop.h"
 
 #include <cstdint>
@@ -24,8 +25,8 @@ struct DriverHooks {
   /// How often the operator asked to end; see namespaces.h. At the first the loop ends the load, at the
   /// second it does not wait for the final reads, at a third driving ends at once.
   std::function<unsigned()> interrupted;
-  /// None: the nodes are ours, and speak HTTP.
-  ContactFactory make_contact = {};
+  ContactFactory make_contact;
+  FaultInjectorFactory make_injector;
 };
 
 /// How late something was done, over all that was done.

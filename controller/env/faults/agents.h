@@ -9,6 +9,7 @@
 
 #include "common/environment.h"
 #include "controller/env/cluster.h"
+#include "controller/env/driver/fault_injector.h"
 #include "controller/env/faults/runtime.h"
 #include "controller/env/wire/agent_wire.h"
 #include "controller/env/wire/async.h"
@@ -25,31 +26,17 @@
 
 namespace ordeal::env {
 
-/// Whether nodes can be asked for their health and told to change leader and members.
-enum class NodeApi : std::uint8_t { kOurs, kNone };
-
-class Agents {
+class Agents final : public FaultInjector {
  public:
-  struct Events {
-    std::function<void(EnvironmentResult)> result;  ///< once for each request
-    /// An agent that is lost, at most once for each; a fault that let go by itself, at most once per node.
-    std::function<void(Trouble)> trouble;
-    /// From now on the node is to be asked there. Optional, as is the next.
-    std::function<void(const Endpoint&)> moved = {};
-    std::function<void(const std::string&)> note = {};
-  };
-
   /// `transport` must outlive this, and `runtime`, which may be null. Events come from `request`, `run_due`
   /// and the transport's wait.
   Agents(std::vector<Endpoint> endpoints, std::string token, NodeApi nodes, Transport& transport,
          Events events, NodeRuntime* runtime = nullptr);
-  Agents(const Agents&) = delete;
-  Agents& operator=(const Agents&) = delete;
 
-  void request(EnvironmentRequest request);
+  void request(EnvironmentRequest request) override;
 
-  void run_due(MonotonicTime now) { alarms_.run_due(now); }
-  [[nodiscard]] std::optional<MonotonicTime> next_due() const { return alarms_.next(); }
+  void run_due(MonotonicTime now) override { alarms_.run_due(now); }
+  [[nodiscard]] std::optional<MonotonicTime> next_due() const override { return alarms_.next(); }
 
  private:
   // With what goes before, below the time that the run loop gives to one request (45 s): a heal is 9 + 15 +

@@ -1,5 +1,6 @@
 #include "tests/controller/run/fake_cluster.h"
 
+#include "controller/plan/system_kind.h"
 #include "controller/run/parts.h"
 
 #include <fmt/format.h>
@@ -34,7 +35,8 @@ class FakeCluster {
     EXPECT_TRUE(workload.ok());
     const MonotonicTime start{1'000'000'000};
     now_ = start_ = start;
-    RunLoop loop(plan_, seed, std::move(workload).value(), make_client, start);
+    const ClientFactory clients = system_kind(plan_).has_client_programs ? make_program_client : make_client;
+    RunLoop loop(plan_, seed, std::move(workload).value(), clients, start);
     schedule_script(start);
     RunOutput output = loop.step(at(start), Wake{});
     while (take(output), !output.finished) {

@@ -3,6 +3,8 @@
 
 #include "common/history.h"
 #include "controller/env/driver/driver.h"
+#include "controller/env/driver/http_contact.h"
+#include "controller/env/faults/agent_injector.h"
 #include "controller/env/faults/agents.h"
 #include "controller/env/local/local.h"
 #include "controller/env/namespaces.h"
@@ -447,8 +449,10 @@ Plan small_plan() {
   return plan;
 }
 
-DriverHooks silent_hooks() {
+DriverHooks silent_hooks(Cluster& cluster) {
   DriverHooks hooks;
+  hooks.make_contact = http_contact(cluster.endpoints());
+  hooks.make_injector = agent_injector(cluster, NodeApi::kOurs);
   hooks.on_history = [](std::span<const Op>) {};
   hooks.on_progress = [](const RunProgress&) {};
   hooks.on_note = [](const std::string&) {};
@@ -466,7 +470,7 @@ TEST_F(Cluster3, IsDrivenThroughAWholeRun) {
     RunLoop loop(plan, 42, std::move(*workload), &make_client, os::monotonic_now());
     History history;
     std::string notes;
-    DriverHooks hooks = silent_hooks();
+    DriverHooks hooks = silent_hooks(cluster);
     hooks.on_history = [&](std::span<const Op> ops) {
       history.insert(history.end(), ops.begin(), ops.end());
     };
@@ -494,7 +498,7 @@ TEST_F(Cluster3, EndsSoonWhenInterrupted) {
     ASSERT_TRUE(workload.ok());
     RunLoop loop(plan, 42, std::move(*workload), &make_client, os::monotonic_now());
     bool loaded = false;
-    DriverHooks hooks = silent_hooks();
+    DriverHooks hooks = silent_hooks(cluster);
     hooks.on_progress = [&](const RunProgress& progress) {
       loaded = loaded || progress.phase == RunPhase::kLoad;
     };

@@ -1,0 +1,13 @@
+#pragma once
+// ordeal-node, with any of its protocols, as a SystemUnderTest.
+
+#include "controller/systems/system_under_test.h"
+
+#include <memory>
+
+namespace ordeal::env {
+
+/// kInvalidArgument: the plan names a planted bug that its protocol lacks. Requires: check_plan(plan).
+[[nodiscard]] Result<std::shared_ptr<const SystemUnderTest>> load_builtin_system(const Plan& plan);
+
+}  // namespace ordeal::env

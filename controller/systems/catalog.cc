@@ -1,0 +1,19 @@
+#include "controller/systems/catalog.h"
+
+#include "controller/plan/system_kind.h"
+#include "controller/systems/builtin/builtin_system.h"
+#include "controller/systems/external/external_system.h"
+
+namespace ordeal::env {
+
+Result<std::shared_ptr<const SystemUnderTest>> load_system_under_test(Plan& plan) {
+  switch (system_kind(plan).id) {
+    case SystemKind::Id::kBuiltin:
+      return load_builtin_system(plan);
+    case SystemKind::Id::kExternal:
+      return load_external_system(plan);
+  }
+  return Error{ErrorCode::kInternal, "the plan has an unknown kind of system"};
+}
+
+}  // namespace ordeal::env

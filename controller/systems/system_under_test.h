@@ -1,0 +1,77 @@
+#pragma once
+// What a real run needs of the system that it tests: the processes of each node, the clients, the transport
+// of their requests, and the nodes' status. builtin/ and external/ implement it, and catalog.h picks one for
+// a plan. The traits that pure code needs are in controller/plan/system_kind.h.
+
+#include "common/result.h"
+#include "controller/env/cluster.h"
+#include "controller/env/driver/contact.h"
+#include "controller/env/driver/fault_injector.h"
+#include "controller/plan/plan.h"
+#include "controller/run/run_loop.h"
+#include "controller/systems/external/client_programs.h"
+
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace ordeal::env {
+
+/// The folder of a run that holds a copy of the system's folder, so that the run can be repeated after the
+/// original has changed.
+inline constexpr const char* kSystemCopy = "system";
+
+struct RunFolders {
+  std::filesystem::path run;  ///< the run's directory in the store
+  std::string programs;       ///< holds ordeal-node, ordeal-agent and ordeal-supervisor
+
+  [[nodiscard]] std::filesystem::path logs() const { return run / "nodes"; }
+  [[nodiscard]] std::filesystem::path data() const { return run / "data"; }
+};
+
+/// How the load reaches a cluster that is up.
+struct Connection {
+  ClientFactory make_client = nullptr;
+  ContactFactory make_contact;  ///< carries the clients' requests and polls the nodes' status
+  NodeApi node_api = NodeApi::kNone;
+  ClientPrograms::Options holder_programs = {};  ///< for start_holders
+};
+
+/// Every `plan` is the one that the system was loaded for, or a copy with another seed.
+class SystemUnderTest {
+ public:
+  using Note = std::function<void(const std::string&)>;
+
+  SystemUnderTest() = default;
+  SystemUnderTest(const SystemUnderTest&) = delete;
+  SystemUnderTest& operator=(const SystemUnderTest&) = delete;
+  virtual ~SystemUnderTest() = default;
+
+  /// "raft", "etcd".
+  [[nodiscard]] virtual std::string name(const Plan& plan) const = 0;
+  /// The cluster size for a plan that names none. Empty: the plan's default.
+  [[nodiscard]] virtual std::optional<std::uint32_t> usual_nodes() const { return std::nullopt; }
+  /// Whether containers get its programs from an image, and not from this machine.
+  [[nodiscard]] virtual bool has_image() const { return false; }
+  /// Whether its clients can reach a cluster that Ordeal did not start.
+  [[nodiscard]] virtual bool can_attach() const { return false; }
+  /// What it needs and this machine lacks, each with the way to install it.
+  [[nodiscard]] virtual std::vector<std::string> missing_needs(const Plan& /*plan*/) const { return {}; }
+  /// Of the programs on this machine. Empty: unknown, or the same as Ordeal's.
+  [[nodiscard]] virtual std::string version(const Plan& /*plan*/) const { return {}; }
+
+  /// Sets what the nodes run (`system`) and where they keep their data (`data_directory`).
+  [[nodiscard]] virtual Status describe_nodes(const Plan& plan, const RunFolders& folders,
+                                              ClusterOptions& options) const = 0;
+  /// Readies a started cluster for the load. It may remove from `plan` what the clients cannot do, and
+  /// reports that through `note`.
+  [[nodiscard]] virtual Result<Connection> connect(Plan& plan, const RunFolders& folders, Cluster& cluster,
+                                                   const Note& note) const = 0;
+  /// Copies logs that stopping the cluster would remove.
+  virtual void keep_logs(const Plan& /*plan*/, const RunFolders& /*folders*/,
+                         const Cluster& /*cluster*/) const {}
+};
+
+}  // namespace ordeal::env
