@@ -1,7 +1,7 @@
 #include "controller/campaign/sim_hunt.h"
 
+#include "controller/campaign/interrupt.h"
 #include "controller/campaign/live_finding.h"
-#include "controller/cli/interrupt.h"
 #include "controller/cli/progress_line.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/simulation.h"

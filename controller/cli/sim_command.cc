@@ -1,10 +1,10 @@
 #include "controller/cli/sim_command.h"
 
+#include "controller/campaign/interrupt.h"
 #include "controller/campaign/live_finding.h"
 #include "controller/campaign/sim_hunt.h"
-#include "controller/campaign/sim_report.h"
+#include "controller/campaign/sim_run.h"
 #include "controller/cli/exit_code.h"
-#include "controller/cli/interrupt.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/sim_flags.h"

@@ -1,4 +1,4 @@
-#include "controller/campaign/sim_report.h"
+#include "controller/campaign/sim_run.h"
 
 #include "controller/campaign/live_finding.h"
 #include "controller/report/headline/headline.h"

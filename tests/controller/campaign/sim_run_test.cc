@@ -1,6 +1,6 @@
 // A failing run of the simulator in the store: whoever looks at it later must see what the console said.
 
-#include "controller/campaign/sim_report.h"
+#include "controller/campaign/sim_run.h"
 
 #include "checkers/formats/json_text.h"
 #include "controller/cli/check_command.h"

@@ -1,4 +1,4 @@
-#include "controller/cli/interrupt.h"
+#include "controller/campaign/interrupt.h"
 
 #include <atomic>
 #include <csignal>
