@@ -1,38 +1,56 @@
 #pragma once
-// One run from plan to report, on a cluster of any place. Everything it learns is in the store at every
-// moment.
+// Runs a plan on a system in an environment, and returns the result as data. Nothing here prints. A stored
+// run has everything that it has learned in the store at every moment.
 
-#include "controller/env/places.h"
+#include "common/result.h"
+#include "controller/campaign/observer.h"
+#include "controller/campaign/result.h"
+#include "controller/env/place.h"
 #include "controller/plan/plan.h"
-#include "controller/store/run_info.h"
-#include "controller/store/store.h"
-#include "controller/systems/external/foreign.h"
+#include "controller/systems/system_under_test.h"
 
 #include <cstdint>
-#include <functional>
-#include <optional>
+#include <memory>
 #include <string>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 
 struct CampaignOptions {
-  Plan plan;               ///< as it is run, seed included
+  Plan plan;               ///< stored as it is, so set `plan.seed` too if the stored plan is to name it
   std::string plan_given;  ///< text of the plan file; empty: none
   std::uint64_t seed = 0;
-  const env::Place* place = &env::places().front();  ///< where
-  std::string attach;                                ///< what runs there already; empty: nothing
+  const env::Place* place = nullptr;  ///< from env/places.h; null: the simulator
+  /// Empty keeps nothing, which only the simulator can do.
   std::string store = "store";
-  std::optional<SystemDescription> system;  ///< of the plan's folder; none: our own nodes
-  std::string programs;                     ///< folder of ordeal-node and ordeal-agent
-  double check_seconds = 120;               ///< for the checkers together
-  std::vector<std::string> argv;            ///< as typed
-  /// Told the verdict and the path of the report, once, when both are in the store.
-  std::function<void(const report::VerdictRecord&, const std::string& report)> on_verdict = nullptr;
+  std::vector<std::string> argv;  ///< as typed
+
+  // Real runs only.
+  std::string attach;  ///< what runs there already; empty: nothing
+  /// Null: run_campaign calls prepare_campaign.
+  std::shared_ptr<const env::SystemUnderTest> system;
+  std::string programs;        ///< folder of ordeal-node and ordeal-agent; empty: that of this program
+  double check_seconds = 120;  ///< for the checkers together
+
+  // Simulated runs only.
+  bool for_real_nodes = false;  ///< judged by the history alone
 };
 
-/// Runs, checks, reports, and prints what a person wants to know. Returns the exit code. Requires: this
-/// process is where the place wants it (env::Place::enter) and has no other thread.
-[[nodiscard]] int run_campaign(const CampaignOptions& options);
+/// Loads the system of a real run and checks that this machine has what it needs. Starts no node.
+/// kInvalidArgument, kNotFound: the plan or the system is wrong. kUnsupported: something is not installed.
+/// Requires: options.place is set.
+[[nodiscard]] Status load_system(CampaignOptions& options);
 
-}  // namespace ordeal::cli
+/// Checks everything that can be checked without running: the plan, the system, and that the environment can
+/// inject every fault. Errors as of load_system. Requires for a real run: no other thread.
+[[nodiscard]] Status prepare_campaign(CampaignOptions& options);
+
+/// A violation is a result, not an error. An error means that there is no verdict.
+///
+/// Simulated runs may be started from several threads at once. A real run takes place in a child process,
+/// and requires that this process has no other thread. While it lasts, SIGINT, SIGTERM and SIGHUP ask it to
+/// heal and end, and make interrupted() true (interrupt.h).
+[[nodiscard]] Result<RunResult> run_campaign(CampaignOptions options, Observer& observer);
+[[nodiscard]] Result<RunResult> run_campaign(CampaignOptions options);
+
+}  // namespace ordeal::campaign

@@ -3,8 +3,6 @@
 #include "common/check.h"
 #include "controller/campaign/stored_run.h"
 #include "controller/report/events.h"
-#include "controller/report/headline/headline.h"
-#include "controller/store/run_json.h"
 #include "controller/store/store.h"
 #include "os/files.h"
 
@@ -14,7 +12,7 @@
 #include <filesystem>
 #include <functional>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 namespace {
 
 namespace fs = std::filesystem;
@@ -35,26 +33,11 @@ report::RunInfo describe_history(const CheckReport& report, const fs::path& path
   return info;
 }
 
-/// Nothing when no run is described there: the history need not be of one.
-std::optional<report::RunInfo> read_run_info(const fs::path& run) {
-  const Result<std::string> text = os::read_file(run / report::file_names::kRunInfo);
-  if (!text.ok()) return std::nullopt;
-  Result<report::RunInfo> info = report::parse_run_info(*text);
-  return info.ok() ? std::optional(*std::move(info)) : std::nullopt;
-}
-
-/// False when no run is described there.
-bool take_run(const fs::path& run, report::ReportInput& input) {
-  std::optional<report::RunInfo> info = read_run_info(run);
-  if (!info) return false;
-  input.info = *std::move(info);
+void take_run(const fs::path& run, report::ReportInput& input) {
   const Result<std::string> plan = os::read_file(run / report::file_names::kPlanExecuted);
   if (plan.ok()) input.plan_text = *plan;
-  const Result<std::string> verdict = os::read_file(run / report::file_names::kVerdict);
-  const Result<report::VerdictRecord> record =
-      verdict.ok() ? report::parse_verdict(*verdict) : Result<report::VerdictRecord>(verdict.error());
+  const Result<report::VerdictRecord> record = read_verdict(run);
   input.summary.healed = record.ok() && record->healed;
-  return true;
 }
 
 void change_times(HistoryTable& history, const std::function<void(Op&)>& change) {
@@ -116,28 +99,27 @@ std::optional<fs::path> run_directory(const fs::path& history) {
   return history.parent_path();
 }
 
-Result<report::ReportInput> report_input(const CheckReport& report, const fs::path& history,
-                                         const std::vector<std::string>& vacuous) {
-  report::ReportInput input;
-  input.history = report.history;
-  input.findings = report.findings;
-  input.info = describe_history(report, history);
-  const std::optional<fs::path> run = run_directory(history);
-  if (!run || !take_run(*run, input)) {
-    if (Status fitted = fit_times(input); !fitted.ok()) return fitted.error();
+report::RunInfo describe_checked(const CheckReport& report, const fs::path& history) {
+  if (const std::optional<fs::path> run = run_directory(history)) {
+    if (Result<report::RunInfo> info = read_run_info(*run); info.ok()) return *std::move(info);
   }
-  input.beyond_promise = run && why_run_beyond_promise(*run, report.findings);
-  input.summary.vacuous = vacuous;
-  input.headline = headline_of(report, history);  // The times above may be made up.
+  return describe_history(report, history);
+}
+
+Result<report::ReportInput> report_input(const RunResult& checked) {
+  report::ReportInput input;
+  input.history = checked.history;
+  input.findings = checked.verdict.findings;
+  input.info = checked.info;
+  if (!checked.directory.empty()) {
+    take_run(checked.directory, input);
+  } else if (Status fitted = fit_times(input); !fitted.ok()) {
+    return fitted.error();
+  }
+  input.beyond_promise = checked.beyond_promise;
+  input.summary.vacuous = checked.verdict.vacuous;
+  input.headline = checked.verdict.headline;  // The times above may be made up.
   return input;
 }
 
-report::Headline headline_of(const CheckReport& report, const fs::path& history) {
-  if (report.verdict() != Verdict::kInvalid) return {};
-  std::optional<report::RunInfo> info;
-  if (const std::optional<fs::path> run = run_directory(history)) info = read_run_info(*run);
-  if (!info) info = describe_history(report, history);
-  return report::make_headline(report.history, report.findings, info->leaders, info->nodes);
-}
-
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

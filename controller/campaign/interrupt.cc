@@ -3,7 +3,7 @@
 #include <atomic>
 #include <csignal>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 namespace {
 
 std::atomic<bool> asked = false;
@@ -23,8 +23,12 @@ void end_at_next_chance() {
   for (const int signal : {SIGINT, SIGTERM, SIGHUP}) sigaction(signal, &action, nullptr);
 }
 
+void set_interrupted() {
+  asked = true;
+}
+
 bool interrupted() {
   return asked;
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 namespace {
 
 /// What was seen during the load is an answer; that the cluster did not serve neither confirms nor denies it.
@@ -51,4 +51,4 @@ Status check_agreement(const RunSummary& summary, const std::vector<Finding>& fi
                            to_text(*violation), to_text(violation->answer), findings.front().checker)};
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 
 /// The phase of such a run that was cut short, in run.json.
 inline constexpr std::string_view kLoadCutShort = "load, ended by a violation";
@@ -24,4 +24,4 @@ inline constexpr std::string_view kLoadCutShort = "load, ended by a violation";
 /// names both.
 [[nodiscard]] Status check_agreement(const RunSummary& summary, const std::vector<Finding>& findings);
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 
 void Recorder::append(std::span<const Op> operations) {
   if (failure_ || operations.empty()) return;
@@ -22,13 +22,13 @@ void Recorder::append(std::span<const Op> operations) {
   events_ += operations.size();
 }
 
-Result<HistoryTable> Recorder::read_history() const {
-  if (events_ == 0) return HistoryTable();
-  const std::string file = run_ / report::file_names::kHistory;
+Result<HistoryTable> read_recorded_history(const std::filesystem::path& run, std::size_t events) {
+  if (events == 0) return HistoryTable();
+  const std::string file = run / report::file_names::kHistory;
   Result<LoadedHistory> loaded = load_history_file(file, {.format = "jsonl", .memory_bytes = UINT64_MAX});
-  if (loaded.ok() && loaded->history.size() == events_) return std::move(loaded->history);
+  if (loaded.ok() && loaded->history.size() == events) return std::move(loaded->history);
   const std::string problem =
-      loaded.ok() ? fmt::format("{} has {} of {} events", file, loaded->history.size(), events_)
+      loaded.ok() ? fmt::format("{} has {} of {} events", file, loaded->history.size(), events)
                   : loaded.error().message;
   return Error{
       ErrorCode::kCorruption,
@@ -63,4 +63,4 @@ std::vector<report::PhaseSpan> Recorder::phases(MonotonicTime end) const {
   return phases;
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

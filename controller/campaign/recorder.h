@@ -13,7 +13,11 @@
 #include <span>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
+
+/// Reads a run's history file. It is an error if somebody has removed or added lines.
+[[nodiscard]] Result<HistoryTable> read_recorded_history(const std::filesystem::path& run,
+                                                         std::size_t events);
 
 class Recorder {
  public:
@@ -28,8 +32,7 @@ class Recorder {
 
   [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
   [[nodiscard]] std::size_t events() const { return events_; }
-  /// Reads the file back. It is an error if somebody has removed or added lines.
-  [[nodiscard]] Result<HistoryTable> read_history() const;
+  [[nodiscard]] Result<HistoryTable> read_history() const { return read_recorded_history(run_, events_); }
   [[nodiscard]] std::vector<report::LeaderInterval> leaders(MonotonicTime end) const;
   [[nodiscard]] std::vector<report::PhaseSpan> phases(MonotonicTime end) const;
   [[nodiscard]] const std::vector<report::HealthChange>& health() const { return health_.changes(); }
@@ -46,4 +49,4 @@ class Recorder {
   std::optional<Error> failure_;  ///< set once
 };
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

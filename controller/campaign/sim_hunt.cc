@@ -2,7 +2,6 @@
 
 #include "controller/campaign/interrupt.h"
 #include "controller/campaign/live_finding.h"
-#include "controller/cli/progress_line.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/simulation.h"
 
@@ -11,7 +10,6 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
-#include <cstdio>
 #include <ctime>
 #include <latch>
 #include <mutex>
@@ -19,27 +17,25 @@
 #include <thread>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 namespace {
 
 using Clock = std::chrono::steady_clock;
-constexpr double kProgressSeconds = 1.0;
 /// One seed in so many runs twice: a run that depends on anything but its plan and seed proves nothing.
 constexpr std::uint64_t kRepeatEvery = 50;
 
 class Hunt {
  public:
-  Hunt(const SimCommandOptions& options, const Plan& given, SeedRange seeds)
+  Hunt(const HuntOptions& options, SeedRange seeds)
       : options_(options),
-        given_(given),
         seeds_(seeds),
-        budget_(options.budget_seconds.value_or(0)),
+        budget_(options.budget_seconds),
         next_(0),
         begin_(Clock::now()),
         cpu_begin_(processor_seconds()) {}
 
   HuntResult run() {
-    std::uint64_t jobs = options_.jobs.value_or(0);
+    std::uint64_t jobs = options_.jobs;
     if (jobs == 0) jobs = std::max(1U, std::thread::hardware_concurrency());
     // This thread is one of them, and takes the first seed.
     const std::uint64_t helpers = std::min(jobs - 1, seeds_.last - seeds_.first);
@@ -55,7 +51,6 @@ class Hunt {
     result_.seconds = spent();
     std::sort(result_.traces.begin(), result_.traces.end(),
               [](const SeedTrace& a, const SeedTrace& b) { return a.seed < b.seed; });
-    if (shown_) fmt::print(stderr, "\r\033[K");
     return std::move(result_);
   }
 
@@ -88,7 +83,7 @@ class Hunt {
   }
   /// Campaigns say how much work a bug takes to be found, whatever else the machine does.
   [[nodiscard]] double spent() const {
-    return options_.campaigns ? processor_seconds() - cpu_begin_ : elapsed();
+    return options_.processor_time ? processor_seconds() - cpu_begin_ : elapsed();
   }
 
   void work() {
@@ -97,7 +92,7 @@ class Hunt {
       if (number > seeds_.last - seeds_.first) return;
       const std::uint64_t seed = seeds_.first + number;
       if (budget_ > 0 && spent() > budget_) return;
-      const Plan plan = plan_of(options_, given_, seed);
+      const Plan plan = options_.plan_of(seed);
       const sim::SimOptions how = sim::judged_by(options_.for_real_nodes);
       auto result = sim::simulate(plan, seed, how);
       const bool repeats = result.ok() && !result->bad() && seed % kRepeatEvery == 0;
@@ -128,11 +123,6 @@ class Hunt {
   void take(const sim::SimResult& result) {
     result_.tally.add(result);
     result_.traces.push_back({result.seed, result.trace_hash, result.events, result.outcome});
-    if (result.outcome != sim::Outcome::kGood && !options_.quiet) {
-      if (shown_) fmt::print(stderr, "\r\033[K");
-      fmt::print("seed {}: {}: {}: {}\n", result.seed, to_text(result.outcome), result.kind, result.why);
-      std::fflush(stdout);
-    }
     if (result.bad()) {
       // The lowest, whoever was faster: those before it have all begun, and are waited for.
       if (!result_.first_bad || result.seed < *result_.first_bad) {
@@ -141,20 +131,10 @@ class Hunt {
       }
       stop_ = stop_ || !options_.keep_going;
     }
-    show_progress();
+    if (options_.on_seed) options_.on_seed(result, result_.tally);
   }
 
-  /// One line, when somebody is looking.
-  void show_progress() {
-    if (options_.quiet || !rewrites_lines(stderr) || elapsed() < next_show_) return;
-    next_show_ = elapsed() + kProgressSeconds;
-    shown_ = true;
-    fmt::print(stderr, "\r\033[K{} seeds, {} count, {} failed, {:.0f} s", result_.tally.seeds(),
-               result_.tally.counted(), result_.tally.bad(), elapsed());
-  }
-
-  const SimCommandOptions& options_;
-  const Plan& given_;
+  const HuntOptions& options_;
   const SeedRange seeds_;
   const double budget_;  ///< seconds; 0: no limit
   std::latch all_there_ = std::latch(1);
@@ -163,15 +143,13 @@ class Hunt {
   const Clock::time_point begin_;
   const double cpu_begin_;
   std::mutex mutex_;
-  HuntResult result_;     // guarded by mutex_
-  double next_show_ = 0;  // guarded by mutex_
-  bool shown_ = false;    // guarded by mutex_
+  HuntResult result_;  // guarded by mutex_
 };
 
 }  // namespace
 
-HuntResult run_hunt_over(const SimCommandOptions& options, const Plan& given, SeedRange seeds) {
-  return Hunt(options, given, seeds).run();
+HuntResult run_hunt_over(const HuntOptions& options, SeedRange seeds) {
+  return Hunt(options, seeds).run();
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

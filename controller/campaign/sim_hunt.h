@@ -2,23 +2,31 @@
 // A hunt: workers, one thread each, take the next seed until there is none, the time is up, or one failed.
 
 #include "common/result.h"
-#include "controller/cli/sim_command.h"
 #include "controller/sim/search/hunt.h"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 
 struct SeedRange {
   std::uint64_t first = 1;
   std::uint64_t last = 1;
 };
 
-/// The plan of a seed: the one that was given, or the swarm's.
-[[nodiscard]] Plan plan_of(const SimCommandOptions& options, const Plan& given, std::uint64_t seed);
+struct HuntOptions {
+  std::function<Plan(std::uint64_t seed)> plan_of;  ///< called from several threads at once
+  std::uint32_t jobs = 0;                           ///< threads; 0: one for each core
+  double budget_seconds = 0;                        ///< 0: no limit
+  bool processor_time = false;                      ///< the budget and the result count processor seconds
+  bool keep_going = false;                          ///< do not stop at the first seed that fails
+  bool for_real_nodes = false;                      ///< judge by the history alone
+  /// Called after each seed with the tally so far, by one thread at a time. May be null.
+  std::function<void(const sim::SimResult&, const sim::HuntTally&)> on_seed = nullptr;
+};
 
 /// By which two builds, or two machines, can be seen to have run the same.
 struct SeedTrace {
@@ -38,6 +46,6 @@ struct HuntResult {
 };
 
 /// Ends early when the command is interrupted (interrupt.h).
-[[nodiscard]] HuntResult run_hunt_over(const SimCommandOptions& options, const Plan& given, SeedRange seeds);
+[[nodiscard]] HuntResult run_hunt_over(const HuntOptions& options, SeedRange seeds);
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

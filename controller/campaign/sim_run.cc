@@ -1,7 +1,7 @@
 #include "controller/campaign/sim_run.h"
 
+#include "controller/campaign/finish.h"
 #include "controller/campaign/live_finding.h"
-#include "controller/report/headline/headline.h"
 #include "controller/report/report.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/trace/message_log.h"
@@ -16,7 +16,7 @@
 #include <optional>
 #include <utility>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 namespace {
 
 /// Tells several what it is told, and notes who led when.
@@ -58,61 +58,46 @@ class Onlookers : public sim::Spectator {
   report::LeaderLog leaders_;
 };
 
-report::RunInfo describe(const Plan& plan, std::uint64_t seed, const SimReportOptions& options,
-                         const std::filesystem::path& run) {
+report::RunInfo describe_simulated(const CampaignOptions& options) {
+  const Plan& plan = options.plan;
   report::RunInfo info;
   info.name = plan.name;
-  info.seed = seed;
+  info.seed = options.seed;
   info.started = os::now().wall;
+  info.ended = info.started;
   info.command = options.argv;
-  info.repeat = {
-      "ordeal", "sim", "--plan", run / report::file_names::kPlanExecuted, "--seed", std::to_string(seed)};
-  if (options.for_real_nodes) info.repeat.emplace_back("--for-real-nodes");
   info.environment = "sim";
   info.protocol = plan.protocol;
   info.workload = plan.workload.name;
   info.nodes = plan.nodes;
   info.plants = plan.plants;
-  info.versions = report::build_versions();
-  info.machine = report::describe_machine();
   return info;
 }
 
 /// What the simulator found beside the checkers, in a checker's words.
-std::vector<Finding> findings_of(const sim::SimResult& result) {
-  std::vector<Finding> findings;
-  if (result.bad() && result.outcome != sim::Outcome::kHistory) {
-    Finding finding;
-    finding.checker = result.kind;
-    finding.verdict = Verdict::kInvalid;
-    finding.why = result.why;
-    // Invariants are looked at after every event, and the run ends with the one that broke them.
-    if (result.outcome == sim::Outcome::kInvariant)
-      finding.details = Value::Map{{"time_ns", result.length.ns()}};
-    findings.push_back(std::move(finding));
-  }
-  findings.insert(findings.end(), result.findings.begin(), result.findings.end());
-  if (auto live = live_finding(result.summary, result.findings)) findings.push_back(*std::move(live));
-  return findings;
+std::optional<Finding> own_finding(const sim::SimResult& result) {
+  if (!result.bad() || result.outcome == sim::Outcome::kHistory) return std::nullopt;
+  Finding finding;
+  finding.checker = result.kind;
+  finding.verdict = Verdict::kInvalid;
+  finding.why = result.why;
+  // Invariants are looked at after every event, and the run ends with the one that broke them.
+  if (result.outcome == sim::Outcome::kInvariant)
+    finding.details = Value::Map{{"time_ns", result.length.ns()}};
+  return finding;
 }
 
-Status write(const report::RunDirectory& run, report::ReportInput& input) {
+Status write_inputs(const report::RunDirectory& run, const std::string& plan_given,
+                    const std::string& plan_text, const History& history) {
   auto writer = run.open_history();
   if (!writer.ok()) return writer.error();
-  Status status = writer->append(input.history.to_history());
-  if (status.ok()) status = run.write_plan_given(input.plan_text);
-  if (status.ok()) status = run.write_plan_executed(input.plan_text);
-  if (status.ok()) status = run.write_run_info(input.info);
-  if (status.ok()) status = run.write_verdict(report::make_verdict(input));
-  if (!status.ok()) return status;
-  for (const report::RunFile& file : report::list_files(run.path())) input.files.push_back(file.path);
-  const auto html = report::render_report(input);
-  return html.ok() ? run.write_report(*html) : Status(html.error());
+  Status status = writer->append(history);
+  if (status.ok()) status = run.write_plan_given(plan_given.empty() ? plan_text : plan_given);
+  if (status.ok()) status = run.write_plan_executed(plan_text);
+  return status;
 }
 
 struct Watched {
-  sim::SimResult result;
-  std::vector<report::LeaderInterval> leaders;
   std::string diagram;
   Status logged;  ///< of messages.jsonl
 };
@@ -147,58 +132,68 @@ Result<Watched> watch(const Plan& plan, std::uint64_t seed, const sim::SimResult
             seed)};
   }
   Watched watched;
-  watched.leaders = onlookers.leaders().intervals(result->length);
   watched.diagram = board.draw();
   if (log) watched.logged = log->finish();
-  watched.result = *std::move(result);
   return watched;
+}
+
+/// `input` has what only the caller knows: the info, and for a stored run the plan and the diagram.
+Result<RunResult> finish_simulated(report::ReportInput input, sim::SimResult simulated,
+                                   const report::RunDirectory* directory) {
+  if (simulated.summary.stopped_at_violation) {
+    const RunProgress& progress = simulated.summary.progress;
+    const Duration end = progress.violation.value().answer.time;
+    input.info.phases = {{std::string(kLoadCutShort), end - progress.elapsed, end}};
+  }
+  input.history = simulated.history;
+  input.findings = simulated.findings;
+  input.summary = simulated.summary;
+  // The simulator knows more ways to exceed the guarantee than the plan shows, and has marked its findings.
+  input.beyond_promise = simulated.beyond_promise.has_value();
+  Result<RunResult> result =
+      finish_run(std::move(input), {.own_finding = own_finding(simulated), .directory = directory});
+  if (result.ok()) result->simulation = std::move(simulated);
+  return result;
+}
+
+Result<RunResult> store_simulated(const CampaignOptions& options, report::ReportInput input,
+                                  sim::SimResult simulated) {
+  const Plan& plan = options.plan;
+  auto run = report::Store(options.store).create(plan.name, os::now().wall);
+  if (!run.ok()) return run.error();
+  auto watched = watch(plan, options.seed, simulated, sim::judged_by(options.for_real_nodes), *run);
+  if (!watched.ok()) return watched.error();
+  input.plan_text = print_plan(plan);
+  input.diagram = std::move(watched->diagram);
+  report::RunInfo& info = input.info;
+  info.repeat = {"ordeal", "sim",
+                 "--plan", run->path() / report::file_names::kPlanExecuted,
+                 "--seed", std::to_string(options.seed)};
+  if (options.for_real_nodes) info.repeat.emplace_back("--for-real-nodes");
+  info.versions = report::build_versions();
+  info.machine = report::describe_machine();
+  if (Status written = write_inputs(*run, options.plan_given, input.plan_text, simulated.history);
+      !written.ok())
+    return written.error();
+  // A disk that has no room for the messages may have room for the verdict.
+  Result<RunResult> result = finish_simulated(std::move(input), std::move(simulated), &*run);
+  if (result.ok() && !watched->logged.ok()) return watched->logged.error();
+  return result;
 }
 
 }  // namespace
 
-Result<SeenSim> see_sim_run(const Plan& plan, std::uint64_t seed, sim::SimOptions how) {
+Result<RunResult> run_simulated(const CampaignOptions& options) {
   Onlookers onlookers;
+  sim::SimOptions how = sim::judged_by(options.for_real_nodes);
   how.spectator = &onlookers;
-  Result<sim::SimResult> result = sim::simulate(plan, seed, how);
-  if (!result.ok()) return result.error();
-  SeenSim seen{*std::move(result), {}};
-  if (seen.result.bad() || seen.result.summary.progress.violation) {
-    seen.headline = report::make_headline(seen.result.history, findings_of(seen.result),
-                                          onlookers.leaders().intervals(seen.result.length), plan.nodes);
-  }
-  return seen;
-}
-
-Result<StoredSim> store_sim_run(const Plan& plan, std::uint64_t seed, const SimReportOptions& options) {
-  const sim::SimOptions how = sim::judged_by(options.for_real_nodes);
-  const auto known = sim::simulate(plan, seed, how);
-  if (!known.ok()) return known.error();
-  auto run = report::Store(options.store).create(plan.name, os::now().wall);
-  if (!run.ok()) return run.error();
-  auto watched = watch(plan, seed, *known, how, *run);
-  if (!watched.ok()) return watched.error();
+  Result<sim::SimResult> simulated = sim::simulate(options.plan, options.seed, how);
+  if (!simulated.ok()) return simulated.error();
   report::ReportInput input;
-  input.plan_text = print_plan(plan);
-  input.info = describe(plan, seed, options, run->path());
-  input.info.ended = os::now().wall;
-  input.info.leaders = std::move(watched->leaders);
-  if (watched->result.summary.stopped_at_violation) {
-    const RunProgress& progress = watched->result.summary.progress;
-    const Duration end = progress.violation.value().answer.time;
-    input.info.phases = {{std::string(kLoadCutShort), end - progress.elapsed, end}};
-  }
-  input.history = watched->result.history;
-  input.findings = findings_of(watched->result);
-  input.summary = watched->result.summary;
-  // A run that was stopped where it broke could not do all that its plan expects.
-  if (watched->result.bad()) input.summary.vacuous.clear();
-  input.beyond_promise = watched->result.beyond_promise.has_value();
-  input.diagram = std::move(watched->diagram);
-  // A disk that has no room for the messages may have room for the verdict.
-  Status status = write(*run, input);
-  if (status.ok()) status = watched->logged;
-  if (!status.ok()) return status.error();
-  return StoredSim{std::move(watched->result), run->path() / report::file_names::kReport};
+  input.info = describe_simulated(options);
+  input.info.leaders = onlookers.leaders().intervals(simulated->length);
+  if (options.store.empty()) return finish_simulated(std::move(input), *std::move(simulated), nullptr);
+  return store_simulated(options, std::move(input), *std::move(simulated));
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

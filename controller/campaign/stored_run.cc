@@ -1,7 +1,6 @@
 #include "controller/campaign/stored_run.h"
 
 #include "checkers/driver/models.h"
-#include "controller/plan/promise.h"
 #include "controller/run/parts.h"
 #include "controller/sim/settings.h"
 #include "controller/sim/simulation.h"
@@ -13,25 +12,14 @@
 
 #include <algorithm>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 namespace {
 
 namespace fs = std::filesystem;
 
 bool was_simulated(const fs::path& run) {
-  const Result<std::string> text = os::read_file(run / report::file_names::kRunInfo);
-  const Result<report::RunInfo> info =
-      text.ok() ? report::parse_run_info(*text) : Result<report::RunInfo>(text.error());
+  const Result<report::RunInfo> info = read_run_info(run);
   return info.ok() && info->environment == "sim";
-}
-
-/// None: the history need not be of a run, or its plan is of a later version, whose expectations are not
-/// ours.
-std::optional<Plan> executed_plan(const fs::path& run) {
-  const Result<std::string> text = os::read_file(run / report::file_names::kPlanExecuted);
-  if (!text.ok()) return std::nullopt;
-  Result<Plan> plan = parse_plan(*text, report::file_names::kPlanExecuted);
-  return plan.ok() ? std::optional(*std::move(plan)) : std::nullopt;
 }
 
 /// Simulated machines may be too slow to recover in the time that the plan allows.
@@ -43,15 +31,32 @@ bool is_held_to_recovery(const fs::path& run, const Plan& plan) {
 
 /// It came from the nodes' status, which the history does not hold, so it cannot be judged again.
 std::optional<Finding> stored_replica_finding(const fs::path& run) {
-  const Result<std::string> text = os::read_file(run / report::file_names::kVerdict);
-  if (!text.ok()) return std::nullopt;  // Ignored: vacuous_reasons reports a missing or damaged file.
-  const Result<report::VerdictRecord> record = report::parse_verdict(*text);
-  if (!record.ok()) return std::nullopt;
+  const Result<report::VerdictRecord> record = read_verdict(run);
+  if (!record.ok()) return std::nullopt;  // Ignored: vacuous_reasons reports a missing or damaged file.
   const auto found = std::ranges::find(record->findings, "replicas", &Finding::checker);
   return found == record->findings.end() ? std::nullopt : std::optional(*found);
 }
 
 }  // namespace
+
+Result<report::RunInfo> read_run_info(const fs::path& run) {
+  const Result<std::string> text = os::read_file(run / report::file_names::kRunInfo);
+  if (!text.ok()) return text.error();
+  return report::parse_run_info(*text);
+}
+
+Result<report::VerdictRecord> read_verdict(const fs::path& run) {
+  const Result<std::string> text = os::read_file(run / report::file_names::kVerdict);
+  if (!text.ok()) return text.error();
+  return report::parse_verdict(*text);
+}
+
+std::optional<Plan> executed_plan(const fs::path& run) {
+  const Result<std::string> text = os::read_file(run / report::file_names::kPlanExecuted);
+  if (!text.ok()) return std::nullopt;
+  Result<Plan> plan = parse_plan(*text, report::file_names::kPlanExecuted);
+  return plan.ok() ? std::optional(*std::move(plan)) : std::nullopt;
+}
 
 std::vector<std::string> vacuous_reasons(const fs::path& run) {
   const fs::path file = run / report::file_names::kVerdict;
@@ -83,16 +88,6 @@ std::string model_of_workload(const fs::path& run) {
   return std::ranges::any_of(list_models(), named) ? std::string(checkers.front()->name()) : std::string();
 }
 
-void worst_first(std::vector<Finding>& findings) {
-  std::stable_sort(findings.begin(), findings.end(),
-                   [](const Finding& a, const Finding& b) { return a.verdict > b.verdict; });
-}
-
-std::optional<std::string> why_run_beyond_promise(const fs::path& run, const std::vector<Finding>& findings) {
-  const std::optional<Plan> plan = executed_plan(run);
-  return plan ? why_beyond_promise(*plan, findings) : std::nullopt;
-}
-
 std::vector<Finding> judge_cluster(const fs::path& run, const HistoryTable& history) {
   std::vector<Finding> findings;
   const std::optional<Plan> plan = executed_plan(run);
@@ -102,4 +97,4 @@ std::vector<Finding> judge_cluster(const fs::path& run, const HistoryTable& hist
   return findings;
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

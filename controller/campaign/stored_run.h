@@ -3,6 +3,8 @@
 // expects. For `ordeal check`, which judges a stored run as the run judged itself.
 
 #include "checkers/checker.h"
+#include "controller/plan/plan.h"
+#include "controller/store/run_info.h"
 
 #include <filesystem>
 #include <memory>
@@ -10,7 +12,14 @@
 #include <string>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
+
+[[nodiscard]] Result<report::RunInfo> read_run_info(const std::filesystem::path& run);
+[[nodiscard]] Result<report::VerdictRecord> read_verdict(const std::filesystem::path& run);
+
+/// None: the history need not be of a run, or its plan is of a later version, whose expectations are not
+/// ours.
+[[nodiscard]] std::optional<Plan> executed_plan(const std::filesystem::path& run);
 
 /// Why the run proves nothing, in its own words; that it did not come to its verdict is a reason, too. Its
 /// verdict may be of other checkers than those asked for now, so only this is taken from it. Empty when no
@@ -23,16 +32,9 @@ namespace ordeal::cli {
 /// The model by which the run's workload was judged; empty when it is the usual one, or nobody says.
 [[nodiscard]] std::string model_of_workload(const std::filesystem::path& run);
 
-/// So that the first line says what is wrong; else the order stays.
-void worst_first(std::vector<Finding>& findings);
-
 /// What the run was judged by beside its workload: whether its replicas converged, and whether the cluster
 /// served when it had to. Requires: history.check_well_formed().
 [[nodiscard]] std::vector<Finding> judge_cluster(const std::filesystem::path& run,
                                                  const HistoryTable& history);
 
-/// why_beyond_promise by the run's plan; none without a plan.
-[[nodiscard]] std::optional<std::string> why_run_beyond_promise(const std::filesystem::path& run,
-                                                                const std::vector<Finding>& findings);
-
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

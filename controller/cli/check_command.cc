@@ -2,13 +2,11 @@
 
 #include "checkers/driver/driver.h"
 #include "checkers/driver/large_blocks.h"
-#include "controller/campaign/check_report.h"
-#include "controller/campaign/stored_run.h"
+#include "controller/campaign/check_run.h"
 #include "controller/cli/check_outputs.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/verdict_text.h"
-#include "controller/plan/lock_rules.h"
 #include "controller/store/machine.h"
 #include "controller/store/run_info.h"
 
@@ -24,12 +22,12 @@
 namespace ordeal::cli {
 namespace {
 
-namespace fs = std::filesystem;
-
 /// What the file calls the events at these positions; of transactions alone a position is a line.
-void name_as_the_file_does(const CheckReport& report, std::map<std::uint64_t, std::uint64_t>& numbers) {
+void name_as_the_file_does(const campaign::CheckedRun& checked,
+                           std::map<std::uint64_t, std::uint64_t>& numbers) {
+  const CheckReport& report = checked.file;
   if (!report.transactions) {
-    for (auto& [position, number] : numbers) number = report.history.number(position);
+    for (auto& [position, number] : numbers) number = checked.run.history.number(position);
     return;
   }
   const TransactionTable& table = *report.transactions;
@@ -40,7 +38,7 @@ void name_as_the_file_does(const CheckReport& report, std::map<std::uint64_t, st
 }
 
 /// For people, who look the operations up in the file.
-Finding with_numbers_of_file(const CheckReport& report, Finding finding) {
+Finding with_numbers_of_file(const campaign::CheckedRun& checked, Finding finding) {
   std::map<std::uint64_t, std::uint64_t> numbers;
   const auto for_each_step = [&finding](const auto& call) {
     for (Witness& witness : finding.witnesses) {
@@ -50,7 +48,7 @@ Finding with_numbers_of_file(const CheckReport& report, Finding finding) {
     }
   };
   for_each_step([&](const WitnessStep& step) { numbers.emplace(step.invoke, step.invoke); });
-  name_as_the_file_does(report, numbers);
+  name_as_the_file_does(checked, numbers);
   for_each_step([&](WitnessStep& step) { step.invoke = numbers.at(step.invoke); });
   return finding;
 }
@@ -124,14 +122,8 @@ int check_command(const CheckCommandOptions& options) {
   const std::string history = history_path(options.path, options.format);
   if (const Status writable = check_outputs(options, history); !writable.ok())
     return refused(writable.error());
-  const std::optional<fs::path> run = run_directory(history);
-  std::vector<std::string> vacuous;
-  if (run) vacuous = vacuous_reasons(*run);
   CheckOptions check;
-  check.model = run && options.model.empty() ? model_of_workload(*run) : options.model;
-  std::vector<std::unique_ptr<Checker>> checkers;
-  if (run && options.model.empty()) checkers = checkers_of_workload(*run);
-  check.checkers = checkers;
+  check.model = options.model;
   check.format = options.format;
   check.limits.seconds = options.seconds;
   check.limits.memory_bytes = options.memory_mb << 20;
@@ -139,30 +131,21 @@ int check_command(const CheckCommandOptions& options) {
   check.needs_times = !options.report.empty();
   check.prove = !options.certificate.empty();
   check.minimise = !options.minimise.empty();
-  Result<CheckReport> report = check_file(history, check);
-  if (!report.ok()) return refused(report.error());
-  // Whoever names a model wants to know that alone.
-  if (run && options.model.empty() && !report->transactions) {
-    for (Finding& finding : judge_cluster(*run, report->history))
-      report->findings.push_back(std::move(finding));
-  }
-  if (const auto reason = run ? why_run_beyond_promise(*run, report->findings) : std::nullopt)
-    note_beyond_promise(*reason, report->findings);
-  if (report->verdict() == Verdict::kInvalid) vacuous.clear();  // It proves that something is wrong.
-  for (const std::string& note : report->notes) fmt::print(stderr, "note: {}\n", note);
-  fmt::print("{}", headline_text(headline_of(*report, history)));
-  std::vector<Finding> told = report->findings;
-  worst_first(told);
-  for (const Finding& finding : told) fmt::print("{}", finding_text(with_numbers_of_file(*report, finding)));
-  fmt::print("{} operations as {}, model {}, {:.3f} s of which {:.3f} s reading\n", report->operations,
-             to_text(report->format), report->model, report->seconds, report->seconds_reading);
-  for (const std::string& reason : vacuous) fmt::print("vacuous: {}\n", reason);
-  const report::RunVerdict verdict = report::judge(report->findings, vacuous);
-  fmt::print("verdict: {}\n", report::to_text(verdict));
+  const Result<campaign::CheckedRun> checked = campaign::check_run(history, check);
+  if (!checked.ok()) return refused(checked.error());
+  const CheckReport& file = checked->file;
+  const report::VerdictRecord& verdict = checked->run.verdict;
+  for (const std::string& note : file.notes) fmt::print(stderr, "note: {}\n", note);
+  fmt::print("{}", headline_text(verdict.headline));
+  for (const Finding& finding : verdict.findings)
+    fmt::print("{}", finding_text(with_numbers_of_file(*checked, finding)));
+  fmt::print("{} operations as {}, model {}, {:.3f} s of which {:.3f} s reading\n", file.operations,
+             to_text(file.format), file.model, file.seconds, file.seconds_reading);
+  for (const std::string& reason : verdict.vacuous) fmt::print("vacuous: {}\n", reason);
+  fmt::print("verdict: {}\n", report::to_text(verdict.verdict));
   std::fflush(stdout);  // The verdict stands, whatever becomes of the files.
-  if (const Status written = write_outputs(options, *report, vacuous); !written.ok())
-    return refused(written.error());
-  return report::exit_code(verdict);
+  if (const Status written = write_outputs(options, *checked); !written.ok()) return refused(written.error());
+  return verdict.exit_code;
 }
 
 }  // namespace ordeal::cli

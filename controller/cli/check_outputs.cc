@@ -16,10 +16,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-Status write_report(const CheckCommandOptions& options, const CheckReport& checked,
-                    const std::vector<std::string>& vacuous) {
-  const Result<report::ReportInput> input =
-      report_input(checked, history_path(options.path, options.format), vacuous);
+Status write_report(const CheckCommandOptions& options, const campaign::RunResult& checked) {
+  const Result<report::ReportInput> input = campaign::report_input(checked);
   if (!input.ok()) return input.error();
   const Result<std::string> html = report::render_report(*input);
   if (!html.ok()) return html.error();
@@ -28,8 +26,9 @@ Status write_report(const CheckCommandOptions& options, const CheckReport& check
   return {};
 }
 
-Status write_certificate(const std::string& path, const CheckReport& report) {
-  const std::string text = print_certificate(report.model, report.history.size(), report.proofs);
+Status write_certificate(const std::string& path, const campaign::CheckedRun& checked) {
+  const CheckReport& report = checked.file;
+  const std::string text = print_certificate(report.model, checked.run.history.size(), report.proofs);
   if (Status written = write_output_file(path, text); !written.ok()) return written;
   const Verdict verdict = report.findings.front().verdict;  // The model's, before what is said of a run.
   const bool proves =
@@ -52,7 +51,8 @@ Status remove_older(const std::string& path) {
                fmt::format("{} is of an earlier check and cannot be removed: {}", path, error.message())};
 }
 
-Status write_minimised(const std::string& path, const CheckReport& report) {
+Status write_minimised(const std::string& path, const campaign::CheckedRun& checked) {
+  const CheckReport& report = checked.file;
   const History& small = report.minimised;
   if (small.empty()) {
     fmt::print(
@@ -63,8 +63,8 @@ Status write_minimised(const std::string& path, const CheckReport& report) {
     return remove_older(path);
   }
   if (Status written = write_output_file(path, print_jsonl(small)); !written.ok()) return written;
-  const std::size_t events =
-      report.transactions ? std::size_t{2} * report.transactions->transaction_count() : report.history.size();
+  const std::size_t events = report.transactions ? std::size_t{2} * report.transactions->transaction_count()
+                                                 : checked.run.history.size();
   fmt::print("minimised: {} ({} of {} events{})\n", path, small.size(), events,
              report.transactions ? "; their times are made up" : "");
   return {};
@@ -87,15 +87,14 @@ Status check_outputs(const CheckCommandOptions& options, const std::string& hist
   return {};
 }
 
-Status write_outputs(const CheckCommandOptions& options, const CheckReport& report,
-                     const std::vector<std::string>& vacuous) {
+Status write_outputs(const CheckCommandOptions& options, const campaign::CheckedRun& checked) {
   if (!options.report.empty()) {
-    if (Status written = write_report(options, report, vacuous); !written.ok()) return written;
+    if (Status written = write_report(options, checked.run); !written.ok()) return written;
   }
   if (!options.certificate.empty()) {
-    if (Status written = write_certificate(options.certificate, report); !written.ok()) return written;
+    if (Status written = write_certificate(options.certificate, checked); !written.ok()) return written;
   }
-  return options.minimise.empty() ? Status() : write_minimised(options.minimise, report);
+  return options.minimise.empty() ? Status() : write_minimised(options.minimise, checked);
 }
 
 }  // namespace ordeal::cli

@@ -1,12 +1,11 @@
 #pragma once
 // The files that `ordeal check` writes beside its verdict: report, certificate and minimised history.
 
-#include "checkers/driver/driver.h"
 #include "common/result.h"
+#include "controller/campaign/check_run.h"
 #include "controller/cli/check_command.h"
 
 #include <string>
-#include <vector>
 
 namespace ordeal::cli {
 
@@ -15,7 +14,6 @@ namespace ordeal::cli {
 [[nodiscard]] Status check_outputs(const CheckCommandOptions& options, const std::string& history);
 
 /// Writes those that were asked for, and says so.
-[[nodiscard]] Status write_outputs(const CheckCommandOptions& options, const CheckReport& report,
-                                   const std::vector<std::string>& vacuous);
+[[nodiscard]] Status write_outputs(const CheckCommandOptions& options, const campaign::CheckedRun& checked);
 
 }  // namespace ordeal::cli

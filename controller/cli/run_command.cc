@@ -1,34 +1,20 @@
 #include "controller/cli/run_command.h"
 
 #include "controller/campaign/campaign.h"
+#include "controller/campaign/interrupt.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/run_printer.h"
 #include "controller/cli/run_table.h"
 #include "controller/env/places.h"
 #include "controller/plan/plan_rules.h"
-#include "node/host/duties/storage_plants.h"
-#include "node/kv/plants.h"
-#include "node/protocols/catalog.h"
-#include "os/fd.h"
+#include "controller/store/store.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
-#include <sys/mman.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
-#include <algorithm>
-#include <array>
-#include <cerrno>
-#include <csignal>
-#include <cstring>
-#include <filesystem>
-#include <functional>
 #include <random>
-#include <sstream>
 
 namespace ordeal::cli {
 namespace {
@@ -38,44 +24,12 @@ std::uint64_t draw_seed() {
   return device() % 1'000'000'000;  // Short enough to be typed again.
 }
 
-/// kInvalidArgument: there is no such bug.
-Status check_plants(const Plan& plan) {
-  std::vector<std::string_view> known;
-  const ProtocolRow* protocol = find_protocol(plan.protocol);
-  ORDEAL_CHECK(protocol != nullptr);  // check_plan
-  for (const Plant& plant : protocol->plants) known.push_back(plant.id);
-  for (const Plant& plant : host::storage_plants()) known.push_back(plant.id);
-  if (protocol->powers.log) {
-    for (const Plant& plant : kv::plants()) known.push_back(plant.id);
-  }
-  for (const std::string& plant : plan.plants) {
-    if (std::find(known.begin(), known.end(), plant) != known.end()) continue;
-    return Error{ErrorCode::kInvalidArgument, fmt::format("there is no planted bug '{}' in {}; allowed: {}",
-                                                          plant, plan.protocol, fmt::join(known, ", "))};
-  }
-  return {};
-}
-
-/// The plan gets the system's number of nodes where nobody says another. kUnsupported: something is not
-/// installed; says how to install it.
-Result<SystemDescription> load_system_of(MadePlan& made, const RunCommandOptions& run, bool remote) {
-  const PlanOptions& options = run.plan;
-  Result<SystemDescription> system = env::load_system(made.plan);
-  if (!system.ok()) return system;
-  // Nodes that run already, or from an image, have what they need.
-  const bool from_image = remote || (!system->image.empty() && run.environment != env::places().front().name);
-  const std::vector<std::string> missing = run.attach.empty() && !from_image
-                                               ? env::missing_needs(*system, made.plan.system)
-                                               : std::vector<std::string>();
-  if (!missing.empty()) return Error{ErrorCode::kUnsupported, fmt::format("{}", fmt::join(missing, "\n"))};
-  if (!options.nodes && (made.given.empty() || !plan_says(made.given, "nodes")))
-    made.plan.nodes = system->nodes;
-  if (Status fits = check_plan(made.plan); !fits.ok()) return fits.error();
-  // `latest` is another folder as soon as the run has begun.
-  std::error_code error;
-  const std::filesystem::path folder = std::filesystem::canonical(made.plan.system.folder, error);
-  if (!error) made.plan.system.folder = folder.string();
-  return system;
+/// The plan gets the system's number of nodes where nobody says another.
+Status load_system_of(const PlanOptions& options, campaign::CampaignOptions& run) {
+  if (Status loaded = campaign::load_system(run); !loaded.ok()) return loaded;
+  if (!options.nodes && (run.plan_given.empty() || !plan_says(run.plan_given, "nodes")))
+    run.plan.nodes = run.system->usual_nodes().value_or(run.plan.nodes);
+  return check_plan(run.plan);
 }
 
 /// Where a run is to take place.
@@ -131,91 +85,57 @@ Status check_place(const MadePlan& made, const RunCommandOptions& run, const env
                                                         place, problem->path, problem->message)};
 }
 
-/// Each asks the run to heal and to end.
-constexpr std::array kEndSignals = {SIGINT, SIGTERM, SIGHUP};
-
-volatile std::sig_atomic_t asked_to_end = 0;
-volatile pid_t current_run = 0;
-
-void pass_on(int signal) {
-  asked_to_end = 1;
-  if (current_run > 0) kill(current_run, signal);
-}
-
-/// Runs in a child process: entering namespaces binds a process for good, and it can start no other any more
-/// when they have ended.
-int in_child(const std::function<int()>& run) {
-  for (const int signal : kEndSignals) std::signal(signal, pass_on);
-  // Held back until there is somebody to pass them on to.
-  sigset_t ends;
-  sigset_t before;
-  sigemptyset(&ends);
-  for (const int signal : kEndSignals) sigaddset(&ends, signal);
-  sigprocmask(SIG_BLOCK, &ends, &before);
-  const pid_t parent = getpid();
-  const pid_t child = fork();
-  if (child < 0) {
-    fmt::print(stderr, "ordeal run: cannot start a process: {}\n", std::strerror(errno));
-    return kExitInternal;
-  }
-  if (child == 0) {
-    setpgid(0, 0);  // A terminal's signals come through the parent alone, once.
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (getppid() != parent) _exit(kExitInternal);  // it had died before that line
-    for (const int signal : kEndSignals) std::signal(signal, SIG_DFL);
-    sigprocmask(SIG_SETMASK, &before, nullptr);
-    const int code = run();
-    std::fflush(nullptr);
-    _exit(code);
-  }
-  current_run = child;
-  sigprocmask(SIG_SETMASK, &before, nullptr);
-  int status = 0;
-  while (waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
-  current_run = 0;
-  return WIFEXITED(status) ? WEXITSTATUS(status) : kExitInternal;
-}
-
 int refuse_run(const Error& error) {
   fmt::print(stderr, "ordeal run: {}\n", error.message);
   return error.code == ErrorCode::kUnsupported || error.code == ErrorCode::kInternal ? kExitInternal
                                                                                      : kExitArguments;
 }
 
-/// What the child that runs a campaign tells the parent of its end: one line each. In memory that both have,
-/// so that neither waits for the other.
-class Slate {
- public:
-  Slate() : file_(memfd_create("ordeal-run", MFD_CLOEXEC)) {}
+/// Says on standard error what went wrong.
+int failed(const Error& error) {
+  fmt::print(stderr, "ordeal run: {}\n", error.message);
+  if (error.code == ErrorCode::kUnavailable && campaign::interrupted()) return kExitUnknown;
+  return error.code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
+}
 
-  void write(const report::VerdictRecord& verdict, const std::string& report) const {
-    const std::string text =
-        fmt::format("{}\n{}\n{}\n", report::to_text(verdict.verdict), report, verdict.headline.text);
-    // What is lost here is lacking in a table; the store has all of it.
-    [[maybe_unused]] const ssize_t written = ::write(file_.get(), text.data(), text.size());
-  }
-  [[nodiscard]] TableRow read(std::uint64_t seed, int exit_code) const {
-    TableRow row;
-    row.seed = seed;
-    row.exit_code = exit_code;
-    std::string text(kTextMax, '\0');
-    const ssize_t got = pread(file_.get(), text.data(), text.size(), 0);
-    std::istringstream lines(text.substr(0, static_cast<std::size_t>(std::max<ssize_t>(got, 0))));
-    std::getline(lines, row.verdict);
-    std::getline(lines, row.report);
-    std::getline(lines, row.headline);
+TableRow run_and_print(const campaign::CampaignOptions& run) {
+  const Result<campaign::RunResult> result = [&] {
+    RunPrinter printer(run.plan);
+    return campaign::run_campaign(run, printer);
+  }();
+  TableRow row;
+  row.seed = run.seed;
+  if (!result.ok()) {
+    row.exit_code = failed(result.error());
     return row;
   }
+  print_run_result(*result);
+  row.exit_code = result->agreement.ok() ? result->verdict.exit_code : failed(result->agreement.error());
+  row.verdict = report::to_text(result->verdict.verdict);
+  row.headline = result->verdict.headline.text;
+  row.report = result->directory / report::file_names::kReport;
+  return row;
+}
 
- private:
-  static constexpr std::size_t kTextMax = 65536;
-  os::Fd file_;
-};
-
-int isolated(const CampaignOptions& campaign) {
-  const Result<int> code = campaign.place->enter([&] { return run_campaign(campaign); });
-  return code.ok() ? *code : refuse_run(code.error());
+int run_each_seed(campaign::CampaignOptions run, std::uint32_t count) {
+  campaign::end_at_next_chance();  // between two runs
+  const std::uint64_t first = run.plan.seed ? *run.plan.seed : draw_seed();
+  int worst = kExitValid;
+  std::vector<TableRow> rows;
+  for (std::uint32_t done = 0; done < count; ++done) {
+    run.seed = first + done;
+    run.plan.seed = run.seed;
+    if (campaign::interrupted()) {
+      fmt::print("{}", run_table(std::move(rows)));
+      fmt::print(stderr, "ordeal run: interrupted after {} of {} runs\n", done, count);
+      return worst_exit(worst, kExitUnknown);
+    }
+    if (count > 1) fmt::print("run {} of {}\n", done + 1, count);
+    rows.push_back(run_and_print(run));
+    worst = worst_exit(worst, rows.back().exit_code);
+  }
+  fmt::print("{}", run_table(std::move(rows)));
+  return worst;
 }
 
 }  // namespace
@@ -250,17 +170,16 @@ int run_command(const RunCommandOptions& given) {
   if (!where.ok()) return refuse_run(where.error());
   Result<MadePlan> made = make_plan(options.plan);
   if (!made.ok()) return refuse_run(made.error());
-  if (Status status = check_plants(made->plan); !status.ok()) return refuse_run(status.error());
-  std::optional<SystemDescription> system;
-  if (!made->plan.system.folder.empty()) {
-    Result<SystemDescription> loaded = load_system_of(*made, options, where->place.remote);
-    if (!loaded.ok()) return refuse_run(loaded.error());
-    system = *std::move(loaded);
-  }
-  if (!options.attach.empty() && !system)
-    return refuse_run(
-        {ErrorCode::kInvalidArgument,
-         "--attach needs --system FOLDER, whose client program speaks to the nodes that run there"});
+  campaign::CampaignOptions run;
+  run.plan = made->plan;
+  run.plan_given = made->given;
+  run.place = &where->place;
+  run.attach = where->attach;
+  run.store = options.store;
+  run.check_seconds = options.check_seconds;
+  run.argv = options.argv;
+  if (Status status = load_system_of(options.plan, run); !status.ok()) return refuse_run(status.error());
+  made->plan = run.plan;
   if (Status status = check_place(*made, options, where->place, where->nodes); !status.ok())
     return refuse_run(status.error());
   if (where->place.remote) {
@@ -272,41 +191,7 @@ int run_command(const RunCommandOptions& given) {
   if (made->plan.sim != SimPlan())
     fmt::print(
         "note: the plan's section sim is for the simulator; here network and disks are the machine's\n");
-  CampaignOptions campaign;
-  campaign.plan = made->plan;
-  campaign.plan_given = made->given;
-  campaign.system = std::move(system);
-  campaign.place = &where->place;
-  campaign.attach = where->attach;
-  campaign.store = options.store;
-  // Here, where the path means what it means to the caller: in namespaces of its own a program in a chroot
-  // sees its path from the machine's root.
-  campaign.programs = os::program_folder();
-  campaign.check_seconds = options.check_seconds;
-  campaign.argv = options.argv;
-  const std::uint64_t first = campaign.plan.seed ? *campaign.plan.seed : draw_seed();
-  int worst = kExitValid;
-  std::vector<TableRow> rows;
-  for (std::uint32_t run = 0; run < options.test_count; ++run) {
-    campaign.seed = first + run;
-    campaign.plan.seed = campaign.seed;
-    if (asked_to_end != 0) {
-      fmt::print("{}", run_table(std::move(rows)));
-      fmt::print(stderr, "ordeal run: interrupted after {} of {} runs\n", run, options.test_count);
-      return worst_exit(worst, kExitUnknown);
-    }
-    if (options.test_count > 1) fmt::print("run {} of {}\n", run + 1, options.test_count);
-    std::fflush(stdout);
-    const Slate slate;
-    campaign.on_verdict = [&](const report::VerdictRecord& verdict, const std::string& report) {
-      slate.write(verdict, report);
-    };
-    const int code = in_child([&] { return isolated(campaign); });
-    rows.push_back(slate.read(campaign.seed, code));
-    worst = worst_exit(worst, code);
-  }
-  fmt::print("{}", run_table(std::move(rows)));
-  return worst;
+  return run_each_seed(std::move(run), options.test_count);
 }
 
 }  // namespace ordeal::cli

@@ -1,9 +1,8 @@
 #include "controller/cli/sim_command.h"
 
+#include "controller/campaign/campaign.h"
 #include "controller/campaign/interrupt.h"
-#include "controller/campaign/live_finding.h"
 #include "controller/campaign/sim_hunt.h"
-#include "controller/campaign/sim_run.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/progress_line.h"
@@ -14,6 +13,7 @@
 #include "controller/sim/search/swarm.h"
 #include "controller/sim/settings.h"
 #include "controller/sim/simulation.h"
+#include "controller/store/store.h"
 
 #include <fmt/format.h>
 
@@ -28,10 +28,16 @@ namespace ordeal::cli {
 namespace {
 
 constexpr double kShrinkSeconds = 60;
+constexpr double kProgressSeconds = 1.0;
 constexpr std::size_t kLineWidthMax = 79;  ///< of a line that is rewritten: it must not wrap
 constexpr std::uint64_t kSeedsOfACampaign = 1'000'000;
 constexpr std::uint64_t kJobsMax = 256;  ///< more threads than cores only wait for each other
 
+using campaign::end_at_next_chance;
+using campaign::HuntResult;
+using campaign::interrupted;
+using campaign::SeedRange;
+using campaign::SeedTrace;
 using Clock = std::chrono::steady_clock;
 
 double seconds_since(Clock::time_point begin) {
@@ -159,13 +165,70 @@ void nothing_to_shrink(const SimCommandOptions& options) {
     fmt::print("nothing failed, so there is nothing to shrink: {} is not written\n", *options.shrink);
 }
 
+/// The plan of a seed: the one that was given, or the swarm's.
+Plan plan_of(const SimCommandOptions& options, const Plan& given, std::uint64_t seed) {
+  if (!options.plan.plan_file.empty()) return given;
+  sim::SwarmOptions swarm;
+  swarm.protocol = given.protocol;
+  swarm.plants = given.plants;
+  swarm.workload = given.workload.name;
+  if (options.plan.time_limit) swarm.time_limit = given.time_limit;
+  Plan plan = sim::draw_plan(swarm, seed);
+  plan.stop_at_violation = given.stop_at_violation;
+  plan.lock.fencing = given.lock.fencing;
+  return plan;
+}
+
+/// `store` empty: nothing is kept.
+Result<campaign::RunResult> simulate_seed(const SimCommandOptions& options, const Plan& plan,
+                                          std::uint64_t seed, const std::string& store) {
+  campaign::CampaignOptions run;
+  run.plan = plan;
+  run.seed = seed;
+  run.store = store;
+  run.argv = options.argv;
+  run.for_real_nodes = options.for_real_nodes;
+  return campaign::run_campaign(std::move(run));
+}
+
+/// Prints each seed that is not valid, and on a terminal a line of progress.
+HuntResult run_hunt_over(const SimCommandOptions& options, const Plan& given, SeedRange seeds) {
+  campaign::HuntOptions hunt;
+  hunt.plan_of = [&](std::uint64_t seed) { return plan_of(options, given, seed); };
+  hunt.jobs = options.jobs.value_or(0);
+  hunt.budget_seconds = options.budget_seconds.value_or(0);
+  hunt.processor_time = options.campaigns.has_value();
+  hunt.keep_going = options.keep_going;
+  hunt.for_real_nodes = options.for_real_nodes;
+  const auto begin = Clock::now();
+  double next_show = 0;
+  const auto erase = [&] {
+    if (next_show > 0) fmt::print(stderr, "\r\033[K");
+  };
+  const auto show = [&](const sim::SimResult& result, const sim::HuntTally& tally) {
+    if (result.outcome != sim::Outcome::kGood) {
+      erase();
+      fmt::print("seed {}: {}: {}: {}\n", result.seed, to_text(result.outcome), result.kind, result.why);
+      std::fflush(stdout);
+    }
+    const double elapsed = seconds_since(begin);
+    if (!rewrites_lines(stderr) || elapsed < next_show) return;
+    next_show = elapsed + kProgressSeconds;
+    fmt::print(stderr, "\r\033[K{} seeds, {} count, {} failed, {:.0f} s", tally.seeds(), tally.counted(),
+               tally.bad(), elapsed);
+  };
+  if (!options.quiet) hunt.on_seed = show;
+  HuntResult result = campaign::run_hunt_over(hunt, seeds);
+  erase();
+  return result;
+}
+
 /// The run in the store, for somebody to look at.
 int store(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed) {
   if (options.no_store) return kExitValid;
-  const auto stored =
-      store_sim_run(plan, seed, {options.store.value_or("store"), options.argv, options.for_real_nodes});
+  const auto stored = simulate_seed(options, plan, seed, options.store.value_or("store"));
   if (!stored.ok()) return fail(stored.error());
-  fmt::print("report: {}\n", stored->report);
+  fmt::print("report: {}\n", (stored->directory / report::file_names::kReport).string());
   return kExitValid;
 }
 
@@ -175,22 +238,15 @@ int run_one(const SimCommandOptions& options, const Plan& given, std::uint64_t s
   fmt::print("{}", print_plan(plan));
   std::fflush(stdout);
   const auto begin = Clock::now();
-  const auto seen = see_sim_run(plan, seed, sim::judged_by(options.for_real_nodes));
+  const auto seen = simulate_seed(options, plan, seed, "");
   if (!seen.ok()) return fail(seen.error());
-  const sim::SimResult* const result = &seen->result;
-  fmt::print("{}", headline_text(seen->headline));
+  const sim::SimResult* const result = &seen->simulation.value();
+  fmt::print("{}", headline_text(seen->verdict.headline));
   print_result(*result, seconds_since(begin));
-  if (!result->bad()) {
-    for (const std::string& reason : result->summary.vacuous) fmt::print("vacuous: {}\n", reason);
-  }
-  int code = result->summary.vacuous.empty() ? kExitValid : kExitUnknown;
-  if (result->outcome == sim::Outcome::kUnknown) code = kExitUnknown;
-  // What was seen during the load is there, also when the checkers gave up.
-  if (result->bad() || result->summary.progress.violation) code = kExitInvalid;
+  for (const std::string& reason : seen->verdict.vacuous) fmt::print("vacuous: {}\n", reason);
   const int stored = store(options, plan, seed);
-  if (const Status agreed = check_agreement(result->summary, result->findings); !agreed.ok())
-    return fail(agreed.error());
-  code = worst_exit(code, stored);
+  if (!seen->agreement.ok()) return fail(seen->agreement.error());
+  int code = worst_exit(seen->verdict.exit_code, stored);
   if (!result->bad()) nothing_to_shrink(options);
   if (result->bad() && options.shrink) code = worst_exit(code, shrink_to_file(options, plan, seed));
   return code;
@@ -267,19 +323,6 @@ int run_campaigns(SimCommandOptions options, const Plan& given) {
 }
 
 }  // namespace
-
-Plan plan_of(const SimCommandOptions& options, const Plan& given, std::uint64_t seed) {
-  if (!options.plan.plan_file.empty()) return given;
-  sim::SwarmOptions swarm;
-  swarm.protocol = given.protocol;
-  swarm.plants = given.plants;
-  swarm.workload = given.workload.name;
-  if (options.plan.time_limit) swarm.time_limit = given.time_limit;
-  Plan plan = sim::draw_plan(swarm, seed);
-  plan.stop_at_violation = given.stop_at_violation;
-  plan.lock.fencing = given.lock.fencing;
-  return plan;
-}
 
 void add_sim_options(CLI::App& command, SimCommandOptions& options) {
   add_plan_options(command, options.plan);

@@ -76,11 +76,11 @@ Result<ClientHosting> start_holders(const Plan& plan, const ClientPrograms::Opti
 std::string describe_holders(const Plan& plan, ClientHosting hosting) {
   if (!uses_locks(plan)) return "";
   if (hosting == ClientHosting::kOwnPlaces)
-    return fmt::format("lock clients: a process each, with network and agent of its own, named from n{} on\n",
+    return fmt::format("lock clients: a process each, with network and agent of its own, named from n{} on",
                        plan.nodes + 1);
   return fmt::format(
       "lock clients: inside the controller, which emulates their faults; places of their own need --env "
-      "local and at most {} nodes and clients together\n",
+      "local and at most {} nodes and clients together",
       kNodesAndHoldersMax);
 }
 

@@ -1,3 +1,9 @@
 ordeal_test(campaign_parts_test
-  SOURCES live_finding_test.cc recorder_test.cc sim_run_test.cc
+  SOURCES child_channel_test.cc live_finding_test.cc recorder_test.cc sim_run_test.cc
   DEPS ordeal::campaign ordeal::test_support)
+
+if(TARGET ordeal-node AND TARGET ordeal-agent)
+  ordeal_test(campaign_library_test SOURCES campaign_test.cc DEPS ordeal::campaign ordeal::test_support
+              LABEL integration TIMEOUT 300 RUN_SERIAL)
+  add_dependencies(campaign_library_test ordeal-node ordeal-agent)
+endif()

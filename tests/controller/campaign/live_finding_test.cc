@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 namespace {
 
 using ::testing::HasSubstr;
@@ -71,4 +71,4 @@ TEST(LiveFinding, CheckersThatGaveUpOrSawNothingBeforeDoNotDisagree) {
 }
 
 }  // namespace
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 namespace {
 
 History write_that_timed_out(const Value& value) {
@@ -56,4 +56,4 @@ TEST(RunRecorder, RefusesAHistoryThatLostEvents) {
 }
 
 }  // namespace
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

@@ -3,8 +3,7 @@
 #include "controller/campaign/sim_run.h"
 
 #include "checkers/formats/json_text.h"
-#include "controller/cli/check_command.h"
-#include "controller/cli/exit_code.h"
+#include "controller/campaign/check_run.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/search/swarm.h"
 #include "controller/sim/trace/excerpt.h"
@@ -19,7 +18,7 @@
 #include <filesystem>
 #include <sstream>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 namespace {
 
 using ::testing::Contains;
@@ -50,10 +49,15 @@ Failing first_failing(const std::string& plant, sim::Outcome outcome) {
 class StoredSimRun : public testing::Test {
  protected:
   void store(const Plan& plan, std::uint64_t seed, bool for_real_nodes = false) {
-    auto stored = store_sim_run(plan, seed, {directory_.path(), {"ordeal", "sim"}, for_real_nodes});
+    CampaignOptions options;
+    options.plan = plan;
+    options.seed = seed;
+    options.store = directory_.path();
+    options.for_real_nodes = for_real_nodes;
+    auto stored = run_simulated(options);
     ASSERT_TRUE(stored.ok()) << stored.error().message;
-    result_ = std::move(stored->result);
-    run_ = std::filesystem::path(stored->report).parent_path();
+    result_ = stored->simulation.value();
+    run_ = stored->directory;
   }
   [[nodiscard]] std::string read(const char* name) const {
     auto text = os::read_file(run_ / name);
@@ -124,9 +128,9 @@ TEST_F(StoredSimRun, KeepsEveryMessageUpToTheFailure) {
   }
   EXPECT_EQ(word(lines.back(), "what"), "broke");
   EXPECT_EQ(time_of(lines.back()), end);
-  CheckCommandOptions check;
-  check.path = run_.string();
-  EXPECT_EQ(check_command(check), kExitInvalid) << "it reads the history alone";
+  const auto checked = check_run(run_ / report::file_names::kHistory, {});
+  ASSERT_TRUE(checked.ok()) << checked.error().message;
+  EXPECT_EQ(checked->run.verdict.verdict, report::RunVerdict::kInvalid) << "it reads the history alone";
 }
 
 TEST_F(StoredSimRun, EndsWithTheInvariantThatBroke) {
@@ -172,4 +176,4 @@ TEST_F(StoredSimRun, OfAGoodRunShowsNothingOfTheLivenessPhase) {
 }
 
 }  // namespace
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

@@ -1,0 +1,78 @@
+#include "controller/campaign/campaign.h"
+
+#include "controller/campaign/child_run.h"
+#include "controller/campaign/sim_run.h"
+#include "controller/env/places.h"
+#include "controller/sim/settings.h"
+#include "controller/systems/catalog.h"
+#include "os/process.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <utility>
+
+namespace ordeal::campaign {
+namespace {
+
+/// Nodes that run already, or from an image, have what they need.
+bool runs_local_programs(const CampaignOptions& options) {
+  const bool in_containers = options.place->name != env::places().front().name;
+  return options.attach.empty() && !options.place->remote && !(in_containers && options.system->has_image());
+}
+
+Status check_faults(const CampaignOptions& options) {
+  const env::Place& place = *options.place;
+  const Result<env::FaultSupport> support = place.ask_faults(options.programs);
+  if (!support.ok()) return support.error();
+  if (const auto problem = support->find_problem(options.plan))
+    return invalid_argument(fmt::format("{} {}", problem->path, problem->message));
+  return place.check_plan ? place.check_plan(options.plan) : Status();
+}
+
+}  // namespace
+
+Status load_system(CampaignOptions& options) {
+  ORDEAL_CHECK(options.place != nullptr);
+  // Here, where the path means what it means to the caller: in namespaces of its own a program in a chroot
+  // sees its path from the machine's root.
+  if (options.programs.empty()) options.programs = os::program_folder();
+  auto system = env::load_system_under_test(options.plan);
+  if (!system.ok()) return system.error();
+  options.system = *std::move(system);
+  if (!options.attach.empty() && !options.system->can_attach())
+    return invalid_argument(
+        "--attach needs --system FOLDER, whose client program speaks to the nodes that run there");
+  if (!runs_local_programs(options)) return {};
+  const std::vector<std::string> missing = options.system->missing_needs(options.plan);
+  if (missing.empty()) return {};
+  return Error{ErrorCode::kUnsupported, fmt::format("{}", fmt::join(missing, "\n"))};
+}
+
+Status prepare_campaign(CampaignOptions& options) {
+  if (Status fits = check_plan(options.plan); !fits.ok()) return fits;
+  if (options.place == nullptr) {
+    const Result<sim::Settings> settings = sim::Settings::read(options.plan);
+    return settings.ok() ? Status() : Status(settings.error());
+  }
+  if (!options.place->start)
+    return invalid_argument(fmt::format("the environment {} has not been configured", options.place->name));
+  if (Status loaded = load_system(options); !loaded.ok()) return loaded;
+  return check_faults(options);
+}
+
+Result<RunResult> run_campaign(CampaignOptions options, Observer& observer) {
+  if (options.place == nullptr) return run_simulated(options);
+  if (options.store.empty()) return invalid_argument("a real run needs a store for its history and logs");
+  if (!options.system) {
+    if (Status prepared = prepare_campaign(options); !prepared.ok()) return prepared.error();
+  }
+  return run_in_child(options, observer);
+}
+
+Result<RunResult> run_campaign(CampaignOptions options) {
+  Observer nobody;
+  return run_campaign(std::move(options), nobody);
+}
+
+}  // namespace ordeal::campaign

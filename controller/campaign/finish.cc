@@ -1,0 +1,59 @@
+#include "controller/campaign/finish.h"
+
+#include "controller/campaign/live_finding.h"
+#include "controller/plan/lock_rules.h"
+#include "controller/plan/promise.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace ordeal::campaign {
+namespace {
+
+/// So that the first line says what is wrong; else the order stays.
+void worst_first(std::vector<Finding>& findings) {
+  std::stable_sort(findings.begin(), findings.end(),
+                   [](const Finding& a, const Finding& b) { return a.verdict > b.verdict; });
+}
+
+Status write_result(const report::RunDirectory& run, report::ReportInput& input,
+                    const report::VerdictRecord& verdict) {
+  Status status = run.write_run_info(input.info);
+  if (status.ok()) status = run.write_verdict(verdict);
+  if (!status.ok()) return status;
+  for (const report::RunFile& file : report::list_files(run.path())) input.files.push_back(file.path);
+  const Result<std::string> html = report::render_report(input);
+  return html.ok() ? run.write_report(*html) : Status(html.error());
+}
+
+}  // namespace
+
+Result<RunResult> finish_run(report::ReportInput input, const FinishOptions& options) {
+  RunResult result;
+  std::vector<Finding>& findings = input.findings;
+  result.agreement = check_agreement(input.summary, findings);
+  if (auto live = live_finding(input.summary, findings)) findings.push_back(*std::move(live));
+  if (options.own_finding) findings.insert(findings.begin(), *options.own_finding);
+  worst_first(findings);
+  if (options.plan != nullptr) {
+    if (const auto reason = why_beyond_promise(*options.plan, findings)) {
+      input.beyond_promise = true;
+      note_beyond_promise(*reason, findings);
+    }
+  }
+  // A run that shows what is wrong proves something, though it could not do all that its plan expects.
+  if (report::judge(findings, {}) == report::RunVerdict::kInvalid) input.summary.vacuous.clear();
+
+  result.verdict = report::make_verdict(input);
+  if (options.directory != nullptr) {
+    if (Status written = write_result(*options.directory, input, result.verdict); !written.ok())
+      return written.error();
+    result.directory = options.directory->path();
+  }
+  result.beyond_promise = input.beyond_promise;
+  result.info = std::move(input.info);
+  result.history = std::move(input.history);
+  return result;
+}
+
+}  // namespace ordeal::campaign
