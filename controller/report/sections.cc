@@ -4,8 +4,8 @@
 #include "controller/report/encode.h"
 #include "controller/report/reasons.h"
 #include "controller/report/wording.h"
-#include "controller/serve/run_query.h"
 #include "controller/store/store.h"
+#include "os/percent.h"
 
 #include <fmt/format.h>
 
@@ -303,7 +303,8 @@ std::string machine_section(const ReportFacts& facts) {
 std::string plan_section(const ReportFacts& facts) {
   std::string files;
   for (const std::string& file : facts.input.files) {
-    files += fmt::format(R"(<li><a href="{}">{}</a></li>)", "./" + percent_encode(file), escape_html(file));
+    files += fmt::format(R"(<li><a href="{}">{}</a></li>)", "./" + os::percent_encode(file, os::Slash::kKeep),
+                         escape_html(file));
   }
   if (!files.empty()) files = "<h3>Files of this run</h3><ul class=\"files\">" + files + "</ul>";
   std::string command;

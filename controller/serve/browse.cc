@@ -4,6 +4,7 @@
 #include "controller/serve/pages.h"
 #include "controller/store/live.h"
 #include "os/files.h"
+#include "os/percent.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -92,7 +93,7 @@ std::optional<std::vector<std::string>> split_path(std::string_view path) {
   std::vector<std::string> parts;
   while (!path.empty()) {
     const std::size_t size = std::min(path.find('/'), path.size());
-    std::optional<std::string> part = percent_decode(path.substr(0, size), false);
+    std::optional<std::string> part = os::percent_decode(path.substr(0, size));
     const bool safe = part && !part->empty() && part->front() != '.' &&
                       part->find_first_of(std::string_view("/\\\0", 3)) == std::string::npos;
     if (!safe) return std::nullopt;
@@ -166,7 +167,7 @@ BrowseResponse Browser::list(std::string_view query, WallTime now) const {
 BrowseResponse Browser::latest(WallTime now) const {
   const Result<RunEntry> entry = store_.find(file_names::kLatest, now);
   if (!entry.ok()) return failure(status_of(entry.error()), "the store has no run yet");
-  return redirect("/runs/" + percent_encode(entry->id) + "/");
+  return redirect("/runs/" + os::percent_encode(entry->id, os::Slash::kKeep) + "/");
 }
 
 BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at_end, WallTime now) const {
@@ -175,7 +176,7 @@ BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at
   const std::filesystem::path path = store_.path_of(*entry);
   if (parts.size() > 3) return file(path, {parts.begin() + 3, parts.end()});
   // Links on the page and in the report are relative to the run's directory.
-  if (!slash_at_end) return redirect("/runs/" + percent_encode(entry->id) + "/");
+  if (!slash_at_end) return redirect("/runs/" + os::percent_encode(entry->id, os::Slash::kKeep) + "/");
   std::optional<LiveRecord> live;
   if (entry->state == RunState::kRunning) {
     const Result<std::string> text = os::read_file(path / file_names::kLive);
@@ -210,7 +211,7 @@ BrowseResponse Browser::download(const std::vector<std::string>& parts, WallTime
   std::string lines;
   for (auto entry = runs->rbegin(); entry != runs->rend(); ++entry) {
     for (const RunFile& listed : list_files(store_.path_of(*entry))) {
-      const std::string path = percent_encode(entry->id + "/" + listed.path);
+      const std::string path = os::percent_encode(entry->id + "/" + listed.path, os::Slash::kKeep);
       if (split_path("/" + path)) lines += path + "\n";
     }
   }

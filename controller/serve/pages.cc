@@ -3,6 +3,7 @@
 #include "controller/report/encode.h"
 #include "controller/report/wording.h"
 #include "controller/store/live.h"
+#include "os/percent.h"
 
 #include <fmt/format.h>
 
@@ -30,7 +31,7 @@ std::string tag(std::string_view outcome) {
 }
 
 std::string run_url(const RunEntry& entry) {
-  return "/runs/" + percent_encode(entry.id) + "/";
+  return "/runs/" + os::percent_encode(entry.id, os::Slash::kKeep) + "/";
 }
 
 std::string started_words(const RunEntry& entry) {
@@ -162,9 +163,10 @@ std::string info_html(const RunInfo& info) {
 std::string files_html(const RunEntry& entry, const std::vector<RunFile>& files) {
   std::string rows;
   for (const RunFile& file : files) {
-    rows += fmt::format(R"(<tr><td><a href="{}{}">{}</a></td><td class="number">{}</td></tr>)",
-                        escape_html(run_url(entry)), escape_html(percent_encode(file.path)),
-                        escape_html(file.path), bytes_words(file.bytes));
+    rows +=
+        fmt::format(R"(<tr><td><a href="{}{}">{}</a></td><td class="number">{}</td></tr>)",
+                    escape_html(run_url(entry)), escape_html(os::percent_encode(file.path, os::Slash::kKeep)),
+                    escape_html(file.path), bytes_words(file.bytes));
   }
   return R"(<section aria-labelledby="files-h"><h2 id="files-h">Files</h2><table><thead><tr><th scope="col">File</th><th scope="col">Size</th></tr></thead><tbody>)" +
          rows + "</tbody></table></section>";

@@ -1,5 +1,7 @@
 #include "controller/serve/run_query.h"
 
+#include "os/percent.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -75,13 +77,6 @@ void read_parameter(std::string_view name, std::string value, RunQuery& query) {
   }
 }
 
-int hex_digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
-
 }  // namespace
 
 std::string_view to_text(RunOrder order) {
@@ -95,7 +90,7 @@ RunQuery parse_run_query(std::string_view query) {
     query.remove_prefix(std::min(parameter.size() + 1, query.size()));
     const std::size_t equals = parameter.find('=');
     if (equals == std::string_view::npos) continue;
-    std::optional<std::string> value = percent_decode(parameter.substr(equals + 1), true);
+    std::optional<std::string> value = os::percent_decode(parameter.substr(equals + 1), os::Plus::kSpace);
     if (value) read_parameter(parameter.substr(0, equals), std::move(*value), result);
   }
   return result;
@@ -104,7 +99,7 @@ RunQuery parse_run_query(std::string_view query) {
 std::string print_run_query(const RunQuery& query) {
   std::string out;
   const auto add = [&](std::string_view name, std::string_view value) {
-    out += fmt::format("{}{}={}", out.empty() ? "" : "&", name, percent_encode(value));
+    out += fmt::format("{}{}={}", out.empty() ? "" : "&", name, os::percent_encode(value, os::Slash::kKeep));
   };
   if (!query.text.empty()) add("q", query.text);
   if (query.order != RunOrder::kTime) add("sort", to_text(query.order));
@@ -124,38 +119,6 @@ std::vector<RunEntry> select_runs(std::vector<RunEntry> runs, const RunQuery& qu
 
 std::string_view outcome_word(const RunEntry& entry) {
   return entry.verdict ? to_text(entry.verdict->verdict) : to_text(entry.state);
-}
-
-std::optional<std::string> percent_decode(std::string_view text, bool plus) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '+' && plus) {
-      out += ' ';
-    } else if (text[i] != '%') {
-      out += text[i];
-    } else {
-      if (i + 2 >= text.size()) return std::nullopt;
-      const int high = hex_digit(text[i + 1]);
-      const int low = hex_digit(text[i + 2]);
-      if (high < 0 || low < 0) return std::nullopt;
-      out += static_cast<char>(high * 16 + low);
-      i += 2;
-    }
-  }
-  return out;
-}
-
-std::string percent_encode(std::string_view text) {
-  constexpr std::string_view kPlain = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~/";
-  std::string out;
-  for (const char c : text) {
-    if (kPlain.find(c) != std::string_view::npos) {
-      out += c;
-    } else {
-      out += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-    }
-  }
-  return out;
 }
 
 }  // namespace ordeal::report

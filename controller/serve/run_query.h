@@ -34,9 +34,4 @@ inline constexpr std::size_t kRunsPerPage = 50;
 /// "valid", ..., or the state of a run that has no verdict: "running", "interrupted".
 [[nodiscard]] std::string_view outcome_word(const RunEntry& entry);
 
-/// Percent-decoding; with `plus`, a + is a space. None when a percent sign is not followed by two hex digits.
-[[nodiscard]] std::optional<std::string> percent_decode(std::string_view text, bool plus);
-/// All but the unreserved characters of RFC 3986, 2.3, and slashes.
-[[nodiscard]] std::string percent_encode(std::string_view text);
-
 }  // namespace ordeal::report

@@ -2,6 +2,7 @@
 
 #include "controller/env/container/archive.h"
 #include "nemesis/shim/find_library.h"
+#include "os/percent.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -206,7 +207,7 @@ Result<std::string> provide_image(const Engine& engine, const ImageContent& cont
   if (there.error().code != ErrorCode::kNotFound) return there.error();
   const auto archive = make_archive(packed, users);
   if (!archive.ok()) return archive.error();
-  const std::string label = url_encode(fmt::format("LABEL {}=1", kImageLabel));
+  const std::string label = os::percent_encode(fmt::format("LABEL {}=1", kImageLabel));
   const auto sent =
       engine.ask("POST", fmt::format("/images/create?fromSrc=-&repo=ordeal&tag={}&changes={}", tag, label),
                  *archive, seconds(300));

@@ -7,6 +7,7 @@
 #include "controller/env/docker/machine_files.h"
 #include "controller/env/replica_end.h"
 #include "nemesis/shim/find_library.h"
+#include "os/percent.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -75,7 +76,8 @@ Status DockerCluster::set_up() {
   // Ignored: what cannot be removed is in nobody's way, and `ordeal doctor --clean` says why.
   static_cast<void>(sweep(engine_).ok());
   const System& system = options_.system;
-  if (!system.image.empty() && !engine_.ask("GET", "/images/" + url_encode(system.image) + "/json").ok())
+  if (!system.image.empty() &&
+      !engine_.ask("GET", "/images/" + os::percent_encode(system.image) + "/json").ok())
     return invalid_argument(
         fmt::format("the engine has no image {0} (`node.image`): `docker pull {0}`", system.image));
   const auto image = provide_image(engine_, {options_.programs, programs_to_pack(system), system.user});

@@ -1,5 +1,7 @@
 #include "controller/env/docker/containers.h"
 
+#include "os/percent.h"
+
 #include <fmt/format.h>
 #include <boost/json.hpp>
 
@@ -224,7 +226,7 @@ std::string unframe(std::string_view frames) {
 
 Result<std::string> create_container(const Engine& engine, const ContainerSpec& spec) {
   const auto answer =
-      engine.ask("POST", "/containers/create?name=" + url_encode(spec.name), create_body(spec));
+      engine.ask("POST", "/containers/create?name=" + os::percent_encode(spec.name), create_body(spec));
   if (!answer.ok()) return answer.error();
   const auto root = parse_answer(*answer, spec.name);
   if (!root.ok()) return root.error();
@@ -253,7 +255,7 @@ Result<ContainerState> look_at_container(const Engine& engine, const std::string
 
 Result<std::vector<ContainerEntry>> list_containers(const Engine& engine, const std::string& label) {
   const std::string filters = json::serialize(json::object{{"label", json::array{label}}});
-  const auto answer = engine.ask("GET", "/containers/json?all=true&filters=" + url_encode(filters));
+  const auto answer = engine.ask("GET", "/containers/json?all=true&filters=" + os::percent_encode(filters));
   if (!answer.ok()) return answer.error();
   return parse_containers(*answer);
 }

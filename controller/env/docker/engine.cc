@@ -1,12 +1,13 @@
 #include "controller/env/docker/engine.h"
 
+#include "os/percent.h"
+
 #include <curl/curl.h>
 #include <fmt/format.h>
 #include <boost/json.hpp>
 
 #include <unistd.h>
 
-#include <cctype>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -92,16 +93,6 @@ Status judge_engine_answer(std::string_view what, int status, std::string_view b
   }
 }
 
-std::string url_encode(std::string_view text) {
-  std::string encoded;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    const bool plain = (byte < 0x80 && std::isalnum(byte) != 0) || std::strchr("-._~", c) != nullptr;
-    encoded += plain && c != '\0' ? std::string(1, c) : fmt::format("%{:02X}", byte);
-  }
-  return encoded;
-}
-
 Result<Engine> Engine::find() {
   const char* host = std::getenv("DOCKER_HOST");  // NOLINT(concurrency-mt-unsafe): nobody sets it
   const auto socket = socket_of(host == nullptr ? "" : host);
@@ -142,9 +133,10 @@ struct EngineEvents::Stream {
   CURLM* multi = curl_multi_init();
 
   Stream(const Engine& engine, std::string_view filters)
-      : easy(make_request(engine.socket(),
-                          fmt::format("/events?since={}&filters={}", ::time(nullptr), url_encode(filters)),
-                          received)) {
+      : easy(make_request(
+            engine.socket(),
+            fmt::format("/events?since={}&filters={}", ::time(nullptr), os::percent_encode(filters)),
+            received)) {
     curl_multi_add_handle(multi, easy.get());
   }
   Stream(const Stream&) = delete;

@@ -20,9 +20,6 @@ namespace ordeal::env::docker {
 /// kPermissionDenied, kInternal: everything else. `what`: the request, for the message.
 [[nodiscard]] Status judge_engine_answer(std::string_view what, int status, std::string_view body);
 
-/// For a part of a URL: every byte but letters, digits and "-._~" as %XX.
-[[nodiscard]] std::string url_encode(std::string_view text);
-
 class Engine {
  public:
   /// The engine that DOCKER_HOST names, which has answered. kUnsupported: none does; says what to do.

@@ -1,5 +1,7 @@
 #include "controller/env/docker/leftovers.h"
 
+#include "os/percent.h"
+
 #include <fmt/format.h>
 #include <boost/json.hpp>
 
@@ -70,7 +72,7 @@ std::int64_t seconds_of(const std::string& time) {
 Result<std::vector<LeftNetwork>> list_networks(const Engine& engine, const std::string& label) {
   const std::string filters =
       boost::json::serialize(boost::json::object{{"label", boost::json::array{label}}});
-  const auto answer = engine.ask("GET", "/networks?filters=" + url_encode(filters));
+  const auto answer = engine.ask("GET", "/networks?filters=" + os::percent_encode(filters));
   if (!answer.ok()) return answer.error();
   boost::system::error_code error;
   const boost::json::value root = boost::json::parse(*answer, error);
@@ -147,7 +149,7 @@ Result<std::vector<ContainerEntry>> list_ours(const Engine& engine, const std::s
 std::vector<std::string> remove_old_images(const Engine& engine, std::int64_t now) {
   std::vector<std::string> removed;
   const auto answer =
-      engine.ask("GET", "/images/json?filters=" + url_encode(R"({"label":["ordeal.image"]})"));
+      engine.ask("GET", "/images/json?filters=" + os::percent_encode(R"({"label":["ordeal.image"]})"));
   if (!answer.ok()) return removed;
   boost::system::error_code error;
   const boost::json::value root = boost::json::parse(*answer, error);

@@ -3,6 +3,7 @@
 #include "controller/env/docker/leftovers.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/manifests.h"
+#include "os/percent.h"
 
 #include <fmt/format.h>
 
@@ -10,7 +11,7 @@ namespace ordeal::env::k8s {
 
 Result<std::vector<std::string>> remove_dead_runs(Api& api) {
   const auto answer = api.ask({"GET", api.path("secrets?labelSelector=" +
-                                               docker::url_encode(fmt::format("{}=ordeal", kManagerLabel)))});
+                                               os::percent_encode(fmt::format("{}=ordeal", kManagerLabel)))});
   if (!answer.ok()) return answer.error();
   const json::value list = read_json(*answer);
   std::vector<std::string> lines;

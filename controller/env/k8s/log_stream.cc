@@ -1,7 +1,7 @@
 #include "controller/env/k8s/log_stream.h"
 
-#include "controller/env/docker/engine.h"
 #include "os/clocks.h"
+#include "os/percent.h"
 
 #include <fmt/format.h>
 
@@ -46,7 +46,7 @@ void LogStream::open(const Pod& pod, const std::string& name) {
   std::string path =
       api_.path(fmt::format("pods/{}/log?container={}&follow=true&timestamps=true", pod.name, name));
   if (!resumed_.empty()) {
-    path += "&sinceTime=" + docker::url_encode(resumed_);
+    path += "&sinceTime=" + os::percent_encode(resumed_);
   } else if (from_now_) {
     path += "&tailLines=0";
   }

@@ -1,9 +1,9 @@
 #include "controller/env/k8s/pods.h"
 
-#include "controller/env/docker/engine.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/namespaces.h"
 #include "os/clocks.h"
+#include "os/percent.h"
 
 #include <fmt/format.h>
 
@@ -80,7 +80,7 @@ std::string why_stopped(Api& api, const Pod& pod, const std::string& container) 
   const std::string fields =
       fmt::format("reason=Killing,involvedObject.uid={},involvedObject.fieldPath=spec.containers{{{}}}",
                   pod.uid, container);
-  const auto answer = api.ask({"GET", api.path("events?fieldSelector=" + docker::url_encode(fields))});
+  const auto answer = api.ask({"GET", api.path("events?fieldSelector=" + os::percent_encode(fields))});
   if (!answer.ok()) return {};  // Ignored: then the exit code decides.
   const json::value events = read_json(*answer);
   for (const json::value& event : list_at(events, "/items")) {
@@ -129,14 +129,14 @@ Status Pod::check_image(const std::string& called) const {
 }
 
 PodWatch::PodWatch(Api& api, const std::string& selector)
-    : api_(api), path_(api.path("pods?labelSelector=" + docker::url_encode(selector))) {}
+    : api_(api), path_(api.path("pods?labelSelector=" + os::percent_encode(selector))) {}
 
 void PodWatch::poll() {
   if (os::monotonic_now() < next_try_) return;
   const bool watching = !version_.empty();
   if (!request_) {
     const std::string from =
-        "&watch=true&allowWatchBookmarks=true&resourceVersion=" + docker::url_encode(version_);
+        "&watch=true&allowWatchBookmarks=true&resourceVersion=" + os::percent_encode(version_);
     request_.emplace(api_, Question{"GET", watching ? path_ + from : path_, "", watching});
   }
   const auto result = request_->poll();

@@ -2,12 +2,12 @@
 
 #include "controller/env/beside.h"
 #include "controller/env/container/image.h"
-#include "controller/env/docker/engine.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/pod_cluster.h"
 #include "controller/env/k8s/target.h"
 #include "controller/env/replica_end.h"
+#include "os/percent.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -29,7 +29,7 @@ Status take_down(Api& api, const std::string& name, bool borrowed) {
   for (const char* kind : {"statefulsets/", "services/", "secrets/"}) {
     if (Status removed = api.remove(kind + name); !removed.ok()) return removed;
   }
-  return api.remove("persistentvolumeclaims?labelSelector=" + docker::url_encode(run_selector(name)));
+  return api.remove("persistentvolumeclaims?labelSelector=" + os::percent_encode(run_selector(name)));
 }
 
 class StartedCluster final : public PodCluster {

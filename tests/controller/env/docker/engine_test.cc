@@ -63,11 +63,6 @@ TEST(DockerEngine, ARefusalIsGivenInTheEnginesWords) {
   EXPECT_THAT(refused(502, "<html>Bad Gateway</html>").message, HasSubstr("Bad Gateway"));
 }
 
-TEST(DockerEngine, WhatIsNotPlainIsEncodedInAUrl) {
-  EXPECT_EQ(url_encode(R"({"label":["a=b"]})"), "%7B%22label%22%3A%5B%22a%3Db%22%5D%7D");
-  EXPECT_EQ(url_encode("a-b.c_d~9"), "a-b.c_d~9");
-}
-
 TEST(DockerContainers, StateAndAddressesAreRead) {
   const ContainerState state = running_container();
   EXPECT_EQ(state.name, "shop-etcd1-1");

@@ -4,6 +4,7 @@
 #include "controller/env/docker/leftovers.h"
 #include "controller/env/docker/targets.h"
 #include "os/clocks.h"
+#include "os/percent.h"
 #include "tests/controller/env/fake_server.h"
 #include "tests/support/program.h"
 
@@ -153,9 +154,9 @@ TEST_F(DockerReplies, AProjectThatCannotBeTestedSaysWhy) {
   const char* shop =
       R"([{"Id":"e966","Names":["/shop-etcd1-1"],"Labels":{"com.docker.compose.project":"shop",)"
       R"("com.docker.compose.service":"etcd1"}}])";
-  reply(url_encode("project=shop"), 200, shop);
-  reply(url_encode("project\""), 200, shop);
-  reply(url_encode("project=ship"), 200, "[]");
+  reply(os::percent_encode("project=shop"), 200, shop);
+  reply(os::percent_encode("project\""), 200, shop);
+  reply(os::percent_encode("project=ship"), 200, "[]");
   reply("ordeal.target", 200, kOneAgent);
   EXPECT_THAT(refusal("ship"), HasSubstr("only shop"));
   EXPECT_THAT(refusal("shop:etcd9"), HasSubstr("no service etcd9"));
