@@ -3,7 +3,7 @@
 
 ORDEAL_BUILD_PACKAGES=(
   g++ cmake ninja-build
-  libboost1.81-dev libboost-json1.81-dev libboost-url1.81-dev # never the unversioned names: those are 1.74
+  libboost1.81-dev libboost-json1.81-dev # never the unversioned names: those are 1.74
   librocksdb-dev libcurl4-openssl-dev libyaml-cpp-dev libfmt-dev libspdlog-dev prometheus-cpp-dev libcli11-dev zlib1g-dev
 )
 ORDEAL_RUN_PACKAGES=(iproute2 iptables)
