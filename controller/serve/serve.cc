@@ -2,6 +2,7 @@
 
 #include "controller/serve/browse.h"
 #include "controller/serve/request_rules.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <boost/asio/as_tuple.hpp>
@@ -37,10 +38,6 @@ namespace {
 
 // Every asynchronous call gives its error as a value: nothing in this file throws on what a peer does.
 constexpr auto kAwait = asio::as_tuple(asio::use_awaitable);
-
-WallTime wall_now() {
-  return WallTime(std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count());
-}
 
 /// The status for a request that could not be read; 0 when nobody is there to be answered.
 int status_of(const boost::system::error_code& error) {
@@ -185,8 +182,9 @@ asio::awaitable<void> converse(tcp::socket socket, const Browser& browser, const
       break;
     }
     RequestTarget target = target_of(request);
-    BrowseResponse answer = browser.handle(
-        {std::string(request.method_string()), std::move(target.path), std::move(target.host)}, wall_now());
+    BrowseResponse answer =
+        browser.handle({std::string(request.method_string()), std::move(target.path), std::move(target.host)},
+                       os::now().wall);
     again = co_await session.answer(std::move(answer), request.version(), request.keep_alive(), head);
   }
   co_await session.close_gently();

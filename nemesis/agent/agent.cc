@@ -1,7 +1,6 @@
 #include "nemesis/agent/agent.h"
 
 #include "nemesis/agent/capabilities.h"
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/http_server.h"
 #include "nemesis/agent/mechanisms.h"
 #include "nemesis/agent/metrics.h"
@@ -9,6 +8,8 @@
 #include "nemesis/agent/probe_port.h"
 #include "nemesis/agent/routes.h"
 #include "nemesis/agent/service.h"
+#include "os/clocks.h"
+#include "os/fd.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -48,11 +49,11 @@ Result<std::string> read_token(const std::string& path) {
 }
 
 /// Two agents in one namespace would undo each other's work.
-Result<Fd> lock_state(const std::string& directory) {
+Result<os::Fd> lock_state(const std::string& directory) {
   if (mkdir(directory.c_str(), 0700) != 0 && errno != EEXIST)
     return Error{ErrorCode::kInvalidArgument, fmt::format("--state {}: {}", directory, std::strerror(errno))};
-  Fd lock(open((directory + "/lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  if (!lock.is_open())
+  os::Fd lock(open((directory + "/lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  if (!lock.open())
     return Error{ErrorCode::kInvalidArgument, fmt::format("--state {}: {}", directory, std::strerror(errno))};
   if (flock(lock.get(), LOCK_EX | LOCK_NB) != 0)
     return Error{ErrorCode::kUnavailable, fmt::format("another agent runs with --state {}", directory)};
@@ -98,7 +99,7 @@ class Running {
         server_(io_, std::move(token),
                 [this](const HttpRequest& request, const HttpServer::Reply& reply) {
                   // A scraper must not keep alive an agent whose controller is dead.
-                  if (request.target != "/metrics") heard_ = monotonic_now();
+                  if (request.target != "/metrics") heard_ = os::monotonic_now();
                   routes_.handle(request, reply);
                 }),
         alone_max_(options.alone_max) {}
@@ -139,7 +140,8 @@ class Running {
       tick_.cancel();
       return;
     }
-    tick_.expires_after(std::chrono::nanoseconds(std::max<std::int64_t>(0, (*next - monotonic_now()).ns())));
+    tick_.expires_after(
+        std::chrono::nanoseconds(std::max<std::int64_t>(0, (*next - os::monotonic_now()).ns())));
     tick_.async_wait([this](const boost::system::error_code& error) {
       if (error) return;
       service_.tick();
@@ -149,10 +151,10 @@ class Running {
 
   /// A controller that lives renews its leases every few seconds.
   void watch_controller() {
-    alone_.expires_after(std::chrono::nanoseconds((heard_ + alone_max_ - monotonic_now()).ns()));
+    alone_.expires_after(std::chrono::nanoseconds((heard_ + alone_max_ - os::monotonic_now()).ns()));
     alone_.async_wait([this](const boost::system::error_code& error) {
       if (error) return;
-      if (monotonic_now() < heard_ + alone_max_) return watch_controller();
+      if (os::monotonic_now() < heard_ + alone_max_) return watch_controller();
       spdlog::warn("nobody has asked for anything for {}", to_text(alone_max_));
       asio::post(worker_, [this] { shut_down(); });
     });
@@ -180,7 +182,7 @@ class Running {
   HttpServer server_;
   Status result_;
   const Duration alone_max_;
-  MonotonicTime heard_ = monotonic_now();  ///< when the last request came; of the I/O thread
+  MonotonicTime heard_ = os::monotonic_now();  ///< when the last request came; of the I/O thread
   asio::steady_timer alone_{io_};
 };
 

@@ -1,6 +1,6 @@
 #include "nemesis/agent/bit_flip.h"
 
-#include "nemesis/agent/fd.h"
+#include "os/fd.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -24,7 +24,7 @@ constexpr std::chrono::seconds kRecentlyWritten{5};
 
 /// Fewer at the end of the file; none when it cannot be read.
 std::string read_range(const std::string& path, std::int64_t from, std::int64_t size) {
-  const Fd file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  const os::Fd file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
   std::string bytes(static_cast<std::size_t>(size), '\0');
   const ssize_t got = pread(file.get(), bytes.data(), bytes.size(), from);
   bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
@@ -87,9 +87,9 @@ Result<BitPlace> choose_bit(const std::string& folder, const std::string& spared
 }
 
 Status set_flipped(const BitPlace& place, bool flipped) {
-  const Fd file(open(place.file.c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC));
+  const os::Fd file(open(place.file.c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC));
   char byte = 0;
-  if (file.is_open() && pread(file.get(), &byte, 1, place.offset) == 1) {
+  if (file.open() && pread(file.get(), &byte, 1, place.offset) == 1) {
     if (is_flipped(place) == flipped) return {};
     byte ^= 1;
     if (pwrite(file.get(), &byte, 1, place.offset) == 1) return {};

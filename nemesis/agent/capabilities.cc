@@ -3,10 +3,10 @@
 #include "common/check.h"
 #include "nemesis/agent/chain.h"
 #include "nemesis/agent/command.h"
-#include "nemesis/agent/fd.h"
 #include "nemesis/agent/links/packet_queue.h"
 #include "nemesis/agent/packet_filter.h"
 #include "nemesis/agent/proc.h"
+#include "os/fd.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -171,7 +171,7 @@ void enter_user_namespace() {
   const gid_t group = getegid();
   if (unshare(CLONE_NEWUSER) != 0) return;
   const auto write_map = [](const char* path, const std::string& text) {
-    const Fd file(open(path, O_WRONLY | O_CLOEXEC));
+    const os::Fd file(open(path, O_WRONLY | O_CLOEXEC));
     // Ignored: without a map the trials fail, and say so.
     static_cast<void>(write(file.get(), text.data(), text.size()) < 0);
   };

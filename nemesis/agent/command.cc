@@ -1,7 +1,7 @@
 #include "nemesis/agent/command.h"
 
-#include "nemesis/agent/clock.h"
-#include "nemesis/agent/fd.h"
+#include "os/clocks.h"
+#include "os/fd.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -28,21 +28,21 @@ constexpr int kEndUnknown = 255 << 8;
 constexpr std::array<const char*, 2> kPassedOn = {"XTABLES_LOCKFILE", "XTABLES_LIBDIR"};
 
 struct Pipe {
-  Fd read;
-  Fd write;
+  os::Fd read;
+  os::Fd write;
 };
 
 Result<Pipe> make_pipe() {
   std::array<int, 2> ends{};
   if (pipe2(ends.data(), O_CLOEXEC) != 0)
     return Error{ErrorCode::kResourceExhausted, fmt::format("cannot make a pipe: {}", std::strerror(errno))};
-  return Pipe{Fd(ends[0]), Fd(ends[1])};
+  return Pipe{os::Fd(ends[0]), os::Fd(ends[1])};
 }
 
 /// The child of one run_command: its pid is reaped when this object goes, whatever happened.
 class Child {
  public:
-  Child(pid_t pid, Fd input, Fd out, Fd err)
+  Child(pid_t pid, os::Fd input, os::Fd out, os::Fd err)
       : pid_(pid), input_(std::move(input)), out_(std::move(out)), err_(std::move(err)) {}
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
@@ -54,10 +54,10 @@ class Child {
 
   /// Feeds and drains until both outputs have ended. False when the limit passed first.
   bool converse(std::string_view input, Duration limit) {
-    const MonotonicTime end = monotonic_now() + limit;
+    const MonotonicTime end = os::monotonic_now() + limit;
     if (input.empty()) input_.close();
-    while (out_.is_open() || err_.is_open()) {
-      const std::int64_t left_ms = (end - monotonic_now()).ms();
+    while (out_.open() || err_.open()) {
+      const std::int64_t left_ms = (end - os::monotonic_now()).ms();
       if (left_ms <= 0) return false;
       std::array<pollfd, 3> polled{
           {{input_.get(), POLLOUT, 0}, {out_.get(), POLLIN, 0}, {err_.get(), POLLIN, 0}}};
@@ -87,7 +87,7 @@ class Child {
     // A program that does not read its input says so by its exit code.
     if (input.empty() || (written < 0 && errno != EINTR && errno != EAGAIN)) input_.close();
   }
-  static void drain(Fd& from, std::string& to) {
+  static void drain(os::Fd& from, std::string& to) {
     std::array<char, 16384> buffer{};
     const ssize_t got = read(from.get(), buffer.data(), buffer.size());
     if (got > 0 && to.size() < kOutputSizeMax) to.append(buffer.data(), static_cast<std::size_t>(got));
@@ -95,9 +95,9 @@ class Child {
   }
 
   pid_t pid_;
-  Fd input_;
-  Fd out_;
-  Fd err_;
+  os::Fd input_;
+  os::Fd out_;
+  os::Fd err_;
 };
 
 struct SpawnSettings {

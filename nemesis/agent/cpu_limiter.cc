@@ -1,7 +1,8 @@
 #include "nemesis/agent/cpu_limiter.h"
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/family.h"
+#include "nemesis/agent/wait.h"
+#include "os/clocks.h"
 
 #include <signal.h>
 
@@ -80,26 +81,26 @@ void CpuLimiter::run(std::uint32_t share) {
   Duration debt;
   bool stopped = false;
   for (bool goes_on = true; goes_on;) {
-    const MonotonicTime begin = monotonic_now();
+    const MonotonicTime begin = os::monotonic_now();
     const MonotonicTime end = begin + kPeriod;
     family.refresh(replica_);
     Duration used = family.take_used();
     if (stopped && debt + used < quota) family.signal(SIGCONT);
-    while (goes_on && debt + used < quota && monotonic_now() < end) {
-      goes_on = wait(std::min(kLook, end - monotonic_now()));
+    while (goes_on && debt + used < quota && os::monotonic_now() < end) {
+      goes_on = wait(std::min(kLook, end - os::monotonic_now()));
       used += family.take_used();
     }
     stopped = debt + used >= quota;
     if (stopped) {
       family.signal(SIGSTOP);
-      goes_on = wait(end - monotonic_now());
+      goes_on = wait(end - os::monotonic_now());
     }
     debt = std::max(debt + used - quota, Duration());
     const std::scoped_lock lock(mutex_);
     ++seen_.periods;
     if (stopped) ++seen_.held;
     used_ += used;
-    passed_ += monotonic_now() - begin;
+    passed_ += os::monotonic_now() - begin;
   }
   family.signal(SIGCONT);
 }

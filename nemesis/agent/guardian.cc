@@ -1,6 +1,8 @@
 #include "nemesis/agent/guardian.h"
 
-#include "nemesis/agent/clock.h"
+#include "nemesis/agent/wait.h"
+#include "os/clocks.h"
+#include "os/fd.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -73,7 +75,7 @@ void guard(const Mechanisms& mechanisms, int socket) {
   while (true) {
     int wait_ms = -1;
     if (const auto due = next_due(list))
-      wait_ms = static_cast<int>(std::max<std::int64_t>(0, (*due - monotonic_now()).ms() + 1));
+      wait_ms = static_cast<int>(std::max<std::int64_t>(0, (*due - os::monotonic_now()).ms() + 1));
     pollfd polled{socket, POLLIN, 0};
     if (poll(&polled, 1, wait_ms) < 0 && errno != EINTR) break;
     if (polled.revents != 0) {
@@ -81,10 +83,10 @@ void guard(const Mechanisms& mechanisms, int socket) {
       if (size == 0 || (size < 0 && errno != EINTR)) break;
       if (size > 0) list = decode_undo({received.data(), static_cast<std::size_t>(size)});
     }
-    if (const auto due = next_due(list); due && *due <= monotonic_now()) {
+    if (const auto due = next_due(list); due && *due <= os::monotonic_now()) {
       say("the agent let a deadline pass; undoing it");
       const UndoList before = list;
-      undo(mechanisms, list, monotonic_now(), say);
+      undo(mechanisms, list, os::monotonic_now(), say);
       if (list == before) sleep(seconds(1));
     }
   }
@@ -93,7 +95,7 @@ void guard(const Mechanisms& mechanisms, int socket) {
   undo_all(mechanisms, list);
 }
 
-[[noreturn]] void run_guardian(const Mechanisms& mechanisms, Fd socket) {
+[[noreturn]] void run_guardian(const Mechanisms& mechanisms, os::Fd socket) {
   setsid();
   prctl(PR_SET_NAME, "ordeal-guardian");
   // Whoever ends the agent may mean everybody; this process ends by itself when its work is done.
@@ -151,8 +153,8 @@ Result<Guardian> Guardian::start(const Mechanisms& mechanisms) {
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
     return Error{ErrorCode::kResourceExhausted,
                  fmt::format("cannot make a socket pair: {}", std::strerror(errno))};
-  Fd ours(ends[0]);
-  Fd theirs(ends[1]);
+  os::Fd ours(ends[0]);
+  os::Fd theirs(ends[1]);
   const pid_t pid = fork();
   if (pid < 0)
     return Error{ErrorCode::kResourceExhausted,

@@ -9,8 +9,8 @@
 
 #include "common/result.h"
 #include "common/time.h"
-#include "nemesis/agent/fd.h"
 #include "nemesis/agent/mechanism.h"
+#include "os/fd.h"
 
 #include <sys/types.h>
 
@@ -40,10 +40,10 @@ class Guardian {
   [[nodiscard]] bool is_gone() const { return gone_; }
 
  private:
-  Guardian(pid_t pid, Fd socket) : pid_(pid), socket_(std::move(socket)) {}
+  Guardian(pid_t pid, os::Fd socket) : pid_(pid), socket_(std::move(socket)) {}
 
   pid_t pid_;
-  Fd socket_;
+  os::Fd socket_;
   bool gone_ = false;
 };
 

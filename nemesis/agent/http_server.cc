@@ -1,7 +1,7 @@
 #include "nemesis/agent/http_server.h"
 
 #include "nemesis/agent/api.h"
-#include "nemesis/agent/clock.h"
+#include "nemesis/agent/wait.h"
 
 #include <fmt/format.h>
 #include <boost/asio/io_context.hpp>

@@ -1,6 +1,6 @@
 #include "nemesis/agent/partitions.h"
 
-#include "nemesis/agent/clock.h"
+#include "os/clocks.h"
 
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
@@ -56,7 +56,7 @@ Status Partitions::set(const std::vector<WantedFault>& faults, const Guard& guar
   }
   if (in_force_ == drops) return {};
   in_force_ = std::nullopt;
-  if (Status written = filter_.write(drops, read_clocks()); !written) return written;
+  if (Status written = filter_.write(drops, os::now()); !written) return written;
   in_force_ = drops;
   return drops.empty() ? guard({}) : Status();
 }

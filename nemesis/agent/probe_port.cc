@@ -1,6 +1,7 @@
 #include "nemesis/agent/probe_port.h"
 
-#include "nemesis/agent/clock.h"
+#include "nemesis/agent/wait.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <netinet/in.h>
@@ -175,7 +176,7 @@ void ProbePort::Impl::take(Receiver& receiver, std::size_t size) {
     return;
   }
   metrics_.count_probe_received(receiver.family);
-  const MonotonicTime now = monotonic_now();
+  const MonotonicTime now = os::monotonic_now();
   table_.record(datagram->nonce, peer->first, receiver.family, datagram->number, now - datagram->sent, now,
                 packet_size(receiver.family, size));
   const auto waiters = waiters_;  // finish() takes from the list
@@ -194,7 +195,7 @@ std::uint64_t ProbePort::Impl::send(Family family, NodeId peer, const ProbeDatag
   ProbeDatagram numbered = datagram;
   for (std::uint32_t i = 0; i < count; ++i) {
     if (datagram.type == ProbeType::kProbe) numbered.number = i;
-    numbered.sent = monotonic_now();
+    numbered.sent = os::monotonic_now();
     error_code error;
     receiver->socket.send_to(boost::asio::buffer(encode(numbered)), to, 0, error);
     if (error) continue;  // no route, or no neighbour: the count says so

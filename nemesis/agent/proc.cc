@@ -1,7 +1,7 @@
 #include "nemesis/agent/proc.h"
 
-#include "nemesis/agent/fd.h"
 #include "nemesis/agent/json.h"
+#include "os/fd.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -134,8 +134,8 @@ Status send_signal(const ProcessRef& process, int signal) {
   if (process.pid <= 0) return gone;
   // The descriptor pins the process; the start time is compared afterwards, so no reuse of the pid can come
   // between.
-  const Fd handle(static_cast<int>(syscall(SYS_pidfd_open, process.pid, 0)));
-  if (!handle.is_open()) {
+  const os::Fd handle(static_cast<int>(syscall(SYS_pidfd_open, process.pid, 0)));
+  if (!handle.open()) {
     if (errno == ESRCH) return gone;
     return Error{ErrorCode::kInternal, fmt::format("pidfd_open({}): {}", process.pid, std::strerror(errno))};
   }
@@ -151,8 +151,8 @@ Status send_signal(const ProcessRef& process, int signal) {
 }
 
 Result<std::string> read_small_file(const std::string& path) {
-  const Fd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file.is_open())
+  const os::Fd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file.open())
     return Error{errno == ENOENT ? ErrorCode::kNotFound : ErrorCode::kInternal,
                  fmt::format("cannot read {}: {}", path, std::strerror(errno))};
   std::string text;

@@ -1,7 +1,7 @@
 #include "nemesis/agent/program_faults.h"
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/family.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -127,7 +127,7 @@ Status ProgramFaults::set(const std::vector<WantedFault>& faults, const Guard& g
                         [&](const auto& fault) { return fault.id == entry.first; });
   });
   for (const WantedFault& fault : faults) before_.try_emplace(fault.id, count(record_->look()));
-  record_->set_clocks(wanted_clocks(faults), monotonic_now());
+  record_->set_clocks(wanted_clocks(faults), os::monotonic_now());
   const shim::Disk disk = wanted_disk(faults);
   record_->set_disk(disk, folder_);
   if (Status traced = trace(faults); !traced) return traced;
@@ -186,9 +186,10 @@ FaultSeen ProgramFaults::look(const WantedFault& fault, const shim::Record& reco
     const bool rate = number_of(fault, "rate_ppm") != 0;
     const std::uint64_t reads = rate ? grew(&Before::steady_reads) : grew(&Before::wall_reads);
     const std::int64_t error = rate ? evidence.steady_error : evidence.wall_error;
-    return {
-        seen(reads, "looked at its clock"),
-        {{"reads", reads}, {"error_ns", error}, {"elapsed_ns", monotonic_now().ns() - record.clocks.since}}};
+    return {seen(reads, "looked at its clock"),
+            {{"reads", reads},
+             {"error_ns", error},
+             {"elapsed_ns", os::monotonic_now().ns() - record.clocks.since}}};
   }
   if (has_flag(fault, "full")) {
     const std::uint64_t refusals = grew(&Before::refusals);
@@ -210,7 +211,7 @@ Status ProgramFaults::undo(std::string_view what) const {
   if (what.empty() || !possible_) return {};  // it has expired, or does so by itself
   auto record = ShimRecord::open(path_);
   if (!record) return record.error();
-  record->set_clocks({}, monotonic_now());
+  record->set_clocks({}, os::monotonic_now());
   record->set_disk({}, folder_);
   const auto broken = replica_.has_broken();
   if (!broken || !*broken) return {};

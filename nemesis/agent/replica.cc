@@ -1,7 +1,8 @@
 #include "nemesis/agent/replica.h"
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/family.h"
+#include "nemesis/agent/wait.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -103,8 +104,8 @@ Status Replica::resume(const ProcessRef& replica) const {
 }
 
 Status Replica::start() const {
-  const MonotonicTime end = monotonic_now() + kStartLimit;
-  while (monotonic_now() < end) {
+  const MonotonicTime end = os::monotonic_now() + kStartLimit;
+  while (os::monotonic_now() < end) {
     if (find_replica()) return {};
     const auto supervisor = find_supervisor();
     if (!supervisor) return supervisor.error();

@@ -1,8 +1,8 @@
 #include "nemesis/agent/request_resets.h"
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/command.h"
 #include "nemesis/agent/packet_filter.h"
+#include "os/clocks.h"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -75,7 +75,7 @@ std::string RequestResets::rules(Family family, MonotonicTime deadline) const {
   }
   for (const char* request : kHealthRequests)
     spare(fmt::format(R"(-m string --algo kmp --to 128 --string "{}")", request));
-  const Now now = read_clocks();
+  const Now now = os::now();
   const std::time_t stop = stop_second((now.wall + (deadline - now.monotonic)).ns());
   for (const WantedFault& fault : wanted_) {
     const double share = static_cast<double>(fault.body.members.at(kResetShare).get_int64()) / 100;

@@ -1,7 +1,7 @@
 #include "nemesis/agent/routes.h"
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/mechanisms.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 
@@ -109,7 +109,7 @@ void Routes::faults(const HttpRequest& request, const HttpServer::Reply& reply) 
     return answer(
         [this] {
           const auto views = service_.list();
-          return views ? ok(list_body(*views, monotonic_now())) : failure(views.error());
+          return views ? ok(list_body(*views, os::monotonic_now())) : failure(views.error());
         },
         reply);
   }
@@ -155,7 +155,7 @@ void Routes::lease(const HttpRequest& request, const HttpServer::Reply& reply) {
         const Status renewed = service_.renew(lease);
         if (!renewed) return failure(renewed.error());
         const auto views = service_.list();
-        return views ? ok(list_body(*views, monotonic_now())) : failure(views.error());
+        return views ? ok(list_body(*views, os::monotonic_now())) : failure(views.error());
       },
       reply);
 }

@@ -1,7 +1,7 @@
 #include "nemesis/agent/service.h"
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/mechanisms.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
@@ -48,7 +48,7 @@ Status Service::recover() {
 }
 
 Result<FaultAnswer> Service::put(const std::string& fault, const FaultBody& body, Duration lease) {
-  const MonotonicTime asked = monotonic_now();
+  const MonotonicTime asked = os::monotonic_now();
   const WantedFault wanted{fault, body, asked + lease};
   if (Status possible = check_kind(mechanisms_, body.kind); !possible) return possible.error();
   const Mechanism& mechanism = *find_mechanism(mechanisms_, body.kind);
@@ -66,43 +66,43 @@ Result<FaultAnswer> Service::put(const std::string& fault, const FaultBody& body
     return error;
   }
   if (change != Reconciler::Change::kRenewed) {
-    answers_[fault] = {fault, body.kind, FaultState::kInForce, asked, monotonic_now()};
+    answers_[fault] = {fault, body.kind, FaultState::kInForce, asked, os::monotonic_now()};
     metrics_.count_applied(body.kind);
     spdlog::info("fault {}: {} in force", fault, body.kind);
   }
   FaultAnswer answer = answers_.at(fault);
   answer.asked = asked;
-  answer.done = monotonic_now();
+  answer.done = os::monotonic_now();
   return answer;
 }
 
 Result<FaultAnswer> Service::remove(const std::string& fault) {
-  FaultAnswer answer{fault, "", FaultState::kAbsent, monotonic_now(), {}};
+  FaultAnswer answer{fault, "", FaultState::kAbsent, os::monotonic_now(), {}};
   const auto found = answers_.find(fault);
   if (found != answers_.end()) answer.kind = found->second.kind;
   if (reconciler_.remove(fault)) spdlog::info("fault {}: removed", fault);
   answers_.erase(fault);
   // Also when there was nothing: an earlier removal may have failed.
   if (Status done = reconcile(); !done) return done.error();
-  answer.done = monotonic_now();
+  answer.done = os::monotonic_now();
   return answer;
 }
 
 Result<std::vector<FaultAnswer>> Service::remove_all() {
-  const MonotonicTime asked = monotonic_now();
+  const MonotonicTime asked = os::monotonic_now();
   std::vector<FaultAnswer> gone;
   for (const auto& [fault, answer] : answers_)
     gone.push_back({fault, answer.kind, FaultState::kAbsent, asked, {}});
   reconciler_.clear();
   answers_.clear();
   if (Status done = reconcile(); !done) return done.error();
-  for (FaultAnswer& answer : gone) answer.done = monotonic_now();
+  for (FaultAnswer& answer : gone) answer.done = os::monotonic_now();
   if (!gone.empty()) spdlog::info("all {} faults removed", gone.size());
   return gone;
 }
 
 Status Service::renew(Duration lease) {
-  reconciler_.renew(monotonic_now() + lease);
+  reconciler_.renew(os::monotonic_now() + lease);
   Status done = reconcile();
   if (done || !guardian_.is_gone()) return done;
   spdlog::error("without its guardian no fault stays in force: all are withdrawn");
@@ -124,7 +124,7 @@ Status Service::reconcile() {
     spdlog::error("{}", done.error().message);
     if (first) first = done;
   }
-  retry_at_ = first ? std::nullopt : std::optional(monotonic_now() + kRetry);
+  retry_at_ = first ? std::nullopt : std::optional(os::monotonic_now() + kRetry);
   if (first) metrics_.set_in_force(reconciler_.faults().size());
   return first;
 }
@@ -148,7 +148,7 @@ Status Service::arm() {
 }
 
 void Service::tick() {
-  const std::vector<std::string> expired = reconciler_.expire(monotonic_now());
+  const std::vector<std::string> expired = reconciler_.expire(os::monotonic_now());
   for (const std::string& fault : expired) {
     spdlog::warn("fault {}: its lease has run out", fault);
     metrics_.count_expired();
@@ -179,7 +179,7 @@ Result<std::vector<FaultView>> Service::list() {
 
 FaultView Service::view(const std::string& fault, const Reconciler::Entry& entry,
                         const FaultSeen& seen) const {
-  FaultView view{answers_.at(fault), "", entry.deadline - monotonic_now(), entry.body.members};
+  FaultView view{answers_.at(fault), "", entry.deadline - os::monotonic_now(), entry.body.members};
   for (const auto& counter : seen.counters) view.members[counter.key()] = counter.value();
   if (!seen.in_force) {
     view.answer.state = FaultState::kFailed;

@@ -1,7 +1,7 @@
 #include "nemesis/agent/shim_record.h"
 
-#include "nemesis/agent/fd.h"
 #include "nemesis/shim/clocks.h"
+#include "os/fd.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -48,12 +48,12 @@ shim::Clocks next_clocks(const shim::Clocks& before, const WantedClocks& wanted,
 }
 
 Result<ShimRecord> ShimRecord::open(const std::string& path) {
-  const Fd file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666));
+  const os::Fd file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666));
   const auto failed = [&](const char* what) {
     return Error{ErrorCode::kPermissionDenied,
                  fmt::format("cannot {} {}: {}", what, path, std::strerror(errno))};
   };
-  if (!file.is_open()) return failed("open");
+  if (!file.open()) return failed("open");
   // The program may run as another user. Ignored when the file is that user's own.
   static_cast<void>(fchmod(file.get(), 0666));
   if (ftruncate(file.get(), sizeof(shim::Record)) != 0) return failed("write");

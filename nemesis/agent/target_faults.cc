@@ -1,7 +1,7 @@
 #include "nemesis/agent/target_faults.h"
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/family.h"
+#include "nemesis/agent/wait.h"
 
 #include <fmt/format.h>
 #include <signal.h>

@@ -1,8 +1,8 @@
 #include "nemesis/agent/undo_file.h"
 
-#include "nemesis/agent/fd.h"
 #include "nemesis/agent/json.h"
 #include "nemesis/agent/proc.h"
+#include "os/fd.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -50,8 +50,8 @@ Status UndoFile::save(const UndoList& list) {
   const std::string text = undo_file_text(list);
   if (text == written_) return {};
   const std::string fresh = path_ + ".new";
-  Fd file(open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (!file.is_open()) return failed("create", fresh);
+  os::Fd file(open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  if (!file.open()) return failed("create", fresh);
   if (write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()))
     return failed("write", fresh);
   file.close();

@@ -1,7 +1,7 @@
 #include "nemesis/agent/unsynced_writes.h"
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/shim_record.h"
+#include "nemesis/agent/wait.h"
 #include "nemesis/shim/durable_size.h"
 
 #include <fmt/format.h>

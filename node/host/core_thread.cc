@@ -1,6 +1,6 @@
 #include "node/host/core_thread.h"
 
-#include "node/host/clock.h"
+#include "os/clocks.h"
 
 #include <chrono>
 #include <iterator>
@@ -81,7 +81,7 @@ bool CoreThread::collect(Inbox& inbox, bool sleep, MonotonicTime wake) {
 void CoreThread::run(Core& core) {
   Inbox inbox;
   while (collect(inbox, !core.owes_turn(), core.next_wake())) {
-    if (const Status status = core.turn(read_clocks(), inbox); !status.ok()) {
+    if (const Status status = core.turn(os::now(), inbox); !status.ok()) {
       failed(status.error());
       return;
     }

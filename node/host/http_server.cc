@@ -1,6 +1,6 @@
 #include "node/host/http_server.h"
 
-#include "node/host/clock.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
@@ -113,7 +113,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   void enter(Phase phase) {
     phase_ = phase;
-    since_ = monotonic_now();
+    since_ = os::monotonic_now();
   }
 
   void read() {
@@ -231,7 +231,7 @@ class BeastServer : public HttpServer, public Owner {
     const std::shared_ptr<Connection> connection = connections_[slot];
     if (connection->at_work() != number) return;
     const bool keep_alive = connection->keep_alive();
-    handler_.answered(connection->route(), answer, monotonic_now() - connection->since());
+    handler_.answered(connection->route(), answer, os::monotonic_now() - connection->since());
     if (const auto* content = std::get_if<HttpContent>(&answer)) {
       connection->respond(make_response(content->status, content->type, content->body, keep_alive),
                           keep_alive);
@@ -326,7 +326,7 @@ class BeastServer : public HttpServer, public Owner {
     timer_.expires_after(kSweepPeriod);
     timer_.async_wait([this](SystemError error) {
       if (error) return;
-      const MonotonicTime now = monotonic_now();
+      const MonotonicTime now = os::monotonic_now();
       for (std::size_t slot = 0; slot < connections_.size(); ++slot) {
         if (const auto connection = connections_[slot]) check(*connection, slot, now);
       }

@@ -1,13 +1,13 @@
 #include "node/host/node.h"
 
 #include "node/host/answers.h"
-#include "node/host/clock.h"
 #include "node/host/core_thread.h"
 #include "node/host/duties/replies.h"
 #include "node/host/http_server.h"
 #include "node/host/metrics.h"
 #include "node/host/peers.h"
 #include "node/host/protocols.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
@@ -84,8 +84,7 @@ class Node : private HttpHandler, private CoreOutlet {
     if (!storage.ok()) return storage.error();
     storage_ = std::move(*storage);
     storage_->start(core_thread_);
-    auto protocol =
-        make_protocol(options_, storage_->view(), storage_->applied_at_open(), read_clocks(), rng_);
+    auto protocol = make_protocol(options_, storage_->view(), storage_->applied_at_open(), os::now(), rng_);
     if (!protocol.ok()) return protocol.error();
     protocol_ = std::move(*protocol);
     core_.emplace(CoreParts{.self = options_.id,

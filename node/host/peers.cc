@@ -1,7 +1,7 @@
 #include "node/host/peers.h"
 
-#include "node/host/clock.h"
 #include "node/host/peer_frame.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <netinet/tcp.h>
@@ -57,7 +57,7 @@ class Outbound : public std::enable_shared_from_this<Outbound> {
         socket_(io),
         timer_(io),
         backoff_(options.backoff_min),
-        rng_(Rng(static_cast<std::uint64_t>(monotonic_now().ns())).split("backoff", peer.node.value())) {}
+        rng_(Rng(static_cast<std::uint64_t>(os::monotonic_now().ns())).split("backoff", peer.node.value())) {}
 
   void connect() {
     if (stopped_) return;

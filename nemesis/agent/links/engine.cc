@@ -1,9 +1,9 @@
 #include "nemesis/agent/links/engine.h"
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/links/engine_wire.h"
 #include "nemesis/agent/links/packet.h"
 #include "nemesis/agent/links/packet_queue.h"
+#include "os/clocks.h"
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
@@ -99,13 +99,13 @@ void Engine::run() {
     timespec left{};
     const timespec* limit = nullptr;
     if (const auto at = next()) {
-      const std::int64_t ns = std::max<std::int64_t>(0, (*at - monotonic_now()).ns());
+      const std::int64_t ns = std::max<std::int64_t>(0, (*at - os::monotonic_now()).ns());
       left = {ns / 1'000'000'000, ns % 1'000'000'000};
       limit = &left;
     }
     if (ppoll(polled.data(), polled.size(), limit, nullptr) < 0 && errno != EINTR) break;
-    if (next_deadline_ && *next_deadline_ <= monotonic_now()) refresh(monotonic_now());
-    let_go_due(monotonic_now());
+    if (next_deadline_ && *next_deadline_ <= os::monotonic_now()) refresh(os::monotonic_now());
+    let_go_due(os::monotonic_now());
     if (polled[0].revents != 0) queue_.take(kTakeAtOnce, arrived);
     if (polled[1].revents != 0 && !hear()) break;
   }
@@ -121,7 +121,7 @@ void Engine::take(std::uint32_t id, std::span<const std::uint8_t> packet) {
   const auto header = read_header(packet);
   const auto peer = header ? by_address_.find(header->source) : by_address_.end();
   if (peer == by_address_.end()) return queue_.accept(id);
-  const MonotonicTime now = monotonic_now();
+  const MonotonicTime now = os::monotonic_now();
   const Fate fate = peers_.at(peer->second).line.pass(now, header->length, rng_);
   Held held{peer->second, id, false, {}};
   if (fate.stuck) {
@@ -146,7 +146,7 @@ void Engine::let_go(const Held& held) {
 
 void Engine::let_go_due(MonotonicTime now) {
   while (!held_.empty() && held_.begin()->first <= now) {
-    lateness_.add(monotonic_now() - held_.begin()->first);
+    lateness_.add(os::monotonic_now() - held_.begin()->first);
     let_go(held_.begin()->second);
     held_.erase(held_.begin());
   }
@@ -197,7 +197,7 @@ Status Engine::set_links(std::vector<LinkFault> links) {
     for (const std::string& address : link.addresses) by_address_[address_bytes(address)] = link.peer;
     peers_[link.peer].faults.push_back(std::move(link));
   }
-  refresh(monotonic_now());
+  refresh(os::monotonic_now());
   return {};
 }
 

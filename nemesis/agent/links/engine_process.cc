@@ -1,8 +1,9 @@
 #include "nemesis/agent/links/engine_process.h"
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/links/engine.h"
 #include "nemesis/agent/links/engine_wire.h"
+#include "nemesis/agent/wait.h"
+#include "os/fd.h"
 
 #include <fmt/format.h>
 #include <poll.h>
@@ -32,8 +33,8 @@ Status EngineProcess::start() {
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
     return Error{ErrorCode::kResourceExhausted,
                  fmt::format("cannot make a socket pair for the packet engine: {}", std::strerror(errno))};
-  Fd ours(ends[0]);
-  const Fd theirs(ends[1]);
+  os::Fd ours(ends[0]);
+  const os::Fd theirs(ends[1]);
   posix_spawn_file_actions_t files{};
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_adddup2(&files, theirs.get(), kEngineSocket);

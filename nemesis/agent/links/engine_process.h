@@ -2,7 +2,7 @@
 // The packet engine as the agent sees it: started when the first link is struck, asked, and ended.
 
 #include "common/result.h"
-#include "nemesis/agent/fd.h"
+#include "os/fd.h"
 
 #include <boost/json/object.hpp>
 
@@ -33,7 +33,7 @@ class EngineProcess {
   void kill();
 
   pid_t pid_ = 0;
-  Fd socket_;
+  os::Fd socket_;
 };
 
 }  // namespace ordeal::agent

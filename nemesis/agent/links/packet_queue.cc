@@ -1,5 +1,7 @@
 #include "nemesis/agent/links/packet_queue.h"
 
+#include "os/fd.h"
+
 #include <arpa/inet.h>
 #include <fmt/format.h>
 #include <linux/netfilter.h>
@@ -121,26 +123,26 @@ void read_packet(std::span<const std::uint8_t> attributes, const PacketQueue::Ar
   if (named) arrived(ntohl(packet.packet_id), payload);
 }
 
-Fd open_raw(int family) {
-  Fd socket(::socket(family, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_RAW));
-  if (socket.is_open() && setsockopt(socket.get(), SOL_SOCKET, SO_MARK, &kCopyMark, sizeof kCopyMark) != 0)
+os::Fd open_raw(int family) {
+  os::Fd socket(::socket(family, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_RAW));
+  if (socket.open() && setsockopt(socket.get(), SOL_SOCKET, SO_MARK, &kCopyMark, sizeof kCopyMark) != 0)
     socket.close();
   return socket;
 }
 
 }  // namespace
 
-PacketQueue::PacketQueue(Fd socket) : socket_(std::move(socket)), buffer_(kAllBytes + 4096) {}
+PacketQueue::PacketQueue(os::Fd socket) : socket_(std::move(socket)), buffer_(kAllBytes + 4096) {}
 
 Result<PacketQueue> PacketQueue::open() {
-  Fd socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER));
+  os::Fd socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER));
   const auto failed = [](int error) {
     const bool taken = error == EBUSY || error == EPERM;
     return Error{taken ? ErrorCode::kUnavailable : ErrorCode::kUnsupported,
                  fmt::format("cannot use packet queue {} of this network namespace: {}", kQueueNumber,
                              std::strerror(error))};
   };
-  if (!socket.is_open()) return failed(errno);
+  if (!socket.open()) return failed(errno);
   nfqnl_msg_config_cmd bind{};
   bind.command = NFQNL_CFG_CMD_BIND;
   if (const int error = configure(socket.get(), NFQA_CFG_CMD, &bind, sizeof bind); error != 0)
@@ -197,14 +199,14 @@ void PacketQueue::drop(std::uint32_t id) {
 }
 
 Status PacketQueue::allow_copies() {
-  if (!raw_ipv4_.is_open()) raw_ipv4_ = open_raw(AF_INET);
-  if (!raw_ipv4_.is_open())
+  if (!raw_ipv4_.open()) raw_ipv4_ = open_raw(AF_INET);
+  if (!raw_ipv4_.open())
     return Error{ErrorCode::kUnsupported,
                  fmt::format("packets cannot be doubled here, for lack of a raw socket ({}): the agent needs "
                              "CAP_NET_RAW and CAP_NET_ADMIN",
                              std::strerror(errno))};
   // A kernel without IPv6 has no packets to double in it either.
-  if (!raw_ipv6_.is_open()) raw_ipv6_ = open_raw(AF_INET6);
+  if (!raw_ipv6_.open()) raw_ipv6_ = open_raw(AF_INET6);
   return {};
 }
 

@@ -4,7 +4,7 @@
 // under the GPL.
 
 #include "common/result.h"
-#include "nemesis/agent/fd.h"
+#include "os/fd.h"
 
 #include <cstdint>
 #include <functional>
@@ -42,12 +42,12 @@ class PacketQueue {
   void inject(std::span<const std::uint8_t> packet);
 
  private:
-  explicit PacketQueue(Fd socket);
+  explicit PacketQueue(os::Fd socket);
 
-  Fd socket_;
+  os::Fd socket_;
   bool whole_ = false;
-  Fd raw_ipv4_;
-  Fd raw_ipv6_;
+  os::Fd raw_ipv4_;
+  os::Fd raw_ipv6_;
   std::vector<std::uint8_t> buffer_;
 };
 

@@ -1,7 +1,8 @@
 #include "nemesis/agent/trace/holder.h"
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/family.h"
+#include "nemesis/agent/wait.h"
+#include "os/fd.h"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -88,8 +89,8 @@ Result<ProcessRef> Holder::start() {
   };
   std::array<int, 2> ends{};
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return cannot_start(errno);
-  socket_ = Fd(ends[0]);
-  const Fd theirs(ends[1]);
+  socket_ = os::Fd(ends[0]);
+  const os::Fd theirs(ends[1]);
   setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &kHolderAnswerLimit, sizeof kHolderAnswerLimit);
   posix_spawn_file_actions_t files{};
   posix_spawn_file_actions_init(&files);

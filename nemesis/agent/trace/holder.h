@@ -4,8 +4,8 @@
 // on by itself when the holder ends, and the holder ends with its agent.
 
 #include "common/result.h"
-#include "nemesis/agent/fd.h"
 #include "nemesis/agent/proc.h"
+#include "os/fd.h"
 
 namespace ordeal::agent {
 
@@ -33,7 +33,7 @@ class Holder {
 
  private:
   ProcessRef process_;
-  Fd socket_;
+  os::Fd socket_;
 };
 
 }  // namespace ordeal::agent

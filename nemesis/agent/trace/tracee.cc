@@ -1,6 +1,6 @@
 #include "nemesis/agent/trace/tracee.h"
 
-#include "nemesis/agent/clock.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -47,7 +47,7 @@ void wait_for_tracee(MonotonicTime end) {
   sigset_t child;
   sigemptyset(&child);
   sigaddset(&child, SIGCHLD);
-  const std::int64_t left = std::max<std::int64_t>((end - monotonic_now()).ns(), 0);
+  const std::int64_t left = std::max<std::int64_t>((end - os::monotonic_now()).ns(), 0);
   const timespec limit{left / 1'000'000'000, left % 1'000'000'000};
   sigtimedwait(&child, nullptr, &limit);
 }
@@ -95,7 +95,7 @@ bool Tracee::stop_all(std::map<pid_t, int>& stopped) {
   for (const pid_t thread : threads_) {
     if (!held_.contains(thread)) call_ptrace(PTRACE_INTERRUPT, thread, 0, 0);
   }
-  const MonotonicTime end = monotonic_now() + kHoldLimit;
+  const MonotonicTime end = os::monotonic_now() + kHoldLimit;
   while (stopped.size() + held_.size() < threads_.size()) {
     int status = 0;
     const pid_t thread = waitpid(-1, &status, __WALL | WNOHANG);
@@ -105,7 +105,7 @@ bool Tracee::stop_all(std::map<pid_t, int>& stopped) {
       return false;
     }
     if (thread <= 0) {
-      if (monotonic_now() >= end) return false;
+      if (os::monotonic_now() >= end) return false;
       wait_for_tracee(end);
       continue;
     }
@@ -136,7 +136,7 @@ void Tracee::let_go() {
 }
 
 void Tracee::run(MonotonicTime end, const Judge& judge) {
-  for (MonotonicTime now = monotonic_now(); now < end && !threads_.empty(); now = monotonic_now()) {
+  for (MonotonicTime now = os::monotonic_now(); now < end && !threads_.empty(); now = os::monotonic_now()) {
     release_due(now);
     int status = 0;
     const pid_t thread = waitpid(-1, &status, __WALL | WNOHANG);
@@ -181,7 +181,7 @@ void Tracee::called(pid_t thread, const Judge& judge) {
     verdict = judge(call);
   }
   if (verdict.delay > Duration()) {
-    held_[thread] = {monotonic_now() + verdict.delay, verdict.error};
+    held_[thread] = {os::monotonic_now() + verdict.delay, verdict.error};
     return;
   }
   end_call(thread, verdict.error);
@@ -232,7 +232,7 @@ Status Tracee::while_still(const std::function<bool(std::uint64_t address)>& for
     if (free) done = change();
     for (const auto& [thread, status] : stopped) handle(thread, status, let_through);
     if (free) return done;
-    run(monotonic_now() + milliseconds(1), let_through);
+    run(os::monotonic_now() + milliseconds(1), let_through);
   }
   return done;
 }

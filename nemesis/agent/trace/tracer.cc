@@ -1,11 +1,12 @@
 #include "nemesis/agent/trace/tracer.h"
 
 #include "common/prng.h"
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/shim_record.h"
 #include "nemesis/agent/trace/tracee.h"
 #include "nemesis/agent/trace/vdso.h"
+#include "nemesis/agent/wait.h"
 #include "nemesis/shim/clocks.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -70,7 +71,7 @@ class Tracer {
         agent_(getppid()),
         record_(std::move(record)),
         program_(process),
-        rng_(static_cast<std::uint64_t>(monotonic_now().ns())) {}
+        rng_(static_cast<std::uint64_t>(os::monotonic_now().ns())) {}
 
   /// Until nothing is to be done any more. The first answer goes to `tell`.
   void run(const std::function<void(const Status&)>& tell) {
@@ -79,7 +80,8 @@ class Tracer {
     tell(done);
     while (done && is_needed()) {
       if (program_.is_held()) {
-        program_.run(monotonic_now() + kTracerTick, [this](const SystemCall& call) { return judge(call); });
+        program_.run(os::monotonic_now() + kTracerTick,
+                     [this](const SystemCall& call) { return judge(call); });
       } else {
         std::this_thread::sleep_for(to_chrono(kTracerTick));
       }
@@ -95,7 +97,7 @@ class Tracer {
 
   /// Makes the program be as the record says now.
   Status follow() {
-    const MonotonicTime now = monotonic_now();
+    const MonotonicTime now = os::monotonic_now();
     shim::Disk disk;
     const bool disk_struck =
         shim::read_part(record_.look(), &shim::Record::disk, disk) && disk.until > now.ns();
@@ -129,7 +131,7 @@ class Tracer {
     if (clocks.since != clock_since_) clock_seen_ = false;
     clock_since_ = clocks.since;
     const std::int64_t error = shim::wall_error_at(clocks, now.ns());
-    const WallTime end = read_clocks().wall + (MonotonicTime(clocks.until) - now);
+    const WallTime end = os::now().wall + (MonotonicTime(clocks.until) - now);
     const bool lasts =
         error == error_ && end - clock_end_ < milliseconds(100) && clock_end_ - end < milliseconds(100);
     if (lasts) return {};

@@ -1,8 +1,8 @@
 #include "nemesis/agent/trace/tracer_process.h"
 
-#include "nemesis/agent/clock.h"
-#include "nemesis/agent/fd.h"
 #include "nemesis/agent/trace/tracer.h"
+#include "nemesis/agent/wait.h"
+#include "os/fd.h"
 
 #include <elf.h>
 #include <fcntl.h>
@@ -44,7 +44,7 @@ bool has_go_note(std::string_view notes) {
 }
 
 /// Its one line, without the end of the line.
-std::string read_answer(const Fd& pipe) {
+std::string read_answer(const os::Fd& pipe) {
   std::string text;
   std::array<char, 512> buffer{};
   for (;;) {
@@ -93,8 +93,8 @@ Status TracerProcess::start(const ProcessRef& program, const std::string& record
   if (pipe2(ends.data(), O_CLOEXEC) != 0)
     return Error{ErrorCode::kResourceExhausted,
                  fmt::format("cannot make a pipe for the tracer: {}", std::strerror(errno))};
-  const Fd ours(ends[0]);
-  Fd theirs(ends[1]);
+  const os::Fd ours(ends[0]);
+  os::Fd theirs(ends[1]);
   posix_spawn_file_actions_t files{};
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_adddup2(&files, theirs.get(), kAnswer);

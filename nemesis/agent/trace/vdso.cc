@@ -1,5 +1,7 @@
 #include "nemesis/agent/trace/vdso.h"
 
+#include "os/fd.h"
+
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -157,7 +159,7 @@ std::array<std::uint64_t, 2> find_vdso(pid_t process) {
   return {};
 }
 
-Status write_at(const Fd& memory, std::uint64_t address, const void* bytes, std::size_t size) {
+Status write_at(const os::Fd& memory, std::uint64_t address, const void* bytes, std::size_t size) {
   if (pwrite(memory.get(), bytes, size, static_cast<off_t>(address)) == static_cast<ssize_t>(size)) return {};
   return no_false_clock(
       fmt::format("cannot change the code of the program's clock: {}", std::strerror(errno)));
@@ -170,8 +172,8 @@ Result<VdsoClock> VdsoClock::find(pid_t process) {
     return no_false_clock("the clock of a program in Go can be struck on x86-64 alone, with a kernel's vDSO");
   const auto [begin, end] = find_vdso(process);
   if (begin == 0) return no_false_clock("the program has no vDSO, so that its clock cannot be struck");
-  Fd memory(open(fmt::format("/proc/{}/mem", process).c_str(), O_RDWR | O_CLOEXEC));
-  if (!memory.is_open())
+  os::Fd memory(open(fmt::format("/proc/{}/mem", process).c_str(), O_RDWR | O_CLOEXEC));
+  if (!memory.open())
     return no_false_clock(fmt::format("cannot open the program's memory: {}; the agent needs CAP_SYS_PTRACE",
                                       std::strerror(errno)));
   for (const VdsoFunction& function : vdso_functions()) {

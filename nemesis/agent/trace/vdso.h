@@ -6,7 +6,7 @@
 
 #include "common/result.h"
 #include "common/time.h"
-#include "nemesis/agent/fd.h"
+#include "os/fd.h"
 
 #include <sys/types.h>
 
@@ -28,10 +28,10 @@ class VdsoClock {
   [[nodiscard]] Status set(Duration error, WallTime until);
 
  private:
-  explicit VdsoClock(Fd memory, std::uint64_t begin, std::uint64_t end)
+  explicit VdsoClock(os::Fd memory, std::uint64_t begin, std::uint64_t end)
       : memory_(std::move(memory)), begin_(begin), end_(end) {}
 
-  Fd memory_;  ///< of the process
+  os::Fd memory_;  ///< of the process
   std::uint64_t begin_;
   std::uint64_t end_;
 };

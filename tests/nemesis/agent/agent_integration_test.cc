@@ -1,7 +1,8 @@
 // Real agents in real namespaces: partitions measured in both families, leases, every death, kill and pause.
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/proc.h"
+#include "nemesis/agent/wait.h"
+#include "os/clocks.h"
 #include "tests/nemesis/agent/cluster.h"
 
 #include <fmt/format.h>
@@ -128,7 +129,7 @@ TEST_F(Agents, KernelLetsGoWhenAgentAndGuardianAreKilled) {
   const UdpLink link_ipv6("n2", "n1", Cluster::ipv6(1));
   ASSERT_TRUE(link.passes());
   constexpr int kLeaseMs = 4000;
-  const MonotonicTime asked = monotonic_now();
+  const MonotonicTime asked = os::monotonic_now();
   cluster().ask(1, "PUT", "/faults/a", partition(R"("n2")", kLeaseMs));
   kill(cluster().guardian(1), SIGKILL);
   cluster().kill_agent(1);
@@ -136,7 +137,7 @@ TEST_F(Agents, KernelLetsGoWhenAgentAndGuardianAreKilled) {
   EXPECT_FALSE(link_ipv6.passes());
   // Asking takes 0.1 s a time, so the bound is checked on a clock and not by counting.
   EXPECT_TRUE(wait_until([&] { return link.passes() && link_ipv6.passes(); }, seconds(15)));
-  EXPECT_LE((monotonic_now() - asked).ms(), kLeaseMs + 2000);
+  EXPECT_LE((os::monotonic_now() - asked).ms(), kLeaseMs + 2000);
   EXPECT_THAT(Cluster::table(1, false), HasSubstr("ORDEAL_IN"))
       << "somebody removed it, so this tested nothing";
 

@@ -1,8 +1,8 @@
 // What an agent needs beside a cluster that somebody else runs: names, changing addresses, a target by pid.
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/command.h"
 #include "nemesis/agent/family.h"
+#include "nemesis/agent/wait.h"
 #include "tests/nemesis/agent/cluster.h"
 #include "tests/paths.h"
 

@@ -2,8 +2,9 @@
 // within the interval that 999 of 1,000 correct engines keep to, and nothing left when any of the processes
 // is killed.
 
-#include "nemesis/agent/clock.h"
 #include "nemesis/agent/proc.h"
+#include "nemesis/agent/wait.h"
+#include "os/clocks.h"
 #include "tests/nemesis/agent/cluster.h"
 #include "tests/nemesis/agent/meter.h"
 #include "tests/nemesis/agent/sandbox.h"
@@ -184,12 +185,12 @@ TEST_F(Links, ComposeWithEachOtherAndWithAPartition) {
 
 TEST_F(Links, LetGoWhoeverIsKilled) {
   const auto kill_and_see = [&](const char* who, const std::vector<pid_t>& victims) {
-    const MonotonicTime killed = monotonic_now();
+    const MonotonicTime killed = os::monotonic_now();
     for (const pid_t victim : victims) kill(victim, SIGKILL);
     // n1's agent may be gone, so another eye looks.
     const UdpLink link("n2", "n1", Cluster::ipv4(1));
     EXPECT_TRUE(wait_until([&] { return link.passes(); }, seconds(15))) << who;
-    RecordProperty(who, std::to_string((monotonic_now() - killed).ms()));
+    RecordProperty(who, std::to_string((os::monotonic_now() - killed).ms()));
   };
   const auto rules_left = [&] {
     return must_run({"nsenter", "--net=/run/netns/n1", "iptables-save", "-t", "mangle"}).find("ORDEAL") !=

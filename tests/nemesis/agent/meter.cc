@@ -1,7 +1,8 @@
 #include "tests/nemesis/agent/meter.h"
 
-#include "nemesis/agent/clock.h"
-#include "nemesis/agent/fd.h"
+#include "nemesis/agent/wait.h"
+#include "os/clocks.h"
+#include "os/fd.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -40,7 +41,7 @@ sockaddr_storage socket_address(const std::string& text, socklen_t& size) {
 
 /// Into the namespace, and ahead of ordinary processes where that is allowed.
 bool settle_in(const std::string& space) {
-  const Fd file(open(("/run/netns/" + space).c_str(), O_RDONLY | O_CLOEXEC));
+  const os::Fd file(open(("/run/netns/" + space).c_str(), O_RDONLY | O_CLOEXEC));
   EXPECT_EQ(setns(file.get(), CLONE_NEWNET), 0) << std::strerror(errno);
   const sched_param priority{5};
   return sched_setscheduler(0, SCHED_FIFO, &priority) == 0;
@@ -48,10 +49,10 @@ bool settle_in(const std::string& space) {
 
 void send_all(const MeterPlan& plan, const sockaddr_storage& to, socklen_t size) {
   settle_in(plan.from);
-  const Fd socket(::socket(to.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  const os::Fd socket(::socket(to.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   std::vector<char> data(std::max<std::size_t>(sizeof(Datagram), static_cast<std::size_t>(plan.size)));
   for (int i = 0; i < plan.packets; ++i) {
-    const Datagram datagram{static_cast<std::uint32_t>(i), monotonic_now().ns()};
+    const Datagram datagram{static_cast<std::uint32_t>(i), os::monotonic_now().ns()};
     std::memcpy(data.data(), &datagram, sizeof datagram);
     EXPECT_EQ(sendto(socket.get(), data.data(), data.size(), 0, reinterpret_cast<const sockaddr*>(&to), size),
               static_cast<ssize_t>(data.size()))
@@ -68,12 +69,12 @@ void receive_all(int socket, const std::atomic<std::int64_t>& end_ns, std::size_
   double bytes = 0;
   std::int64_t first = 0;
   std::int64_t last = 0;
-  for (bool queued = true; queued || monotonic_now().ns() < end_ns;) {
+  for (bool queued = true; queued || os::monotonic_now().ns() < end_ns;) {
     pollfd polled{socket, POLLIN, 0};
     queued = poll(&polled, 1, 10) > 0;
     if (!queued) continue;
     const ssize_t size = recv(socket, data.data(), data.size(), 0);
-    const std::int64_t now = monotonic_now().ns();
+    const std::int64_t now = os::monotonic_now().ns();
     Datagram datagram{};
     if (size < static_cast<ssize_t>(sizeof datagram)) continue;
     std::memcpy(&datagram, data.data(), sizeof datagram);
@@ -109,7 +110,7 @@ Metered meter(const MeterPlan& plan) {
   std::atomic<bool> ready{false};
   std::thread receiver([&] {
     metered.prompt = settle_in(plan.to);
-    const Fd socket(::socket(to.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+    const os::Fd socket(::socket(to.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
     const int room = 32 * 1024 * 1024;
     if (setsockopt(socket.get(), SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof room) != 0)
       setsockopt(socket.get(), SOL_SOCKET, SO_RCVBUF, &room, sizeof room);
@@ -119,7 +120,7 @@ Metered meter(const MeterPlan& plan) {
   });
   EXPECT_TRUE(wait_until([&] { return ready.load(); }, seconds(5)));
   std::thread([&] { send_all(plan, to, size); }).join();
-  end_ns = monotonic_now().ns() + std::int64_t{plan.settle_ms} * 1'000'000;
+  end_ns = os::monotonic_now().ns() + std::int64_t{plan.settle_ms} * 1'000'000;
   receiver.join();
   return metered;
 }

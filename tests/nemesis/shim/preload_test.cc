@@ -3,7 +3,9 @@
 #include "nemesis/agent/proc.h"
 #include "nemesis/agent/shim_record.h"
 #include "nemesis/agent/unsynced_writes.h"
+#include "nemesis/agent/wait.h"
 #include "nemesis/shim/find_library.h"
+#include "os/clocks.h"
 #include "tests/nemesis/shim/subject.h"
 #include "tests/support/program.h"
 
@@ -49,20 +51,20 @@ class Preload : public ::testing::Test {
 TEST_F(Preload, WallClockJumpsAndComesBackByItself) {
   WantedClocks wanted;
   wanted.wall_jump = seconds(30);
-  wanted.until = monotonic_now() + seconds(2);
-  record_->set_clocks(wanted, monotonic_now());
+  wanted.until = os::monotonic_now() + seconds(2);
+  record_->set_clocks(wanted, os::monotonic_now());
   EXPECT_TRUE(comes([&](const Line& line) { return line.ahead() > 29 * kSecond; }));
   EXPECT_EQ(record_->look().evidence.wall_error, 30 * kSecond);
   EXPECT_TRUE(comes([&](const Line& line) { return line.ahead() < kSecond; }));
-  EXPECT_GE(monotonic_now(), wanted.until);
+  EXPECT_GE(os::monotonic_now(), wanted.until);
 }
 
 TEST_F(Preload, AStandingClockHoldsUpWaitsButNotTheProgram) {
   const std::int64_t before = next().steady;
   WantedClocks wanted;
   wanted.rate_ppm = -1'000'000;
-  wanted.until = monotonic_now() + seconds(1);
-  record_->set_clocks(wanted, monotonic_now());
+  wanted.until = os::monotonic_now() + seconds(1);
+  record_->set_clocks(wanted, os::monotonic_now());
   // The wait of 20 ms under way lasts until the clock goes on.
   const Line after = next();
   EXPECT_GE(after.read + milliseconds(1), wanted.until);
@@ -71,7 +73,7 @@ TEST_F(Preload, AStandingClockHoldsUpWaitsButNotTheProgram) {
 
 TEST_F(Preload, DiskIsSlowFullOrFailsBelowItsFolderAlone) {
   shim::Disk disk;
-  disk.until = (monotonic_now() + seconds(60)).ns();
+  disk.until = (os::monotonic_now() + seconds(60)).ns();
   disk.sync_delay = milliseconds(200).ns();
   record_->set_disk(disk, folder_.path());
   EXPECT_TRUE(comes([](const Line& line) { return line.synced > kSecond / 20; }));
@@ -116,7 +118,7 @@ TEST_F(Preload, PowerLossTakesWhatWasNotSynced) {
   ASSERT_TRUE(writes.watch());
   next();
   shim::Disk disk;
-  disk.until = (monotonic_now() + seconds(60)).ns();
+  disk.until = (os::monotonic_now() + seconds(60)).ns();
   disk.sync_fails = 1;
   record_->set_disk(disk, folder_.path());
   EXPECT_TRUE(comes([](const Line& line) { return line.sync_error == EIO; }));

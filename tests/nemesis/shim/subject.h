@@ -2,7 +2,7 @@
 // shim_subject as a child, and what it says of its clocks and its disk.
 
 #include "common/time.h"
-#include "nemesis/agent/clock.h"
+#include "os/clocks.h"
 #include "tests/paths.h"
 
 #include <gtest/gtest.h>
@@ -59,7 +59,7 @@ class Subject {
                           &synced, &line.sync_error, &line.room),
               7);
     line.steady = steady, line.wall = wall, line.waited = waited, line.synced = synced;
-    const Now now = read_clocks();
+    const Now now = os::now();
     line.read = now.monotonic;
     line.true_wall = now.wall.ns();
     return line;

@@ -4,6 +4,7 @@
 #include "nemesis/agent/trace/tracer.h"
 #include "nemesis/agent/shim_record.h"
 #include "nemesis/agent/trace/tracer_process.h"
+#include "os/clocks.h"
 #include "tests/nemesis/shim/subject.h"
 #include "tests/support/program.h"
 
@@ -43,11 +44,11 @@ class TracerTest : public ::testing::Test {
   void jump(Duration by, Duration length) {
     WantedClocks wanted;
     wanted.wall_jump = by;
-    wanted.until = monotonic_now() + length;
-    record_->set_clocks(wanted, monotonic_now());
+    wanted.until = os::monotonic_now() + length;
+    record_->set_clocks(wanted, os::monotonic_now());
   }
   void strike_disk(shim::Disk disk) {
-    disk.until = (monotonic_now() + seconds(60)).ns();
+    disk.until = (os::monotonic_now() + seconds(60)).ns();
     record_->set_disk(disk, folder_.path());
   }
 
@@ -81,7 +82,7 @@ TEST_F(TracerTest, WallClockJumpsByWhatWasAskedAndBack) {
     };
     EXPECT_TRUE(subject_.comes(is_off));
     EXPECT_TRUE(subject_.comes([&](const Line&) { return record_->look().evidence.wall_error == by.ns(); }));
-    record_->set_clocks({}, monotonic_now());
+    record_->set_clocks({}, os::monotonic_now());
     tracer_.stop();
     EXPECT_TRUE(subject_.comes([](const Line& line) { return std::abs(line.ahead()) < kSecond / 2; }));
   }
@@ -99,7 +100,7 @@ TEST_F(TracerTest, ClockComesRightByItselfWhenTheTracerIsKilled) {
   jump(seconds(20), seconds(60));
   ASSERT_EQ(trace(), "");
   EXPECT_TRUE(subject_.comes([](const Line& line) { return line.ahead() > 19 * kSecond; }));
-  record_->set_clocks({}, monotonic_now());
+  record_->set_clocks({}, os::monotonic_now());
 }
 
 TEST_F(TracerTest, DiskIsSlowFullOrFailsBelowItsFolderAlone) {

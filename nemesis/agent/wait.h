@@ -1,5 +1,5 @@
 #pragma once
-// The clocks of this machine, and waiting for a condition that another process brings about.
+// Waiting for a condition that another process brings about.
 
 #include "common/time.h"
 
@@ -8,9 +8,6 @@
 
 namespace ordeal::agent {
 
-/// CLOCK_MONOTONIC and CLOCK_REALTIME, read one after the other.
-[[nodiscard]] Now read_clocks();
-[[nodiscard]] MonotonicTime monotonic_now();
 [[nodiscard]] inline std::chrono::nanoseconds to_chrono(Duration duration) {
   return std::chrono::nanoseconds(duration.ns());
 }
