@@ -1,5 +1,7 @@
 #include "os/files.h"
 
+#include "os/fd.h"
+
 #include <fmt/format.h>
 
 #include <fcntl.h>
@@ -33,7 +35,8 @@ ErrorCode code_of(int error_number) {
   }
 }
 
-std::string_view advice(ErrorCode code) {
+std::string_view advice(std::string_view action, ErrorCode code) {
+  if (action == "read") return "";
   if (code == ErrorCode::kResourceExhausted) return "; free some space, or write to another place";
   if (code == ErrorCode::kPermissionDenied) return "; choose a place that you may write to";
   return "";
@@ -42,6 +45,19 @@ std::string_view advice(ErrorCode code) {
 /// A name beside `path` that no other process uses.
 fs::path beside(const fs::path& path) {
   return path.parent_path() / fmt::format(".{}.{}.new", path.filename().string(), ::getpid());
+}
+
+/// Appends until the end, or until `content` is larger than `bytes_max`. Gives 0 or an errno.
+int read_into(std::string& content, int descriptor, std::uint64_t bytes_max) {
+  char buffer[64 * 1024];
+  while (content.size() <= bytes_max) {
+    const ssize_t size = ::read(descriptor, buffer, sizeof buffer);
+    if (size < 0 && errno == EINTR) continue;
+    if (size < 0) return errno;
+    if (size == 0) break;
+    content.append(buffer, static_cast<std::size_t>(size));
+  }
+  return 0;
 }
 
 int write_all(int descriptor, std::string_view content) {
@@ -74,28 +90,25 @@ int sync_folder_of(const fs::path& path) {
 Error path_error(std::string_view action, const fs::path& path, int error_number) {
   const ErrorCode code = code_of(error_number);
   return {code, fmt::format("cannot {} {}: {}{}", action, path.string(),
-                            std::generic_category().message(error_number), advice(code))};
+                            std::generic_category().message(error_number), advice(action, code))};
 }
 
-Result<std::string> read_file(const fs::path& path, std::uint64_t bytes_max) {
-  const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-  if (descriptor < 0) return path_error("read", path, errno);
+Result<std::string> read_file(const fs::path& path, std::uint64_t bytes_max, Pipes pipes) {
+  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | (pipes == Pipes::kWait ? 0 : O_NONBLOCK)));
+  if (!file.open()) return path_error("read", path, errno);
   std::string content;
-  char buffer[64 * 1024];
-  int failure = 0;
-  while (content.size() <= bytes_max) {
-    const ssize_t size = ::read(descriptor, buffer, sizeof buffer);
-    if (size < 0 && errno == EINTR) continue;
-    if (size < 0) failure = errno;
-    if (size <= 0) break;
-    content.append(buffer, static_cast<std::size_t>(size));
-  }
-  ::close(descriptor);
+  const int failure = read_into(content, file.get(), bytes_max);
   if (failure != 0) return path_error("read", path, failure);
   if (content.size() > bytes_max) {
     return Error{ErrorCode::kResourceExhausted,
                  fmt::format("{} is larger than {} bytes and was not read", path.string(), bytes_max)};
   }
+  return content;
+}
+
+std::string read_to_end(int descriptor) {
+  std::string content;
+  read_into(content, descriptor, kNoSizeLimit);  // Ignored: an error ends the text.
   return content;
 }
 

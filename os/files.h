@@ -10,9 +10,20 @@
 
 namespace ordeal::os {
 
-/// kNotFound when absent; kResourceExhausted when larger than `bytes_max`.
+inline constexpr std::uint64_t kNoSizeLimit = UINT64_MAX;
+/// How read_file treats a path that names a pipe.
+enum class Pipes : std::uint8_t {
+  kDoNotWait,  ///< for files in a store, where a stray pipe must not block the reader
+  kWait,       ///< for a path that the user gave, such as /dev/stdin: reads until the writer closes it
+};
+/// Reads to the end, whatever size the file reports, so it also works in /proc. kNotFound when absent;
+/// kResourceExhausted when larger than `bytes_max`.
 [[nodiscard]] Result<std::string> read_file(const std::filesystem::path& path,
-                                            std::uint64_t bytes_max = 64 * 1024 * 1024);
+                                            std::uint64_t bytes_max = 64 * 1024 * 1024,
+                                            Pipes pipes = Pipes::kDoNotWait);
+/// All that a descriptor gives before its end or its first error.
+[[nodiscard]] std::string read_to_end(int descriptor);
+
 /// What a loss of power leaves of a file that was replaced.
 enum class Durable : std::uint8_t {
   kYes,  ///< once the call has returned, the new content

@@ -5,6 +5,8 @@
 #include "controller/env/wire/agent_wire.h"
 #include "os/clocks.h"
 #include "os/fd.h"
+#include "os/files.h"
+#include "os/pipe.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -83,10 +85,8 @@ std::string problem_of(const Trial& trial) {
 
 /// One line per trial, in order; fewer when the namespaces could not be made.
 std::vector<std::string> try_in_scratch_network(const std::vector<Trial>& list) {
-  std::array<int, 2> fds{};
-  if (::pipe2(fds.data(), O_CLOEXEC) != 0) return {};
-  const os::Fd read_end(fds[0]);
-  os::Fd write_end(fds[1]);
+  auto pipe = os::make_pipe();
+  if (!pipe.ok()) return {};
   // One more process, since namespaces cannot be left again.
   const pid_t child = ::fork();
   if (child < 0) return {};
@@ -94,17 +94,14 @@ std::vector<std::string> try_in_scratch_network(const std::vector<Trial>& list) 
     const auto done = run_in_private_namespaces([&] {
       for (const Trial& trial : list) {
         const std::string line = problem_of(trial) + "\n";
-        if (::write(write_end.get(), line.data(), line.size()) < 0) return 1;
+        if (::write(pipe->write.get(), line.data(), line.size()) < 0) return 1;
       }
       return 0;
     });
     ::_exit(done.ok() ? *done : 1);
   }
-  write_end.close();
-  std::string text;
-  std::array<char, 4096> buffer{};
-  for (ssize_t n = 0; (n = ::read(read_end.get(), buffer.data(), buffer.size())) > 0;)
-    text.append(buffer.data(), static_cast<std::size_t>(n));
+  pipe->write.close();
+  std::string text = os::read_to_end(pipe->read.get());
   os::wait_for_child(child);
   std::vector<std::string> lines;
   for (std::size_t end = 0; (end = text.find('\n')) != std::string::npos; text.erase(0, end + 1))

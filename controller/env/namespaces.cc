@@ -1,6 +1,8 @@
 #include "controller/env/namespaces.h"
 
 #include "os/fd.h"
+#include "os/files.h"
+#include "os/pipe.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -171,18 +173,7 @@ std::optional<int> reap(pid_t inside) {
   }
 }
 
-struct Pipe {
-  os::Fd read;
-  os::Fd write;
-};
-
-std::optional<Pipe> make_pipe() {
-  std::array<int, 2> fds{};
-  if (::pipe2(fds.data(), O_CLOEXEC) != 0) return std::nullopt;
-  return Pipe{os::Fd(fds[0]), os::Fd(fds[1])};
-}
-
-[[noreturn]] void run_init(const std::function<int()>& inside, Pipe lifeline, Pipe report,
+[[noreturn]] void run_init(const std::function<int()>& inside, os::Pipe lifeline, os::Pipe report,
                            const sigset_t& mask) {
   lifeline.write.close();
   report.read.close();
@@ -204,17 +195,6 @@ std::optional<Pipe> make_pipe() {
     run_inside(inside, mask);
   }
   be_init(child, lifeline.read.get());
-}
-
-std::string read_all(int fd) {
-  std::string text;
-  std::array<char, 512> buffer{};
-  for (;;) {
-    const ssize_t n = ::read(fd, buffer.data(), buffer.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) return text;
-    text.append(buffer.data(), static_cast<std::size_t>(n));
-  }
 }
 
 /// Outer's life: waits for init; hands the first two signals on, and kills at the third.
@@ -252,12 +232,10 @@ Result<int> run_in_these_namespaces(const std::function<int()>& inside) {
 
 Result<int> run_in_private_namespaces(const std::function<int()>& inside) {
   expect_children();
-  auto lifeline = make_pipe();
-  auto report = make_pipe();
-  if (!lifeline || !report)
-    return Error{
-        ErrorCode::kResourceExhausted,
-        fmt::format("cannot make a pipe: {}; close some files or raise `ulimit -n`", std::strerror(errno))};
+  auto lifeline = os::make_pipe();
+  if (!lifeline.ok()) return lifeline.error();
+  auto report = os::make_pipe();
+  if (!report.ok()) return report.error();
   if (Status status = enter_outer_namespaces(); !status.ok()) return status.error();
 
   sigset_t set = forwarded_signals();
@@ -276,7 +254,7 @@ Result<int> run_in_private_namespaces(const std::function<int()>& inside) {
   lifeline->read.close();
   report->write.close();
   ::signal(SIGPIPE, SIG_IGN);
-  const std::string problem = read_all(report->read.get());
+  const std::string problem = os::read_to_end(report->read.get());
   const int status = wait_and_forward(init, lifeline->write.get());
   ::sigprocmask(SIG_SETMASK, &before, nullptr);
   if (!problem.empty()) return Error{ErrorCode::kUnsupported, problem};
@@ -288,8 +266,8 @@ Result<int> run_in_private_namespaces(const std::function<int()>& inside) {
 
 Status try_private_namespaces() {
   expect_children();
-  auto report = make_pipe();
-  if (!report) return Error{ErrorCode::kResourceExhausted, "cannot make a pipe: raise `ulimit -n`"};
+  auto report = os::make_pipe();
+  if (!report.ok()) return report.error();
   const pid_t child = ::fork();
   if (child < 0) return Error{ErrorCode::kResourceExhausted, "cannot fork: raise `ulimit -u`"};
   if (child == 0) {
@@ -302,7 +280,7 @@ Status try_private_namespaces() {
     ::_exit(result.ok() ? 0 : 1);
   }
   report->write.close();
-  const std::string problem = read_all(report->read.get());
+  const std::string problem = os::read_to_end(report->read.get());
   const int status = os::wait_for_child(child);
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
   return Error{ErrorCode::kUnsupported, problem.empty() ? why_forbidden() : problem};

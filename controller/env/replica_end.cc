@@ -1,5 +1,7 @@
 #include "controller/env/replica_end.h"
 
+#include "os/files.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,18 +9,12 @@
 #include <boost/json.hpp>
 #include <csignal>
 #include <fstream>
-#include <iterator>
 #include <string_view>
 
 namespace ordeal::env {
 namespace {
 
 namespace json = boost::json;
-
-std::string read_all(const std::string& path) {
-  std::ifstream stream(path);
-  return {std::istreambuf_iterator<char>(stream), {}};
-}
 
 std::uint64_t note_number(const json::object& note, std::string_view name) {
   const json::value* value = note.if_contains(name);
@@ -46,8 +42,10 @@ std::string with_name(const std::string& how) {
 
 std::optional<ReplicaEnd> find_replica_end(NodeId node, const std::string& pid_file, const std::string& log,
                                            std::uint64_t memory_kills, std::uint64_t told) {
+  const auto written = os::read_file(pid_file);
+  if (!written.ok()) return std::nullopt;
   boost::system::error_code error;
-  const json::value parsed = json::parse(read_all(pid_file), error);
+  const json::value parsed = json::parse(*written, error);
   const json::object* note = error ? nullptr : parsed.if_object();
   if (note == nullptr) return std::nullopt;
   const std::uint64_t incarnation = note_number(*note, "incarnation");

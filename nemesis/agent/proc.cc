@@ -2,16 +2,15 @@
 
 #include "nemesis/agent/json.h"
 #include "os/fd.h"
+#include "os/files.h"
 
 #include <dirent.h>
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <charconv>
 #include <cstring>
@@ -151,20 +150,7 @@ Status send_signal(const ProcessRef& process, int signal) {
 }
 
 Result<std::string> read_small_file(const std::string& path) {
-  const os::Fd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file.open())
-    return Error{errno == ENOENT ? ErrorCode::kNotFound : ErrorCode::kInternal,
-                 fmt::format("cannot read {}: {}", path, std::strerror(errno))};
-  std::string text;
-  std::array<char, 4096> buffer{};
-  while (text.size() <= kSmallFileMax) {
-    const ssize_t got = read(file.get(), buffer.data(), buffer.size());
-    if (got < 0)
-      return Error{ErrorCode::kInternal, fmt::format("cannot read {}: {}", path, std::strerror(errno))};
-    if (got == 0) return text;
-    text.append(buffer.data(), static_cast<std::size_t>(got));
-  }
-  return Error{ErrorCode::kInvalidArgument, fmt::format("{} is larger than {} bytes", path, kSmallFileMax)};
+  return os::read_file(path, kSmallFileMax, os::Pipes::kWait);
 }
 
 }  // namespace ordeal::agent

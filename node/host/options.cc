@@ -2,16 +2,15 @@
 
 #include "node/host/peer_frame.h"
 #include "node/protocols/catalog.h"
+#include "os/files.h"
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 #include <functional>
 #include <map>
-#include <sstream>
 
 namespace ordeal::host {
 namespace {
@@ -174,11 +173,9 @@ Status apply(const std::string& name, const std::string& place, const std::vecto
 /// `given`: the settings that flags set; they outrank the file.
 Status apply_file(const std::string& file, const std::map<std::string, std::vector<std::string>>& given,
                   NodeOptions& options) {
-  std::ifstream stream(file);
-  if (!stream) return invalid_argument(fmt::format("--config: cannot read {}", file));
-  std::ostringstream text;
-  text << stream.rdbuf();
-  const auto entries = parse_config(text.str(), file);
+  const auto text = os::read_file(file, os::kNoSizeLimit, os::Pipes::kWait);
+  if (!text.ok()) return invalid_argument(fmt::format("--config: cannot read {}", file));
+  const auto entries = parse_config(*text, file);
   if (!entries.ok()) return entries.error();
   NodeOptions discarded;
   for (const ConfigEntry& entry : *entries) {

@@ -2,6 +2,7 @@
 
 #include "controller/env/container/archive.h"
 #include "nemesis/shim/find_library.h"
+#include "os/files.h"
 #include "os/percent.h"
 #include "os/process.h"
 
@@ -13,7 +14,6 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -143,10 +143,9 @@ Result<std::string> make_archive(const Packed& packed, const std::string& users)
   if (done.ok()) done = archive.add_folder("run");
   if (done.ok()) done = archive.add_file("etc/passwd", users);
   for (const auto& [path, file] : packed.files) {
-    std::ifstream stream(file, std::ios::binary);
-    const std::string content{std::istreambuf_iterator<char>(stream), {}};
-    if (!stream) return Error{ErrorCode::kPermissionDenied, fmt::format("cannot read {}", file)};
-    if (done.ok()) done = archive.add_file(path, content, 0755);
+    const auto content = os::read_file(file, os::kNoSizeLimit);
+    if (!content.ok()) return Error{ErrorCode::kPermissionDenied, fmt::format("cannot read {}", file)};
+    if (done.ok()) done = archive.add_file(path, *content, 0755);
   }
   for (const auto& [path, target] : packed.links) {
     if (done.ok()) done = archive.add_link(path, target);

@@ -1,6 +1,7 @@
 #include "controller/env/docker/leftovers.h"
 
 #include "os/percent.h"
+#include "os/pipe.h"
 
 #include <fmt/format.h>
 #include <boost/json.hpp>
@@ -13,7 +14,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <ctime>
 #include <filesystem>
@@ -265,11 +265,11 @@ Caretaker take_care_of(const Engine& engine, const std::string& run) {
 }
 
 Caretaker::Caretaker(const std::function<void()>& duty) {
-  std::array<int, 2> ends{};
+  auto pipe = os::make_pipe();
   // Without a caretaker the two other lines are left.
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return;
-  os::Fd watched(ends[0]);
-  lifeline_ = os::Fd(ends[1]);
+  if (!pipe.ok()) return;
+  const os::Fd watched = std::move(pipe->read);
+  lifeline_ = std::move(pipe->write);
   pid_ = ::fork();
   if (pid_ != 0) return;
   ::prctl(PR_SET_NAME, "ordeal-care");

@@ -3,6 +3,7 @@
 #include "common/byte_text.h"
 #include "controller/env/k8s/json.h"
 #include "os/fd.h"
+#include "os/files.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -11,11 +12,8 @@
 
 #include <sys/mman.h>
 
-#include <cerrno>
 #include <cstdlib>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <sstream>
 #include <tuple>
@@ -210,11 +208,9 @@ Status check_name(std::string_view what, std::string_view name) {
 }
 
 Result<std::string> read_bytes(const std::string& file) {
-  const std::ifstream stream(file, std::ios::binary);
-  if (!stream) return invalid_argument(fmt::format("cannot read {}: {}", file, std::strerror(errno)));
-  std::ostringstream bytes;
-  bytes << stream.rdbuf();
-  return bytes.str();
+  auto bytes = os::read_file(file, os::kNoSizeLimit, os::Pipes::kWait);
+  if (!bytes.ok()) return invalid_argument(bytes.error().message);
+  return bytes;
 }
 
 }  // namespace ordeal::env::k8s
