@@ -5,8 +5,8 @@
 #include "checkers/formats/output_formats.h"
 #include "common/check.h"
 #include "common/node_event.h"
-#include "controller/env/fault_support.h"
 #include "nemesis/faults/catalog.h"
+#include "nemesis/faults/traits.h"
 #include "node/host/duties/storage_plants.h"
 #include "node/kv/plants.h"
 #include "node/protocols/catalog.h"
@@ -42,15 +42,25 @@ std::string bugs() {
   return text;
 }
 
+std::string_view runs_words(FaultRuns runs) {
+  switch (runs) {
+    case FaultRuns::kEverywhere:
+      return "everywhere";
+    case FaultRuns::kInSimulator:
+      return "in the simulator";
+    case FaultRuns::kOnRealNodes:
+      return "on real nodes";
+    case FaultRuns::kNowhere:
+      break;
+  }
+  return "nowhere";
+}
+
 std::string faults() {
   std::string text = "What a plan may ask for, and its shapes: docs/formats/plan.md.\n\n";
-  for (const std::string_view name : fault_names()) {
-    const Fault& fault = *find_fault(name);
-    text += fmt::format("{:<12} {:<18} {}\n", name,
-                        !fault.is_simulated("")            ? "on real nodes"
-                        : env::is_for_real_nodes(name, "") ? "everywhere"
-                                                           : "in the simulator",
-                        fmt::join(fault.shapes(), ", "));
+  for (const FaultTraits& fault : fault_table()) {
+    text += fmt::format("{:<12} {:<18} {}\n", fault.name, runs_words(fault.shapes.front().runs),
+                        fmt::join(find_fault(fault.name)->shapes(), ", "));
   }
   return text;
 }

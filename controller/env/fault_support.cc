@@ -3,6 +3,7 @@
 #include "controller/env/namespaces.h"
 #include "controller/env/wire/agent_wire.h"
 #include "nemesis/faults/catalog.h"
+#include "nemesis/faults/traits.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -12,7 +13,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstring>
 
@@ -120,10 +120,7 @@ Result<FaultSupport> ask_agent_program(const std::string& programs) {
 }
 
 bool strikes_programs(const Plan& plan) {
-  constexpr std::array<std::string_view, 4> kKinds = {"power", "clock", "disk", "gray"};
-  const auto strikes = [&](std::string_view fault) {
-    return std::find(kKinds.begin(), kKinds.end(), fault) != kKinds.end();
-  };
+  const auto strikes = [](std::string_view fault) { return fault_traits(fault).needs_shim; };
   const auto& events = plan.fault_events;
   if (std::any_of(events.begin(), events.end(),
                   [&](const auto& event) { return strikes(event.request.fault); }))
@@ -133,8 +130,8 @@ bool strikes_programs(const Plan& plan) {
 }
 
 bool is_for_real_nodes(std::string_view fault, std::string_view shape) {
-  const auto spec = example(fault, shape);
-  return spec && (is_asked_of_cluster(*spec) || fault_bodies(*spec, seconds(1)).ok());
+  const ShapeTraits* found = fault_traits(fault).find_shape(shape);
+  return found != nullptr && found->is_for_real_nodes();
 }
 
 }  // namespace ordeal::env

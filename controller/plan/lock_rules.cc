@@ -4,6 +4,7 @@
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/client.h"
+#include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
 
@@ -37,9 +38,9 @@ LockHazards hazards_of(const Plan& plan) {
   LockHazards hazards;
   for (const FaultRequest& request : possible_faults(plan)) {
     const std::string& shape = request.shape;
-    hazards.restart |= request.fault == "kill" || request.fault == "power" || request.fault == "shutdown" ||
-                       request.fault == "memory" || (request.fault == "disk" && shape != "slow");
-    if (request.fault != "clock") continue;
+    const FaultTraits& fault = fault_traits(request.fault);
+    hazards.restart |= fault.shape(shape).may_restart_node();
+    if (fault.kind != FaultKind::kClock) continue;
     const bool drifts = shape == "fast" || shape == "slow" || shape == "freeze";
     if (targets_clients(request.target)) {
       hazards.client_clock_drifts |= drifts;

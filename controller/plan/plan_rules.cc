@@ -7,6 +7,7 @@
 #include "nemesis/faults/partition.h"
 #include "nemesis/faults/repetition.h"
 #include "nemesis/faults/targets.h"
+#include "nemesis/faults/traits.h"
 #include "workloads/catalog.h"
 
 #include <fmt/format.h>
@@ -133,11 +134,11 @@ Problem check_random(const RandomFaults& random, const Plan& plan) {
   if (random.targets.empty()) return PlanProblem{"faults.random.targets", "is empty"};
   for (const std::string& kind : random.kinds) {
     if (Problem problem = check_name_known("faults.random.kinds", kind, fault_names())) return problem;
-    if (kind == "partition" && random.shapes.empty())
+    if (fault_traits(kind).kind == FaultKind::kPartition && random.shapes.empty())
       return PlanProblem{"faults.random.shapes", "is empty, but kinds has partition"};
   }
   for (const std::string& shape : random.shapes) {
-    if (Problem problem = check_name_known("faults.random.shapes", shape, find_fault("partition")->shapes()))
+    if (Problem problem = check_name_known("faults.random.shapes", shape, Partition().shapes()))
       return problem;
   }
   for (const std::string& target : random.targets) {

@@ -3,6 +3,7 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "nemesis/faults/figures.h"
+#include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
 
@@ -18,7 +19,7 @@ bool jumps_past_clock_bound(const Plan& plan, const ProtocolRow& protocol) {
   const Duration bound = SettingReader(protocol.settings, plan.node_flags).duration(kClockBound);
   return std::any_of(plan.fault_events.begin(), plan.fault_events.end(), [&](const FaultEvent& event) {
     const FaultRequest& request = event.request;
-    return request.fault == "clock" && request.shape != "jump-back" &&
+    return fault_traits(request.fault).kind == FaultKind::kClock && request.shape != "jump-back" &&
            figure_or(request.figures, "by", Duration()) > bound;
   });
 }

@@ -1,6 +1,7 @@
 #include "controller/plan/protocol_rules.h"
 
 #include "controller/plan/system_kind.h"
+#include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -80,10 +81,16 @@ std::optional<PlanProblem> problem_of_random(const RandomFaults& random, const P
 }  // namespace
 
 Status check_powers(const ProtocolRow& protocol, const FaultRequest& request) {
-  if (request.fault == "transfer" && !protocol.powers.transfer)
-    return missing(protocol, "cannot hand leadership over");
-  if (request.fault == "members" && !protocol.powers.members)
-    return missing(protocol, "has a fixed membership");
+  switch (fault_traits(request.fault).needs) {
+    case FaultNeeds::kLeadershipTransfer:
+      if (!protocol.powers.transfer) return missing(protocol, "cannot hand leadership over");
+      break;
+    case FaultNeeds::kMembershipChange:
+      if (!protocol.powers.members) return missing(protocol, "has a fixed membership");
+      break;
+    case FaultNeeds::kNothing:
+      break;
+  }
   if (is_of_leaders(request.target) && !protocol.powers.leader) return missing(protocol, kNoLeader);
   return {};
 }

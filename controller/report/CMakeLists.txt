@@ -23,5 +23,5 @@ ordeal_library(report
           headline/register_operations.cc headline/register_tale.cc headline/situation.cc
           health/disagreements.cc health/health_section.cc health/views.cc
           ${CMAKE_CURRENT_BINARY_DIR}/assets.cc
-  DEPS ordeal::store ordeal::simple_checkers
+  DEPS ordeal::faults ordeal::store ordeal::simple_checkers
   PRIVATE_DEPS Boost::headers ZLIB::ZLIB)

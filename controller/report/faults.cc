@@ -247,7 +247,7 @@ FaultCounts count_faults(const std::vector<FaultRecord>& faults) {
 std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
   if (!fault.clients.empty()) return fault.clients;
   if (fault.cuts.empty()) {
-    std::string text = fault.kind == "partition" ? "" : fault.shape;
+    std::string text = fault.traits().cuts_links ? "" : fault.shape;
     if (!fault.links.empty()) text += (text.empty() ? "" : " ") + list_links(fault.links);
     for (const NodeId node : fault.nodes) text += (text.empty() ? "" : " ") + node_name(node);
     return text;

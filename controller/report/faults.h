@@ -5,6 +5,7 @@
 #include "checkers/history_table.h"
 #include "common/environment.h"
 #include "controller/store/run_info.h"
+#include "nemesis/faults/traits.h"
 
 #include <optional>
 #include <set>
@@ -38,6 +39,8 @@ struct FaultRecord {
   std::string clients = {};     ///< struck instead of nodes: "process 3", "every client"
   std::vector<Cut> links = {};  ///< of a fault of packets
 
+  [[nodiscard]] const FaultTraits& traits() const { return fault_traits(kind); }
+  [[nodiscard]] const ShapeTraits& shape_traits() const { return traits().shape(shape); }
   /// Where the fault may have been in force, for a band in a picture: as wide as the bounds allow.
   [[nodiscard]] Duration from() const { return began ? began->earliest : asked; }
   [[nodiscard]] Duration to(Duration history_end) const;

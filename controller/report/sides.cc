@@ -73,7 +73,7 @@ std::string accepted_words(const Side& side) {
 std::vector<Split> count_sides(const HistoryTable& history, std::uint32_t nodes) {
   std::vector<Split> splits;
   for (const FaultRecord& fault : faults_of(history)) {
-    if (fault.kind != "partition" || !fault.began || !fault.stop_asked) continue;
+    if (!fault.traits().cuts_links || !fault.began || !fault.stop_asked) continue;
     Split split{fault.began->latest, *fault.stop_asked, sides_of(fault, nodes)};
     count_writes(history, split);
     if (std::ranges::any_of(split.sides, [](const Side& side) { return side.writes > 0; }))

@@ -150,7 +150,7 @@ std::string limits(const ReportFacts& facts) {
       "time-out, a lost "
       "connection) may have happened or may happen yet, and the check allows for both.</li>";
   bool killed = false;
-  for (const FaultRecord& fault : facts.faults) killed = killed || fault.kind == "kill";
+  for (const FaultRecord& fault : facts.faults) killed = killed || fault.traits().kind == FaultKind::kKill;
   if (killed) {
     items +=
         "<li data-testid=\"not-durability\"><strong>Recovery, not durability.</strong> <code>kill -9</code> "

@@ -1,6 +1,7 @@
 #include "controller/run/tally.h"
 
 #include "controller/plan/expectations.h"
+#include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
 
@@ -32,12 +33,12 @@ void add(Tally::Count& count, OpType type) {
 
 /// Then a full disk is what the plan asked for.
 bool strikes_disks(const Plan& plan) {
-  constexpr std::string_view kDisk = "disk";
-  const auto is_disk = [&](const FaultEvent& event) { return event.request.fault == kDisk; };
+  const auto fills = [](std::string_view kind) { return fault_traits(kind).may_fill_disk; };
+  const auto is_disk = [&](const FaultEvent& event) { return fills(event.request.fault); };
   if (std::any_of(plan.fault_events.begin(), plan.fault_events.end(), is_disk)) return true;
   if (!plan.random_faults) return false;
   const std::vector<std::string>& kinds = plan.random_faults->kinds;
-  return std::find(kinds.begin(), kinds.end(), kDisk) != kinds.end();
+  return std::any_of(kinds.begin(), kinds.end(), fills);
 }
 
 }  // namespace

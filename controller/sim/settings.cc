@@ -1,6 +1,6 @@
 #include "controller/sim/settings.h"
 
-#include "nemesis/faults/catalog.h"
+#include "nemesis/faults/traits.h"
 #include "node/kv/plants.h"
 
 #include <fmt/format.h>
@@ -63,13 +63,13 @@ Status check_simulated(const Plan& plan) {
   };
   for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
     const FaultRequest& request = plan.fault_events[i].request;
-    if (!find_fault(request.fault)->is_simulated(request.shape))
+    if (!fault_traits(request.fault).shape(request.shape).is_simulated())
       return refuse(fmt::format("faults.events[{}].fault", i), request.fault, request.shape);
   }
   if (!plan.random_faults) return {};
   for (const std::string& kind : plan.random_faults->kinds) {
     for (const FaultRequest& request : fitting_requests(*plan.random_faults, kind, plan.nodes)) {
-      if (!find_fault(kind)->is_simulated(request.shape))
+      if (!fault_traits(kind).shape(request.shape).is_simulated())
         return refuse("faults.random.kinds", kind, request.shape);
     }
   }

@@ -24,7 +24,7 @@
 namespace ordeal {
 namespace {
 
-const std::array<const Fault*, 13>& all_faults() {
+const std::array<const Fault*, kFaultKindCount>& all_faults() {
   static const Partition partition;
   static const Kill kill;
   static const Pause pause;
@@ -38,9 +38,10 @@ const std::array<const Fault*, 13>& all_faults() {
   static const Members members;
   static const Shutdown shutdown;
   static const MemoryQuota memory;
-  static const std::array<const Fault*, 13> all{&partition, &kill,     &pause, &power, &clock,
-                                                &packets,   &disk,     &cpu,   &gray,  &transfer,
-                                                &members,   &shutdown, &memory};
+  // The size is deduced, so a kind without a policy does not match the return type.
+  static const auto all =
+      std::to_array<const Fault*>({&partition, &kill, &pause, &power, &clock, &packets, &disk, &cpu, &gray,
+                                   &transfer, &members, &shutdown, &memory});
   return all;
 }
 
@@ -48,7 +49,7 @@ const std::array<const Fault*, 13>& all_faults() {
 
 std::vector<std::string_view> fault_names() {
   std::vector<std::string_view> names;
-  for (const Fault* fault : all_faults()) names.push_back(fault->name());
+  for (const FaultTraits& row : fault_table()) names.push_back(row.name);
   return names;
 }
 
@@ -57,6 +58,14 @@ const Fault* find_fault(std::string_view name) {
     if (fault->name() == name) return fault;
   }
   return nullptr;
+}
+
+std::vector<std::string_view> shapes_drawn(FaultKind kind) {
+  std::vector<std::string_view> names;
+  for (const ShapeTraits& shape : fault_traits(kind).shapes) {
+    if (shape.draw == FaultDraw::kRandom) names.push_back(shape.name);
+  }
+  return names;
 }
 
 std::vector<Figure> all_figures() {

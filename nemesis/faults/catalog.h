@@ -1,5 +1,5 @@
 #pragma once
-// Every fault there is, by name. A new fault is a file beside this one and a line in catalog.cc.
+// The policy of every fault, by name. README.md has the steps for adding one.
 
 #include "common/result.h"
 #include "nemesis/faults/fault.h"
@@ -13,6 +13,8 @@ namespace ordeal {
 [[nodiscard]] std::vector<std::string_view> fault_names();
 /// Null when there is no such fault. Lives for ever.
 [[nodiscard]] const Fault* find_fault(std::string_view name);
+/// The shapes that random faults pick from. A kind that takes no shape has one empty name.
+[[nodiscard]] std::vector<std::string_view> shapes_drawn(FaultKind kind);
 /// Every magnitude that some fault takes, each key once: the keys of an event.
 [[nodiscard]] std::vector<Figure> all_figures();
 /// The fault's own check and that of its figures, or that there is no such fault and which there are.

@@ -57,14 +57,15 @@ bool targets_clients(std::string_view target) {
 Result<ClientFault> make_client_fault(const FaultRequest& request, std::uint32_t nodes) {
   ClientFault fault;
   fault.stage = stage_of_target(request.target);
-  if (request.fault == "partition") return cut_client_off(fault, request.shape, nodes);
-  if (request.fault != "pause" && request.fault != "clock")
+  const FaultKind kind = fault_traits(request.fault).kind;
+  if (kind == FaultKind::kPartition) return cut_client_off(fault, request.shape, nodes);
+  if (kind != FaultKind::kPause && kind != FaultKind::kClock)
     return invalid_argument(
         fmt::format("{} does not strike clients; pause, clock and partition do", request.fault));
   if (!fault.stage)
     return invalid_argument(fmt::format(
         "{} strikes one client at a time; allowed: client, client-holding, client-acquiring", request.fault));
-  if (request.fault == "clock") return skew_client(fault, request);
+  if (kind == FaultKind::kClock) return skew_client(fault, request);
   if (!request.shape.empty()) return invalid_argument("pause takes no shape");
   fault.paused = true;
   return fault;

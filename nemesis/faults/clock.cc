@@ -4,14 +4,6 @@
 
 namespace ordeal {
 
-std::vector<std::string_view> Clock::shapes() const {
-  return {"jump-forward", "jump-back", "fast", "slow", "freeze", "strobe"};
-}
-
-std::vector<std::string_view> Clock::shapes_drawn() const {
-  return {"jump-forward", "jump-back", "fast", "slow", "freeze"};
-}
-
 std::vector<Figure> Clock::figures() const {
   const std::int64_t year = seconds(365LL * 24 * 3600).ns();
   return {{"by", true, {"jump-forward", "jump-back", "strobe"}, 1'000, year},

@@ -4,14 +4,6 @@
 
 namespace ordeal {
 
-std::vector<std::string_view> Disk::shapes() const {
-  return {"slow", "full", "sync-error", "lie", "unreadable", "flip-bit"};
-}
-
-std::vector<std::string_view> Disk::shapes_drawn() const {
-  return {"slow", "full", "sync-error", "lie", "unreadable"};
-}
-
 std::vector<Figure> Disk::figures() const {
   return {{"delay", true, {"slow"}, microseconds(1).ns(), seconds(60).ns()}};
 }

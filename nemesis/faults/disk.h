@@ -15,10 +15,7 @@ namespace ordeal {
 
 class Disk : public Fault {
  public:
-  [[nodiscard]] std::string_view name() const override { return "disk"; }
-  [[nodiscard]] std::vector<std::string_view> shapes() const override;
-  [[nodiscard]] std::vector<std::string_view> shapes_drawn() const override;
-  [[nodiscard]] bool is_simulated(std::string_view shape) const override { return shape != "flip-bit"; }
+  [[nodiscard]] FaultKind kind() const override { return FaultKind::kDisk; }
   [[nodiscard]] std::vector<Figure> figures() const override;
   [[nodiscard]] Status check(const FaultRequest& request, std::uint32_t nodes) const override;
   [[nodiscard]] Result<FaultSpec> choose(const FaultRequest& request, const ClusterView& cluster,

@@ -7,6 +7,7 @@
 #include "common/prng.h"
 #include "common/result.h"
 #include "nemesis/faults/figures.h"
+#include "nemesis/faults/traits.h"
 
 #include <cstdint>
 #include <string>
@@ -39,15 +40,12 @@ class Fault {
   Fault& operator=(const Fault&) = delete;
   virtual ~Fault() = default;
 
-  [[nodiscard]] virtual std::string_view name() const = 0;
+  /// Its row in the table of traits.
+  [[nodiscard]] virtual FaultKind kind() const = 0;
+  [[nodiscard]] std::string_view name() const { return fault_traits(kind()).name; }
   /// The shapes that a request may name, in the order in which `ordeal list` shows them; empty: it takes
   /// none.
-  [[nodiscard]] virtual std::vector<std::string_view> shapes() const { return {}; }
-  /// Those of which random faults are drawn. A shape that came later is left out: it would change what an
-  /// older seed means.
-  [[nodiscard]] virtual std::vector<std::string_view> shapes_drawn() const { return shapes(); }
-  /// Whether the simulator can do it, in this shape (may be empty).
-  [[nodiscard]] virtual bool is_simulated(std::string_view /*shape*/) const { return true; }
+  [[nodiscard]] std::vector<std::string_view> shapes() const;
   /// What an event may say of its magnitude.
   [[nodiscard]] virtual std::vector<Figure> figures() const { return {}; }
   /// Whether a cluster of n1 to n<nodes> can be struck with this at all: the shape and the target are known,

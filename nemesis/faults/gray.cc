@@ -23,15 +23,6 @@ std::vector<Cut> links_to_peers(const std::vector<NodeId>& nodes, const ClusterV
 
 }  // namespace
 
-std::vector<std::string_view> Gray::shapes() const {
-  return {"slow-peers", "one-way-loss", "large-packets", "slow-sync", "slow-cpu", "flaky-requests"};
-}
-
-/// Those that every place can do.
-std::vector<std::string_view> Gray::shapes_drawn() const {
-  return {"slow-peers", "one-way-loss", "large-packets", "slow-sync"};
-}
-
 std::vector<Figure> Gray::figures() const {
   return {{"delay", true, {"slow-peers", "slow-sync"}, microseconds(1).ns(), seconds(60).ns()},
           {"share", false, {"one-way-loss", "slow-cpu", "flaky-requests"}, 1, 100}};

@@ -8,7 +8,7 @@ namespace ordeal {
 
 class Kill : public Fault {
  public:
-  [[nodiscard]] std::string_view name() const override { return "kill"; }
+  [[nodiscard]] FaultKind kind() const override { return FaultKind::kKill; }
   [[nodiscard]] Status check(const FaultRequest& request, std::uint32_t nodes) const override;
   [[nodiscard]] Result<FaultSpec> choose(const FaultRequest& request, const ClusterView& cluster,
                                          Rng& rng) const override;

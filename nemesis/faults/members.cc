@@ -14,10 +14,6 @@ bool contains(const std::vector<NodeId>& nodes, NodeId node) {
 
 }  // namespace
 
-std::vector<std::string_view> Members::shapes() const {
-  return {"remove", "demote"};
-}
-
 Status Members::check(const FaultRequest& request, std::uint32_t nodes) const {
   if (Status status = check_node_fault(request, nodes, shapes()); !status.ok()) return status;
   const auto size = target_size(request.target.empty() ? "one" : request.target, nodes);

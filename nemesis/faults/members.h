@@ -12,8 +12,7 @@ namespace ordeal {
 
 class Members : public Fault {
  public:
-  [[nodiscard]] std::string_view name() const override { return "members"; }
-  [[nodiscard]] std::vector<std::string_view> shapes() const override;
+  [[nodiscard]] FaultKind kind() const override { return FaultKind::kMembers; }
   [[nodiscard]] Status check(const FaultRequest& request, std::uint32_t nodes) const override;
   [[nodiscard]] Result<FaultSpec> choose(const FaultRequest& request, const ClusterView& cluster,
                                          Rng& rng) const override;

@@ -8,8 +8,7 @@ namespace ordeal {
 
 class MemoryQuota : public Fault {
  public:
-  [[nodiscard]] std::string_view name() const override { return "memory"; }
-  [[nodiscard]] bool is_simulated(std::string_view /*shape*/) const override { return false; }
+  [[nodiscard]] FaultKind kind() const override { return FaultKind::kMemory; }
   [[nodiscard]] std::vector<Figure> figures() const override;
   [[nodiscard]] Status check(const FaultRequest& request, std::uint32_t nodes) const override;
   [[nodiscard]] Result<FaultSpec> choose(const FaultRequest& request, const ClusterView& cluster,

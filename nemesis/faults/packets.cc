@@ -75,14 +75,6 @@ PacketFault weather(const FaultRequest& request) {
 
 }  // namespace
 
-std::vector<std::string_view> Packets::shapes() const {
-  return {"delay", "loss", "duplicate", "reorder", "throttle", "clog", "corrupt"};
-}
-
-std::vector<std::string_view> Packets::shapes_drawn() const {
-  return {"delay", "loss", "duplicate", "reorder", "throttle", "clog"};
-}
-
 std::vector<Figure> Packets::figures() const {
   const std::int64_t longest = seconds(60).ns();
   return {{"delay", true, {"delay"}, microseconds(1).ns(), longest},

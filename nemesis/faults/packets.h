@@ -16,9 +16,7 @@ namespace ordeal {
 
 class Packets : public Fault {
  public:
-  [[nodiscard]] std::string_view name() const override { return "packets"; }
-  [[nodiscard]] std::vector<std::string_view> shapes() const override;
-  [[nodiscard]] std::vector<std::string_view> shapes_drawn() const override;
+  [[nodiscard]] FaultKind kind() const override { return FaultKind::kPackets; }
   [[nodiscard]] std::vector<Figure> figures() const override;
   [[nodiscard]] Status check(const FaultRequest& request, std::uint32_t nodes) const override;
   [[nodiscard]] Result<FaultSpec> choose(const FaultRequest& request, const ClusterView& cluster,

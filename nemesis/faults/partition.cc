@@ -144,12 +144,6 @@ Status check_target(const Shape& shape, std::string_view target, std::uint32_t n
 
 }  // namespace
 
-std::vector<std::string_view> Partition::shapes() const {
-  std::vector<std::string_view> names;
-  for (const Shape& shape : all_shapes()) names.push_back(shape.name);
-  return names;
-}
-
 Status Partition::check(const FaultRequest& request, std::uint32_t nodes) const {
   const Shape* shape = find_shape(shape_of(request));
   if (shape == nullptr) {

@@ -17,8 +17,7 @@ namespace ordeal {
 
 class Partition : public Fault {
  public:
-  [[nodiscard]] std::string_view name() const override { return "partition"; }
-  [[nodiscard]] std::vector<std::string_view> shapes() const override;
+  [[nodiscard]] FaultKind kind() const override { return FaultKind::kPartition; }
   [[nodiscard]] Status check(const FaultRequest& request, std::uint32_t nodes) const override;
   [[nodiscard]] Result<FaultSpec> choose(const FaultRequest& request, const ClusterView& cluster,
                                          Rng& rng) const override;

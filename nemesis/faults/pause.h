@@ -9,7 +9,7 @@ namespace ordeal {
 
 class Pause : public Fault {
  public:
-  [[nodiscard]] std::string_view name() const override { return "pause"; }
+  [[nodiscard]] FaultKind kind() const override { return FaultKind::kPause; }
   [[nodiscard]] Status check(const FaultRequest& request, std::uint32_t nodes) const override;
   [[nodiscard]] Result<FaultSpec> choose(const FaultRequest& request, const ClusterView& cluster,
                                          Rng& rng) const override;

@@ -8,7 +8,7 @@ namespace ordeal {
 
 class Power : public Fault {
  public:
-  [[nodiscard]] std::string_view name() const override { return "power"; }
+  [[nodiscard]] FaultKind kind() const override { return FaultKind::kPower; }
   [[nodiscard]] Status check(const FaultRequest& request, std::uint32_t nodes) const override;
   [[nodiscard]] Result<FaultSpec> choose(const FaultRequest& request, const ClusterView& cluster,
                                          Rng& rng) const override;

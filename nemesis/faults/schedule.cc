@@ -27,10 +27,9 @@ Duration between(Duration low, Duration high, Rng& rng) {
 std::vector<FaultRequest> fitting_requests(const RandomFaults& random, std::string_view kind,
                                            std::uint32_t nodes) {
   std::vector<std::string> shapes = random.shapes;
-  if (kind != "partition") {
-    const auto known = find_fault(kind)->shapes_drawn();
+  if (const FaultKind drawn = fault_traits(kind).kind; drawn != FaultKind::kPartition) {
+    const auto known = shapes_drawn(drawn);
     shapes.assign(known.begin(), known.end());
-    if (shapes.empty()) shapes.emplace_back();
   }
   std::vector<FaultRequest> requests;
   const auto add = [&](const std::string& shape, const std::string& target) {
@@ -142,7 +141,7 @@ FaultRequest FaultSchedule::draw_request() {
   deal(kinds_left_, random_->kinds, rng_, kind);
   std::vector<FaultRequest> fitting = fitting_requests(*random_, kind, nodes_);
   ORDEAL_CHECK(!fitting.empty());
-  if (kind == "partition") {
+  if (fault_traits(kind).kind == FaultKind::kPartition) {
     const auto has = [&](const std::string& shape) {
       return std::any_of(fitting.begin(), fitting.end(),
                          [&](const auto& request) { return request.shape == shape; });

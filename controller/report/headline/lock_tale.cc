@@ -33,9 +33,10 @@ std::string server_troubles(const std::vector<FaultRecord>& faults, Duration fro
     if (!fault.began || fault.nodes.empty() || fault.from() > to || fault.to(to) < from) continue;
     const std::string nodes = describe_targets(fault, 0);
     const bool back = fault.stop_asked && *fault.stop_asked <= to;
-    if (fault.kind == "kill" && back) troubles.push_back(nodes + " had restarted");
-    if (fault.kind == "power" && back) troubles.push_back(nodes + " had lost power");
-    if (fault.kind == "clock")
+    const FaultTraits& traits = fault.traits();
+    if (back && !traits.after_restart.empty())
+      troubles.push_back(fmt::format("{} {}", nodes, traits.after_restart));
+    if (traits.kind == FaultKind::kClock)
       troubles.push_back(fmt::format("the clock of {} had {}", nodes,
                                      fault.shape.starts_with("jump") ? "jumped" : "gone wrong"));
   }
@@ -46,8 +47,8 @@ std::string server_troubles(const std::vector<FaultRecord>& faults, Duration fro
 std::string pause_of_holder(const std::vector<FaultRecord>& faults, const LockHold& hold, Duration to) {
   const std::string holder = fmt::format("process {}", hold.process);
   for (const FaultRecord& fault : faults) {
-    if (fault.kind == "pause" && fault.clients == holder && fault.from().ns() >= hold.from.ns &&
-        fault.from() <= to)
+    if (fault.shape_traits().effect == FaultEffect::kPauses && fault.clients == holder &&
+        fault.from().ns() >= hold.from.ns && fault.from() <= to)
       return ", was paused for " + length_words(fault.to(to) - fault.from());
   }
   return "";

@@ -14,20 +14,6 @@ bool has(const std::vector<NodeId>& nodes, NodeId node) {
   return std::ranges::find(nodes, node) != nodes.end();
 }
 
-/// What such a fault makes of the node that it strikes: "n5 was ...", "n5, ... since".
-std::string state_of(const FaultRecord& fault) {
-  if (fault.kind == "kill" || fault.kind == "shutdown") return "down";
-  if (fault.kind == "pause") return "paused";
-  if (fault.kind == "power") return "without power";
-  if (fault.kind == "clock") return "on a wrong clock";
-  if (fault.kind == "disk") return "on a bad disk";
-  if (fault.kind == "packets") return "on a bad network";
-  if (fault.kind == "cpu") return "short of processor time";
-  if (fault.kind == "memory") return "short of memory";
-  if (fault.kind == "members") return fault.shape == "demote" ? "no voter" : "no member";
-  return "";
-}
-
 }  // namespace
 
 std::string short_moment(Duration time) {
@@ -49,7 +35,7 @@ bool Situation::holds(const FaultRecord& fault, Duration at) const {
   const Duration to = fault.to(end_);
   // A transfer of leadership is over as soon as it is asked for; what lasts to the end does so at the end,
   // too.
-  return fault.began && fault.kind != "transfer" && fault.from() <= at && (at < to || to == end_);
+  return fault.began && fault.traits().lasts && fault.from() <= at && (at < to || to == end_);
 }
 
 std::vector<NodeId> Situation::unreachable(const FaultRecord& fault, NodeId node) const {
@@ -62,7 +48,8 @@ std::vector<NodeId> Situation::unreachable(const FaultRecord& fault, NodeId node
 }
 
 std::string Situation::of_node(const FaultRecord& fault, NodeId node) const {
-  if (fault.kind != "partition") return has(fault.nodes, node) ? state_of(fault) : "";
+  if (!fault.traits().cuts_links)
+    return has(fault.nodes, node) ? std::string(fault.shape_traits().state) : "";
   const std::size_t lost = unreachable(fault, node).size();
   if (nodes_ < 2 || lost == 0) return "";
   if (lost + 1 == nodes_) return "cut off from all other nodes";
@@ -81,7 +68,7 @@ std::string Situation::condition(NodeId node, Duration at) const {
 
 std::optional<Duration> Situation::cut_off_since(NodeId node, Duration at) const {
   for (const FaultRecord& fault : faults_) {
-    if (fault.kind == "partition" && holds(fault, at) && !of_node(fault, node).empty())
+    if (fault.traits().cuts_links && holds(fault, at) && !of_node(fault, node).empty())
       return fault.began->latest;
   }
   return std::nullopt;

@@ -25,12 +25,6 @@ bool always_healthy(const std::vector<HealthSpan>& health, const Disagreement& w
   });
 }
 
-/// A health check that misses one of these was only too slow to time out.
-bool takes_nodes_down(const FaultRecord& fault) {
-  return fault.kind == "kill" || fault.kind == "shutdown" || fault.kind == "power" || fault.kind == "pause" ||
-         fault.shape == "flip-bit";
-}
-
 /// Empty: these clients did not suffer.
 std::string suffering_words(const ClientView& clients, const Disagreement& window, NodeId node) {
   const ClientExperience met = clients.during(window.from, window.to, node);
@@ -78,9 +72,9 @@ std::vector<Disagreement> find_disagreements(const std::vector<HealthSpan>& heal
     std::vector<std::string> causes;
     for (const FaultRecord& other : faults) {
       if (!other.began || other.from() >= window.to || other.to(window.to) <= window.from) continue;
-      if (takes_nodes_down(other)) suffering.clear();
-      if (other.kind == "partition" || other.kind == "members" || other.kind == "transfer")
-        window.gray = false;
+      // A health check that misses one of these was only too slow to time out.
+      if (other.shape_traits().takes_node_down()) suffering.clear();
+      if (!other.traits().can_be_gray) window.gray = false;
       causes.push_back(other.kind + " " + describe_targets(other, nodes));
     }
     if (suffering.empty()) continue;

@@ -5,6 +5,7 @@
 #include "controller/plan/protocol_rules.h"
 #include "controller/sim/search/lock_swarm.h"
 #include "nemesis/faults/catalog.h"
+#include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
 
@@ -15,32 +16,24 @@
 namespace ordeal::sim {
 namespace {
 
-/// Each kind of fault with its shapes, as the swarm draws them.
+/// A kind of fault with its targets, as the swarm draws them. The shapes come from the table of traits.
 struct Kind {
-  std::string_view fault;
-  std::vector<std::string_view> shapes;
+  FaultKind fault;
   std::vector<std::string_view> targets;
 };
 
+/// Adding a kind here or changing the order changes what every seed means.
 const std::vector<Kind>& kinds() {
   static const std::vector<Kind> all{
-      {"partition",
-       {"isolate-one", "halves", "majority-ring", "bridge", "one-way", "random"},
-       {"leader", "leader", "follower", "one", "minority", ""}},
-      {"kill", {""}, {"leader", "leader", "follower", "one", "minority", "majority", "all"}},
-      {"power", {""}, {"leader", "leader", "follower", "one", "minority", "majority", "all"}},
-      {"pause", {""}, {"leader", "leader", "follower", "one", "minority", "majority"}},
-      {"clock",
-       {"jump-forward", "jump-back", "fast", "slow", "freeze"},
-       {"leader", "follower", "one", "minority", "all"}},
-      {"packets",
-       {"delay", "loss", "duplicate", "reorder", "throttle", "clog"},
-       {"leader", "follower", "one", "minority", "all"}},
-      {"disk",
-       {"slow", "full", "sync-error", "lie", "unreadable"},
-       {"leader", "follower", "one", "minority"}},
-      {"transfer", {""}, {"follower", "one"}},
-      {"members", {"remove", "demote"}, {"leader", "follower", "one", "minority"}},
+      {FaultKind::kPartition, {"leader", "leader", "follower", "one", "minority", ""}},
+      {FaultKind::kKill, {"leader", "leader", "follower", "one", "minority", "majority", "all"}},
+      {FaultKind::kPower, {"leader", "leader", "follower", "one", "minority", "majority", "all"}},
+      {FaultKind::kPause, {"leader", "leader", "follower", "one", "minority", "majority"}},
+      {FaultKind::kClock, {"leader", "follower", "one", "minority", "all"}},
+      {FaultKind::kPackets, {"leader", "follower", "one", "minority", "all"}},
+      {FaultKind::kDisk, {"leader", "follower", "one", "minority"}},
+      {FaultKind::kTransfer, {"follower", "one"}},
+      {FaultKind::kMembers, {"leader", "follower", "one", "minority"}},
   };
   return all;
 }
@@ -199,7 +192,7 @@ bool is_set(const Plan& plan, const std::string& flag, std::string_view value) {
   return set != plan.node_flags.end() && set->second == value;
 }
 
-bool has(const std::vector<const Kind*>& on, std::string_view fault) {
+bool has(const std::vector<const Kind*>& on, FaultKind fault) {
   return std::any_of(on.begin(), on.end(), [&](const Kind* kind) { return kind->fault == fault; });
 }
 
@@ -209,9 +202,10 @@ bool allowed(const Plan& plan, const FaultRequest& request, bool power) {
   if (protocol != nullptr && !check_powers(*protocol, request).ok()) return false;
   // What a lying disk has called durable, a power loss takes, and Raft counts on it (thesis 3.8).
   if (request.shape == "lie" && power) return false;
+  const FaultKind fault = fault_traits(request.fault).kind;
   // Without pre-vote a removed node stands for election for ever (thesis 4.2.3).
-  if (request.fault == "members" && is_set(plan, "pre-vote", "false")) return false;
-  if (request.fault != "clock" || !is_set(plan, "read-mode", "lease")) return true;
+  if (fault == FaultKind::kMembers && is_set(plan, "pre-vote", "false")) return false;
+  if (fault != FaultKind::kClock || !is_set(plan, "read-mode", "lease")) return true;
   // A lease trusts that clocks drift little (thesis 6.4.1): standing still is no drift, and several faults in
   // force at once add up.
   if (request.shape == "freeze") return false;
@@ -220,26 +214,27 @@ bool allowed(const Plan& plan, const FaultRequest& request, bool power) {
 }
 
 FaultRequest draw_request(Rng& rng, const Plan& plan, const std::vector<const Kind*>& on) {
-  const bool power = has(on, "power");
+  const bool power = has(on, FaultKind::kPower);
   for (;;) {
     const Kind& kind = *on[rng.below(on.size())];
     FaultRequest request;
-    request.fault = kind.fault;
-    request.shape = pick(rng, kind.shapes);
+    request.fault = fault_traits(kind.fault).name;
+    const std::vector<std::string_view> shapes = shapes_drawn(kind.fault);
+    request.shape = pick(rng, shapes);
     request.target = pick(rng, kind.targets);
     if (allowed(plan, request, power) && check_fault(request, plan.nodes).ok()) return request;
   }
 }
 
-bool belongs(Mood mood, std::string_view fault) {
+bool belongs(Mood mood, FaultKind fault) {
   switch (mood) {
     case Mood::kElections:
-      return fault != "clock" && fault != "members";
+      return fault != FaultKind::kClock && fault != FaultKind::kMembers;
     case Mood::kLeases:
-      return fault == "partition" || fault == "pause" || fault == "clock" || fault == "packets" ||
-             fault == "transfer";
+      return fault == FaultKind::kPartition || fault == FaultKind::kPause || fault == FaultKind::kClock ||
+             fault == FaultKind::kPackets || fault == FaultKind::kTransfer;
     case Mood::kMembers:
-      return fault != "clock" && fault != "disk";
+      return fault != FaultKind::kClock && fault != FaultKind::kDisk;
     case Mood::kAny:
     case Mood::kStorm:
     case Mood::kLag:
@@ -249,9 +244,10 @@ bool belongs(Mood mood, std::string_view fault) {
 }
 
 /// Whether the mood is about this kind of fault, and would be nothing without it.
-bool is_subject(Mood mood, std::string_view fault) {
-  if (mood == Mood::kLeases) return fault == "partition" || fault == "clock" || fault == "pause";
-  return mood == Mood::kMembers && fault == "members";
+bool is_subject(Mood mood, FaultKind fault) {
+  if (mood == Mood::kLeases)
+    return fault == FaultKind::kPartition || fault == FaultKind::kClock || fault == FaultKind::kPause;
+  return mood == Mood::kMembers && fault == FaultKind::kMembers;
 }
 
 std::vector<const Kind*> draw_kinds(Rng& rng, Mood mood) {
@@ -366,7 +362,7 @@ void draw_faults(Rng& rng, Mood mood, Plan& plan) {
   const Duration timeout = *parse_duration(plan.node_flags.at("election-timeout"));
   const auto [gap, length] = draw_pace(rng, mood, timeout);
   Duration at = milliseconds(rng.between(100, 2'000));
-  const bool swizzles = has(on, "packets") && rng.chance(1, 3);
+  const bool swizzles = has(on, FaultKind::kPackets) && rng.chance(1, 3);
   while (at < plan.time_limit - seconds(1)) {
     if (swizzles && rng.chance(1, 10)) draw_swizzle(rng, at, between(rng, length / 10, length / 2), plan);
     FaultEvent event;

@@ -1,5 +1,7 @@
 #include "controller/sim/trace/storyboard.h"
 
+#include "nemesis/faults/traits.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -263,7 +265,7 @@ void Storyboard::fault(MonotonicTime at, const Op& op) {
   if (starts && asked) {
     const std::string what = op.f.substr(std::string_view("start-").size());
     begin_span(StorySpan::Kind::kFault, kNoNode, at, what + whom).number = number;
-    if (what != "pause") return;
+    if (fault_traits(what).shape({}).effect != FaultEffect::kPauses) return;
     for (const NodeId node : nodes_of(op.value))
       begin_span(StorySpan::Kind::kPaused, node, at, {}).number = number;
     return;

@@ -6,3 +6,4 @@ ordeal_test(cli_test
 ordeal_test(sim_program_test SOURCES shipped_files_test.cc sim_program_test.cc DEPS ordeal::test_support
   LABEL sim TIMEOUT 600)
 add_dependencies(sim_program_test ordeal)
+ordeal_test(fault_table_test SOURCES fault_table_test.cc DEPS ordeal::cli ordeal::env ordeal::sim)

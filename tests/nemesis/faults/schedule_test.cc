@@ -92,7 +92,7 @@ TEST(FaultSchedule, DrawsEveryShapeOfAKindThatHasShapes) {
   for (const std::string& kind : random.kinds) {
     std::set<std::string> shapes;
     for (const FaultRequest& request : fitting_requests(random, kind, 5)) shapes.insert(request.shape);
-    EXPECT_EQ(shapes.size(), find_fault(kind)->shapes_drawn().size()) << kind;
+    EXPECT_EQ(shapes.size(), shapes_drawn(fault_traits(kind).kind).size()) << kind;
   }
 }
 
