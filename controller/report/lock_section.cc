@@ -203,13 +203,13 @@ void draw_holds(const std::vector<LockHold>& holds, LockFigure& figure) {
 
 }  // namespace
 
-std::string lock_section(const ReportFacts& facts) {
+SectionContent lock_section(const ReportFacts& facts) {
   const ReportInput& input = facts.input;
-  if (!input.timed || !input.history.find_name("acquire")) return "";
+  if (!input.timed || !input.history.find_name("acquire")) return {};
   const HistoryTable& history = input.history;
   const LockHistory locks = read_locks(history);
   const auto scene = choose_lock_scene(input, history, locks);
-  if (!scene || !locks.locks.contains(scene->lock)) return "";
+  if (!scene || !locks.locks.contains(scene->lock)) return {};
   LockFigure figure(history, *scene);
   for (const FaultRecord& fault : facts.faults) figure.add(fault, input.info.nodes);
   draw_holds(locks.locks.at(scene->lock).holds, figure);
@@ -219,13 +219,14 @@ std::string lock_section(const ReportFacts& facts) {
     }
   }
   const Value name = history.pool().value(scene->lock);
-  return fmt::format(
-      R"(<section id="locks" aria-labelledby="locks-h"><h2 id="locks-h">Who held the lock {}</h2><p class="lead">)"
+  return {
+      "Who held the lock " + (name.is_nil() ? "" : value_words(name)),
+      R"(<p class="lead">)"
       "A bar is a time in which a process believed to hold the lock: from the grant to its release or the "
       "end of its lease. It is red and dashed if "
       "another process held the lock when it began. A line is an operation under the lock; its dot is filled "
-      "if the resource accepted it.</p>{}</section>",
-      name.is_nil() ? "" : escape_html(value_words(name)), figure.html());
+      "if the resource accepted it.</p>" +
+          figure.html()};
 }
 
 }  // namespace ordeal::report

@@ -10,6 +10,6 @@
 namespace ordeal::report {
 
 /// Empty when the history has no holds or no times.
-[[nodiscard]] std::string lock_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent lock_section(const ReportFacts& facts);
 
 }  // namespace ordeal::report

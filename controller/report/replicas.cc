@@ -240,11 +240,10 @@ std::string comparisons(const ReplicaLog& log, const HistoryTable& history) {
 
 }  // namespace
 
-std::string replicas_section(const ReplicaLog* log, const HistoryTable& history) {
-  if (log == nullptr || history.empty()) return "";
-  return R"(<section id="convergence" aria-labelledby="convergence-h"><h2 id="convergence-h">Convergence</h2>)" +
-         lag_figure(*log, std::max(last_time(history), seconds(1))) + heals_table(*log) +
-         comparisons(*log, history) + "</section>";
+SectionContent replicas_section(const ReplicaLog* log, const HistoryTable& history) {
+  if (log == nullptr || history.empty()) return {};
+  return {"Convergence", lag_figure(*log, std::max(last_time(history), seconds(1))) + heals_table(*log) +
+                             comparisons(*log, history)};
 }
 
 }  // namespace ordeal::report

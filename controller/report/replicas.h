@@ -3,6 +3,7 @@
 // took to converge after each heal, and two of them side by side where they differed. It needs no script.
 
 #include "checkers/history_table.h"
+#include "controller/report/page.h"
 #include "controller/run/replica_log.h"
 
 #include <string>
@@ -10,6 +11,6 @@
 namespace ordeal::report {
 
 /// Empty when `log` is null or the history is empty.
-[[nodiscard]] std::string replicas_section(const ReplicaLog* log, const HistoryTable& history);
+[[nodiscard]] SectionContent replicas_section(const ReplicaLog* log, const HistoryTable& history);
 
 }  // namespace ordeal::report

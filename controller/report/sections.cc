@@ -15,11 +15,6 @@
 namespace ordeal::report {
 namespace {
 
-std::string section(std::string_view id, std::string_view heading, std::string_view body) {
-  return fmt::format(R"(<section id="{0}" aria-labelledby="{0}-h"><h2 id="{0}-h">{1}</h2>{2}</section>)", id,
-                     heading, body);
-}
-
 std::string bounds_html(const TimeBounds& bounds) {
   if (bounds.earliest == bounds.latest) return moment_words(bounds.earliest);
   return fmt::format(R"(<span class="bounds">{:.3f} – {}</span>)", bounds.earliest.seconds(),
@@ -153,7 +148,7 @@ std::string definition(std::string_view term, std::string_view html) {
 
 }  // namespace
 
-std::string timeline_section(const ReportFacts& facts) {
+SectionContent timeline_section(const ReportFacts& facts) {
   const std::size_t total = facts.digest.operations.size();
   const std::string note =
       facts.shown < total
@@ -163,8 +158,8 @@ std::string timeline_section(const ReportFacts& facts) {
                 R"(All figures, lines and tables count every operation.</p>)",
                 count_words(facts.shown), count_words(total), history_link(facts))
           : "";
-  return section(
-      "timeline", "Timeline",
+  return {
+      "Timeline",
       R"(<p class="lead">Who led, what was broken, and every operation on the lane of its client, which is a new process after each operation that ended info. Drag or use the arrow )"
       R"(keys to move, the wheel with Ctrl, two fingers or <kbd>+</kbd> <kbd>−</kbd> to zoom, <kbd>0</kbd> for the whole run, )"
       R"(<kbd>n</kbd> and <kbd>p</kbd> for the next and the previous operation that did not end ok. The table below lists the )"
@@ -173,10 +168,10 @@ std::string timeline_section(const ReportFacts& facts) {
           R"(<div id="timeline-view" class="view" tabindex="0" role="group" aria-label="Timeline of operations, leaders and faults" )"
           R"(aria-describedby="timeline-detail"><p class="noscript">This picture is drawn by the script in this file. The tables below say the same.</p></div>)"
           R"(<p id="timeline-detail" class="detail" role="status" aria-live="polite"></p>)" +
-          reasons_table(facts));
+          reasons_table(facts)};
 }
 
-std::string messages_section(const ReportFacts& facts) {
+SectionContent messages_section(const ReportFacts& facts) {
   if (facts.input.diagram.empty()) return {};
   const bool logged = has_file(facts, file_names::kMessages);
   const std::string log =
@@ -185,15 +180,15 @@ std::string messages_section(const ReportFacts& facts) {
                 R"(<p>Every message, event and fault up to there is in <a href="./{0}">{0}</a>, one a line.</p>)",
                 file_names::kMessages)
           : "";
-  return section(
-      "messages", "Messages",
+  return {
+      "Messages",
       R"(<p class="lead">A part of the run as a Lamport diagram: time runs downwards, an arrow is a message from its sending to its )"
       R"(arrival. The first lines say which part it is and what is left out. Point at anything for the whole of it.</p>)" +
           log + R"(<div class="scroll" tabindex="0" role="group" aria-label="Messages between the nodes">)" +
-          facts.input.diagram + "</div>");
+          facts.input.diagram + "</div>"};
 }
 
-std::string latency_section(const ReportFacts& facts) {
+SectionContent latency_section(const ReportFacts& facts) {
   if (!facts.input.timed) return {};
   const LatencyFigures& latency = facts.digest.latency;
   const std::string figures =
@@ -204,15 +199,14 @@ std::string latency_section(const ReportFacts& facts) {
                 R"(<div><dt>p99</dt><dd data-testid="p99">{}</dd></div><div><dt>longest</dt><dd>{}</dd></div></dl>)",
                 length_words(latency.p50), length_words(latency.p95), length_words(latency.p99),
                 length_words(latency.longest));
-  return section("latency", "Rate and latency",
-                 figures +
-                     R"(<div id="rate-view" class="view"></div><div id="latency-view" class="view"></div>)" +
-                     slices_table(facts.digest.slices));
+  return {"Rate and latency",
+          figures + R"(<div id="rate-view" class="view"></div><div id="latency-view" class="view"></div>)" +
+              slices_table(facts.digest.slices)};
 }
 
-std::string leaders_section(const ReportFacts& facts) {
+SectionContent leaders_section(const ReportFacts& facts) {
   const std::vector<LeaderInterval>& leaders = facts.input.info.leaders;
-  if (leaders.empty()) return "";
+  if (leaders.empty()) return {};
   std::string rows;
   for (const LeaderInterval& leader : leaders) {
     rows += "<tr>" + table_cell("Term or ballot", fmt::format("{}", leader.term)) +
@@ -220,18 +214,18 @@ std::string leaders_section(const ReportFacts& facts) {
             table_cell("To", moment_words(leader.to)) +
             table_cell("For", length_words(leader.to - leader.from)) + "</tr>";
   }
-  return section(
-      "leaders", "Who led when",
+  return {
+      "Who led when",
       R"(<p class="lead">As each node said of itself when asked. Two leaders at one time need not be wrong: one that was cut off )"
       R"(does not know yet, and cannot get anything accepted.</p><details><summary>)" +
           count_words(leaders.size(), "spell of leadership", "spells of leadership") +
           R"(</summary><table class="cards"><caption>Leaders by term</caption><thead><tr><th scope="col">Term or ballot</th>)"
           R"(<th scope="col">Leader</th><th scope="col">From</th><th scope="col">To</th><th scope="col">For</th></tr></thead><tbody>)" +
-          rows + "</tbody></table></details>");
+          rows + "</tbody></table></details>"};
 }
 
-std::string faults_section(const ReportFacts& facts) {
-  if (facts.faults.empty()) return section("faults", "Faults", "<p>No fault was asked for.</p>");
+SectionContent faults_section(const ReportFacts& facts) {
+  if (facts.faults.empty()) return {"Faults", "<p>No fault was asked for.</p>"};
   const std::vector<Finding>& findings = facts.input.findings;
   const auto measured = std::ranges::find(findings, "availability", &Finding::checker);
   const Outages outages = measured == findings.end() ? Outages() : read_outages(measured->details);
@@ -242,18 +236,18 @@ std::string faults_section(const ReportFacts& facts) {
                                ? "<p>After the load everything was healed, and a probe of every node and "
                                  "every direction confirmed it.</p>"
                                : R"(<p class="bad">The final heal was not confirmed by a probe.</p>)";
-  return section(
-      "faults", "Faults",
+  return {
+      "Faults",
       R"(<p class="lead">A fault counts only when a probe saw it in force, and is over only when a probe saw it gone. )"
       R"(Times are bounds: it began between the two. In the squares a row sends and a column receives; filled: nothing got through. )"
       R"(Not served: the longest time without an answer for all clients, and for those of one node, until the next fault came.</p>)"
       R"(<table class="cards faults"><caption>Faults in the order of asking</caption><thead><tr><th scope="col">Fault</th><th scope="col">Targets</th>)"
       R"(<th scope="col">Asked</th><th scope="col">In force</th><th scope="col">Measured</th><th scope="col">Ordered to end</th>)"
       R"(<th scope="col">Gone</th><th scope="col">Not served</th></tr></thead><tbody>)" +
-          rows + "</tbody></table>" + heal);
+          rows + "</tbody></table>" + heal};
 }
 
-std::string checks_section(const ReportFacts& facts) {
+SectionContent checks_section(const ReportFacts& facts) {
   std::string rows;
   for (const Finding& finding : facts.input.findings) {
     rows += fmt::format(
@@ -262,15 +256,15 @@ std::string checks_section(const ReportFacts& facts) {
         table_cell("Why", escape_html(finding.why) + "<div class=\"facts\">" + details_html(finding.details) +
                               "</div>"));
   }
-  if (rows.empty()) return section("checks", "Checks", "<p>No checker looked at this history.</p>");
-  return section(
-      "checks", "Checks",
+  if (rows.empty()) return {"Checks", "<p>No checker looked at this history.</p>"};
+  return {
+      "Checks",
       R"(<table class="cards"><caption>What each checker found</caption><thead><tr><th scope="col">Checker</th><th scope="col">Verdict</th>)"
       R"(<th scope="col">Why</th></tr></thead><tbody>)" +
-          rows + "</tbody></table>");
+          rows + "</tbody></table>"};
 }
 
-std::string machine_section(const ReportFacts& facts) {
+SectionContent machine_section(const ReportFacts& facts) {
   const RunInfo& info = facts.input.info;
   const MachineInfo& machine = info.machine;
   std::string html = "<dl class=\"identity\">";
@@ -291,16 +285,16 @@ std::string machine_section(const ReportFacts& facts) {
               "</tr>";
   }
   html += "</dl>";
-  if (phases.empty()) return section("machine", "Machine and versions", html);
-  return section(
-      "machine", "Machine and versions",
+  if (phases.empty()) return {"Machine and versions", html};
+  return {
+      "Machine and versions",
       html +
           R"(<table class="cards"><caption>Phases of the run</caption><thead><tr><th scope="col">Phase</th><th scope="col">From</th>)"
           R"(<th scope="col">To</th></tr></thead><tbody>)" +
-          phases + "</tbody></table>");
+          phases + "</tbody></table>"};
 }
 
-std::string plan_section(const ReportFacts& facts) {
+SectionContent plan_section(const ReportFacts& facts) {
   std::string files;
   for (const std::string& file : facts.input.files) {
     files += fmt::format(R"(<li><a href="{}">{}</a></li>)", "./" + os::percent_encode(file, os::Slash::kKeep),
@@ -310,11 +304,10 @@ std::string plan_section(const ReportFacts& facts) {
   std::string command;
   for (const std::string& word : facts.input.info.command)
     command += (command.empty() ? "" : " ") + shell_word(word);
-  if (facts.input.plan_text.empty() && files.empty()) return "";
+  if (facts.input.plan_text.empty() && files.empty()) return {};
   if (!command.empty()) command = "<p>Started as <code>" + escape_html(command) + "</code></p>";
-  return section("plan", "Plan as executed",
-                 command + R"(<pre tabindex="0" data-testid="plan">)" + escape_html(facts.input.plan_text) +
-                     "</pre>" + files);
+  return {"Plan as executed", command + R"(<pre tabindex="0" data-testid="plan">)" +
+                                  escape_html(facts.input.plan_text) + "</pre>" + files};
 }
 
 }  // namespace ordeal::report

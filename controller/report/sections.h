@@ -4,6 +4,7 @@
 
 #include "controller/report/digest.h"
 #include "controller/report/faults.h"
+#include "controller/report/page.h"
 #include "controller/report/report.h"
 
 #include <string>
@@ -21,16 +22,16 @@ struct ReportFacts {
 };
 
 [[nodiscard]] std::string verdict_section(const ReportFacts& facts);
-[[nodiscard]] std::string violation_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent violation_section(const ReportFacts& facts);
 /// Empty when there is no diagram.
-[[nodiscard]] std::string messages_section(const ReportFacts& facts);
-[[nodiscard]] std::string timeline_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent messages_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent timeline_section(const ReportFacts& facts);
 /// Empty when the history has no times.
-[[nodiscard]] std::string latency_section(const ReportFacts& facts);
-[[nodiscard]] std::string leaders_section(const ReportFacts& facts);
-[[nodiscard]] std::string faults_section(const ReportFacts& facts);
-[[nodiscard]] std::string checks_section(const ReportFacts& facts);
-[[nodiscard]] std::string machine_section(const ReportFacts& facts);
-[[nodiscard]] std::string plan_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent latency_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent leaders_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent faults_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent checks_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent machine_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent plan_section(const ReportFacts& facts);
 
 }  // namespace ordeal::report

@@ -97,8 +97,8 @@ std::string sides_text(const std::vector<Split>& splits) {
                      accepted_words(majority), accepted_words(minority));
 }
 
-std::string sides_section(const std::vector<Split>& splits) {
-  if (splits.empty()) return "";
+SectionContent sides_section(const std::vector<Split>& splits) {
+  if (splits.empty()) return {};
   std::string rows;
   for (const Split& split : splits) {
     for (const Side& side : split.sides) {
@@ -110,11 +110,12 @@ std::string sides_section(const std::vector<Split>& splits) {
               table_cell("Accepted", accepted_words(side)) + "</tr>";
     }
   }
-  return R"(<section id="sides" aria-labelledby="sides-h"><h2 id="sides-h">Sides of partitions</h2>)"
-         R"(<table class="cards"><caption>Writes that began and ended while the partition was in force</caption>)"
-         R"(<thead><tr><th scope="col">From</th><th scope="col">To</th><th scope="col">Side</th>)"
-         R"(<th scope="col">Accepted</th></tr></thead><tbody>)" +
-         rows + "</tbody></table></section>";
+  return {
+      "Sides of partitions",
+      R"(<table class="cards"><caption>Writes that began and ended while the partition was in force</caption>)"
+      R"(<thead><tr><th scope="col">From</th><th scope="col">To</th><th scope="col">Side</th>)"
+      R"(<th scope="col">Accepted</th></tr></thead><tbody>)" +
+          rows + "</tbody></table>"};
 }
 
 }  // namespace ordeal::report

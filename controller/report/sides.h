@@ -3,6 +3,7 @@
 // when it began and ended while a probe vouched for the partition, for the side of the node that it ended at.
 
 #include "checkers/history_table.h"
+#include "controller/report/page.h"
 
 #include <cstdint>
 #include <string>
@@ -27,6 +28,6 @@ struct Split {
 [[nodiscard]] std::vector<Split> count_sides(const HistoryTable& history, std::uint32_t nodes);
 /// One line for the terminal, with its line feed, and a section of the report. Both are empty without splits.
 [[nodiscard]] std::string sides_text(const std::vector<Split>& splits);
-[[nodiscard]] std::string sides_section(const std::vector<Split>& splits);
+[[nodiscard]] SectionContent sides_section(const std::vector<Split>& splits);
 
 }  // namespace ordeal::report

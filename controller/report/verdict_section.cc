@@ -178,7 +178,7 @@ std::string verdict_section(const ReportFacts& facts) {
       identity(facts) + limits(facts));
 }
 
-std::string violation_section(const ReportFacts& facts) {
+SectionContent violation_section(const ReportFacts& facts) {
   const std::vector<Finding>& findings = facts.input.findings;
   const auto told =
       std::count_if(findings.begin(), findings.end(), [](const Finding& f) { return !f.witnesses.empty(); });
@@ -196,9 +196,8 @@ std::string violation_section(const ReportFacts& facts) {
                                  facts.input.timed);
     }
   }
-  if (articles.empty()) return "";
-  return R"(<section id="violation" aria-labelledby="violation-h"><h2 id="violation-h">The violation</h2>)" +
-         how_to_read(facts.input.history, findings) + articles + "</section>";
+  if (articles.empty()) return {};
+  return {"The violation", how_to_read(facts.input.history, findings) + articles};
 }
 
 }  // namespace ordeal::report

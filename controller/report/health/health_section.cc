@@ -111,9 +111,9 @@ constexpr std::string_view kHowToReadHealth =
 
 }  // namespace
 
-std::string health_section(const ReportFacts& facts) {
+SectionContent health_section(const ReportFacts& facts) {
   const RunInfo& info = facts.input.info;
-  if (info.health.empty()) return "";
+  if (info.health.empty()) return {};
   const std::vector<HealthSpan> spans = health_spans(info.health, facts.digest.end);
   const ClientView clients(facts.input.history, facts.digest, facts.faults);
   HealthFigure figure(facts.digest.end, info.nodes);
@@ -129,10 +129,11 @@ std::string health_section(const ReportFacts& facts) {
                          ? "<p>No fault was found to hurt clients while every health check passed.</p>"
                          : R"(<ul class="reasons">)" + items + "</ul>";
   if (!clients.calm_p99()) said += "<p>Too few requests fell into calm times to say which were slow.</p>";
-  return fmt::format(
-      R"(<section id="health" aria-labelledby="health-h"><h2 id="health-h">Health check, peers and clients</h2>)"
-      R"(<p class="lead">{}</p><div class="scroll" tabindex="0" role="group" aria-label="Health over time">{}</div>{}</section>)",
-      kHowToReadHealth, figure.svg(), said);
+  return {
+      "Health check, peers and clients",
+      fmt::format(
+          R"(<p class="lead">{}</p><div class="scroll" tabindex="0" role="group" aria-label="Health over time">{}</div>{})",
+          kHowToReadHealth, figure.svg(), said)};
 }
 
 std::string gray_notice(const ReportFacts& facts) {

@@ -7,7 +7,7 @@
 namespace ordeal::report {
 
 /// Empty when nobody watched the nodes' health.
-[[nodiscard]] std::string health_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent health_section(const ReportFacts& facts);
 /// For the top of the report. Empty when there was no gray failure.
 [[nodiscard]] std::string gray_notice(const ReportFacts& facts);
 

@@ -1,0 +1,40 @@
+#pragma once
+// The frame of a self-contained HTML page: content security policy, styles, header, navigation, sections,
+// footer and scripts. The report of a run is one such page. Members documented as HTML are inserted as they
+// are, so pass any text in them through escape_html (encode.h). All other members are escaped here.
+
+#include "controller/report/assets.h"
+#include "controller/report/encode.h"
+
+#include <string>
+#include <vector>
+
+namespace ordeal::report {
+
+/// A section without a heading is left out, together with its link.
+struct SectionContent {
+  std::string heading;
+  std::string body;  ///< HTML
+};
+
+struct PageSection {
+  std::string id;    ///< the anchor, unique within the page; the heading gets `id` + "-h"
+  std::string link;  ///< its name in the navigation
+  SectionContent content;
+};
+
+struct Page {
+  std::string title;  ///< for the browser's tab; " – Ordeal" is appended
+  std::string heading;
+  std::string summary = {};  ///< HTML, above the navigation
+  std::vector<PageSection> sections = {};
+  /// Applied after report.css. The policy names each style and script by its hash, so `style` attributes and
+  /// other scripts have no effect. To add one, list its file in CMakeLists.txt and declare it in assets.h.
+  std::vector<const Asset*> extra_styles = {};
+  std::vector<const Asset*> scripts = {};
+  std::string data = {};  ///< JSON for the scripts, in the element with the id "data"; empty: none
+};
+
+[[nodiscard]] std::string render_page(const Page& page);
+
+}  // namespace ordeal::report
