@@ -1,4 +1,4 @@
 ordeal_library(os
-  HEADERS clocks.h fd.h files.h percent.h pipe.h process.h
-  SOURCES clocks.cc files.cc percent.cc pipe.cc process.cc
+  HEADERS capture.h clocks.h fd.h files.h percent.h pipe.h process.h spawn.h
+  SOURCES capture.cc clocks.cc files.cc percent.cc pipe.cc process.cc spawn.cc
   DEPS ordeal::common)

@@ -1,7 +1,9 @@
 #include "os/process.h"
 
+#include "os/capture.h"
 #include "os/clocks.h"
 #include "os/fd.h"
+#include "os/spawn.h"
 
 #include <fmt/format.h>
 
@@ -9,17 +11,13 @@
 #include <grp.h>
 #include <poll.h>
 #include <pwd.h>
-#include <sched.h>
 #include <signal.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <deque>
 #include <filesystem>
@@ -29,18 +27,8 @@
 namespace ordeal::os {
 namespace {
 
-constexpr int kCannotExec = 127;
-constexpr int kCannotEnter = 126;
 /// A wait status, exit code 255: of a child that somebody else has reaped nobody knows that it did well.
 constexpr int kEndUnknown = 255 << 8;
-
-/// argv or envp: pointers into `texts`, null at the end.
-std::vector<char*> pointers(const std::vector<std::string>& texts) {
-  std::vector<char*> result;
-  for (const std::string& text : texts) result.push_back(const_cast<char*>(text.c_str()));
-  result.push_back(nullptr);
-  return result;
-}
 
 std::string_view variable_name(std::string_view entry) {
   return entry.substr(0, entry.find('='));
@@ -57,13 +45,6 @@ std::vector<std::string> full_environment(const std::vector<std::string>& more) 
   }
   return result;
 }
-
-/// Whom a child is to be.
-struct Identity {
-  uid_t user = 0;
-  gid_t group = 0;
-  std::vector<gid_t> groups;
-};
 
 /// Whether this id exists in the user namespace that we are in.
 bool is_mapped(const char* map, std::uint64_t id) {
@@ -107,50 +88,15 @@ std::string closed_to(const Identity& identity, const std::string& folder) {
   return {};
 }
 
-struct ChildPlan {
-  char* const* argv = nullptr;
-  char* const* envp = nullptr;
-  int in = -1;
-  int out = -1;
-  int error = -1;
-  const char* folder = nullptr;  ///< null: stays where it is
-  int network_namespace = -1;
-  const Identity* identity = nullptr;  ///< null: stays who it is
-};
-
-/// The child has our handlers until `become` resets them, and they would swallow an early SIGTERM.
-pid_t fork_with_signals_blocked() {
-  sigset_t all;
-  sigset_t before;
-  ::sigfillset(&all);
-  ::sigprocmask(SIG_BLOCK, &all, &before);
-  const pid_t pid = ::fork();
-  if (pid != 0) ::sigprocmask(SIG_SETMASK, &before, nullptr);
-  return pid;
-}
-
-/// Between fork and exec: async-signal-safe calls only.
-[[noreturn]] void become(const ChildPlan& plan) {
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  ::setsid();
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGPIPE, SIGCHLD}) ::signal(signal, SIG_DFL);
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  if (plan.network_namespace >= 0 && ::setns(plan.network_namespace, CLONE_NEWNET) != 0)
-    ::_exit(kCannotEnter);
-  if (::dup2(plan.in, STDIN_FILENO) < 0 || ::dup2(plan.out, STDOUT_FILENO) < 0 ||
-      ::dup2(plan.error, STDERR_FILENO) < 0)
-    ::_exit(kCannotEnter);
-  if (plan.folder != nullptr && ::chdir(plan.folder) != 0) ::_exit(kCannotEnter);
-  if (const Identity* identity = plan.identity; identity != nullptr && identity->user != ::geteuid()) {
-    if (::setgroups(identity->groups.size(), identity->groups.data()) != 0 ||
-        ::setgid(identity->group) != 0 || ::setuid(identity->user) != 0)
-      ::_exit(kCannotEnter);
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // prctl(2): forgotten with the old identity
-  }
-  ::execve(plan.argv[0], plan.argv, plan.envp);
-  ::_exit(kCannotExec);
+SpawnOptions tied_child(const std::string& name, const std::vector<std::string>& command,
+                        int network_namespace) {
+  return {.name = name,
+          .program = command[0],
+          .command = command,
+          .signals = Signals::kResetUsual,
+          .tied = true,
+          .wait_for_exec = false,
+          .network_namespace = network_namespace};
 }
 
 std::string end_text(int status) {
@@ -162,31 +108,6 @@ std::string end_text(int status) {
 
 Error no_program(std::string_view name) {
   return {ErrorCode::kNotFound, fmt::format("there is no program {}", name)};
-}
-
-/// Feeds the input and collects the output until the child closes its end.
-std::string exchange(Fd writer, int out, std::string_view input) {
-  std::string text;
-  if (input.empty()) writer.close();
-  std::array<char, 4096> buffer{};
-  for (;;) {
-    std::array<pollfd, 2> fds{pollfd{out, POLLIN, 0}, pollfd{writer.get(), POLLOUT, 0}};
-    if (::poll(fds.data(), fds.size(), -1) < 0) {
-      if (errno == EINTR) continue;
-      return text;
-    }
-    if (writer.open() && fds[1].revents != 0) {
-      const ssize_t n = ::write(writer.get(), input.data(), input.size());
-      if (n > 0) input.remove_prefix(static_cast<std::size_t>(n));
-      if ((n < 0 && errno != EINTR) || input.empty()) writer.close();
-    }
-    if (fds[0].revents != 0) {
-      const ssize_t n = ::read(out, buffer.data(), buffer.size());
-      if (n < 0 && errno == EINTR) continue;
-      if (n <= 0) return text;
-      text.append(buffer.data(), static_cast<std::size_t>(n));
-    }
-  }
 }
 
 }  // namespace
@@ -209,29 +130,20 @@ Result<Process> Process::start(Options options) {
     return Error{ErrorCode::kPermissionDenied,
                  fmt::format("cannot write {}: {}; choose another directory for the run", options.log,
                              std::strerror(errno))};
-  const auto argv = pointers(options.command);
-  const auto environment = full_environment(options.environment);
-  const auto envp = pointers(environment);
-  Identity identity;
+  SpawnOptions child = tied_child(options.name, options.command, options.network_namespace);
+  child.environment = full_environment(options.environment);
+  child.input = options.input >= 0 ? options.input : in.get();
+  child.output = options.output >= 0 ? options.output : out.get();
+  child.errors = out.get();
+  child.folder = options.folder;
   if (!options.user.empty()) {
     auto found = find_identity(options.user);
     if (!found.ok()) return found.error();
-    identity = *std::move(found);
+    child.identity = *std::move(found);
   }
-  const ChildPlan plan{argv.data(),
-                       envp.data(),
-                       options.input >= 0 ? options.input : in.get(),
-                       options.output >= 0 ? options.output : out.get(),
-                       out.get(),
-                       options.folder.empty() ? nullptr : options.folder.c_str(),
-                       options.network_namespace,
-                       options.user.empty() ? nullptr : &identity};
-  const pid_t pid = fork_with_signals_blocked();
-  if (pid < 0)
-    return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("cannot start {}: {}; raise `ulimit -u`", options.name, std::strerror(errno))};
-  if (pid == 0) become(plan);
-  return Process(std::move(options), pid);
+  const auto pid = spawn(child);
+  if (!pid.ok()) return pid.error();
+  return Process(std::move(options), *pid);
 }
 
 Process::Process(Process&& other) noexcept
@@ -312,15 +224,7 @@ std::string tail(const std::string& path, std::size_t lines) {
 }
 
 std::optional<std::string> find_program(std::string_view name) {
-  const char* path = std::getenv("PATH");
-  std::string folders = fmt::format("{}:/usr/sbin:/sbin:/usr/bin:/bin", path != nullptr ? path : "");
-  for (std::size_t begin = 0; begin < folders.size();) {
-    const std::size_t end = std::min(folders.find(':', begin), folders.size());
-    const std::string candidate = fmt::format("{}/{}", folders.substr(begin, end - begin), name);
-    if (end > begin && ::access(candidate.c_str(), X_OK) == 0) return candidate;
-    begin = end + 1;
-  }
-  return std::nullopt;
+  return search_path(name, "/usr/sbin:/sbin:/usr/bin:/bin");
 }
 
 Result<CommandOutput> run_command(const std::vector<std::string>& command, std::string_view input,
@@ -332,30 +236,11 @@ Result<CommandOutput> run_command(const std::vector<std::string>& command, std::
     if (!found) return no_program(full[0]);
     full[0] = *found;
   }
-  std::array<int, 2> in{};
-  std::array<int, 2> out{};
-  if (::pipe2(in.data(), O_CLOEXEC) != 0)
-    return Error{ErrorCode::kResourceExhausted, "cannot make a pipe: raise `ulimit -n`"};
-  const Fd in_read(in[0]);
-  Fd in_write(in[1]);
-  if (::pipe2(out.data(), O_CLOEXEC) != 0)
-    return Error{ErrorCode::kResourceExhausted, "cannot make a pipe: raise `ulimit -n`"};
-  const Fd out_read(out[0]);
-  Fd out_write(out[1]);
-  const auto argv = pointers(full);
-  const ChildPlan plan{argv.data(),     environ, in_read.get(),     out_write.get(),
-                       out_write.get(), nullptr, network_namespace, nullptr};
-  const pid_t pid = ::fork();
-  if (pid < 0)
-    return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("cannot start {}: {}; raise `ulimit -u`", full[0], std::strerror(errno))};
-  if (pid == 0) become(plan);
-  out_write.close();
-  CommandOutput output;
-  output.text = exchange(std::move(in_write), out_read.get(), input);
-  const int status = wait_for_child(pid);
-  output.exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-  return output;
+  auto captured = capture(tied_child(full[0], full, network_namespace), {.input = input});
+  if (!captured.ok()) return captured.error();
+  const int status = captured->status;
+  return CommandOutput{WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status),
+                       std::move(captured->output)};
 }
 
 std::string program_folder() {

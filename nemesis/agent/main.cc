@@ -7,6 +7,7 @@
 #include "nemesis/agent/options.h"
 #include "nemesis/agent/trace/holder.h"
 #include "nemesis/agent/trace/tracer.h"
+#include "os/spawn.h"
 
 #include <fmt/format.h>
 #include <spdlog/sinks/stdout_sinks.h>
@@ -38,7 +39,7 @@ int print_capabilities(TryWhere where) {
 }
 
 int run_program(int argc, char** argv) {
-  constexpr int kToAgent = 3;
+  constexpr int kToAgent = os::kChannel;
   if (argc == 2 && std::string_view(argv[1]) == kEngineArgument) return run_packet_engine(kToAgent);
   if (argc == 2 && std::string_view(argv[1]) == kHolderArgument) return run_holder(kToAgent);
   if (argc == 4 && std::string_view(argv[1]) == kTracerArgument)

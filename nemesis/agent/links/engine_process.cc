@@ -4,11 +4,11 @@
 #include "nemesis/agent/links/engine_wire.h"
 #include "nemesis/agent/wait.h"
 #include "os/fd.h"
+#include "os/spawn.h"
 
 #include <fmt/format.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -24,7 +24,6 @@ namespace {
 
 constexpr int kAnswerLimitMs = 3'000;
 constexpr Duration kEndLimit = seconds(1);
-constexpr int kEngineSocket = 3;
 
 }  // namespace
 
@@ -35,26 +34,13 @@ Status EngineProcess::start() {
                  fmt::format("cannot make a socket pair for the packet engine: {}", std::strerror(errno))};
   os::Fd ours(ends[0]);
   const os::Fd theirs(ends[1]);
-  posix_spawn_file_actions_t files{};
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_adddup2(&files, theirs.get(), kEngineSocket);
-  posix_spawnattr_t attributes{};
-  posix_spawnattr_init(&attributes);
-  sigset_t none;
-  sigemptyset(&none);
-  posix_spawnattr_setsigmask(&attributes, &none);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
-  std::string name = "ordeal-agent";
-  std::string argument = kEngineArgument;
-  const std::array<char*, 3> command{name.data(), argument.data(), nullptr};
-  const int failed = posix_spawn(&pid_, "/proc/self/exe", &files, &attributes, command.data(), environ);
-  posix_spawn_file_actions_destroy(&files);
-  posix_spawnattr_destroy(&attributes);
-  if (failed != 0) {
-    pid_ = 0;
-    return Error{ErrorCode::kInternal,
-                 fmt::format("cannot start the packet engine: {}", std::strerror(failed))};
-  }
+  const auto pid = os::spawn({.name = "the packet engine",
+                              .program = "/proc/self/exe",
+                              .command = {"ordeal-agent", kEngineArgument},
+                              .channel = theirs.get(),
+                              .signals = os::Signals::kUnblock});
+  if (!pid) return pid.error();
+  pid_ = *pid;
   socket_ = std::move(ours);
   return {};
 }

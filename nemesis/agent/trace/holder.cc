@@ -3,10 +3,10 @@
 #include "nemesis/agent/family.h"
 #include "nemesis/agent/wait.h"
 #include "os/fd.h"
+#include "os/spawn.h"
 
 #include <fmt/format.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/socket.h>
@@ -21,7 +21,6 @@
 namespace ordeal::agent {
 namespace {
 
-constexpr int kHolderSocket = 3;
 constexpr Duration kStandStillLimit = seconds(3);
 constexpr timeval kHolderAnswerLimit = {6, 0};
 
@@ -84,26 +83,20 @@ int run_holder(int socket) {
 
 Result<ProcessRef> Holder::start() {
   if (process_.pid != 0) return process_;
-  const auto cannot_start = [](int error) {
-    return Error{ErrorCode::kInternal, fmt::format("cannot start the holder: {}", std::strerror(error))};
-  };
   std::array<int, 2> ends{};
-  if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return cannot_start(errno);
+  if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
+    return Error{ErrorCode::kInternal, fmt::format("cannot start the holder: {}", std::strerror(errno))};
   socket_ = os::Fd(ends[0]);
   const os::Fd theirs(ends[1]);
   setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &kHolderAnswerLimit, sizeof kHolderAnswerLimit);
-  posix_spawn_file_actions_t files{};
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_adddup2(&files, theirs.get(), kHolderSocket);
-  // The agent's connections must close when the agent closes them.
-  posix_spawn_file_actions_addclosefrom_np(&files, kHolderSocket + 1);
-  std::array<std::string, 2> words{"ordeal-agent", kHolderArgument};
-  const std::array<char*, 3> command{words[0].data(), words[1].data(), nullptr};
-  pid_t pid = 0;
-  const int error = posix_spawn(&pid, "/proc/self/exe", &files, nullptr, command.data(), environ);
-  posix_spawn_file_actions_destroy(&files);
-  if (error != 0) return cannot_start(error);
-  process_ = {pid, read_stat(pid).value_or(ProcessStat()).start_ticks};
+  const auto pid = os::spawn({.name = "the holder",
+                              .program = "/proc/self/exe",
+                              .command = {"ordeal-agent", kHolderArgument},
+                              .channel = theirs.get(),
+                              // The agent's connections must close when the agent closes them.
+                              .close_others = true});
+  if (!pid) return pid.error();
+  process_ = {*pid, read_stat(*pid).value_or(ProcessStat()).start_ticks};
   return process_;
 }
 

@@ -3,13 +3,13 @@
 #include "nemesis/agent/trace/tracer.h"
 #include "nemesis/agent/wait.h"
 #include "os/fd.h"
+#include "os/pipe.h"
+#include "os/spawn.h"
 
 #include <elf.h>
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -25,7 +25,6 @@ namespace {
 
 constexpr int kTracerAnswerMs = 4'000;
 constexpr Duration kTracerEndLimit = seconds(3);
-constexpr int kAnswer = 3;
 
 /// Whether a segment of notes has one by the Go linker.
 bool has_go_note(std::string_view notes) {
@@ -89,27 +88,18 @@ bool bypasses_c_library(pid_t process) {
 Status TracerProcess::start(const ProcessRef& program, const std::string& record) {
   if (runs() && program_ == program) return {};
   stop();
-  std::array<int, 2> ends{};
-  if (pipe2(ends.data(), O_CLOEXEC) != 0)
-    return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("cannot make a pipe for the tracer: {}", std::strerror(errno))};
-  const os::Fd ours(ends[0]);
-  os::Fd theirs(ends[1]);
-  posix_spawn_file_actions_t files{};
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_adddup2(&files, theirs.get(), kAnswer);
-  std::array<std::string, 4> words{"ordeal-agent", kTracerArgument, fmt::format("{}", program.pid), record};
-  const std::array<char*, 5> command{words[0].data(), words[1].data(), words[2].data(), words[3].data(),
-                                     nullptr};
-  const int failed = posix_spawn(&pid_, "/proc/self/exe", &files, nullptr, command.data(), environ);
-  posix_spawn_file_actions_destroy(&files);
-  theirs.close();
-  if (failed != 0) {
-    pid_ = 0;
-    return Error{ErrorCode::kInternal, fmt::format("cannot start the tracer: {}", std::strerror(failed))};
-  }
+  auto answer = os::make_pipe();
+  if (!answer) return answer.error();
+  const auto pid =
+      os::spawn({.name = "the tracer",
+                 .program = "/proc/self/exe",
+                 .command = {"ordeal-agent", kTracerArgument, fmt::format("{}", program.pid), record},
+                 .channel = answer->write.get()});
+  if (!pid) return pid.error();
+  answer->write.close();
+  pid_ = *pid;
   program_ = program;
-  const std::string problem = read_answer(ours);
+  const std::string problem = read_answer(answer->read);
   if (problem.empty()) return {};
   stop();
   return Error{ErrorCode::kUnsupported, problem};
