@@ -2,3 +2,9 @@ ordeal_library(os
   HEADERS capture.h clocks.h fd.h files.h percent.h pipe.h process.h spawn.h
   SOURCES capture.cc clocks.cc files.cc percent.cc pipe.cc process.cc spawn.cc
   DEPS ordeal::common)
+
+# A library of its own, so that the others need no Boost.
+ordeal_library(os_json
+  HEADERS json.h
+  SOURCES json.cc
+  DEPS Boost::json)

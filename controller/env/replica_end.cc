@@ -1,12 +1,12 @@
 #include "controller/env/replica_end.h"
 
 #include "os/files.h"
+#include "os/json.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <boost/json.hpp>
 #include <csignal>
 #include <fstream>
 #include <string_view>
@@ -15,11 +15,6 @@ namespace ordeal::env {
 namespace {
 
 namespace json = boost::json;
-
-std::uint64_t note_number(const json::object& note, std::string_view name) {
-  const json::value* value = note.if_contains(name);
-  return value == nullptr || !value->is_int64() ? 0 : static_cast<std::uint64_t>(value->get_int64());
-}
 
 /// Signals by which people, shells and the kernel end a process that is well. A replica that obeys one of the
 /// others ends with exit code 0.
@@ -44,22 +39,20 @@ std::optional<ReplicaEnd> find_replica_end(NodeId node, const std::string& pid_f
                                            std::uint64_t memory_kills, std::uint64_t told) {
   const auto written = os::read_file(pid_file);
   if (!written.ok()) return std::nullopt;
-  boost::system::error_code error;
-  const json::value parsed = json::parse(*written, error);
-  const json::object* note = error ? nullptr : parsed.if_object();
-  if (note == nullptr) return std::nullopt;
-  const std::uint64_t incarnation = note_number(*note, "incarnation");
-  const std::uint64_t ended = note_number(*note, "ended");
-  const json::value* how = note->if_contains("how");
+  const json::value note = os::read_json(*written);
+  if (!note.is_object()) return std::nullopt;
+  const std::uint64_t incarnation = os::count_at(note, "/incarnation");
+  const std::uint64_t ended = os::count_at(note, "/ended");
+  const json::string* how = os::part_at(note, "/how").if_string();
   // It notes how a replica ended only when that was not SIGKILL. That end is told also when another runs.
-  const bool noted = ended > told && how != nullptr && how->is_string();
+  const bool noted = ended > told && how != nullptr;
   if (noted) {
-    const std::string text(how->get_string());
+    const std::string text(*how);
     const bool outside = is_from_outside(text);
-    if (ended == incarnation || note_number(*note, "replica") != 0)
+    if (ended == incarnation || os::count_at(note, "/replica") != 0)
       return ReplicaEnd{ended, {node, with_name(text), outside ? "" : last_complaint(log), outside}};
   }
-  if (incarnation <= told || note_number(*note, "replica") != 0) return std::nullopt;
+  if (incarnation <= told || os::count_at(note, "/replica") != 0) return std::nullopt;
   const bool memory = count_memory_kills() > memory_kills;
   return ReplicaEnd{
       incarnation,

@@ -1,5 +1,6 @@
 #include "controller/env/docker/containers.h"
 
+#include "os/json.h"
 #include "os/percent.h"
 
 #include <fmt/format.h>
@@ -29,37 +30,9 @@ json::object to_object(const Labels& labels) {
   return object;
 }
 
-/// The member at a path of names; null when it is not there.
-const json::value* find_member(const json::value& root, std::initializer_list<std::string_view> path) {
-  const json::value* at = &root;
-  for (const std::string_view name : path) {
-    const json::object* object = at->if_object();
-    at = object == nullptr ? nullptr : object->if_contains(name);
-    if (at == nullptr) return nullptr;
-  }
-  return at;
-}
-
-std::string text_at(const json::value& root, std::initializer_list<std::string_view> path) {
-  const json::value* found = find_member(root, path);
-  return found == nullptr || !found->is_string() ? std::string() : std::string(found->get_string());
-}
-
-bool flag_at(const json::value& root, std::initializer_list<std::string_view> path) {
-  const json::value* found = find_member(root, path);
-  return found != nullptr && found->is_bool() && found->get_bool();
-}
-
-std::int64_t number_at(const json::value& root, std::initializer_list<std::string_view> path) {
-  const json::value* found = find_member(root, path);
-  return found == nullptr || !found->is_int64() ? 0 : found->get_int64();
-}
-
-Labels labels_at(const json::value& root, std::initializer_list<std::string_view> path) {
+Labels labels_at(const json::value& root, std::string_view pointer) {
   Labels labels;
-  const json::value* found = find_member(root, path);
-  if (found == nullptr || !found->is_object()) return labels;
-  for (const auto& label : found->get_object()) {
+  for (const auto& label : os::object_at(root, pointer)) {
     if (label.value().is_string()) labels[std::string(label.key())] = label.value().get_string();
   }
   return labels;
@@ -145,33 +118,32 @@ std::string update_body(const CpuLimit& limit, std::uint32_t share) {
 
 Result<CpuPeriods> parse_periods(std::string_view body) {
   const auto root = parse_answer(body, "processor time");
-  const json::value* counts = root.ok() ? find_member(*root, {"cpu_stats", "throttling_data"}) : nullptr;
-  if (counts == nullptr) return strange_answer("processor time");
-  return CpuPeriods{number_at(*counts, {"periods"}), number_at(*counts, {"throttled_periods"})};
+  if (!root.ok()) return root.error();
+  const json::value& counts = os::part_at(*root, "/cpu_stats/throttling_data");
+  if (counts.is_null()) return strange_answer("processor time");
+  return CpuPeriods{os::number_at(counts, "/periods"), os::number_at(counts, "/throttled_periods")};
 }
 
 Result<ContainerState> parse_container(std::string_view body) {
   const auto root = parse_answer(body, "a container");
   if (!root.ok()) return root.error();
   ContainerState state;
-  state.id = text_at(*root, {"Id"});
+  state.id = os::text_at(*root, "/Id");
   if (state.id.empty()) return strange_answer("a container");
-  state.name = without_slash(text_at(*root, {"Name"}));
-  state.image = text_at(*root, {"Config", "Image"});
-  state.labels = labels_at(*root, {"Config", "Labels"});
-  state.running = flag_at(*root, {"State", "Running"}) && !flag_at(*root, {"State", "Restarting"});
-  state.paused = flag_at(*root, {"State", "Paused"});
-  state.exit_code = static_cast<int>(number_at(*root, {"State", "ExitCode"}));
-  state.out_of_memory = flag_at(*root, {"State", "OOMKilled"});
-  state.started = text_at(*root, {"State", "StartedAt"});
-  state.network_mode = text_at(*root, {"HostConfig", "NetworkMode"});
-  state.cpu = {number_at(*root, {"HostConfig", "NanoCpus"}), number_at(*root, {"HostConfig", "CpuQuota"}),
-               number_at(*root, {"HostConfig", "CpuPeriod"})};
-  const json::value* networks = find_member(*root, {"NetworkSettings", "Networks"});
-  if (networks == nullptr || !networks->is_object()) return state;
-  for (const auto& network : networks->get_object()) {
-    const std::string ipv4 = text_at(network.value(), {"IPAddress"});
-    const std::string ipv6 = text_at(network.value(), {"GlobalIPv6Address"});
+  state.name = without_slash(os::text_at(*root, "/Name"));
+  state.image = os::text_at(*root, "/Config/Image");
+  state.labels = labels_at(*root, "/Config/Labels");
+  state.running = os::flag_at(*root, "/State/Running") && !os::flag_at(*root, "/State/Restarting");
+  state.paused = os::flag_at(*root, "/State/Paused");
+  state.exit_code = static_cast<int>(os::number_at(*root, "/State/ExitCode"));
+  state.out_of_memory = os::flag_at(*root, "/State/OOMKilled");
+  state.started = os::text_at(*root, "/State/StartedAt");
+  state.network_mode = os::text_at(*root, "/HostConfig/NetworkMode");
+  state.cpu = {os::number_at(*root, "/HostConfig/NanoCpus"), os::number_at(*root, "/HostConfig/CpuQuota"),
+               os::number_at(*root, "/HostConfig/CpuPeriod")};
+  for (const auto& network : os::object_at(*root, "/NetworkSettings/Networks")) {
+    const std::string ipv4 = os::text_at(network.value(), "/IPAddress");
+    const std::string ipv6 = os::text_at(network.value(), "/GlobalIPv6Address");
     if (!ipv4.empty()) state.addresses[std::string(network.key())] = ipv4;
     if (!ipv6.empty()) state.more_addresses.push_back(ipv6);
   }
@@ -185,14 +157,11 @@ Result<std::vector<ContainerEntry>> parse_containers(std::string_view body) {
   std::vector<ContainerEntry> entries;
   for (const json::value& container : root->get_array()) {
     ContainerEntry entry;
-    entry.id = text_at(container, {"Id"});
-    entry.state = text_at(container, {"State"});
-    entry.labels = labels_at(container, {"Labels"});
-    entry.created = number_at(container, {"Created"});
-    const json::value* names = find_member(container, {"Names"});
-    if (names != nullptr && names->is_array() && !names->get_array().empty() &&
-        names->get_array()[0].is_string())
-      entry.name = without_slash(std::string(names->get_array()[0].get_string()));
+    entry.id = os::text_at(container, "/Id");
+    entry.state = os::text_at(container, "/State");
+    entry.labels = labels_at(container, "/Labels");
+    entry.created = os::number_at(container, "/Created");
+    entry.name = without_slash(os::text_at(container, "/Names/0"));
     entries.push_back(std::move(entry));
   }
   return entries;
@@ -200,10 +169,10 @@ Result<std::vector<ContainerEntry>> parse_containers(std::string_view body) {
 
 std::optional<ContainerEnd> parse_end(std::string_view event) {
   const auto root = parse_answer(event, "an event");
-  if (!root.ok() || text_at(*root, {"Action"}) != "die") return std::nullopt;
+  if (!root.ok() || os::text_at(*root, "/Action") != "die") return std::nullopt;
   ContainerEnd end;
-  end.id = text_at(*root, {"Actor", "ID"});
-  const std::string code = text_at(*root, {"Actor", "Attributes", "exitCode"});
+  end.id = os::text_at(*root, "/Actor/ID");
+  const std::string code = os::text_at(*root, "/Actor/Attributes/exitCode");
   std::from_chars(code.data(), code.data() + code.size(), end.exit_code);
   return end;
 }
@@ -230,7 +199,7 @@ Result<std::string> create_container(const Engine& engine, const ContainerSpec& 
   if (!answer.ok()) return answer.error();
   const auto root = parse_answer(*answer, spec.name);
   if (!root.ok()) return root.error();
-  std::string id = text_at(*root, {"Id"});
+  std::string id = os::text_at(*root, "/Id");
   if (id.empty()) return strange_answer(spec.name);
   return id;
 }
@@ -282,7 +251,7 @@ Result<int> wait_for_container(const Engine& engine, const std::string& id, Dura
   if (!answer.ok()) return answer.error();
   const auto root = parse_answer(*answer, "the end of a container");
   if (!root.ok()) return root.error();
-  return static_cast<int>(number_at(*root, {"StatusCode"}));
+  return static_cast<int>(os::number_at(*root, "/StatusCode"));
 }
 
 Status remove_container(const Engine& engine, const std::string& id) {
@@ -306,17 +275,16 @@ Result<Network> create_network(const Engine& engine, const std::string& name, co
     if (!seen.ok()) return seen.error();
     const auto root = parse_answer(*seen, name);
     if (!root.ok()) return root.error();
-    const json::value* configs = find_member(*root, {"IPAM", "Config"});
-    if (configs == nullptr || !configs->is_array() || configs->get_array().empty())
-      return strange_answer(name);
-    const std::string subnet = text_at(configs->get_array()[0], {"Subnet"});
+    const json::array& configs = os::list_at(*root, "/IPAM/Config");
+    if (configs.empty()) return strange_answer(name);
+    const std::string subnet = os::text_at(configs[0], "/Subnet");
     if (const auto removed = engine.ask("DELETE", "/networks/" + name); !removed.ok()) return removed.error();
     body["IPAM"] = json::object{{"Config", json::array{json::object{{"Subnet", subnet}}}}};
     const auto made = engine.ask("POST", "/networks/create", json::serialize(body));
     if (made.ok()) {
       const auto created = parse_answer(*made, name);
       if (!created.ok()) return created.error();
-      return Network{text_at(*created, {"Id"}), subnet};
+      return Network{os::text_at(*created, "/Id"), subnet};
     }
     last = made.error();
   }

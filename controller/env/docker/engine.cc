@@ -1,10 +1,10 @@
 #include "controller/env/docker/engine.h"
 
+#include "os/json.h"
 #include "os/percent.h"
 
 #include <curl/curl.h>
 #include <fmt/format.h>
-#include <boost/json.hpp>
 
 #include <unistd.h>
 
@@ -41,12 +41,8 @@ Easy make_request(const std::string& socket, const std::string& path, std::strin
 
 /// The engine's own words, {"message": "..."}; else the first of what it sent.
 std::string words_of(std::string_view body) {
-  boost::system::error_code error;
-  const boost::json::value root = boost::json::parse({body.data(), body.size()}, error);
-  if (!error && root.is_object()) {
-    const boost::json::value* message = root.get_object().if_contains("message");
-    if (message != nullptr && message->is_string()) return std::string(message->get_string());
-  }
+  const boost::json::value root = os::read_json(body);
+  if (const auto* message = os::part_at(root, "/message").if_string()) return std::string(*message);
   constexpr std::size_t kShown = 200;
   return std::string(body.substr(0, kShown));
 }

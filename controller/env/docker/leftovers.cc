@@ -1,5 +1,6 @@
 #include "controller/env/docker/leftovers.h"
 
+#include "os/json.h"
 #include "os/percent.h"
 #include "os/pipe.h"
 
@@ -58,11 +59,6 @@ struct LeftNetwork {
   std::int64_t created = 0;
 };
 
-std::string text_of(const boost::json::object& object, std::string_view name) {
-  const boost::json::value* value = object.if_contains(name);
-  return value == nullptr || !value->is_string() ? std::string() : std::string(value->get_string());
-}
-
 /// "2026-12-23T09:28:18.55Z" as seconds since 1970; 0 when it cannot be read.
 std::int64_t seconds_of(const std::string& time) {
   std::tm parts{};
@@ -74,19 +70,16 @@ Result<std::vector<LeftNetwork>> list_networks(const Engine& engine, const std::
       boost::json::serialize(boost::json::object{{"label", boost::json::array{label}}});
   const auto answer = engine.ask("GET", "/networks?filters=" + os::percent_encode(filters));
   if (!answer.ok()) return answer.error();
-  boost::system::error_code error;
-  const boost::json::value root = boost::json::parse(*answer, error);
+  const boost::json::value root = os::read_json(*answer);
   std::vector<LeftNetwork> networks;
-  if (error || !root.is_array()) return networks;
-  for (const boost::json::value& entry : root.get_array()) {
+  for (const boost::json::value& entry : os::list_at(root, "")) {
     if (!entry.is_object()) continue;
     LeftNetwork network;
-    network.id = text_of(entry.get_object(), "Id");
-    network.created = seconds_of(text_of(entry.get_object(), "Created"));
-    const boost::json::value* labels = entry.get_object().if_contains("Labels");
-    if (labels != nullptr && labels->is_object()) {
+    network.id = os::text_at(entry, "/Id");
+    network.created = seconds_of(os::text_at(entry, "/Created"));
+    if (os::part_at(entry, "/Labels").is_object()) {
       for (const char* name : {kRunLabel, kControllerLabel})
-        network.labels[name] = text_of(labels->get_object(), name);
+        network.labels[name] = os::text_at(entry, fmt::format("/Labels/{}", name));
     }
     networks.push_back(std::move(network));
   }
@@ -151,14 +144,11 @@ std::vector<std::string> remove_old_images(const Engine& engine, std::int64_t no
   const auto answer =
       engine.ask("GET", "/images/json?filters=" + os::percent_encode(R"({"label":["ordeal.image"]})"));
   if (!answer.ok()) return removed;
-  boost::system::error_code error;
-  const boost::json::value root = boost::json::parse(*answer, error);
-  if (error || !root.is_array()) return removed;
-  for (const boost::json::value& image : root.get_array()) {
-    const boost::json::value* created =
-        image.is_object() ? image.get_object().if_contains("Created") : nullptr;
-    if (created == nullptr || !created->is_int64() || now - created->get_int64() < kUnusedMax) continue;
-    const std::string id = text_of(image.get_object(), "Id");
+  const boost::json::value root = os::read_json(*answer);
+  for (const boost::json::value& image : os::list_at(root, "")) {
+    const std::int64_t* created = os::part_at(image, "/Created").if_int64();
+    if (created == nullptr || now - *created < kUnusedMax) continue;
+    const std::string id = os::text_at(image, "/Id");
     if (engine.ask("DELETE", "/images/" + id).ok()) removed.push_back(id);
   }
   return removed;

@@ -1,5 +1,7 @@
 #include "controller/env/wire/agent_wire.h"
 
+#include "os/json.h"
+
 #include <fmt/format.h>
 #include <boost/json.hpp>
 
@@ -9,33 +11,6 @@ namespace ordeal::env {
 namespace {
 
 namespace json = boost::json;
-
-/// Null when the text is no JSON object.
-std::optional<json::object> parse_object(std::string_view text) {
-  boost::system::error_code error;
-  json::value root = json::parse(json::string_view(text.data(), text.size()), error);
-  if (error || !root.is_object()) return std::nullopt;
-  return std::move(root.get_object());
-}
-
-std::string text_of(const json::object& object, std::string_view key) {
-  const json::value* value = object.if_contains(key);
-  if (value == nullptr || !value->is_string()) return {};
-  return std::string(value->get_string());
-}
-
-std::int64_t integer_of(const json::object& object, std::string_view key) {
-  const json::value* value = object.if_contains(key);
-  if (value == nullptr) return 0;
-  boost::system::error_code error;
-  const auto number = value->to_number<std::int64_t>(error);
-  return error ? 0 : number;
-}
-
-bool bool_of(const json::object& object, std::string_view key) {
-  const json::value* value = object.if_contains(key);
-  return value != nullptr && value->is_bool() && value->get_bool();
-}
 
 json::array names_of(const std::vector<NodeId>& nodes) {
   json::array names;
@@ -65,8 +40,8 @@ ErrorCode code_of(int status) {
   }
 }
 
-std::uint32_t count_of(const json::object& object, std::string_view key) {
-  return static_cast<std::uint32_t>(std::clamp<std::int64_t>(integer_of(object, key), 0, UINT32_MAX));
+std::uint32_t count_of(const json::value& counts, std::string_view pointer) {
+  return static_cast<std::uint32_t>(std::clamp<std::int64_t>(os::number_at(counts, pointer), 0, UINT32_MAX));
 }
 
 /// A figure that is zero is as usual.
@@ -219,33 +194,28 @@ Error answer_error(const HttpAnswer& answer, NodeId node) {
   if (!answer.answered)
     return {ErrorCode::kUnavailable,
             fmt::format("{}'s agent does not answer: {}", node_name(node), answer.reason)};
-  std::string code;
-  std::string message;
-  if (const auto root = parse_object(answer.body)) {
-    if (const json::value* error = root->if_contains("error"); error != nullptr && error->is_object()) {
-      code = text_of(error->get_object(), "code");
-      message = text_of(error->get_object(), "message");
-    }
-  }
+  const json::value root = os::read_json(answer.body);
+  const std::string code = os::text_at(root, "/error/code");
+  const std::string message = os::text_at(root, "/error/message");
   return {code_of(answer.status),
           fmt::format("{}'s agent: {} {}: {}", node_name(node), answer.status, code, message)};
 }
 
 Status judge_fault_answer(const HttpAnswer& answer, NodeId node, std::string_view expected_state) {
   if (!answer.answered || answer.status != 200) return answer_error(answer, node);
-  const auto root = parse_object(answer.body);
-  if (!root) return not_understood(answer, node);
-  const std::string state = text_of(*root, "state");
+  const json::value root = os::read_json(answer.body);
+  if (!root.is_object()) return not_understood(answer, node);
+  const std::string state = os::text_at(root, "/state");
   if (state == expected_state) return {};
   return Error{ErrorCode::kInternal, fmt::format("{}'s agent says {} instead of {}: {}", node_name(node),
-                                                 state, expected_state, text_of(*root, "reason"))};
+                                                 state, expected_state, os::text_at(root, "/reason"))};
 }
 
 Status judge_node_answer(const HttpAnswer& answer, NodeId node) {
   if (!answer.answered || answer.status != 200) return answer_error(answer, node);
-  const auto root = parse_object(answer.body);
-  if (!root) return not_understood(answer, node);
-  const std::string name = text_of(*root, "node");
+  const json::value root = os::read_json(answer.body);
+  if (!root.is_object()) return not_understood(answer, node);
+  const std::string name = os::text_at(root, "/node");
   if (name == node_name(node)) return {};
   return Error{ErrorCode::kUnavailable,
                fmt::format("the agent at {}'s address is that of {}", node_name(node), name)};
@@ -253,52 +223,52 @@ Status judge_node_answer(const HttpAnswer& answer, NodeId node) {
 
 Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& answer, NodeId node) {
   if (!answer.answered || answer.status != 200) return answer_error(answer, node);
-  const auto root = parse_object(answer.body);
-  const json::value* all = root ? root->if_contains("faults") : nullptr;
-  if (all == nullptr || !all->is_array()) return not_understood(answer, node);
+  const json::value root = os::read_json(answer.body);
+  const json::array* all = os::part_at(root, "/faults").if_array();
+  if (all == nullptr) return not_understood(answer, node);
   std::map<std::string, FaultState> states;
-  for (const json::value& fault : all->get_array()) {
+  for (const json::value& fault : *all) {
     if (!fault.is_object()) return not_understood(answer, node);
-    const json::object& object = fault.get_object();
-    FaultState& state =
-        states[text_of(object, "fault")] = {text_of(object, "state"), text_of(object, "reason"), {}};
-    for (const auto& member : object) {
+    FaultState& state = states[os::text_at(fault, "/fault")] = {
+        os::text_at(fault, "/state"), os::text_at(fault, "/reason"), {}};
+    for (const auto& member : fault.get_object()) {
       if (member.value().is_int64() && !is_general(member.key()))
         state.counters[std::string(member.key())] = member.value().get_int64();
     }
-    const json::value* lateness = object.if_contains("lateness_us");
-    if (lateness == nullptr || !lateness->is_object()) continue;
+    const json::value& lateness = os::part_at(fault, "/lateness_us");
+    if (!lateness.is_object()) continue;
     for (const char* quantile : {"p50", "p99", "max"})
-      state.counters[fmt::format("lateness_{}_us", quantile)] = integer_of(lateness->get_object(), quantile);
+      state.counters[fmt::format("lateness_{}_us", quantile)] =
+          os::number_at(lateness, fmt::format("/{}", quantile));
   }
   return states;
 }
 
 Result<ProcessState> parse_process_state(const HttpAnswer& answer, NodeId node) {
   if (!answer.answered || answer.status != 200) return answer_error(answer, node);
-  const auto root = parse_object(answer.body);
-  if (!root || !root->contains("alive")) return not_understood(answer, node);
+  const json::value root = os::read_json(answer.body);
+  if (!os::object_at(root, "").contains("alive")) return not_understood(answer, node);
   ProcessState state;
-  state.pid = integer_of(*root, "replica");
-  state.alive = bool_of(*root, "alive");
-  state.state = text_of(*root, "state");
-  state.threads_stopped = bool_of(*root, "threads_stopped");
-  state.incarnation = static_cast<std::uint64_t>(std::max<std::int64_t>(integer_of(*root, "incarnation"), 0));
+  state.pid = os::number_at(root, "/replica");
+  state.alive = os::flag_at(root, "/alive");
+  state.state = os::text_at(root, "/state");
+  state.threads_stopped = os::flag_at(root, "/threads_stopped");
+  state.incarnation = os::count_at(root, "/incarnation");
   return state;
 }
 
 Status judge_emitted(const HttpAnswer& answer, NodeId node, const std::map<Cut, Families>& pairs,
                      std::uint32_t count) {
   if (!answer.answered || answer.status != 200) return answer_error(answer, node);
-  const auto root = parse_object(answer.body);
-  const json::value* sent = root ? root->if_contains("emit") : nullptr;
-  if (sent == nullptr || !sent->is_object()) return not_understood(answer, node);
+  const json::value root = os::read_json(answer.body);
+  const json::object* sent = os::part_at(root, "/emit").if_object();
+  if (sent == nullptr) return not_understood(answer, node);
   for (const auto& [pair, families] : pairs) {
     if (pair.from != node) continue;
-    const json::value* peer = sent->get_object().if_contains(node_name(pair.to));
+    const json::value* peer = sent->if_contains(node_name(pair.to));
     if (peer == nullptr || !peer->is_object()) return not_understood(answer, node);
-    const std::uint32_t ipv4 = count_of(peer->get_object(), "ipv4");
-    const std::uint32_t ipv6 = count_of(peer->get_object(), "ipv6");
+    const std::uint32_t ipv4 = count_of(*peer, "/ipv4");
+    const std::uint32_t ipv6 = count_of(*peer, "/ipv6");
     if (ipv4 != (families.ipv4 ? count : 0) || ipv6 != (families.ipv6 ? count : 0))
       return Error{
           ErrorCode::kInternal,
@@ -310,30 +280,28 @@ Status judge_emitted(const HttpAnswer& answer, NodeId node, const std::map<Cut, 
 
 Status parse_collected(const HttpAnswer& answer, NodeId node, ReachMatrix& matrix) {
   if (!answer.answered || answer.status != 200) return answer_error(answer, node);
-  const auto root = parse_object(answer.body);
-  const json::value* arrived = root ? root->if_contains("collect") : nullptr;
-  if (arrived == nullptr || !arrived->is_object()) return not_understood(answer, node);
-  for (const auto& peer : arrived->get_object()) {
+  const json::value root = os::read_json(answer.body);
+  const json::object* arrived = os::part_at(root, "/collect").if_object();
+  if (arrived == nullptr) return not_understood(answer, node);
+  for (const auto& peer : *arrived) {
     const NodeId from = parse_node_name({peer.key().data(), peer.key().size()});
     if (from == kNoNode || !peer.value().is_object()) return not_understood(answer, node);
-    const json::object& counts = peer.value().get_object();
-    matrix[Cut{from, node}] = {count_of(counts, "ipv4"), count_of(counts, "ipv6")};
+    matrix[Cut{from, node}] = {count_of(peer.value(), "/ipv4"), count_of(peer.value(), "/ipv6")};
   }
   return {};
 }
 
 Result<std::vector<Capability>> parse_capabilities(std::string_view body) {
-  const auto root = parse_object(body);
-  const json::value* all = root ? root->if_contains("capabilities") : nullptr;
+  const json::value root = os::read_json(body);
+  const json::object* all = os::part_at(root, "/capabilities").if_object();
   const Error wrong{ErrorCode::kInvalidArgument, "no capabilities as in docs/formats/agent-api.md"};
-  if (all == nullptr || !all->is_object()) return wrong;
+  if (all == nullptr) return wrong;
   std::vector<Capability> found;
-  for (const auto& entry : all->get_object()) {
-    if (!entry.value().is_object()) return wrong;
-    const json::object& capability = entry.value().get_object();
-    if (!capability.contains("available")) return wrong;
-    found.push_back({std::string(entry.key()), bool_of(capability, "available"),
-                     text_of(capability, "detail"), text_of(capability, "install")});
+  for (const auto& entry : *all) {
+    const json::value& capability = entry.value();
+    if (!os::object_at(capability, "").contains("available")) return wrong;
+    found.push_back({std::string(entry.key()), os::flag_at(capability, "/available"),
+                     os::text_at(capability, "/detail"), os::text_at(capability, "/install")});
   }
   return found;
 }

@@ -1,5 +1,7 @@
 #include "controller/env/wire/node_wire.h"
 
+#include "os/json.h"
+
 #include <fmt/format.h>
 #include <boost/json.hpp>
 
@@ -10,42 +12,23 @@ namespace {
 
 namespace json = boost::json;
 
-std::uint64_t number(const json::object& object, std::string_view key) {
-  const json::value* value = object.if_contains(key);
-  if (value == nullptr) return 0;
-  if (value->is_uint64()) return value->get_uint64();
-  return value->is_int64() && value->get_int64() > 0 ? static_cast<std::uint64_t>(value->get_int64()) : 0;
-}
-
-std::string_view text(const json::object& object, std::string_view key) {
-  const json::value* value = object.if_contains(key);
-  if (value == nullptr || !value->is_string()) return {};
-  return {value->get_string().data(), value->get_string().size()};
-}
-
 /// What is no node's name is left out.
-std::vector<NodeId> node_list(const json::object& object, std::string_view key) {
+std::vector<NodeId> node_list(const json::value& root, std::string_view pointer) {
   std::vector<NodeId> list;
-  const json::value* value = object.if_contains(key);
-  if (value == nullptr || !value->is_array()) return list;
-  for (const json::value& item : value->get_array()) {
-    const NodeId node = item.is_string() ? parse_node_name(std::string(item.get_string())) : kNoNode;
+  for (const json::value& item : os::list_at(root, pointer)) {
+    const NodeId node = parse_node_name(os::text_at(item, ""));
     if (node != kNoNode) list.push_back(node);
   }
   std::sort(list.begin(), list.end());
   return list;
 }
 
-void read_merged_state(const json::object& object, NodeObservation& observation) {
-  observation.digest = number(object, "digest");
-  observation.entries_live = number(object, "entries_live");
-  observation.entries_held = number(object, "entries_held");
-  const json::value* updates = object.if_contains("updates");
-  if (updates == nullptr || !updates->is_array()) return;
-  for (const json::value& count : updates->get_array()) {
-    boost::system::error_code ignored;  // Ignored: what is no count is 0, as in the other members.
-    observation.updates.push_back(count.to_number<std::uint64_t>(ignored));
-  }
+void read_merged_state(const json::value& root, NodeObservation& observation) {
+  observation.digest = os::count_at(root, "/digest");
+  observation.entries_live = os::count_at(root, "/entries_live");
+  observation.entries_held = os::count_at(root, "/entries_held");
+  for (const json::value& count : os::list_at(root, "/updates"))
+    observation.updates.push_back(os::count_at(count, ""));
 }
 
 json::array json_names(const std::vector<NodeId>& nodes) {
@@ -54,59 +37,52 @@ json::array json_names(const std::vector<NodeId>& nodes) {
   return list;
 }
 
-void read_peers(const json::object& object, NodeStatus& status) {
-  const json::value* peers = object.if_contains("peers");
-  if (peers == nullptr || !peers->is_array()) return;
+void read_peers(const json::value& root, NodeStatus& status) {
+  const json::array* peers = os::part_at(root, "/peers").if_array();
+  if (peers == nullptr) return;
   std::vector<NodeId>& disconnected = status.observation.disconnected.emplace();
-  for (const json::value& item : peers->get_array()) {
-    const json::object* peer = item.if_object();
-    const NodeId node = peer == nullptr ? kNoNode : parse_node_name(text(*peer, "node"));
+  for (const json::value& peer : *peers) {
+    const NodeId node = parse_node_name(os::text_at(peer, "/node"));
     if (node == kNoNode) continue;
-    const json::value* connected = peer->if_contains("connected");
-    if (connected != nullptr && connected->is_bool() && !connected->get_bool()) disconnected.push_back(node);
-    if (status.observation.role == "leader" && !text(*peer, "state").empty())
-      status.matched[node] = LogIndex(number(*peer, "match"));
+    const bool* connected = os::part_at(peer, "/connected").if_bool();
+    if (connected != nullptr && !*connected) disconnected.push_back(node);
+    if (status.observation.role == "leader" && !os::text_at(peer, "/state").empty())
+      status.matched[node] = LogIndex(os::count_at(peer, "/match"));
   }
 }
 
-ErrorCode refusal_code(int status, const json::object& fault) {
-  if (text(fault, "code") == "unsupported") return ErrorCode::kUnsupported;
+ErrorCode refusal_code(int status, const json::value& fault) {
+  if (os::text_at(fault, "/code") == "unsupported") return ErrorCode::kUnsupported;
   if (status == 400) return ErrorCode::kInvalidArgument;
-  return text(fault, "outcome") == "definite" ? ErrorCode::kUnavailable : ErrorCode::kIndeterminate;
+  return os::text_at(fault, "/outcome") == "definite" ? ErrorCode::kUnavailable : ErrorCode::kIndeterminate;
 }
 
 }  // namespace
 
 Result<NodeStatus> parse_node_status(std::string_view body, NodeId asked) {
-  boost::system::error_code error;
-  const json::value root = json::parse(json::string_view(body.data(), body.size()), error);
-  if (error || !root.is_object())
+  const json::value root = os::read_json(body);
+  if (!root.is_object())
     return Error{ErrorCode::kInvalidArgument,
                  fmt::format("the status of {} is no JSON object", node_name(asked))};
-  const json::object& object = root.get_object();
-  if (parse_node_name(text(object, "node")) != asked)
+  if (parse_node_name(os::text_at(root, "/node")) != asked)
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("{} calls itself {}", node_name(asked), text(object, "node"))};
+                 fmt::format("{} calls itself {}", node_name(asked), os::text_at(root, "/node"))};
   NodeStatus status;
   NodeObservation& observation = status.observation;
   observation.node = asked;
   observation.reachable = true;
-  observation.role = text(object, "role");
-  observation.term = Term(number(object, "term"));
-  observation.leader = parse_node_name(text(object, "leader"));
-  observation.commit = LogIndex(number(object, "commit"));
-  observation.applied = LogIndex(number(object, "applied"));
-  if (object.contains("digest")) read_merged_state(object, observation);
-  status.members = {node_list(object, "voters"), node_list(object, "learners")};
-  status.last_index = LogIndex(number(object, "last_index"));
-  read_peers(object, status);
-  status.incarnation = number(object, "incarnation");
-  const json::value* events = object.if_contains("events");
-  if (events == nullptr || !events->is_object()) return status;
-  for (const auto& event : events->get_object()) {
-    const std::string name(event.key());
-    status.events[name] = number(events->get_object(), name);
-  }
+  observation.role = os::text_at(root, "/role");
+  observation.term = Term(os::count_at(root, "/term"));
+  observation.leader = parse_node_name(os::text_at(root, "/leader"));
+  observation.commit = LogIndex(os::count_at(root, "/commit"));
+  observation.applied = LogIndex(os::count_at(root, "/applied"));
+  if (root.get_object().contains("digest")) read_merged_state(root, observation);
+  status.members = {node_list(root, "/voters"), node_list(root, "/learners")};
+  status.last_index = LogIndex(os::count_at(root, "/last_index"));
+  read_peers(root, status);
+  status.incarnation = os::count_at(root, "/incarnation");
+  for (const auto& event : os::object_at(root, "/events"))
+    status.events[std::string(event.key())] = os::count_at(event.value(), "");
   return status;
 }
 
@@ -141,18 +117,15 @@ Status judge_control_answer(const HttpAnswer& answer, NodeId node) {
   if (!answer.answered)
     return Error{answer.sent ? ErrorCode::kIndeterminate : ErrorCode::kUnavailable,
                  fmt::format("{} does not answer: {}", node_name(node), answer.reason)};
-  boost::system::error_code not_json;
-  const json::value root = json::parse(answer.body, not_json);
-  const json::object* object = not_json ? nullptr : root.if_object();
-  const json::value* error = object == nullptr ? nullptr : object->if_contains("error");
-  if (error == nullptr || !error->is_object())
+  const json::value root = os::read_json(answer.body);
+  const json::value& fault = os::part_at(root, "/error");
+  if (!fault.is_object())
     return Error{ErrorCode::kIndeterminate,
                  fmt::format("{} answers what is no answer: {} {}", node_name(node), answer.status,
                              answer.body.substr(0, 120))};
-  const json::object& fault = error->get_object();
   return Error{refusal_code(answer.status, fault),
-               fmt::format("{} refuses: {} {}: {}", node_name(node), answer.status, text(fault, "code"),
-                           text(fault, "message"))};
+               fmt::format("{} refuses: {} {}: {}", node_name(node), answer.status,
+                           os::text_at(fault, "/code"), os::text_at(fault, "/message"))};
 }
 
 }  // namespace ordeal::env
