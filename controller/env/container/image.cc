@@ -3,7 +3,6 @@
 #include "controller/env/container/archive.h"
 #include "nemesis/shim/find_library.h"
 #include "os/files.h"
-#include "os/percent.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -14,7 +13,6 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
-#include <map>
 #include <optional>
 #include <set>
 #include <sstream>
@@ -26,12 +24,6 @@ namespace fs = std::filesystem;
 
 constexpr std::array kFilterTools = {"iptables",  "iptables-save",  "iptables-restore",
                                      "ip6tables", "ip6tables-save", "ip6tables-restore"};
-
-/// What is where in the image.
-struct Packed {
-  std::map<std::string, std::string> files;  ///< path -> file of this machine
-  std::map<std::string, std::string> links;  ///< path -> path
-};
 
 Error lacks(const std::string& program, std::string_view remedy) {
   return {ErrorCode::kNotFound, fmt::format("{} is not on this machine: {}", program, remedy)};
@@ -111,7 +103,17 @@ Status pack_others(Packed& packed, const std::vector<std::string>& programs) {
   return {};
 }
 
-/// Another text as soon as any of the files is another one.
+}  // namespace
+
+Result<Packed> pack_programs(const ImageContent& content) {
+  Packed packed;
+  Status done = pack_ours(packed, content.programs);
+  if (done.ok()) done = pack_packet_filter(packed);
+  if (done.ok()) done = pack_others(packed, content.others);
+  if (!done.ok()) return done.error();
+  return packed;
+}
+
 std::string fingerprint(const Packed& packed, const std::string& users) {
   std::uint64_t hash = 14695981039346656037U;  // FNV-1a
   const auto add = [&](std::string_view text) {
@@ -154,8 +156,6 @@ Result<std::string> make_archive(const Packed& packed, const std::string& users)
   return std::move(archive).finish();
 }
 
-}  // namespace
-
 Result<std::vector<std::string>> libraries_in(std::string_view ldd_output) {
   std::vector<std::string> found;
   std::istringstream lines{std::string(ldd_output)};
@@ -190,33 +190,6 @@ Result<std::string> pack_root(const ImageContent& content) {
     }
   }
   return make_archive(packed, users_of(content.user));
-}
-
-Result<std::string> provide_image(const Engine& engine, const ImageContent& content) {
-  Packed packed;
-  Status done = pack_ours(packed, content.programs);
-  if (done.ok()) done = pack_packet_filter(packed);
-  if (done.ok()) done = pack_others(packed, content.others);
-  if (!done.ok()) return done.error();
-  const std::string users = users_of(content.user);
-  const std::string tag = fingerprint(packed, users);
-  std::string name = "ordeal:" + tag;
-  const auto there = engine.ask("GET", "/images/" + name + "/json");
-  if (there.ok()) return name;
-  if (there.error().code != ErrorCode::kNotFound) return there.error();
-  const auto archive = make_archive(packed, users);
-  if (!archive.ok()) return archive.error();
-  const std::string label = os::percent_encode(fmt::format("LABEL {}=1", kImageLabel));
-  const auto sent =
-      engine.ask("POST", fmt::format("/images/create?fromSrc=-&repo=ordeal&tag={}&changes={}", tag, label),
-                 *archive, seconds(300));
-  if (!sent.ok()) return sent.error();
-  // The answer is "yes" before the work is done; what went wrong stands in its text.
-  const auto made = engine.ask("GET", "/images/" + name + "/json");
-  if (!made.ok())
-    return Error{ErrorCode::kInternal,
-                 fmt::format("the engine did not take the image of our programs: {}", *sent)};
-  return name;
 }
 
 }  // namespace ordeal::env::docker

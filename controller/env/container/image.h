@@ -4,17 +4,16 @@
 // built.
 
 #include "common/result.h"
-#include "controller/env/docker/engine.h"
 
+#include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace ordeal::env::docker {
 
 /// Where our programs are in the image.
 inline constexpr const char* kProgramFolder = "/opt/ordeal/bin";
-/// Of images that were made here.
-inline constexpr const char* kImageLabel = "ordeal.image";
 
 struct ImageContent {
   std::string programs;             ///< folder of ours
@@ -22,9 +21,20 @@ struct ImageContent {
   std::string user;                 ///< of /etc/passwd, whom the others become; empty: nobody
 };
 
-/// The name of an image with this content, which is sent to the engine when it has none. kNotFound: a program
-/// is not on this machine.
-[[nodiscard]] Result<std::string> provide_image(const Engine& engine, const ImageContent& content);
+/// What is where in the image.
+struct Packed {
+  std::map<std::string, std::string> files;  ///< path -> file of this machine
+  std::map<std::string, std::string> links;  ///< path -> path
+};
+
+/// The files of an image with this content. kNotFound: a program is not on this machine.
+[[nodiscard]] Result<Packed> pack_programs(const ImageContent& content);
+/// The text of /etc/passwd: root, and this user.
+[[nodiscard]] std::string users_of(const std::string& user);
+/// Another text as soon as any of the files is another one.
+[[nodiscard]] std::string fingerprint(const Packed& packed, const std::string& users);
+/// The image's root as a tar archive. kPermissionDenied: a file cannot be read.
+[[nodiscard]] Result<std::string> make_archive(const Packed& packed, const std::string& users);
 
 /// The same files as a tar archive, and `ordeal` with the plans and systems that come with it.
 [[nodiscard]] Result<std::string> pack_root(const ImageContent& content);

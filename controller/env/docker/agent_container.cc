@@ -1,14 +1,14 @@
 #include "controller/env/docker/agent_container.h"
 
 #include "controller/env/beside.h"
-#include "controller/env/container/image.h"
+#include "controller/env/container/run_owner.h"
+#include "controller/env/docker/image.h"
 #include "controller/env/docker/leftovers.h"
 
 #include <fmt/format.h>
 
 #include <linux/capability.h>
 #include <sys/prctl.h>
-#include <sys/random.h>
 
 #include <filesystem>
 
@@ -52,12 +52,6 @@ Result<std::string> run_to_its_end(const Engine& engine, const ContainerSpec& sp
 }
 
 }  // namespace
-
-std::string draw_run_name() {
-  std::uint32_t number = 0;
-  ORDEAL_CHECK(::getrandom(&number, sizeof number, 0) == sizeof number);
-  return fmt::format("ordeal-{:08x}", number);
-}
 
 ContainerSpec agent_container(const AgentContainer& agent, const NodeSite& site) {
   ContainerSpec spec{.name = fmt::format("{}-{}-agent", agent.run, node_name(site.self.node)),

@@ -9,9 +9,6 @@
 
 namespace ordeal::env::docker {
 
-/// Of a new run: the value of kRunLabel, and what the names of its containers begin with.
-[[nodiscard]] std::string draw_run_name();
-
 struct AgentContainer {
   std::string run;
   std::string image;

@@ -2,8 +2,9 @@
 
 #include "controller/env/addresses.h"
 #include "controller/env/beside.h"
-#include "controller/env/container/image.h"
+#include "controller/env/container/run_owner.h"
 #include "controller/env/docker/agent_container.h"
+#include "controller/env/docker/image.h"
 #include "os/process.h"
 
 #include <fmt/format.h>

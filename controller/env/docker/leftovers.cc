@@ -2,56 +2,22 @@
 
 #include "os/json.h"
 #include "os/percent.h"
-#include "os/pipe.h"
 
 #include <fmt/format.h>
 #include <boost/json.hpp>
 
-#include <fcntl.h>
-#include <linux/close_range.h>
 #include <signal.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <ctime>
-#include <filesystem>
-#include <fstream>
 #include <map>
-#include <sstream>
 
 namespace ordeal::env::docker {
 namespace {
 
 constexpr std::int64_t kYoung = 120;  ///< seconds; a run that begins may not have all of its parts
 constexpr std::int64_t kUnusedMax = 24 * 60 * 60;  ///< of an image
-
-/// Within which the numbers of processes mean the same.
-std::string process_space() {
-  std::ifstream boot("/proc/sys/kernel/random/boot_id");
-  std::string id;
-  std::getline(boot, id);
-  std::error_code error;
-  return id + "/" + std::filesystem::read_symlink("/proc/self/ns/pid", error).string();
-}
-
-/// When a process started, in the kernel's ticks; empty when it is gone.
-std::string start_of(const std::string& pid) {
-  std::ifstream file("/proc/" + pid + "/stat");
-  std::string text;
-  std::getline(file, text);
-  // The name in parentheses may hold anything.
-  const std::size_t name_end = text.rfind(')');
-  if (name_end == std::string::npos) return {};
-  std::istringstream fields(text.substr(name_end + 1));
-  constexpr int kStartTime = 20;  // counted from the state, which comes next
-  std::string field;
-  if (!(fields >> field) || field == "Z") return {};  // dead, though its parent has not noticed
-  for (int i = 1; i < kStartTime; ++i) fields >> field;
-  return field;
-}
 
 struct LeftNetwork {
   std::string id;
@@ -156,20 +122,6 @@ std::vector<std::string> remove_old_images(const Engine& engine, std::int64_t no
 
 }  // namespace
 
-std::string controller_name() {
-  const std::string pid = std::to_string(::getpid());
-  return fmt::format("{} {} {}", process_space(), pid, start_of(pid));
-}
-
-Life life_of(std::string_view controller) {
-  std::istringstream words{std::string(controller)};
-  std::string space;
-  std::string pid;
-  std::string start;
-  if (!(words >> space >> pid >> start) || space != process_space()) return Life::kUnknown;
-  return start_of(pid) == start ? Life::kAlive : Life::kDead;
-}
-
 Status remove_run(const Engine& engine, const std::string& run) {
   const std::string label = std::string(kRunLabel) + "=" + run;
   const auto containers = list_ours(engine, label);
@@ -252,41 +204,6 @@ Caretaker take_care_of(const Engine& engine, const std::string& run) {
       static_cast<void>(remove_run(engine, run).ok());  // Ignored: the next sweep tells
     }
   });
-}
-
-Caretaker::Caretaker(const std::function<void()>& duty) {
-  auto pipe = os::make_pipe();
-  // Without a caretaker the two other lines are left.
-  if (!pipe.ok()) return;
-  const os::Fd watched = std::move(pipe->read);
-  lifeline_ = std::move(pipe->write);
-  pid_ = ::fork();
-  if (pid_ != 0) return;
-  ::prctl(PR_SET_NAME, "ordeal-care");
-  ::setsid();  // whoever ends the controller's group does not mean this one
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGPIPE}) ::signal(signal, SIG_IGN);
-  // Who reads what the controller prints must not wait for us.
-  const int null = ::open("/dev/null", O_RDWR | O_CLOEXEC);
-  for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::dup2(null, standard);
-  constexpr int kWatched = 3;
-  if (watched.get() != kWatched) ::dup3(watched.get(), kWatched, O_CLOEXEC);
-  ::close_range(kWatched + 1, ~0U, 0);
-  char dismissed = 0;
-  ssize_t got = 0;
-  while ((got = ::read(kWatched, &dismissed, 1)) < 0 && errno == EINTR) {
-  }
-  if (got == 0) duty();
-  ::_exit(0);
-}
-
-void Caretaker::dismiss() {
-  if (!lifeline_.open()) return;
-  const char dismissed = 1;
-  // Ignored: then it does its duty, which finds nothing to do.
-  [[maybe_unused]] const ssize_t sent = ::write(lifeline_.get(), &dismissed, 1);
-  lifeline_.close();
-  if (pid_ > 0) ::waitpid(pid_, nullptr, 0);
-  pid_ = -1;
 }
 
 }  // namespace ordeal::env::docker

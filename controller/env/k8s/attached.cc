@@ -1,5 +1,7 @@
 #include "controller/env/k8s/attached.h"
 
+#include "controller/env/container/caretaker.h"
+#include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/pod_cluster.h"
 #include "controller/env/k8s/target.h"

@@ -1,8 +1,8 @@
 #include "controller/env/k8s/job.h"
 
 #include "common/byte_text.h"
-#include "controller/env/docker/agent_container.h"
-#include "controller/env/docker/leftovers.h"
+#include "controller/env/container/caretaker.h"
+#include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/image.h"
 #include "controller/env/k8s/log_stream.h"
 #include "controller/env/k8s/manifests.h"

@@ -1,6 +1,6 @@
 #include "controller/env/k8s/leftovers.h"
 
-#include "controller/env/docker/leftovers.h"
+#include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/manifests.h"
 #include "os/percent.h"

@@ -1,7 +1,7 @@
 #include "controller/env/k8s/manifests.h"
 
 #include "controller/env/addresses.h"
-#include "controller/env/docker/leftovers.h"
+#include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/json.h"
 
 #include <fmt/format.h>

@@ -1,8 +1,8 @@
 #include "controller/env/k8s/place.h"
 
 #include "controller/env/addresses.h"
-#include "controller/env/docker/agent_container.h"
-#include "controller/env/docker/leftovers.h"
+#include "controller/env/container/caretaker.h"
+#include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/attached.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/pods.h"

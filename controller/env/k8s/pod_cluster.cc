@@ -3,7 +3,7 @@
 #include "common/byte_text.h"
 #include "controller/env/addresses.h"
 #include "controller/env/beside.h"
-#include "controller/env/docker/agent_container.h"
+#include "controller/env/container/run_owner.h"
 #include "controller/env/fault_support.h"
 #include "controller/env/k8s/manifests.h"
 #include "os/clocks.h"

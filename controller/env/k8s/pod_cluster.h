@@ -3,7 +3,7 @@
 // common: pods that are watched, whose logs are kept, and which may come back at other addresses.
 
 #include "controller/env/cluster.h"
-#include "controller/env/docker/leftovers.h"
+#include "controller/env/container/caretaker.h"
 #include "controller/env/faults/runtime.h"
 #include "controller/env/k8s/log_stream.h"
 

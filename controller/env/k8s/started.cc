@@ -1,7 +1,9 @@
 #include "controller/env/k8s/started.h"
 
 #include "controller/env/beside.h"
+#include "controller/env/container/caretaker.h"
 #include "controller/env/container/image.h"
+#include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/pod_cluster.h"
