@@ -2,4 +2,4 @@ ordeal_test(os_test SOURCES json_test.cc percent_test.cc read_file_test.cc spawn
             DEPS ordeal::os ordeal::os_json ordeal::test_support Threads::Threads)
 
 # A program of its own, since it takes the place of fsync.
-ordeal_test(os_files_test SOURCES files_test.cc DEPS ordeal::os)
+ordeal_test(os_files_test SOURCES files_test.cc DEPS ordeal::os ordeal::store)

@@ -45,7 +45,7 @@ void note_sync(int descriptor) {
 }  // namespace ordeal::os
 
 extern "C" int fsync(int descriptor) {
-  ordeal::note_sync(descriptor);
+  ordeal::os::note_sync(descriptor);
   return static_cast<int>(::syscall(SYS_fsync, descriptor));
 }
 
@@ -88,7 +88,7 @@ TEST_F(Files, LinkIsDurableWithItsNeighbours) {
 }
 
 TEST_F(Files, HistoryIsOnTheDiskBeforeItsVerdict) {
-  const RunDirectory run(folder(), "a/b");
+  const report::RunDirectory run(folder(), "a/b");
   std::ofstream(folder() / "history.jsonl") << "{}\n";
   ASSERT_TRUE(run.write_verdict({}).ok());
   ASSERT_EQ(synced.size(), 3U);
