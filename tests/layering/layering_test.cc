@@ -53,6 +53,14 @@ TEST(Layering, OnlyItsRowKnowsACore) {
   for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_cores(file), IsEmpty());
 }
 
+TEST(Layering, TopLevelFoldersFormNoCycle) {
+  EXPECT_THAT(check_cycles(tree({".h", ".cc"})), IsEmpty());
+}
+
+TEST(Layering, OnePlaceAsksWhetherASystemIsExternal) {
+  for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_system_kind(file), IsEmpty());
+}
+
 TEST(Layering, FilesAreShortAndFinished) {
   for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_text(file), IsEmpty());
 }
@@ -78,6 +86,29 @@ TEST(Rules, RefusesFolderThatTheTableForbids) {
               ElementsAre(HasSubstr("may not include")));
   EXPECT_THAT(check_includes({"node/raft/log.cc", "#include \"node/kv/kv.h\"\n#include \"common/ids.h\"\n"}),
               IsEmpty());
+}
+
+TEST(Rules, AllowsTheFilesOfAFolderWithoutItsSubfolders) {
+  const std::string path = "controller/env/k8s/job.cc";
+  EXPECT_THAT(check_includes({path, "#include \"controller/env/cluster.h\"\n"}), IsEmpty());
+  EXPECT_THAT(check_includes({path, "#include \"controller/env/docker/engine.h\"\n"}),
+              ElementsAre(HasSubstr("may not include")));
+}
+
+TEST(Rules, FindsCycleOfTopLevelFolders) {
+  std::vector<SourceFile> files = {{"a/x.h", "#include \"b/x.h\"\n#include \"a/y.h\"\n"},
+                                   {"b/x.h", "#include \"c/x.h\"\n"},
+                                   {"d/x.h", "#include \"a/x.h\"\n"}};
+  EXPECT_THAT(check_cycles(files), IsEmpty());
+  files.push_back({"c/x.h", "#include \"a/y.h\"\n"});
+  EXPECT_THAT(check_cycles(files),
+              ElementsAre(HasSubstr("a is in"), HasSubstr("b is in"), HasSubstr("c is in")));
+}
+
+TEST(Rules, RefusesASecondTestForExternalSystems) {
+  for (const std::string line :
+       {"if (plan.system.folder.empty()) return;", "id == SystemKind::Id::kExternal"})
+    EXPECT_THAT(check_system_kind({"controller/run/parts.cc", line}), ElementsAre(HasSubstr("parts.cc:1")));
 }
 
 TEST(Rules, RefusesCoreThatIsNamedOutsideOfItsRow) {

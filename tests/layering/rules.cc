@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <map>
+#include <set>
 #include <span>
 
 namespace ordeal::layering {
@@ -12,7 +14,7 @@ namespace {
 
 struct Folder {
   std::string_view path;
-  std::vector<std::string_view> may_include;  ///< folders, besides itself
+  std::vector<std::string_view> may_include;  ///< besides itself; "a/*" leaves out the folders in a
   std::vector<std::string_view> third_party;  ///< names of kLibraries
   bool pure = false;
 };
@@ -24,13 +26,14 @@ const std::vector<Folder> kFolders = {
     {"checkers/formats", {"common", "checkers"}, {"fmt", "Boost.JSON"}, true},
     {"checkers/driver", {"common", "checkers"}, {"fmt", "zlib"}, false},
     {"checkers/c_api", {"common", "checkers"}, {"fmt"}, false},
+    {"os", {"common"}, {"fmt", "Boost.JSON"}, false},
     {"verify", {}, {"Boost.JSON"}, false},
     {"workloads", {"common", "checkers"}, {"fmt"}, true},
     {"clients", {"common", "checkers/formats/json_text.h"}, {"fmt", "Boost.JSON"}, true},
     {"nemesis/faults", {"common"}, {"fmt"}, true},
     {"nemesis/shim", {}, {}, false},
     {"nemesis/agent",
-     {"common", "nemesis/shim"},
+     {"common", "os", "nemesis/shim"},
      {"fmt", "Boost.Asio", "Boost.Beast", "Boost.JSON", "prometheus", "spdlog", "CLI11"},
      false},
     {"node/protocol.h", {"common", "node/store.h"}, {"fmt"}, true},
@@ -48,50 +51,98 @@ const std::vector<Folder> kFolders = {
      {"fmt"},
      true},
     {"node/host",
-     {"common", "node/protocol.h", "node/store.h", "node/kv", "node/protocols", "node/host/duties",
+     {"common", "os", "node/protocol.h", "node/store.h", "node/kv", "node/protocols", "node/host/duties",
       "node/supervisor"},
-     {"fmt", "Boost.Asio", "Boost.Beast", "Boost.JSON", "Boost.URL", "rocksdb", "prometheus", "spdlog",
-      "yaml-cpp", "CLI11"},
+     {"fmt", "Boost.Asio", "Boost.Beast", "Boost.JSON", "rocksdb", "prometheus", "spdlog", "yaml-cpp",
+      "CLI11"},
      false},
     {"node/host/duties",
      {"common", "node/protocol.h", "node/store.h", "node/kv"},
      {"fmt", "Boost.JSON"},
      true},
-    {"sim",
-     {"common", "checkers", "workloads", "clients", "nemesis/faults", "node/protocol.h", "node/store.h",
-      "node/kv", "node/protocols", "node/host/duties", "controller/run"},
-     {"fmt"},
-     true},
-    {"controller/run",
+    {"controller/plan",
      {"common", "checkers", "workloads", "clients", "nemesis/faults", "node/protocols"},
      {"fmt", "yaml-cpp"},
      true},
+    {"controller/run",
+     {"common", "checkers", "workloads", "clients", "nemesis/faults", "node/protocols", "controller/plan"},
+     {"fmt"},
+     true},
+    {"controller/sim",
+     {"common", "checkers", "workloads", "clients", "nemesis/faults", "node/protocols", "node/protocol.h",
+      "node/store.h", "node/kv", "node/host/duties", "controller/plan", "controller/run"},
+     {"fmt"},
+     true},
     {"controller/env",
-     {"common", "clients", "nemesis/faults", "nemesis/shim", "controller/run"},
-     {"fmt", "curl", "Boost.Asio", "Boost.JSON", "yaml-cpp", "spdlog"},
+     {"common", "os", "nemesis/faults", "nemesis/shim", "controller/plan", "controller/run",
+      "controller/env/wire", "controller/env/faults"},
+     {"fmt", "Boost.JSON"},
      false},
+    {"controller/env/places.cc", {"controller/env"}, {"fmt"}, false},
+    {"controller/env/wire",
+     {"common", "os", "nemesis/faults", "controller/env/cluster.h"},
+     {"fmt", "curl", "Boost.JSON"},
+     false},
+    {"controller/env/driver",
+     {"common", "os", "controller/run", "controller/env/cluster.h", "controller/env/wire"},
+     {"fmt"},
+     false},
+    {"controller/env/faults",
+     {"common", "os", "nemesis/faults", "nemesis/shim", "controller/env/*", "controller/env/wire",
+      "controller/run", "controller/env/driver/fault_injector.h"},
+     {"fmt", "Boost.JSON"},
+     false},
+    {"controller/env/local",
+     {"common", "os", "nemesis/faults", "nemesis/shim", "controller/env/*", "controller/env/wire"},
+     {"fmt"},
+     false},
+    {"controller/env/container", {"common", "os", "nemesis/shim"}, {"fmt"}, false},
+    {"controller/env/docker",
+     {"common", "os", "nemesis/faults", "nemesis/shim", "controller/env/*", "controller/env/wire",
+      "controller/env/faults", "controller/env/container"},
+     {"fmt", "curl", "Boost.JSON"},
+     false},
+    {"controller/env/k8s",
+     {"common", "os", "nemesis/faults", "nemesis/shim", "controller/env/*", "controller/env/wire",
+      "controller/env/faults", "controller/env/container"},
+     {"fmt", "curl", "Boost.JSON", "yaml-cpp"},
+     false},
+    {"controller/systems",
+     {"common", "os", "checkers/consistency/consistency.h", "checkers/formats/json_text.h", "clients",
+      "workloads", "node/protocols", "node/kv/plants.h", "node/host/duties/storage_plants.h",
+      "controller/plan", "controller/run", "controller/env/*", "controller/env/wire",
+      "controller/env/driver"},
+     {"fmt", "Boost.JSON"},
+     false},
+    {"controller/store", {"common", "os", "checkers", "controller/run"}, {"fmt"}, false},
     {"controller/report/headline",
      {"common", "checkers", "controller/report/encode.h", "controller/report/faults.h",
       "controller/store/run_info.h", "controller/report/wording.h"},
      {"fmt"},
      true},
-    {"controller/systems",
-     {"common", "checkers/consistency/consistency.h", "checkers/formats/json_text.h", "clients", "workloads",
-      "controller/env", "controller/run"},
-     {"fmt", "Boost.JSON"},
-     false},
     {"controller/report",
-     {"common", "checkers", "controller/run", "controller/report/headline"},
-     {"fmt", "zlib", "Boost.JSON", "Boost.Asio", "Boost.Beast", "Boost.URL", "prometheus"},
+     {"common", "os/percent.h", "checkers", "nemesis/faults", "controller/run", "controller/store",
+      "controller/report/headline"},
+     {"fmt", "zlib", "Boost.JSON"},
+     false},
+    {"controller/serve",
+     {"common", "os", "controller/run", "controller/store", "controller/report"},
+     {"fmt", "Boost.Asio", "Boost.Beast"},
+     false},
+    {"controller/campaign",
+     {"common", "os", "checkers", "controller/plan", "controller/run", "controller/sim", "controller/env/*",
+      "controller/env/driver", "controller/systems", "controller/store", "controller/report"},
+     {"fmt"},
      false},
     {"controller/cli",
-     {"common", "checkers", "workloads", "clients", "nemesis/faults", "node/protocols", "node/kv",
-      "node/host/duties", "node/protocol.h", "node/store.h", "controller", "sim"},
-     {"fmt", "CLI11", "spdlog"},
+     {"common", "os", "checkers", "workloads", "clients", "nemesis/faults", "node/protocols", "node/kv",
+      "node/host/duties", "controller"},
+     {"fmt", "CLI11"},
      false},
     {"docs/examples", {"common", "checkers"}, {}, false},
     {"bench",
-     {"common", "checkers", "clients", "controller/env", "controller/run", "controller/systems", "sim"},
+     {"common", "os", "checkers", "clients", "controller/env", "controller/plan", "controller/run",
+      "controller/systems", "controller/sim"},
      {"fmt", "Boost.Asio", "Boost.Beast", "Boost.JSON", "CLI11", "benchmark", "curl"},
      false},
 };
@@ -105,7 +156,6 @@ constexpr std::array kLibraries = {
     Library{"boost/json", "Boost.JSON"},
     Library{"boost/asio", "Boost.Asio"},
     Library{"boost/beast", "Boost.Beast"},
-    Library{"boost/url", "Boost.URL"},
     Library{"boost/system", "Boost.Asio"},
     Library{"rocksdb/", "rocksdb"},
     Library{"curl/", "curl"},
@@ -130,6 +180,7 @@ bool has_prefix(std::string_view text, std::string_view prefix) {
 }
 
 bool in_folder(std::string_view path, std::string_view folder) {
+  if (folder.ends_with("/*")) return path.substr(0, path.rfind('/')) == folder.substr(0, folder.size() - 2);
   return path == folder || (has_prefix(path, folder) && path[folder.size()] == '/');
 }
 
@@ -269,6 +320,42 @@ Faults check_includes(const SourceFile& file) {
     if (include.target.empty()) continue;
     const std::string fault = fault_of(*folder, include, file.path);
     if (!fault.empty()) faults.push_back(fmt::format("{}:{}: {}", file.path, number, fault));
+  }
+  return faults;
+}
+
+Faults check_cycles(const std::vector<SourceFile>& files) {
+  const auto top = [](std::string_view path) { return std::string(path.substr(0, path.find('/'))); };
+  std::map<std::string, std::set<std::string>> reaches;
+  for (const SourceFile& file : files) {
+    for (const std::string_view line : lines_of(file.text)) {
+      const Include include = include_on(line);
+      if (include.quoted && top(include.target) != top(file.path))
+        reaches[top(file.path)].insert(top(include.target));
+    }
+  }
+  for (const auto& [middle, beyond] : reaches) {
+    for (auto& [from, reached] : reaches) {
+      if (from != middle && reached.contains(middle)) reached.insert(beyond.begin(), beyond.end());
+    }
+  }
+  Faults faults;
+  for (const auto& [folder, reached] : reaches) {
+    if (reached.contains(folder)) faults.push_back(folder + " is in a cycle of top-level folders");
+  }
+  return faults;
+}
+
+Faults check_system_kind(const SourceFile& file) {
+  Faults faults;
+  if (file.path == "controller/plan/system_kind.cc" || in_folder(file.path, "tests")) return faults;
+  std::size_t number = 0;
+  for (const std::string_view line : lines_of(file.text)) {
+    ++number;
+    const bool by_folder = line.find("plan.system.folder.empty()") != std::string_view::npos;
+    const bool by_id = line.find("SystemKind::Id") != std::string_view::npos;
+    if (by_folder || (by_id && file.path != "controller/systems/catalog.cc"))
+      faults.push_back(fmt::format("{}:{}: ask system_kind(plan) for a trait instead", file.path, number));
   }
   return faults;
 }

@@ -24,6 +24,12 @@ using Faults = std::vector<std::string>;
 /// `protocol = "raft"` are free.
 [[nodiscard]] Faults check_cores(const SourceFile& file);
 
+/// Top-level folders that include each other, directly or through others.
+[[nodiscard]] Faults check_cycles(const std::vector<SourceFile>& files);
+
+/// Code that asks whether a system is external, outside of controller/plan/system_kind.cc.
+[[nodiscard]] Faults check_system_kind(const SourceFile& file);
+
 /// Words that main refuses, and lines above `kFileLinesMax`.
 [[nodiscard]] Faults check_text(const SourceFile& file);
 inline constexpr std::size_t kFileLinesMax = 600;
