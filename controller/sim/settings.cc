@@ -1,5 +1,6 @@
 #include "controller/sim/settings.h"
 
+#include "controller/plan/system_kind.h"
 #include "nemesis/faults/traits.h"
 #include "node/kv/plants.h"
 
@@ -79,6 +80,9 @@ Status check_simulated(const Plan& plan) {
 }  // namespace
 
 Result<Settings> Settings::read(const Plan& plan) {
+  if (!system_kind(plan).can_be_simulated)
+    return invalid_argument(
+        "The simulator runs only Ordeal's built-in protocols. Test an external system with `ordeal run`.");
   Settings settings;
   if (Status status = check_simulated(plan); !status.ok()) return status.error();
   settings.protocol_ = find_protocol(plan.protocol);

@@ -8,6 +8,14 @@ namespace {
 
 using ::testing::HasSubstr;
 
+TEST(Settings, RefuseAnExternalSystem) {
+  Plan plan = default_plan();
+  plan.system.folder = "/systems/etcd";
+  const auto settings = Settings::read(plan);
+  ASSERT_FALSE(settings.ok());
+  EXPECT_THAT(settings.error().message, HasSubstr("ordeal run"));
+}
+
 TEST(Settings, TakeTheFlagsThatANodeWouldGet) {
   Plan plan = default_plan();
   plan.node_flags = {{"election-timeout", "700ms"},
