@@ -4,6 +4,7 @@
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/pods.h"
 #include "controller/env/k8s/rights.h"
+#include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -191,12 +192,12 @@ FaultSupport support_of(const Target& target) {
 }
 
 Status check_pauses(const Target& target, const Plan& plan) {
+  const auto pauses = [](const std::string& name) { return fault_traits(name).kind == FaultKind::kPause; };
   Duration longest;
-  if (const auto& random = plan.random_faults;
-      random && std::count(random->kinds.begin(), random->kinds.end(), "pause") > 0)
+  if (const auto& random = plan.random_faults; random && std::ranges::any_of(random->kinds, pauses))
     longest = random->duration_max;
   for (const FaultEvent& event : plan.fault_events) {
-    if (event.request.fault == "pause") longest = std::max(longest, event.length);
+    if (pauses(event.request.fault)) longest = std::max(longest, event.length);
   }
   if (!target.silence_max || longest < *target.silence_max) return {};
   return invalid_argument(
