@@ -5,6 +5,7 @@
 #include "controller/plan/expectations.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
+#include "os/files.h"
 
 #include <fmt/format.h>
 
@@ -12,7 +13,6 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <sstream>
 
 namespace ordeal::cli {
@@ -24,14 +24,10 @@ constexpr std::uint32_t kSystemNodes = 3;
 Result<std::string> read_text(const std::string& path) {
   if (std::error_code ignored; std::filesystem::is_directory(path, ignored))
     return Error{ErrorCode::kNotFound, fmt::format("cannot read plan {}: it is a directory", path)};
-  std::ifstream file(path, std::ios::binary);
-  if (!file)
-    return Error{ErrorCode::kNotFound, fmt::format("cannot read plan {}: {}", path, std::strerror(errno))};
-  std::ostringstream text;
-  text << file.rdbuf();
-  if (file.bad())
-    return Error{ErrorCode::kNotFound, fmt::format("cannot read plan {}: it is not a file", path)};
-  return text.str();
+  Result<std::string> text = os::read_file(path, os::kNoSizeLimit, os::Pipes::kWait);
+  if (text.ok()) return text;
+  std::string message = text.error().message;  // "cannot read PATH: REASON"
+  return Error{ErrorCode::kNotFound, message.insert(std::string_view("cannot read").size(), " plan")};
 }
 
 std::vector<std::string> split_commas(const std::string& text) {

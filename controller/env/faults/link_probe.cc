@@ -1,6 +1,7 @@
 #include "controller/env/faults/link_probe.h"
 
 #include "controller/env/wire/agent_wire.h"
+#include "os/json.h"
 
 #include <fmt/format.h>
 #include <boost/json.hpp>
@@ -22,33 +23,25 @@ constexpr Duration kSlack = milliseconds(10);
 constexpr double kRateSlack = 1.15;
 constexpr double kDeviations = 3.29;  // 99.9 % of a normal distribution
 
-std::uint64_t figure_of(const json::object& object, const char* key) {
-  const json::value* value = object.if_contains(key);
-  boost::system::error_code error;
-  const auto number = value == nullptr ? 0 : value->to_number<std::int64_t>(error);
-  return error || number < 0 ? 0 : static_cast<std::uint64_t>(number);
-}
-
 /// Of two families.
-void add_family(LinkSeen& seen, const json::object& family) {
-  const std::uint64_t arrived = figure_of(family, "arrived");
-  const json::value* late = family.if_contains("late_ns");
-  if (arrived == 0 || late == nullptr || !late->is_object()) return;
-  const auto mean = Duration(static_cast<std::int64_t>(figure_of(late->get_object(), "mean")));
-  const auto least = Duration(static_cast<std::int64_t>(figure_of(late->get_object(), "min")));
+void add_family(LinkSeen& seen, const json::value& family) {
+  const std::uint64_t arrived = os::count_at(family, "/arrived");
+  if (arrived == 0 || !os::part_at(family, "/late_ns").is_object()) return;
+  const auto mean = Duration(static_cast<std::int64_t>(os::count_at(family, "/late_ns/mean")));
+  const auto least = Duration(static_cast<std::int64_t>(os::count_at(family, "/late_ns/min")));
   const auto all = static_cast<std::int64_t>(seen.arrived + arrived);
   seen.late_min = seen.arrived == 0 ? least : std::min(seen.late_min, least);
   seen.late_mean = Duration((seen.late_mean.ns() * static_cast<std::int64_t>(seen.arrived) +
                              mean.ns() * static_cast<std::int64_t>(arrived)) /
                             all);
   seen.arrived += arrived;
-  seen.twice += figure_of(family, "twice");
-  seen.overtaken += figure_of(family, "overtaken");
-  const std::uint64_t span = figure_of(family, "span_ns");
+  seen.twice += os::count_at(family, "/twice");
+  seen.overtaken += os::count_at(family, "/overtaken");
+  const std::uint64_t span = os::count_at(family, "/span_ns");
   // One family after the other is sent, so the line was each one's own for a time: the faster counts.
   if (span > 0 && arrived > 2)
     seen.bytes_per_second =
-        std::max(seen.bytes_per_second, figure_of(family, "bytes") * 1'000'000'000 / span);
+        std::max(seen.bytes_per_second, os::count_at(family, "/bytes") * 1'000'000'000 / span);
 }
 
 /// Whether `count` of `of` may come of a share in percent.
@@ -118,7 +111,7 @@ Status parse_timings(const HttpAnswer& answer, NodeId to, LinkMatrix& matrix) {
     if (from == kNoNode || !peer.value().is_object()) continue;
     LinkSeen& seen = matrix[Cut{from, to}] = {};
     for (const auto& family : peer.value().get_object()) {
-      if (family.value().is_object()) add_family(seen, family.value().get_object());
+      add_family(seen, family.value());
     }
   }
   return {};
