@@ -7,6 +7,7 @@
 #include "controller/campaign/stored_run.h"
 #include "os/process.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/prctl.h>
@@ -64,6 +65,13 @@ class ParentSignals {
 
   std::map<int, struct sigaction> before_;
 };
+
+/// Otherwise the channel would get the number of a closed stream, and an observer would print into it.
+void fill_closed_streams() {
+  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
+    if (::fcntl(stream, F_GETFD) < 0) ::open("/dev/null", O_RDWR);  // It takes the lowest free number.
+  }
+}
 
 /// An exception must not unwind into the child's copy of the caller's stack.
 Result<RunResult> run_without_throwing(const CampaignOptions& options, Observer& observer) {
@@ -150,12 +158,14 @@ Result<RunResult> complete_from_store(RunResult result, std::uint64_t events) {
 }  // namespace
 
 Result<RunResult> run_in_child(const CampaignOptions& options, Observer& observer) {
-  const ParentSignals signals;
+  fill_closed_streams();
+  std::optional<ParentSignals> signals(std::in_place);
   ChildChannel channel;
-  const pid_t child = channel.open() ? start_child(options, channel, signals) : -1;
+  const pid_t child = channel.open() ? start_child(options, channel, *signals) : -1;
   if (child < 0)
     return Error{ErrorCode::kInternal, fmt::format("cannot start a process: {}", std::strerror(errno))};
   const int status = follow_child(child, channel, observer);
+  signals.reset();  // Reading a long history back takes time, and a second Ctrl-C may end that.
   const std::optional<Result<RunResult>>& outcome = channel.outcome();
   if (!outcome) return lost_run(status);
   if (!outcome->ok()) return outcome->error();

@@ -186,7 +186,7 @@ int main(int argc, char** argv) {
         code);
     return ordeal::cli::kExitInternal;
   } catch (const std::exception& error) {
-    fmt::print(stderr, "ordeal: internal error: {}\n", error.what());
+    std::fprintf(stderr, "ordeal: internal error: %s\n", error.what());  // fmt::print may throw again
     return ordeal::cli::kExitInternal;
   }
 }

@@ -92,7 +92,7 @@ void ProgressLine::note(const std::string& text) {
 }
 
 void ProgressLine::erase() {
-  if (drawn_) fmt::print(out_, "\r\x1b[K");
+  if (drawn_) std::fputs("\r\x1b[K", out_);  // Unlike fmt::print, it does not throw in the destructor.
   drawn_ = false;
 }
 

@@ -4,6 +4,7 @@
 #include "controller/env/wire/agent_wire.h"
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/traits.h"
+#include "os/json.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -29,15 +30,11 @@ FaultSupport support_of_old_agents() {
   return support;
 }
 
-FaultSupport::Kind read_kind(const boost::json::object& object) {
+FaultSupport::Kind read_kind(const boost::json::value& object) {
   FaultSupport::Kind kind;
-  if (const auto* available = object.if_contains("available"))
-    kind.available = available->is_bool() && available->get_bool();
-  if (const auto* detail = object.if_contains("detail"); detail != nullptr && detail->is_string())
-    kind.detail = detail->get_string();
-  const auto* shapes = object.if_contains("shapes");
-  if (shapes == nullptr || !shapes->is_array()) return kind;
-  for (const auto& shape : shapes->get_array()) {
+  kind.available = os::flag_at(object, "/available");
+  kind.detail = os::text_at(object, "/detail");
+  for (const auto& shape : os::list_at(object, "/shapes")) {
     if (shape.is_string()) kind.shapes.emplace_back(shape.get_string());
   }
   return kind;

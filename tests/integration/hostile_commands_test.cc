@@ -2,6 +2,7 @@
 // what is wrong and what to do. The tables are the list; a new way to go wrong is a new row.
 
 #include "tests/integration/hostile_ground.h"
+#include "tests/paths.h"
 #include "tests/support/program.h"
 
 #include <gmock/gmock.h>
@@ -315,6 +316,17 @@ TEST(HostileHistory, FlagOrFileIsRefused) {
        kArguments,
        "--memory: is '0'; allowed: a whole number, 1 to"},
   });
+}
+
+TEST(HostileTerminal, ClosedStreamsDoNotChangeTheExitCode) {
+  const TemporaryDirectory store;
+  for (const std::string closed : {">&-", "2>&-"}) {
+    const Finished finished =
+        run_program({"/bin/sh", "-c", "exec \"$@\" " + closed, "sh",
+                     std::string(ORDEAL_BINARY_DIR) + "/ordeal", "run", "--nodes", "1", "--protocol",
+                     "single-copy", "--time-limit", "1", "--nemesis", "none", "--store", store.path()});
+    EXPECT_EQ(finished.exit_code, 0) << closed << finished.out << finished.err;
+  }
 }
 
 TEST(HostileHistory, WithNothingToJudgeIsUnknown) {
