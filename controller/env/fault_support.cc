@@ -94,7 +94,7 @@ Result<FaultSupport> parse_fault_support(std::string_view body) {
   FaultSupport support;
   for (const auto& kind : faults->get_object()) {
     if (kind.value().is_object())
-      support.kinds[std::string(kind.key())] = read_kind(kind.value().get_object());
+      support.kinds[std::string(kind.key())] = read_kind(kind.value());
   }
   return support;
 }
