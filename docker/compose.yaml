@@ -3,7 +3,7 @@
 #   docker compose --project-name ordeal --file docker/compose.yaml up --detach
 #   curl http://localhost:8001/v1/status
 #
-# Campaigns need none of this: `ordeal run --env docker` starts nodes of its own. docs/clusters.md
+# Campaigns need none of this: `ordeal run --env docker` starts nodes of its own. docs/guides/docker.md
 
 x-node: &node
   image: ordeal

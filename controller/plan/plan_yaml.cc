@@ -1,5 +1,5 @@
-// The one file that knows YAML (docs/decisions/001-yaml-in-the-plan.md). yaml-cpp throws; nothing leaves this
-// file.
+// The one file that knows YAML (docs/internals/decisions/001-yaml-in-the-plan.md). yaml-cpp throws; nothing
+// leaves this file.
 
 #include "controller/plan/expectations.h"
 #include "controller/plan/plan.h"

@@ -1,4 +1,4 @@
-# The small store of docs/your-own-database.md. With `--set reads=first` its bug is mended.
+# The small store of docs/guides/your-own-database.md. With `--set reads=first` its bug is mended.
 version: 1
 name: shelf
 options: {reads: [nearest, first]}

@@ -1,5 +1,5 @@
 // The checkers as another project gets them: installed into a folder of its own, or by URL. Builds the
-// examples of docs/checkers-library.md, and others, outside the tree, and runs them.
+// examples of docs/guides/checkers-library.md, and others, outside the tree, and runs them.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// What docs/crdt.md says, by the plans that it names, from the cluster to the report.
+// What docs/guides/crdts.md says, by the plans that it names, from the cluster to the report.
 
 #include "controller/plan/promise.h"
 #include "controller/report/replicas.h"

@@ -1,5 +1,5 @@
-// Locks from the plan to the report: what docs/locks.md says of each directed plan, of its cure, and of
-// faults that strike clients.
+// Locks from the plan to the report: what docs/guides/locks.md says of each directed plan, of its cure, and
+// of faults that strike clients.
 
 #include "controller/report/report.h"
 #include "controller/run/client_faults.h"

@@ -114,7 +114,7 @@ TEST_P(PlantedBug, IsFoundByTheHistory) {
   FAIL() << "no seed up to " << kTries;
 }
 
-// docs/workloads.md has them too.
+// docs/reference/workloads.md has them too.
 INSTANTIATE_TEST_SUITE_P(
     Workloads, PlantedBug,
     ::testing::Values(Hunted{"list-append", "R5", "strict-serializable"},

@@ -1,5 +1,5 @@
-// The files that docs/your-own-database.md shows are those that come with Ordeal, so that what a reader types
-// works.
+// The files that docs/guides/your-own-database.md shows are those that come with Ordeal, so that what a
+// reader types works.
 
 #include "tests/paths.h"
 #include "tests/support/program.h"
@@ -11,7 +11,7 @@ namespace ordeal {
 namespace {
 
 TEST(Guide, ShowsTheFilesOfTheSmallStoreAsTheyAre) {
-  const std::string guide = test::read_file(ORDEAL_SOURCE_DIR "/docs/your-own-database.md");
+  const std::string guide = test::read_file(ORDEAL_SOURCE_DIR "/docs/guides/your-own-database.md");
   for (const char* name : {"server.py", "client.py", "system.yaml"}) {
     const std::string file = test::read_file(std::string(ORDEAL_SOURCE_DIR "/systems/shelf/") + name);
     ASSERT_FALSE(file.empty()) << name;

@@ -1,5 +1,5 @@
-// `ordeal run --system`, as a user starts it, on the small store of docs/your-own-database.md, and on etcd
-// where that is installed.
+// `ordeal run --system`, as a user starts it, on the small store of docs/guides/your-own-database.md, and on
+// etcd where that is installed.
 
 #include "tests/support/program.h"
 

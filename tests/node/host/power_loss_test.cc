@@ -119,8 +119,8 @@ std::string trouble_name(const ::testing::TestParamInfo<Trouble>& info) {
   }
   return name;
 }
-// Writes that the disk loses or puts elsewhere and reads that fail are not among them: docs/bugs-found.md,
-// "Open".
+// Writes that the disk loses or puts elsewhere and reads that fail are not among them: docs/limits.md,
+// "Open problems".
 INSTANTIATE_TEST_SUITE_P(Troubles, Troubled,
                          ::testing::Values(Trouble::kSyncError, Trouble::kSyncLie, Trouble::kRot,
                                            Trouble::kNoSpace),
