@@ -1,0 +1,7 @@
+add_test(NAME docs_links_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py)
+set_tests_properties(docs_links_test PROPERTIES LABELS unit TIMEOUT 60)
+
+add_test(NAME docs_examples_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py)
+set_tests_properties(docs_examples_test PROPERTIES
+  ENVIRONMENT "ORDEAL=$<TARGET_FILE:ordeal>;ORDEAL_VERIFY=$<TARGET_FILE:ordeal-verify>" LABELS sim TIMEOUT 300)
+add_dependencies(tests_sim ordeal ordeal-verify)
