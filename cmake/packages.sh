@@ -1,19 +1,24 @@
-# Sourced by ./run and ./test: installs the Debian packages that are missing, by name, and says so. Works as root and as
-# an ordinary user with sudo; installs nothing, and needs no right, when everything is there.
+# Sourced by ./run, ./test and ./package: installs the Debian packages that are missing, by name, and says so. Works as root and as
+# an ordinary user with sudo; installs nothing, and needs no right, when everything is there. Without apt it only lists them.
+#
+# A name that ends in `?` is installed only if the system offers it. `boost-json` stands for a version of at least 1.81.
 
 ORDEAL_BUILD_PACKAGES=(
-  g++ cmake ninja-build
-  libboost1.81-dev libboost-json1.81-dev # never the unversioned names: those are 1.74
+  g++ cmake ninja-build boost-json
   librocksdb-dev libcurl4-openssl-dev libyaml-cpp-dev libfmt-dev libspdlog-dev prometheus-cpp-dev libcli11-dev zlib1g-dev
+  libgtest-dev libgmock-dev # ./run configures the build that ./test uses too
 )
 ORDEAL_RUN_PACKAGES=(iproute2 iptables)
-ORDEAL_PACKAGE_PACKAGES=(dpkg-dev file help2man)
-ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy git)
-ORDEAL_TEST_PACKAGES=(mold libgtest-dev libgmock-dev libbenchmark-dev procps python3 pkgconf chromium-headless-shell)
+ORDEAL_PACKAGE_PACKAGES=(dpkg-dev file help2man patchelf)
+ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy git python3 shellcheck flake8 mypy)
+ORDEAL_TEST_PACKAGES=('mold?' procps python3 pkgconf git)
+ORDEAL_SANITIZER_PACKAGES=(clang libclang-rt-dev)
 # The systems of other makers in systems/. Installed without starting what they would run by themselves.
-ORDEAL_SYSTEM_PACKAGES=(etcd-server redis-server redis-sentinel postgresql-15 patroni python3-psycopg2)
-# An engine of the tests' own, and what its compose project runs.
-ORDEAL_DOCKER_PACKAGES=(docker.io curl etcd-server)
+ORDEAL_SYSTEM_PACKAGES=(etcd-server redis-server redis-sentinel postgresql patroni python3-psycopg2)
+# An engine of the tests' own, and what its compose project runs. Debian 13 has the client in a package of its own.
+ORDEAL_DOCKER_PACKAGES=(docker.io 'docker-cli?' curl etcd-server)
+
+ORDEAL_PROGRAMS=(ordeal ordeal-node ordeal-agent ordeal-supervisor ordeal-verify ordeal-shim)
 
 ordeal_say() { printf '%s\n' "ordeal: $*" >&2; }
 
@@ -29,42 +34,77 @@ ordeal_as_root() {
   fi
 }
 
+ordeal_has_apt() { command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; }
+
+# ordeal_boost_minor: N if the installed headers are those of Boost 1.N, and nothing if there are none.
+ordeal_boost_minor() {
+  sed -n 's/^#define BOOST_LIB_VERSION "1_\([0-9]*\).*/\1/p' /usr/include/boost/version.hpp 2>/dev/null || true
+}
+
+# ordeal_boost_package: Boost.JSON in the installed version, or else in the oldest suitable version that apt offers.
+ordeal_boost_package() {
+  local minor
+  minor=$(ordeal_boost_minor)
+  if [ "${minor:-0}" -lt 81 ]; then
+    minor=$(apt-cache pkgnames libboost-json1. | sed -n 's/^libboost-json1\.\([0-9]*\)-dev$/\1/p' | sort -n |
+      awk '$1 >= 81 && !found++')
+  fi
+  echo "libboost-json1.${minor:-81}-dev"
+}
+
+# ordeal_missing PACKAGE...: prints this system's names of those that are not installed.
+ordeal_missing() {
+  local package name
+  for package in "$@"; do
+    name=${package%\?}
+    if [ "$name" = boost-json ]; then name=$(ordeal_boost_package); fi
+    if dpkg-query -W -f '${db:Status-Status}\n' "$name" 2>/dev/null | grep -x installed >/dev/null; then continue; fi
+    if [[ $package != *\? || -n $(apt-cache show "$name" 2>/dev/null) ]]; then echo "$name"; fi
+  done
+}
+
+# ordeal_list_needs PACKAGE...: tells the user of a system without apt, once for each list.
+ordeal_list_needs() {
+  local names="${*%\?}"
+  names=${names/boost-json/libboost-json-dev (1.81 or later)}
+  if grep -qsxF "$names" build/needs.txt; then return 0; fi
+  mkdir -p build && echo "$names" >>build/needs.txt
+  ordeal_say "this system has no apt, so nothing is installed for you. You need the equivalents of these Debian packages: $names"
+}
+
+# ordeal_apt_install PACKAGE...: installs those that are missing. Their names can change with the package lists.
+ordeal_apt_install() {
+  local missing
+  mapfile -t missing < <(ordeal_missing "$@")
+  # --no-remove: the development packages of two Boost versions exclude each other, and apt would remove one silently.
+  ordeal_as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends --no-remove "${missing[@]}"
+}
+
 # ordeal_install PACKAGE...: makes sure that all are installed.
 ordeal_install() {
-  command -v dpkg-query >/dev/null || {
-    ordeal_say "this is not a Debian system; install the equivalents of: $*"
-    return 1
-  }
-  local missing=() package
-  for package in "$@"; do
-    [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
-  done
-  [ ${#missing[@]} -eq 0 ] && return 0
-  ordeal_say "installing ${missing[*]}"
-  # --no-remove: Boost 1.74 and 1.81 development packages exclude each other, and apt would remove the other silently.
-  local install=(env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends --no-remove)
-  local log
+  if ! ordeal_has_apt; then
+    ordeal_list_needs "$@"
+    return
+  fi
+  local missing log
+  missing=$(ordeal_missing "$@" | xargs)
+  [ -n "$missing" ] || return 0
+  ordeal_say "installing ${missing/libboost-json1.81-dev/Boost.JSON}"
   log=$(mktemp)
-  if ! ordeal_as_root "${install[@]}" "${missing[@]}" >"$log" 2>&1; then
-    # Package lists may be missing or old on a fresh machine.
-    if ! { ordeal_as_root apt-get update -q && ordeal_as_root "${install[@]}" "${missing[@]}"; } >"$log" 2>&1; then
-      tail -n 15 "$log" >&2
-      rm -f "$log"
-      ordeal_say "apt-get could not install ${missing[*]}; the lines above say why"
-      return 1
-    fi
+  # Package lists may be missing or old on a fresh machine.
+  if ! ordeal_apt_install "$@" >"$log" 2>&1 &&
+    ! { ordeal_as_root apt-get update -q && ordeal_apt_install "$@"; } >"$log" 2>&1; then
+    tail -n 20 "$log" >&2
+    ordeal_say "apt-get could not install $(ordeal_missing "$@" | xargs); the lines above say why"
+    return 1
   fi
   rm -f "$log"
 }
 
 # ordeal_install_idle PACKAGE...: the same, and no service is started by it.
 ordeal_install_idle() {
-  local policy=/usr/sbin/policy-rc.d missing=0 result=0 package
-  for package in "$@"; do
-    [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing=1
-  done
-  [ "$missing" -eq 1 ] || return 0
-  if [ -e "$policy" ]; then
+  local policy=/usr/sbin/policy-rc.d result=0
+  if ! ordeal_has_apt || [ -e "$policy" ] || [ -z "$(ordeal_missing "$@")" ]; then
     ordeal_install "$@"
     return
   fi
@@ -74,25 +114,34 @@ ordeal_install_idle() {
   return "$result"
 }
 
-# ordeal_check_boost: stops when another Boost than 1.81 is what the compiler would find.
+# ordeal_check_boost: stops when apt has installed a Boost that is too old. On other systems CMake checks the version.
 ordeal_check_boost() {
-  local version
-  version=$(sed -n 's/^#define BOOST_LIB_VERSION "\(.*\)"/\1/p' /usr/include/boost/version.hpp 2>/dev/null)
-  [ "$version" = 1_81 ] && return 0
-  ordeal_say "the installed Boost headers are ${version:-missing}, 1_81 is needed: apt-get install libboost1.81-dev"
+  local minor
+  minor=$(ordeal_boost_minor)
+  if ! ordeal_has_apt || [ "${minor:-0}" -ge 81 ]; then return 0; fi
+  ordeal_say "Ordeal needs the headers of Boost 1.81 or later. Install them with: apt-get install $(ordeal_boost_package)"
   return 1
+}
+
+# ordeal_configure PRESET
+ordeal_configure() {
+  local options=()
+  # Fifty test programs are linked in a part of the time.
+  if [ "$1" != release ] && command -v mold >/dev/null; then options+=(-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold); fi
+  # CI uses g++ 12. A new warning of another compiler must not stop a user's build.
+  if [[ $("${CXX:-c++}" -dumpversion) != 12* ]]; then options+=(-DORDEAL_WERROR=OFF); fi
+  cmake --preset "$1" "${options[@]}"
 }
 
 # ordeal_build PRESET [TARGET...]: configures and builds quietly; the log is shown when it fails.
 ordeal_build() {
-  local preset=$1 log options=()
+  local preset=$1 log
   shift
   mkdir -p "build/$preset"
   log=build/$preset/build.log
-  # Fifty test programs are linked in a part of the time.
-  if [ "$preset" != release ] && command -v mold >/dev/null; then options=(-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold); fi
-  if ! { cmake --preset "$preset" "${options[@]}" && cmake --build "build/$preset" -j "$(ordeal_jobs)" ${@:+--target "$@"}; } >"$log" 2>&1; then
-    grep -E 'error|Error|FAILED' "$log" | head -n 40 >&2
+  # -k 0: one file that does not compile leaves the other tests able to run.
+  if ! { ordeal_configure "$preset" && cmake --build "build/$preset" -j "$(ordeal_jobs)" ${@:+--target "$@"} -- -k 0; } >"$log" 2>&1; then
+    grep -E 'error|Error|FAILED' "$log" | head -n 40 >&2 || true
     tail -n 20 "$log" >&2
     ordeal_say "the build failed; all of it is in $log"
     return 1

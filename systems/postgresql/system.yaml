@@ -5,12 +5,12 @@ name: postgresql
 options:
   synchronous: ["true", "false"]
   isolation: [serializable, repeatable read]       # of transactions; registers are single statements
-  bin: /usr/lib/postgresql/15/bin
+  bin: /usr/lib/postgresql/*/bin                   # a folder, or a pattern of which the newest version is used
 lists:
   members: {each: "{{name}}=http://{{host}}:2380", between: ","}
   etcds: {each: "{{host}}:2379", between: ","}
 needs:
-  "{{bin}}/postgres": apt-get install postgresql-15
+  "ls {{bin}}/postgres": apt-get install postgresql
   etcd: apt-get install etcd-server
   patroni: apt-get install patroni
   /usr/bin/python3 -c "import psycopg2": apt-get install python3-psycopg2
@@ -33,7 +33,7 @@ node:
         listen: "{{ip}}:5432"
         connect_address: "{{host}}:5432"
         data_dir: "{{data}}/db"
-        bin_dir: "{{bin}}"
+        bin_dir: "{{data}}/bin"
         pgpass: "{{data}}/pgpass"
         authentication: {superuser: {username: postgres}, replication: {username: postgres}}
         pg_hba: [host all all all trust, host replication all all trust]
@@ -41,12 +41,14 @@ node:
         basebackup: [checkpoint: fast]
         # What the old primary has beyond the new one is what it never told anybody, or what the failover lost.
         remove_data_directory_on_diverged_timelines: true
+  before_first_start:
+    - run: [sh, -c, 'ln -sfn "$(dirname "$(ls -v {{bin}}/postgres | tail -n 1)")" "$0"', "{{data}}/bin"]
   processes:
     etcd: [etcd, --name, "{{name}}", --data-dir, "{{data}}/etcd", --initial-cluster, "{{members}}",
            --listen-client-urls, "http://{{ip}}:2379", --advertise-client-urls, "http://{{host}}:2379",
            --listen-peer-urls, "http://{{ip}}:2380", --initial-advertise-peer-urls, "http://{{host}}:2380"]
     patroni: [patroni, "{{data}}/patroni.yaml"]
-  version: ["{{bin}}/postgres", --version]
+  version: [sh, -c, '"$(ls -v {{bin}}/postgres | tail -n 1)" --version']
   stop: INT
 client: [/usr/bin/python3, client.py, "{{isolation}}", "{{synchronous}}"]
 workloads: {register: linearizable, list-append: serializable}
