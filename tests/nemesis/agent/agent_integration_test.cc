@@ -325,7 +325,8 @@ TEST_F(Agents, TellWhatThisMachineCanDo) {
     EXPECT_FALSE(capability.at("detail").as_string().empty()) << name;
   }
   EXPECT_EQ(capabilities.at("packet_filter_ipv4").at("available"), true);
-  const auto printed = ordeal::test::run_program({"ordeal-agent", "--capabilities"});
+  const auto printed =
+      ordeal::test::run_program({std::string(kSandboxPrograms) + "/ordeal-agent", "--capabilities"});
   EXPECT_EQ(printed.exit_code, 0);
   EXPECT_THAT(printed.out, HasSubstr("kernel_expiry"));
   const HttpAnswer metrics = cluster().call(1, "GET", "/metrics");

@@ -4,7 +4,6 @@
 #include "nemesis/agent/family.h"
 #include "nemesis/agent/wait.h"
 #include "tests/nemesis/agent/cluster.h"
-#include "tests/paths.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -37,7 +36,7 @@ class Attached : public ::testing::Test {
     EXPECT_EQ(cluster->agent(node).wait(kPatience).exit_code, 0);
     std::vector<std::string> command = {find_program("nsenter"), "--net=/run/netns/" + Cluster::space(node)};
     if (beside != 0) command.insert(command.end(), {"--target", std::to_string(beside), "--pid", "--mount"});
-    command.insert(command.end(), {std::string(ORDEAL_BINARY_DIR) + "/ordeal-agent", "--listen",
+    command.insert(command.end(), {std::string(kSandboxPrograms) + "/ordeal-agent", "--listen",
                                    "0.0.0.0:7000", "--state", fmt::format("/run/agent-test/other{}", node)});
     command.insert(command.end(), flags.begin(), flags.end());
     auto agent = std::make_unique<Program>(
@@ -54,7 +53,7 @@ class Attached : public ::testing::Test {
   ProcessRef attach_to_first_process() {
     container = std::make_unique<Program>(std::vector<std::string>{
         find_program("unshare"), "--pid", "--fork", "--mount-proc",
-        std::string(ORDEAL_BINARY_DIR) + "/agent_dummy_node", "/run/agent-test/first.pid"});
+        std::string(kSandboxPrograms) + "/agent_dummy_node", "/run/agent-test/first.pid"});
     EXPECT_TRUE(container->wait_for_text("started", kPatience));
     const ProcessRef first = child_of(*container);
     joined = replace_agent(1, {"--node", "n1", "--peer", "n1", "--target-pid", "1"}, first.pid);

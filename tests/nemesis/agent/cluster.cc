@@ -2,7 +2,6 @@
 
 #include "nemesis/agent/command.h"
 #include "nemesis/agent/proc.h"
-#include "tests/paths.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -48,8 +47,8 @@ Cluster::Cluster(int nodes) : nodes_(nodes) {
     must_run({"ip", "-n", space(node), "link", "set", "eth0", "up"});
     must_run({"ip", "-n", space(node), "addr", "add", ipv4(node) + "/24", "dev", "eth0"});
     must_run({"ip", "-n", space(node), "addr", "add", ipv6(node) + "/64", "dev", "eth0", "nodad"});
-    stand_ins_[node] =
-        std::make_unique<Program>(std::vector<std::string>{"agent_dummy_node", pid_file(node)});
+    stand_ins_[node] = std::make_unique<Program>(
+        std::vector<std::string>{std::string(kSandboxPrograms) + "/agent_dummy_node", pid_file(node)});
     EXPECT_TRUE(stand_ins_[node]->wait_for_text("started", kStartLimit));
     start_agent(node);
   }
@@ -71,7 +70,7 @@ Cluster::~Cluster() {
 std::vector<std::string> Cluster::agent_command(int node) const {
   std::vector<std::string> command = {find_program("nsenter"),
                                       "--net=/run/netns/" + space(node),
-                                      std::string(ORDEAL_BINARY_DIR) + "/ordeal-agent",
+                                      std::string(kSandboxPrograms) + "/ordeal-agent",
                                       "--node",
                                       space(node),
                                       "--listen",

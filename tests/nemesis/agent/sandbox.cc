@@ -1,6 +1,7 @@
 #include "tests/nemesis/agent/sandbox.h"
 
 #include "nemesis/agent/command.h"
+#include "tests/paths.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -12,6 +13,7 @@
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -57,6 +59,8 @@ std::optional<std::string> prepare_mounts() {
     return failed("mount / private");
   if (mount("proc", "/proc", "proc", 0, nullptr) != 0) return failed("mount /proc");
   if (mount("tmpfs", "/run", "tmpfs", 0, nullptr) != 0) return failed("mount /run");
+  if (mkdir(kSandboxPrograms, 0755) != 0 || mount(".", kSandboxPrograms, nullptr, MS_BIND, nullptr) != 0)
+    return failed("mount the programs");
   return std::nullopt;
 }
 
@@ -98,6 +102,8 @@ socklen_t fill_address(sockaddr_storage& storage, const std::string& address, in
 }  // namespace
 
 int run_in_sandbox(const std::function<int()>& body) {
+  // The working directory stays usable without permission on its parents, so prepare_mounts can bind it.
+  if (chdir(ORDEAL_BINARY_DIR) != 0) std::abort();
   become_user();
   missing = enter_namespaces();
   if (missing) return body();

@@ -9,6 +9,10 @@
 
 namespace ordeal::agent::test {
 
+/// The built programs, as seen in the sandbox. Its user may be unable to reach the build folder, for example
+/// below /root.
+inline constexpr const char* kSandboxPrograms = "/run/programs";
+
 /// Runs `body` as the first process of new PID, network and mount namespaces, with its own /proc and an empty
 /// /run, and gives its exit code. ORDEAL_SANDBOX_USER=UID makes it become that user first. When it cannot be
 /// done `body` runs all the same, and missing_sandbox() says why.
