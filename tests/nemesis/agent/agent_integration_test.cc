@@ -12,6 +12,7 @@
 #include <boost/json/value.hpp>
 
 #include <algorithm>
+#include <ctime>
 #include <fstream>
 #include <memory>
 
@@ -20,6 +21,14 @@ namespace {
 
 using ::testing::HasSubstr;
 using ::testing::Not;
+
+/// The time after which the kernel ignores the first expiring rule of a table.
+std::time_t rule_expiry(const std::string& table) {
+  const std::string option = table.substr(std::min(table.find("--datestop"), table.size()));
+  std::tm parts{};
+  EXPECT_NE(strptime(option.c_str(), "--datestop %Y-%m-%dT%H:%M:%S", &parts), nullptr) << table;
+  return timegm(&parts);
+}
 using Pairs = std::vector<std::pair<int, int>>;
 
 std::string partition(const std::string& peers, int lease_ms = 60000) {
@@ -129,15 +138,14 @@ TEST_F(Agents, KernelLetsGoWhenAgentAndGuardianAreKilled) {
   const UdpLink link_ipv6("n2", "n1", Cluster::ipv6(1));
   ASSERT_TRUE(link.passes());
   constexpr int kLeaseMs = 4000;
-  const MonotonicTime asked = os::monotonic_now();
   cluster().ask(1, "PUT", "/faults/a", partition(R"("n2")", kLeaseMs));
+  const std::time_t lease_ends_by = std::time(nullptr) + kLeaseMs / 1000 + 1;
   kill(cluster().guardian(1), SIGKILL);
   cluster().kill_agent(1);
   EXPECT_FALSE(link.passes());
   EXPECT_FALSE(link_ipv6.passes());
-  // Asking takes 0.1 s a time, so the bound is checked on a clock and not by counting.
   EXPECT_TRUE(wait_until([&] { return link.passes() && link_ipv6.passes(); }, seconds(15)));
-  EXPECT_LE((os::monotonic_now() - asked).ms(), kLeaseMs + 2000);
+  for (const bool ipv6 : {false, true}) EXPECT_LE(rule_expiry(Cluster::table(1, ipv6)), lease_ends_by);
   EXPECT_THAT(Cluster::table(1, false), HasSubstr("ORDEAL_IN"))
       << "somebody removed it, so this tested nothing";
 

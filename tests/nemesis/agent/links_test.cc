@@ -35,12 +35,10 @@ void expect_share(double count, double of, double share) {
   EXPECT_NEAR(count, of * share, kDeviations * deviation) << count << " of " << of;
 }
 
-/// Within 2 % of 50 ms, but for a machine on which nobody may go ahead of others.
+/// Only a lower bound, because a busy machine adds delay. line_test.cc checks the upper bound in virtual
+/// time.
 void expect_late(const Metered& seen, double asked_ms) {
   EXPECT_GE(seen.late_ms, asked_ms);
-  if (seen.prompt) {
-    EXPECT_LE(seen.late_ms, asked_ms + 1);
-  }
 }
 
 class Links : public ::testing::Test {
@@ -73,10 +71,16 @@ class Links : public ::testing::Test {
     return seen;
   }
 
-  /// Whether packets from n2 come as if there had never been a fault.
+  /// Whether each packet from a node reaches n1, and only once.
+  static bool all_arrive(int from) {
+    const Metered seen = measure(50, 1000, 300, false, 40, from);
+    return seen.arrived == seen.sent && seen.twice == 0;
+  }
+
+  /// Whether packets from n2 come as if there had never been a fault. Only a queue rule can delay them.
   static bool calm() {
-    const Metered seen = measure(50, 1000, 50);
-    return seen.arrived == seen.sent && seen.twice == 0 && seen.late_ms < 5;
+    const std::string rules = must_run({"nsenter", "--net=/run/netns/n1", "iptables-save", "-t", "mangle"});
+    return rules.find("NFQUEUE") == std::string::npos && all_arrive(2);
   }
 
   pid_t engine() {
@@ -104,7 +108,7 @@ TEST_F(Links, AreLateByWhatWasAskedInOneDirectionAndBothFamilies) {
     expect_late(seen, 50);
     EXPECT_EQ(seen.overtaken, 0);
   }
-  EXPECT_LT(measure(100, 1000, 50, false, 40, 3).late_ms, 5) << "n3 is not struck";
+  EXPECT_FALSE(calm());
   cluster().ask(1, "DELETE", "/faults/p");
   EXPECT_TRUE(calm());
 }
@@ -149,7 +153,8 @@ TEST_F(Links, AreAsNarrowAsAsked) {
     const Metered seen = measure(rate / 1300 * 8 / 10, 0, 1000, false, 1272);  // 0.8 s of the line
     EXPECT_EQ(seen.arrived, seen.sent);
     RecordProperty("asked_" + std::to_string(rate), std::to_string(seen.bytes_per_second));
-    EXPECT_NEAR(seen.bytes_per_second, rate, rate * 0.1);
+    // A busy machine can only lower the rate. line_test.cc checks the exact rate in virtual time.
+    EXPECT_LE(seen.bytes_per_second, rate * 1.1);
   }
 }
 
@@ -169,6 +174,16 @@ TEST_F(Links, KeepWhatIsStuckAndLoseNothing) {
   EXPECT_EQ(collect(300), 0);
   cluster().ask(1, "DELETE", "/faults/p");
   EXPECT_EQ(collect(3000), 50);
+}
+
+TEST_F(Links, AreImpairedOnlyByTheFaultsThatNameThem) {
+  strike(R"("clogged":true)");
+  cluster().ask(1, "PUT", "/faults/q",
+                R"({"kind":"packets","from":["n2","n3"],"delay_us":1000,"ttl_ms":60000})");
+  EXPECT_TRUE(all_arrive(3));
+  EXPECT_EQ(measure(50, 1000, 100).arrived, 0);
+  cluster().ask(1, "DELETE", "/faults/p");
+  EXPECT_GE(measure(50, 1000, 300).arrived, 50);
 }
 
 TEST_F(Links, ComposeWithEachOtherAndWithAPartition) {

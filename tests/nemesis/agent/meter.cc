@@ -40,11 +40,11 @@ sockaddr_storage socket_address(const std::string& text, socklen_t& size) {
 }
 
 /// Into the namespace, and ahead of ordinary processes where that is allowed.
-bool settle_in(const std::string& space) {
+void settle_in(const std::string& space) {
   const os::Fd file(open(("/run/netns/" + space).c_str(), O_RDONLY | O_CLOEXEC));
   EXPECT_EQ(setns(file.get(), CLONE_NEWNET), 0) << std::strerror(errno);
   const sched_param priority{5};
-  return sched_setscheduler(0, SCHED_FIFO, &priority) == 0;
+  sched_setscheduler(0, SCHED_FIFO, &priority);  // Ignored: no check depends on the priority.
 }
 
 void send_all(const MeterPlan& plan, const sockaddr_storage& to, socklen_t size) {
@@ -89,10 +89,8 @@ void receive_all(int socket, const std::atomic<std::int64_t>& end_ns, std::size_
     metered.late_ms_max = std::max(metered.late_ms_max, late);
     if (datagram.sequence < highest) ++metered.overtaken;
     highest = std::max(highest, datagram.sequence);
-    if (metered.arrived++ == 0)
-      first = now;
-    else
-      bytes += static_cast<double>(size) + static_cast<double>(overhead);
+    if (metered.arrived++ == 0) first = datagram.sent_ns;
+    bytes += static_cast<double>(size) + static_cast<double>(overhead);
     last = now;
   }
   metered.late_ms /= std::max(1.0, metered.arrived);
@@ -109,7 +107,7 @@ Metered meter(const MeterPlan& plan) {
   std::atomic<std::int64_t> end_ns{INT64_MAX};
   std::atomic<bool> ready{false};
   std::thread receiver([&] {
-    metered.prompt = settle_in(plan.to);
+    settle_in(plan.to);
     const os::Fd socket(::socket(to.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
     const int room = 32 * 1024 * 1024;
     if (setsockopt(socket.get(), SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof room) != 0)

@@ -26,8 +26,7 @@ struct Metered {
   double overtaken = 0;  ///< that came after a later one
   double late_ms = 0;    ///< mean
   double late_ms_max = 0;
-  bool prompt = false;          ///< false: other processes may have kept sender, receiver and engine waiting
-  double bytes_per_second = 0;  ///< with headers, from the first arrival to the last
+  double bytes_per_second = 0;  ///< with headers, from the first send to the last arrival
 };
 
 [[nodiscard]] Metered meter(const MeterPlan& plan);

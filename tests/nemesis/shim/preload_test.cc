@@ -60,15 +60,16 @@ TEST_F(Preload, WallClockJumpsAndComesBackByItself) {
 }
 
 TEST_F(Preload, AStandingClockHoldsUpWaitsButNotTheProgram) {
-  const std::int64_t before = next().steady;
+  next();
   WantedClocks wanted;
   wanted.rate_ppm = -1'000'000;
-  wanted.until = os::monotonic_now() + seconds(1);
-  record_->set_clocks(wanted, os::monotonic_now());
+  const MonotonicTime stopped = os::monotonic_now();
+  wanted.until = stopped + seconds(1);
+  record_->set_clocks(wanted, stopped);
   // The wait of 20 ms under way lasts until the clock goes on.
   const Line after = next();
   EXPECT_GE(after.read + milliseconds(1), wanted.until);
-  EXPECT_LT(after.steady - before, kSecond / 2);
+  EXPECT_GT(after.read.ns() - after.steady, kSecond / 2) << "its clock lags by the time that it stood";
 }
 
 TEST_F(Preload, DiskIsSlowFullOrFailsBelowItsFolderAlone) {
