@@ -38,9 +38,15 @@ function(ordeal_program name)
   endif()
 endfunction()
 
+# The end of GoogleTest's output when every test was skipped. ctest then reports the program as skipped, not as passed.
+# A failure or a sanitizer's report would follow these lines, so it never matches.
+set(ORDEAL_ALL_SKIPPED "  PASSED  . 0 tests.\n(.  SKIPPED [^\n]*\n)+$")
+
 # ordeal_test(raft_test SOURCES log_test.cc DEPS ordeal::raft [LABEL integration] [TIMEOUT 60] [RUN_SERIAL] [THREADS] [PLAIN]):
 # one GoogleTest program, one ctest entry. The default label is unit. THREADS: what it tests has threads, so ThreadSanitizer runs
 # it; the pure folders have none. PLAIN: also worth running without sanitizers, which leave it out or look at a tenth.
+# LABEL long is for tests that only `./test --long` runs. Unit tests of the folders below the controller also get the label
+# `core`, which CI runs under AddressSanitizer.
 function(ordeal_test name)
   cmake_parse_arguments(ARG "RUN_SERIAL;THREADS;PLAIN" "LABEL;TIMEOUT" "SOURCES;DEPS" ${ARGN})
   if(NOT ARG_LABEL)
@@ -56,6 +62,10 @@ function(ordeal_test name)
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} GTest::gmock GTest::gtest GTest::gtest_main)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_BINARY_DIR}/generated)
   ordeal_compile_options(${name})
+  file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR}/tests ${CMAKE_CURRENT_SOURCE_DIR})
+  if(ARG_LABEL STREQUAL "unit" AND folder MATCHES "^(common|os|checkers|workloads|clients|nemesis|node|verify)(/|$)")
+    list(APPEND ARG_LABEL core)
+  endif()
   if(ARG_THREADS)
     list(APPEND ARG_LABEL threads)
   endif()
@@ -72,7 +82,8 @@ function(ordeal_test name)
     add_dependencies(tests_${label} ${name})
   endforeach()
   add_test(NAME ${name} COMMAND ${name})
-  set_tests_properties(${name} PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT} RUN_SERIAL ${ARG_RUN_SERIAL})
+  set_tests_properties(${name} PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT} RUN_SERIAL ${ARG_RUN_SERIAL}
+                                          SKIP_REGULAR_EXPRESSION "${ORDEAL_ALL_SKIPPED}")
 endfunction()
 
 # Warnings, sanitizers and the floating point rule of docs/ARCHITECTURE.md, section 4, for one target.

@@ -24,7 +24,8 @@ add_dependencies(agent_integration_test ordeal-agent agent_dummy_node)
 # The same as an ordinary user, inside a user namespace.
 add_test(NAME agent_integration_test_rootless COMMAND agent_integration_test)
 set_tests_properties(agent_integration_test_rootless PROPERTIES
-  LABELS integration TIMEOUT 300 RUN_SERIAL TRUE ENVIRONMENT "ORDEAL_SANDBOX_USER=65534")
+  LABELS integration TIMEOUT 300 RUN_SERIAL TRUE ENVIRONMENT "ORDEAL_SANDBOX_USER=65534"
+  SKIP_REGULAR_EXPRESSION "${ORDEAL_ALL_SKIPPED}")
 
 ordeal_test(agent_links_test
   SOURCES links_test.cc

@@ -1,0 +1,131 @@
+"""Tests ./test, .ci/run and cmake/packages.sh in a copy, with stand-ins for the build tools and for apt."""
+
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+SOURCE = Path(__file__).resolve().parents[2]
+
+# Each stand-in records its call, and fails if the call contains $FAIL.
+STAND_IN = """#!/bin/sh
+call="${0##*/} $*"
+echo "$call" >>"$CALLS"
+%s
+case $call in *"${FAIL:-nothing}"*) exit 1 ;; esac
+"""
+CTEST = """case " $* " in
+  *" -N -L "*) ;;
+  *" -N "*) echo '  Test  #1: raft_test' ;;
+  *) mkdir -p "$2/Testing/Temporary" && printf %s "${LOG:-}" >"$2/Testing/Temporary/LastTest.log" ;;
+esac"""
+LOG_WITH_SKIPS = """1/2 Test: disk_test
+[ RUN      ] Disk.Fills
+disk_test.cc:31: Skipped
+mounting needs root
+
+[  SKIPPED ] Disk.Fills (0 ms)
+[  SKIPPED ] 1 test, listed below:
+[  SKIPPED ] Disk.Fills
+2/2 Test: overlays_test
+skipped, because kubectl is not installed
+"""
+
+
+class Checkout(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.root)
+        for name in ["test", ".ci/run", "cmake/packages.sh", "tests/support/skipped.awk"]:
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(SOURCE / name, self.root / name)
+        for name in ["tools/cmake", "tools/ninja", "tools/apt-get", "build/dev/bin/ordeal", "bench/run",
+                     "tests/style", "tests/package/use_archive", "tests/docker/engine", "tests/k8s/campaigns",
+                     "tests/controller/sim/same_everywhere", "tests/controller/systems/all",
+                     "tests/mutants/run"]:
+            self.stand_in(name)
+        self.stand_in("tools/ctest", CTEST)
+        self.stand_in("tools/c++", "echo 12")
+        self.stand_in("tools/dpkg-query", "echo installed")
+        with open(self.root / "cmake/packages.sh", "a") as packages:
+            packages.write('ordeal_boost_minor() { echo "${BOOST-81}"; }\n')
+
+    def stand_in(self, name, body=""):
+        path = self.root / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(STAND_IN % body)
+        path.chmod(0o755)
+
+    def shell(self, command, expected_code=0, **variables):
+        calls = self.root / "calls"
+        calls.write_text("")
+        environment = {"PATH": f"{self.root}/tools:{os.environ['PATH']}", "CALLS": str(calls), **variables}
+        done = subprocess.run(["bash", "-c", command], cwd=self.root, env=environment, text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.assertEqual(done.returncode, expected_code, done.stdout)
+        self.calls = calls.read_text()
+        return done.stdout
+
+
+class TestScript(Checkout):
+    def test_ci_runs_every_label_and_the_deeper_parts(self):
+        self.shell(".ci/run")
+        for label in ["unit", "sim", "campaign", "integration", "docker", "threads", "core"]:
+            self.assertIn(f"-L ^{label}$", self.calls)
+        for call in ["style", "run --check", "campaigns build/dev/bin", "use_archive"]:
+            self.assertIn(call, self.calls)
+        left_out = self.calls.split("-L ^unit$ -E ")[1].split()[0]
+        self.assertIn(f"-R {left_out}\n", self.calls)
+        self.assertNotIn("^long$", self.calls)
+
+    def test_a_failure_anywhere_fails_ci_and_stops_no_other_part(self):
+        for failing in ["-L ^unit$", "style", "tests_integration"]:
+            self.assertIn("FAILED: ", self.shell(".ci/run", 1, FAIL=failing))
+            self.assertIn("-L ^core$", self.calls)
+
+    def test_skips_are_listed_last_with_their_reasons(self):
+        self.stand_in("tests/k8s/campaigns", "echo 'skipped: the lab needs root' >&2; exit 77")
+        summary = self.shell("./test unit k8s", LOG=LOG_WITH_SKIPS).split("=== skipped\n")[1]
+        self.assertEqual(summary.splitlines(), [
+            "disk_test Disk.Fills: mounting needs root", "overlays_test: because kubectl is not installed",
+            "the lab needs root", "", "passed, with the skips above"])
+
+    def test_one_program_is_built_and_run_alone(self):
+        self.shell("./test unit raft_test")
+        self.assertIn("--target raft_test --", self.calls)
+        self.assertIn("-R ^raft_test$", self.calls)
+        self.shell("./test unit raft_test", 1, FAIL="--target raft_test")
+        self.assertNotIn("-R", self.calls)
+
+    def test_unknown_names_are_refused(self):
+        self.assertIn("These exist: raft_test", self.shell("./test unit raft", 254))
+        self.assertIn("unknown argument 'raft_test'", self.shell("./test raft_test", 254))
+
+    def test_long_passes_without_long_tests(self):
+        self.assertIn("No test has the label long", self.shell("./test --long"))
+
+
+class Packages(Checkout):
+    def missing(self, names, offered, **variables):
+        self.stand_in("tools/dpkg-query")
+        self.stand_in("tools/apt-cache", f"printf '%s\\n' {offered} | grep -F \"$2\"")
+        return self.shell(f"source cmake/packages.sh; ordeal_missing {names}", **variables).split()
+
+    def test_boost_is_the_installed_one_or_the_oldest_that_suffices(self):
+        offered = "libboost-json1.88-dev libboost-json1.80-dev libboost-json1.83-dev libboost-json1.83.0"
+        self.assertEqual(self.missing("boost-json", offered, BOOST=""), ["libboost-json1.83-dev"])
+        self.assertEqual(self.missing("boost-json", offered, BOOST="88"), ["libboost-json1.88-dev"])
+
+    def test_optional_packages_are_wanted_only_where_they_are_offered(self):
+        self.assertEqual(self.missing("g++ 'mold?' 'docker-cli?'", "mold"), ["g++", "mold"])
+
+    def test_without_apt_the_needs_are_listed_once(self):
+        install = "source cmake/packages.sh; ordeal_has_apt() { false; }; ordeal_install g++ boost-json"
+        self.assertIn("g++ libboost-json-dev (1.81 or later)", self.shell(install))
+        self.assertEqual(self.shell(install), "")
+
+
+if __name__ == "__main__":
+    unittest.main()
