@@ -45,7 +45,7 @@ set(CPACK_DEBIAN_ORDEAL_PACKAGE_DEPENDS "iproute2, iptables")
 install(DIRECTORY ${CMAKE_BINARY_DIR}/package/man1 DESTINATION ${CMAKE_INSTALL_MANDIR} COMPONENT ordeal EXCLUDE_FROM_ALL)
 # Headers alone, so its code is in our programs, and its licence wants to be seen.
 install(FILES /usr/share/doc/libcli11-dev/copyright DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal RENAME copyright.CLI11
-        COMPONENT ordeal EXCLUDE_FROM_ALL)
+        COMPONENT ordeal EXCLUDE_FROM_ALL OPTIONAL) # only Debian has the file there
 
 debian_package(libordeal-checkers1 libs "checks recorded histories of replicated systems (shared library)
 A history of what clients asked and were answered goes in; valid, invalid or
@@ -54,7 +54,7 @@ library for C, Python, Go and whatever else can call C.")
 set(CPACK_DEBIAN_LIBORDEAL-CHECKERS1_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/cmake/package/shlibs)
 
 # Recommended, not needed: the C library does without them.
-set(CPACK_DEBIAN_LIBORDEAL-CHECKERS-DEV_PACKAGE_RECOMMENDS "libboost-json1.81-dev, libfmt-dev, zlib1g-dev")
+set(CPACK_DEBIAN_LIBORDEAL-CHECKERS-DEV_PACKAGE_RECOMMENDS "libboost-json${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev, libfmt-dev, zlib1g-dev")
 set(CPACK_DEBIAN_ENABLE_COMPONENT_DEPENDS ON)
 set(CPACK_COMPONENT_LIBORDEAL-CHECKERS-DEV_DEPENDS libordeal-checkers1)
 debian_package(libordeal-checkers-dev libdevel "checks recorded histories of replicated systems (development files)

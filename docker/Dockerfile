@@ -1,6 +1,7 @@
 # All programs from source, in an image with nothing else but what they need. From the root of the sources:
 #
 #   docker build --file docker/Dockerfile --tag ordeal .
+#   docker run --rm --privileged ordeal   # the default campaign; it makes namespaces, which needs --privileged
 #   docker run --rm ordeal sim
 FROM debian:12 AS build
 WORKDIR /source
@@ -10,11 +11,11 @@ RUN ./package
 FROM debian:12-slim
 COPY --from=build /source/build/ordeal_*.deb /tmp/
 RUN apt-get update \
-  && apt-get install --yes --no-install-recommends /tmp/ordeal_*.deb \
+  && apt-get install --yes --no-install-recommends /tmp/ordeal_*.deb python3 \
   && rm -r /var/lib/apt/lists/* /tmp/ordeal_*.deb \
   && useradd --create-home ordeal \
   && install --directory --owner ordeal /data
 USER ordeal
 WORKDIR /home/ordeal
 ENTRYPOINT ["ordeal"]
-CMD ["--help"]
+CMD ["run"]
