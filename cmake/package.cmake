@@ -6,6 +6,8 @@ file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/ordeal)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/plans ${CMAKE_BINARY_DIR}/share/ordeal/plans SYMBOLIC)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/systems ${CMAKE_BINARY_DIR}/share/ordeal/systems SYMBOLIC)
 install(DIRECTORY plans systems DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal)
+install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
+install(FILES README.md CONTRIBUTING.md THIRD_PARTY.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
 install(FILES cmake/package/completion.bash RENAME ordeal
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT ordeal)
 
