@@ -1,6 +1,7 @@
 ordeal_library(clients
-  HEADERS kv_vocabulary.h kv_wire.h ordeal_kv.h program_client.h
-  SOURCES kv_transactions.cc kv_vocabulary.cc kv_wire.cc ordeal_kv.cc program_client.cc
+  HEADERS balancer.h breaker.h kv_vocabulary.h kv_wire.h ordeal_kv.h policy.h policy_client.h program_client.h traffic.h
+  SOURCES balancer.cc breaker.cc kv_transactions.cc kv_vocabulary.cc kv_wire.cc ordeal_kv.cc policy_client.cc
+          program_client.cc traffic.cc
   DEPS ordeal::common ordeal::formats
   PRIVATE_DEPS Boost::json)
 

@@ -196,9 +196,13 @@ KvAnswer decode_body(int status, std::string_view body, Read read) {
 
 }  // namespace
 
-Bytes encode_transaction(const kv::Command& command) {
+Bytes encode_transaction(const kv::Command& command, std::optional<Duration> timeout) {
   Bytes out = "{";
   out.reserve(128);
+  if (timeout) {
+    const std::int64_t rounded_up_ms = std::max<std::int64_t>(1, (timeout->ns() + 999'999) / 1'000'000);
+    out.append(fmt::format(R"("timeout_ms":{},)", rounded_up_ms));
+  }
   if (command.session) {
     out.append(
         fmt::format(R"("session":{},"sequence":{},)", command.session->client, command.session->sequence));

@@ -3,6 +3,7 @@
 // of the operation. The error table of that page is in kv_wire.cc, row by row.
 
 #include "common/kv_api.h"
+#include "common/time.h"
 #include "common/value.h"
 
 #include <cstdint>
@@ -13,8 +14,8 @@
 
 namespace ordeal {
 
-/// The body of a request.
-[[nodiscard]] Bytes encode_transaction(const kv::Command& command);
+/// The body of a request. `timeout` tells the node how long the client will wait for the answer.
+[[nodiscard]] Bytes encode_transaction(const kv::Command& command, std::optional<Duration> timeout = {});
 
 enum class KvAnswerKind : std::uint8_t {
   kDone,        ///< committed

@@ -52,16 +52,22 @@ void OrdealKv::invoke(Now now, Rng& rng, const Invoke& input, ClientOutput& outp
   ORDEAL_CHECK(!open_);
   open_ = Operation{};
   open_->op = input.op;
-  open_->endpoint =
-      options_.sticky ? options_.home : NodeId(static_cast<std::uint32_t>(1 + rng.below(options_.nodes)));
+  const std::optional<Attempt>& attempt = input.attempt;
+  if (attempt) {
+    open_->endpoint = attempt->node;
+  } else {
+    open_->endpoint =
+        options_.sticky ? options_.home : NodeId(static_cast<std::uint32_t>(1 + rng.below(options_.nodes)));
+  }
   std::vector<kv::Step> steps = vocabulary_.steps(input.op);
   if (steps.empty()) {
     open_->error = fmt::format("{} of this key and value is not an operation of ordeal-kv", input.op.f);
     give_up(output);
     return;
   }
-  set_command(std::move(steps));
-  open_->deadline = now.monotonic + options_.operation_timeout;
+  set_command(std::move(steps), attempt && attempt->repeats ? first_stamp_ : std::nullopt);
+  first_stamp_ = open_->command.session;
+  open_->deadline = now.monotonic + (attempt ? attempt->timeout : options_.operation_timeout);
   open_->deadline_timer = ++last_timer_;
   output.timers.push_back({open_->deadline_timer, open_->deadline});
   try_once(now, output);
@@ -108,17 +114,20 @@ void OrdealKv::timer(Now now, const TimerFired& input, ClientOutput& output) {
   }
 }
 
-void OrdealKv::set_command(std::vector<kv::Step> steps) {
-  open_->command = {.session = {}, .steps = std::move(steps), .token = token_};
-  if (options_.retry && options_.sessions && !open_->command.read_only())
+void OrdealKv::set_command(std::vector<kv::Step> steps, std::optional<kv::SessionStamp> stamp) {
+  open_->command = {.session = stamp, .steps = std::move(steps), .token = token_};
+  if (!stamp && (options_.retry || options_.repeated) && options_.sessions && !open_->command.read_only())
     open_->command.session = {session_, ++sequence_};
 }
 
 void OrdealKv::try_once(Now now, ClientOutput& output) {
   ++open_->attempts;
   open_->flight = ++last_wire_;
+  std::optional<Duration> timeout;
+  if (options_.sends_timeout) timeout = open_->deadline - now.monotonic;
+  if (timeout && options_.retry) timeout = std::min(*timeout, options_.attempt_timeout);
   output.sends.push_back(
-      {*open_->flight, open_->endpoint, "POST", "/v1/txn", encode_transaction(open_->command)});
+      {*open_->flight, open_->endpoint, "POST", "/v1/txn", encode_transaction(open_->command, timeout)});
   if (!options_.retry) return;
   open_->retry_timer = ++last_timer_;
   const MonotonicTime end = now.monotonic + options_.attempt_timeout;
@@ -165,6 +174,7 @@ void OrdealKv::give_up(ClientOutput& output) {
   ClientOutcome result = outcome(received ? OpType::kOk : unknown ? OpType::kInfo : OpType::kFail);
   if (received) result.value = *open_->received;
   if (!received) result.error = open_->error;
+  result.safe_to_repeat = first_stamp_ && first_stamp_ == open_->command.session;
   output.outcome = std::move(result);
   open_.reset();
 }

@@ -36,6 +36,8 @@ struct OrdealKvOptions {
   bool tokens = true;  ///< what an answer gives goes along with the next command
   Duration operation_timeout = seconds(5);
   Duration attempt_timeout = seconds(1);  ///< with retry: then the next node is tried
+  bool repeated = false;       ///< a client policy may repeat a write, which therefore needs a session
+  bool sends_timeout = false;  ///< requests say how long the client will wait
 };
 
 class OrdealKv : public Client {
@@ -65,7 +67,8 @@ class OrdealKv : public Client {
   void closed(Now now, Rng& rng, const WireClosed& input, ClientOutput& output);
   void timer(Now now, const TimerFired& input, ClientOutput& output);
 
-  void set_command(std::vector<kv::Step> steps);
+  /// `stamp`: of an earlier attempt with the same command; none: it gets a new one, if it needs any.
+  void set_command(std::vector<kv::Step> steps, std::optional<kv::SessionStamp> stamp = {});
   void try_once(Now now, ClientOutput& output);
   /// The try in flight ended without success: back off and try `next`, or give the outcome.
   void try_failed(Now now, Rng& rng, bool try_elsewhere, NodeId next, ClientOutput& output);
@@ -79,8 +82,9 @@ class OrdealKv : public Client {
   std::uint64_t session_;
   OrdealKvOptions options_;
   const KvVocabulary& vocabulary_;
-  std::uint64_t sequence_ = 0;  ///< of the last command that carried one; only grows
-  Bytes token_;                 ///< of the last answer that had one
+  std::uint64_t sequence_ = 0;                   ///< of the last command that carried one; only grows
+  Bytes token_;                                  ///< of the last answer that had one
+  std::optional<kv::SessionStamp> first_stamp_;  ///< of the first command of the latest operation
   WireId last_wire_;
   TimerId last_timer_;
   std::optional<Operation> open_;

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -53,7 +54,7 @@ ProgramClient::ProgramClient(ProcessId process, ProgramClientOptions options)
 ClientOutput ProgramClient::on(Now now, Rng& rng, const ClientInput& input) {
   ClientOutput output;
   if (const auto* invocation = std::get_if<Invoke>(&input)) {
-    invoke(now, rng, invocation->op, output);
+    invoke(now, rng, *invocation, output);
   } else if (!open_) {
     return output;  // of an operation that is over
   } else if (const auto* reply = std::get_if<WireReply>(&input)) {
@@ -68,9 +69,12 @@ ClientOutput ProgramClient::on(Now now, Rng& rng, const ClientInput& input) {
   return output;
 }
 
-void ProgramClient::invoke(Now now, Rng& rng, const Op& op, ClientOutput& output) {
-  const NodeId node =
-      options_.sticky ? options_.home : NodeId(static_cast<std::uint32_t>(1 + rng.below(options_.nodes)));
+void ProgramClient::invoke(Now now, Rng& rng, const Invoke& input, ClientOutput& output) {
+  const Op& op = input.op;
+  NodeId node = input.attempt ? input.attempt->node : options_.home;
+  if (!input.attempt && !options_.sticky)
+    node = NodeId(static_cast<std::uint32_t>(1 + rng.below(options_.nodes)));
+  const Duration timeout = input.attempt ? input.attempt->timeout : options_.operation_timeout;
   open_ = Operation{op, node, ++last_wire_, ++last_timer_};
   Value::Map line;
   line["process"] = process_.value();
@@ -85,11 +89,11 @@ void ProgramClient::invoke(Now now, Rng& rng, const Op& op, ClientOutput& output
   }
   line["node"] = node_name(node);
   line["workload"] = options_.workload;
-  line["timeout_ms"] = options_.operation_timeout.ns() / 1'000'000;
+  line["timeout_ms"] = std::max<std::int64_t>(1, timeout.ms());
   for (const auto& [name, member] : op.extra) line.emplace(name, member);
   output.sends.push_back(
       {open_->line, node, kProgramLine, options_.program, print_json(Value(std::move(line)))});
-  output.timers.push_back({open_->deadline, now.monotonic + options_.operation_timeout + kGrace});
+  output.timers.push_back({open_->deadline, now.monotonic + timeout + kGrace});
 }
 
 void ProgramClient::answer(const WireReply& reply, ClientOutput& output) {
@@ -137,6 +141,7 @@ ClientOutcome ProgramClient::without_answer(OpType type, std::string error) cons
 
 void ProgramClient::end(ClientOutcome outcome, ClientOutput& output) {
   if (outcome.type != OpType::kOk && outcome.error.empty()) outcome.error = "no reason given";
+  outcome.safe_to_repeat = open_->op.f == "read";  // Ordeal cannot know whether a system has sessions.
   open_.reset();
   output.outcome = std::move(outcome);
 }

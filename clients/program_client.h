@@ -39,7 +39,7 @@ class ProgramClient : public Client {
     TimerId deadline;
   };
 
-  void invoke(Now now, Rng& rng, const Op& wanted, ClientOutput& output);
+  void invoke(Now now, Rng& rng, const Invoke& input, ClientOutput& output);
   void answer(const WireReply& reply, ClientOutput& output);
   [[nodiscard]] ClientOutcome without_answer(OpType type, std::string error) const;
   void end(ClientOutcome outcome, ClientOutput& output);

@@ -30,9 +30,17 @@ struct WireRequest {
   Bytes body;          ///< JSON
 };
 
+/// One try of an operation, as a client policy directs it (clients/policy_client.h).
+struct Attempt {
+  NodeId node;
+  Duration timeout;
+  bool repeats = false;  ///< the previous Invoke was the same operation, so a write keeps its session stamp
+};
 /// The operation to run next. Requires: the client has none open.
 struct Invoke {
-  Op op;  ///< an invoke
+  Op op;                                ///< an invoke
+  std::optional<Attempt> attempt = {};  ///< none: the client chooses the node and the timeout
+  bool final = false;                   ///< a read after the heal
 };
 /// An answer to a request, with its HTTP status.
 struct WireReply {
@@ -66,6 +74,8 @@ struct ClientOutcome {
   std::optional<std::uint64_t> version;
   std::optional<std::uint64_t> attempt;
   Value::Map extra;  ///< further members of the completion, such as `seen` of a cas that did not match
+  /// Of info: repeating the attempt cannot make the operation take effect twice.
+  bool safe_to_repeat = false;
 };
 
 struct ClientOutput {

@@ -50,6 +50,21 @@ void OptionReader::integer(std::string_view name, std::uint32_t& into) {
   into = static_cast<std::uint32_t>(number);
 }
 
+void OptionReader::hundredths(std::string_view name, std::uint32_t& into) {
+  const std::string* found = ask_text(name);
+  if (found == nullptr) return;
+  const std::size_t point = std::min(found->find('.'), found->size());
+  const std::string decimals = found->substr(std::min(point + 1, found->size()));
+  const std::string digits = found->substr(0, point) + (decimals + "00").substr(0, 2);
+  const char* end = digits.data() + digits.size();
+  std::uint32_t number = 0;
+  const auto [stop, error] = std::from_chars(digits.data(), end, number);
+  if (point == 0 || decimals.size() > 2 || error != std::errc() || stop != end)
+    return fail(name,
+                fmt::format("must be a number such as 1.5, with at most two decimals, not '{}'", *found));
+  into = number;
+}
+
 void OptionReader::duration(std::string_view name, Duration& into) {
   const std::string* found = ask_text(name);
   if (found == nullptr) return;

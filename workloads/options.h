@@ -31,6 +31,8 @@ class OptionReader {
   [[nodiscard]] bool has(std::string_view name) const;
   void text(std::string_view name, std::string& into);
   void integer(std::string_view name, std::uint32_t& into);
+  /// A number with at most two decimals, as a count of hundredths.
+  void hundredths(std::string_view name, std::uint32_t& into);
   void duration(std::string_view name, Duration& into);
   /// True for the first of the two choices.
   void choice(std::string_view name, bool& into, std::string_view yes, std::string_view no);

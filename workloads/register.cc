@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 namespace ordeal {
 namespace {
@@ -13,6 +14,26 @@ namespace {
 constexpr std::size_t kRetiredMax = 1024;  ///< keys remembered for the final reads
 constexpr std::size_t kSeenMax = 3;
 constexpr std::uint64_t kSmallDomain = 5;
+constexpr std::uint32_t kSkewHundredthsMax = 400;
+
+/// rank to the power of -skew, scaled to an integer. std::pow differs between libraries, and a square root
+/// does not, so the fraction of the exponent is applied one binary digit at a time.
+std::uint64_t zipf_weight(std::uint32_t rank, std::uint32_t skew_hundredths) {
+  double weight = 0x1p52;
+  double root = rank;
+  for (std::uint32_t i = 0; i < skew_hundredths / 100; ++i) weight /= root;
+  std::uint32_t fraction = skew_hundredths % 100;
+  for (int digit = 0; digit < 24; ++digit) {
+    root = std::sqrt(root);
+    if (fraction >= 50) weight /= root;
+    fraction = fraction * 2 % 100;
+  }
+  return static_cast<std::uint64_t>(weight);
+}
+
+std::string print_skew(std::uint32_t hundredths) {
+  return fmt::format("{}.{:02}", hundredths / 100, hundredths % 100);
+}
 
 void read_registers(OptionReader& reader, WorkloadOptions& options) {
   reader.integer("keys", options.keys);
@@ -26,22 +47,28 @@ void read_registers(OptionReader& reader, WorkloadOptions& options) {
     mix.integer("write", options.write_weight);
     mix.integer("cas", options.cas_weight);
   });
+  reader.hundredths("skew", options.skew_hundredths);
 }
 
 std::optional<OptionProblem> check_registers(const WorkloadOptions& options, const LoadShape& load) {
   const std::uint64_t weights =
       std::uint64_t{options.read_weight} + options.write_weight + options.cas_weight;
   const std::uint64_t room = std::uint64_t{options.keys} * options.concurrency_per_key;
+  // The limit keeps the search for an order of writes tractable.
+  const std::uint64_t open_max = weights == options.read_weight ? 1024 : 64;
   for (const auto& problem : {
            check_option("workload.keys", options.keys, 1, 1024),
            check_option("workload.operations_per_key", options.operations_per_key, 1, 1'000'000),
-           check_option("workload.concurrency_per_key", options.concurrency_per_key, 1, 64),
+           check_option("workload.concurrency_per_key", options.concurrency_per_key, 1, open_max),
            check_option("workload.mix.read", options.read_weight, 0, 1000),
            check_option("workload.mix.write", options.write_weight, 0, 1000),
            check_option("workload.mix.cas", options.cas_weight, 0, 1000),
        }) {
     if (problem) return problem;
   }
+  if (options.skew_hundredths > kSkewHundredthsMax)
+    return OptionProblem{"workload.skew",
+                         fmt::format("is {}; allowed: 0 to 4", print_skew(options.skew_hundredths))};
   if (weights == 0)
     return OptionProblem{"workload.mix", "has no weight above 0; give read, write or cas one"};
   // Closed: a client that finds no room on any key would idle for the whole run.
@@ -60,10 +87,11 @@ std::string print_registers(const WorkloadOptions& options) {
       "  operations_per_key: {}\n"
       "  concurrency_per_key: {}\n"
       "  values: {}\n"
-      "  mix: {{read: {}, write: {}, cas: {}}}\n",
+      "  mix: {{read: {}, write: {}, cas: {}}}\n{}",
       options.keys, options.operations_per_key, options.concurrency_per_key,
       options.unique_values ? "unique" : "small", options.read_weight, options.write_weight,
-      options.cas_weight);
+      options.cas_weight,
+      options.skew_hundredths == 0 ? "" : fmt::format("  skew: {}\n", print_skew(options.skew_hundredths)));
 }
 
 }  // namespace
@@ -87,6 +115,8 @@ RegisterWorkload::RegisterWorkload(const RegisterOptions& options) : options_(op
   ORDEAL_CHECK(options.concurrency_per_key > 0);
   ORDEAL_CHECK(options.read_weight + options.write_weight + options.cas_weight > 0);
   for (std::uint32_t i = 0; i < options.keys; ++i) live_.push_back(fresh_key());
+  for (std::uint32_t rank = 1; options.skew_hundredths > 0 && rank <= options.keys; ++rank)
+    popularity_.push_back(zipf_weight(rank, options.skew_hundredths));
 }
 
 std::optional<Op> RegisterWorkload::next(Rng& rng, ProcessId process) {
@@ -95,7 +125,7 @@ std::optional<Op> RegisterWorkload::next(Rng& rng, ProcessId process) {
     if (has_room(live_[i])) candidates.push_back(i);
   }
   if (candidates.empty()) return std::nullopt;
-  Key& key = live_[rng.pick(candidates)];
+  Key& key = live_[pick_key(candidates, rng)];
   Op op = make_op(key, rng, process);
   ++key.issued;
   ++key.open;
@@ -142,6 +172,16 @@ RegisterWorkload::Key RegisterWorkload::fresh_key() {
   Key key;
   key.name = fmt::format("r{}", ++keys_made_);
   return key;
+}
+
+std::size_t RegisterWorkload::pick_key(const std::vector<std::size_t>& candidates, Rng& rng) const {
+  if (popularity_.empty()) return rng.pick(candidates);
+  std::uint64_t total = 0;
+  for (const std::size_t index : candidates) total += popularity_[index];
+  std::uint64_t left = rng.below(total);
+  auto chosen = candidates.begin();
+  for (; left >= popularity_[*chosen]; ++chosen) left -= popularity_[*chosen];
+  return *chosen;
 }
 
 bool RegisterWorkload::has_room(const Key& key) const {

@@ -28,6 +28,7 @@ struct RegisterOptions {
   std::uint32_t read_weight = 5;
   std::uint32_t write_weight = 3;
   std::uint32_t cas_weight = 2;
+  std::uint32_t skew_hundredths = 0;  ///< the exponent of a Zipf distribution over the live keys
 
   friend bool operator==(const RegisterOptions&, const RegisterOptions&) = default;
 };
@@ -59,6 +60,8 @@ class RegisterWorkload : public Workload {
   };
 
   [[nodiscard]] Key fresh_key();
+  /// One of these indexes into live_.
+  [[nodiscard]] std::size_t pick_key(const std::vector<std::size_t>& candidates, Rng& rng) const;
   [[nodiscard]] bool has_room(const Key& key) const;
   [[nodiscard]] bool worn_out(const Key& key) const;
   void retire(Key& key);
@@ -69,6 +72,7 @@ class RegisterWorkload : public Workload {
 
   RegisterOptions options_;
   std::vector<Key> live_;
+  std::vector<std::uint64_t> popularity_;  ///< weights by index in live_; empty: all are equal
   std::uint64_t keys_made_ = 0;
   std::deque<std::string> retired_;  ///< the last kRetiredMax
   std::vector<Value> just_retired_;  ///< not yet taken

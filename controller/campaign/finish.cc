@@ -16,6 +16,15 @@ void worst_first(std::vector<Finding>& findings) {
                    [](const Finding& a, const Finding& b) { return a.verdict > b.verdict; });
 }
 
+std::vector<report::PhaseSpan> phase_spans(const RunSummary& summary) {
+  std::vector<report::PhaseSpan> spans;
+  for (const PhaseTime& time : summary.phases) {
+    const bool cut_short = time.phase == RunPhase::kLoad && summary.stopped_at_violation;
+    spans.push_back({std::string(cut_short ? kLoadCutShort : to_text(time.phase)), time.from, time.to});
+  }
+  return spans;
+}
+
 Status write_result(const report::RunDirectory& run, report::ReportInput& input,
                     const report::VerdictRecord& verdict) {
   Status status = run.write_run_info(input.info);
@@ -30,6 +39,8 @@ Status write_result(const report::RunDirectory& run, report::ReportInput& input,
 
 Result<RunResult> finish_run(report::ReportInput input, const FinishOptions& options) {
   RunResult result;
+  // A stored history that is checked again has no run loop, and keeps the phases that it has.
+  if (!input.summary.phases.empty()) input.info.phases = phase_spans(input.summary);
   std::vector<Finding>& findings = input.findings;
   result.agreement = check_agreement(input.summary, findings);
   if (auto live = live_finding(input.summary, findings)) findings.push_back(*std::move(live));

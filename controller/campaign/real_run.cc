@@ -2,7 +2,6 @@
 
 #include "checkers/driver/driver.h"
 #include "controller/campaign/finish.h"
-#include "controller/campaign/live_finding.h"
 #include "controller/campaign/recorder.h"
 #include "controller/env/beside.h"
 #include "controller/env/doctor.h"
@@ -99,7 +98,10 @@ class Campaign {
                    fmt::format("cannot make {}: {}", folders_.logs().string(), error.message())};
     const Plan& plan = options_.plan;
     env::ClusterOptions cluster_options;
-    if (Status described = options_.system->describe_nodes(plan, folders_, cluster_options); !described.ok())
+    Plan seeded = plan;
+    seeded.seed = options_.seed;
+    if (Status described = options_.system->describe_nodes(seeded, folders_, cluster_options);
+        !described.ok())
       return described.error();
     cluster_options.nodes = plan.nodes;
     cluster_options.plan = &plan;
@@ -172,6 +174,7 @@ class Campaign {
     hooks.on_note = [&](const std::string& note) { observer_.note(NoteKind::kRun, note); };
     // A history that cannot be written is like an operator who asks to end: heal, and stop.
     hooks.interrupted = [&] { return env::interrupts() + (recorder_->failure() ? 1U : 0U); };
+    hooks.on_counts = [&](NodeCounts counts) { info_.counts = std::move(counts); };
     hooks.make_contact = connection.make_contact;
     hooks.make_injector = options_.place->injector(cluster, connection.node_api);
     driven_ = env::drive(loop, cluster, hooks);
@@ -192,10 +195,6 @@ class Campaign {
     info_.ended = os::now().wall;
     info_.leaders = recorder_->leaders(end_);
     info_.health = recorder_->health();
-    info_.phases = recorder_->phases(end_);
-    for (report::PhaseSpan& phase : info_.phases) {
-      if (summary_.stopped_at_violation && phase.name == to_text(RunPhase::kLoad)) phase.name = kLoadCutShort;
-    }
     input.info = info_;
     Result<RunResult> result = finish_run(std::move(input), {.plan = &options_.plan, .directory = &run_});
     if (result.ok()) result->driver = driven_;

@@ -1,5 +1,5 @@
 #pragma once
-// What a run leaves in the store while it goes on: the history line by line, who led when, the phases, and
+// What a run leaves in the store while it goes on: the history line by line, who led when, and
 // live.json. The history is on disk only, so that a long run does not fill the memory.
 
 #include "checkers/history_table.h"
@@ -34,7 +34,6 @@ class Recorder {
   [[nodiscard]] std::size_t events() const { return events_; }
   [[nodiscard]] Result<HistoryTable> read_history() const { return read_recorded_history(run_, events_); }
   [[nodiscard]] std::vector<report::LeaderInterval> leaders(MonotonicTime end) const;
-  [[nodiscard]] std::vector<report::PhaseSpan> phases(MonotonicTime end) const;
   [[nodiscard]] const std::vector<report::HealthChange>& health() const { return health_.changes(); }
 
  private:
@@ -44,7 +43,6 @@ class Recorder {
   std::size_t events_ = 0;
   report::LeaderLog leaders_;
   report::HealthLog health_;
-  std::vector<report::PhaseSpan> phases_;  ///< the last one is open
   std::optional<MonotonicTime> last_live_;
   std::optional<Error> failure_;  ///< set once
 };

@@ -14,7 +14,7 @@ namespace ordeal::campaign {
 
 struct RunResult {
   report::VerdictRecord verdict;  ///< with the headline, the counts, and the findings, worst first
-  report::RunInfo info;           ///< with the phases, and who led when
+  report::RunInfo info;           ///< with the phases, the counts of the load, and who led when
   HistoryTable history;
   std::filesystem::path directory;  ///< in the store; empty: the run was not stored
   bool beyond_promise = false;      ///< the plan exceeds what the system guarantees to survive

@@ -1,7 +1,6 @@
 #include "controller/campaign/sim_run.h"
 
 #include "controller/campaign/finish.h"
-#include "controller/campaign/live_finding.h"
 #include "controller/report/report.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/trace/message_log.h"
@@ -140,11 +139,7 @@ Result<Watched> watch(const Plan& plan, std::uint64_t seed, const sim::SimResult
 /// `input` has what only the caller knows: the info, and for a stored run the plan and the diagram.
 Result<RunResult> finish_simulated(report::ReportInput input, sim::SimResult simulated,
                                    const report::RunDirectory* directory) {
-  if (simulated.summary.stopped_at_violation) {
-    const RunProgress& progress = simulated.summary.progress;
-    const Duration end = progress.violation.value().answer.time;
-    input.info.phases = {{std::string(kLoadCutShort), end - progress.elapsed, end}};
-  }
+  input.info.counts = simulated.counts_of_load;
   input.history = simulated.history;
   input.findings = simulated.findings;
   input.summary = simulated.summary;

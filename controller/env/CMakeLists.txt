@@ -3,7 +3,7 @@ ordeal_library(env
           container/archive.h container/caretaker.h container/image.h container/run_owner.h
           docker/agent_container.h docker/attached.h docker/cluster.h docker/container_runtime.h docker/containers.h
           docker/engine.h docker/image.h docker/leftovers.h docker/machine_files.h docker/targets.h
-          driver/contact.h driver/driver.h driver/fault_injector.h driver/http_contact.h driver/observer.h
+          driver/contact.h driver/counter_reader.h driver/driver.h driver/fault_injector.h driver/http_contact.h driver/observer.h
           faults/agent_injector.h faults/agents.h faults/cluster_state.h faults/link_probe.h faults/runtime.h
           k8s/access.h k8s/api.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/leftovers.h k8s/log_stream.h
           k8s/manifests.h k8s/place.h k8s/pod_cluster.h k8s/pods.h k8s/rights.h k8s/settings.h k8s/started.h k8s/target.h
@@ -13,7 +13,7 @@ ordeal_library(env
           container/archive.cc container/caretaker.cc container/image.cc container/run_owner.cc
           docker/agent_container.cc docker/attached.cc docker/cluster.cc docker/container_runtime.cc docker/containers.cc
           docker/engine.cc docker/image.cc docker/leftovers.cc docker/machine_files.cc docker/targets.cc
-          driver/driver.cc driver/http_contact.cc driver/observer.cc
+          driver/counter_reader.cc driver/driver.cc driver/http_contact.cc driver/observer.cc
           faults/agent_injector.cc faults/agents.cc faults/agents_cluster.cc faults/agents_probe.cc faults/agents_return.cc
           faults/agents_runtime.cc faults/cluster_state.cc faults/link_probe.cc faults/runtime.cc
           k8s/access.cc k8s/api.cc k8s/attached.cc k8s/bundle.cc k8s/image.cc k8s/job.cc k8s/leftovers.cc k8s/log_stream.cc

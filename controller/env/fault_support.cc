@@ -2,6 +2,7 @@
 
 #include "controller/env/namespaces.h"
 #include "controller/env/wire/agent_wire.h"
+#include "controller/plan/listed_faults.h"
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/traits.h"
 #include "os/json.h"
@@ -118,7 +119,7 @@ Result<FaultSupport> ask_agent_program(const std::string& programs) {
 
 bool strikes_programs(const Plan& plan) {
   const auto strikes = [](std::string_view fault) { return fault_traits(fault).needs_shim; };
-  const auto& events = plan.fault_events;
+  const std::vector<ListedFault> events = listed_faults(plan);
   if (std::any_of(events.begin(), events.end(),
                   [&](const auto& event) { return strikes(event.request.fault); }))
     return true;

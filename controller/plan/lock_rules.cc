@@ -15,8 +15,8 @@ namespace {
 
 /// Those that the plan lists, and those that it may draw.
 std::vector<FaultRequest> possible_faults(const Plan& plan) {
-  std::vector<FaultRequest> all;
-  all.reserve(plan.fault_events.size());
+  std::vector<FaultRequest> all = plan.standing_faults;
+  all.reserve(all.size() + plan.fault_events.size());
   for (const FaultEvent& event : plan.fault_events) all.push_back(event.request);
   if (!plan.random_faults) return all;
   for (const std::string& kind : plan.random_faults->kinds) {

@@ -2,6 +2,7 @@
 // The plan: everything that one run does, as data. Read from YAML text (docs/formats/plan.md) or built by
 // flags; the plan that was executed is stored with the run, so that it can be run again, in any environment.
 
+#include "clients/policy.h"
 #include "common/duration.h"
 #include "common/ids.h"
 #include "common/lock.h"
@@ -36,6 +37,7 @@ struct ClientPlan {
   bool retry = false;
   bool sticky = true;
   bool tokens = true;  ///< clients carry along what they have seen, where the protocol gives tokens
+  ClientPolicy policy = {};
 
   friend bool operator==(const ClientPlan&, const ClientPlan&) = default;
 };
@@ -92,6 +94,7 @@ struct Plan {
   LockPlan lock;
   std::optional<RandomFaults> random_faults;
   std::vector<FaultEvent> fault_events;
+  std::vector<FaultRequest> standing_faults;      ///< active from before the load until its end
   std::map<std::string, std::string> node_flags;  ///< name without dashes -> value, for ordeal-node
   std::vector<std::string> plants;
   SimPlan sim;

@@ -1,3 +1,4 @@
+#include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/plan.h"
 #include "controller/plan/system_kind.h"
@@ -7,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <iterator>
 
 namespace ordeal {
@@ -20,6 +22,25 @@ std::string range(Duration low, Duration high) {
   return fmt::format("[{}, {}]", print_duration(low), print_duration(high));
 }
 
+std::string fault_and_target(const FaultRequest& request) {
+  std::string text = "fault: " + request.fault;
+  if (!request.shape.empty()) text += ", shape: " + request.shape;
+  if (!request.target.empty()) text += ", target: " + quoted_yaml(request.target);
+  return text;
+}
+
+std::string magnitudes(const FaultRequest& request) {
+  std::string text;
+  for (const Figure& figure : all_figures()) {
+    const auto given = request.figures.find(figure.key);
+    if (given == request.figures.end()) continue;
+    text += fmt::format(
+        ", {}: {}", figure.key,
+        figure.is_duration ? print_duration(Duration(given->second)) : fmt::format("{}", given->second));
+  }
+  return text;
+}
+
 std::string event_line(const FaultEvent& event) {
   std::string line = fmt::format("    - {{at: {}", print_duration(event.at));
   if (event.trigger) {
@@ -27,19 +48,10 @@ std::string event_line(const FaultEvent& event) {
     if (!event.trigger->node.empty()) line += ", node: " + quoted_yaml(event.trigger->node);
     line += fmt::format(", count: {}, after: {}", event.trigger->count, print_duration(event.trigger->after));
   }
-  line += fmt::format(", for: {}, fault: {}", print_duration(event.length), event.request.fault);
-  if (!event.request.shape.empty()) line += ", shape: " + event.request.shape;
-  if (!event.request.target.empty()) line += ", target: " + quoted_yaml(event.request.target);
+  line += fmt::format(", for: {}, {}", print_duration(event.length), fault_and_target(event.request));
   if (event.every) line += ", every: " + print_duration(*event.every);
   if (event.rolling) line += ", rolling: " + print_duration(*event.rolling);
-  for (const Figure& figure : all_figures()) {
-    const auto given = event.request.figures.find(figure.key);
-    if (given == event.request.figures.end()) continue;
-    line += fmt::format(
-        ", {}: {}", figure.key,
-        figure.is_duration ? print_duration(Duration(given->second)) : fmt::format("{}", given->second));
-  }
-  return line + "}\n";
+  return line + magnitudes(event.request) + "}\n";
 }
 
 std::string workload_part(const WorkloadPlan& workload) {
@@ -64,9 +76,40 @@ std::string load_and_client_parts(const LoadPlan& load, const ClientPlan& client
       print_duration(client.attempt_timeout), client.retry, client.sticky, client.tokens);
 }
 
+/// Only the keys that are used, so that earlier versions can read a plan without policies.
+std::string policy_part(const ClientPolicy& policy) {
+  std::string out;
+  if (policy.attempts) out += fmt::format("  attempts: {}\n", *policy.attempts);
+  if (const auto& backoff = policy.backoff) {
+    out +=
+        fmt::format("  backoff: {{first: {}, most: {}, jitter: {}}}\n", print_duration(backoff->first),
+                    print_duration(backoff->most), kJitterNames[static_cast<std::size_t>(backoff->jitter)]);
+  }
+  if (policy.budget) out += fmt::format("  budget: {}%\n", *policy.budget);
+  if (const auto& breaker = policy.breaker) {
+    out += fmt::format("  breaker: {{per: {}, failures: {}, of: {}, open: {}}}\n",
+                       breaker->per_node ? "node" : "all", breaker->failures, breaker->of,
+                       print_duration(breaker->open));
+  }
+  if (policy.open_max) out += fmt::format("  open_max: {}\n", *policy.open_max);
+  if (policy.balance)
+    out += fmt::format("  balance: {}\n", kBalanceNames[static_cast<std::size_t>(*policy.balance)]);
+  if (policy.view)
+    out += fmt::format("  view: {{groups: {}, age: {}}}\n", policy.view->groups,
+                       print_duration(policy.view->age));
+  std::vector<std::string> names(policy.nodes.size());
+  std::transform(policy.nodes.begin(), policy.nodes.end(), names.begin(), node_name);
+  if (!names.empty()) out += fmt::format("  nodes: \"{}\"\n", fmt::join(names, ","));
+  if (!policy.sessions) out += "  sessions: false\n";
+  return out;
+}
+
 std::string faults_part(const Plan& plan) {
-  if (!plan.random_faults && plan.fault_events.empty()) return "faults: {}\n";
+  if (!has_faults(plan)) return "faults: {}\n";
   std::string out = "faults:\n";
+  if (!plan.standing_faults.empty()) out += "  standing:\n";
+  for (const FaultRequest& request : plan.standing_faults)
+    out += fmt::format("    - {{{}{}}}\n", fault_and_target(request), magnitudes(request));
   if (plan.random_faults) {
     const RandomFaults& random = *plan.random_faults;
     out += fmt::format(
@@ -132,6 +175,7 @@ std::string print_plan(const Plan& plan) {
   out += system_part(plan);
   out += workload_part(plan.workload);
   out += load_and_client_parts(plan.load, plan.client);
+  out += policy_part(plan.client.policy);
   if (uses_locks(plan)) out += lock_part(plan.lock);
   out += faults_part(plan);
   out += node_part(plan);

@@ -1,6 +1,8 @@
 #include "controller/plan/plan_rules.h"
 
+#include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
+#include "controller/plan/policy_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/client.h"
@@ -29,6 +31,7 @@ constexpr Duration kRecoveryMin = milliseconds(100);
 constexpr Duration kFaultLengthMin = milliseconds(100);
 constexpr std::size_t kNameSizeMax = 64;
 constexpr std::size_t kEventsMax = 1000;
+constexpr std::size_t kStandingMax = 100;
 constexpr std::uint64_t kTriggerCountMax = 1'000'000;
 
 bool contains(const std::vector<std::string_view>& names, std::string_view name) {
@@ -199,7 +202,28 @@ Problem check_event(const FaultEvent& event, std::size_t number, const Plan& pla
   return PlanProblem{path, fmt::format("cannot be: {}", status.error().message)};
 }
 
+Problem check_standing(const Plan& plan) {
+  if (plan.standing_faults.size() > kStandingMax) {
+    return PlanProblem{"faults.standing", fmt::format("has {} entries; allowed: up to {}",
+                                                      plan.standing_faults.size(), kStandingMax)};
+  }
+  for (std::size_t i = 0; i < plan.standing_faults.size(); ++i) {
+    const FaultRequest& request = plan.standing_faults[i];
+    const std::string path = fmt::format("faults.standing[{}]", i);
+    if (targets_clients(request.target)) {
+      return PlanProblem{
+          path + ".target",
+          fmt::format("is {}, but no client runs before the load. Move the fault to faults.events",
+                      request.target)};
+    }
+    if (const Status status = check_fault(request, plan.nodes); !status.ok())
+      return PlanProblem{path, fmt::format("cannot be: {}", status.error().message)};
+  }
+  return std::nullopt;
+}
+
 Problem check_faults(const Plan& plan) {
+  if (Problem problem = check_standing(plan)) return problem;
   if (plan.random_faults) {
     if (Problem problem = check_random(*plan.random_faults, plan)) return problem;
   }
@@ -248,8 +272,7 @@ Problem check_sim(const SimPlan& sim, Duration time_limit) {
 Problem check_expect(const Plan& plan) {
   if (Problem problem = check_range("expect.recovery", plan.expect_recovery, kRecoveryMin, kTimeLimitMax))
     return problem;
-  const bool no_faults = !plan.random_faults && plan.fault_events.empty();
-  if (!no_faults || plan.expect_faults == 0) return std::nullopt;
+  if (has_faults(plan) || plan.expect_faults == 0) return std::nullopt;
   return PlanProblem{"expect.faults",
                      fmt::format("is {}, but the plan has no faults; set it to 0", plan.expect_faults)};
 }
@@ -265,6 +288,7 @@ std::optional<PlanProblem> find_problem(const Plan& plan) {
       [&] { return check_load(plan); },
       [&] { return check_workload(plan); },
       [&] { return check_client(plan.client); },
+      [&] { return find_problem_of_policy(plan); },
       [&] { return check_faults(plan); },
       [&] { return find_problem_of_powers(plan); },
       [&] { return find_problem_of_settings(plan); },
@@ -280,12 +304,14 @@ std::optional<PlanProblem> find_problem_of_place(const Plan& plan, const WhyNot&
   const auto obstacle = [&](const FaultRequest& request) {
     return targets_clients(request.target) ? std::nullopt : why_not(request.fault, request.shape);
   };
+  for (const ListedFault& listed : listed_faults(plan)) {
+    if (const auto why = obstacle(listed.request))
+      return PlanProblem{listed.path + ".fault",
+                         fmt::format("is {}, which cannot be done here: {}", listed.request.fault, *why)};
+  }
   for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
     const FaultEvent& event = plan.fault_events[i];
     const std::string path = fmt::format("faults.events[{}]", i);
-    if (const auto why = obstacle(event.request))
-      return PlanProblem{path + ".fault",
-                         fmt::format("is {}, which cannot be done here: {}", event.request.fault, *why)};
     if (!event.trigger || traits(event.trigger->kind).on_real_nodes) continue;
     return PlanProblem{path + ".when", fmt::format("is {}, which only the simulator can see",
                                                    traits(event.trigger->kind).name)};

@@ -17,6 +17,7 @@
 #include <functional>
 #include <limits>
 #include <map>
+#include <sstream>
 #include <utility>
 
 namespace ordeal {
@@ -262,13 +263,73 @@ void read_load(const YAML::Node& node, const std::string& path, LoadPlan& load, 
               integer_field("concurrency", load.concurrency), integer_field("rate", load.rate)});
 }
 
-void read_client(const YAML::Node& node, const std::string& path, ClientPlan& client, Reader& reader) {
+void read_backoff(const YAML::Node& node, const std::string& path, BackoffPolicy& backoff, Reader& reader) {
+  const auto read_jitter = [&](const YAML::Node& word, const std::string& inner) {
+    backoff.jitter =
+        static_cast<Jitter>(read_choice(word, inner, {kJitterNames.begin(), kJitterNames.end()}));
+  };
   reader.map(node, path,
-             {duration_field("operation_timeout", client.operation_timeout),
-              duration_field("attempt_timeout", client.attempt_timeout),
-              choice_field("retry", client.retry, "true", "false"),
-              choice_field("sticky", client.sticky, "true", "false"),
-              choice_field("tokens", client.tokens, "true", "false")});
+             {duration_field("first", backoff.first),
+              duration_field("most", backoff.most),
+              {"jitter", read_jitter}});
+}
+
+void read_breaker(const YAML::Node& node, const std::string& path, BreakerPolicy& breaker, Reader& reader) {
+  reader.map(
+      node, path,
+      {choice_field("per", breaker.per_node, "node", "all"), integer_field("failures", breaker.failures),
+       integer_field("of", breaker.of), duration_field("open", breaker.open)});
+}
+
+void read_view(const YAML::Node& node, const std::string& path, BalancerView& view, Reader& reader) {
+  reader.map(node, path, {integer_field("groups", view.groups), duration_field("age", view.age)});
+}
+
+void read_balance(const YAML::Node& node, const std::string& path, Balance& into, Reader& /*reader*/) {
+  into = static_cast<Balance>(read_choice(node, path, {kBalanceNames.begin(), kBalanceNames.end()}));
+}
+
+void read_count(const YAML::Node& node, const std::string& path, std::uint32_t& into, Reader& /*reader*/) {
+  read_integer(node, path, into);
+}
+
+void read_percent(const YAML::Node& node, const std::string& path, std::uint32_t& into, Reader& /*reader*/) {
+  const std::string text = Reader::scalar(node, path);
+  const char* end = text.data() + text.size();
+  const auto [stop, error] = std::from_chars(text.data(), end, into);
+  if (error != std::errc() || std::string_view(stop, end) != "%")
+    fail(node, fmt::format("{} must be a whole percentage such as 10%, not '{}'", path, text));
+}
+
+void read_node_names(const YAML::Node& node, const std::string& path, std::vector<NodeId>& into) {
+  std::istringstream names(node.IsScalar() ? node.Scalar() + "," : ",");
+  for (std::string name; std::getline(names >> std::ws, name, ',');) {
+    into.push_back(parse_node_name(name));
+    if (into.back() == kNoNode) fail(node, fmt::format("{} must be node names such as \"n1,n2\"", path));
+  }
+}
+
+void read_client(const YAML::Node& node, const std::string& path, ClientPlan& client, Reader& reader) {
+  ClientPolicy& policy = client.policy;
+  const auto given = [&reader](std::string_view name, auto read, auto& into) {
+    return Reader::Field{name, [&reader, &into, read](const YAML::Node& member, const std::string& inner) {
+                           read(member, inner, into.emplace(), reader);
+                         }};
+  };
+  const auto read_nodes = [&](const YAML::Node& names, const std::string& inner) {
+    read_node_names(names, inner, policy.nodes);
+  };
+  reader.map(
+      node, path,
+      {duration_field("operation_timeout", client.operation_timeout),
+       duration_field("attempt_timeout", client.attempt_timeout),
+       choice_field("retry", client.retry, "true", "false"),
+       choice_field("sticky", client.sticky, "true", "false"),
+       choice_field("tokens", client.tokens, "true", "false"), given("attempts", read_count, policy.attempts),
+       given("backoff", read_backoff, policy.backoff), given("budget", read_percent, policy.budget),
+       given("breaker", read_breaker, policy.breaker), given("open_max", read_count, policy.open_max),
+       given("balance", read_balance, policy.balance), given("view", read_view, policy.view),
+       Reader::Field("nodes", read_nodes), choice_field("sessions", policy.sessions, "true", "false")});
 }
 
 void read_lock(const YAML::Node& node, const std::string& path, LockPlan& lock, Reader& reader) {
@@ -336,16 +397,33 @@ FaultEvent read_event(const YAML::Node& node, const std::string& path, Reader& r
   return event;
 }
 
+FaultRequest read_standing(const YAML::Node& node, const std::string& path, Reader& reader) {
+  FaultRequest request;
+  std::vector<Reader::Field> fields = {text_field("fault", request.fault), text_field("shape", request.shape),
+                                       text_field("target", request.target)};
+  for (const Figure& figure : all_figures()) fields.push_back(figure_field(figure, request.figures));
+  reader.map(node, path, fields);
+  if (!node["fault"]) fail(node, fmt::format("{} lacks 'fault'; see `ordeal list faults`", path));
+  return request;
+}
+
 void read_faults(const YAML::Node& node, const std::string& path, Plan& plan, Reader& reader) {
+  const auto read_all_standing = [&](const YAML::Node& faults, const std::string& inner) {
+    reader.list(faults, inner, [&](const YAML::Node& fault, const std::string& at) {
+      plan.standing_faults.push_back(read_standing(fault, at, reader));
+    });
+  };
   reader.map(
       node, path,
       {{"random", [&](const YAML::Node& random,
                       const std::string& inner) { plan.random_faults = read_random(random, inner, reader); }},
-       {"events", [&](const YAML::Node& events, const std::string& inner) {
+       {"events",
+        [&](const YAML::Node& events, const std::string& inner) {
           reader.list(events, inner, [&](const YAML::Node& event, const std::string& at) {
             plan.fault_events.push_back(read_event(event, at, reader));
           });
-        }}});
+        }},
+       {"standing", read_all_standing}});
 }
 
 /// Flags by name: rules about which there are come later, with the line of each.

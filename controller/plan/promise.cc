@@ -1,5 +1,6 @@
 #include "controller/plan/promise.h"
 
+#include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "nemesis/faults/figures.h"
@@ -17,16 +18,33 @@ constexpr std::string_view kClockBound = "clock-ahead-max";
 bool jumps_past_clock_bound(const Plan& plan, const ProtocolRow& protocol) {
   if (find_setting(protocol.settings, kClockBound) == nullptr) return false;
   const Duration bound = SettingReader(protocol.settings, plan.node_flags).duration(kClockBound);
-  return std::any_of(plan.fault_events.begin(), plan.fault_events.end(), [&](const FaultEvent& event) {
-    const FaultRequest& request = event.request;
+  const std::vector<ListedFault> faults = listed_faults(plan);
+  return std::any_of(faults.begin(), faults.end(), [&](const ListedFault& fault) {
+    const FaultRequest& request = fault.request;
     return fault_traits(request.fault).kind == FaultKind::kClock && request.shape != "jump-back" &&
            figure_or(request.figures, "by", Duration()) > bound;
   });
 }
 
+/// A write that takes effect twice explains a wrong answer. It explains neither a crash nor replicas that
+/// differ.
+bool may_come_of_duplicates(const Plan& plan, const std::vector<Finding>& findings) {
+  const ClientPolicy& policy = plan.client.policy;
+  if (!policy.retries() || policy.sessions || !plan.plants.empty()) return false;
+  bool invalid = false;
+  for (const Finding& finding : findings) {
+    if (finding.verdict != Verdict::kInvalid) continue;
+    if (finding.checker == "availability" || finding.checker == "replicas") return false;
+    invalid = true;
+  }
+  return invalid;
+}
+
 }  // namespace
 
 std::optional<std::string> why_beyond_promise(const Plan& plan, const std::vector<Finding>& findings) {
+  if (may_come_of_duplicates(plan, findings))
+    return "with client.sessions set to false, a repeated write can take effect twice";
   if (!powers_of(plan).merges) return beyond_lock_promise(plan, findings);
   std::vector<std::string_view> invalid;
   for (const Finding& finding : findings) {

@@ -158,6 +158,11 @@ std::optional<PlanProblem> find_problem_of_powers(const Plan& plan) {
   if (plan.random_faults) {
     if (auto problem = problem_of_random(*plan.random_faults, protocol)) return problem;
   }
+  for (std::size_t i = 0; i < plan.standing_faults.size(); ++i) {
+    if (const Status status = check_powers(protocol, plan.standing_faults[i]); !status.ok())
+      return PlanProblem{fmt::format("faults.standing[{}]", i),
+                         fmt::format("cannot be: {}", status.error().message)};
+  }
   for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
     const FaultEvent& event = plan.fault_events[i];
     Status status = check_powers(protocol, event.request);

@@ -8,10 +8,12 @@ namespace ordeal {
 ClientPool::ClientPool(const Plan& plan, ClientFactory make_client, const Rng& rng, ClientHosting hosting)
     : plan_(plan), make_client_(make_client), rng_(rng), faults_(hosting, plan.nodes, clients_max(plan)) {
   ORDEAL_CHECK(make_client != nullptr);
+  if (plan.client.policy.is_used()) traffic_.emplace(make_traffic(plan));
 }
 
 ClientPool::Slot ClientPool::add(ProcessId process) {
   slots_.emplace_back().placed = faults_.holders().has_value();
+  slots_.back().of_load = true;
   renew(slots_.size() - 1, process);
   return slots_.size() - 1;
 }
@@ -29,18 +31,21 @@ void ClientPool::renew(Slot slot, ProcessId process) {
   state.client =
       state.placed ? make_holder_link(faults_.holders()->holder_of(process)) : make_client_(process, plan_);
   ORDEAL_CHECK(state.client != nullptr);
+  if (traffic_ && state.of_load)
+    state.client = with_policies(std::move(state.client), process, plan_, *traffic_);
   state.rng = rng_.split("client", static_cast<std::uint64_t>(process.value()));
 }
 
-ClientPool::Started ClientPool::invoke(Slot slot, const Op& op, Now now, RunOutput& output) {
+ClientPool::Started ClientPool::invoke(Slot slot, const Op& op, Now now, RunOutput& output, bool final) {
   ORDEAL_CHECK(!busy(slot));
   ORDEAL_CHECK(op.type == OpType::kInvoke);
   slots_[slot].open = op;
   const std::size_t calls_before = output.calls.size();
   Started started;
-  started.ended = feed(slot, now, Invoke{op}, output);
+  started.ended = feed(slot, now, Invoke{op, std::nullopt, final}, output);
   if (output.calls.size() == calls_before + 1 && !slots_[slot].placed)
     started.node = output.calls[calls_before].endpoint;
+  if (traffic_ && started.ended) started.node = started.ended->outcome.node;  // that a policy has refused
   return started;
 }
 

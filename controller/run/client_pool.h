@@ -2,6 +2,7 @@
 // The clients of a run, each in a slot: carries their requests, answers and timers between them and the
 // driver. Names of requests are unique across all clients on the driver's side and per client on the other.
 
+#include "clients/traffic.h"
 #include "common/client.h"
 #include "controller/run/client_faults.h"
 #include "controller/run/run_loop.h"
@@ -31,7 +32,7 @@ class ClientPool {
   ClientPool(const Plan& plan, ClientFactory make_client, const Rng& rng, ClientHosting hosting);
 
   Slot add(ProcessId process);
-  /// For a client that is no part of the load. It never has a place of its own.
+  /// For a client that is no part of the load. It never has a place of its own, or client policies.
   Slot add_prober(ProcessId process);
   /// A new client in place of one whose process is used up. Requires: !busy(slot).
   void renew(Slot slot, ProcessId process);
@@ -44,7 +45,7 @@ class ClientPool {
     NodeId node;
     std::optional<Ended> ended;  ///< over at once
   };
-  [[nodiscard]] Started invoke(Slot slot, const Op& op, Now now, RunOutput& output);
+  [[nodiscard]] Started invoke(Slot slot, const Op& op, Now now, RunOutput& output, bool final = false);
   /// Answers to calls that are not waited for any more are ignored.
   [[nodiscard]] std::optional<Ended> reply(const CallReply& reply, Now now, RunOutput& output);
   [[nodiscard]] std::optional<Ended> closed(const CallClosed& closed, Now now, RunOutput& output);
@@ -65,6 +66,7 @@ class ClientPool {
   struct SlotState {
     ProcessId process;
     bool placed = false;  ///< `client` is the link to a holder
+    bool of_load = false;
     std::unique_ptr<Client> client;
     Rng rng{0};
     std::optional<Op> open;
@@ -87,6 +89,7 @@ class ClientPool {
   const Plan& plan_;
   ClientFactory make_client_;
   Rng rng_;
+  std::optional<Traffic> traffic_;  ///< none: the plan has no client policies
   std::vector<SlotState> slots_;
   std::map<CallId, Wire> calls_;
   std::set<TimerKey> timers_;  ///< of all slots

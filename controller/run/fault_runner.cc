@@ -18,6 +18,7 @@ constexpr Duration kRemoveAgain = seconds(1);
 constexpr int kRemovalsMax = 3;
 constexpr Duration kHealAgain = seconds(1);
 constexpr int kHealsMax = 4;
+constexpr Duration kLongerThanAnyLoad = seconds(30 * 24 * 3600);
 
 EnvironmentResult no_answer(EnvironmentRequestId request) {
   EnvironmentResult result;
@@ -40,6 +41,18 @@ Value::Map request_value(const DueFault& due) {
 
 }  // namespace
 
+void FaultRunner::stand(FaultRequest request, MonotonicTime now) {
+  ORDEAL_CHECK(!schedule_);
+  const Duration length = fault_traits(request.fault).lasts ? kLongerThanAnyLoad : Duration();
+  waiting_.push_back({DueFault{std::move(request), length}, now, now + kChooseGiveUp});
+}
+
+bool FaultRunner::settled() const {
+  return waiting_.empty() && std::all_of(active_.begin(), active_.end(), [](const auto& fault) {
+           return fault.second.stage == Stage::kInForce;
+         });
+}
+
 void FaultRunner::begin(FaultSchedule schedule, MonotonicTime load_start) {
   ORDEAL_CHECK(!schedule_);
   schedule_ = std::move(schedule);
@@ -51,9 +64,10 @@ void FaultRunner::run_due(MonotonicTime now, const ClusterView& cluster, RunOutp
   pass_deadlines(now, output);
   for (EnvironmentRequest& request : clients_.take_requests())
     output.environment.push_back(std::move(request));
-  if (stopped_ || !schedule_) return;
-  for (DueFault& due : schedule_->take(now - load_start_)) {
-    waiting_.push_back({std::move(due), now, now + kChooseGiveUp});
+  if (stopped_) return;
+  if (schedule_) {
+    for (DueFault& due : schedule_->take(now - load_start_))
+      waiting_.push_back({std::move(due), now, now + kChooseGiveUp});
   }
   try_waiting(now, cluster, output);
 }
@@ -155,6 +169,7 @@ void FaultRunner::try_waiting(MonotonicTime now, const ClusterView& cluster, Run
 
 void FaultRunner::apply(const DueFault& due, FaultSpec spec, MonotonicTime now, RunOutput& output) {
   const FaultId id = ++last_fault_;
+  if (const auto* transfer = std::get_if<TransferFault>(&spec)) last_transfer_ = transfer->target;
   Value described = to_value(spec);
   Active fault;
   fault.due = due;
@@ -180,6 +195,7 @@ void FaultRunner::apply_to_clients(const DueFault& due, const ClusterView& clust
 
 void FaultRunner::await(Active fault, MonotonicTime now, RunOutput& output) {
   fault.value.merge(request_value(fault.due));
+  if (!schedule_) fault.value.emplace("standing", true);
   fault.value.emplace("fault", static_cast<std::int64_t>(last_fault_.value()));
   record(verb("start", fault.due), OpType::kInvoke, fault.value, "", now, output);
   fault.deadline = now + kRequestTimeout;

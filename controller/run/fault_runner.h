@@ -33,6 +33,13 @@ class FaultRunner {
   FaultRunner(Rng rng, Recorder& recorder, ClientFaults& clients)
       : rng_(rng), recorder_(recorder), clients_(clients) {}
 
+  /// Injects a fault that stays until `stop`. Requires: `begin` was not called yet.
+  void stand(FaultRequest request, MonotonicTime now);
+  /// No fault is waiting, being applied or being removed.
+  [[nodiscard]] bool settled() const;
+  /// The node that the latest transfer chose; kNoNode: there was none.
+  [[nodiscard]] NodeId last_transfer() const { return last_transfer_; }
+
   /// From now on faults may be due. The schedule's times count from `load_start`.
   void begin(FaultSchedule schedule, MonotonicTime load_start);
 
@@ -117,6 +124,7 @@ class FaultRunner {
   bool stopped_ = false;
   EnvironmentRequestId last_request_;
   FaultId last_fault_;
+  NodeId last_transfer_;
   int heals_ = 0;
   EnvironmentRequestId heal_request_;           ///< of the last try
   std::optional<MonotonicTime> heal_deadline_;  ///< of the open request, or when to try again

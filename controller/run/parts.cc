@@ -4,8 +4,10 @@
 #include "checkers/simple/availability.h"
 #include "clients/lock/client.h"
 #include "clients/ordeal_kv.h"
+#include "clients/policy_client.h"
 #include "clients/program_client.h"
 #include "controller/plan/lock_rules.h"
+#include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "node/protocols/catalog.h"
 #include "workloads/catalog.h"
@@ -16,6 +18,7 @@ namespace ordeal {
 namespace {
 
 constexpr std::uint32_t kOpenLoopGrowth = 10;
+constexpr double kLongerThanAnyRunSeconds = 1e7;
 
 /// Where followers send clients to the leader, and these keep to their nodes, those of the leader alone are
 /// served; there must be some, whoever leads.
@@ -79,6 +82,9 @@ std::unique_ptr<Checker> make_recovery_checker(const Plan& plan) {
   AvailabilityLimits limits;
   limits.nothing_is_valid = true;
   if (leader_has_clients(plan)) limits.recovery_seconds = plan.expect_recovery.seconds();
+  // A breaker or a retry storm can leave clients of a correct system unserved. With a limit that no outage
+  // reaches, the checker still reports crashes.
+  if (plan.client.policy.is_used()) limits.recovery_seconds = kLongerThanAnyRunSeconds;
   return make_availability_checker(limits);
 }
 
@@ -110,7 +116,26 @@ std::unique_ptr<Client> make_client(ProcessId process, const Plan& plan) {
   options.tokens = plan.client.tokens;
   const ProtocolRow* protocol = find_protocol(plan.protocol);
   options.sessions = protocol == nullptr || protocol->powers.sessions;
+  options.repeated = plan.client.policy.retries() && plan.client.policy.sessions;
+  options.sends_timeout = protocol != nullptr && find_setting(protocol->settings, "drop-expired") != nullptr;
   return make_ordeal_kv(process, options);
+}
+
+Traffic make_traffic(const Plan& plan) {
+  ClientPolicy policy = plan.client.policy;
+  if (!plan.client.sticky) policy.balance = Balance::kRandom;
+  return {policy, plan.nodes};
+}
+
+std::unique_ptr<Client> with_policies(std::unique_ptr<Client> client, ProcessId process, const Plan& plan,
+                                      Traffic& traffic) {
+  PolicyClientOptions options;
+  options.policy = plan.client.policy;
+  options.client = client_of(process, plan);
+  options.operation_timeout = plan.client.operation_timeout;
+  options.attempt_timeout = plan.client.attempt_timeout;
+  options.final_reads_anywhere = powers_of(plan).merges;
+  return std::make_unique<PolicyClient>(std::move(client), std::move(options), traffic);
 }
 
 }  // namespace ordeal

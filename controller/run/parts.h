@@ -2,6 +2,7 @@
 // The parts of a run that a plan names: its workload, and its clients.
 
 #include "checkers/checker.h"
+#include "clients/traffic.h"
 #include "common/client.h"
 #include "common/result.h"
 #include "controller/plan/plan.h"
@@ -36,5 +37,11 @@ namespace ordeal {
 [[nodiscard]] std::unique_ptr<Client> make_client(ProcessId process, const Plan& plan);
 /// A ClientFactory for systems with a client program. Clients are numbered as in make_client.
 [[nodiscard]] std::unique_ptr<Client> make_program_client(ProcessId process, const Plan& plan);
+
+/// What the clients of a plan with client policies share.
+[[nodiscard]] Traffic make_traffic(const Plan& plan);
+/// Wraps a client from either factory in the plan's client policies. `traffic` must outlive the result.
+[[nodiscard]] std::unique_ptr<Client> with_policies(std::unique_ptr<Client> client, ProcessId process,
+                                                    const Plan& plan, Traffic& traffic);
 
 }  // namespace ordeal

@@ -40,6 +40,7 @@ RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workloa
       cluster(plan.nodes),
       agreement(plan.nodes, at),
       faults(rng.split("faults"), recorder, clients.faults()),
+      standing(plan.standing_faults, faults),
       arrivals(plan.load, at, rng.split("arrivals")),
       workload_rng(rng.split("workload")) {
   ORDEAL_CHECK(workload != nullptr);
@@ -92,9 +93,9 @@ void RunLoop::State::on(const Interrupt&) {
   hurried = interrupted;
   if (!interrupted) tally.blame(fmt::format("interrupted in phase {}", to_text(phase)));
   interrupted = true;
-  if (phase == RunPhase::kStarting || (hurried && in_final_reads())) {
+  if ((phase == RunPhase::kStarting && !standing.began()) || (hurried && in_final_reads())) {
     begin_done();
-  } else if (phase == RunPhase::kLoad) {
+  } else if (phase == RunPhase::kStarting || phase == RunPhase::kLoad) {
     begin_healing();
   }
 }
@@ -119,10 +120,20 @@ bool RunLoop::State::run_phase() {
   return false;
 }
 
+void RunLoop::State::enter(RunPhase next) {
+  past_phases.push_back({phase, recorder.since_start(phase_start), recorder.since_start(now.monotonic)});
+  phase = next;
+  phase_start = now.monotonic;
+}
+
 bool RunLoop::State::run_starting() {
   readiness.run_due(now, may_serve(), *output);
   if (readiness.ready()) {
-    begin_load();
+    if (!standing.run_due(now.monotonic, cluster.view(), *output)) return false;
+    if (!standing.failure()) return begin_load(), true;
+    tally.blame("the load did not begin, because a standing fault did not take effect: " +
+                *standing.failure());
+    begin_healing();
     return true;
   }
   if (now.monotonic < phase_start + kStartTimeout) return false;
@@ -137,9 +148,9 @@ bool RunLoop::State::run_starting() {
 }
 
 void RunLoop::State::begin_load() {
-  phase = RunPhase::kLoad;
-  phase_start = load_start = now.monotonic;
-  load_began = true;
+  enter(RunPhase::kLoad);
+  load_start = now.monotonic;
+  load_began = output->load_began = true;
   FaultSchedule schedule(plan.random_faults, plan.fault_events, plan.time_limit, plan.nodes,
                          rng.split("schedule"));
   faults.begin(std::move(schedule), load_start);
@@ -168,14 +179,16 @@ bool RunLoop::State::run_load() {
 }
 
 void RunLoop::State::begin_healing() {
-  phase = RunPhase::kHealing;
-  phase_start = load_end = now.monotonic;
-  if (const Duration late = now.monotonic - arrivals.next(); plan.load.open && late > kLateMax) {
+  enter(RunPhase::kHealing);
+  load_end = now.monotonic;
+  output->load_ended = load_began;
+  if (const Duration late = now.monotonic - arrivals.next();
+      load_began && plan.load.open && late > kLateMax) {
     output->notes.push_back(
         fmt::format("the open loop was {} behind its schedule when the load ended", to_text(late)));
   }
   faults.stop(now.monotonic, *output);
-  output->notes.push_back("load ended; healing");
+  output->notes.push_back(load_began ? "load ended; healing" : "healing");
 }
 
 /// First each fault by itself, so that the history says when it was gone; then everything; then until the
@@ -196,8 +209,7 @@ bool RunLoop::State::run_healing() {
   const bool waited_enough = now.monotonic >= *recovery_start + kSettleTimeout;
   if (!readiness.ready() && !waited_enough && !hurried) return false;
   if (!powers.merges) return begin_final_reads(), true;
-  phase = RunPhase::kConverging;
-  phase_start = now.monotonic;
+  enter(RunPhase::kConverging);
   agreement.begin(now.monotonic, *recovery_start, plan.expect_recovery);
   return true;
 }
@@ -211,7 +223,7 @@ bool RunLoop::State::run_converging() {
 }
 
 std::optional<Duration> RunLoop::State::phase_limit() const {
-  if (phase == RunPhase::kStarting) return kStartTimeout;
+  if (phase == RunPhase::kStarting) return standing.began() ? std::nullopt : std::optional(kStartTimeout);
   if (phase == RunPhase::kFinalReads)
     return plan.expect_recovery + (tally.recovered() ? kFinalReadsTimeout : kBeyondRecovery);
   if (phase == RunPhase::kConverging) return plan.expect_recovery;
@@ -221,8 +233,7 @@ std::optional<Duration> RunLoop::State::phase_limit() const {
 }
 
 void RunLoop::State::begin_final_reads() {
-  phase = RunPhase::kFinalReads;
-  phase_start = now.monotonic;
+  enter(RunPhase::kFinalReads);
   output->notes.push_back("final reads");
   live.reset();  // They also go to keys that it has forgotten; the checkers judge them a moment later.
 }
@@ -237,8 +248,7 @@ bool RunLoop::State::run_final_reads() {
 
 /// What is still open has no known outcome.
 void RunLoop::State::begin_done() {
-  phase = RunPhase::kDone;
-  phase_start = now.monotonic;
+  enter(RunPhase::kDone);
   for (const Slot slot : load_slots) {
     if (!clients.busy(slot)) continue;
     Op op = clients.abandon(slot, *output);
@@ -259,6 +269,7 @@ MonotonicTime RunLoop::State::next_wake() const {
   const bool asks_readiness = phase == RunPhase::kStarting || (phase == RunPhase::kHealing && recovery_start);
   if (asks_readiness) consider(readiness.next_due());
   consider(faults.next_due());
+  if (phase == RunPhase::kStarting) consider(standing.next_due());
   if (phase == RunPhase::kConverging) consider(agreement.next_due(now.monotonic));
   if (!resting.empty()) consider(resting.front().first);
   if (phase == RunPhase::kLoad) consider(load_start + plan.time_limit);
@@ -332,6 +343,9 @@ RunSummary RunLoop::summary() const {
   summary.healed = state.faults.heal_verified() == true;
   if (state.powers.merges) summary.replicas = state.agreement.log();
   summary.stopped_at_violation = state.stopped_at_violation;
+  summary.phases = state.past_phases;
+  summary.phases.push_back({state.phase, state.recorder.since_start(state.phase_start),
+                            state.recorder.since_start(state.now.monotonic)});
   if (state.phase != RunPhase::kDone) {
     summary.vacuous.emplace_back("the run has not ended");
   } else if (!state.load_began) {

@@ -3,8 +3,8 @@
 // real one in controller/env, the virtual one in sim) tells it what happened and does what it asks; nothing
 // here waits.
 //
-// Phases: wait for a leader and a first answered operation; load with faults; heal everything; final reads;
-// done.
+// Phases: wait for a leader and a first answered operation, then inject standing faults; load with faults;
+// heal everything; final reads; done.
 
 #include "checkers/linearizability/live_registers.h"
 #include "common/client.h"
@@ -79,6 +79,9 @@ struct RunOutput {
   std::vector<std::string> notes;  ///< for the log: leader changes, faults in force
   MonotonicTime next_wake;         ///< step again at this time at the latest
   bool finished = false;
+  /// The load began or ended with this step. The driver reads the nodes' counters then (counts.h).
+  bool load_began = false;
+  bool load_ended = false;
 };
 
 enum class RunPhase : std::uint8_t { kStarting, kLoad, kHealing, kConverging, kFinalReads, kDone };
@@ -104,6 +107,13 @@ struct RunProgress {
   std::optional<LiveViolation> violation;  ///< the first, where the workload can be watched
 };
 
+/// When a phase began and ended, on the history's clock.
+struct PhaseTime {
+  RunPhase phase = RunPhase::kStarting;
+  Duration from;
+  Duration to;
+};
+
 struct ReplicaLog;
 
 /// What is judged about the run itself, beside the history.
@@ -114,6 +124,7 @@ struct RunSummary {
   std::vector<std::string> vacuous;   ///< reasons why the run proves nothing; empty: it counts
   /// Which replica had what, and when. Null unless the nodes merge their states.
   std::shared_ptr<const ReplicaLog> replicas = {};
+  std::vector<PhaseTime> phases = {};  ///< in order and without gaps; the last ends with the latest step
 };
 
 using ClientFactory = std::unique_ptr<Client> (*)(ProcessId process, const Plan& plan);

@@ -116,7 +116,7 @@ void RunLoop::State::start(Slot slot, Op op, std::optional<MonotonicTime> planne
   op.type = OpType::kInvoke;
   op.process = clients.process(slot);
   if (planned) op.intended = recorder.since_start(*planned);
-  auto started = clients.invoke(slot, op, now, *output);
+  auto started = clients.invoke(slot, op, now, *output, final_ops.contains(slot));
   op.node = started.node;
   tally.invoked(op, final_ops.contains(slot));
   record(std::move(op));

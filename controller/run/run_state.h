@@ -11,6 +11,7 @@
 #include "controller/run/readiness.h"
 #include "controller/run/recorder.h"
 #include "controller/run/run_loop.h"
+#include "controller/run/standing_faults.h"
 #include "controller/run/tally.h"
 
 #include <deque>
@@ -45,6 +46,7 @@ struct RunLoop::State {
   bool run_healing();
   bool run_converging();
   bool run_final_reads();
+  void enter(RunPhase next);
   void begin_load();
   void begin_healing();
   void begin_final_reads();
@@ -83,6 +85,7 @@ struct RunLoop::State {
   RunOutput* output = nullptr;  ///< of this step
   RunPhase phase = RunPhase::kStarting;
   MonotonicTime phase_start;
+  std::vector<PhaseTime> past_phases;
   MonotonicTime load_start;  ///< set when the load begins
   MonotonicTime load_end;    ///< set when it ends
   bool load_began = false;
@@ -100,6 +103,7 @@ struct RunLoop::State {
   ClusterWatch cluster;
   Agreement agreement;
   FaultRunner faults;
+  StandingFaults standing;
   Arrivals arrivals;
   Tally tally;
 

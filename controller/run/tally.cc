@@ -1,6 +1,7 @@
 #include "controller/run/tally.h"
 
 #include "controller/plan/expectations.h"
+#include "controller/plan/listed_faults.h"
 #include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
@@ -34,8 +35,8 @@ void add(Tally::Count& count, OpType type) {
 /// Then a full disk is what the plan asked for.
 bool strikes_disks(const Plan& plan) {
   const auto fills = [](std::string_view kind) { return fault_traits(kind).may_fill_disk; };
-  const auto is_disk = [&](const FaultEvent& event) { return fills(event.request.fault); };
-  if (std::any_of(plan.fault_events.begin(), plan.fault_events.end(), is_disk)) return true;
+  const auto is_disk = [&](const ListedFault& fault) { return fills(fault.request.fault); };
+  if (std::ranges::any_of(listed_faults(plan), is_disk)) return true;
   if (!plan.random_faults) return false;
   const std::vector<std::string>& kinds = plan.random_faults->kinds;
   return std::any_of(kinds.begin(), kinds.end(), fills);
@@ -69,7 +70,7 @@ std::vector<std::string> Tally::vacuous(const Plan& plan, const FaultRunner& run
   std::vector<std::string> reasons = blames_;
   judge_operations(plan, reasons);
   const FaultRunner::Counts& faults = runner.counts();
-  const bool asked = plan.random_faults || !plan.fault_events.empty();
+  const bool asked = has_faults(plan);
   const bool all_listed = plan.expect_faults >= faults_expected(plan) - (plan.random_faults ? 1 : 0);
   if (asked && faults.verified < plan.expect_faults) {
     reasons.push_back(fmt::format("{} of {} faults were verified in force; the plan expects at least {}",

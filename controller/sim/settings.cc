@@ -1,5 +1,6 @@
 #include "controller/sim/settings.h"
 
+#include "controller/plan/listed_faults.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/traits.h"
 #include "node/kv/plants.h"
@@ -62,10 +63,10 @@ Status check_simulated(const Plan& plan) {
                     "`ordeal run`",
                     where, fault, shape.empty() ? "" : " ", shape));
   };
-  for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
-    const FaultRequest& request = plan.fault_events[i].request;
+  for (const ListedFault& listed : listed_faults(plan)) {
+    const FaultRequest& request = listed.request;
     if (!fault_traits(request.fault).shape(request.shape).is_simulated())
-      return refuse(fmt::format("faults.events[{}].fault", i), request.fault, request.shape);
+      return refuse(listed.path + ".fault", request.fault, request.shape);
   }
   if (!plan.random_faults) return {};
   for (const std::string& kind : plan.random_faults->kinds) {

@@ -118,6 +118,7 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
   RunLoop loop(plan, seed, std::move(*workload), &make_client, MonotonicTime());
   world.run(loop, plan.time_limit + plan.expect_recovery + kBesideTheLoad);
   result.summary = loop.summary();
+  result.counts_of_load = world.counts();
   result.length = world.now() - MonotonicTime();
   Marks marks = world.marks();  // What comes after, the liveness phase has made to happen.
   std::optional<std::string> stuck;

@@ -47,6 +47,7 @@ struct SimResult {
   std::optional<MonotonicTime> broken_at;  ///< none: only the history shows it
 
   RunSummary summary;
+  NodeCounts counts_of_load;
   History history;
   std::vector<Finding>
       findings;     ///< also of a run that an invariant has stopped: whether clients could tell yet

@@ -55,6 +55,7 @@ void World::run(RunLoop& loop, Duration length_max) {
   step_loop(Wake{});
   const MonotonicTime end = now_ + length_max;
   while (!finished_ && !broken_ && !queue_.empty() && now_ < end) happen_next();
+  if (at_load_end_.empty()) at_load_end_ = read_counters();  // A broken invariant has ended the load.
   loop_ = nullptr;
 }
 
@@ -184,6 +185,8 @@ void World::observe(NodeId node) {
 
 void World::step_loop(const RunInput& input) {
   RunOutput output = loop_->step({now_, kWallZero + Duration(now_.ns())}, input);
+  if (output.load_began) at_load_start_ = read_counters();
+  if (output.load_ended) at_load_end_ = read_counters();
   for (Op& op : output.history) {
     fold(static_cast<std::uint64_t>(op.process.value()) << 8 | static_cast<std::uint64_t>(op.type));
     fold(op.f);
@@ -217,6 +220,20 @@ void World::place_call(Call call) {
   if (const auto at = client_arrival()) queue_.push(*at, CallArrival{std::move(call)});
 }
 
+CounterReadings World::read_counters() const {
+  CounterReadings readings;
+  for (std::uint32_t n = 1; n <= plan_.nodes; ++n) {
+    const Place& here = place(NodeId(n));
+    CounterReading& reading = readings[NodeId(n)];
+    reading.incarnation = here.node->life();
+    reading.lasting = {{kCountMessages, here.messages}, {kCountBytes, here.bytes}, {kCountSyncs, here.syncs}};
+    if (!here.node->running()) continue;
+    const ProtocolStatus status = here.node->protocol().status();
+    reading.of_process.insert(status.figures.begin(), status.figures.end());
+  }
+  return readings;
+}
+
 std::optional<MonotonicTime> World::client_arrival() {
   const ClientWay& way = settings_.client_way();
   const MonotonicTime at = now_ + between(way.delay_min, way.delay_max);
@@ -239,6 +256,8 @@ void World::send(NodeId from, NodeId to, Bytes payload) {
   const Cut link{from, to};
   const std::uint64_t life = node(to).life();
   const std::uint64_t message = ++messages_;
+  ++place(from).messages;
+  place(from).bytes += payload.size();
   if (options_.spectator != nullptr) options_.spectator->sent(now_, link, message, payload);
   const Network::Fate fate = network_.send(now_, link, payload.size());
   if (fate.second) queue_.push(*fate.second, PeerArrival{link, life, message, payload});
@@ -262,6 +281,7 @@ void World::answer(NodeId /*node*/, std::uint64_t token, int status, std::string
 }
 
 void World::disk_busy(NodeId node, Duration length) {
+  ++place(node).syncs;
   queue_.push(now_ + length, DiskRound{node, this->node(node).life()});
   watch_.occurred(node, this->node(node).protocol(), NodeEventKind::kBeforeSync);
 }

@@ -7,6 +7,7 @@
 #include "common/prng.h"
 #include "common/time.h"
 #include "controller/plan/plan.h"
+#include "controller/run/counts.h"
 #include "controller/run/run_loop.h"
 #include "controller/sim/event_queue.h"
 #include "controller/sim/marks.h"
@@ -95,6 +96,8 @@ class World : private NodeOutlet {
   /// A fold over every event.
   [[nodiscard]] std::uint64_t trace_hash() const { return hash_; }
   [[nodiscard]] const Marks& marks() const { return marks_; }
+  /// Of the load. Empty until `run` has returned.
+  [[nodiscard]] NodeCounts counts() const { return counts_between(at_load_start_, at_load_end_); }
 
  private:
   struct PeerArrival {
@@ -143,6 +146,10 @@ class World : private NodeOutlet {
     bool joint = false;  ///< its members are being changed
     bool observe_pending = false;
     LogIndex compared;  ///< the applied index at which its state was compared last
+    // Over all its lives.
+    std::uint64_t messages = 0;
+    std::uint64_t bytes = 0;
+    std::uint64_t syncs = 0;
   };
   /// A fault that no leader has agreed to yet.
   struct Waiting {
@@ -176,6 +183,7 @@ class World : private NodeOutlet {
   // --- The run loop
   void step_loop(const RunInput& input);
   void place_call(Call call);
+  [[nodiscard]] CounterReadings read_counters() const;
   /// When what a client and a node say to each other arrives; none: never.
   [[nodiscard]] std::optional<MonotonicTime> client_arrival();
   void observe_soon(NodeId node);
@@ -272,6 +280,8 @@ class World : private NodeOutlet {
   MonotonicTime now_;
   std::uint64_t events_ = 0;
   std::uint64_t messages_ = 0;
+  CounterReadings at_load_start_;
+  CounterReadings at_load_end_;
   std::uint64_t hash_ = 0;
   std::optional<Broken> broken_;
   std::optional<std::string> beyond_promise_;

@@ -28,6 +28,20 @@ std::optional<int> digits(std::string_view text, std::size_t at, std::size_t siz
 
 }  // namespace
 
+const PhaseSpan* load_phase(const RunInfo& info) {
+  for (const PhaseSpan& phase : info.phases) {
+    if (phase.name.starts_with("load")) return &phase;
+  }
+  return nullptr;
+}
+
+bool is_final_read(const RunInfo& info, Duration invoked) {
+  for (const PhaseSpan& phase : info.phases) {
+    if (phase.name == "final reads") return invoked >= phase.from;
+  }
+  return false;
+}
+
 std::string_view to_text(RunVerdict verdict) {
   return kVerdictWords.at(static_cast<std::size_t>(verdict));
 }

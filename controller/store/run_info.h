@@ -75,7 +75,14 @@ struct RunInfo {
   std::vector<PhaseSpan> phases;
   std::vector<LeaderInterval> leaders;
   std::vector<HealthChange> health = {};  ///< by time; empty: nobody watched
+  /// Node name -> counter name -> its change during the load. A counter that could not be read is absent.
+  std::map<std::string, std::map<std::string, std::int64_t>> counts = {};
 };
+
+/// Null if the load never began. The operations of the load are those invoked at or before its `to`.
+[[nodiscard]] const PhaseSpan* load_phase(const RunInfo& info);
+/// Whether a client operation with this invocation time is a final read.
+[[nodiscard]] bool is_final_read(const RunInfo& info, Duration invoked);
 
 /// How the run as a whole ended. Later ones outrank earlier ones.
 enum class RunVerdict : std::uint8_t { kValid, kVacuous, kUnknown, kInvalid };

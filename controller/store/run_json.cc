@@ -41,6 +41,16 @@ Value leaders_value(const std::vector<LeaderInterval>& leaders) {
   return out;
 }
 
+Value node_counts_value(const RunInfo& info) {
+  Value::Map out;
+  for (const auto& [node, counters] : info.counts) {
+    Value::Map members;
+    for (const auto& [name, count] : counters) members[name] = count;
+    out[node] = std::move(members);
+  }
+  return out;
+}
+
 Value outcomes_value(const OutcomeCounts& counts) {
   return Value::Map{{"invoked", count_value(counts.invoked)},
                     {"ok", count_value(counts.ok)},
@@ -94,6 +104,16 @@ std::vector<LeaderInterval> read_leaders(const Value::Map& document) {
                        nanoseconds(int_member(leader, "from_ns")), nanoseconds(int_member(leader, "to_ns"))});
   }
   return leaders;
+}
+
+/// What is not a whole number is left out, so that it cannot be taken for zero.
+void read_node_counts(const Value::Map& document, RunInfo& info) {
+  for (const auto& [node, counters] : map_member(document, "counts")) {
+    if (counters.as_map() == nullptr) continue;
+    for (const auto& [name, count] : *counters.as_map()) {
+      if (count.as_int() != nullptr) info.counts[node][name] = *count.as_int();
+    }
+  }
 }
 
 std::map<std::string, std::string> read_versions(const Value::Map& document) {
@@ -199,6 +219,7 @@ std::string print_run_info(const RunInfo& info) {
                       {"phases", phases_value(info.phases)},
                       {"leaders", leaders_value(info.leaders)}};
   if (!info.health.empty()) document["health"] = health_value(info.health);
+  if (!info.counts.empty()) document["counts"] = node_counts_value(info);
   if (info.ended) document["ended"] = to_iso_text(*info.ended);
   return print_document(std::move(document));
 }
@@ -231,6 +252,7 @@ Result<RunInfo> parse_run_info(std::string_view text) {
   info.phases = read_phases(document);
   info.health = read_health(document);
   info.leaders = read_leaders(document);
+  read_node_counts(document, info);
   return info;
 }
 

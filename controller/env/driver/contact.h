@@ -3,6 +3,7 @@
 // they are.
 
 #include "controller/env/cluster.h"
+#include "controller/env/driver/counter_reader.h"
 #include "controller/env/wire/transport.h"
 #include "controller/run/run_loop.h"
 
@@ -35,6 +36,8 @@ class Contact {
   virtual void move(const Endpoint& endpoint) = 0;
   virtual void run_due(MonotonicTime now) = 0;
   [[nodiscard]] virtual std::optional<MonotonicTime> next_due() const = 0;
+  /// Begins to read the nodes' counters. Null: this system has none that Ordeal knows.
+  [[nodiscard]] virtual std::unique_ptr<CounterReader> read_counters() { return nullptr; }
 };
 
 /// `transport` outlives the contact; events come from its wait and from run_due.

@@ -30,6 +30,7 @@ class Driver {
   void note_lateness(const RunOutput& output);
   void look_around();
   void tell_deaths();
+  void tell_counts();
   /// The second interrupt skips the final reads: what a dead client fails to do would be blamed on the
   /// system.
   void end_without_clients() { inbox_.insert(inbox_.end(), 2, Interrupt{}); }
@@ -52,6 +53,8 @@ class Driver {
   LatenessHistogram invoke_lateness_;
   std::unique_ptr<Contact> contact_;
   std::unique_ptr<FaultInjector> injector_;
+  std::unique_ptr<CounterReader> at_load_start_;
+  std::unique_ptr<CounterReader> at_load_end_;
 };
 
 Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
@@ -101,6 +104,7 @@ RunReport Driver::run() {
       transport_.wait(next_event());
     }
   }
+  tell_counts();
   hooks_.on_progress(loop_.progress());
   report_.finished = finished_;
   report_.length = os::monotonic_now() - start_;
@@ -113,6 +117,8 @@ void Driver::step(const RunInput& input) {
   RunOutput output = loop_.step(os::now(), input);
   ++report_.steps;
   if (!output.history.empty()) hooks_.on_history(output.history);
+  if (hooks_.on_counts && output.load_began) at_load_start_ = contact_->read_counters();
+  if (hooks_.on_counts && output.load_ended) at_load_end_ = contact_->read_counters();
   end_calls(output.cancels);
   for (Call& call : output.calls) send(std::move(call));
   for (EnvironmentRequest& request : output.environment) injector_->request(std::move(request));
@@ -168,6 +174,12 @@ void Driver::tell_deaths() {
                        : RunInput(Trouble{death.node, std::move(death.reason)}));
     if (clients_.contains(death.node)) end_without_clients();
   }
+}
+
+void Driver::tell_counts() {
+  if (!at_load_start_ || !at_load_end_) return;
+  while (finished_ && !at_load_end_->done()) transport_.wait(os::monotonic_now() + kWaitMax);
+  hooks_.on_counts(counts_between(at_load_start_->readings(), at_load_end_->readings()));
 }
 
 MonotonicTime Driver::next_event() const {

@@ -27,6 +27,8 @@ struct DriverHooks {
   std::function<unsigned()> interrupted;
   ContactFactory make_contact;
   FaultInjectorFactory make_injector;
+  /// Optional. Called once at the end, if there was a load and the system has counters.
+  std::function<void(NodeCounts)> on_counts = {};
 };
 
 /// How late something was done, over all that was done.
@@ -46,7 +48,7 @@ struct RunReport {
   Lateness invoke;  ///< open loop only: of invocations, against their planned start
 };
 
-/// Requires: every hook is set; `loop` was not stepped before.
+/// Requires: every hook but on_counts is set; `loop` was not stepped before.
 RunReport drive(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks);
 
 /// Counts values by their three leading digits, so its memory does not grow with the length of a run.

@@ -32,6 +32,9 @@ class HttpContact final : public Contact {
   }
   void run_due(MonotonicTime now) override { observer_.run_due(now); }
   [[nodiscard]] std::optional<MonotonicTime> next_due() const override { return observer_.next_due(); }
+  [[nodiscard]] std::unique_ptr<CounterReader> read_counters() override {
+    return std::make_unique<CounterReader>(api_urls_, transport_);
+  }
 
  private:
   Transport& transport_;

@@ -199,6 +199,9 @@ Status check_pauses(const Target& target, const Plan& plan) {
   for (const FaultEvent& event : plan.fault_events) {
     if (pauses(event.request.fault)) longest = std::max(longest, event.length);
   }
+  for (const FaultRequest& standing : plan.standing_faults) {
+    if (fault_traits(standing.fault).kind == FaultKind::kPause) longest = std::max(longest, plan.time_limit);
+  }
   if (!target.silence_max || longest < *target.silence_max) return {};
   return invalid_argument(
       fmt::format("Kubernetes restarts {} after about {} of silence (livenessProbe), and the plan pauses it "

@@ -34,7 +34,7 @@ bool is_script(const Plan& plan) {
 
 /// "3 nodes, 2 faults, 5 operations".
 std::string what_remains(const Plan& plan) {
-  const std::size_t faults = plan.fault_events.size();
+  const std::size_t faults = plan.fault_events.size() + plan.standing_faults.size();
   const std::size_t operations = plan.workload.operations.size();
   std::string text = how_many(plan.nodes, "node");
   if (!plan.random_faults && faults == 0 && is_script(plan) && operations == 0)
@@ -46,7 +46,7 @@ std::string what_remains(const Plan& plan) {
 }
 
 std::size_t size_of(const Plan& plan) {
-  return plan.fault_events.size() + plan.workload.operations.size();
+  return plan.fault_events.size() + plan.standing_faults.size() + plan.workload.operations.size();
 }
 
 class Shrinker {
@@ -200,6 +200,8 @@ class Shrinker {
   void reduce_faults() {
     reduce_list(best_.plan.fault_events,
                 [](Plan& plan, const std::vector<FaultEvent>& left) { plan.fault_events = left; });
+    reduce_list(best_.plan.standing_faults,
+                [](Plan& plan, const std::vector<FaultRequest>& left) { plan.standing_faults = left; });
   }
 
   /// First those of a whole key or client: so much less to try one by one.
@@ -407,8 +409,23 @@ class Shrinker {
     try_with([](Plan& plan) { plan.client = ClientPlan(); });
     try_with([&](Plan& plan) { plan.client.retry = usual.retry; });
     try_with([&](Plan& plan) { plan.client.sticky = usual.sticky; });
+    drop_policies();
     // A script has its own times.
     if (is_script(best_.plan)) try_with([](Plan& plan) { plan.load.rate = LoadPlan().rate; });
+  }
+
+  /// One at a time, and a setting before the one that it needs.
+  void drop_policies() {
+    try_with([](Plan& plan) { plan.client.policy.backoff.reset(); });
+    try_with([](Plan& plan) { plan.client.policy.budget.reset(); });
+    try_with([](Plan& plan) { plan.client.policy.sessions = true; });
+    try_with([](Plan& plan) { plan.client.policy.attempts.reset(); });
+    try_with([](Plan& plan) { plan.client.policy.breaker.reset(); });
+    try_with([](Plan& plan) { plan.client.policy.open_max.reset(); });
+    try_with([](Plan& plan) { plan.client.policy.view.reset(); });
+    try_with([](Plan& plan) { plan.client.policy.balance.reset(); });
+    try_with([](Plan& plan) { plan.client.policy.nodes.clear(); });
+    try_with([](Plan& plan) { plan.workload.skew_hundredths = 0; });
   }
 
   const ShrinkOptions& options_;

@@ -48,7 +48,7 @@ struct Shrunk {
   bool spent = false;     ///< runs or time were used up: more tries might make it smaller
 
   /// Those that are written down: see no_events and no_script.
-  [[nodiscard]] std::size_t faults() const { return plan.fault_events.size(); }
+  [[nodiscard]] std::size_t faults() const { return plan.fault_events.size() + plan.standing_faults.size(); }
   [[nodiscard]] std::size_t operations() const { return plan.workload.operations.size(); }
 };
 

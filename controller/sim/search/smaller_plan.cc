@@ -105,6 +105,7 @@ Plan last_part_of(Plan plan, Duration length) {
 Plan in_a_storm(Plan plan) {
   plan.random_faults.reset();
   plan.fault_events.clear();
+  plan.standing_faults.clear();
   plan.time_limit = seconds(2);
   plan.nodes = std::min(plan.nodes, 3U);
   plan.load.rate = 10;
@@ -165,6 +166,11 @@ Plan rounded(Plan plan, Duration unit) {
 Plan on_nodes(Plan plan, std::uint32_t nodes) {
   plan.nodes = nodes;
   std::erase_if(plan.fault_events, [&](FaultEvent& event) { return !fit_to_nodes(event, nodes); });
+  for (FaultRequest& request : std::exchange(plan.standing_faults, {})) {
+    FaultEvent event{{}, {}, std::move(request)};
+    if (fit_to_nodes(event, nodes)) plan.standing_faults.push_back(std::move(event.request));
+  }
+  std::erase_if(plan.client.policy.nodes, [&](NodeId node) { return node.value() > nodes; });
   return plan;
 }
 
@@ -256,6 +262,8 @@ Plan without_simulator(Plan plan, const FaultFilter& possible) {
     return (event.trigger && !traits(event.trigger->kind).on_real_nodes) ||
            !possible(event.request.fault, event.request.shape);
   });
+  std::erase_if(plan.standing_faults,
+                [&](const FaultRequest& request) { return !possible(request.fault, request.shape); });
   if (!plan.random_faults) return plan;
   std::erase_if(plan.random_faults->kinds, [&](const std::string& kind) { return !possible(kind, ""); });
   if (plan.random_faults->kinds.empty()) plan.random_faults.reset();

@@ -92,8 +92,9 @@ std::string target_by_name(const FaultRequest& request, const Op& start) {
 Duration load_start(const Plan& plan, std::uint64_t seed, const History& history) {
   const auto first = std::find_if(history.begin(), history.end(), [](const Op& op) { return by_client(op); });
   if (first == history.end()) {
-    const auto fault =
-        std::find_if(history.begin(), history.end(), [](const Op& op) { return op.f.starts_with("start-"); });
+    const auto fault = std::find_if(history.begin(), history.end(), [](const Op& op) {
+      return op.f.starts_with("start-") && op.value.find("standing") == nullptr;
+    });
     const auto due = random_schedule(plan, seed).next();
     return fault != history.end() && due ? fault->time - *due : Duration();
   }

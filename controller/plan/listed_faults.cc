@@ -1,0 +1,21 @@
+#include "controller/plan/listed_faults.h"
+
+#include <fmt/format.h>
+
+namespace ordeal {
+
+std::vector<ListedFault> listed_faults(const Plan& plan) {
+  std::vector<ListedFault> listed;
+  listed.reserve(plan.standing_faults.size() + plan.fault_events.size());
+  for (std::size_t i = 0; i < plan.standing_faults.size(); ++i)
+    listed.push_back({fmt::format("faults.standing[{}]", i), plan.standing_faults[i]});
+  for (std::size_t i = 0; i < plan.fault_events.size(); ++i)
+    listed.push_back({fmt::format("faults.events[{}]", i), plan.fault_events[i].request});
+  return listed;
+}
+
+bool has_faults(const Plan& plan) {
+  return plan.random_faults || !plan.fault_events.empty() || !plan.standing_faults.empty();
+}
+
+}  // namespace ordeal
