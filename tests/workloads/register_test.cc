@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cmath>
 #include <map>
 #include <set>
 
@@ -27,6 +28,38 @@ RegisterOptions one_key() {
   RegisterOptions options;
   options.keys = 1;
   return options;
+}
+
+TEST(RegisterWorkload, SkewPicksKeysByZipfsLaw) {
+  constexpr int kDraws = 8000;
+  RegisterOptions options;
+  options.keys = 4;
+  options.operations_per_key = 2 * kDraws;
+  options.skew_hundredths = 130;
+  RegisterWorkload workload(options);
+  Rng rng(1);
+  std::map<std::string, double> share;
+  for (int i = 0; i < kDraws; ++i) {
+    const Op op = workload.next(rng, ProcessId(0)).value();
+    share[key_of(op)] += 1.0 / kDraws;
+    workload.completed(op, end(op, OpType::kFail));
+  }
+  double total = 0;
+  for (int rank = 1; rank <= 4; ++rank) total += std::pow(rank, -1.3);
+  for (int rank = 1; rank <= 4; ++rank)
+    EXPECT_NEAR(share[fmt::format("r{}", rank)], std::pow(rank, -1.3) / total, 0.015) << rank;
+}
+
+TEST(RegisterWorkload, TheLargestSkewStillReachesEveryKeyWithRoom) {
+  RegisterOptions options;
+  options.keys = 1024;
+  options.concurrency_per_key = 1;
+  options.skew_hundredths = 400;
+  RegisterWorkload workload(options);
+  Rng rng(1);
+  std::set<std::string> keys;
+  while (const auto op = workload.next(rng, ProcessId(0))) keys.insert(key_of(*op));
+  EXPECT_EQ(keys.size(), 1024U);
 }
 
 TEST(RegisterWorkload, KeepsToTheConcurrencyPerKey) {

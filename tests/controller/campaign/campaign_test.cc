@@ -12,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <map>
 #include <set>
 
 namespace ordeal::campaign {
@@ -111,6 +112,45 @@ TEST_P(CampaignLibrary, RunsAgainInTheSameProcess) {
     EXPECT_THAT(observer_.notes, HasSubstr("load ended"));
     EXPECT_EQ(observer_.events, result->history.size());
   }
+}
+
+TEST_P(CampaignLibrary, MeasuresALoadUnderAStandingDelay) {
+  const Result<RunResult> result = run_silently(options_for(R"(version: 1
+protocol: single-copy
+nodes: 2
+time_limit: 1s
+workload: {keys: 2, mix: {write: 1}}
+load: {concurrency: 2, rate: 50}
+client: {attempts: 2, attempt_timeout: 5s, nodes: n2}
+faults:
+  standing:
+    - {fault: packets, shape: delay, target: all, delay: 20ms}
+expect: {operations: 1}
+)"));
+  ASSERT_TRUE(result.ok()) << result.error().message;
+  ASSERT_EQ(result->verdict.verdict, report::RunVerdict::kValid);
+  const report::PhaseSpan* load = report::load_phase(result->info);
+  ASSERT_NE(load, nullptr);
+  EXPECT_GE(load->to - load->from, seconds(1));
+
+  std::int64_t writes = 0;
+  std::map<ProcessId, Duration> invoked;
+  for (const Op& op : result->history.to_history()) {
+    EXPECT_TRUE(op.f != "start-packets" || op.time <= load->from);
+    if (op.f != "write") continue;
+    EXPECT_EQ(op.node, NodeId(2));
+    if (op.type == OpType::kInvoke) {
+      ++writes;
+      invoked[op.process] = op.time;
+    } else if (op.time < load->to) {
+      EXPECT_GE(op.time - invoked[op.process], milliseconds(40));  // n2 passes each write on to n1.
+      EXPECT_EQ(op.attempt, 1U);
+    }
+  }
+  const auto& counts = result->info.counts;
+  EXPECT_THAT(counts.at("n1").at("commands"), testing::AllOf(testing::Gt(0), testing::Le(writes)));
+  EXPECT_GT(counts.at("n1").at("syncs"), 0);
+  EXPECT_GT(counts.at("n2").at("bytes"), 0);
 }
 
 TEST_P(CampaignLibrary, ReturnsAWrongPlanAsAnError) {

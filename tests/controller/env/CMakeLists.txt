@@ -1,4 +1,5 @@
 ordeal_test(env_test SOURCES addresses_test.cc faults/cluster_state_test.cc driver/driver_test.cc fault_support_test.cc faults/link_probe_test.cc wire/reach_test.cc replica_end_test.cc wire/wire_test.cc
+            driver/counter_reader_test.cc
             DEPS ordeal::env ordeal::test_support)
 ordeal_test(env_docker_test SOURCES container/archive_test.cc docker/engine_test.cc docker/replies_test.cc
             DEPS ordeal::env ordeal::test_support)

@@ -145,7 +145,7 @@ INSTANTIATE_TEST_SUITE_P(
     ::testing::Values(
         Refused{"version: 1\nworkload:\n  keys: 3\n  shpae: 4",
                 "plan.yaml:4: unknown key 'shpae'; allowed: name, keys, "
-                "operations_per_key, concurrency_per_key, values, mix"},
+                "operations_per_key, concurrency_per_key, values, mix, skew"},
         Refused{"version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: partition,\n   "
                 "    shpae: halves}",
                 "plan.yaml:5: unknown key 'shpae'; allowed: at, when, node, count, after, for, fault, shape, "
@@ -256,7 +256,7 @@ INSTANTIATE_TEST_SUITE_P(
     ::testing::Values(
         Refused{"version: 1\nworkload:\n  operations:\n    - {at: 1s, f: read, key: a}",
                 "plan.yaml:3: unknown key 'operations'; allowed: name, keys, operations_per_key, "
-                "concurrency_per_key, values, mix"},
+                "concurrency_per_key, values, mix, skew"},
         Refused{"version: 1\nworkload:\n  name: script\n  operations:\n    - {at: 1s, f: jump, key: a}",
                 "plan.yaml:5: workload.operations[0].f is 'jump'; allowed: read, write, cas"},
         Refused{

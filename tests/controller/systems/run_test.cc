@@ -41,6 +41,23 @@ TEST(SystemRun, TheMendedStoreIsValidAndItsRunCanBeRepeated) {
   EXPECT_EQ(again.exit_code, 0) << again.out << again.err;
 }
 
+TEST(SystemRun, ClientPoliciesApplyAndNothingIsCounted) {
+  const TemporaryDirectory store;
+  const std::string plan = store.write("plan.yaml", R"(version: 1
+nodes: 2
+time_limit: 1s
+load: {concurrency: 2, rate: 50}
+client: {attempts: 2, attempt_timeout: 5s, balance: in-turn}
+faults: {standing: [{fault: kill, target: n2}]}
+workload: {mix: {read: 1}}
+expect: {operations: 1}
+)");
+  const Finished run = run_system("shelf", store, {"--plan", plan});
+  EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
+  EXPECT_THAT(read_file(store.path() + "/latest/history.jsonl"), HasSubstr(R"("attempt":2)"));
+  EXPECT_THAT(read_file(store.path() + "/latest/run.json"), ::testing::Not(HasSubstr("counts")));
+}
+
 TEST(SystemRun, AClientProgramThatCannotStartIsQuotedBeforeTheLoad) {
   const TemporaryDirectory folder;
   static_cast<void>(folder.write("system.yaml",
