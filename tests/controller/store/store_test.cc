@@ -137,6 +137,14 @@ TEST(Store, ListsNewestFirstAcrossNames) {
   EXPECT_THAT(ids, ElementsAre("a/20261125T062257Z", "c/20261125T062256Z", "b/20261125T062255Z"));
 }
 
+TEST(Store, DoesNotTakeTheResultsOfAnExperimentForARun) {
+  const TemporaryDirectory temporary;
+  const Store store(temporary.path());
+  fs::create_directories(temporary.path() / "experiments" / "latency" / "1a2b");
+  ASSERT_TRUE(store.create("experiments", kStarted).value().write_run_info({}).ok());
+  EXPECT_THAT(store.list(kStarted).value(), SizeIs(1));
+}
+
 TEST(Store, AnAbsentRootIsEmptyAndAFileIsAnError) {
   const TemporaryDirectory temporary;
   EXPECT_THAT(Store(temporary.path() / "none").list(kStarted).value(), IsEmpty());
