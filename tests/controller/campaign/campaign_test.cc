@@ -143,7 +143,7 @@ expect: {operations: 1}
       ++writes;
       invoked[op.process] = op.time;
     } else if (op.time < load->to) {
-      EXPECT_GE(op.time - invoked[op.process], milliseconds(40));  // n2 passes each write on to n1.
+      EXPECT_GE(op.time - invoked[op.process], milliseconds(40));  // n1 holds both keys.
       EXPECT_EQ(op.attempt, 1U);
     }
   }

@@ -164,7 +164,7 @@ faults:
 }
 
 TEST(SimulatedPhases, TellFinalReadsFromTheLoad) {
-  const RunResult result = simulated(plan_of("time_limit: 1s\nworkload: {keys: 2, mix: {write: 1}}"));
+  const RunResult result = simulated(plan_of("time_limit: 1s\nworkload: {keys: 3, mix: {write: 1}}"));
   const report::PhaseSpan* load = report::load_phase(result.info);
   ASSERT_NE(load, nullptr);
   EXPECT_EQ(load->to - load->from, seconds(1));
@@ -181,15 +181,16 @@ time_limit: 1s
 workload:
   name: script
   operations:
-    - {at: 100ms, client: 1, f: write, key: a, value: x}
-    - {at: 200ms, client: 1, f: write, key: a, value: y}
+    - {at: 100ms, client: 0, f: write, key: a, value: x}
+    - {at: 200ms, client: 0, f: write, key: a, value: y}
 )"));
+  // n2 holds the key, and n1 passes each write on to it.
   const auto& counts = result.info.counts;
-  EXPECT_EQ(counts.at("n1").at("syncs"), 2);
-  EXPECT_EQ(counts.at("n1").at("messages"), 2);
-  EXPECT_EQ(counts.at("n1").at("commands"), 2);
+  EXPECT_EQ(counts.at("n2").at("syncs"), 2);
   EXPECT_EQ(counts.at("n2").at("messages"), 2);
-  EXPECT_GT(counts.at("n2").at("bytes"), 2);
+  EXPECT_EQ(counts.at("n2").at("commands"), 2);
+  EXPECT_EQ(counts.at("n1").at("messages"), 2);
+  EXPECT_GT(counts.at("n1").at("bytes"), 2);
   EXPECT_EQ(counts.at("n3").at("bytes"), 0);
   EXPECT_EQ(report::parse_run_info(report::print_run_info(result.info)).value().counts, counts);
 }
