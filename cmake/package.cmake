@@ -8,6 +8,8 @@ file(CREATE_LINK ${PROJECT_SOURCE_DIR}/systems ${CMAKE_BINARY_DIR}/share/ordeal/
 install(DIRECTORY plans systems DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal)
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
 install(FILES README.md CONTRIBUTING.md THIRD_PARTY.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
+file(CREATE_LINK ${PROJECT_SOURCE_DIR}/lessons ${CMAKE_BINARY_DIR}/share/ordeal/lessons SYMBOLIC)
+install(DIRECTORY lessons DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal)
 install(FILES cmake/package/completion.bash RENAME ordeal
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT ordeal)
 

@@ -5,6 +5,7 @@
 #include "controller/cli/doctor_command.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/kubernetes.h"
+#include "controller/cli/learn_command.h"
 #include "controller/cli/list_command.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/run_command.h"
@@ -52,6 +53,7 @@ struct Commands {
   ConvertCommandOptions convert;
   SimCommandOptions sim;
   ImageCommandOptions image;
+  LearnCommandOptions learn;
   report::ServeOptions serve;
   std::string store = "store";
   bool clean = false;
@@ -124,6 +126,14 @@ struct Commands {
     command->callback([this] { chosen = [this] { return image_command(image); }; });
   }
 
+  void add_learn(CLI::App& app) {
+    CLI::App* command =
+        app.add_subcommand("learn", "Take a course in testing distributed systems, or grade one.");
+    add_learn_options(*command, learn);
+    learn.version = ORDEAL_VERSION;
+    command->callback([this] { chosen = [this] { return learn_command(learn); }; });
+  }
+
   void add_serve(CLI::App& app) {
     CLI::App* command = app.add_subcommand("serve", "browse the store");
     serve.store = "store";
@@ -153,6 +163,7 @@ int run_program(int argc, char** argv) {
   commands.add_doctor(app);
   commands.add_serve(app);
   commands.add_image(app);
+  commands.add_learn(app);
   try {
     app.parse(argc, argv);
   } catch (const CLI::RequiredError& error) {

@@ -45,6 +45,10 @@ std::vector<std::string> shipped_plans() {
   return names;
 }
 
+std::string shipped_lessons() {
+  return shipped_folder("lessons");
+}
+
 std::string find_system(const std::string& given) {
   std::error_code error;
   if (!is_name(given) || fs::exists(fs::path(given) / "system.yaml", error)) return given;

@@ -18,4 +18,7 @@ namespace ordeal::cli {
 /// Names of the plans that come with Ordeal, in order; empty when they are not installed.
 [[nodiscard]] std::vector<std::string> shipped_plans();
 
+/// The folder of the lessons that come with Ordeal.
+[[nodiscard]] std::string shipped_lessons();
+
 }  // namespace ordeal::cli

@@ -1,0 +1,33 @@
+#pragma once
+// `ordeal learn`: the course. Flags and printing; controller/learn does the work.
+
+#include <CLI/CLI.hpp>
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace ordeal::cli {
+
+struct LearnCommandOptions {
+  std::string action;        ///< start, check, hint or grade; empty: the overview
+  std::uint32_t lesson = 0;  ///< 0: the current one
+  std::string course;        ///< empty: found from the working directory
+  std::string lessons;       ///< empty: those that the course was started with, or the shipped ones
+  std::string name;
+  std::string version;  ///< of this program
+
+  // Of grade.
+  std::string submissions;
+  std::string format = "text";
+  std::string output;
+  std::string salt;
+  std::vector<std::uint32_t> only;
+};
+
+void add_learn_options(CLI::App& command, LearnCommandOptions& options);
+
+/// 0: done, and for `check` passed. 1: `check` found a step that is not passed. 2: a step cannot run here.
+[[nodiscard]] int learn_command(const LearnCommandOptions& options);
+
+}  // namespace ordeal::cli

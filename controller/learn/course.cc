@@ -1,0 +1,92 @@
+#include "controller/learn/course.h"
+
+#include "checkers/formats/json_text.h"
+#include "common/prng.h"
+#include "controller/learn/fields.h"
+#include "os/files.h"
+
+#include <fmt/format.h>
+
+namespace ordeal::learn {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kStudentFile = "student.yaml";
+constexpr const char* kProgressFile = "progress.yaml";
+
+/// A JSON string is also a YAML string.
+std::string yaml_string(const std::string& text) {
+  std::string out;
+  append_json_string(out, text);
+  return out;
+}
+
+/// Whole thousands, so that a range of seeds is easy to type.
+std::uint64_t seed_from(const std::string& text) {
+  return (1 + stable_hash(text) % 99'999) * 1000;
+}
+
+}  // namespace
+
+bool is_course(const fs::path& folder) {
+  std::error_code ignored;
+  return fs::exists(folder / kStudentFile, ignored);
+}
+
+fs::path find_course(const fs::path& from) {
+  for (fs::path folder = from; folder != folder.parent_path(); folder = folder.parent_path()) {
+    if (is_course(folder)) return folder;
+  }
+  return from / "course";
+}
+
+Result<Student> read_student(const fs::path& course) {
+  const Result<Fields> fields = Fields::read(course / kStudentFile, course / kStudentFile);
+  if (!fields.ok()) return fields.error();
+  fields->require({"name"});
+  Student student{fields->text("name"), fields->text("ordeal")};
+  if (!fields->status().ok()) return fields->status().error();
+  return student;
+}
+
+Status write_student(const fs::path& course, const Student& student) {
+  std::error_code error;
+  fs::create_directories(course, error);
+  if (error) return os::path_error("create", course, error.value());
+  return os::replace_file(
+      course / kStudentFile,
+      fmt::format("# Your seeds depend on this name. Do not change it.\nname: {}\nordeal: {}\n",
+                  yaml_string(student.name), yaml_string(student.version)));
+}
+
+Work work_of(const Syllabus& syllabus, const Lesson& lesson, const fs::path& course,
+             const std::string& student, const std::string& salt) {
+  const std::string identity = fmt::format("{}\n{}\n{}", syllabus.name, student, lesson.number);
+  return {&lesson, course / fmt::format("{:02}", lesson.number), seed_from(identity),
+          seed_from(salt.empty() ? identity : identity + "\n" + salt)};
+}
+
+Progress read_progress(const fs::path& course) {
+  const Result<Fields> fields = Fields::read(course / kProgressFile, kProgressFile);
+  if (!fields.ok()) return {};
+  Progress progress{fields->text("lessons"), static_cast<std::uint32_t>(fields->number("current")), {}};
+  for (const Fields& row : fields->maps("started")) {
+    progress.by_lesson[static_cast<std::uint32_t>(row.number("lesson"))] = {row.number("steps_passed"),
+                                                                            row.number("hints_shown")};
+  }
+  return progress;
+}
+
+Status write_progress(const fs::path& course, const Progress& progress) {
+  std::string text =
+      fmt::format("# Written by `ordeal learn`. Grading ignores it.\nlessons: {}\ncurrent: {}\nstarted:\n",
+                  yaml_string(progress.lessons), progress.current);
+  for (const auto& [number, state] : progress.by_lesson) {
+    text += fmt::format("  - {{lesson: {}, steps_passed: {}, hints_shown: {}}}\n", number, state.steps_passed,
+                        state.hints_shown);
+  }
+  return os::replace_file(course / kProgressFile, text, os::Durable::kNo);
+}
+
+}  // namespace ordeal::learn

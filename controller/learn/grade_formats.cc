@@ -1,0 +1,181 @@
+#include "controller/learn/grade_formats.h"
+
+#include "checkers/formats/json_text.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <sstream>
+
+namespace ordeal::learn {
+namespace {
+
+std::string step_number(const StepGrade& step) {
+  return fmt::format("{}.{}", step.lesson, step.step);
+}
+
+std::string notes_of(const Grade& grade) {
+  std::vector<std::string> notes = grade.notes;
+  for (const StepGrade& step : grade.steps) {
+    if (step.result.outcome == Outcome::kCannotRun)
+      notes.push_back(fmt::format("Step {} could not run on this machine.", step_number(step)));
+  }
+  return printable(fmt::format("{}", fmt::join(notes, " ")));
+}
+
+std::string grades_as_text(const std::vector<Grade>& grades) {
+  std::string out;
+  for (const Grade& grade : grades) {
+    out += printable(fmt::format("{}{} ({}): {} of {} points\n", out.empty() ? "" : "\n", grade.submission,
+                                 grade.student.empty() ? "no name" : grade.student, grade.points(),
+                                 grade.points_max()));
+    if (const std::string notes = notes_of(grade); !notes.empty()) out += fmt::format("  Note: {}\n", notes);
+    for (const StepGrade& step : grade.steps) {
+      const std::string score =
+          step.points_max == 0 ? "-" : fmt::format("{}/{}", step.points(), step.points_max);
+      out += fmt::format("  {:<5} {:<4} {}\n{}", step_number(step), score, printable(step.title),
+                         explain(step.result, 13));
+    }
+  }
+  return out;
+}
+
+std::string xml_text(const std::string& text) {
+  std::string out;
+  for (const char c : printable(text)) {
+    const bool special = std::string_view("&<>\"'\n").find(c) != std::string_view::npos;
+    out += special ? fmt::format("&#{};", static_cast<int>(c)) : std::string(1, c);
+  }
+  return out;
+}
+
+std::string junit_suite(const Grade& grade) {
+  std::map<Outcome, std::size_t> counts;
+  std::size_t tests = 0;
+  std::string cases;
+  for (const StepGrade& step : grade.steps) {
+    if (step.points_max == 0) continue;
+    ++tests;
+    ++counts[step.result.outcome];
+    cases += fmt::format(R"(    <testcase classname="{}" name="{} {}">)", xml_text(grade.submission),
+                         step_number(step), xml_text(step.title));
+    if (step.result.outcome != Outcome::kPassed) {
+      cases +=
+          fmt::format(R"(<{} message="{}"/>)", step.result.outcome == Outcome::kFailed ? "failure" : "error",
+                      xml_text(explain(step.result, 0)));
+    }
+    cases += "</testcase>\n";
+  }
+  return fmt::format(
+      "  <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\">\n{}"
+      "    <system-out>{}: {} of {} points. {}</system-out>\n  </testsuite>\n",
+      xml_text(grade.submission), tests, counts[Outcome::kFailed], counts[Outcome::kCannotRun], cases,
+      xml_text(grade.student), grade.points(), grade.points_max(), xml_text(notes_of(grade)));
+}
+
+std::string grades_as_junit(const std::vector<Grade>& grades) {
+  std::string out = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n";
+  for (const Grade& grade : grades) out += junit_suite(grade);
+  return out + "</testsuites>\n";
+}
+
+std::string csv_field(const std::string& text) {
+  const std::string plain = printable(text);
+  // A spreadsheet would run a name that begins like a formula.
+  std::string out = plain.find_first_of("=+-@") == 0 ? "\"'" : "\"";
+  for (const char c : plain) out.append(c == '"' ? 2 : 1, c);
+  return out + "\"";
+}
+
+std::string grades_as_csv(const std::vector<Grade>& grades) {
+  std::string out;
+  for (const Grade& grade : grades) {
+    std::map<std::uint32_t, std::uint64_t> points;
+    for (const StepGrade& step : grade.steps) points[step.lesson] += step.points();
+    if (out.empty()) {
+      out = "submission,student,points,points_max";
+      for (const auto& lesson : points) out += fmt::format(",lesson_{}", lesson.first);
+      out += ",notes\n";
+    }
+    out += fmt::format("{},{},{},{}", csv_field(grade.submission), csv_field(grade.student), grade.points(),
+                       grade.points_max());
+    for (const auto& lesson : points) out += fmt::format(",{}", lesson.second);
+    out += fmt::format(",{}\n", csv_field(notes_of(grade)));
+  }
+  return out;
+}
+
+std::string grades_as_gradescope(const std::vector<Grade>& grades) {
+  ORDEAL_CHECK(grades.size() == 1);
+  const Grade& grade = grades.front();
+  Value::List tests;
+  for (const StepGrade& step : grade.steps) {
+    tests.emplace_back(Value::Map{{"name", printable(step.title)},
+                                  {"number", step_number(step)},
+                                  {"score", static_cast<std::int64_t>(step.points())},
+                                  {"max_score", static_cast<std::int64_t>(step.points_max)},
+                                  {"status", step.result.outcome == Outcome::kPassed ? "passed" : "failed"},
+                                  {"output", explain(step.result, 0)}});
+  }
+  return print_json(Value::Map{{"score", static_cast<std::int64_t>(grade.points())},
+                               {"output", notes_of(grade)},
+                               {"tests", std::move(tests)}}) +
+         "\n";
+}
+
+struct GradeFormat {
+  std::string_view name;
+  std::string (*print)(const std::vector<Grade>& grades);
+};
+
+constexpr std::array kGradeFormats = {
+    GradeFormat{"text", grades_as_text}, GradeFormat{"junit", grades_as_junit},
+    GradeFormat{"csv", grades_as_csv}, GradeFormat{"gradescope", grades_as_gradescope}};
+
+}  // namespace
+
+std::vector<std::string> grade_formats() {
+  std::vector<std::string> names;
+  names.reserve(kGradeFormats.size());
+  for (const GradeFormat& format : kGradeFormats) names.emplace_back(format.name);
+  return names;
+}
+
+std::string print_grades(const std::vector<Grade>& grades, std::string_view format) {
+  const auto* row = std::find_if(kGradeFormats.begin(), kGradeFormats.end(),
+                                 [format](const GradeFormat& one) { return one.name == format; });
+  ORDEAL_CHECK(row != kGradeFormats.end());
+  return row->print(grades);
+}
+
+std::string printable(std::string_view text) {
+  // The JSON writer replaces whatever is not UTF-8.
+  std::string json;
+  append_json_string(json, text);
+  std::string out = *parse_json(json)->as_string();
+  std::erase(out, '\r');
+  for (char& c : out) {
+    if ((static_cast<unsigned char>(c) < 0x20 && c != '\n') || c == 0x7f) c = c == '\t' ? ' ' : '?';
+  }
+  // U+0080 to U+009F are control characters too, and XML forbids U+FFFE and U+FFFF.
+  for (std::size_t at = 0; at + 1 < out.size(); ++at) {
+    if (out[at] == '\xc2' && static_cast<unsigned char>(out[at + 1]) < 0xa0) out.replace(at, 2, "?");
+    if (out.compare(at, 3, "\xef\xbf\xbe") == 0 || out.compare(at, 3, "\xef\xbf\xbf") == 0)
+      out.replace(at, 3, "?");
+  }
+  return out;
+}
+
+std::string explain(const StepResult& result, std::size_t indent) {
+  std::istringstream in(printable(result.message + (result.hint.empty() ? "" : "\nHint: " + result.hint)));
+  std::string out;
+  for (std::string line; std::getline(in, line);) {
+    if (!line.empty()) out += fmt::format("{:{}}{}\n", "", indent, line);
+  }
+  return out;
+}
+
+}  // namespace ordeal::learn

@@ -1,0 +1,125 @@
+#include "controller/learn/isolate.h"
+
+#include "os/clocks.h"
+#include "os/files.h"
+#include "os/pipe.h"
+#include "os/process.h"
+
+#include <fcntl.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <fstream>
+#include <sstream>
+
+namespace ordeal::learn {
+namespace {
+
+namespace fs = std::filesystem;
+using Job = std::function<std::string(const fs::path&)>;
+
+/// Exit codes of the keeper, which is the process between the caller and the job.
+constexpr int kJobDone = 0;
+constexpr int kJobCrashed = 1;
+constexpr int kJobLate = 2;
+constexpr int kJobNotStarted = 3;
+
+/// False if this process has no child that it may kill.
+bool kill_own_children() {
+  bool any = false;
+  std::error_code error;
+  for (fs::directory_iterator at("/proc", error), end; !error && at != end; at.increment(error)) {
+    const Result<std::string> stat = os::read_file(at->path() / "stat");
+    pid_t pid = 0;
+    if (!stat.ok() || !(std::istringstream(*stat) >> pid)) continue;
+    // "PID (NAME) STATE PARENT ...", where NAME may contain anything.
+    std::istringstream rest(stat->substr(stat->rfind(')') + 1));
+    char state = 0;
+    pid_t parent = 0;
+    if (rest >> state >> parent && parent == ::getpid() && ::kill(pid, SIGKILL) == 0) any = true;
+  }
+  return any;
+}
+
+/// The keeper is a subreaper, so the children of each process that it kills become its own.
+void end_descendants() {
+  for (;;) {
+    const pid_t reaped = ::waitpid(-1, nullptr, WNOHANG);
+    if (reaped > 0) continue;
+    if (reaped < 0 || !kill_own_children()) return;
+    ::waitpid(-1, nullptr, 0);
+  }
+}
+
+[[noreturn]] void be_job(const Job& job, const fs::path& scratch, int out) {
+  // When memory runs out, the kernel should end the student's work and not the grader. Ignored: a refusal.
+  std::ofstream("/proc/self/oom_score_adj") << 1000;
+  try {
+    const std::string text = job(scratch);
+    const bool sent = text.size() <= kIsolatedBytesMax &&
+                      ::write(out, text.data(), text.size()) == static_cast<ssize_t>(text.size());
+    ::_exit(sent ? kJobDone : kJobCrashed);
+  } catch (...) {
+    ::_exit(kJobCrashed);  // An exception must not unwind into the caller's code in this process.
+  }
+}
+
+int await_job(pid_t job, const sigset_t& signals, Duration limit) {
+  const MonotonicTime deadline = os::monotonic_now() + limit;
+  for (;;) {
+    if (int status = 0; ::waitpid(job, &status, WNOHANG) == job) return status == 0 ? kJobDone : kJobCrashed;
+    const std::int64_t left = (deadline - os::monotonic_now()).ns();
+    if (left <= 0) return kJobLate;
+    const timespec wait{left / 1'000'000'000, left % 1'000'000'000};
+    const int signal = ::sigtimedwait(&signals, nullptr, &wait);
+    if (signal > 0 && signal != SIGCHLD) return kJobCrashed;
+  }
+}
+
+/// Also cleans up when the caller is interrupted or killed.
+int be_keeper(const Job& job, Duration limit, int out) {
+  sigset_t signals;
+  sigset_t before;
+  ::sigemptyset(&signals);
+  for (const int signal : {SIGCHLD, SIGINT, SIGTERM, SIGHUP}) ::sigaddset(&signals, signal);
+  ::sigprocmask(SIG_BLOCK, &signals, &before);
+  ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+  std::error_code error;
+  std::string scratch = fs::temp_directory_path(error) / "ordeal-learn-XXXXXX";
+  if (error || ::mkdtemp(scratch.data()) == nullptr) return kJobNotStarted;
+  const pid_t pid = ::fork();
+  if (pid == 0) {
+    ::sigprocmask(SIG_SETMASK, &before, nullptr);
+    be_job(job, fs::absolute(scratch), out);
+  }
+  const int code = pid < 0 ? kJobNotStarted : await_job(pid, signals, limit);
+  end_descendants();
+  fs::remove_all(scratch, error);  // Ignored: leftovers in the temporary folder do not change the result.
+  return code;
+}
+
+}  // namespace
+
+Result<std::string> run_isolated(const Job& job, Duration limit) {
+  Result<os::Pipe> pipe = os::make_pipe();
+  if (!pipe.ok()) return pipe.error();
+  std::fflush(nullptr);  // Otherwise a child could print the caller's buffered output again.
+  const pid_t keeper = ::fork();
+  if (keeper == 0) ::_exit(be_keeper(job, limit, pipe->write.get()));
+  pipe->write.close();
+  const int status = keeper < 0 ? 0 : os::wait_for_child(keeper);
+  const int code = keeper < 0 ? kJobNotStarted : WIFEXITED(status) ? WEXITSTATUS(status) : kJobCrashed;
+  if (code == kJobDone) return os::read_to_end(pipe->read.get());
+  if (code == kJobLate) return Error{ErrorCode::kUnavailable, "The time limit passed."};
+  if (code == kJobCrashed) return Error{ErrorCode::kIndeterminate, "The process crashed or was killed."};
+  return Error{ErrorCode::kResourceExhausted,
+               "Could not create a process or a temporary folder. Check TMPDIR."};
+}
+
+}  // namespace ordeal::learn

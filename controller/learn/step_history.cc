@@ -1,0 +1,146 @@
+#include "checkers/driver/load_history.h"
+#include "common/history.h"
+#include "controller/learn/sample.h"
+#include "controller/learn/step.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+
+namespace ordeal::learn {
+namespace {
+
+Result<History> supplied_history(const Work& work, const std::string& name) {
+  const Result<LoadedHistory> loaded = load_history_file(work.lesson->folder / "start" / name, {});
+  if (!loaded.ok()) return loaded.error();
+  return loaded->history.to_history();
+}
+
+Result<History> written_history(const Work& work, const std::string& name) {
+  const Result<std::string> text = read_work_file(work, name);
+  if (!text.ok()) return text.error();
+  const Result<LoadedHistory> loaded = load_history(*text, {.format = "", .memory_bytes = 64 << 20});
+  if (!loaded.ok()) return invalid_argument(fmt::format("{}: {}", name, loaded.error().message));
+  return loaded->history.to_history();
+}
+
+/// Gives each completion the outcome that the student chose for its error.
+Result<History> labelled_history(const VerdictStep& step, const Work& work, const std::string& name) {
+  Result<History> history = supplied_history(work, name);
+  if (!history.ok()) return history;
+  for (const auto& [error, key] : step.labels) {
+    const Result<std::string> label = read_answer(work, key, {"ok", "fail", "info"});
+    if (!label.ok()) return label.error();
+    for (Op& op : *history) {
+      if (op.error == error) op.type = parse_op_type(answer_words(*label).front()).value();
+    }
+  }
+  if (const Status formed = check_well_formed(*history); !formed.ok()) return formed.error();
+  return history;
+}
+
+/// A minimised history may turn an outcome into `info`, so only invocations and `ok` are compared.
+std::optional<StepResult> find_foreign_event(const History& part, const History& whole,
+                                             const std::string& name) {
+  for (const Op& op : part) {
+    const auto same = [&op](const Op& other) {
+      return op.time == other.time && op.process == other.process && op.type == other.type &&
+             op.key == other.key && op.value == other.value;
+    };
+    if (op.type != OpType::kInfo && std::none_of(whole.begin(), whole.end(), same))
+      return failed("foreign", fmt::format("Event {} of {} is not from your own run.", op.index, name));
+  }
+  return std::nullopt;
+}
+
+std::optional<StepResult> find_wrong_shape(const VerdictStep& step, const Work& work, const History& history,
+                                           const std::string& name) {
+  const std::size_t operations = pair_operations(history).size();
+  if (operations < step.operations_min) {
+    return failed("too-small", fmt::format("{} needs at least {} operations. It has {}.", name,
+                                           step.operations_min, operations));
+  }
+  if (step.operations_max != 0 && operations > step.operations_max) {
+    return failed("too-large", fmt::format("{} may have at most {} operations. It has {}.", name,
+                                           step.operations_max, operations));
+  }
+  for (const Sample& sample : work.lesson->samples) {
+    if (sample.name != step.part_of) continue;
+    const Result<campaign::RunResult> run = run_sample(work, sample);
+    if (!run.ok()) return cannot_run(run.error().message);
+    return find_foreign_event(history, run->history.to_history(), name);
+  }
+  return std::nullopt;
+}
+
+/// Requires: `order` has each operation of the history once.
+StepResult replay_order(const History& history, const std::vector<Operation>& order) {
+  Value held;
+  for (auto at = order.begin(); at != order.end(); ++at) {
+    const Op& asked = history[at->invoke];
+    for (auto later = at + 1; later != order.end(); ++later) {
+      if (!later->complete || *later->complete > at->invoke) continue;
+      return failed("real-time",
+                    fmt::format("Your order has p{0} before p{1}, but p{1} had ended when p{0} began.",
+                                asked.process.value(), history[later->invoke].process.value()));
+    }
+    if (asked.f != "read") {
+      held = asked.value;
+    } else if (at->complete && history[*at->complete].value != held) {
+      return failed(
+          "value",
+          fmt::format("In your order the register holds {} when p{} reads, but that read returned {}.",
+                      to_text(held), asked.process.value(), to_text(history[*at->complete].value)));
+    }
+  }
+  return passed();
+}
+
+}  // namespace
+
+Result<StepResult> run_step(const OrderStep& step, const StepContext& context) {
+  const Result<History> history = supplied_history(context.work, step.history);
+  if (!history.ok()) return cannot_run(history.error().message);
+  const Result<std::string> answer = read_answer(context.work, step.answer);
+  if (!answer.ok()) return answer.error();
+  std::map<std::string, Operation> unplaced;
+  for (const Operation& operation : pair_operations(*history))
+    unplaced[std::to_string((*history)[operation.invoke].process.value())] = operation;
+  const std::size_t count = unplaced.size();
+  const std::vector<std::string> words = answer_words(*answer);
+  std::vector<Operation> order;
+  for (const std::string& word : words) {
+    if (auto found = unplaced.extract(word)) order.push_back(found.mapped());
+  }
+  if (words.size() != count || order.size() != count) {
+    return failed("incomplete",
+                  fmt::format("{} must name each of the {} processes in {} once, with spaces between them.",
+                              step.answer, count, step.history));
+  }
+  return replay_order(*history, order);
+}
+
+Result<StepResult> run_step(const VerdictStep& step, const StepContext& context) {
+  const bool labelled = !step.labels.empty();
+  for (const ExpectedVerdict& expected : step.expect) {
+    const Result<History> history = labelled ? labelled_history(step, context.work, expected.history)
+                                             : written_history(context.work, expected.history);
+    if (!history.ok()) return history.error();
+    if (auto wrong = find_wrong_shape(step, context.work, *history, expected.history))
+      return *std::move(wrong);
+    const Result<Finding> finding = check_model(*history, expected.model);
+    if (!finding.ok()) return cannot_run(finding.error().message);
+    const std::string verdict(to_text(finding->verdict));
+    if (verdict == report::to_text(expected.verdict)) continue;
+    std::string message =
+        fmt::format("{}{} is {} under the model `{}`. It must be {}.", labelled ? "With your labels, " : "",
+                    expected.history, verdict, expected.model, report::to_text(expected.verdict));
+    if (finding->verdict != Verdict::kValid) message += "\nThe checker says: " + finding->why;
+    return failed(verdict, message, expected.history + " " + expected.model);
+  }
+  return passed();
+}
+
+}  // namespace ordeal::learn

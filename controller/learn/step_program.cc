@@ -1,0 +1,105 @@
+#include "checkers/formats/jsonl.h"
+#include "controller/learn/sample.h"
+#include "controller/learn/step.h"
+#include "os/capture.h"
+#include "os/files.h"
+#include "os/process.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <set>
+
+namespace ordeal::learn {
+namespace {
+
+constexpr Duration kProgramTime = seconds(10);
+constexpr std::size_t kProgramOutputMax = std::size_t{1} << 20;
+constexpr const char* kJudgedFile = "history.jsonl";
+constexpr const char* kMisjudgedFile = "misjudged.jsonl";
+
+struct JudgedHistory {
+  std::string lines;
+  std::string verdict;
+};
+
+std::string last_lines(std::string text, int count) {
+  text.erase(text.find_last_not_of(" \t\r\n") + 1);
+  std::size_t from = text.size();
+  for (; count > 0 && from != std::string::npos && from > 0; --count) from = text.rfind('\n', from - 1);
+  if (from != std::string::npos && from > 0) text.erase(0, from + 1);
+  return text.size() > 1000 ? text.substr(text.size() - 1000) : text;
+}
+
+Result<std::vector<JudgedHistory>> make_histories(const AgreesStep& step, const Work& work) {
+  const std::filesystem::path file = work.lesson->folder / "given" / step.plan;
+  const Result<Plan> plan = read_plan_file(file, file);
+  if (!plan.ok()) return plan.error();
+  std::vector<JudgedHistory> histories;
+  std::set<Verdict> verdicts;
+  const Status swept = sweep(*plan, work.sweep_seed, step.histories, [&](const campaign::RunResult& run) {
+    const Result<Finding> finding = check_model(run.history, step.model);
+    if (!finding.ok() || finding->verdict == Verdict::kUnknown) return true;
+    verdicts.insert(finding->verdict);
+    histories.push_back({print_jsonl(run.history.to_history()), std::string(to_text(finding->verdict))});
+    return true;
+  });
+  if (!swept.ok()) return swept.error();
+  // Otherwise a program that always prints the same word would pass.
+  if (verdicts.size() < 2)
+    return invalid_argument(fmt::format("{} must give both valid and invalid histories.", file.string()));
+  return histories;
+}
+
+StepResult judge_output(const os::Captured& run, const JudgedHistory& history, const std::string& model) {
+  if (run.timed_out) {
+    return failed("timeout",
+                  fmt::format("Your program, or a process that it started, was still running after {} s.",
+                              kProgramTime.ms() / 1000));
+  }
+  if (run.output.size() >= kProgramOutputMax) return failed("flood", "Your program printed more than 1 MiB.");
+  const std::string said = last_lines(run.output, 1);
+  if (said != "valid" && said != "invalid") {
+    const std::string errors = last_lines(run.errors, 8);
+    if (!errors.empty())
+      return failed("no-verdict", "Your program printed no verdict. Its errors:\n" + errors, errors);
+    return failed(
+        "no-verdict",
+        fmt::format("The last line of your output must be `valid` or `invalid`. It was '{}'.", said));
+  }
+  if (said == history.verdict) return passed();
+  return failed(
+      said == "valid" ? "missed" : "false-alarm",
+      fmt::format("Your program calls a history {}, and `{}` calls it {}.", said, model, history.verdict));
+}
+
+}  // namespace
+
+Result<StepResult> run_step(const AgreesStep& step, const StepContext& context) {
+  if (Status assembled = assemble_files(context, step.files); !assembled.ok()) return assembled.error();
+  const std::optional<std::string> program = os::find_program(step.command.front());
+  if (!program) return cannot_run(fmt::format("This step needs {}. Install it.", step.command.front()));
+  const Result<std::vector<JudgedHistory>> histories = make_histories(step, context.work);
+  if (!histories.ok()) return cannot_run(histories.error().message);
+  os::SpawnOptions spawn{.name = step.command.front(), .program = *program, .command = step.command};
+  spawn.command.emplace_back(kJudgedFile);
+  spawn.folder = context.scratch;
+  spawn.close_others = true;
+  for (const JudgedHistory& history : *histories) {
+    const Status written = os::replace_file(context.scratch / kJudgedFile, history.lines, os::Durable::kNo);
+    if (!written.ok()) return written.error();
+    const Result<os::Captured> run =
+        os::capture(spawn, {.errors_apart = true, .limit = kProgramTime, .bytes_max = kProgramOutputMax});
+    if (!run.ok()) return run.error();
+    StepResult result = judge_output(*run, history, step.model);
+    if (result.outcome == Outcome::kPassed) continue;
+    if (!context.keep.empty() && os::replace_file(context.keep / kMisjudgedFile, history.lines).ok()) {
+      result.message += fmt::format("\nTry it: {} {}/{}", fmt::join(step.command, " "),
+                                    context.keep.filename().string(), kMisjudgedFile);
+    }
+    return result;
+  }
+  return passed(fmt::format("Your program agrees with `{}` on {} histories.", step.model, histories->size()));
+}
+
+}  // namespace ordeal::learn

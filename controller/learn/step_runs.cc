@@ -1,0 +1,96 @@
+#include "controller/campaign/campaign.h"
+#include "controller/env/places.h"
+#include "controller/learn/sample.h"
+#include "controller/learn/step.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <optional>
+
+namespace ordeal::learn {
+namespace {
+
+std::uint64_t count_ok(const HistoryTable& history, const std::string& name) {
+  std::uint64_t count = 0;
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    if (history.type(i) == OpType::kOk && history.f_text(i) == name) ++count;
+  }
+  return count;
+}
+
+/// Why a run does not count as valid.
+std::optional<StepResult> find_flaw(const RunsStep& step, const campaign::RunResult& run) {
+  const report::VerdictRecord& record = run.verdict;
+  if (record.verdict == report::RunVerdict::kVacuous)
+    return failed("vacuous", fmt::format("The run is vacuous: {}.", fmt::join(record.vacuous, "; ")));
+  if (record.verdict != report::RunVerdict::kValid) {
+    return failed(std::string(to_text(record.verdict)),
+                  fmt::format("The run is {}. {}", to_text(record.verdict), record.headline.text),
+                  record.headline.kind);
+  }
+  for (const auto& [name, least] : step.ok_min) {
+    const std::uint64_t count = count_ok(run.history, name);
+    if (count >= least) continue;
+    return failed("too-few",
+                  fmt::format("Only {} `{}` operations succeeded. At least {} must.", count, name, least),
+                  name);
+  }
+  return std::nullopt;
+}
+
+StepResult explain_refusal(const Error& error) {
+  if (error.code != ErrorCode::kUnsupported && error.code != ErrorCode::kPermissionDenied)
+    return failed("no-run", "The run could not be completed: " + error.message);
+  return cannot_run(fmt::format(
+      "This machine cannot run real nodes: {}\n`ordeal doctor` says what is missing.", error.message));
+}
+
+StepResult run_real(const RunsStep& step, campaign::CampaignOptions options, bool kept) {
+  const bool seeks_bug = step.verdict == report::RunVerdict::kInvalid;
+  StepResult result;
+  for (std::uint64_t done = 0; done < step.runs; ++done, ++options.seed) {
+    options.plan.seed = options.seed;
+    const Result<campaign::RunResult> run = campaign::run_campaign(options);
+    if (!run.ok()) return explain_refusal(run.error());
+    const std::optional<StepResult> flaw = find_flaw(step, *run);
+    if (seeks_bug && run->verdict.verdict == report::RunVerdict::kInvalid)
+      return passed(run->verdict.headline.text);
+    if (!seeks_bug && !flaw) continue;
+    result = flaw.value_or(failed("missed", fmt::format("The bug did not show in {} runs.", step.runs)));
+    if (seeks_bug) result.evidence = print_plan(options.plan);
+    if (kept) result.message += fmt::format("\nReport: {}", (run->directory / "report.html").string());
+    if (flaw) break;
+  }
+  return result.outcome == Outcome::kPassed
+             ? passed(fmt::format("{} of {} runs are valid.", step.runs, step.runs))
+             : result;
+}
+
+}  // namespace
+
+Result<StepResult> run_step(const RunsStep& step, const StepContext& context) {
+  StepContext system = context;
+  system.scratch /= "system";
+  if (Status assembled = assemble_files(system, step.files); !assembled.ok()) return assembled.error();
+  campaign::CampaignOptions options;
+  if (step.plan.may_change.empty()) {
+    Result<Plan> plan = read_plan_file(system.scratch / step.plan.file, step.plan.file);
+    if (!plan.ok()) return cannot_run(plan.error().message);
+    options.plan = *std::move(plan);
+  } else {
+    Result<StepResult> read = read_edited_plan(step.plan, context, options.plan);
+    if (!read.ok() || read->outcome != Outcome::kPassed) return read;
+  }
+  options.plan.system = {system.scratch.string(), step.options};
+  options.seed = context.work.sweep_seed;
+  options.place = env::find_place("local");
+  options.store = (context.keep.empty() ? context.scratch : context.keep) / "store";
+  StepResult result = run_real(step, std::move(options), !context.keep.empty());
+  if (std::error_code ignored; result.outcome == Outcome::kCannotRun &&
+                               std::filesystem::exists(system.scratch / "recorded.jsonl", ignored))
+    result.message += "\nYou can study a recorded run instead: ordeal check recorded.jsonl";
+  return result;
+}
+
+}  // namespace ordeal::learn

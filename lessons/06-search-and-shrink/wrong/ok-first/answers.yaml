@@ -1,0 +1,4 @@
+prediction: few
+story: D C B A
+bug: C
+symptom: A

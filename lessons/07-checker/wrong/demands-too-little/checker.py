@@ -1,0 +1,15 @@
+"""Finds lost elements in the history of a set. Usage: python3 checker.py HISTORY"""
+import json
+import sys
+
+
+def lost(history: list[dict]) -> set[int]:
+    """The elements that the store promised to keep, and that are gone in the end."""
+    reads = [op["value"] for op in history if op["f"] == "read" and op["type"] == "ok"]
+    return {element for read in reads for element in read} - set(reads[-1])
+
+
+with open(sys.argv[1]) as file:
+    missing = lost([json.loads(line) for line in file])
+print("lost:", sorted(missing))
+print("invalid" if missing else "valid")  # The last line is the verdict.

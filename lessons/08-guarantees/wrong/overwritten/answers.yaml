@@ -1,0 +1,5 @@
+prediction_lock: yes
+prediction_crdt: no
+late_write: "{{lock.overlapping}}"
+raft: register
+crdt: causal

@@ -1,0 +1,14 @@
+ordeal_test(learn_test SOURCES grade_formats_test.cc lesson_test.cc DEPS ordeal::learn ordeal::formats ordeal::test_support)
+
+ordeal_library(lesson_trial HEADERS lesson_trial.h SOURCES lesson_trial.cc DEPS ordeal::learn ordeal::test_support GTest::gmock)
+target_include_directories(ordeal_lesson_trial PRIVATE ${CMAKE_BINARY_DIR}/generated)
+
+ordeal_test(lessons_test SOURCES command_test.cc lessons_test.cc DEPS ordeal::lesson_trial ordeal::formats LABEL sim TIMEOUT 300)
+ordeal_test(lessons_class_test SOURCES class_test.cc DEPS ordeal::lesson_trial LABEL long TIMEOUT 1800)
+add_dependencies(lessons_test ordeal)
+add_dependencies(lessons_class_test ordeal)
+
+if(TARGET ordeal-agent AND TARGET ordeal-supervisor)
+  ordeal_test(lessons_run_test SOURCES real_lessons_test.cc DEPS ordeal::lesson_trial LABEL integration TIMEOUT 600 RUN_SERIAL)
+  add_dependencies(lessons_run_test ordeal ordeal-agent ordeal-supervisor)
+endif()
