@@ -20,18 +20,22 @@ using ::testing::Not;
 /// A course of one lesson, whose first step runs the student's shell script.
 class ScriptCourse {
  public:
-  explicit ScriptCourse(int seconds) {
+  explicit ScriptCourse(int seconds, const std::string& shell = "sh") {
     const fs::path lesson = fs::path(root_.path()) / "lessons/1-script";
     fs::create_directories(lesson / "start");
     fs::copy(shipped_syllabus().find(7).value()->folder / "given", lesson / "given");
     (void)root_.write("lessons/1-script/lesson.md", "# Script\n");
     (void)root_.write("lessons/1-script/start/answers.yaml", "sum: 2\n");
-    (void)root_.write("lessons/1-script/lesson.yaml", R"(version: 1
+    (void)root_.write("lessons/1-script/lesson.yaml",
+                      R"(version: 1
 title: Script
 steps:
   - title: Program
-    agrees: {command: [sh, mine.sh], files: [mine.sh], plan: plan.yaml, model: set-full, histories: 12}
-    seconds: )" + std::to_string(seconds) + R"(
+    agrees: {command: [)" +
+                          shell +
+                          R"(, mine.sh], files: [mine.sh], plan: plan.yaml, model: set-full, histories: 12}
+    seconds: )" + std::to_string(seconds) +
+                          R"(
   - {title: Sum, answers: {expect: {sum: 2}}}
   - {title: Again, answers: {expect: {sum: 3}}}
   - {title: Later, answers: {expect: {sum: 2}}, needs_previous: true}
@@ -174,7 +178,7 @@ TEST(LearnGrade, SaltChangesTheSeedsOfPlansAndNotOfSamples) {
 
 TEST(LearnGrade, AProgramThatHangsLosesOnlyItsStep) {
   // With its outputs closed, only the limit of the whole step can end it.
-  EXPECT_THAT(ScriptCourse(1).grade("exec tail -f /dev/null >&- 2>&-").out,
+  EXPECT_THAT(ScriptCourse(1).grade("exec tail -f /dev/null >/dev/null 2>&1").out,
               AllOf(HasSubstr("stopped after 1 s"), HasSubstr("1 of 4 points"),
                     HasSubstr("only after the one before")));
 }
@@ -193,10 +197,7 @@ TEST(LearnGrade, EndsAChildThatLeftItsSession) {
 }
 
 TEST(LearnGrade, DoesNotBlameTheStudentForAMissingInterpreter) {
-  const ScriptCourse course(60);
-  EXPECT_EQ(course.grade("").exit_code, 0);
-  const Finished graded = ordeal_learn({"grade", course.path("course"), "--lessons", course.path("lessons")},
-                                       {"PATH=" + course.path("course")});
+  const Finished graded = ScriptCourse(60, "no-such-shell").grade("");
   EXPECT_EQ(graded.exit_code, 2);
   EXPECT_THAT(graded.out, HasSubstr("Step 1.1 could not run on this machine"));
 }

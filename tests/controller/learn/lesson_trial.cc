@@ -33,9 +33,9 @@ const learn::Syllabus& shipped_syllabus() {
   return syllabus;
 }
 
-Finished ordeal_learn(std::vector<std::string> arguments, std::vector<std::string> environment) {
+Finished ordeal_learn(std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), {"ordeal", "learn"});
-  return run_program(std::move(arguments), kCheckLimit, std::move(environment));
+  return run_program(std::move(arguments), kCheckLimit);
 }
 
 TrialStudent::TrialStudent(const std::string& name, std::uint32_t lesson, const std::string& course)

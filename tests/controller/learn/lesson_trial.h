@@ -14,7 +14,7 @@ namespace ordeal::test {
 [[nodiscard]] const learn::Syllabus& shipped_syllabus();
 
 /// Runs `ordeal learn ARGUMENTS`.
-Finished ordeal_learn(std::vector<std::string> arguments, std::vector<std::string> environment = {});
+Finished ordeal_learn(std::vector<std::string> arguments);
 
 class TrialStudent {
  public:
