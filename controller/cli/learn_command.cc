@@ -86,7 +86,7 @@ void add_learn_options(CLI::App& command, LearnCommandOptions& options) {
 int learn_command(const LearnCommandOptions& options) {
   const Result<int> code = options.action == "grade" ? learn_grade(options) : learn_as_student(options);
   if (code.ok()) return *code;
-  fmt::print(stderr, "ordeal learn: {}\n", learn::printable(code.error().message));
+  fmt::print(stderr, "ordeal learn: {}\n", learn::printable_text(code.error().message));
   const ErrorCode cause = code.error().code;
   return cause == ErrorCode::kInvalidArgument || cause == ErrorCode::kNotFound ? kExitArguments
                                                                                : kExitInternal;

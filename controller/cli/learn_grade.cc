@@ -55,7 +55,7 @@ Result<int> learn_grade(const LearnCommandOptions& options) {
     if (std::any_of(grade.steps.begin(), grade.steps.end(), skipped)) code = kExitUnknown;
     if (submissions->size() > 1) {
       fmt::print(stderr, "Graded {} of {}: {}\n", grades.size(), submissions->size(),
-                 learn::printable(submission.label));
+                 learn::printable_line(submission.label));
     }
   }
   learn::note_shared_names(grades);

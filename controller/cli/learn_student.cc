@@ -5,6 +5,7 @@
 #include "controller/learn/check.h"
 #include "controller/learn/grade_formats.h"
 #include "controller/learn/start.h"
+#include "controller/report/encode.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -44,10 +45,11 @@ struct OpenCourse {
   }
 };
 
+/// Quoted if a shell needs that, since students copy these paths into commands.
 std::string path_from_here(const std::filesystem::path& path) {
   std::error_code error;
   const std::filesystem::path relative = std::filesystem::proximate(path, error);
-  return error ? path : relative;
+  return report::shell_word((error ? path : relative).string());
 }
 
 std::string login_name() {
@@ -93,7 +95,7 @@ void print_next_lesson(const OpenCourse& course, std::uint32_t after) {
 int print_overview(const OpenCourse& course) {
   for (const learn::Lesson& lesson : course.syllabus.lessons) {
     const char* state = course.has_passed(lesson) ? "passed" : course.has_started(lesson) ? "started" : "";
-    fmt::print("{:>3}  {:<7}  {}\n", lesson.number, state, learn::printable(lesson.title));
+    fmt::print("{:>3}  {:<7}  {}\n", lesson.number, state, learn::printable_line(lesson.title));
   }
   fmt::print(
       "\n  ordeal learn start N   shows lesson N and copies its files\n"
@@ -137,7 +139,7 @@ Result<int> start_for_student(OpenCourse& course, const learn::Work& work,
         fmt::format("Kept as they were: {}\nTo get a fresh copy of a file, move it away and start again.\n",
                     fmt::join(copied->kept, " "));
   if (folder != ".") out += fmt::format("Go there first: cd {}\n", folder);
-  fmt::print("{}Check your work after each step: ordeal learn check\n", learn::printable(out));
+  fmt::print("{}Check your work after each step: ordeal learn check\n", learn::printable_text(out));
   return kExitValid;
 }
 
@@ -160,12 +162,12 @@ Result<int> finish_lesson(const OpenCourse& course, const learn::Work& work,
 Result<int> check_for_student(OpenCourse& course, const learn::Work& work,
                               const learn::Variables& variables) {
   const learn::Lesson& lesson = *work.lesson;
-  fmt::print("Lesson {}: {}\n", lesson.number, learn::printable(lesson.title));
+  fmt::print("Lesson {}: {}\n", lesson.number, learn::printable_line(lesson.title));
   learn::Outcome outcome = learn::Outcome::kPassed;
   std::uint64_t steps_passed = 0;
   for (std::size_t i = 0; i < lesson.steps.size(); ++i) {
     const learn::Step& step = lesson.steps[i];
-    fmt::print("  {}. {} ... ", i + 1, learn::printable(step.title));
+    fmt::print("  {}. {} ... ", i + 1, learn::printable_line(step.title));
     if (outcome != learn::Outcome::kPassed) {
       fmt::print("to do\n");
       continue;
@@ -209,7 +211,7 @@ int hint_for_student(OpenCourse& course, const learn::Work& work, const learn::V
     out += shown == step.hints.size() ? "If you ask again, you will see the solution.\n"
                                       : "Solution:\n" + solution;
   }
-  fmt::print("{}", learn::printable(out));
+  fmt::print("{}", learn::printable_text(out));
   return kExitValid;
 }
 

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include <sstream>
+#include <algorithm>
 
 namespace ordeal::learn {
 namespace {
@@ -14,34 +14,36 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t kMessageBytesMax = 4000;
-constexpr std::size_t kEvidenceBytesMax = 40'000;
 
-/// The message comes last, since only it can contain any byte.
+/// Only what is printed leaves the step's process. The message comes last, since it can contain any byte.
 std::string pack_result(const StepResult& result) {
-  std::string evidence = result.evidence.substr(0, kEvidenceBytesMax);
-  std::erase(evidence, '\0');
-  return fmt::format("{}{}{}{}{}{}", static_cast<char>(result.outcome), result.problem, '\0', evidence, '\0',
-                     result.message.substr(0, kMessageBytesMax));
+  return fmt::format("{}{}{}{}", static_cast<char>(result.outcome), result.hint.substr(0, kMessageBytesMax),
+                     '\0', result.message.substr(0, kMessageBytesMax));
 }
 
 StepResult unpack_result(const std::string& text) {
-  std::istringstream in(text);
-  StepResult result{.outcome = static_cast<Outcome>(in.get())};
-  std::getline(in, result.problem, '\0');
-  std::getline(in, result.evidence, '\0');
-  result.message.assign(std::istreambuf_iterator<char>(in), {});
-  return result;
+  const std::size_t end = text.find('\0', 1);
+  return {.outcome = static_cast<Outcome>(text.front()),
+          .message = text.substr(end + 1),
+          .hint = text.substr(1, end - 1)};
 }
 
-bool advice_applies(const Advice& advice, const StepResult& result, const Work& work,
-                    const Variables& variables) {
-  // A hint about the content would distract from a file that cannot be read.
-  if (advice.problem.empty() ? result.problem == "unreadable" : advice.problem != result.problem)
-    return false;
-  if (result.evidence.find(advice.shows) == std::string::npos) return false;
-  if (advice.answer.empty()) return true;
-  const Result<std::string> answer = read_answer(work, advice.answer);
-  return answer.ok() && is_among(*answer, {advice.is}, variables);
+StepResult with_advice(StepResult result, const Step& step, const Work& work, const Variables& variables) {
+  // A hint about the content would distract from work that could not be judged.
+  const bool judged =
+      result.problem != "unreadable" && result.problem != "timeout" && result.problem != "crash";
+  const auto applies = [&](const Advice& advice) {
+    if (advice.problem.empty() ? !judged : advice.problem != result.problem) return false;
+    if (result.evidence.find(advice.shows) == std::string::npos) return false;
+    if (advice.answer.empty()) return true;
+    if (!judged) return false;
+    const Result<std::string> answer = read_answer(work, advice.answer);
+    return answer.ok() && is_among(*answer, {advice.is}, variables);
+  };
+  if (result.outcome != Outcome::kFailed) return result;
+  const auto advice = std::find_if(step.advice.begin(), step.advice.end(), applies);
+  if (advice != step.advice.end()) result.hint = expand(advice->say, variables);
+  return result;
 }
 
 /// What a step reads of the student's work.
@@ -108,13 +110,13 @@ StepResult check_step(const Work& work, const Step& step, const Variables& varia
     }
     const Result<StepResult> result =
         std::visit([&](const auto& task) { return run_step(task, context); }, step.task);
-    return pack_result(result.ok() ? *result : failed("unreadable", result.error().message));
+    return pack_result(with_advice(result.ok() ? *result : failed("unreadable", result.error().message), step,
+                                   work, variables));
   };
   const Result<std::string> packed = run_isolated(job, step.time_limit);
-  StepResult result;
-  if (packed.ok()) {
-    result = unpack_result(*packed);
-  } else if (packed.error().code == ErrorCode::kUnavailable) {
+  if (packed.ok()) return unpack_result(*packed);
+  StepResult result = cannot_run(packed.error().message);
+  if (packed.error().code == ErrorCode::kUnavailable) {
     result = failed(
         "timeout",
         fmt::format("This step was stopped after {} s. Look for an endless loop, or shorten your plan.",
@@ -122,17 +124,8 @@ StepResult check_step(const Work& work, const Step& step, const Variables& varia
   } else if (packed.error().code == ErrorCode::kIndeterminate) {
     result =
         failed("crash", "The check of this step crashed or was killed. Your work may need too much memory.");
-  } else {
-    result = cannot_run(packed.error().message);
   }
-  if (result.outcome != Outcome::kFailed) return result;
-  for (const Advice& advice : step.advice) {
-    if (!advice_applies(advice, result, work, variables)) continue;
-    result.advice = advice.name;
-    result.hint = expand(advice.say, variables);
-    break;
-  }
-  return result;
+  return with_advice(std::move(result), step, work, variables);
 }
 
 std::string solution_of(const Work& work, const Step& step, const Variables& variables) {

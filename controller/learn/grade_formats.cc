@@ -1,6 +1,8 @@
 #include "controller/learn/grade_formats.h"
 
 #include "checkers/formats/json_text.h"
+#include "common/byte_text.h"
+#include "controller/report/encode.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -23,15 +25,16 @@ std::string notes_of(const Grade& grade) {
     if (step.result.outcome == Outcome::kCannotRun)
       notes.push_back(fmt::format("Step {} could not run on this machine.", step_number(step)));
   }
-  return printable(fmt::format("{}", fmt::join(notes, " ")));
+  return printable_line(fmt::format("{}", fmt::join(notes, " ")));
 }
 
 std::string grades_as_text(const std::vector<Grade>& grades) {
   std::string out;
   for (const Grade& grade : grades) {
-    out += printable(fmt::format("{}{} ({}): {} of {} points\n", out.empty() ? "" : "\n", grade.submission,
-                                 grade.student.empty() ? "no name" : grade.student, grade.points(),
-                                 grade.points_max()));
+    out +=
+        fmt::format("{}{} ({}): {} of {} points\n", out.empty() ? "" : "\n", printable_line(grade.submission),
+                    grade.student.empty() ? "no name" : printable_line(grade.student), grade.points(),
+                    grade.points_max());
     if (const std::string notes = notes_of(grade); !notes.empty()) out += fmt::format("  Note: {}\n", notes);
     for (const StepGrade& step : grade.steps) {
       const std::string score =
@@ -44,10 +47,11 @@ std::string grades_as_text(const std::vector<Grade>& grades) {
 }
 
 std::string xml_text(const std::string& text) {
-  std::string out;
-  for (const char c : printable(text)) {
-    const bool special = std::string_view("&<>\"'\n").find(c) != std::string_view::npos;
-    out += special ? fmt::format("&#{};", static_cast<int>(c)) : std::string(1, c);
+  std::string out = report::escape_html(text);
+  // An attribute would lose its line feeds, and XML forbids U+FFFE and U+FFFF.
+  for (const std::string_view raw : {"\n", "\xef\xbf\xbe", "\xef\xbf\xbf"}) {
+    for (auto at = out.find(raw); at != std::string::npos; at = out.find(raw, at))
+      out.replace(at, raw.size(), raw == "\n" ? "&#10;" : "?");
   }
   return out;
 }
@@ -83,9 +87,9 @@ std::string grades_as_junit(const std::vector<Grade>& grades) {
 }
 
 std::string csv_field(const std::string& text) {
-  const std::string plain = printable(text);
-  // A spreadsheet would run a name that begins like a formula.
-  std::string out = plain.find_first_of("=+-@") == 0 ? "\"'" : "\"";
+  const std::string plain = printable_line(text);
+  // A spreadsheet would run a name that begins like a formula, also after it has trimmed spaces.
+  std::string out = plain.find_first_of("=+-@ ") == 0 ? "\"'" : "\"";
   for (const char c : plain) out.append(c == '"' ? 2 : 1, c);
   return out + "\"";
 }
@@ -122,6 +126,9 @@ std::string grades_as_gradescope(const std::vector<Grade>& grades) {
   }
   return print_json(Value::Map{{"score", static_cast<std::int64_t>(grade.points())},
                                {"output", notes_of(grade)},
+                               // Some of the other formats render HTML.
+                               {"output_format", "text"},
+                               {"test_output_format", "text"},
                                {"tests", std::move(tests)}}) +
          "\n";
 }
@@ -151,26 +158,21 @@ std::string print_grades(const std::vector<Grade>& grades, std::string_view form
   return row->print(grades);
 }
 
-std::string printable(std::string_view text) {
-  // The JSON writer replaces whatever is not UTF-8.
-  std::string json;
-  append_json_string(json, text);
-  std::string out = *parse_json(json)->as_string();
-  std::erase(out, '\r');
-  for (char& c : out) {
-    if ((static_cast<unsigned char>(c) < 0x20 && c != '\n') || c == 0x7f) c = c == '\t' ? ' ' : '?';
-  }
-  // U+0080 to U+009F are control characters too, and XML forbids U+FFFE and U+FFFF.
-  for (std::size_t at = 0; at + 1 < out.size(); ++at) {
-    if (out[at] == '\xc2' && static_cast<unsigned char>(out[at + 1]) < 0xa0) out.replace(at, 2, "?");
-    if (out.compare(at, 3, "\xef\xbf\xbe") == 0 || out.compare(at, 3, "\xef\xbf\xbf") == 0)
-      out.replace(at, 3, "?");
-  }
+std::string printable_line(std::string_view text) {
+  std::string out = printable(text);
+  std::replace_if(
+      out.begin(), out.end(), [](char c) { return c == '\n' || c == '\t'; }, ' ');
   return out;
 }
 
+std::string printable_text(std::string text) {
+  std::erase(text, '\r');
+  return printable(text);
+}
+
 std::string explain(const StepResult& result, std::size_t indent) {
-  std::istringstream in(printable(result.message + (result.hint.empty() ? "" : "\nHint: " + result.hint)));
+  std::istringstream in(
+      printable_text(result.message + (result.hint.empty() ? "" : "\nHint: " + result.hint)));
   std::string out;
   for (std::string line; std::getline(in, line);) {
     if (!line.empty()) out += fmt::format("{:{}}{}\n", "", indent, line);

@@ -14,8 +14,10 @@ namespace ordeal::learn {
 /// Requires: `format` is one of grade_formats(). There is at least one grade, and for gradescope exactly one.
 [[nodiscard]] std::string print_grades(const std::vector<Grade>& grades, std::string_view format);
 
-/// Valid UTF-8 with no control character but the line feed, so that it is safe in a terminal and in XML.
-[[nodiscard]] std::string printable(std::string_view text);
+/// Safe in a terminal, and unable to imitate a further line: for names.
+[[nodiscard]] std::string printable_line(std::string_view text);
+/// Safe in a terminal. Lines may end as Windows ends them.
+[[nodiscard]] std::string printable_text(std::string text);
 
 /// The message and the hint of a result as printable lines, each indented by `indent` spaces.
 [[nodiscard]] std::string explain(const StepResult& result, std::size_t indent);

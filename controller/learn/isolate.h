@@ -12,7 +12,7 @@
 namespace ordeal::learn {
 
 /// The longest text that `job` can return. It must fit into a pipe that nobody reads yet.
-inline constexpr std::size_t kIsolatedBytesMax = 60'000;
+inline constexpr std::size_t kIsolatedBytesMax = 16'000;
 
 /// `job` gets an empty folder. On return the folder and all descendants of the job are gone, also those that
 /// left its session. kUnavailable: the limit passed. kIndeterminate: the job crashed or was killed. Any other

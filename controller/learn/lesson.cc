@@ -134,12 +134,13 @@ Task read_agrees(const Fields& fields, const Lesson& lesson) {
 }
 
 Task read_runs(const Fields& fields, const Lesson& lesson) {
-  fields.allow({"plan", "may_change", "files", "set", "is", "runs", "ok_min"});
+  fields.allow({"plan", "may_change", "files", "set", "is", "runs", "faults_min", "ok_min"});
   RunsStep step{{read_name(fields, "plan", lesson.folder / "start"), fields.texts("may_change")},
                 read_names(fields, "files"),
                 fields.pairs("set"),
                 read_expected(fields),
                 read_count(fields, "runs", 3),
+                fields.number("faults_min"),
                 {}};
   const Fields least = fields.map("ok_min");
   for (const std::string& name : least.keys()) step.ok_min[name] = least.number(name);
@@ -185,7 +186,7 @@ Step read_step(const Fields& fields, const Lesson& lesson) {
     fields.refuse("points", "cannot be given to a prediction");
   step.points = fields.number("points", fields.has("predict") ? 0 : 1);
   step.time_limit =
-      seconds(static_cast<std::int64_t>(read_count(fields, "seconds", fields.has("runs") ? 90 : 20)));
+      seconds(static_cast<std::int64_t>(read_count(fields, "seconds", fields.has("runs") ? 180 : 60)));
   step.needs_previous = fields.text("needs_previous") == "true";
   if (fields.has("needs_previous") && (!step.needs_previous || lesson.steps.empty()))
     fields.refuse("needs_previous", "must be true or left out, and cannot be on the first step");
@@ -227,12 +228,6 @@ Result<std::string> read_course_name(const fs::path& file) {
 }
 
 }  // namespace
-
-std::uint64_t Lesson::points() const {
-  std::uint64_t sum = 0;
-  for (const Step& step : steps) sum += step.points;
-  return sum;
-}
 
 Result<const Lesson*> Syllabus::find(std::uint32_t number) const {
   std::vector<std::uint32_t> numbers;

@@ -83,6 +83,7 @@ struct RunsStep {
   std::map<std::string, std::string> options;
   report::RunVerdict verdict = report::RunVerdict::kValid;
   std::uint64_t runs = 0;                       ///< valid: all must be. Invalid: one must be
+  std::uint64_t faults_min = 0;                 ///< listed in the plan, unless it has random faults
   std::map<std::string, std::uint64_t> ok_min;  ///< operation name -> how many must succeed in a valid run
 };
 
@@ -121,8 +122,6 @@ struct Lesson {
   std::string title;
   std::vector<Sample> samples;
   std::vector<Step> steps;
-
-  [[nodiscard]] std::uint64_t points() const;
 };
 
 struct Syllabus {

@@ -26,8 +26,7 @@ struct StepResult {
   std::string problem = {};   ///< of a failure: a word that advice can match, such as `missed`
   std::string message = {};   ///< what is missing, without the answer. May quote the student's own text
   std::string evidence = {};  ///< for Advice::shows; never printed
-  std::string advice = {};    ///< the name of the advice that applies; set by check_step
-  std::string hint = {};      ///< its text
+  std::string hint = {};      ///< the advice that applies; set by check_step
 };
 
 [[nodiscard]] inline StepResult passed(std::string message = "") {

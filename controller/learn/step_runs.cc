@@ -11,6 +11,9 @@
 namespace ordeal::learn {
 namespace {
 
+/// A busy machine can starve a run of operations. This many inconclusive runs are repeated.
+constexpr std::uint64_t kSpareRuns = 2;
+
 std::uint64_t count_ok(const HistoryTable& history, const std::string& name) {
   std::uint64_t count = 0;
   for (std::size_t i = 0; i < history.size(); ++i) {
@@ -48,23 +51,21 @@ StepResult explain_refusal(const Error& error) {
 
 StepResult run_real(const RunsStep& step, campaign::CampaignOptions options, bool kept) {
   const bool seeks_bug = step.verdict == report::RunVerdict::kInvalid;
-  StepResult result;
-  for (std::uint64_t done = 0; done < step.runs; ++done, ++options.seed) {
+  for (std::uint64_t valid = 0, inconclusive = 0;; ++options.seed) {
     options.plan.seed = options.seed;
     const Result<campaign::RunResult> run = campaign::run_campaign(options);
     if (!run.ok()) return explain_refusal(run.error());
+    const bool invalid = run->verdict.verdict == report::RunVerdict::kInvalid;
+    if (invalid && seeks_bug) return passed(run->verdict.headline.text);
     const std::optional<StepResult> flaw = find_flaw(step, *run);
-    if (seeks_bug && run->verdict.verdict == report::RunVerdict::kInvalid)
-      return passed(run->verdict.headline.text);
-    if (!seeks_bug && !flaw) continue;
-    result = flaw.value_or(failed("missed", fmt::format("The bug did not show in {} runs.", step.runs)));
+    if (!invalid && (flaw ? ++inconclusive <= kSpareRuns : ++valid < step.runs)) continue;
+    if (!flaw && !seeks_bug) return passed(fmt::format("{} runs are valid.", step.runs));
+    StepResult result =
+        flaw.value_or(failed("missed", fmt::format("The bug did not show in {} runs.", step.runs)));
     if (seeks_bug) result.evidence = print_plan(options.plan);
     if (kept) result.message += fmt::format("\nReport: {}", (run->directory / "report.html").string());
-    if (flaw) break;
+    return result;
   }
-  return result.outcome == Outcome::kPassed
-             ? passed(fmt::format("{} of {} runs are valid.", step.runs, step.runs))
-             : result;
 }
 
 }  // namespace
@@ -81,6 +82,10 @@ Result<StepResult> run_step(const RunsStep& step, const StepContext& context) {
   } else {
     Result<StepResult> read = read_edited_plan(step.plan, context, options.plan);
     if (!read.ok() || read->outcome != Outcome::kPassed) return read;
+  }
+  if (!options.plan.random_faults && options.plan.fault_events.size() < step.faults_min) {
+    return failed("too-few-faults", fmt::format("{} lists {} faults. It needs at least {}.", step.plan.file,
+                                                options.plan.fault_events.size(), step.faults_min));
   }
   options.plan.system = {system.scratch.string(), step.options};
   options.seed = context.work.sweep_seed;

@@ -12,7 +12,7 @@ steps:
 
   - title: Agree with set-full on 40 histories
     points: 5
-    seconds: 60
+    seconds: 120
     agrees: {command: [python3, checker.py], files: [checker.py], plan: plan.yaml, model: set-full, histories: 40}
     hints:
       - Which additions did the store promise to keep? Which read must contain them all?

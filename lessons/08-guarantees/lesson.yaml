@@ -2,8 +2,8 @@ version: 1
 title: Guarantees
 samples:
   - {name: lock, plan: lock.yaml, violation: lost update}
-  - {name: raft, plan: raft.yaml}
-  - {name: crdt, plan: crdt.yaml, violates: sequential}
+  - {name: raft, plan: raft.yaml, satisfies: register}
+  - {name: crdt, plan: crdt.yaml, violates: sequential, satisfies: causal}
 steps:
   - title: Predict the lock
     predict:

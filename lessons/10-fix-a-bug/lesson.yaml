@@ -9,7 +9,7 @@ steps:
 
   - title: Make the original server fail
     points: 2
-    runs: {plan: plan.yaml, may_change: [faults, time_limit], is: invalid, runs: 3}
+    runs: {plan: plan.yaml, may_change: [faults, time_limit], is: invalid, runs: 3, faults_min: 1}
     hints:
       - What does n1 tell the client when a copy does not arrive? What does the node that missed it answer afterwards?
       - You need a node that clients can reach and n1 cannot. Name it as the `target`, since shelf has no leader to find.

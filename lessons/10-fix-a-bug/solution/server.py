@@ -18,6 +18,7 @@ log = open(path, "a")
 def ask(host: str, request: dict) -> object:
     """Sends a request to another node. Raises OSError if no answer comes in time."""
     with socket.create_connection((host, 7070), 0.2) as other:
+        other.settimeout(1)  # A node that can be reached may still be busy.
         other.sendall(json.dumps(request).encode() + b"\n")
         return json.loads(other.makefile().readline())
 

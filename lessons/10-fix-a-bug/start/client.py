@@ -16,6 +16,10 @@ def perform(op: dict) -> object:
         return ask(op, "n1", {"do": "put", "key": op["key"], "value": op["value"]})
     if op["f"] == "read":
         return ask(op, op["node"], {"do": "get", "key": op["key"]})
+    if op["f"] == "setup":  # Ordeal repeats this until it succeeds, and only then starts the load.
+        for host in op["nodes"].values():
+            socket.create_connection((host, 7070), 1).close()
+        return None
     raise NotImplementedError
 
 

@@ -8,7 +8,12 @@ ordeal_test(lessons_class_test SOURCES class_test.cc DEPS ordeal::lesson_trial L
 add_dependencies(lessons_test ordeal)
 add_dependencies(lessons_class_test ordeal)
 
+# The lessons start Python hundreds of times, and a version manager's wrapper makes each start much slower.
+set(system_python ENVIRONMENT_MODIFICATION PATH=path_list_prepend:/usr/bin)
+set_tests_properties(lessons_test lessons_class_test PROPERTIES ${system_python})
+
 if(TARGET ordeal-agent AND TARGET ordeal-supervisor)
   ordeal_test(lessons_run_test SOURCES real_lessons_test.cc DEPS ordeal::lesson_trial LABEL integration TIMEOUT 600 RUN_SERIAL)
   add_dependencies(lessons_run_test ordeal ordeal-agent ordeal-supervisor)
+  set_tests_properties(lessons_run_test PROPERTIES ${system_python})
 endif()

@@ -157,6 +157,18 @@ TEST(LearnGrade, GradesAClassAndIgnoresClaimedProgress) {
   EXPECT_EQ(ordeal_learn({"grade", root.path(), "--format", "gradescope"}).exit_code, 254);
 }
 
+TEST(LearnGrade, SurvivesYamlThatContainsItself) {
+  const TemporaryDirectory root;
+  const TrialStudent ada("Ada", 2, root.path() + "/ada");
+  ada.write("answers.yaml", "timed_out: &a [*a]\n");
+  const TrialStudent bo("Bo", 2, root.path() + "/bo");
+  (void)root.write("bo/student.yaml", "name: &a [*a]\n");
+  TrialStudent("Cy", 2, root.path() + "/cy").adopt("solution");
+  const Finished graded = ordeal_learn({"grade", root.path(), "--only", "2"});
+  EXPECT_EQ(graded.exit_code, 0) << graded.err;
+  EXPECT_THAT(graded.out, HasSubstr("cy (Cy): 4 of 4 points"));
+}
+
 TEST(LearnGrade, WritesAResultForGradescopeEvenOfAnEmptySubmission) {
   const TemporaryDirectory root;
   const std::string results = root.path() + "/results.json";

@@ -23,7 +23,7 @@ std::vector<Grade> awkward_grades() {
 
 TEST(GradeFormats, TextHasNoControlCharacters) {
   EXPECT_THAT(print_grades(awkward_grades(), "text"),
-              AllOf(HasSubstr("2 of 9 points"), HasSubstr("<b>?[2J\uFFFD</b>")));
+              AllOf(HasSubstr("2 of 9 points"), HasSubstr(R"(<b>\x1b[2J\xff</b>)")));
 }
 
 TEST(GradeFormats, CsvQuotesNamesAndDisarmsFormulas) {
@@ -31,10 +31,17 @@ TEST(GradeFormats, CsvQuotesNamesAndDisarmsFormulas) {
               HasSubstr(R"("a,b","'=1+""2""",2,9,2,0,0,"Step 3.1 could not run)"));
 }
 
+TEST(GradeFormats, ANameCannotAddALineOrHideAFormula) {
+  const std::vector<Grade> grades = {{"a", "\t=1\nbo\xef\xbf\xbf", {}, {}}};
+  EXPECT_THAT(print_grades(grades, "text"), HasSubstr("a ( =1 bo"));
+  EXPECT_THAT(print_grades(grades, "csv"), HasSubstr("\"' =1 bo"));
+  EXPECT_THAT(print_grades(grades, "junit"), HasSubstr("=1&#10;bo?:"));
+}
+
 TEST(GradeFormats, JunitTellsFailuresFromErrorsAndEscapesMarkup) {
   EXPECT_THAT(print_grades(awkward_grades(), "junit"),
               AllOf(HasSubstr(R"(tests="3" failures="1" errors="1")"),
-                    HasSubstr(R"(<failure message="&#60;b&#62;?[2J)"),
+                    HasSubstr(R"(<failure message="&lt;b&gt;\x1b[2J)"),
                     HasSubstr(R"(<error message="No namespaces.)")));
 }
 
