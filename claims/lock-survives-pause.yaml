@@ -1,0 +1,31 @@
+version: 1
+name: lock-survives-pause
+claim:
+  episodes: [S1.E12]
+  says: A distributed lock protects the data that it guards, even if its holder is paused.
+  context: >-
+    The episode warns that pauses, delays and clock skew make distributed locks unsafe, and presents both sides of the
+    dispute about Redlock. The statement is the belief that it warns against.
+  theory: >-
+    No lock service can stop a holder that does not know that its lock has expired. Without fencing, the late write
+    destroys the other client's update, with Redlock and with Raft alike. With fencing, the storage refuses the late write.
+  expect: depends
+setup: >-
+  Two clients take turns: get the lock, read a value, write it back changed, release the lock. The lock expires after 0.8 s.
+  One client is frozen for 2 s just before it writes, as in a long garbage collection. Its lock expires, and the other
+  client updates the value. Then the first client wakes up and sends its write. If that write is accepted, it erases the
+  other client's work: a lost update. A fencing token is a number that grows each time the lock is granted. With fencing,
+  each write carries its token, and the storage refuses a token older than the newest that it has seen.
+plan: locks/pause
+factors:
+  lock:
+    Redlock: {}
+    Raft lock: {protocol: raft, nodes: 3}
+  fencing:
+    no fencing: {lock.fencing: none}
+    fencing tokens: {lock.fencing: majority}
+checks:
+  - {measure: invalid, checker: lock-harm, most: 0, in: all, label: a lost update}
+controls:
+  - {measure: invalid, checker: lock-harm, most: 0, with: {lock.ttl: 10s},
+     label: a lost update when the lock outlasts the pause}
