@@ -3,13 +3,12 @@ include(GNUInstallDirs)
 
 # What programs find by name lies in ../share/ordeal beside them, installed as well as in a build.
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/ordeal)
-file(CREATE_LINK ${PROJECT_SOURCE_DIR}/plans ${CMAKE_BINARY_DIR}/share/ordeal/plans SYMBOLIC)
-file(CREATE_LINK ${PROJECT_SOURCE_DIR}/systems ${CMAKE_BINARY_DIR}/share/ordeal/systems SYMBOLIC)
-install(DIRECTORY plans systems DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal)
+foreach(folder claims lessons plans systems)
+  file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${folder} ${CMAKE_BINARY_DIR}/share/ordeal/${folder} SYMBOLIC)
+endforeach()
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
 install(FILES README.md CONTRIBUTING.md THIRD_PARTY.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
-file(CREATE_LINK ${PROJECT_SOURCE_DIR}/lessons ${CMAKE_BINARY_DIR}/share/ordeal/lessons SYMBOLIC)
-install(DIRECTORY lessons DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal)
+install(DIRECTORY claims lessons plans systems DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal)
 install(FILES cmake/package/completion.bash RENAME ordeal
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT ordeal)
 

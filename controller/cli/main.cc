@@ -4,6 +4,7 @@
 #include "controller/cli/convert_command.h"
 #include "controller/cli/doctor_command.h"
 #include "controller/cli/exit_code.h"
+#include "controller/cli/experiment_command.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/learn_command.h"
 #include "controller/cli/list_command.h"
@@ -159,6 +160,7 @@ int run_program(int argc, char** argv) {
   commands.add_sim(app);
   commands.add_check(app);
   commands.add_convert(app);
+  add_experiment_commands(app, commands.run.argv, commands.chosen);
   commands.add_list(app);
   commands.add_doctor(app);
   commands.add_serve(app);

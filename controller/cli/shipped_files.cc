@@ -49,6 +49,10 @@ std::string shipped_lessons() {
   return shipped_folder("lessons");
 }
 
+std::string shipped_claims_folder() {
+  return shipped_folder("claims");
+}
+
 std::string find_system(const std::string& given) {
   std::error_code error;
   if (!is_name(given) || fs::exists(fs::path(given) / "system.yaml", error)) return given;

@@ -1,5 +1,5 @@
 #pragma once
-// What comes with Ordeal and is found by name: plans and systems. It lies beside the programs, in
+// What comes with Ordeal and is found by name: plans, systems and claims. It lies beside the programs, in
 // ../share/ordeal, both where a package put it and in a build, where it leads to the sources.
 
 #include <string>
@@ -20,5 +20,8 @@ namespace ordeal::cli {
 
 /// The folder of the lessons that come with Ordeal.
 [[nodiscard]] std::string shipped_lessons();
+
+/// The folder of the claims that come with Ordeal.
+[[nodiscard]] std::string shipped_claims_folder();
 
 }  // namespace ordeal::cli

@@ -1,5 +1,5 @@
 # The files of the pages are compiled in, so that a report needs nothing beside it.
-set(assets assets/report.css assets/data.js assets/plot.js assets/operations.js assets/timeline.js assets/latency.js assets/violation.js assets/serve.css)
+set(assets assets/report.css assets/data.js assets/plot.js assets/operations.js assets/timeline.js assets/latency.js assets/violation.js assets/serve.css assets/experiment.css)
 list(TRANSFORM assets PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ OUTPUT_VARIABLE asset_paths)
 string(REPLACE ";" "|" asset_list "${asset_paths}")
 add_custom_command(
@@ -25,3 +25,9 @@ ordeal_library(report
           ${CMAKE_CURRENT_BINARY_DIR}/assets.cc
   DEPS ordeal::faults ordeal::store ordeal::simple_checkers
   PRIVATE_DEPS Boost::headers ZLIB::ZLIB)
+
+# A library of its own, so that the report of a run does not depend on experiments.
+ordeal_library(experiment_pages
+  HEADERS experiments/claims_index.h experiments/experiment_page.h experiments/plots.h
+  SOURCES experiments/claims_index.cc experiments/experiment_page.cc experiments/plots.cc
+  DEPS ordeal::experiments ordeal::report)

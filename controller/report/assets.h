@@ -19,6 +19,7 @@ extern const Asset timeline_js;
 extern const Asset latency_js;
 extern const Asset violation_js;
 extern const Asset serve_css;
+extern const Asset experiment_css;
 }  // namespace assets
 
 }  // namespace ordeal::report

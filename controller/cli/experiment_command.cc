@@ -1,0 +1,129 @@
+#include "controller/cli/experiment_command.h"
+
+#include "controller/cli/claims_command.h"
+#include "controller/cli/experiment_run.h"
+#include "controller/cli/kubernetes.h"
+#include "controller/cli/numbers.h"
+#include "controller/cli/shipped_files.h"
+#include "controller/env/places.h"
+#include "controller/statistics/intervals.h"
+
+#include <charconv>
+#include <memory>
+
+namespace ordeal::cli {
+namespace {
+
+constexpr const char* kExperimentExitCodes =
+    "Exit codes: 0 supported (or the verdict that a claim expects), 1 any other decided verdict, 2 "
+    "inconclusive, "
+    "void or incomplete, 254 bad arguments or file, 255 internal error or something missing on this machine.";
+
+struct ExperimentFlags {
+  ExperimentOptions run;
+  ExperimentFile file;
+  ClaimsOptions claims;
+};
+
+experiments::Shard parse_shard(const std::string& text) {
+  experiments::Shard shard;
+  const char* end = text.data() + text.size();
+  const auto index = std::from_chars(text.data(), end, shard.index);
+  if (index.ec == std::errc() && *index.ptr == '/') {
+    const auto count = std::from_chars(index.ptr + 1, end, shard.count);
+    if (count.ec == std::errc() && count.ptr == end && shard.count > 0 && shard.index <= shard.count)
+      return shard;
+  }
+  throw CLI::ValidationError("--shard",
+                             "write I/N, such as 2/3. Number the shards from 1 to N, or from 0 to N-1");
+}
+
+void add_store_flag(CLI::App& command, ExperimentOptions& options) {
+  command.add_option("--store", options.store, "Keep runs and results in this folder. Default: store")
+      ->check(not_empty());
+}
+
+void add_running_flags(CLI::App& command, ExperimentOptions& options) {
+  std::vector<std::string> environments = {experiments::kSimulator};
+  for (const env::Place& place : env::places()) environments.emplace_back(place.name);
+  command
+      .add_option("--env", options.environment,
+                  "Use only this environment. Default: sim and then local, as the file allows")
+      ->check(CLI::IsMember(environments));
+  CLI::Option* dry = command.add_flag("--dry-run", options.dry_run,
+                                      "Check every plan and print the runs and their time, without running");
+  command
+      .add_option("--runs", options.runs,
+                  "Run each plan at most N times. The report says that runs are missing")
+      ->check(whole_number(kMedianSamplesMin, experiments::kSimulatedRunsMax));
+  CLI::Option* shard = command.add_option_function<std::string>(
+      "--shard", [&options](const std::string& text) { options.shard = parse_shard(text); },
+      "Run only the rounds whose number is I modulo N. Copy the stores together, then use --judge");
+  shard->type_name("I/N");
+  command.add_flag("--judge", options.judge, "Decide from the runs in the store, without running")
+      ->excludes(dry, shard);
+  command.add_option("--jobs", options.jobs, "Simulate N runs at once. Default: one for each core")
+      ->check(whole_number(1, 1024));
+  add_store_flag(command, options);
+  add_kubernetes_options(command, options.kubernetes);
+  command.footer(kExperimentExitCodes);
+}
+
+void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& flags,
+                         std::function<int()>& chosen) {
+  CLI::App* claims = app.add_subcommand("claims", "List, run and report the claims of the series");
+  claims->require_subcommand(0, 1);
+  CLI::App* list = claims->add_subcommand(
+      "list", "List the claims by episode, with their verdicts in the store (the default)");
+  CLI::App* run = claims->add_subcommand("run", "Test claims, and write a page for each");
+  CLI::App* report = claims->add_subcommand("report", "Write an index page over the results in the store");
+  for (CLI::App* command : {claims, list, run, report}) {
+    if (command != run) add_store_flag(*command, flags->run);
+    command
+        ->add_option("--folder", flags->claims.folder,
+                     "Read the claims from this folder. Default: those that come with Ordeal")
+        ->check(CLI::ExistingDirectory);
+  }
+  CLI::Option* names = run->add_option("name", flags->claims.names, "Test these claims");
+  CLI::Option* episode =
+      run->add_option("--episode", flags->claims.episode, "Test the claims of this episode, such as S1.E12");
+  episode->check(not_empty());
+  run->add_flag("--all", flags->claims.all, "Test all claims")->excludes(names, episode);
+  add_running_flags(*run, flags->run);
+  report
+      ->add_option("--markdown", flags->claims.markdown,
+                   "Also write the index to FILE.md, and its plots to the folder FILE")
+      ->type_name("FILE.md")
+      ->check(not_empty());
+  claims->callback([flags, run, report, &chosen] {
+    const auto command = run->parsed()      ? run_claims_command
+                         : report->parsed() ? report_claims_command
+                                            : list_claims_command;
+    chosen = [flags, command] { return command(flags->claims, flags->run); };
+  });
+}
+
+}  // namespace
+
+void add_experiment_commands(CLI::App& app, const std::vector<std::string>& argv,
+                             std::function<int()>& chosen) {
+  const auto flags = std::make_shared<ExperimentFlags>();  // The callbacks keep it.
+  flags->run.argv = argv;
+  CLI::App* command = app.add_subcommand(
+      "experiment", "Run a plan many times with some settings changed, and decide a question");
+  command
+      ->add_option("file", flags->file.path,
+                   "Read the experiment from this file (docs/formats/experiment.md)")
+      ->required();
+  command->add_option("--system", flags->file.system, "Test this external system in place of the plan's")
+      ->check(not_empty())
+      ->transform(find_system);
+  command->add_option("--set", flags->file.settings, "Set an option of the system: reads=serializable")
+      ->allow_extra_args(false);
+  add_running_flags(*command, flags->run);
+  command->callback(
+      [flags, &chosen] { chosen = [flags] { return experiment_command(flags->file, flags->run); }; });
+  add_claims_commands(app, flags, chosen);
+}
+
+}  // namespace ordeal::cli

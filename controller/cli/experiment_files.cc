@@ -1,0 +1,88 @@
+#include "controller/cli/experiment_files.h"
+
+#include "controller/cli/shipped_files.h"
+#include "controller/store/machine.h"
+#include "controller/systems/catalog.h"
+#include "os/files.h"
+
+#include <fmt/format.h>
+#include <CLI/Error.hpp>
+
+#include <filesystem>
+#include <set>
+
+namespace ordeal::cli {
+namespace {
+
+using experiments::Tree;
+
+/// Looks beside the file that has the name, and then where `--plan` and `--system` would look.
+Result<std::string> find_beside(const std::string& name, const std::string& file, const char* inner,
+                                std::string (*find_shipped)(const std::string&)) {
+  const std::string near = std::filesystem::path(file).parent_path() / name;
+  if (std::error_code error; std::filesystem::is_regular_file(near + inner, error)) return near;
+  try {
+    return find_shipped(name);
+  } catch (const CLI::ValidationError& unknown) {
+    return invalid_argument(unknown.what());
+  }
+}
+
+Result<Tree> read_named_plan(const std::string& name, const std::string& beside) {
+  const Result<std::string> path = find_beside(name, beside, "", find_plan);
+  if (!path.ok()) return path.error();
+  const Result<std::string> text = os::read_file(*path);
+  return text.ok() ? experiments::read_tree(*text, *path) : text.error();
+}
+
+/// system.yaml and the files beside it that it names, such as the client. The folder's other files may be
+/// logs, or the experiment itself, and must not keep an experiment from resuming.
+Result<std::string> describe_system(const std::filesystem::path& folder) {
+  const Result<std::string> yaml = os::read_file(folder / "system.yaml");
+  if (!yaml.ok()) return yaml.error();
+  std::set<std::string> named;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
+    if (yaml->find(at->path().filename().string()) != std::string::npos) named.insert(at->path());
+  }
+  std::string description = *yaml;
+  for (const std::string& path : named) {
+    // Ignored: a folder, or a program too large to read, is described by its name in system.yaml.
+    if (const Result<std::string> content = os::read_file(path); content.ok()) description += *content;
+  }
+  return description;
+}
+
+Result<std::string> load_named_system(Plan& plan, const std::string& beside, bool nodes_given) {
+  const Result<std::string> folder = find_beside(plan.system.folder, beside, "/system.yaml", find_system);
+  if (!folder.ok()) return folder.error();
+  // A run works in another directory.
+  plan.system.folder = (std::filesystem::absolute(*folder) / "").lexically_normal().parent_path();
+  const auto system = env::load_system_under_test(plan);
+  if (!system.ok()) return system.error();
+  if (!nodes_given) plan.nodes = (*system)->usual_nodes().value_or(plan.nodes);
+  if (const Status fits = check_plan(plan); !fits.ok()) return fits.error();
+  return describe_system(plan.system.folder);
+}
+
+}  // namespace
+
+Result<experiments::Experiment> load_experiment(const ExperimentFile& file) {
+  experiments::Surroundings surroundings{read_named_plan, load_named_system};
+  surroundings.version = report::build_versions().at("ordeal");
+  if (!file.system.empty())
+    surroundings.changes.push_back({Tree::Kind::kScalar, "system", file.system, {}, "--system"});
+  for (const std::string& setting : file.settings) {
+    const std::size_t sign = setting.find('=');
+    if (sign == std::string::npos || sign == 0)
+      return invalid_argument(fmt::format("--set {}: write NAME=VALUE", setting));
+    surroundings.changes.push_back(
+        {Tree::Kind::kScalar, "system." + setting.substr(0, sign), setting.substr(sign + 1), {}, "--set"});
+  }
+  const Result<std::string> text =
+      os::read_file(file.path, std::uint64_t{16} * 1024 * 1024, os::Pipes::kWait);
+  if (!text.ok()) return invalid_argument(text.error().message);
+  return experiments::parse_experiment(*text, file.path, surroundings);
+}
+
+}  // namespace ordeal::cli

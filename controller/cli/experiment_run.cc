@@ -1,0 +1,306 @@
+#include "controller/cli/experiment_run.h"
+
+#include "controller/campaign/interrupt.h"
+#include "controller/cli/exit_code.h"
+#include "controller/cli/progress_line.h"
+#include "controller/env/k8s/place.h"
+#include "controller/env/places.h"
+#include "controller/experiments/runner/runner.h"
+#include "controller/experiments/words.h"
+#include "controller/report/encode.h"
+#include "controller/report/experiments/experiment_page.h"
+#include "controller/store/store.h"
+#include "os/clocks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <list>
+
+namespace ordeal::cli {
+namespace {
+
+using experiments::Experiment;
+using experiments::Runner;
+
+void say(const std::string& line) {
+  fmt::print("{}\n", printable(line));
+  std::fflush(stdout);
+}
+
+std::string time_words(double seconds) {
+  if (seconds < 100) return fmt::format("{:.0f} s", std::ceil(seconds));
+  return seconds < 6000 ? fmt::format("{:.0f} min", seconds / 60) : fmt::format("{:.1f} h", seconds / 3600);
+}
+
+/// Rewritten in place on a terminal. Elsewhere, one line every few seconds.
+class RunsLine {
+ public:
+  /// `later_seconds`: of the runs that come after those of this runner.
+  RunsLine(std::string environment, double later_seconds)
+      : environment_(std::move(environment)), later_seconds_(later_seconds) {}
+  RunsLine(const RunsLine&) = delete;
+  RunsLine& operator=(const RunsLine&) = delete;
+  ~RunsLine() {
+    if (in_place_) std::fputs("\r\x1b[K", stdout);
+  }
+
+  void show(const experiments::RunnerProgress& progress) {
+    const MonotonicTime now = os::monotonic_now();
+    if (progress.done > 0 && now - last_ < (in_place_ ? milliseconds(200) : seconds(5))) return;
+    if (progress.done == 0 && !in_place_) return;
+    last_ = now;
+    std::string text = fmt::format("  {}: {} of {} runs, about {} left", environment_, progress.done,
+                                   progress.done + progress.left, time_words(progress.seconds_left));
+    if (later_seconds_ > 0)
+      text += fmt::format(" ({} in all)", time_words(progress.seconds_left + later_seconds_));
+    // Not fmt::print, which throws in the runner's thread when the disk is full.
+    std::fputs((in_place_ ? "\r\x1b[K" + text : text + "\n").c_str(), stdout);
+    std::fflush(stdout);
+  }
+
+ private:
+  std::string environment_;
+  double later_seconds_;
+  bool in_place_ = rewrites_lines(stdout);
+  MonotonicTime last_ = os::monotonic_now();
+};
+
+Result<env::Place> real_place(const ExperimentOptions& options) {
+  const bool named = !options.environment.empty() && options.environment != experiments::kSimulator;
+  env::Place place = named ? *env::find_place(options.environment) : env::places().front();
+  if (place.configure != nullptr) place.configure(place, options.kubernetes, "");
+  if (!place.remote && options.kubernetes != env::k8s::Settings())
+    return invalid_argument("--image, --namespace and the other flags for Kubernetes need --env k8s");
+  if (!place.remote || options.dry_run || options.judge) return place;
+  const Result<bool> unreachable = env::k8s::needs_job(options.kubernetes, "");
+  if (!unreachable.ok()) return unreachable.error();
+  if (!*unreachable) return place;
+  return Error{ErrorCode::kUnsupported,
+               "An experiment cannot run as a Job. Run it from a machine that can reach the pods, such as a "
+               "pod or a node of the cluster."};
+}
+
+/// One experiment, in the environments that were asked for.
+class ExperimentWork {
+ public:
+  ExperimentWork(const ChosenExperiment& chosen, const ExperimentOptions& options, const env::Place& real)
+      : experiment_(*chosen.experiment),
+        command_(chosen.command),
+        options_(options),
+        folder_(options.store, experiment_) {
+    add_runner(nullptr, experiments::kSimulator);
+    add_runner(&real, real.name);
+  }
+
+  [[nodiscard]] const std::string& name() const { return experiment_.name; }
+  /// False: the file is not for the environment that was asked for.
+  [[nodiscard]] bool applies() const { return !runners_.empty(); }
+  /// In a word or two, for the table at the end.
+  [[nodiscard]] const std::string& outcome() const { return outcome_; }
+  void set_outcome(std::string outcome) { outcome_ = std::move(outcome); }
+
+  [[nodiscard]] double seconds_left() const {
+    double sum = 0;
+    for (const Runner& runner : runners_) sum += runner.estimate_seconds(runner.missing());
+    return sum;
+  }
+
+  [[nodiscard]] Status prepare() {
+    for (Runner& runner : runners_) {
+      if (options_.judge || (runner.missing().empty() && runner.environment() != experiments::kSimulator))
+        continue;
+      const Status prepared = runner.prepare();
+      if (prepared.ok()) continue;
+      const bool could_simulate = &runner != &runners_.front();
+      return Error{prepared.error().code,
+                   fmt::format("{}: {}{}", name(), prepared.error().message,
+                               could_simulate ? "\nTo use the simulator alone, add --env sim." : "")};
+    }
+    return {};
+  }
+
+  /// Returns the exit code. `later_seconds`: of the experiments after this one.
+  [[nodiscard]] Result<int> run(double later_seconds) {
+    say(fmt::format("{}: {}", name(), experiment_.statement));
+    if (options_.dry_run) print_plans();
+    for (Runner& runner : runners_) {
+      for (const std::string& note : runner.damaged()) say("  note: " + note);
+      if (options_.judge || campaign::interrupted()) continue;
+      const std::vector<experiments::RunKey> missing = runner.missing();
+      const double estimate = runner.estimate_seconds(missing);
+      say(missing.empty() ? fmt::format("  {}: all runs are in the store", runner.environment())
+                          : fmt::format("  {}: {} runs to do, about {}", runner.environment(), missing.size(),
+                                        time_words(estimate)));
+      if (options_.dry_run) continue;
+      if (Status made = run_missing(runner, later_seconds + seconds_left() - estimate); !made.ok()) {
+        (void)write_report();  // Ignored: the first error is the one to tell.
+        return made.error();
+      }
+    }
+    return options_.dry_run ? kExitValid : conclude();
+  }
+
+ private:
+  void add_runner(const env::Place* place, std::string_view environment) {
+    const std::uint32_t planned = experiment_.rounds_in(environment);
+    if (planned == 0 || (!options_.environment.empty() && options_.environment != environment)) return;
+    const std::uint32_t rounds = options_.runs == 0 ? planned : std::min(planned, options_.runs);
+    runners_.emplace_back(
+        experiment_, folder_,
+        experiments::RunnerOptions{place, rounds, options_.shard, options_.jobs, options_.argv});
+  }
+
+  void print_plans() const {
+    for (std::size_t i = 0; i < experiment_.plans.size(); ++i) {
+      const experiments::Variant& plan = experiment_.plans[i];
+      say(fmt::format("  plan {} ({} of load){}{}", i + 1, time_words(plan.plan.time_limit.seconds()),
+                      plan.label.empty() ? "" : ": ", plan.label));
+    }
+  }
+
+  Status run_missing(Runner& runner, double later_seconds) const {
+    Status status = folder_.create();
+    RunsLine line(runner.environment(), later_seconds < 1 ? 0 : later_seconds);
+    if (status.ok())
+      status = runner.run([&](const experiments::RunnerProgress& progress) { line.show(progress); });
+    return status.ok() && options_.shard.count == 1 ? runner.store_examples() : status;
+  }
+
+  [[nodiscard]] Result<experiments::Results> write_report() const {
+    experiments::Results results = folder_.read_results();
+    if (results.leading() == nullptr) return results;
+    const Status written =
+        folder_.write_results(results, render_experiment_page(experiment_, results, command_));
+    if (!written.ok()) return written.error();
+    return results;
+  }
+
+  Result<int> conclude() {
+    if (options_.shard.count > 1 && !campaign::interrupted()) {
+      say("  This shard is done. Copy the stores of all shards into one, then run again with --judge.");
+      outcome_ = "shard done";
+      return kExitValid;
+    }
+    const Result<experiments::Results> results = write_report();
+    if (!results.ok()) return results.error();
+    const experiments::Judgement* counting = nullptr;
+    bool complete = true;
+    for (const Runner& runner : runners_) {
+      const std::size_t missing = runner.missing().size();
+      complete = complete && missing == 0;
+      if (missing > 0) say(fmt::format("  {}: {} runs are missing", runner.environment(), missing));
+      for (const experiments::Judgement& judgement : results->environments) {
+        if (missing > 0 || judgement.environment != runner.environment()) continue;
+        counting = &judgement;
+        print_judgement(judgement);
+      }
+    }
+    const std::string disagreement = disagreement_sentence(*results);
+    if (!disagreement.empty()) say("  " + disagreement);
+    complete = complete && counting != nullptr;
+    outcome_ = complete ? verdict_words(*counting) : "incomplete";
+    say("verdict: " + outcome_);
+    if (results->leading() != nullptr)
+      say("report: " + (folder_.path() / report::file_names::kReport).string());
+    return complete ? exit_code(experiment_, counting->answer) : kExitUnknown;
+  }
+
+  void print_judgement(const experiments::Judgement& judgement) const {
+    const std::uint32_t planned = experiment_.rounds_in(judgement.environment);
+    const bool reduced = judgement.rounds > 0 && judgement.rounds < planned;
+    say(fmt::format(
+        "  {}: {}{}", judgement.environment, to_text(judgement.answer),
+        reduced ? fmt::format(" (from {} of the {} planned runs per plan)", judgement.rounds, planned) : ""));
+    for (const std::string& sentence : finding_sentences(experiment_, judgement)) say("    " + sentence);
+  }
+
+  [[nodiscard]] std::string verdict_words(const experiments::Judgement& judgement) const {
+    std::string words(to_text(judgement.answer));
+    if (!experiment_.claim || !experiment_.claim->expect) return words;
+    const experiments::Answer expect = *experiment_.claim->expect;
+    return words + (expect == judgement.answer ? ", as predicted"
+                                               : fmt::format(", but the prediction was {}", to_text(expect)));
+  }
+
+  const Experiment& experiment_;
+  std::string command_;
+  const ExperimentOptions& options_;
+  experiments::ResultFolder folder_;
+  std::list<Runner> runners_;  ///< the simulator first
+  std::string outcome_;        ///< empty: it has not run yet
+};
+
+/// Returns the worst exit code of those that cannot run, and gives each of them its outcome.
+int prepare_all(std::list<ExperimentWork>& all, const ExperimentOptions& options) {
+  const bool any =
+      std::any_of(all.begin(), all.end(), [](const ExperimentWork& work) { return work.applies(); });
+  if (!any) {
+    return experiment_failed(invalid_argument(
+        fmt::format("{} cannot run with --env {}. Its 'environments' or its system rule that out.",
+                    all.front().name(), options.environment)));
+  }
+  int worst = kExitValid;
+  for (ExperimentWork& work : all) {
+    if (!work.applies()) {
+      work.set_outcome("skipped: not for --env " + options.environment);
+    } else if (const Status prepared = work.prepare(); !prepared.ok()) {
+      worst = worst_exit(worst, experiment_failed(prepared.error()));
+      work.set_outcome("cannot run here");
+    }
+  }
+  return worst;
+}
+
+}  // namespace
+
+int experiment_failed(const Error& error) {
+  fmt::print(stderr, "ordeal: {}\n", printable(error.message));
+  return error.code == ErrorCode::kInvalidArgument || error.code == ErrorCode::kNotFound ? kExitArguments
+                                                                                         : kExitInternal;
+}
+
+int run_experiments(const std::vector<ChosenExperiment>& chosen, const ExperimentOptions& options) {
+  const Result<env::Place> real = real_place(options);
+  if (!real.ok()) return experiment_failed(real.error());
+  std::list<ExperimentWork> all;  // Runners refer to their folders, so nothing may move.
+  for (const ChosenExperiment& one : chosen) all.emplace_back(one, options, *real);
+  int worst = prepare_all(all, options);
+  const auto is_ready = [](const ExperimentWork& work) { return work.applies() && work.outcome().empty(); };
+  double later = 0;
+  for (const ExperimentWork& work : all) later += is_ready(work) ? work.seconds_left() : 0;
+  const double total = later;
+
+  campaign::end_at_next_chance();
+  for (ExperimentWork& work : all) {
+    if (!is_ready(work) || campaign::interrupted()) continue;
+    later -= work.seconds_left();
+    const Result<int> code = work.run(later);
+    if (!code.ok()) work.set_outcome("error");
+    worst = worst_exit(worst, code.ok() ? *code : experiment_failed(code.error()));
+    if (all.size() > 1) say("");
+  }
+  if (campaign::interrupted()) {
+    fmt::print(stderr, "ordeal: Interrupted. The finished runs are kept. Repeat the command to resume.\n");
+    return worst_exit(worst, kExitUnknown);
+  }
+  if (all.size() == 1) return worst;
+  for (const ExperimentWork& work : all) {
+    if (!work.outcome().empty()) say(fmt::format("{:<32} {}", work.name(), work.outcome()));
+  }
+  if (options.dry_run) say(fmt::format("In all, about {}.", time_words(total)));
+  return worst;
+}
+
+int experiment_command(const ExperimentFile& file, const ExperimentOptions& options) {
+  const Result<Experiment> experiment = load_experiment(file);
+  if (!experiment.ok()) return experiment_failed(experiment.error());
+  std::string command = "ordeal experiment " + report::shell_word(file.path);
+  if (!file.system.empty()) command += " --system " + report::shell_word(file.system);
+  for (const std::string& setting : file.settings) command += " --set " + report::shell_word(setting);
+  if (!options.environment.empty()) command += " --env " + options.environment;
+  return run_experiments({{&*experiment, command}}, options);
+}
+
+}  // namespace ordeal::cli

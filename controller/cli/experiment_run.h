@@ -1,0 +1,42 @@
+#pragma once
+// Runs experiments for `ordeal experiment` and `ordeal claims run`: chooses the environments, shows progress,
+// writes the report and prints the verdict.
+
+#include "controller/cli/experiment_files.h"
+#include "controller/env/k8s/settings.h"
+#include "controller/experiments/schedule.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace ordeal::cli {
+
+struct ExperimentOptions {
+  std::string environment;  ///< empty: those of the file
+  std::string store = "store";
+  std::uint32_t runs = 0;  ///< of each plan, at most; 0: as the file says
+  std::uint32_t jobs = 0;  ///< 0: one for each core
+  experiments::Shard shard;
+  bool dry_run = false;
+  bool judge = false;
+  env::k8s::Settings kubernetes;
+  std::vector<std::string> argv;
+};
+
+struct ChosenExperiment {
+  const experiments::Experiment* experiment;
+  std::string command;  ///< that repeats it, for its report
+};
+
+/// Checks all of them before the first run. Of several, one that cannot run is reported and the others go on.
+/// Returns the exit code that outranks the others.
+[[nodiscard]] int run_experiments(const std::vector<ChosenExperiment>& chosen,
+                                  const ExperimentOptions& options);
+
+[[nodiscard]] int experiment_command(const ExperimentFile& file, const ExperimentOptions& options);
+
+/// Prints the error, and returns its exit code.
+[[nodiscard]] int experiment_failed(const Error& error);
+
+}  // namespace ordeal::cli

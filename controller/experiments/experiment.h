@@ -1,0 +1,117 @@
+#pragma once
+// An experiment file (docs/formats/experiment.md), expanded: the distinct plans that it needs, and which of
+// them each check and control is judged on.
+
+#include "common/result.h"
+#include "controller/experiments/measure.h"
+#include "controller/experiments/tree.h"
+#include "controller/plan/plan.h"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ordeal::experiments {
+
+inline constexpr std::size_t kCellsMax = 64;
+inline constexpr std::uint64_t kSimulatedRunsMax = 20'000;
+inline constexpr std::uint64_t kRealRunsMax = 1'000;
+inline constexpr std::uint32_t kControlRounds = 2;
+/// The simulator's name among the environments.
+inline constexpr const char* kSimulator = "sim";
+
+/// The verdict of an experiment.
+enum class Answer : std::uint8_t { kSupported, kRefuted, kDepends, kInconclusive, kVoid };
+[[nodiscard]] std::string_view to_text(Answer answer);
+
+struct Claim {
+  std::vector<std::string> episodes;
+  std::string context;  ///< what the episodes themselves hold
+  std::string theory;
+  std::optional<Answer> expect;
+};
+
+/// Which runs must be within the bounds.
+enum class Scope : std::uint8_t { kMedian, kAll, kSome };
+
+/// A check or a control.
+struct Rule {
+  Measure measure;
+  std::optional<double> least;
+  std::optional<double> most;
+  Scope scope = Scope::kMedian;
+  bool control = false;
+  bool ratio = false;
+  std::string label;    ///< empty: the measure's own words
+  std::string with;     ///< its changes in words
+  std::string against;  ///< the same
+
+  [[nodiscard]] Unit unit() const { return ratio ? Unit::kRatio : measure.kind->unit; }
+  [[nodiscard]] bool admits(double value) const {
+    return value >= least.value_or(value) && value <= most.value_or(value);
+  }
+};
+
+/// One combination of the factors' levels.
+struct Cell {
+  std::vector<std::string> levels;  ///< in words, one for each factor
+
+  /// "Redlock, no fencing". Empty without factors.
+  [[nodiscard]] std::string label() const;
+};
+
+/// One of the distinct plans.
+struct Variant {
+  Plan plan;
+  std::string text;   ///< the YAML that it was parsed from
+  std::string label;  ///< of the first trial that needs it
+  std::vector<Measure> measures;
+};
+
+/// A rule applied to a cell. Members are indexes into those of the Experiment.
+struct Trial {
+  std::size_t rule = 0;
+  std::size_t cell = 0;
+  std::size_t plan = 0;
+  std::optional<std::size_t> baseline;
+};
+
+struct Experiment {
+  std::string name;
+  std::string statement;  ///< the question, or what the claim says
+  std::string setup;
+  std::optional<Claim> claim;
+  std::uint32_t simulated_rounds = 100;  ///< 0: not for the simulator
+  std::uint32_t real_rounds = 6;         ///< 0: not for real environments
+
+  std::vector<Cell> cells;
+  std::vector<Rule> rules;  ///< the checks, then the controls
+  std::vector<Variant> plans;
+  std::vector<Trial> trials;  ///< by rule, then by cell
+
+  std::string text;  ///< of the file
+  std::string hash;  ///< of everything that results depend on
+
+  [[nodiscard]] std::uint32_t rounds_in(std::string_view environment) const {
+    return environment == kSimulator ? simulated_rounds : real_rounds;
+  }
+};
+
+/// How the parser gets at other files. `beside` is the file in which a name is written.
+struct Surroundings {
+  std::function<Result<Tree>(const std::string& name, const std::string& beside)> read_plan = nullptr;
+  /// Completes a plan that has a system. Returns a text that changes when the system's description does.
+  std::function<Result<std::string>(Plan& plan, const std::string& beside, bool nodes_given)> load_system =
+      nullptr;
+  std::vector<Tree> changes = {};  ///< from the command line, applied before the factors
+  std::string version = {};        ///< Ordeal's
+};
+
+/// Checks the file and every plan in it. kInvalidArgument: "FILE:7: ...".
+[[nodiscard]] Result<Experiment> parse_experiment(std::string_view text, const std::string& file,
+                                                  const Surroundings& surroundings);
+
+}  // namespace ordeal::experiments

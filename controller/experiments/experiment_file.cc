@@ -1,0 +1,517 @@
+// Reads an experiment file and expands it into plans. A Refusal is thrown and caught in this file alone.
+
+#include "common/duration.h"
+#include "common/prng.h"
+#include "controller/experiments/experiment.h"
+#include "controller/experiments/schedule.h"
+#include "controller/plan/system_kind.h"
+#include "controller/statistics/intervals.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+
+namespace ordeal::experiments {
+namespace {
+
+using Kind = Tree::Kind;
+using Words = std::vector<std::string_view>;
+
+constexpr std::size_t kRulesMax = 32;
+constexpr std::size_t kNameLengthMax = 64;
+
+struct Refusal {
+  std::string message;
+};
+
+[[noreturn]] void refuse(const Tree& where, std::string_view message) {
+  throw Refusal{fmt::format("{}: {}", where.place(), message)};
+}
+
+// --- Single values ----------------------------------------------------------------------------------------
+
+const std::vector<Tree>& items_of(const Tree& tree, Kind kind, std::string_view what) {
+  if (tree.kind != kind)
+    refuse(tree, fmt::format("{} must be a {}", what, kind == Kind::kMap ? "map" : "list"));
+  return tree.items;
+}
+
+void allow_keys(const Tree& tree, std::string_view what, const Words& keys) {
+  for (const Tree& member : items_of(tree, Kind::kMap, what)) {
+    if (std::find(keys.begin(), keys.end(), member.key) == keys.end())
+      refuse(member,
+             fmt::format("unknown key '{}' in {}. Allowed: {}", member.key, what, fmt::join(keys, ", ")));
+  }
+}
+
+const Tree& required(const Tree& tree, std::string_view key, std::string_view what) {
+  const Tree* member = tree.find(key);
+  if (member == nullptr) refuse(tree, fmt::format("{} lacks '{}'", what, key));
+  return *member;
+}
+
+std::string text_of(const Tree& tree) {
+  const std::size_t last = tree.text.find_last_not_of(" \n");
+  if (last == std::string::npos)
+    refuse(tree, fmt::format("{} must be a single value", tree.key.empty() ? "this item" : tree.key));
+  return tree.text.substr(0, last + 1);
+}
+
+std::string optional_text(const Tree& tree, std::string_view key) {
+  const Tree* member = tree.find(key);
+  return member == nullptr ? std::string() : text_of(*member);
+}
+
+std::size_t choice_of(const Tree& tree, const Words& choices) {
+  const auto found = std::find(choices.begin(), choices.end(), text_of(tree));
+  if (found == choices.end())
+    refuse(tree, fmt::format("'{}' is not allowed here. Allowed: {}", tree.text, fmt::join(choices, ", ")));
+  return static_cast<std::size_t>(found - choices.begin());
+}
+
+/// `a,b` or `[a, b]`.
+std::vector<std::string> names_of(const Tree& tree) {
+  std::vector<std::string> names;
+  if (tree.kind == Kind::kList) {
+    for (const Tree& item : tree.items) names.push_back(text_of(item));
+  } else {
+    names.emplace_back();
+    for (const char c : text_of(tree)) {
+      if (c == ',') names.emplace_back();
+      if (c != ',' && c != ' ') names.back() += c;
+    }
+  }
+  if (names.empty()) refuse(tree, fmt::format("{} is empty", tree.key));
+  return names;
+}
+
+Duration duration_of(const Tree& tree) {
+  const Result<Duration> duration = parse_duration(text_of(tree));
+  if (!duration.ok()) refuse(tree, fmt::format("{}: {}", tree.key, duration.error().message));
+  return *duration;
+}
+
+double bound_of(const Tree& tree, Unit unit) {
+  if (unit == Unit::kTime) return duration_of(tree).seconds();
+  const std::string text = text_of(tree);
+  double number = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+  const std::string_view rest(parsed.ptr);
+  const bool percent = (unit == Unit::kShare || unit == Unit::kRatio) && (rest == "%" || rest == " %");
+  const bool whole = rest.empty() || percent || (unit == Unit::kRate && rest == "/s");
+  if (parsed.ec != std::errc() || !whole || !std::isfinite(number) || number < 0) {
+    refuse(tree, fmt::format("{} must be a number from 0, not '{}'{}", tree.key, text,
+                             unit == Unit::kRatio ? ". With 'against', the bound is a ratio" : ""));
+  }
+  if (percent) number /= 100;
+  if (unit == Unit::kShare && number > 1)
+    refuse(tree,
+           fmt::format("{} is {}, but a share is at most 1. Write a percentage as 90%", tree.key, text));
+  if (unit == Unit::kFlag && number != 0 && number != 1)
+    refuse(tree, fmt::format("{} must be 0 or 1, because a run is either invalid or not", tree.key));
+  return number;
+}
+
+std::uint32_t rounds_of(const Tree& tree) {
+  const std::string text = text_of(tree);
+  std::uint32_t rounds = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), rounds);
+  if (parsed.ec != std::errc() || *parsed.ptr != '\0' || rounds < kMedianSamplesMin ||
+      rounds > kSimulatedRunsMax) {
+    refuse(tree, fmt::format("runs.{} must be a whole number from {} to {}, not '{}'", tree.key,
+                             kMedianSamplesMin, kSimulatedRunsMax, text));
+  }
+  return rounds;
+}
+
+// --- Checks and controls ----------------------------------------------------------------------------------
+
+Words filters_of(const MeasureKind& kind) {
+  switch (kind.source) {
+    case Source::kOperations:
+      return {"from", "to", "f", "node"};
+    case Source::kVerdict:
+      return {"checker"};
+    case Source::kLeaders:
+      return {"from", "to", "node"};
+    case Source::kCounts:
+      return kind.name == "count" ? Words{"counter", "node"} : Words{"node"};
+    case Source::kHealth:
+      break;
+  }
+  return {};
+}
+
+Measure read_measure(const Tree& tree, bool control) {
+  const std::string_view what = control ? "a control" : "a check";
+  Words names;
+  for (const MeasureKind& kind : measure_kinds()) names.push_back(kind.name);
+  items_of(tree, Kind::kMap, what);
+  Measure measure{&measure_kinds()[choice_of(required(tree, "measure", what), names)]};
+  Words keys = filters_of(*measure.kind);
+  keys.insert(keys.begin(), {"measure", "least", "most", "label", "with", "against"});
+  if (!control) keys.insert(keys.end(), {"in", "where"});
+  allow_keys(tree, fmt::format("{} of '{}'", what, measure.kind->name), keys);
+
+  if (const Tree* from = tree.find("from")) measure.from = duration_of(*from);
+  if (const Tree* to = tree.find("to")) measure.to = duration_of(*to);
+  if (measure.to && *measure.to <= measure.from) refuse(tree, "'to' must be later than 'from'");
+  if (const Tree* f = tree.find("f")) measure.f = names_of(*f);
+  if (const Tree* nodes = tree.find("node")) {
+    for (const std::string& name : names_of(*nodes)) {
+      measure.nodes.push_back(parse_node_name(name));
+      if (measure.nodes.back() == kNoNode) refuse(*nodes, fmt::format("'{}' is not a node such as n1", name));
+    }
+  }
+  measure.checker = optional_text(tree, "checker");
+  if (measure.kind->name == "count") measure.counter = text_of(required(tree, "counter", what));
+  return measure;
+}
+
+std::vector<Tree> changes_of(const Tree& rule, std::string_view key) {
+  const Tree* changes = rule.find(key);
+  return changes == nullptr ? std::vector<Tree>() : items_of(*changes, Kind::kMap, key);
+}
+
+std::string changes_words(const std::vector<Tree>& changes) {
+  std::string words;
+  for (const Tree& change : changes)
+    words += fmt::format("{}{} = {}", words.empty() ? "" : ", ", change.key, tree_words(change));
+  return words;
+}
+
+Rule read_rule(const Tree& tree, bool control) {
+  Rule rule;
+  rule.measure = read_measure(tree, control);
+  rule.control = control;
+  rule.ratio = tree.find("against") != nullptr;
+  if (rule.ratio && rule.measure.kind->unit == Unit::kFlag)
+    refuse(tree, "'invalid' is 1 or 0, so it has no ratio. Use a factor in place of 'against'");
+  rule.label = optional_text(tree, "label");
+  rule.with = changes_words(changes_of(tree, "with"));
+  rule.against = changes_words(changes_of(tree, "against"));
+  if (const Tree* least = tree.find("least")) rule.least = bound_of(*least, rule.unit());
+  if (const Tree* most = tree.find("most")) rule.most = bound_of(*most, rule.unit());
+  if (!rule.least && !rule.most) refuse(tree, "a bound is missing. Give 'least', 'most' or both");
+  if (rule.least && rule.most && *rule.least > *rule.most) refuse(tree, "'least' is greater than 'most'");
+  const bool at_most_one = rule.unit() == Unit::kShare || rule.unit() == Unit::kFlag;
+  if (rule.admits(0) && (!rule.most || (at_most_one && rule.admits(1))))
+    refuse(tree, "every possible value is within these bounds, so they test nothing");
+  if (control) rule.scope = Scope::kAll;
+  if (const Tree* in = tree.find("in"))
+    rule.scope = static_cast<Scope>(choice_of(*in, {"median", "all", "some"}));
+  return rule;
+}
+
+// --- Factors ----------------------------------------------------------------------------------------------
+
+struct Level {
+  std::string factor;
+  std::string name;  ///< as `where` names it
+  std::string words;
+  std::vector<Tree> changes;
+};
+using Levels = std::vector<Level>;
+
+Levels read_factor(const Tree& factor) {
+  if (factor.items.empty())
+    refuse(factor, fmt::format("the factor {} needs a list of values, or a map of named levels", factor.key));
+  Levels levels;
+  for (Tree item : factor.items) {
+    if (factor.kind == Kind::kMap) {
+      const std::string what = fmt::format("the level '{}' (write {{}} for no change)", item.key);
+      levels.push_back({factor.key, item.key, item.key, items_of(item, Kind::kMap, what)});
+      continue;
+    }
+    item.key = factor.key;
+    const std::string name = tree_words(item);
+    if (std::any_of(levels.begin(), levels.end(), [&](const Level& level) { return level.name == name; }))
+      refuse(item, fmt::format("the factor {} has the value {} twice", factor.key, name));
+    levels.push_back({factor.key, name, changes_words({item}), {item}});
+  }
+  return levels;
+}
+
+/// The levels of each cell. The last factor changes fastest.
+std::vector<Levels> cross_factors(const Tree* factors) {
+  std::vector<Levels> cells(1);
+  if (factors == nullptr) return cells;
+  for (const Tree& factor : items_of(*factors, Kind::kMap, "factors")) {
+    if (cells.size() * factor.items.size() > kCellsMax)
+      refuse(factor, fmt::format("the factors make more than {} cells. Split the experiment", kCellsMax));
+    const Levels levels = read_factor(factor);
+    std::vector<Levels> crossed;
+    for (const Levels& cell : cells) {
+      for (const Level& level : levels) crossed.emplace_back(cell).push_back(level);
+    }
+    cells = std::move(crossed);
+  }
+  return cells;
+}
+
+bool applies_to(const Tree& check, const Levels& cell) {
+  const std::vector<Tree> conditions = changes_of(check, "where");
+  return std::all_of(conditions.begin(), conditions.end(), [&](const Tree& condition) {
+    return std::any_of(cell.begin(), cell.end(), [&](const Level& level) {
+      return level.factor == condition.key && level.name == tree_words(condition);
+    });
+  });
+}
+
+// --- The whole file ---------------------------------------------------------------------------------------
+
+void read_heading(const Tree& root, Experiment& experiment) {
+  allow_keys(root, "an experiment",
+             {"version", "name", "question", "claim", "setup", "plan", "factors", "checks", "controls",
+              "runs", "environments"});
+  choice_of(required(root, "version", "the experiment"), {"1"});
+  const Tree& name = required(root, "name", "the experiment");
+  experiment.name = text_of(name);
+  constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
+  if (name.text.find_first_not_of(kLetters) != std::string::npos || name.text.size() > kNameLengthMax)
+    refuse(name, fmt::format("name may have up to {} letters, digits, '-' and '_'", kNameLengthMax));
+  if (name.text == "experiments" || name.text == "latest")
+    refuse(name, fmt::format("the store uses the name '{}' itself. Choose another", name.text));
+  experiment.setup = optional_text(root, "setup");
+  const Tree* claim = root.find("claim");
+  if ((claim == nullptr) == (root.find("question") == nullptr))
+    refuse(root, "give either 'question' or 'claim'");
+  experiment.statement = optional_text(root, "question");
+  if (claim == nullptr) return;
+  allow_keys(*claim, "claim", {"episodes", "says", "context", "theory", "expect"});
+  experiment.statement = text_of(required(*claim, "says", "claim"));
+  experiment.claim = Claim{names_of(required(*claim, "episodes", "claim")), optional_text(*claim, "context"),
+                           text_of(required(*claim, "theory", "claim")), std::nullopt};
+  if (const Tree* expect = claim->find("expect"))
+    experiment.claim->expect = static_cast<Answer>(choice_of(*expect, {"supported", "refuted", "depends"}));
+}
+
+void read_rounds(const Tree& root, Experiment& experiment) {
+  if (const Tree* runs = root.find("runs")) {
+    allow_keys(*runs, "runs", {"sim", "real"});
+    if (const Tree* simulated = runs->find("sim")) experiment.simulated_rounds = rounds_of(*simulated);
+    if (const Tree* real = runs->find("real")) experiment.real_rounds = rounds_of(*real);
+  }
+  const Tree* environments = root.find("environments");
+  if (environments == nullptr) return;
+  std::vector<bool> named(2);
+  for (const Tree& item : items_of(*environments, Kind::kList, "environments"))
+    named[choice_of(item, {"sim", "real"})] = true;
+  if (environments->items.empty()) refuse(*environments, "environments is empty. Name sim, real or both");
+  if (!named[0]) experiment.simulated_rounds = 0;
+  if (!named[1]) experiment.real_rounds = 0;
+}
+
+class Expander {
+ public:
+  Expander(const Tree& root, const Surroundings& surroundings, Experiment& experiment)
+      : root_(root), surroundings_(surroundings), experiment_(experiment) {}
+
+  void expand() {
+    read_base();
+    cells_ = cross_factors(root_.find("factors"));
+    for (const Levels& levels : cells_) {
+      Cell& cell = experiment_.cells.emplace_back();
+      for (const Level& level : levels) cell.levels.push_back(level.words);
+    }
+    const Tree& checks = required(root_, "checks", "the experiment");
+    for (const Tree& check : items_of(checks, Kind::kList, "checks")) add_rule(check, false);
+    for (std::size_t cell = 0; cell < cells_.size(); ++cell) {
+      const auto in_cell = [&](const Trial& trial) { return trial.cell == cell; };
+      if (std::none_of(experiment_.trials.begin(), experiment_.trials.end(), in_cell))
+        refuse(checks, "no check applies" + in_words(cell));
+    }
+    if (const Tree* controls = root_.find("controls")) {
+      for (const Tree& control : items_of(*controls, Kind::kList, "controls")) add_rule(control, true);
+    }
+    check_measures();
+    check_size(experiment_.simulated_rounds, kSimulatedRunsMax, "simulated");
+    check_size(experiment_.real_rounds, kRealRunsMax, "real");
+    experiment_.hash = hash();
+  }
+
+ private:
+  void read_base() {
+    const Tree& plan = required(root_, "plan", "the experiment");
+    base_ = plan;
+    if (plan.kind != Kind::kMap) {
+      Result<Tree> named = surroundings_.read_plan(text_of(plan), plan.file);
+      if (!named.ok()) refuse(plan, named.error().message);
+      base_ = *std::move(named);
+    }
+    const auto set = [&](const char* key, const std::string& text) {
+      change(base_, {Tree{Kind::kScalar, key, text, {}, plan.file, plan.line}});
+    };
+    if (base_.find("version") == nullptr) set("version", "1");
+    set("name", experiment_.name);
+    change(base_, surroundings_.changes);
+  }
+
+  static void change(Tree& plan, const std::vector<Tree>& changes) {
+    for (const Tree& one : changes) {
+      if (one.key == "seed") refuse(one, "the experiment chooses the seeds. Use 'runs' to get more of them");
+      // `system: etcd` is short for `system: {folder: etcd}`.
+      const Tree* system = plan.find("system");
+      if (one.key.starts_with("system.") && system != nullptr && system->kind == Kind::kScalar) {
+        Tree folder = *system;
+        folder.key = "folder";
+        change(plan, {Tree{Kind::kMap, "system", "", {folder}, folder.file, folder.line}});
+      }
+      if (const Status changed = apply_change(plan, one); !changed.ok())
+        throw Refusal{changed.error().message};
+    }
+  }
+
+  [[nodiscard]] std::string in_words(std::size_t cell) const {
+    const std::string label = experiment_.cells[cell].label();
+    return label.empty() ? "" : fmt::format(" (in the cell '{}')", label);
+  }
+
+  /// The plan's own reader names a line of the printed text. The user needs the line that it came from.
+  [[nodiscard]] Plan parse(const PrintedTree& printed, std::size_t cell) const {
+    Result<Plan> plan = parse_plan(printed.text, "");
+    if (plan.ok()) return *std::move(plan);
+    const std::string& message = plan.error().message;
+    std::size_t line = 0;
+    const char* rest = std::from_chars(message.data() + 1, message.data() + message.size(), line).ptr;
+    line = std::clamp<std::size_t>(line, 1, printed.places.size());
+    throw Refusal{printed.places[line - 1] + rest + in_words(cell)};
+  }
+
+  std::size_t add_plan(const Tree& tree, std::size_t cell, std::string label, const Measure& measure) {
+    const PrintedTree printed = print_tree(tree);
+    Plan plan = parse(printed, cell);
+    std::string description;
+    if (system_kind(plan).has_folder) {
+      const Tree& system = *tree.find("system");
+      const Tree& folder = system.kind == Kind::kMap ? *system.find("folder") : system;
+      Result<std::string> loaded =
+          surroundings_.load_system(plan, folder.file, tree.find("nodes") != nullptr);
+      if (!loaded.ok()) refuse(system, loaded.error().message + in_words(cell));
+      description = *std::move(loaded);
+    }
+    if (!system_kind(plan).can_be_simulated && experiment_.simulated_rounds > 0) {
+      if (const Tree* environments = root_.find("environments"))
+        refuse(*environments, "the simulator cannot run an external system. Write 'environments: [real]'");
+      experiment_.simulated_rounds = 0;
+    }
+    std::vector<Variant>& plans = experiment_.plans;
+    auto found =
+        std::find_if(plans.begin(), plans.end(), [&](const Variant& other) { return other.plan == plan; });
+    if (found == plans.end()) {
+      plans.push_back({std::move(plan), printed.text, std::move(label), {}});
+      found = plans.end() - 1;
+      hashed_ += printed.text + description;
+    }
+    found->measures.push_back(measure);
+    return static_cast<std::size_t>(found - plans.begin());
+  }
+
+  void add_trial(const Tree& tree, std::size_t cell) {
+    const Rule& rule = experiment_.rules.back();
+    Tree plan = base_;
+    for (const Level& level : cells_[cell]) change(plan, level.changes);
+    change(plan, changes_of(tree, "with"));
+    std::string label = experiment_.cells[cell].label();
+    const auto extend = [&](std::string_view role, const std::string& changes) {
+      label = fmt::format("{}{}{} {}", label, label.empty() ? "" : ", ", role, changes);
+    };
+    if (!rule.with.empty()) extend(rule.control ? "control with" : "with", rule.with);
+    Trial trial{experiment_.rules.size() - 1, cell, add_plan(plan, cell, label, rule.measure), std::nullopt};
+    if (rule.ratio) {
+      change(plan, changes_of(tree, "against"));
+      extend("baseline with", rule.against);
+      trial.baseline = add_plan(plan, cell, label, rule.measure);
+      if (trial.baseline == trial.plan)
+        refuse(*tree.find("against"),
+               "'against' changes nothing, so the run would be its own baseline" + in_words(cell));
+    }
+    experiment_.trials.push_back(trial);
+  }
+
+  void add_rule(const Tree& tree, bool control) {
+    if (experiment_.rules.size() == kRulesMax)
+      refuse(tree, fmt::format("an experiment has at most {} checks and controls", kRulesMax));
+    experiment_.rules.push_back(read_rule(tree, control));
+    rule_trees_.push_back(&tree);
+    const std::size_t before = experiment_.trials.size();
+    for (std::size_t cell = 0; cell < (control ? 1 : cells_.size()); ++cell) {
+      if (applies_to(tree, cells_[cell])) add_trial(tree, cell);
+    }
+    if (experiment_.trials.size() == before)
+      refuse(*tree.find("where"),
+             "'where' matches no cell. Write the name of a factor and one of its levels");
+  }
+
+  /// After all plans, because any of them may rule out the simulator.
+  void check_measures() const {
+    for (const Trial& trial : experiment_.trials) {
+      for (const std::size_t plan : {trial.plan, trial.baseline.value_or(trial.plan)}) {
+        const std::string why =
+            why_unmeasurable(experiment_.rules[trial.rule].measure, experiment_.plans[plan].plan,
+                             experiment_.simulated_rounds > 0);
+        if (!why.empty()) refuse(*rule_trees_[trial.rule], why + in_words(trial.cell));
+      }
+    }
+  }
+
+  void check_size(std::uint32_t rounds, std::uint64_t limit, std::string_view kind) const {
+    const std::uint64_t runs = planned_runs(experiment_, rounds);
+    if (runs <= limit) return;
+    const Tree* where = root_.find("runs");
+    refuse(where != nullptr ? *where : root_,
+           fmt::format("the experiment needs {} {} runs, and the limit is {}. Use fewer runs or fewer levels",
+                       runs, kind, limit));
+  }
+
+  [[nodiscard]] std::string hash() const {
+    std::string text = fmt::format("{} {} {}\n{}", surroundings_.version, experiment_.simulated_rounds,
+                                   experiment_.real_rounds, hashed_);
+    for (const Trial& trial : experiment_.trials) {
+      const Rule& rule = experiment_.rules[trial.rule];
+      text += fmt::format("{} {} {} {} {} {} {} {}\n", rule.measure.key(), rule.least.value_or(-1),
+                          rule.most.value_or(-1), static_cast<int>(rule.scope), rule.control, trial.cell,
+                          trial.plan, trial.baseline.value_or(trial.plan));
+    }
+    return fmt::format("{:016x}", stable_hash(text)).substr(0, 12);
+  }
+
+  const Tree& root_;
+  const Surroundings& surroundings_;
+  Experiment& experiment_;
+  Tree base_;
+  std::vector<Levels> cells_;
+  std::vector<const Tree*> rule_trees_;
+  std::string hashed_;  ///< the plans and their systems so far
+};
+
+}  // namespace
+
+std::string_view to_text(Answer answer) {
+  return Words{"supported", "refuted", "depends", "inconclusive", "void"}[static_cast<std::size_t>(answer)];
+}
+
+std::string Cell::label() const {
+  return fmt::format("{}", fmt::join(levels, ", "));
+}
+
+Result<Experiment> parse_experiment(std::string_view text, const std::string& file,
+                                    const Surroundings& surroundings) {
+  const Result<Tree> root = read_tree(text, file);
+  if (!root.ok()) return root.error();
+  Experiment experiment;
+  experiment.text = text;
+  try {
+    read_heading(*root, experiment);
+    read_rounds(*root, experiment);
+    Expander(*root, surroundings, experiment).expand();
+  } catch (const Refusal& refusal) {
+    return invalid_argument(refusal.message);
+  }
+  return experiment;
+}
+
+}  // namespace ordeal::experiments

@@ -1,0 +1,321 @@
+#include "controller/experiments/measure.h"
+
+#include "common/duration.h"
+#include "controller/plan/system_kind.h"
+#include "controller/run/parts.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <limits>
+#include <set>
+
+namespace ordeal::experiments {
+namespace {
+
+using Request = RunMeter::Request;
+
+constexpr double kNeverServed = std::numeric_limits<double>::infinity();
+/// Poisson arrivals leave a gap of 12 mean gaps once in 160,000 times. A longer one is a backlog.
+constexpr std::int64_t kBacklogGaps = 12;
+constexpr std::int64_t kBacklogMax = 2'000'000;
+
+template <class Item, class Wanted>
+bool passes(const std::vector<Item>& filter, const Wanted& item) {
+  return filter.empty() || std::find(filter.begin(), filter.end(), item) != filter.end();
+}
+
+bool selected(const Request& request, const Measure& measure) {
+  return passes(measure.f, request.f) && passes(measure.nodes, request.node);
+}
+
+/// `summarize` gets the requests that were due in the window, of which there is at least one.
+template <class Summarize>
+Result<double> of_due(const RunMeter& run, const Measure& measure, Summarize summarize) {
+  const Duration end = run.window_end(measure);
+  std::vector<Request> due;
+  for (const Request& request : run.requests()) {
+    if (selected(request, measure) && request.due >= measure.from && request.due < end)
+      due.push_back(request);
+  }
+  if (due.empty()) return invalid_argument("no such operation was due in the window");
+  return summarize(due);
+}
+
+double share_of(const std::vector<Request>& due, bool served) {
+  const auto count =
+      std::count_if(due.begin(), due.end(), [&](const Request& request) { return request.served == served; });
+  return static_cast<double>(count) / static_cast<double>(due.size());
+}
+
+template <bool Served>
+Result<double> take_share(const RunMeter& run, const Measure& measure) {
+  return of_due(run, measure, [](const std::vector<Request>& due) { return share_of(due, Served); });
+}
+
+template <std::size_t Percent>
+Result<double> take_quantile(const RunMeter& run, const Measure& measure) {
+  return of_due(run, measure, [](const std::vector<Request>& due) {
+    std::vector<double> latencies;
+    latencies.reserve(due.size());
+    for (const Request& request : due)
+      latencies.push_back(request.served ? (request.ended - request.due).seconds() : kNeverServed);
+    std::sort(latencies.begin(), latencies.end());
+    return latencies[(latencies.size() * Percent + 99) / 100 - 1];
+  });
+}
+
+Result<double> take_mean(const RunMeter& run, const Measure& measure) {
+  return of_due(run, measure, [](const std::vector<Request>& due) {
+    double sum = 0;
+    double served = 0;
+    for (const Request& request : due) {
+      if (!request.served) continue;
+      sum += (request.ended - request.due).seconds();
+      ++served;
+    }
+    return served > 0 ? sum / served : kNeverServed;
+  });
+}
+
+Result<double> take_attempts(const RunMeter& run, const Measure& measure) {
+  return of_due(run, measure, [](const std::vector<Request>& due) -> Result<double> {
+    double sum = 0;
+    double started = 0;
+    for (const Request& request : due) {
+      if (!request.attempts) continue;
+      sum += static_cast<double>(*request.attempts);
+      ++started;
+    }
+    if (started == 0) return invalid_argument("no operation that was due in the window started");
+    return sum / started;
+  });
+}
+
+/// The times of the answers in the window, in order. Silence counts as zero only if such an operation was
+/// asked for at all, so that a misspelt filter cannot pass for an outage.
+Result<std::vector<Duration>> answers_in(const RunMeter& run, const Measure& measure) {
+  const Duration end = run.window_end(measure);
+  std::vector<Duration> times;
+  bool asked = false;
+  for (const Request& request : run.requests()) {
+    if (!selected(request, measure)) continue;
+    asked = true;
+    if (request.served && request.ended >= measure.from && request.ended < end)
+      times.push_back(request.ended);
+  }
+  if (!asked) return invalid_argument("the load had no such operation");
+  std::sort(times.begin(), times.end());
+  return times;
+}
+
+Result<double> take_goodput(const RunMeter& run, const Measure& measure) {
+  const Result<std::vector<Duration>> times = answers_in(run, measure);
+  if (!times.ok()) return times.error();
+  return static_cast<double>(times->size()) / (run.window_end(measure) - measure.from).seconds();
+}
+
+Result<double> take_outage(const RunMeter& run, const Measure& measure) {
+  const Result<std::vector<Duration>> times = answers_in(run, measure);
+  if (!times.ok()) return times.error();
+  Duration last = measure.from;
+  Duration longest;
+  for (const Duration time : *times) {
+    longest = std::max(longest, time - last);
+    last = time;
+  }
+  return std::max(longest, run.window_end(measure) - last).seconds();
+}
+
+Result<double> take_open(const RunMeter& run, const Measure& measure) {
+  if (const auto asked = answers_in(run, measure); !asked.ok()) return asked.error();
+  const Duration end = run.window_end(measure);
+  double sum = 0;
+  for (const Request& request : run.requests()) {
+    const Duration overlap = std::min(request.ended, end) - std::max(request.due, measure.from);
+    if (selected(request, measure) && overlap > Duration()) sum += overlap.seconds();
+  }
+  return sum / (end - measure.from).seconds();
+}
+
+Result<double> take_invalid(const RunMeter& run, const Measure& measure) {
+  std::vector<std::string> names;
+  std::optional<Verdict> worst;
+  for (const Finding& finding : run.verdict().findings) {
+    names.push_back(finding.checker);
+    if (measure.checker.empty() || finding.checker == measure.checker)
+      worst = std::max(worst.value_or(finding.verdict), finding.verdict);
+  }
+  if (!worst) return invalid_argument(fmt::format("the run's checkers were: {}", fmt::join(names, ", ")));
+  if (*worst == Verdict::kUnknown) return invalid_argument("a checker could not decide");
+  return *worst == Verdict::kInvalid ? 1.0 : 0.0;
+}
+
+Result<double> take_elections(const RunMeter& run, const Measure& measure) {
+  if (run.info().leaders.empty()) return invalid_argument("no node reported that it was the leader");
+  std::set<std::pair<NodeId, Term>> seen;  // A leader that was not heard for a while has several intervals.
+  double elections = 0;
+  for (const report::LeaderInterval& leader : run.info().leaders) {
+    const Duration at = leader.from - run.load_start();
+    const bool is_new = seen.emplace(leader.node, leader.term).second;
+    if (is_new && at >= measure.from && at < run.window_end(measure) && passes(measure.nodes, leader.node))
+      ++elections;
+  }
+  return elections;
+}
+
+Result<double> take_gray(const RunMeter& run, const Measure& /*measure*/) {
+  if (run.info().health.empty()) return invalid_argument("the nodes' health was not watched");
+  return static_cast<double>(run.verdict().gray_failures.size());
+}
+
+Result<double> take_count(const RunMeter& run, const Measure& measure) {
+  const std::string counter(measure.counter.empty() ? measure.kind->name : measure.counter);
+  double sum = 0;
+  for (std::uint32_t number = 1; number <= run.plan().nodes; ++number) {
+    if (!passes(measure.nodes, NodeId(number))) continue;
+    const std::string node = node_name(NodeId(number));
+    const auto counts = run.info().counts.find(node);
+    if (counts == run.info().counts.end() || !counts->second.contains(counter))
+      return invalid_argument(fmt::format("{} did not report '{}' for the whole load", node, counter));
+    sum += static_cast<double>(counts->second.at(counter));
+  }
+  return sum;
+}
+
+constexpr std::array<MeasureKind, 16> kMeasureKinds = {{
+    {"served", "share of operations served", Unit::kShare, Source::kOperations, take_share<true>},
+    {"unserved", "share of operations not served", Unit::kShare, Source::kOperations, take_share<false>},
+    {"goodput", "goodput", Unit::kRate, Source::kOperations, take_goodput},
+    {"outage", "longest outage", Unit::kTime, Source::kOperations, take_outage},
+    {"p50", "median latency", Unit::kTime, Source::kOperations, take_quantile<50>},
+    {"p99", "99th percentile latency", Unit::kTime, Source::kOperations, take_quantile<99>},
+    {"mean", "mean latency", Unit::kTime, Source::kOperations, take_mean},
+    {"attempts", "attempts per operation", Unit::kNumber, Source::kOperations, take_attempts},
+    {"open", "mean number of open operations", Unit::kNumber, Source::kOperations, take_open},
+    {"invalid", "a violation", Unit::kFlag, Source::kVerdict, take_invalid},
+    {"elections", "number of elections", Unit::kNumber, Source::kLeaders, take_elections},
+    {"gray", "number of gray failures", Unit::kNumber, Source::kHealth, take_gray},
+    {"messages", "number of messages between nodes", Unit::kNumber, Source::kCounts, take_count},
+    {"bytes", "number of bytes between nodes", Unit::kNumber, Source::kCounts, take_count},
+    {"syncs", "number of disk syncs", Unit::kNumber, Source::kCounts, take_count},
+    {"count", "count", Unit::kNumber, Source::kCounts, take_count},
+}};
+
+std::string why_no_such_checker(const std::string& name, const Plan& plan) {
+  const auto workload = make_workload(plan);
+  if (!workload.ok()) return workload.error().message;
+  std::vector<std::string> names;
+  for (const auto& checker : make_checkers(**workload, plan)) names.emplace_back(checker->name());
+  names.emplace_back(make_recovery_checker(plan)->name());
+  if (system_kind(plan).powers(plan).merges) names.emplace_back("replicas");
+  if (passes(names, name)) return {};
+  return fmt::format("the plan has no checker '{}'. Its checkers are: {}", name, fmt::join(names, ", "));
+}
+
+}  // namespace
+
+std::span<const MeasureKind> measure_kinds() {
+  return kMeasureKinds;
+}
+
+std::string Measure::key() const {
+  std::string text(kind->name);
+  if (!counter.empty()) text += " counter=" + counter;
+  if (!checker.empty()) text += " checker=" + checker;
+  if (!f.empty()) text += fmt::format(" f={}", fmt::join(f, ","));
+  for (std::size_t i = 0; i < nodes.size(); ++i) text += (i == 0 ? " node=" : ",") + node_name(nodes[i]);
+  if (from != Duration()) text += " from=" + print_duration(from);
+  if (to) text += " to=" + print_duration(*to);
+  return text;
+}
+
+std::string why_unmeasurable(const Measure& measure, const Plan& plan, bool simulated) {
+  const SystemKind& system = system_kind(plan);
+  const Source source = measure.kind->source;
+  if (measure.from >= plan.time_limit || measure.to.value_or(plan.time_limit) > plan.time_limit)
+    return fmt::format("the window reaches beyond the load, which lasts {}", print_duration(plan.time_limit));
+  for (const NodeId node : measure.nodes) {
+    if (node.value() > plan.nodes) return fmt::format("the plan has no node {}", node_name(node));
+  }
+  if (source == Source::kHealth && simulated)
+    return "the simulator has no health checks, so it cannot measure gray failures. Write 'environments: "
+           "[real]'";
+  if (source == Source::kCounts && system.has_client_programs)
+    return fmt::format("only built-in protocols can be measured by '{}'", measure.kind->name);
+  if (source == Source::kLeaders && !system.protocol(plan).powers.leader)
+    return fmt::format("the protocol {} has no leader, so it has no elections", plan.protocol);
+  return measure.checker.empty() ? std::string() : why_no_such_checker(measure.checker, plan);
+}
+
+RunMeter::RunMeter(const Plan& plan, const report::RunInfo& info, const report::VerdictRecord& verdict,
+                   const HistoryTable& history)
+    : plan_(plan), info_(info), verdict_(verdict) {
+  const report::PhaseSpan* load = report::load_phase(info);
+  if (load == nullptr) {
+    problem_ = "the load never began";
+    return;
+  }
+  start_ = load->from;
+  length_ = std::min(load->to - load->from, plan.time_limit);
+  for (const OperationRow& row : history.operations()) {
+    const Op invoke = history.op(row.invoke);
+    if (report::is_final_read(info, invoke.time)) continue;
+    Request request{invoke.intended.value_or(invoke.time) - start_,
+                    length_,
+                    history.f_text(row.invoke),
+                    invoke.node,
+                    false,
+                    1};
+    if (row.completed()) {
+      const Op complete = history.op(row.complete);
+      request.ended = complete.time - start_;
+      request.served = complete.type == OpType::kOk || complete.error == "mismatch";
+      request.attempts = complete.attempt.value_or(1);
+    }
+    requests_.push_back(request);
+  }
+  if (plan.load.open && !requests_.empty()) add_unstarted_arrivals();
+}
+
+// Arrivals start in order, so those that were still waiting when the load ended are the latest ones. The
+// history does not have them. Leaving them out would make a collapse look like a quiet time.
+void RunMeter::add_unstarted_arrivals() {
+  const Duration gap = seconds(1) / plan_.load.rate;
+  Duration last;
+  for (const Request& request : requests_) last = std::max(last, request.due);
+  if (length_ - last < gap * kBacklogGaps) return;
+  if (length_ - last > gap * kBacklogMax) {
+    problem_ = "millions of arrivals never started. Lower load.rate";
+    return;
+  }
+  // They get the operations and nodes of those that started, in turn, so that filters keep their shares.
+  std::size_t model = 0;
+  for (Duration due = last + gap; due < length_; due += gap, ++model)
+    requests_.push_back({due, length_, requests_[model].f, requests_[model].node, false, std::nullopt});
+}
+
+Duration RunMeter::window_end(const Measure& measure) const {
+  return std::min(measure.to.value_or(length_), length_);
+}
+
+Result<double> RunMeter::take(const Measure& measure) const {
+  if (!problem_.empty()) return invalid_argument(problem_);
+  if (window_end(measure) <= measure.from) return invalid_argument("the load ended before the window began");
+  return measure.kind->take(*this, measure);
+}
+
+std::vector<double> RunMeter::goodput_over_time(std::size_t parts) const {
+  std::vector<double> rates(parts);
+  const double part_seconds = plan_.time_limit.seconds() / static_cast<double>(parts);
+  for (const Request& request : requests_) {
+    const auto part = static_cast<std::size_t>(std::max(0.0, request.ended.seconds() / part_seconds));
+    if (request.served && part < parts) ++rates[part];
+  }
+  for (double& rate : rates) rate /= part_seconds;
+  return rates;
+}
+
+}  // namespace ordeal::experiments

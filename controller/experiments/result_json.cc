@@ -1,0 +1,127 @@
+#include "controller/experiments/result_json.h"
+
+#include "controller/experiments/words.h"
+#include "controller/store/document.h"
+
+#include <cmath>
+#include <limits>
+
+namespace ordeal::experiments {
+namespace {
+
+Value json_number(double number) {
+  if (std::isnan(number)) return {};
+  return std::isinf(number) ? Value("inf") : Value(number);
+}
+
+std::optional<double> number_in(const Value& value) {
+  if (const double* number = value.as_double()) return *number;
+  if (const std::int64_t* number = value.as_int()) return static_cast<double>(*number);
+  if (value == Value("inf")) return std::numeric_limits<double>::infinity();
+  return std::nullopt;
+}
+
+Value trial_json(const Experiment& experiment, const Trial& trial, const TrialResult& result) {
+  const Rule& rule = experiment.rules[trial.rule];
+  Value::List seeds;
+  Value::List values;
+  for (const Sample& sample : result.samples) {
+    seeds.push_back(report::count_value(sample.seed));
+    values.push_back(json_number(sample.value));
+  }
+  Value::Map members{{"cell", experiment.cells[trial.cell].label()},
+                     {"measure", rule.measure.key()},
+                     {"plan", report::count_value(trial.plan + 1)},
+                     {"standing", to_text(result.standing)},
+                     {"seeds", std::move(seeds)},
+                     {"values", std::move(values)}};
+  if (trial.baseline) members["baseline"] = report::count_value(*trial.baseline + 1);
+  if (rule.least) members["least"] = *rule.least;
+  if (rule.most) members["most"] = *rule.most;
+  if (rule.control) return members;
+  members["median"] = json_number(result.median);
+  members["interval"] = Value::List{json_number(result.low), json_number(result.high)};
+  return members;
+}
+
+Value judgement_json(const Experiment& experiment, const Judgement& judgement) {
+  Value::List checks;
+  Value::List controls;
+  for (std::size_t i = 0; i < judgement.trials.size(); ++i) {
+    const Trial& trial = experiment.trials[i];
+    (experiment.rules[trial.rule].control ? controls : checks)
+        .push_back(trial_json(experiment, trial, judgement.trials[i]));
+  }
+  Value::List vacuous;
+  for (const RunKey& run : judgement.vacuous) {
+    vacuous.emplace_back(Value::Map{{"plan", report::count_value(run.plan + 1)},
+                                    {"seed", report::count_value(run.seed)},
+                                    {"why", judgement.records.at(run).vacuous}});
+  }
+  return Value::Map{{"verdict", to_text(judgement.answer)},
+                    {"findings", report::texts_value(finding_sentences(experiment, judgement))},
+                    {"runs", report::count_value(judgement.rounds)},
+                    {"runs_planned", report::count_value(experiment.rounds_in(judgement.environment))},
+                    {"checks", std::move(checks)},
+                    {"controls", std::move(controls)},
+                    {"vacuous", std::move(vacuous)}};
+}
+
+}  // namespace
+
+std::string print_record(const RunRecord& record) {
+  Value::Map values;
+  for (const auto& [key, value] : record.values) values[key] = json_number(value);
+  Value::List faults;
+  for (const FaultBand& band : record.faults)
+    faults.emplace_back(Value::Map{{"from", band.from}, {"to", band.to}, {"fault", band.fault}});
+  return report::print_document({{"values", std::move(values)},
+                                 {"vacuous", record.vacuous},
+                                 {"headline", record.headline},
+                                 {"directory", record.directory},
+                                 {"machine", record.machine},
+                                 {"started", record.started},
+                                 {"goodput", Value::List(record.goodput.begin(), record.goodput.end())},
+                                 {"faults", std::move(faults)}});
+}
+
+Result<RunRecord> parse_record(std::string_view text, const Variant& plan) {
+  const Result<Value::Map> members = report::parse_document(text, "the file");
+  if (!members.ok()) return members.error();
+  RunRecord record;
+  record.vacuous = report::text_member(*members, "vacuous");
+  record.headline = report::text_member(*members, "headline");
+  record.directory = report::text_member(*members, "directory");
+  record.machine = report::text_member(*members, "machine");
+  record.started = report::text_member(*members, "started");
+  for (const auto& [key, value] : report::map_member(*members, "values")) {
+    if (const auto number = number_in(value); number && *number >= 0) record.values[key] = *number;
+  }
+  for (const Measure& measure : plan.measures) {
+    if (record.vacuous.empty() && !record.values.contains(measure.key()))
+      return Error{ErrorCode::kCorruption, "the file has no value for " + measure.key()};
+  }
+  if (const Value goodput = report::any_member(*members, "goodput"); goodput.as_list() != nullptr) {
+    for (const Value& rate : *goodput.as_list()) record.goodput.push_back(number_in(rate).value_or(0));
+  }
+  for (const Value::Map& band : report::maps_member(*members, "faults")) {
+    record.faults.push_back({number_in(report::any_member(band, "from")).value_or(0),
+                             number_in(report::any_member(band, "to")).value_or(0),
+                             report::text_member(band, "fault")});
+  }
+  return record;
+}
+
+std::string print_results(const Experiment& experiment, const Results& results) {
+  Value::Map environments;
+  for (const Judgement& judgement : results.environments)
+    environments[judgement.environment] = judgement_json(experiment, judgement);
+  const Judgement* leading = results.leading();
+  return report::print_document({{"name", experiment.name},
+                                 {"hash", experiment.hash},
+                                 {"statement", experiment.statement},
+                                 {"verdict", leading == nullptr ? Value() : Value(to_text(leading->answer))},
+                                 {"environments", std::move(environments)}});
+}
+
+}  // namespace ordeal::experiments

@@ -1,0 +1,26 @@
+#pragma once
+// The episodes of the series that the claims come from: claims/series/episodes.yaml.
+
+#include "common/result.h"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ordeal::experiments {
+
+struct Episode {
+  std::string id;  ///< "S1.E12", or a range of episodes that share a reason
+  std::string topic;
+  std::string untested;  ///< what no experiment can test, and why; empty: nothing to say
+};
+
+struct Series {
+  std::string about;
+  std::vector<Episode> episodes;
+};
+
+/// kInvalidArgument: "FILE:7: ...".
+[[nodiscard]] Result<Series> parse_series(std::string_view text, const std::string& file);
+
+}  // namespace ordeal::experiments

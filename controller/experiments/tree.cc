@@ -1,0 +1,183 @@
+// yaml-cpp throws. No exception leaves this file.
+
+#include "controller/experiments/tree.h"
+
+#include "checkers/formats/json_text.h"
+#include "common/byte_text.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <yaml-cpp/yaml.h>
+
+#include <algorithm>
+#include <charconv>
+#include <set>
+
+namespace ordeal::experiments {
+namespace {
+
+constexpr std::size_t kDocumentBytesMax = std::size_t{1024} * 1024;
+// Aliases let a small text stand for a huge or endless tree.
+constexpr std::size_t kTreeNodesMax = 100'000;
+constexpr int kTreeDepthMax = 32;
+
+struct TreeProblem {
+  int line;
+  std::string message;
+};
+
+Tree convert(const YAML::Node& node, Tree tree, int depth, std::size_t& nodes) {
+  if (depth > kTreeDepthMax || ++nodes > kTreeNodesMax)
+    throw TreeProblem{tree.line, "the document is nested too deeply, or its aliases make it too large"};
+  if (node.IsScalar()) {
+    tree.kind = Tree::Kind::kScalar;
+    tree.text = node.Scalar();
+    if (!is_utf8(tree.text)) throw TreeProblem{tree.line, "this text is not UTF-8. Save the file as UTF-8."};
+  } else if (node.IsSequence()) {
+    tree.kind = Tree::Kind::kList;
+    for (const auto& item : node)
+      tree.items.push_back(
+          convert(item, {.file = tree.file, .line = item.Mark().line + 1}, depth + 1, nodes));
+  } else if (node.IsMap()) {
+    tree.kind = Tree::Kind::kMap;
+    std::set<std::string> seen;
+    for (const auto& member : node) {
+      const int line = member.first.Mark().line + 1;
+      if (!member.first.IsScalar() || member.first.Scalar().empty())
+        throw TreeProblem{line, "a key must be a word. Put quotes around a text that contains a comma."};
+      const std::string& key = member.first.Scalar();
+      if (!seen.insert(key).second) throw TreeProblem{line, fmt::format("the key '{}' is repeated", key)};
+      tree.items.push_back(
+          convert(member.second, {.key = key, .file = tree.file, .line = line}, depth + 1, nodes));
+    }
+  }
+  return tree;
+}
+
+/// The position of a step of a path among the items. One past the last item if it is not there yet.
+Result<std::size_t> position_in(const Tree& tree, std::string_view step) {
+  if (step.empty()) return invalid_argument("it has an empty part");
+  if (tree.kind == Tree::Kind::kScalar)
+    return invalid_argument(fmt::format("'{}' is a single value, so it has no '{}'", tree.text, step));
+  if (tree.kind == Tree::Kind::kMap) {
+    const Tree* member = tree.find(step);
+    return member == nullptr ? tree.items.size() : static_cast<std::size_t>(member - tree.items.data());
+  }
+  std::size_t index = 0;
+  const auto parsed = std::from_chars(step.data(), step.data() + step.size(), index);
+  if (parsed.ec == std::errc() && parsed.ptr == step.data() + step.size() && index <= tree.items.size())
+    return index;
+  return invalid_argument(fmt::format("'{}' is not an index of the list. Allowed: 0 to {}, where {} appends",
+                                      step, tree.items.size(), tree.items.size()));
+}
+
+Status change_at(Tree& tree, std::string_view path, const Tree& change, int depth) {
+  if (depth > kTreeDepthMax) return invalid_argument("it has too many parts");
+  const std::string_view step = path.substr(0, path.find('.'));
+  const bool removes = change.kind == Tree::Kind::kNull;
+  if (tree.kind == Tree::Kind::kNull) tree.kind = step == "0" ? Tree::Kind::kList : Tree::Kind::kMap;
+  const Result<std::size_t> position = position_in(tree, step);
+  if (!position.ok()) return position.error();
+  const std::string key(tree.kind == Tree::Kind::kMap ? step : "");
+  if (*position == tree.items.size()) {
+    if (removes) return invalid_argument("the plan has no such setting to remove");
+    tree.items.push_back({.key = key, .file = change.file, .line = change.line});
+  }
+  Tree& item = tree.items[*position];
+  if (step.size() < path.size()) return change_at(item, path.substr(step.size() + 1), change, depth + 1);
+  if (removes) {
+    tree.items.erase(tree.items.begin() + static_cast<std::ptrdiff_t>(*position));
+  } else {
+    item = change;
+    item.key = key;
+  }
+  return {};
+}
+
+std::string yaml_scalar(const std::string& text) {
+  const auto is_word = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
+  };
+  const auto is_plain = [&](char c) { return is_word(c) || c == '-' || c == '.' || c == '/'; };
+  const bool is_null = text == "null" || text == "Null" || text == "NULL";
+  if (!text.empty() && !is_null && is_word(text[0]) && std::all_of(text.begin(), text.end(), is_plain))
+    return text;
+  std::string quoted;
+  append_json_string(quoted, text);
+  return quoted;
+}
+
+/// `lead` replaces the indentation of the first line, so that a map can begin beside the dash of its list.
+void print_items(const Tree& tree, const std::string& indent, std::string lead, PrintedTree& out) {
+  for (const Tree& item : tree.items) {
+    const std::string head = lead + (tree.kind == Tree::Kind::kMap ? yaml_scalar(item.key) + ":" : "-");
+    lead = indent;
+    if (tree.kind == Tree::Kind::kList && !item.items.empty()) {
+      print_items(item, indent + "  ", head + " ", out);
+      continue;
+    }
+    out.text += head;
+    out.places.push_back(item.place());
+    if (item.kind == Tree::Kind::kScalar) {
+      out.text += " " + yaml_scalar(item.text);
+    } else if (item.items.empty()) {
+      out.text += item.kind == Tree::Kind::kNull ? " ~" : item.kind == Tree::Kind::kList ? " []" : " {}";
+    }
+    out.text += '\n';
+    print_items(item, indent + "  ", indent + "  ", out);
+  }
+}
+
+}  // namespace
+
+const Tree* Tree::find(std::string_view name) const {
+  if (kind != Kind::kMap) return nullptr;
+  const auto found =
+      std::find_if(items.begin(), items.end(), [&](const Tree& item) { return item.key == name; });
+  return found == items.end() ? nullptr : &*found;
+}
+
+std::string Tree::place() const {
+  return fmt::format("{}:{}", file, line);
+}
+
+Result<Tree> read_tree(std::string_view text, const std::string& file) {
+  TreeProblem problem{1, "the file must be one YAML map that begins with 'version: 1'"};
+  try {
+    if (text.size() > kDocumentBytesMax) throw TreeProblem{1, "the file is larger than 1 MiB"};
+    const std::vector<YAML::Node> documents = YAML::LoadAll(std::string(text));
+    std::size_t nodes = 0;
+    if (documents.size() == 1 && documents[0].IsMap()) return convert(documents[0], {.file = file}, 0, nodes);
+  } catch (const TreeProblem& thrown) {
+    problem = thrown;
+  } catch (const YAML::Exception& thrown) {
+    problem = {thrown.mark.line + 1, "not YAML: " + thrown.msg};
+  }
+  return invalid_argument(fmt::format("{}:{}: {}", file, problem.line, problem.message));
+}
+
+Status apply_change(Tree& root, const Tree& change) {
+  const Status changed = change_at(root, change.key, change, 0);
+  if (changed.ok()) return {};
+  return invalid_argument(
+      fmt::format("{}: cannot change {}: {}", change.place(), change.key, changed.error().message));
+}
+
+PrintedTree print_tree(const Tree& root) {
+  PrintedTree printed;
+  print_items(root, "", "", printed);
+  return printed;
+}
+
+std::string tree_words(const Tree& tree) {
+  if (tree.kind == Tree::Kind::kScalar) return tree.text;
+  if (tree.items.empty()) return "none";
+  std::vector<std::string> parts;
+  parts.reserve(tree.items.size());
+  for (const Tree& item : tree.items)
+    parts.push_back((item.key.empty() ? "" : item.key + ": ") + tree_words(item));
+  const bool list = tree.kind == Tree::Kind::kList;
+  return fmt::format("{}{}{}", list ? '[' : '{', fmt::join(parts, ", "), list ? ']' : '}');
+}
+
+}  // namespace ordeal::experiments

@@ -1,0 +1,268 @@
+#include "controller/report/experiments/experiment_page.h"
+
+#include "controller/experiments/words.h"
+#include "controller/report/experiments/plots.h"
+#include "controller/report/page.h"
+#include "controller/store/store.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+namespace ordeal::experiments {
+namespace {
+
+using report::escape_html;
+using report::SectionContent;
+using report::table_cell;
+
+struct Look {
+  const char* style;  ///< a class of report.css
+  const char* mark;
+  const char* meaning;
+};
+
+const Look& look_of(Answer answer) {
+  static constexpr std::array<Look, 5> kLooks = {{
+      {"valid", "✓", "It held in every case that was tested."},
+      {"invalid", "✗", "It failed in every case that was tested."},
+      {"unknown", "±", "It held in some cases and failed in others."},
+      {"vacuous", "?", "The runs varied too much, or lay too close to a bound, to decide."},
+      {"vacuous", "∅", "The experiment did not work as designed, so its figures decide nothing."},
+  }};
+  return kLooks[static_cast<std::size_t>(answer)];
+}
+
+std::string paragraph(const std::string& text, std::string_view style = "") {
+  if (text.empty()) return {};
+  return style.empty() ? "<p>" + escape_html(text) + "</p>"
+                       : fmt::format(R"(<p class="{}">{}</p>)", style, escape_html(text));
+}
+
+/// Records may have been copied from elsewhere, so only a plain path within the store becomes a link.
+std::string run_link(const RunRecord& record, std::uint64_t seed) {
+  const std::string& directory = record.directory;
+  const std::size_t slash = directory.find('/');
+  const auto is_plain = [](const std::string& part) { return report::directory_name(part) == part; };
+  if (slash == std::string::npos || !is_plain(directory.substr(0, slash)) ||
+      !is_plain(directory.substr(slash + 1)))
+    return fmt::format("seed {}", seed);
+  return fmt::format(R"(<a href="../../../{}/{}">seed&nbsp;{}</a>)", directory, report::file_names::kReport,
+                     seed);
+}
+
+std::string table(const std::vector<std::string>& headings,
+                  const std::vector<std::vector<std::string>>& rows) {
+  std::string html = R"(<table class="cards"><thead><tr>)";
+  for (const std::string& heading : headings) html += fmt::format(R"(<th scope="col">{}</th>)", heading);
+  html += "</tr></thead><tbody>";
+  for (const std::vector<std::string>& row : rows) {
+    html += "<tr>";
+    for (std::size_t i = 0; i < row.size(); ++i) html += table_cell(headings[i], row[i]);
+    html += "</tr>";
+  }
+  return html + "</tbody></table>";
+}
+
+std::string verdict_summary(const Experiment& experiment, const Results& results) {
+  const Judgement& leading = *results.leading();
+  const Look& look = look_of(leading.answer);
+  std::string html = fmt::format(R"(<section class="verdict {}" aria-label="Verdict">)", look.style);
+  html += paragraph(disagreement_sentence(results), "notice");
+  html += fmt::format(R"(<p class="stamp"><span class="mark" aria-hidden="true">{}</span>{}</p>)", look.mark,
+                      as_title(std::string(to_text(leading.answer))));
+  for (const std::string& sentence : finding_sentences(experiment, leading))
+    html += paragraph(sentence, "says");
+  return html +
+         paragraph(fmt::format("{} {}", look.meaning, evidence_sentences(experiment, results)), "lead") +
+         "</section>";
+}
+
+SectionContent result_section(const Experiment& experiment, const Results& results) {
+  const std::string plot = checks_plot(experiment, results);
+  if (plot.empty()) return {};
+  std::string html = R"(<div class="scroll" tabindex="0">)" + plot + "</div>";
+  const auto has_dots = [](const Rule& rule) { return !rule.control && rule.unit() != Unit::kFlag; };
+  if (std::any_of(experiment.rules.begin(), experiment.rules.end(), has_dots))
+    html += paragraph(
+        "Each dot is a run. The upright line is the median, and the level line is its 95 % interval.",
+        "lead");
+  for (const std::string& sentence : caveat_sentences(experiment, results))
+    html += paragraph(sentence, "lead");
+  return {"What was found", html};
+}
+
+SectionContent background_section(const Experiment& experiment, const Results& results) {
+  if (!experiment.claim) return {};
+  const Claim& claim = *experiment.claim;
+  std::string html = fmt::format("<h3>What the series says ({})</h3>",
+                                 escape_html(fmt::format("{}", fmt::join(claim.episodes, ", "))));
+  html += paragraph(claim.context.empty() ? experiment.statement : claim.context);
+  html += "<h3>What theory predicts</h3>" + paragraph(claim.theory);
+  if (claim.expect) {
+    const bool met = *claim.expect == results.leading()->answer;
+    html += paragraph(fmt::format("The predicted verdict was “{}”. The measured verdict {}.",
+                                  to_text(*claim.expect), met ? "is the same" : "differs"),
+                      met ? "lead" : "notice");
+  }
+  return {"The episode and the theory", html};
+}
+
+SectionContent goodput_section(const Experiment& experiment, const Results& results) {
+  constexpr std::size_t kPanelsMax = 16;
+  std::string panels;
+  for (std::size_t plan = 0; plan < std::min(experiment.plans.size(), kPanelsMax); ++plan) {
+    const std::string plot = goodput_plot(experiment, results, plan);
+    const std::string& label = experiment.plans[plan].label;
+    if (!plot.empty())
+      panels += fmt::format("<div><h3>{}</h3>{}</div>",
+                            escape_html(label.empty() ? "The plan as written" : label), plot);
+  }
+  if (panels.empty()) return {};
+  std::string html = paragraph(
+      "Goodput is the number of operations that succeed each second. Each line is the median over the runs "
+      "of a plan.",
+      "lead");
+  if (experiment.plans.size() > kPanelsMax)
+    html += paragraph(fmt::format("These are the first {} of {} plans.", kPanelsMax, experiment.plans.size()),
+                      "lead");
+  html += R"(<p class="legend">)";
+  for (const Judgement& judgement : results.environments) {
+    html += fmt::format(R"(<span><i class="key {}"></i> {}</span>)",
+                        judgement.environment == kSimulator ? "ok" : "real",
+                        escape_html(environment_words(judgement.environment)));
+  }
+  html += R"(<span><i class="key band"></i> a fault is active (in the first run)</span></p>)";
+  return {"Goodput over time", html + R"(<div class="panels">)" + panels + "</div>"};
+}
+
+std::string standing_tag(Standing standing) {
+  const Answer like = standing == Standing::kHolds   ? Answer::kSupported
+                      : standing == Standing::kFails ? Answer::kRefuted
+                                                     : Answer::kInconclusive;
+  return answer_tag(like, to_text(standing));
+}
+
+/// The checks or the controls, with a row for each environment.
+std::string trials_table(const Experiment& experiment, const Results& results, bool controls) {
+  std::vector<std::vector<std::string>> rows;
+  for (std::size_t i = 0; i < experiment.trials.size(); ++i) {
+    const Trial& trial = experiment.trials[i];
+    const Rule& rule = experiment.rules[trial.rule];
+    for (const Judgement& judgement : results.environments) {
+      if (rule.control != controls || judgement.trials.empty()) continue;
+      const TrialResult& result = judgement.trials[i];
+      const RunRecord& example = judgement.records.at({trial.plan, result.example});
+      const std::string cell = controls ? "" : experiment.cells[trial.cell].label();
+      std::string run = run_link(example, result.example);
+      if (rule.unit() == Unit::kFlag && example.values.at(rule.measure.key()) == 1)
+        run += "<br><small>" + escape_html(example.headline) + "</small>";
+      rows.push_back({fmt::format("{}{}<br><small>Required: {}</small>",
+                                  cell.empty() ? "" : "<b>" + escape_html(cell) + "</b><br>",
+                                  escape_html(as_title(measure_words(rule))), escape_html(bound_words(rule))),
+                      escape_html(environment_words(judgement.environment)),
+                      escape_html(figure_words(rule, result)), standing_tag(result.standing), run});
+    }
+  }
+  if (rows.empty()) return {};
+  return R"(<div class="trials">)" +
+         table({controls ? "Control" : "Check", "Environment", "Measured", "Result", "Example run"}, rows) +
+         "</div>";
+}
+
+SectionContent figures_section(const Experiment& experiment, const Results& results) {
+  const std::string html = trials_table(experiment, results, false);
+  if (html.empty()) return {};
+  const auto intervals =
+      std::count_if(experiment.trials.begin(), experiment.trials.end(),
+                    [&](const Trial& trial) { return experiment.rules[trial.rule].scope == Scope::kMedian; });
+  std::string lead =
+      "Each link opens the full report of one run: the first exception if there is one, and otherwise the "
+      "median run.";
+  if (intervals > 0) {
+    lead += fmt::format(
+        " Each environment's verdict uses {} interval{}. An interval errs to each side at most 2.5 % of the "
+        "time.",
+        intervals, intervals == 1 ? "" : "s");
+  }
+  return {"Figures and example runs", paragraph(lead, "lead") + html};
+}
+
+SectionContent controls_section(const Experiment& experiment, const Results& results) {
+  const std::string html = trials_table(experiment, results, true);
+  if (html.empty()) return {};
+  return {"Controls", paragraph("A control tests the experiment itself. It must hold whatever the answer is, "
+                                "or the verdict is void.",
+                                "lead") +
+                          html};
+}
+
+SectionContent vacuous_section(const Experiment& experiment, const Results& results) {
+  constexpr std::size_t kListedMax = 20;
+  std::vector<std::vector<std::string>> rows;
+  std::size_t count = 0;
+  for (const Judgement& judgement : results.environments) {
+    count += judgement.vacuous.size();
+    for (std::size_t i = 0; i < std::min(judgement.vacuous.size(), kListedMax); ++i) {
+      const RunKey run = judgement.vacuous[i];
+      const RunRecord& record = judgement.records.at(run);
+      rows.push_back({escape_html(experiment.plans[run.plan].label),
+                      escape_html(environment_words(judgement.environment)), run_link(record, run.seed),
+                      escape_html(record.vacuous)});
+    }
+  }
+  if (rows.empty()) return {};
+  std::string lead = "These runs prove nothing, so they were repeated with spare seeds.";
+  if (count > rows.size()) lead += fmt::format(" result.json lists all {}.", count);
+  return {"Vacuous runs", paragraph(lead, "lead") + table({"Plan", "Environment", "Run", "Why"}, rows)};
+}
+
+SectionContent repeat_section(const Experiment& experiment, const Results& results,
+                              const std::string& command) {
+  std::string html = "<pre>" + escape_html(command) + "</pre>";
+  for (const Judgement& judgement : results.environments) {
+    const RunRecord& first = judgement.records.begin()->second;
+    html += paragraph(
+        fmt::format("{}: {} runs, begun on {} ({}).", as_title(environment_words(judgement.environment)),
+                    judgement.records.size(), first.started.substr(0, 10), first.machine),
+        "lead");
+  }
+  if (!results.other_versions.empty()) {
+    html +=
+        R"(<p class="notice">The store has other versions of this experiment, with other plans or bounds:)";
+    for (const std::string& hash : results.other_versions)
+      html += fmt::format(R"( <a href="../{0}/experiment.yaml">{0}</a>)", report::directory_name(hash));
+    html += "</p>";
+  }
+  return {"Repeat it", html + "<details><summary>The experiment file</summary><pre>" +
+                           escape_html(experiment.text) + "</pre></details>"};
+}
+
+}  // namespace
+
+std::string answer_tag(Answer answer, std::string_view text) {
+  return fmt::format(R"(<span class="tag {}">{}</span>)", look_of(answer).style, escape_html(text));
+}
+
+std::string render_experiment_page(const Experiment& experiment, const Results& results,
+                                   const std::string& command) {
+  report::Page page{experiment.name,
+                    experiment.claim ? "Claim: " + experiment.statement : experiment.statement};
+  page.summary = verdict_summary(experiment, results);
+  page.extra_styles = {&report::assets::experiment_css};
+  page.sections = {
+      {"setup", "Setup", {experiment.setup.empty() ? "" : "What was done", paragraph(experiment.setup)}},
+      {"result", "Result", result_section(experiment, results)},
+      {"background", "Episode and theory", background_section(experiment, results)},
+      {"goodput", "Goodput", goodput_section(experiment, results)},
+      {"figures", "Figures", figures_section(experiment, results)},
+      {"controls", "Controls", controls_section(experiment, results)},
+      {"vacuous", "Vacuous runs", vacuous_section(experiment, results)},
+      {"repeat", "Repeat", repeat_section(experiment, results, command)},
+  };
+  return report::render_page(page);
+}
+
+}  // namespace ordeal::experiments

@@ -1,0 +1,18 @@
+#pragma once
+// The report of an experiment or a claim: one self-contained page. It lies in experiments/NAME/HASH of the
+// store, and links to the reports of single runs from there.
+
+#include "controller/experiments/decision.h"
+
+#include <string>
+
+namespace ordeal::experiments {
+
+/// `command` repeats the experiment in a shell. Requires: results.leading() is not null.
+[[nodiscard]] std::string render_experiment_page(const Experiment& experiment, const Results& results,
+                                                 const std::string& command);
+
+/// The verdict as a coloured label, in HTML.
+[[nodiscard]] std::string answer_tag(Answer answer, std::string_view text);
+
+}  // namespace ordeal::experiments

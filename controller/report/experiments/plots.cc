@@ -1,0 +1,362 @@
+#include "controller/report/experiments/plots.h"
+
+#include "controller/experiments/words.h"
+#include "controller/report/encode.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+
+namespace ordeal::experiments {
+namespace {
+
+// A class for pages, and the colour that it has in a light page. The policy of a page forbids `style`.
+constexpr const char* kInk = R"(class="ink" fill="#1b1f24")";
+constexpr const char* kMuted = R"(class="muted" fill="#59636e")";
+constexpr const char* kGood = R"(class="good" fill="#17703f")";
+constexpr const char* kWrong = R"(class="wrong" fill="#b3261e")";
+constexpr const char* kOpen = R"(class="open" fill="#7a5200")";
+constexpr const char* kAllowed = R"(class="allowed" fill="#e7f4ec")";
+constexpr const char* kTrack = R"(class="track" fill="#dfe2e6")";
+constexpr const char* kFault = R"(class="fault" fill="#faefe0")";
+constexpr const char* kGrid = R"(class="grid" stroke="#dfe2e6")";
+constexpr const char* kBound = R"(class="bound" stroke="#17703f" stroke-dasharray="4 3")";
+constexpr const char* kMedian = R"(class="median" stroke="#1b1f24" stroke-width="1.5")";
+
+// The columns of the plot of checks.
+constexpr double kPlotWidth = 800;
+constexpr double kLaneNameEnd = 280;
+constexpr double kAxisLeft = 296;
+constexpr double kAxisRight = 604;
+constexpr double kFigureEnd = 712;
+constexpr double kLaneHeight = 24;
+constexpr double kLineHeight = 16;
+
+const char* stroke_of(const Judgement& judgement) {
+  return judgement.environment == kSimulator ? R"(class="sim" stroke="#3f6fb5")"
+                                             : R"(class="real" stroke="#8a3fa0")";
+}
+
+struct Canvas {
+  std::string svg;
+
+  void text(double x, double y, std::string_view words, const char* paint, std::string_view more = "") {
+    svg += fmt::format(R"(<text x="{:.0f}" y="{:.0f}" {} {}>{}</text>)", x, y, paint, more,
+                       report::escape_html(words));
+  }
+  void box(double x, double y, double width, double height, const char* paint) {
+    svg += fmt::format(R"(<rect x="{:.1f}" y="{:.0f}" width="{:.1f}" height="{:.0f}" {}/>)", x, y, width,
+                       height, paint);
+  }
+  void path(std::string_view steps, const char* paint, std::string_view more = "") {
+    svg += fmt::format(R"(<path d="{}" fill="none" {} {}/>)", steps, paint, more);
+  }
+  [[nodiscard]] std::string finish(double width, double height, std::string_view classes,
+                                   std::string_view label) const {
+    return fmt::format(
+        R"(<svg xmlns="http://www.w3.org/2000/svg" class="{0}" width="{1:.0f}" height="{2:.0f}" viewBox="0 0 {1:.0f} {2:.0f}" )"
+        R"(role="img" aria-label="{3}" font-family="Helvetica, Arial, sans-serif" font-size="13">)"
+        R"(<rect class="paper" width="100%" height="100%" fill="#fff"/>{4}</svg>)",
+        classes, width, height, report::escape_html(label), svg);
+  }
+};
+
+constexpr const char* kEnd = R"(text-anchor="end")";
+constexpr const char* kMiddle = R"(text-anchor="middle" font-size="12")";
+constexpr const char* kBold = R"(font-weight="700")";
+
+/// Lines of at most `width` characters, broken at spaces.
+std::vector<std::string> wrap(const std::string& text, std::size_t width) {
+  std::vector<std::string> lines;
+  for (std::size_t from = 0; from < text.size();) {
+    const std::size_t end = std::min(text.find(' ', from), text.size());
+    const std::string word = report::clip(text.substr(from, end - from), width);
+    if (lines.empty() || lines.back().size() + word.size() >= width) {
+      lines.push_back(word);
+    } else {
+      lines.back() += " " + word;
+    }
+    from = end + 1;
+  }
+  return lines;
+}
+
+/// 1, 2 or 5 times a power of ten, so that at most four steps reach `most`.
+double round_step(double most) {
+  const double power = std::pow(10.0, std::floor(std::log10(most / 4)));
+  for (const double factor : {1.0, 2.0, 5.0}) {
+    if (4 * factor * power >= most) return factor * power;
+  }
+  return 10 * power;
+}
+
+/// Linear from zero, or logarithmic where a linear axis would press the small values into one spot.
+class Axis {
+ public:
+  Axis(const std::vector<double>& values, Unit unit) {
+    double least = HUGE_VAL;
+    double most = 0;
+    for (const double value : values) {
+      if (!std::isfinite(value)) continue;
+      least = std::min(least, value);
+      most = std::max(most, value);
+    }
+    logarithmic_ = unit != Unit::kShare && least > 0 && most > 50 * least;
+    if (logarithmic_) {
+      const int first = static_cast<int>(std::floor(std::log10(least)));
+      const int last = static_cast<int>(std::ceil(std::log10(most)));
+      const int step = 1 + (last - first) / 6;
+      for (int power = first; power < last + step; power += step) ticks_.push_back(std::pow(10.0, power));
+      return;
+    }
+    // Some room beyond the last value, so that a bound there shows which side is allowed.
+    const double reach = most == 0 ? 1 : unit == Unit::kShare ? std::min(1.0, most * 1.1) : most * 1.1;
+    const double step = unit == Unit::kShare && reach > 0.8 ? 0.25 : round_step(reach);
+    for (int i = 0; ticks_.empty() || ticks_.back() < reach; ++i) ticks_.push_back(i * step);
+  }
+
+  /// An infinite value lies just beyond the end.
+  [[nodiscard]] double x(double value) const {
+    if (std::isinf(value)) return kAxisRight + 14;
+    const double from = ticks_.front();
+    const double to = ticks_.back();
+    const double share =
+        logarithmic_ ? std::log(std::max(value, from) / from) / std::log(to / from) : value / to;
+    return kAxisLeft + std::min(share, 1.0) * (kAxisRight - kAxisLeft);
+  }
+  [[nodiscard]] const std::vector<double>& ticks() const { return ticks_; }
+
+ private:
+  bool logarithmic_ = false;
+  std::vector<double> ticks_;
+};
+
+void draw_violations(Canvas& canvas, const TrialResult& result, double y) {
+  const auto runs = static_cast<double>(result.samples.size());
+  double violations = 0;
+  for (const Sample& sample : result.samples) violations += sample.value;
+  const double each = (kAxisRight - kAxisLeft) / runs;
+  if (runs <= 20) {
+    for (std::size_t i = 0; i < result.samples.size(); ++i) {
+      const auto run = static_cast<double>(i);
+      canvas.box(kAxisLeft + run * each, y - 7, each - 2, 14, run < violations ? kWrong : kTrack);
+    }
+  } else {
+    canvas.box(kAxisLeft, y - 7, runs * each - 2, 14, kTrack);
+    if (violations > 0) canvas.box(kAxisLeft, y - 7, std::max(3.0, violations * each - 2), 14, kWrong);
+  }
+  canvas.text(kFigureEnd, y + 4, fmt::format("{} of {} runs", violations, runs), kInk, kEnd);
+}
+
+void draw_dots(Canvas& canvas, const Rule& rule, const Axis& axis, const Judgement& judgement,
+               const TrialResult& result, double y) {
+  std::set<std::string> dots;  // A hundred runs often make a few spots.
+  for (std::size_t i = 0; i < result.samples.size(); ++i) {
+    const double value = result.samples[i].value;
+    const double spread = 4 * (static_cast<double>(i % 3) - 1);
+    if (!std::isnan(value)) dots.insert(fmt::format("M{:.0f} {:.0f}h0", axis.x(value), y + spread));
+  }
+  std::string steps;
+  for (const std::string& dot : dots) steps += dot;
+  canvas.path(steps, stroke_of(judgement), R"(stroke-width="7" stroke-linecap="round" opacity="0.6")");
+  if (!std::isnan(result.median)) {
+    canvas.path(fmt::format("M{:.1f} {:.0f}H{:.1f}M{:.1f} {:.0f}v20", axis.x(result.low), y,
+                            axis.x(result.high), axis.x(result.median), y - 10),
+                kMedian);
+  }
+  canvas.text(kFigureEnd, y + 4, value_words(result.median, rule.unit()), kInk, kEnd);
+}
+
+/// Draws one check, from `y` downwards.
+class CheckPlot {
+ public:
+  CheckPlot(const Experiment& experiment, const Results& results, std::size_t rule)
+      : experiment_(experiment), rule_(experiment.rules[rule]) {
+    for (std::size_t i = 0; i < experiment.trials.size(); ++i) {
+      if (experiment.trials[i].rule == rule) trials_.push_back(i);
+    }
+    for (const Judgement& judgement : results.environments) {
+      if (!judgement.trials.empty()) lanes_.push_back(&judgement);
+    }
+  }
+
+  /// Returns where it ends.
+  double draw(Canvas& canvas, double y) const {
+    const bool flag = rule_.unit() == Unit::kFlag;
+    for (const std::string& line :
+         wrap(flag ? "Runs with " + measure_words(rule_) : as_title(measure_words(rule_)), 95))
+      canvas.text(8, y += 20, line, kInk, R"(font-weight="700" font-size="15")");
+    canvas.text(8, y += 18,
+                fmt::format("{} {}{}{}", experiment_.claim ? "The statement requires:" : "A yes requires:",
+                            flag ? "this happens " : "", bound_words(rule_), flag ? "" : " (green area)"),
+                kMuted);
+    canvas.text(kPlotWidth - 8, y, experiment_.claim ? "statement" : "answer", kMuted, kEnd);
+    const double top = y += 8;
+    const Axis axis(values(), rule_.unit());
+    Canvas rows;
+    for (const std::size_t trial : trials_) y = draw_row(rows, axis, trial, y);
+    if (!flag) draw_axis(canvas, axis, top, y);
+    canvas.svg += rows.svg;
+    return y + (flag ? 8 : 28);
+  }
+
+ private:
+  [[nodiscard]] std::vector<double> values() const {
+    std::vector<double> all;
+    if (rule_.least) all.push_back(*rule_.least);
+    if (rule_.most) all.push_back(*rule_.most);
+    for (const Judgement* lane : lanes_) {
+      for (const std::size_t trial : trials_) {
+        for (const Sample& sample : lane->trials[trial].samples) all.push_back(sample.value);
+      }
+    }
+    return all;
+  }
+
+  void draw_axis(Canvas& canvas, const Axis& axis, double top, double bottom) const {
+    const double left = rule_.least ? axis.x(*rule_.least) : kAxisLeft - 6;
+    const double right = rule_.most ? axis.x(*rule_.most) : kAxisRight + 6;
+    canvas.box(left, top, right - left, bottom - top, kAllowed);
+    for (const double tick : axis.ticks()) {
+      canvas.path(fmt::format("M{:.1f} {:.0f}V{:.0f}", axis.x(tick), top, bottom + 4), kGrid);
+      canvas.text(axis.x(tick), bottom + 17, tick == 0 ? "0" : value_words(tick, rule_.unit()), kMuted,
+                  kMiddle);
+    }
+    for (const std::optional<double>& bound : {rule_.least, rule_.most}) {
+      if (bound) canvas.path(fmt::format("M{:.1f} {:.0f}V{:.0f}", axis.x(*bound), top, bottom), kBound);
+    }
+  }
+
+  double draw_row(Canvas& canvas, const Axis& axis, std::size_t trial, double top) const {
+    const std::vector<std::string> label =
+        wrap(experiment_.cells[experiment_.trials[trial].cell].label(), 28);
+    const double label_height = kLineHeight * static_cast<double>(label.size());
+    const double lanes_height = kLaneHeight * static_cast<double>(lanes_.size());
+    const double height = std::max(label_height, lanes_height) + 10;
+    canvas.path(fmt::format("M8 {:.0f}H{:.0f}", top, kPlotWidth - 8), kGrid);
+    double y = top + (height - label_height) / 2 - 4;
+    for (const std::string& line : label) canvas.text(8, y += kLineHeight, line, kInk);
+    y = top + (height - lanes_height - kLaneHeight) / 2;
+    for (const Judgement* lane : lanes_) {
+      y += kLaneHeight;
+      const TrialResult& result = lane->trials[trial];
+      canvas.text(kLaneNameEnd, y + 4, environment_words(lane->environment), kMuted,
+                  R"(text-anchor="end" font-size="12")");
+      if (rule_.unit() == Unit::kFlag) {
+        draw_violations(canvas, result, y);
+      } else {
+        draw_dots(canvas, rule_, axis, *lane, result, y);
+      }
+      draw_standing(canvas, lane->answer == Answer::kVoid ? std::nullopt : std::optional(result.standing), y);
+    }
+    return top + height;
+  }
+
+  /// None: the experiment is void, so the figure decides nothing.
+  void draw_standing(Canvas& canvas, std::optional<Standing> standing, double y) const {
+    const bool claim = experiment_.claim.has_value();
+    const double x = kFigureEnd + 26;
+    if (standing == Standing::kHolds) return canvas.text(x, y + 4, claim ? "✓ true" : "✓ yes", kGood, kBold);
+    if (standing == Standing::kFails) return canvas.text(x, y + 4, claim ? "✗ false" : "✗ no", kWrong, kBold);
+    canvas.text(x, y + 4, standing ? "? open" : "void", kOpen, kBold);
+  }
+
+  const Experiment& experiment_;
+  const Rule& rule_;
+  std::vector<std::size_t> trials_;
+  std::vector<const Judgement*> lanes_;
+};
+
+std::vector<const RunRecord*> runs_of_plan(const Judgement& judgement, std::size_t plan) {
+  std::vector<const RunRecord*> runs;
+  for (const auto& [run, record] : judgement.records) {
+    if (run.plan == plan && record.vacuous.empty()) runs.push_back(&record);
+  }
+  return runs;
+}
+
+std::vector<double> median_goodput(const std::vector<const RunRecord*>& runs) {
+  std::vector<double> medians;
+  for (std::size_t part = 0;; ++part) {
+    std::vector<double> rates;
+    for (const RunRecord* run : runs) {
+      if (part < run->goodput.size() && std::isfinite(run->goodput[part]))
+        rates.push_back(run->goodput[part]);
+    }
+    if (rates.empty()) return medians;
+    std::sort(rates.begin(), rates.end());
+    medians.push_back((rates[(rates.size() - 1) / 2] + rates[rates.size() / 2]) / 2);
+  }
+}
+
+double goodput_max(const Experiment& experiment, const Results& results) {
+  double most = 1;
+  for (const Judgement& judgement : results.environments) {
+    for (std::size_t plan = 0; plan < experiment.plans.size(); ++plan) {
+      for (const double rate : median_goodput(runs_of_plan(judgement, plan))) most = std::max(most, rate);
+    }
+  }
+  return most;
+}
+
+}  // namespace
+
+std::string checks_plot(const Experiment& experiment, const Results& results) {
+  const auto has_figures = [](const Judgement& judgement) { return !judgement.trials.empty(); };
+  if (std::none_of(results.environments.begin(), results.environments.end(), has_figures)) return {};
+  Canvas canvas;
+  double y = 0;
+  for (std::size_t rule = 0; rule < experiment.rules.size() && !experiment.rules[rule].control; ++rule)
+    y = CheckPlot(experiment, results, rule).draw(canvas, y);
+  return canvas.finish(kPlotWidth, y, "plot", "The result of each run, for: " + experiment.statement);
+}
+
+std::string goodput_plot(const Experiment& experiment, const Results& results, std::size_t plan) {
+  constexpr double kLeft = 56;
+  constexpr double kRight = 384;
+  constexpr double kTop = 22;
+  constexpr double kBottom = 126;
+  const RunRecord* example = nullptr;
+  for (const Judgement& judgement : results.environments) {
+    if (const auto runs = runs_of_plan(judgement, plan); !runs.empty()) example = runs.front();
+  }
+  if (example == nullptr) return {};
+  const double length = experiment.plans[plan].plan.time_limit.seconds();
+  const double highest = goodput_max(experiment, results);
+  const double rate_step = round_step(highest);
+  const int rate_steps = static_cast<int>(std::ceil(highest / rate_step));
+  const auto x = [&](double time) { return kLeft + std::clamp(time / length, 0.0, 1.0) * (kRight - kLeft); };
+  const auto y = [&](double rate) { return kBottom - rate / (rate_steps * rate_step) * (kBottom - kTop); };
+
+  Canvas canvas;
+  double named_until = 0;
+  for (const FaultBand& band : example->faults) {
+    if (x(band.to) - x(band.from) < 1) continue;
+    canvas.box(x(band.from), kTop, x(band.to) - x(band.from), kBottom - kTop, kFault);
+    if (x(band.from) < named_until) continue;
+    canvas.text(x(band.from), kTop - 5, band.fault, kOpen, R"(font-size="12")");
+    named_until = x(band.from) + 7 * static_cast<double>(band.fault.size() + 1);
+  }
+  for (int i = 0; i <= rate_steps; ++i) {
+    canvas.path(fmt::format("M{} {:.1f}H{}", kLeft, y(i * rate_step), kRight), kGrid);
+    canvas.text(kLeft - 6, y(i * rate_step) + 4, value_words(i * rate_step, Unit::kRate), kMuted,
+                R"(text-anchor="end" font-size="12")");
+  }
+  const double time_step = round_step(length * 0.7);
+  for (int i = 0; i * time_step <= length; ++i)
+    canvas.text(x(i * time_step), kBottom + 17, fmt::format("{:g} s", i * time_step), kMuted, kMiddle);
+  for (const Judgement& judgement : results.environments) {
+    const std::vector<double> rates = median_goodput(runs_of_plan(judgement, plan));
+    std::string steps;
+    for (std::size_t i = 0; i < rates.size(); ++i) {
+      const double time = length * (static_cast<double>(i) + 0.5) / static_cast<double>(rates.size());
+      steps += fmt::format("{}{:.1f} {:.1f}", i == 0 ? 'M' : 'L', x(time), y(rates[i]));
+    }
+    canvas.path(steps, stroke_of(judgement), R"(stroke-width="2" stroke-linejoin="round")");
+  }
+  return canvas.finish(400, 150, "plot small", "Goodput over time of " + plan_words(experiment, plan));
+}
+
+}  // namespace ordeal::experiments

@@ -1,0 +1,1 @@
+ordeal_library(statistics HEADERS intervals.h SOURCES intervals.cc)
