@@ -1,0 +1,177 @@
+// `ordeal experiment` and `ordeal claims` in the simulator.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "tests/paths.h"
+#include "tests/support/program.h"
+
+namespace ordeal::test {
+namespace {
+
+namespace fs = std::filesystem;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+constexpr std::chrono::seconds kPatience(500);
+
+constexpr const char* kHead = R"(version: 1
+name: far
+question: Is a larger cluster about as fast?
+plan: {nodes: 5, time_limit: 1s, load: {concurrency: 3, rate: 100}}
+factors: {protocol: [raft, multipaxos]}
+checks:
+  - {measure: p50, against: {nodes: 3}, most: 3}
+)";
+
+class ExperimentProgram : public ::testing::Test {
+ protected:
+  [[nodiscard]] std::vector<std::string> command(const std::string& store,
+                                                 const std::vector<std::string>& flags = {}) const {
+    std::vector<std::string> words = {"ordeal", "experiment", file, "--env", "sim", "--store", path(store)};
+    words.insert(words.end(), flags.begin(), flags.end());
+    return words;
+  }
+  Finished run(const std::string& store, const std::vector<std::string>& flags = {}) const {
+    return run_program(command(store, flags), kPatience);
+  }
+  [[nodiscard]] std::string path(const std::string& name) const { return folder.path() + "/" + name; }
+
+  /// Below experiments/ of a store, those whose names begin so.
+  [[nodiscard]] std::vector<fs::path> files(const std::string& store, const std::string& prefix) const {
+    std::vector<fs::path> found;
+    std::error_code error;
+    for (fs::recursive_directory_iterator at(path(store) + "/experiments", error), end; !error && at != end;
+         at.increment(error)) {
+      if (at->path().filename().string().starts_with(prefix)) found.push_back(at->path());
+    }
+    return found;
+  }
+  [[nodiscard]] std::string result(const std::string& store) const {
+    return read_file(files(store, "result.json").at(0));
+  }
+
+  /// Starts thousands of runs, and sends the signal after the first few.
+  Finished stop_early(const std::string& store, int signal) {
+    file = folder.write("e.yaml", std::string(kHead) + "runs: {sim: 5000}");
+    Program program(command(store, {"--jobs", "2"}));
+    const auto deadline = std::chrono::steady_clock::now() + kPatience;
+    while (files(store, "sim-").size() < 5 && std::chrono::steady_clock::now() < deadline)
+      std::this_thread::yield();
+    program.send(signal);
+    return program.wait(kPatience);
+  }
+
+  TemporaryDirectory folder;
+  std::string file = folder.write("e.yaml", std::string(kHead) + "runs: {sim: 7}");
+};
+
+TEST_F(ExperimentProgram, IsVoidWhenAControlFails) {
+  EXPECT_EQ(run("store").exit_code, 0);
+  file = folder.write("e.yaml", read_file(file) + "\ncontrols: [{measure: goodput, least: 500}]");
+  const Finished finished = run("store");
+  EXPECT_EQ(finished.exit_code, 2);
+  EXPECT_THAT(finished.out, HasSubstr("A control failed"));
+  EXPECT_THAT(finished.out, HasSubstr("verdict: void"));
+}
+
+TEST_F(ExperimentProgram, IsVoidWhenAFaultHasNoEffect) {
+  file = folder.write("e.yaml", R"(version: 1
+name: never
+question: Does it survive a crash after a snapshot?
+plan:
+  time_limit: 1s
+  faults: {events: [{when: snapshot-installed, for: 100ms, fault: kill, target: that-node}]}
+checks: [{measure: invalid, most: 0, in: all}]
+)");
+  const Finished finished = run("store", {"--runs", "6"});
+  EXPECT_EQ(finished.exit_code, 2);
+  EXPECT_THAT(finished.out, HasSubstr("were vacuous"));
+  EXPECT_THAT(finished.out, HasSubstr("verdict: void"));
+}
+
+TEST_F(ExperimentProgram, ResumesToTheSameResultAfterItWasKilled) {
+  ASSERT_EQ(stop_early("killed", SIGKILL).signal, SIGKILL);
+  const std::vector<fs::path> kept = files("killed", "sim-");
+  std::ofstream(kept.at(0)) << R"({"format": 1, "val)";  // as a loss of power may leave it
+  const std::size_t rounds = 6 + kept.size();
+  const Finished resumed = run("killed", {"--runs", std::to_string(rounds)});
+  EXPECT_EQ(resumed.exit_code, 0);
+  EXPECT_THAT(resumed.out, HasSubstr("sim: " + std::to_string(4 * rounds - kept.size() + 1) + " runs to do"));
+  EXPECT_EQ(run("whole", {"--runs", std::to_string(rounds)}).exit_code, 0);
+  EXPECT_EQ(result("killed"), result("whole"));
+}
+
+TEST_F(ExperimentProgram, SaysHowToResumeAfterCtrlC) {
+  const Finished finished = stop_early("store", SIGINT);
+  EXPECT_EQ(finished.exit_code, 2);
+  EXPECT_THAT(finished.out, HasSubstr("verdict: incomplete"));
+  EXPECT_THAT(finished.err, HasSubstr("resume"));
+}
+
+TEST_F(ExperimentProgram, MergesThreeShardsToTheResultOfOne) {
+  std::size_t runs = 0;
+  for (const std::string shard : {"1", "2", "3"}) {
+    EXPECT_EQ(run("merged", {"--judge"}).exit_code, 2);
+    EXPECT_EQ(run(shard, {"--shard", shard + "/3"}).exit_code, 0);
+    runs += files(shard, "sim-").size();
+    fs::copy(path(shard), path("merged"), fs::copy_options::recursive | fs::copy_options::skip_existing);
+  }
+  EXPECT_EQ(runs, 4U * 7);
+  EXPECT_EQ(run("merged", {"--judge"}).exit_code, 0);
+  EXPECT_EQ(run("whole").exit_code, 0);
+  EXPECT_EQ(result("merged"), result("whole"));
+}
+
+TEST_F(ExperimentProgram, WritesNothingForADryRunOrABadFile) {
+  EXPECT_THAT(run("store", {"--dry-run"}).out, HasSubstr("sim: 28 runs to do"));
+  for (const char* shard : {"4/3", "0/0", "1", "1/3x"})
+    EXPECT_EQ(run("store", {"--shard", shard}).exit_code, 254);
+  file = folder.write("e.yaml", std::string(kHead) + "  - {measure: p99, most: 1s, with: {load.rte: 5}}");
+  const Finished finished = run("store");
+  EXPECT_EQ(finished.exit_code, 254);
+  EXPECT_THAT(finished.err, HasSubstr("e.yaml:8: unknown key 'rte'"));
+  EXPECT_FALSE(fs::exists(path("store")));
+}
+
+TEST_F(ExperimentProgram, AcceptsTheExamplesOfTheManual) {
+  for (const char* page : {"/docs/formats/experiment.md", "/docs/guides/experiments.md"}) {
+    const std::string text = read_file(std::string(ORDEAL_SOURCE_DIR) + page);
+    const std::size_t from = text.find("version: 1\n");
+    file = folder.write("e.yaml", text.substr(from, text.find("```", from) - from));
+    const Finished finished =
+        run_program({"ordeal", "experiment", file, "--judge", "--store", path("store")});
+    EXPECT_THAT(finished.out, HasSubstr("runs are missing")) << finished.err;
+  }
+}
+
+TEST_F(ExperimentProgram, GivesEachClaimItsExpectedVerdictInTheSimulator) {
+  const Finished finished = run_program(
+      {"ordeal", "claims", "run", "--all", "--env", "sim", "--runs", "10", "--store", path("store")},
+      kPatience);
+  EXPECT_EQ(finished.exit_code, 0) << finished.out << finished.err;
+  EXPECT_GE(files("store", "result.json").size(), 26U);
+
+  ASSERT_EQ(
+      run_program({"ordeal", "claims", "report", "--store", path("store"), "--markdown", path("all.md")})
+          .exit_code,
+      0);
+  EXPECT_THAT(read_file(path("all.md")), HasSubstr("](all/pick-two.svg)"));
+  EXPECT_THAT(read_file(path("all/pick-two.svg")), HasSubstr("of 10 runs"));
+  EXPECT_THAT(read_file(path("store/experiments/index.html")), HasSubstr("S1b.E09"));
+  EXPECT_THAT(run_program({"ordeal", "claims", "--store", path("store")}).out,
+              HasSubstr("pick-two: depends (simulator only)"));
+  EXPECT_THAT(run_program({"ordeal", "claims", "--store", path("empty")}).out,
+              Not(HasSubstr("simulator only")));
+}
+
+}  // namespace
+}  // namespace ordeal::test

@@ -1,0 +1,111 @@
+#include "controller/experiments/measure.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cmath>
+
+namespace ordeal::experiments {
+namespace {
+
+/// The load lasts from 1 s to 5 s on the history's clock. Arguments are milliseconds since its start.
+class MeasuredRun : public ::testing::Test {
+ protected:
+  MeasuredRun() {
+    plan.nodes = 2;
+    plan.time_limit = seconds(4);
+    info.phases = {{"starting", Duration(), seconds(1)}, {"load", seconds(1), seconds(5)}};
+  }
+
+  void add(int from, int to, OpType type, const char* f = "read", std::uint32_t node = 1) {
+    Op op;
+    op.process = ProcessId(static_cast<std::int64_t>(history.size()));
+    op.f = f;
+    op.node = NodeId(node);
+    op.time = milliseconds(1000 + from);
+    history.push_back(op);
+    op.type = type;
+    op.time = milliseconds(1000 + to);
+    history.push_back(op);
+  }
+
+  Result<double> take(std::string_view name, Measure measure = {}) const {
+    const auto kinds = measure_kinds();
+    measure.kind = &*std::find_if(kinds.begin(), kinds.end(),
+                                  [&](const MeasureKind& kind) { return kind.name == name; });
+    History sorted = history;
+    std::stable_sort(sorted.begin(), sorted.end(), [](const Op& a, const Op& b) { return a.time < b.time; });
+    for (std::size_t i = 0; i < sorted.size(); ++i) sorted[i].index = static_cast<std::int64_t>(i);
+    const HistoryTable table(sorted);
+    return RunMeter(plan, info, verdict, table).take(measure);
+  }
+
+  Plan plan;
+  report::RunInfo info;
+  report::VerdictRecord verdict;
+  History history;
+};
+
+TEST_F(MeasuredRun, CountsOnlyTheLoadAndTheChosenOperations) {
+  add(0, 100, OpType::kOk);
+  add(500, 800, OpType::kOk, "write", 2);
+  add(1000, 1200, OpType::kFail, "cas");
+  history.back().error = "mismatch";
+  add(3000, 3400, OpType::kInfo, "write");
+  history.back().attempt = 3;
+  add(4100, 9000, OpType::kOk);  // a final read
+
+  EXPECT_DOUBLE_EQ(*take("served"), 0.75);
+  EXPECT_DOUBLE_EQ(*take("unserved", {.f = {"write"}}), 0.5);
+  EXPECT_DOUBLE_EQ(*take("mean"), 0.2);
+  EXPECT_DOUBLE_EQ(*take("p50"), 0.2);
+  EXPECT_DOUBLE_EQ(*take("p50", {.nodes = {NodeId(2)}}), 0.3);
+  EXPECT_DOUBLE_EQ(*take("goodput", {.from = milliseconds(700), .to = milliseconds(1200)}), 2);
+  EXPECT_DOUBLE_EQ(*take("outage"), 2.8);
+  EXPECT_DOUBLE_EQ(*take("outage", {.to = seconds(1)}), 0.7);
+  EXPECT_DOUBLE_EQ(*take("attempts"), 1.5);
+  EXPECT_DOUBLE_EQ(*take("open"), 0.25);
+}
+
+TEST_F(MeasuredRun, DoesNotTakeFailingFastForFast) {
+  add(0, 1, OpType::kFail);
+  add(10, 11, OpType::kFail);
+  add(20, 520, OpType::kOk);
+  EXPECT_TRUE(std::isinf(*take("p50")));
+  EXPECT_DOUBLE_EQ(*take("mean"), 0.5);
+}
+
+TEST_F(MeasuredRun, CountsWaitingAndArrivalsThatNeverStartedInAnOpenLoop) {
+  plan.load = {.open = true, .concurrency = 1, .rate = 10};
+  add(3000, 3100, OpType::kOk);
+  history.front().intended = seconds(1);
+  EXPECT_DOUBLE_EQ(*take("mean"), 3.1);
+  EXPECT_DOUBLE_EQ(*take("served"), 1.0 / 40);
+  EXPECT_DOUBLE_EQ(*take("served", {.from = seconds(2)}), 0);
+}
+
+TEST_F(MeasuredRun, HasNoValueWhereThereWasNothingToMeasure) {
+  add(0, 100, OpType::kOk);
+  info.counts = {{"n1", {{"syncs", 4}, {"bytes", 9}}}, {"n2", {{"syncs", 3}}}};
+  verdict.findings = {{"a", Verdict::kValid, "", {}, {}}, {"b", Verdict::kUnknown, "", {}, {}}};
+
+  EXPECT_DOUBLE_EQ(*take("syncs"), 7);
+  EXPECT_DOUBLE_EQ(*take("invalid", {.checker = "a"}), 0);
+  EXPECT_FALSE(take("bytes").ok());
+  EXPECT_FALSE(take("invalid").ok());
+  EXPECT_FALSE(take("invalid", {.checker = "c"}).ok());
+  EXPECT_FALSE(take("goodput", {.f = {"raed"}}).ok());
+  EXPECT_FALSE(take("p50", {.from = seconds(1)}).ok());
+  EXPECT_FALSE(take("gray").ok());
+  EXPECT_FALSE(take("elections").ok());
+}
+
+TEST_F(MeasuredRun, CountsEachElectionDuringTheLoadOnce) {
+  info.leaders = {{NodeId(1), Term(1), milliseconds(500), seconds(2)},
+                  {NodeId(2), Term(2), seconds(3), seconds(4)},
+                  {NodeId(2), Term(2), milliseconds(4500), seconds(6)}};
+  EXPECT_DOUBLE_EQ(*take("elections"), 1);
+}
+
+}  // namespace
+}  // namespace ordeal::experiments
