@@ -11,8 +11,9 @@ claim:
     lost. A hybrid logical clock moves past every timestamp that it has seen, so a later write always wins.
   expect: depends
 setup: >-
-  Five nodes keep last-writer-wins registers. Twice, the clocks of two nodes jump 30 s ahead. Writes are stamped either
-  with the wall clock or with a hybrid logical clock. A checker looks for a write that lost to one that came before it.
+  Five nodes keep last-writer-wins registers. Twice, the clocks of a minority jump 30 s ahead. In the simulator, all
+  clocks also start up to 10 s apart. Writes are stamped either with the wall clock or with a hybrid logical clock.
+  A checker looks for a write that lost to one that came before it.
 plan: plants/C7
 factors:
   clock:
@@ -21,4 +22,6 @@ factors:
 checks:
   - {measure: invalid, most: 0, in: all, label: a write that lost to an earlier one}
 controls:
-  - {measure: invalid, most: 0, with: {faults: ~, expect: ~}, label: a write that lost to an earlier one while no clock jumped}
+  # Leaving out the jumps is not enough, because simulated clocks never agree.
+  - {measure: invalid, most: 0, with: {nodes: 1, faults: ~, expect: ~},
+     label: a write that lost to an earlier one while there was only one clock}

@@ -11,11 +11,17 @@ claim:
     destroys the other client's update, with Redlock and with Raft alike. With fencing, the storage refuses the late write.
   expect: depends
 setup: >-
-  Two clients take turns: get the lock, read a value, write it back changed, release the lock. The lock expires after 0.8 s.
+  Two clients take turns: get the lock, read a value, write it back changed, release the lock. The lock expires after 0.8 s,
+  so that a dead client cannot keep it.
+
   One client is frozen for 2 s just before it writes, as in a long garbage collection. Its lock expires, and the other
-  client updates the value. Then the first client wakes up and sends its write. If that write is accepted, it erases the
-  other client's work: a lost update. A fencing token is a number that grows each time the lock is granted. With fencing,
-  each write carries its token, and the storage refuses a token older than the newest that it has seen.
+  client updates the value. Then the first client wakes up, still believes that it holds the lock, and sends its write.
+  If that write is accepted, it erases the other client's work. This is a lost update.
+
+  A fencing token is a number that grows each time the lock is granted. With fencing, each write carries its token, and the
+  storage refuses a token that is older than the newest that it has seen. The frozen client's token is such an old one.
+
+  Two lock services are tested. Redlock asks a majority of five independent servers. The Raft lock is kept by consensus.
 plan: locks/pause
 factors:
   lock:

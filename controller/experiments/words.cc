@@ -196,6 +196,7 @@ std::vector<std::string> finding_sentences(const Experiment& experiment, const J
   for (const Group& group : group_cells(experiment, judgement)) {
     const Rule& rule = experiment.rules[group.rule];
     const char* yes = experiment.claim ? "True" : "Yes";
+    const char* needs = experiment.claim ? ". The claim needs " : ". A yes needs ";
     const char* no = experiment.claim ? "False" : "No";
     const char* lead = group.standing == Standing::kHolds   ? yes
                        : group.standing == Standing::kFails ? no
@@ -204,7 +205,7 @@ std::vector<std::string> finding_sentences(const Experiment& experiment, const J
     sentences.push_back(fmt::format("{}{}: {} {} {}{}.", lead, group_name(experiment, group),
                                     measure_words(rule), flag ? "occurred" : "was",
                                     group_figure(rule, judgement, group),
-                                    flag ? "" : ", where the bound is " + bound_words(rule)));
+                                    flag ? "" : needs + bound_words(rule)));
   }
   return sentences;
 }

@@ -123,7 +123,8 @@ Result<RunRecord> Runner::run_one(RunKey run, bool stored) const {
   const Result<campaign::RunResult> result = campaign::run_campaign(std::move(options));
   if (result.ok() && result->agreement.ok()) return record_of(experiment_.plans[run.plan], *result);
   const Error& error = result.ok() ? result->agreement.error() : result.error();
-  return Error{error.code,
+  // A program that is missing now is the machine's fault, not the command line's.
+  return Error{error.code == ErrorCode::kNotFound ? ErrorCode::kUnsupported : error.code,
                fmt::format("seed {} of {}: {}", run.seed, plan_words(experiment_, run.plan), error.message)};
 }
 

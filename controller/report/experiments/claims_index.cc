@@ -190,7 +190,7 @@ std::string render_claims_markdown(const Series& series, const std::vector<Measu
   text +=
       "To repeat one, run `ordeal claims run NAME`. [Experiments](guides/experiments.md) explains the "
       "method. "
-      "In the plots, a dot is a run and the upright line is the median.\n\n";
+      "In the plots, a dot is a run and the vertical line is the median.\n\n";
   std::set<std::string> machines;
   for (const MeasuredClaim& claim : claims) {
     if (const Judgement* real = claim.results.real())

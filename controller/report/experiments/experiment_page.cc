@@ -41,6 +41,17 @@ std::string paragraph(const std::string& text, std::string_view style = "") {
                        : fmt::format(R"(<p class="{}">{}</p>)", style, escape_html(text));
 }
 
+/// One for each line of the text.
+std::string paragraphs(const std::string& text) {
+  std::string html;
+  for (std::size_t from = 0; from < text.size();) {
+    const std::size_t end = std::min(text.find('\n', from), text.size());
+    html += paragraph(text.substr(from, end - from));
+    from = end + 1;
+  }
+  return html;
+}
+
 /// Records may have been copied from elsewhere, so only a plain path within the store becomes a link.
 std::string run_link(const RunRecord& record, std::uint64_t seed) {
   const std::string& directory = record.directory;
@@ -87,7 +98,7 @@ SectionContent result_section(const Experiment& experiment, const Results& resul
   const auto has_dots = [](const Rule& rule) { return !rule.control && rule.unit() != Unit::kFlag; };
   if (std::any_of(experiment.rules.begin(), experiment.rules.end(), has_dots))
     html += paragraph(
-        "Each dot is a run. The upright line is the median, and the level line is its 95 % interval.",
+        "Each dot is a run. The vertical line is the median, and the horizontal line is its 95 % interval.",
         "lead");
   for (const std::string& sentence : caveat_sentences(experiment, results))
     html += paragraph(sentence, "lead");
@@ -112,6 +123,9 @@ SectionContent background_section(const Experiment& experiment, const Results& r
 
 SectionContent goodput_section(const Experiment& experiment, const Results& results) {
   constexpr std::size_t kPanelsMax = 16;
+  // Where only correctness is asked about, these plots distract from the answer.
+  const auto is_flag = [](const Rule& rule) { return rule.unit() == Unit::kFlag; };
+  if (std::all_of(experiment.rules.begin(), experiment.rules.end(), is_flag)) return {};
   std::string panels;
   for (std::size_t plan = 0; plan < std::min(experiment.plans.size(), kPanelsMax); ++plan) {
     const std::string plot = goodput_plot(experiment, results, plan);
@@ -145,6 +159,19 @@ std::string standing_tag(Standing standing) {
   return answer_tag(like, to_text(standing));
 }
 
+/// A ratio alone does not say whether it is of microseconds or of seconds.
+std::string measured_html(const Rule& rule, const Trial& trial, const Judgement& judgement,
+                          const TrialResult& result) {
+  std::string html = escape_html(figure_words(rule, result));
+  if (!trial.baseline) return html;
+  const auto value = [&](std::size_t plan) {
+    return value_words(judgement.records.at({plan, result.example}).values.at(rule.measure.key()),
+                       rule.measure.kind->unit);
+  };
+  return html + fmt::format("<br><small>In the example run: {} against {}</small>", value(trial.plan),
+                            value(*trial.baseline));
+}
+
 /// The checks or the controls, with a row for each environment.
 std::string trials_table(const Experiment& experiment, const Results& results, bool controls) {
   std::vector<std::vector<std::string>> rows;
@@ -163,7 +190,7 @@ std::string trials_table(const Experiment& experiment, const Results& results, b
                                   cell.empty() ? "" : "<b>" + escape_html(cell) + "</b><br>",
                                   escape_html(as_title(measure_words(rule))), escape_html(bound_words(rule))),
                       escape_html(environment_words(judgement.environment)),
-                      escape_html(figure_words(rule, result)), standing_tag(result.standing), run});
+                      measured_html(rule, trial, judgement, result), standing_tag(result.standing), run});
     }
   }
   if (rows.empty()) return {};
@@ -253,7 +280,7 @@ std::string render_experiment_page(const Experiment& experiment, const Results& 
   page.summary = verdict_summary(experiment, results);
   page.extra_styles = {&report::assets::experiment_css};
   page.sections = {
-      {"setup", "Setup", {experiment.setup.empty() ? "" : "What was done", paragraph(experiment.setup)}},
+      {"setup", "Setup", {experiment.setup.empty() ? "" : "What was done", paragraphs(experiment.setup)}},
       {"result", "Result", result_section(experiment, results)},
       {"background", "Episode and theory", background_section(experiment, results)},
       {"goodput", "Goodput", goodput_section(experiment, results)},

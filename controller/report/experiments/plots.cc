@@ -36,7 +36,7 @@ constexpr double kLineHeight = 16;
 
 const char* stroke_of(const Judgement& judgement) {
   return judgement.environment == kSimulator ? R"(class="sim" stroke="#3f6fb5")"
-                                             : R"(class="real" stroke="#8a3fa0")";
+                                             : R"(class="real" stroke="#b35c00")";
 }
 
 struct Canvas {
@@ -188,11 +188,12 @@ class CheckPlot {
     for (const std::string& line :
          wrap(flag ? "Runs with " + measure_words(rule_) : as_title(measure_words(rule_)), 95))
       canvas.text(8, y += 20, line, kInk, R"(font-weight="700" font-size="15")");
-    canvas.text(8, y += 18,
-                fmt::format("{} {}{}{}", experiment_.claim ? "The statement requires:" : "A yes requires:",
-                            flag ? "this happens " : "", bound_words(rule_), flag ? "" : " (green area)"),
-                kMuted);
-    canvas.text(kPlotWidth - 8, y, experiment_.claim ? "statement" : "answer", kMuted, kEnd);
+    canvas.text(
+        8, y += 18,
+        fmt::format("{} {}{}{}", experiment_.claim ? "The claim is true if" : "The answer is yes if",
+                    flag ? "this happens " : "this is ", bound_words(rule_), flag ? "" : " (green area)"),
+        kMuted);
+    canvas.text(kPlotWidth - 8, y, experiment_.claim ? "the claim is" : "answer", kMuted, kEnd);
     const double top = y += 8;
     const Axis axis(values(), rule_.unit());
     Canvas rows;
