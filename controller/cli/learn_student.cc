@@ -87,8 +87,11 @@ void print_next_lesson(const OpenCourse& course, std::uint32_t after) {
                path_from_here(course.folder));
   } else if (!learn::is_course(course.folder)) {
     fmt::print("Begin with: ordeal learn start {} --name \"Your Name\"\n", lesson->number);
+  } else if (course.has_started(*lesson)) {
+    fmt::print("Next: cd {}, read lesson.md, and run: ordeal learn check\n",
+               path_from_here(course.work(*lesson).folder));
   } else {
-    fmt::print("Next: ordeal learn {} {}\n", course.has_started(*lesson) ? "check" : "start", lesson->number);
+    fmt::print("Next: ordeal learn start {}\n", lesson->number);
   }
 }
 
@@ -175,7 +178,9 @@ Result<int> check_for_student(OpenCourse& course, const learn::Work& work,
     const learn::StepResult result = learn::check_step(work, step, variables, learn::Leave::kFeedback);
     outcome = result.outcome;
     if (outcome == learn::Outcome::kPassed) ++steps_passed;
-    const char* word = outcome == learn::Outcome::kPassed   ? "passed"
+    // "passed" would suggest that a prediction is right.
+    const char* done = std::holds_alternative<learn::PredictStep>(step.task) ? "recorded" : "passed";
+    const char* word = outcome == learn::Outcome::kPassed   ? done
                        : outcome == learn::Outcome::kFailed ? "NOT YET"
                                                             : "CANNOT RUN";
     fmt::print("{}\n{}", word, learn::explain(result, 5));

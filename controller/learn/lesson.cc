@@ -134,17 +134,21 @@ Task read_agrees(const Fields& fields, const Lesson& lesson) {
 }
 
 Task read_runs(const Fields& fields, const Lesson& lesson) {
-  fields.allow({"plan", "may_change", "files", "set", "is", "runs", "faults_min", "ok_min"});
-  RunsStep step{{read_name(fields, "plan", lesson.folder / "start"), fields.texts("may_change")},
-                read_names(fields, "files"),
-                fields.pairs("set"),
-                read_expected(fields),
-                read_count(fields, "runs", 3),
-                fields.number("faults_min"),
-                {}};
-  const Fields least = fields.map("ok_min");
-  for (const std::string& name : least.keys()) step.ok_min[name] = least.number(name);
-  return step;
+  fields.allow({"plan", "may_change", "files", "set", "is", "runs", "faults_min", "ok_min", "fail_min"});
+  const auto counts = [&fields](const std::string& key) {
+    const Fields least = fields.map(key);
+    std::map<std::string, std::uint64_t> result;
+    for (const std::string& name : least.keys()) result[name] = least.number(name);
+    return result;
+  };
+  return RunsStep{{read_name(fields, "plan", lesson.folder / "start"), fields.texts("may_change")},
+                  read_names(fields, "files"),
+                  fields.pairs("set"),
+                  read_expected(fields),
+                  read_count(fields, "runs", 3),
+                  fields.number("faults_min"),
+                  counts("ok_min"),
+                  counts("fail_min")};
 }
 
 struct TaskReader {

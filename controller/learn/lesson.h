@@ -82,9 +82,10 @@ struct RunsStep {
   std::vector<std::string> files;
   std::map<std::string, std::string> options;
   report::RunVerdict verdict = report::RunVerdict::kValid;
-  std::uint64_t runs = 0;                       ///< valid: all must be. Invalid: one must be
-  std::uint64_t faults_min = 0;                 ///< listed in the plan, unless it has random faults
-  std::map<std::string, std::uint64_t> ok_min;  ///< operation name -> how many must succeed in a valid run
+  std::uint64_t runs = 0;                         ///< valid: all must be. Invalid: one must be
+  std::uint64_t faults_min = 0;                   ///< listed in the plan, unless it has random faults
+  std::map<std::string, std::uint64_t> ok_min;    ///< operation name -> how many must succeed in a valid run
+  std::map<std::string, std::uint64_t> fail_min;  ///< the same for the outcome `fail`
 };
 
 /// A hint for a known wrong answer. It applies when all of its nonempty conditions hold.

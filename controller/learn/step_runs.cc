@@ -14,10 +14,10 @@ namespace {
 /// A busy machine can starve a run of operations. This many inconclusive runs are repeated.
 constexpr std::uint64_t kSpareRuns = 2;
 
-std::uint64_t count_ok(const HistoryTable& history, const std::string& name) {
+std::uint64_t count_outcomes(const HistoryTable& history, OpType type, const std::string& name) {
   std::uint64_t count = 0;
   for (std::size_t i = 0; i < history.size(); ++i) {
-    if (history.type(i) == OpType::kOk && history.f_text(i) == name) ++count;
+    if (history.type(i) == type && history.f_text(i) == name) ++count;
   }
   return count;
 }
@@ -32,12 +32,16 @@ std::optional<StepResult> find_flaw(const RunsStep& step, const campaign::RunRes
                   fmt::format("The run is {}. {}", to_text(record.verdict), record.headline.text),
                   record.headline.kind);
   }
-  for (const auto& [name, least] : step.ok_min) {
-    const std::uint64_t count = count_ok(run.history, name);
-    if (count >= least) continue;
-    return failed("too-few",
-                  fmt::format("Only {} `{}` operations succeeded. At least {} must.", count, name, least),
-                  name);
+  for (const OpType type : {OpType::kOk, OpType::kFail}) {
+    for (const auto& [name, least] : type == OpType::kOk ? step.ok_min : step.fail_min) {
+      const std::uint64_t count = count_outcomes(run.history, type, name);
+      if (count >= least) continue;
+      const char* word = type == OpType::kOk ? "ok" : "fail";
+      return failed(fmt::format("too-few-{}", word),
+                    fmt::format("The run has {} `{}` operations with the outcome `{}`. It needs at least {}.",
+                                count, name, word, least),
+                    name);
+    }
   }
   return std::nullopt;
 }

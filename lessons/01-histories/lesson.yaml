@@ -13,13 +13,13 @@ steps:
       choices: [valid, invalid]
       expect: {b: invalid, c: valid, d: invalid, e: invalid, f: valid}
     hints:
-      - Start with the reads. Which write must come last before each one? Can you place the marks that way?
+      - Start with the reads. Which write must come last before each one? Once a read has seen a write, can its mark come later?
       - "`ordeal check d.jsonl` judges history D and explains its verdict. The others have files too."
     advice:
       - name: overlap-excuses-all
         answer: d
         is: valid
-        say: A slow write still takes effect at one instant. Once a read has seen it, can that instant lie in the future?
+        say: Even a slow write takes effect at one instant. Did you give each bar exactly one mark?
       - name: first-come
         answer: c
         is: invalid

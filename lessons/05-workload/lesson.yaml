@@ -5,7 +5,10 @@ steps:
     predict:
       answer: prediction
       choices: ["yes", "no"]
-      outcome: The first script missed R19. Its write had committed long before n1 stepped down.
+      outcome: >-
+        The first script missed R19. Its write had committed long before n1 stepped down.
+
+        K1 needs more than a transaction. The store must refuse a later step, as it does when a transfer would overdraw an account.
 
   - title: Expose R19 with at most three operations
     points: 3

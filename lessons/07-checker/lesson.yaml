@@ -15,7 +15,7 @@ steps:
     seconds: 120
     agrees: {command: [python3, checker.py], files: [checker.py], plan: plan.yaml, model: set-full, histories: 40}
     hints:
-      - Which additions did the store promise to keep? Which read must contain them all?
+      - Which `type` is an acknowledgement? Which read must contain them all?
       - Collect the values of one `type` of `add`. Subtract the value of the last read that succeeded.
     advice:
       - name: demands-too-much

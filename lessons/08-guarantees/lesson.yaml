@@ -9,7 +9,7 @@ steps:
     predict:
       answer: prediction_lock
       choices: ["yes", "no"]
-      outcome: The correct lock lost an update. It guarantees one holder at a time, and cannot stop a former holder's write.
+      outcome: The lock servers never see the write, so a correct lock lost an update. A longer `ttl` only needs a longer pause.
 
   - title: Predict the CRDT store
     predict:
@@ -33,8 +33,8 @@ steps:
   - title: Name each store's guarantee
     points: 2
     answers:
-      choices: [register, sequential, causal]
-      expect: {raft: register, crdt: causal}
+      choices: [register, linearizable, sequential, causal]
+      expect: {raft: [register, linearizable], crdt: causal}
     hints:
       - Run the three commands on each history. Which is the first to say `valid`?
     advice:

@@ -9,9 +9,9 @@ steps:
         The pause misleads the client. The kernel queues requests for a paused server, which executes them after their
         clients have given up. A dead server refuses connections, so a kill rarely leaves an outcome in doubt.
 
-  - title: Accuse no correct server
+  - title: Report each outcome truthfully
     points: 4
-    runs: {plan: plan.yaml, files: [client.py], is: valid, runs: 3, ok_min: {read: 5, write: 3}}
+    runs: {plan: plan.yaml, files: [client.py], is: valid, runs: 3, ok_min: {read: 5, write: 3}, fail_min: {write: 1}}
     hints:
       - After which errors can you be sure that the server never got the request?
       - Catch ConnectionRefusedError apart from all other errors. Only one of the two groups is a `fail`.
@@ -23,6 +23,9 @@ steps:
       - name: invented-answer
         problem: invalid
         say: This server is correct. Does your client ever report `ok` without an answer from it?
+      - name: all-unknown
+        problem: too-few-fail
+        say: Each needless `info` is an excuse for a broken server. Which error proves that the request was never sent?
       - name: no-read
         problem: no-run
         say: Does `perform` handle a read yet? Does `python3 client.py < /dev/null` run without an error?

@@ -31,7 +31,7 @@ steps:
     advice:
       - name: still-stale
         problem: invalid
-        say: Some node still answers from a copy that may be old. What does it do when it cannot reach n1?
+        say: Some node still answers from a copy that may be old. What does each follower do when it cannot reach n1?
       - name: answers-too-little
-        problem: too-few
+        problem: too-few-ok
         say: A store that never answers is never wrong. Yours must serve while the network is whole.

@@ -4,7 +4,7 @@ import sys
 
 
 def lost(history: list[dict]) -> set[int]:
-    """The elements that the store promised to keep, and that are gone in the end."""
+    """The elements whose addition the store acknowledged, and that are gone in the end."""
     added = {op["value"] for op in history if op["f"] == "add" and op["type"] == "ok"}
     reads = [op["value"] for op in history if op["f"] == "read" and op["type"] == "ok"]
     return added - set(reads[-1])

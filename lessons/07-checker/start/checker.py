@@ -4,7 +4,7 @@ import sys
 
 
 def lost(history: list[dict]) -> set[int]:
-    """The elements that the store promised to keep, and that are gone in the end."""
+    """The elements whose addition the store acknowledged, and that are gone in the end."""
     # Your code goes here. Each item of `history` has the keys "type", "f" and "value".
     return set()
 

@@ -1,4 +1,4 @@
-prediction_lock: yes
+prediction_lock: no
 prediction_crdt: no
 late_write: "{{lock.argument}}"
 raft: register

@@ -1,4 +1,4 @@
-# Can a correct lock, without fencing, lose an update? yes or no
+# Without fencing, do the lock servers stop the late write? yes or no
 prediction_lock:
 
 # Is the CRDT store linearizable during a partition? yes or no

@@ -9,7 +9,7 @@ load: {concurrency: 2, rate: 10}
 client: {operation_timeout: 1s}
 lock:
   ttl: 800ms       # the lock expires after this time
-  fencing: none    # none, or majority: the resource checks a token that a majority of the servers agreed on
+  fencing: none    # none or majority
   server_timeout: 500ms
 faults:
   events:

@@ -8,5 +8,5 @@ client: {operation_timeout: 100ms}
 faults:
   events:
     - {at: 300ms, for: 700ms, fault: pause, target: n1}
-    - {at: 1600ms, for: 200ms, fault: kill, target: n1}
+    - {at: 1500ms, for: 400ms, fault: kill, target: n1}
 expect: {operations: 20}
