@@ -20,8 +20,8 @@ factors:
     wall clock: {}
     hybrid logical clock: {plants: ~}
 checks:
-  - {measure: invalid, most: 0, in: all, label: a write that lost to an earlier one}
+  - {measure: invalid, checker: causal-convergence, most: 0, in: all, label: a write that lost to an earlier one}
 controls:
   # Leaving out the jumps is not enough, because simulated clocks never agree.
-  - {measure: invalid, most: 0, with: {nodes: 1, faults: ~, expect: ~},
+  - {measure: invalid, checker: causal-convergence, most: 0, with: {nodes: 1, faults: ~, expect: ~},
      label: a write that lost to an earlier one while there was only one clock}

@@ -29,6 +29,11 @@ std::size_t violations_in(const TrialResult& result) {
                                                 [](const Sample& sample) { return sample.value == 1; }));
 }
 
+/// Its figure is a number of runs, and not a median.
+bool counts_runs(const Rule& rule) {
+  return rule.unit() == Unit::kFlag || rule.scope != Scope::kMedian;
+}
+
 /// Cells that have the same standing for the same reason.
 struct Group {
   Standing standing;
@@ -45,9 +50,17 @@ std::vector<Group> group_cells(const Experiment& experiment, const Judgement& ju
       if (experiment.rules[trial.rule].control || judgement.cells[trial.cell] != standing ||
           judgement.trials[i].standing != standing || !told.insert(trial.cell).second)
         continue;
-      if (groups.empty() || groups.back().standing != standing || groups.back().rule != trial.rule)
-        groups.push_back({standing, trial.rule, {}});
-      groups.back().trials.push_back(i);
+      // "104 of 200 runs" would hide that one cell always fails and the other rarely.
+      const auto alike = std::find_if(groups.begin(), groups.end(), [&](const Group& group) {
+        return group.standing == standing && group.rule == trial.rule &&
+               (!counts_runs(experiment.rules[trial.rule]) ||
+                judgement.trials[group.trials.front()].within == judgement.trials[i].within);
+      });
+      if (alike == groups.end()) {
+        groups.push_back({standing, trial.rule, {i}});
+      } else {
+        alike->trials.push_back(i);
+      }
     }
   }
   return groups;
@@ -91,8 +104,7 @@ std::string group_figure(const Rule& rule, const Judgement& judgement, const Gro
     least = std::min(least, result.median);
     most = std::max(most, result.median);
   }
-  const bool counts_runs = rule.unit() == Unit::kFlag || rule.scope != Scope::kMedian;
-  return counts_runs ? figure_words(rule, all) : span_words(least, most, rule.unit());
+  return counts_runs(rule) ? figure_words(rule, all) : span_words(least, most, rule.unit());
 }
 
 std::string measured_words(const Experiment& experiment, const Judgement& judgement) {
