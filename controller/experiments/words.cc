@@ -169,9 +169,9 @@ std::string bound_words(const Rule& rule) {
     if (rule.scope == Scope::kAll) return rule.admits(1) ? "in every run" : "in no run";
     return rule.admits(1) ? "in at least one run" : "not in every run";
   }
-  const std::string range = rule.least && rule.most ? span_words(*rule.least, *rule.most, rule.unit())
-                            : rule.least            ? "at least " + value_words(*rule.least, rule.unit())
-                                                    : "at most " + value_words(*rule.most, rule.unit());
+  std::string range = rule.least && rule.most ? span_words(*rule.least, *rule.most, rule.unit())
+                      : rule.least            ? "at least " + value_words(*rule.least, rule.unit())
+                                              : "at most " + value_words(*rule.most, rule.unit());
   if (rule.scope == Scope::kMedian) return range;
   return range + (rule.scope == Scope::kAll ? " in every run" : " in at least one run");
 }
@@ -243,7 +243,7 @@ std::string evidence_sentences(const Experiment& experiment, const Results& resu
   parts.reserve(results.environments.size());
   for (const Judgement& judgement : results.environments)
     parts.push_back(measured_words(experiment, judgement));
-  const std::string words = fmt::format("Measured {}.", fmt::join(parts, " and "));
+  std::string words = fmt::format("Measured {}.", fmt::join(parts, " and "));
   if (results.real() == nullptr)
     return words + (experiment.real_rounds > 0 ? " Not measured on real processes yet."
                                                : " Only the simulator can run it.");

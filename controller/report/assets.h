@@ -10,6 +10,7 @@ struct Asset {
   std::string_view sha256;  ///< of the text, in hexadecimal
 };
 
+// NOLINTBEGIN(readability-identifier-naming): embed_assets.cmake names each after its file.
 namespace assets {
 extern const Asset report_css;
 extern const Asset data_js;
@@ -21,5 +22,6 @@ extern const Asset violation_js;
 extern const Asset serve_css;
 extern const Asset experiment_css;
 }  // namespace assets
+// NOLINTEND(readability-identifier-naming)
 
 }  // namespace ordeal::report
