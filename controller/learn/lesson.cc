@@ -172,6 +172,7 @@ Advice read_advice(const Fields& fields) {
 
 Step read_step(const Fields& fields, const Lesson& lesson) {
   std::vector<std::string> keys;
+  keys.reserve(kTaskReaders.size());
   for (const TaskReader& reader : kTaskReaders) keys.emplace_back(reader.key);
   const std::string kinds = fmt::format("{}", fmt::join(keys, ", "));
   keys.insert(keys.end(), {"title", "points", "seconds", "needs_previous", "hints", "advice"});
