@@ -185,6 +185,9 @@ template <class Integer>
 Reader::Field integer_field(std::string_view name, Integer& into) {
   return {name, [&into](const YAML::Node& node, const std::string& path) { read_integer(node, path, into); }};
 }
+Reader::Field integer_field(std::string_view name, std::optional<std::uint32_t>& into) {
+  return {name, [&into](const auto& node, const auto& path) { read_integer(node, path, into.emplace()); }};
+}
 Reader::Field duration_field(std::string_view name, Duration& into) {
   return {name,
           [&into](const YAML::Node& node, const std::string& path) { read_duration(node, path, into); }};
@@ -289,10 +292,6 @@ void read_balance(const YAML::Node& node, const std::string& path, Balance& into
   into = static_cast<Balance>(read_choice(node, path, {kBalanceNames.begin(), kBalanceNames.end()}));
 }
 
-void read_count(const YAML::Node& node, const std::string& path, std::uint32_t& into, Reader& /*reader*/) {
-  read_integer(node, path, into);
-}
-
 void read_percent(const YAML::Node& node, const std::string& path, std::uint32_t& into, Reader& /*reader*/) {
   const std::string text = Reader::scalar(node, path);
   const char* end = text.data() + text.size();
@@ -309,27 +308,28 @@ void read_node_names(const YAML::Node& node, const std::string& path, std::vecto
   }
 }
 
+template <auto Read, class Part>
+Reader::Field optional_field(std::string_view name, std::optional<Part>& into, Reader& reader) {
+  return {name, [&](const auto& node, const auto& path) { Read(node, path, into.emplace(), reader); }};
+}
+
 void read_client(const YAML::Node& node, const std::string& path, ClientPlan& client, Reader& reader) {
   ClientPolicy& policy = client.policy;
-  const auto given = [&reader](std::string_view name, auto read, auto& into) {
-    return Reader::Field{name, [&reader, &into, read](const YAML::Node& member, const std::string& inner) {
-                           read(member, inner, into.emplace(), reader);
-                         }};
-  };
-  const auto read_nodes = [&](const YAML::Node& names, const std::string& inner) {
-    read_node_names(names, inner, policy.nodes);
-  };
+  const auto read_nodes = [&](const auto& text, const auto& at) { read_node_names(text, at, policy.nodes); };
   reader.map(
       node, path,
       {duration_field("operation_timeout", client.operation_timeout),
        duration_field("attempt_timeout", client.attempt_timeout),
        choice_field("retry", client.retry, "true", "false"),
        choice_field("sticky", client.sticky, "true", "false"),
-       choice_field("tokens", client.tokens, "true", "false"), given("attempts", read_count, policy.attempts),
-       given("backoff", read_backoff, policy.backoff), given("budget", read_percent, policy.budget),
-       given("breaker", read_breaker, policy.breaker), given("open_max", read_count, policy.open_max),
-       given("balance", read_balance, policy.balance), given("view", read_view, policy.view),
-       Reader::Field("nodes", read_nodes), choice_field("sessions", policy.sessions, "true", "false")});
+       choice_field("tokens", client.tokens, "true", "false"), integer_field("attempts", policy.attempts),
+       optional_field<read_backoff>("backoff", policy.backoff, reader),
+       optional_field<read_percent>("budget", policy.budget, reader),
+       optional_field<read_breaker>("breaker", policy.breaker, reader),
+       integer_field("open_max", policy.open_max),
+       optional_field<read_balance>("balance", policy.balance, reader),
+       optional_field<read_view>("view", policy.view, reader), Reader::Field("nodes", read_nodes),
+       choice_field("sessions", policy.sessions, "true", "false")});
 }
 
 void read_lock(const YAML::Node& node, const std::string& path, LockPlan& lock, Reader& reader) {
