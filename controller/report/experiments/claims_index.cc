@@ -53,11 +53,15 @@ std::string coverage_sentences(const std::vector<MeasuredClaim>& claims) {
   return words;
 }
 
-std::string findings_of(const MeasuredClaim& claim) {
+/// Each sentence is escaped, and follows a `separator`.
+std::string findings_of(const MeasuredClaim& claim, std::string (*escape)(std::string_view),
+                        std::string_view separator) {
   std::vector<std::string> sentences = finding_sentences(claim.experiment, *claim.results.leading());
   if (std::string disagreement = disagreement_sentence(claim.results); !disagreement.empty())
     sentences.insert(sentences.begin(), std::move(disagreement));
-  return fmt::format("{}", fmt::join(sentences, " "));
+  std::string text;
+  for (const std::string& sentence : sentences) text.append(separator).append(escape(sentence));
+  return text;
 }
 
 std::string claim_html(const MeasuredClaim& claim) {
@@ -68,9 +72,9 @@ std::string claim_html(const MeasuredClaim& claim) {
     return fmt::format("<p>{}<br><small>Not measured yet. Run <code>ordeal claims run {}</code>.</small></p>",
                        statement, experiment.name);
   }
-  return fmt::format(R"(<p><a href="{}/{}/report.html">{}</a> {}<br><small>{}</small></p>)", experiment.name,
+  return fmt::format(R"(<p><a href="{}/{}/report.html">{}</a> {}<small>{}</small></p>)", experiment.name,
                      experiment.hash, statement, answer_tag(leading->answer, status_words(claim.results)),
-                     report::escape_html(findings_of(claim)));
+                     findings_of(claim, report::escape_html, "<br>"));
 }
 
 /// Text that stays text, on one line.
@@ -104,8 +108,8 @@ std::string claim_markdown(const MeasuredClaim& measured, const std::string& plo
   std::string text = fmt::format("\n### {}\n\n> {}\n\n", experiment.name, markdown(experiment.statement));
   const Judgement* leading = measured.results.leading();
   if (leading != nullptr)
-    text += fmt::format("**{}.** {}\n\n", as_title(status_words(measured.results)),
-                        markdown(findings_of(measured)));
+    text += fmt::format("**{}.**\n{}\n\n", as_title(status_words(measured.results)),
+                        findings_of(measured, markdown, "\n- "));
   if (!checks_plot(experiment, measured.results).empty())
     text += fmt::format("![The result of each run]({}/{}.svg)\n\n", plots, experiment.name);
   const auto item = [&](std::string_view name, const std::string& words) {

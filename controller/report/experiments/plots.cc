@@ -188,12 +188,12 @@ class CheckPlot {
     for (const std::string& line :
          wrap(flag ? "Runs with " + measure_words(rule_) : as_title(measure_words(rule_)), 95))
       canvas.text(8, y += 20, line, kInk, R"(font-weight="700" font-size="15")");
-    canvas.text(
-        8, y += 18,
-        fmt::format("{} {}{}{}", experiment_.claim ? "The claim is true if" : "The answer is yes if",
-                    flag ? "this happens " : "this is ", bound_words(rule_), flag ? "" : " (green area)"),
-        kMuted);
-    canvas.text(kPlotWidth - 8, y, experiment_.claim ? "the claim is" : "answer", kMuted, kEnd);
+    const std::string subject = shares_cells() ? "this part" : experiment_.claim ? "the claim" : "the answer";
+    canvas.text(8, y += 18,
+                fmt::format("{} is {} if this {} {}{}", as_title(subject), experiment_.claim ? "true" : "yes",
+                            flag ? "happens" : "is", bound_words(rule_), flag ? "" : " (green area)"),
+                kMuted);
+    canvas.text(kPlotWidth - 8, y, subject + " is", kMuted, kEnd);
     const double top = y += 8;
     const Axis axis(values(), rule_.unit());
     Canvas rows;
@@ -204,6 +204,14 @@ class CheckPlot {
   }
 
  private:
+  /// Whether some cell has several checks, so that one alone does not decide it.
+  [[nodiscard]] bool shares_cells() const {
+    const auto checks =
+        std::count_if(experiment_.trials.begin(), experiment_.trials.end(),
+                      [&](const Trial& trial) { return !experiment_.rules[trial.rule].control; });
+    return static_cast<std::size_t>(checks) > experiment_.cells.size();
+  }
+
   [[nodiscard]] std::vector<double> values() const {
     std::vector<double> all;
     if (rule_.least) all.push_back(*rule_.least);
