@@ -57,6 +57,8 @@ class Metrics::Impl {
       set_counter(bytes_family_.Add({{"peer", peer}, {"direction", "out"}}), stats.bytes_out);
       set_counter(bytes_family_.Add({{"peer", peer}, {"direction", "in"}}), stats.bytes_in);
       set_counter(dropped_family_.Add({{"peer", peer}}), stats.dropped);
+      set_counter(messages_family_.Add({{"peer", peer}, {"direction", "out"}}), stats.messages);
+      set_counter(payload_family_.Add({{"peer", peer}, {"direction", "out"}}), stats.payload_bytes);
       connected_family_.Add({{"peer", peer}}).Set(stats.connected ? 1 : 0);
     }
   }
@@ -108,6 +110,16 @@ class Metrics::Impl {
       BuildCounter()
           .Name("ordeal_peer_dropped_total")
           .Help("Messages dropped: no connection, or a full queue")
+          .Register(registry_);
+  prometheus::Family<prometheus::Counter>& messages_family_ =
+      BuildCounter()
+          .Name("ordeal_peer_messages_total")
+          .Help("Messages addressed to a peer, including dropped ones")
+          .Register(registry_);
+  prometheus::Family<prometheus::Counter>& payload_family_ =
+      BuildCounter()
+          .Name("ordeal_peer_payload_bytes_total")
+          .Help("Bytes of those messages, without framing")
           .Register(registry_);
   prometheus::Family<prometheus::Gauge>& connected_family_ = BuildGauge()
                                                                  .Name("ordeal_peer_connected")

@@ -93,7 +93,7 @@ class Node : private HttpHandler, private CoreOutlet {
                             .machine = machine_.get(),
                             .outlet = this,
                             .request_memory = options_.request_timeout + seconds(1)},
-                  rng_.split("core"));
+                  core_rng());
     return {};
   }
 
@@ -126,6 +126,13 @@ class Node : private HttpHandler, private CoreOutlet {
     return static_cast<std::uint64_t>(device()) << 32 | device();
   }
 
+  /// --seed decides only what the core draws in its steps. What it draws when it is made identifies this
+  /// start of the process, and must differ even from an earlier start whose data was lost.
+  [[nodiscard]] Rng core_rng() const {
+    if (!options_.seed) return rng_.split("core");
+    return Rng(*options_.seed).split("node", options_.id.value()).split("life", storage_->incarnation());
+  }
+
   Status listen() {
     HttpServerOptions http;
     http.listen = options_.listen;
@@ -154,7 +161,7 @@ class Node : private HttpHandler, private CoreOutlet {
   void announce() const {
     spdlog::info("{} of cluster '{}' serves clients on {} and peers on {}; incarnation {}, seed {}",
                  node_name(options_.id), options_.cluster, to_text(options_.listen),
-                 to_text(options_.peer_listen), storage_->incarnation(), rng_.seed());
+                 to_text(options_.peer_listen), storage_->incarnation(), options_.seed.value_or(rng_.seed()));
     for (const std::string& plant : options_.plants)
       spdlog::warn("PLANTED BUG {} IS ON: this node is wrong on purpose", plant);
   }

@@ -66,6 +66,13 @@ Status add_plant(const std::string& text, NodeOptions& options) {
   return {};
 }
 
+Status set_seed(const std::string& text, NodeOptions& options) {
+  const auto seed = parse_count(text);
+  if (!seed.ok()) return seed.error();
+  options.seed = *seed;
+  return {};
+}
+
 Status set_log_level(const std::string& text, NodeOptions& options) {
   constexpr std::array<std::pair<std::string_view, bool>, 6> kLevels = {
       {{"trace", true}, {"debug", true}, {"info", true}, {"warn", true}, {"error", true}, {"off", true}}};
@@ -121,6 +128,8 @@ std::vector<Setting> host_settings() {
       {"disk-reserve-mib", "below so much free space writes are refused", false,
        [](Text t, Options o) { return set(parse_count(t), o.disk_reserve_mib); }},
       {"log-level", "trace, debug, info, warn, error or off", false, set_log_level},
+      {"seed", "seed the protocol's random choices, such as service times; default: a random seed", false,
+       set_seed},
       {"pid-file", "where a supervisor notes its process and the replica's", false,
        [](Text t, Options o) { return set_path(t, o.pid_file); }},
   };

@@ -31,7 +31,8 @@ struct NodeOptions {
   std::string protocol = "raft";
   std::vector<std::string> plants;
   OnFollower on_follower = OnFollower::kForward;
-  SettingValues core;  ///< settings of the protocol
+  SettingValues core;                 ///< settings of the protocol
+  std::optional<std::uint64_t> seed;  ///< of the core's random choices; none: a new one at each start
   Duration request_timeout = seconds(5);
   Duration receive_timeout = seconds(10);  ///< for one request to arrive
   Duration idle_timeout = seconds(60);     ///< of a client's connection, between requests

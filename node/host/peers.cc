@@ -30,6 +30,8 @@ struct Counters {
   std::atomic<std::uint64_t> bytes_out = 0;
   std::atomic<std::uint64_t> bytes_in = 0;
   std::atomic<std::uint64_t> dropped = 0;
+  std::atomic<std::uint64_t> messages = 0;
+  std::atomic<std::uint64_t> payload_bytes = 0;
   std::atomic<bool> disk_full = false;  // as the peer says
 };
 using CountersOf = std::map<NodeId, Counters>;
@@ -73,6 +75,8 @@ class Outbound : public std::enable_shared_from_this<Outbound> {
   }
 
   void send(std::string_view payload) {
+    ++counters_.messages;
+    counters_.payload_bytes += payload.size();
     if (!counters_.connected || queue_.size() + payload.size() > options_.queue_bytes_max ||
         payload.size() > kFramePayloadMax) {
       ++counters_.dropped;
@@ -368,7 +372,8 @@ class TcpPeers : public PeerTransport {
   [[nodiscard]] std::map<NodeId, PeerStats> stats() const override {
     std::map<NodeId, PeerStats> all;
     for (const auto& [node, counters] : counters_)
-      all[node] = {counters.connected, counters.bytes_out, counters.bytes_in, counters.dropped};
+      all[node] = {counters.connected, counters.bytes_out, counters.bytes_in,
+                   counters.dropped,   counters.messages,  counters.payload_bytes};
     return all;
   }
 

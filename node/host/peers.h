@@ -26,7 +26,9 @@ struct PeerStats {
   bool connected = false;
   std::uint64_t bytes_out = 0;
   std::uint64_t bytes_in = 0;
-  std::uint64_t dropped = 0;  ///< messages that were not sent
+  std::uint64_t dropped = 0;        ///< messages that were not sent
+  std::uint64_t messages = 0;       ///< that the core addressed to the peer, including the dropped ones
+  std::uint64_t payload_bytes = 0;  ///< of those messages, without their frames
 };
 
 struct PeersOptions {

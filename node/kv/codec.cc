@@ -6,7 +6,9 @@ namespace {
 constexpr std::uint8_t kFormat = 1;         // of replies, and the first of commands
 constexpr std::uint8_t kCommandFormat = 2;  // of the commands that are made now
 constexpr std::uint8_t kCommandWithToken = 3;
+constexpr std::uint8_t kCommandWithTimeout = 4;
 constexpr std::uint8_t kReplyWithToken = 2;
+constexpr std::size_t kTimeoutSize = 9;     // version and timeout
 constexpr std::size_t kStepSizeMin = 5;     // kind and an empty key
 constexpr std::size_t kResultSizeMin = 10;  // ok, version and the tag of the value
 enum StoredTag : std::uint8_t { kNothing = 0, kPlain = 1, kList = 2 };
@@ -79,7 +81,24 @@ Bytes encode(const Command& command) {
   return std::move(encoder).take();
 }
 
+Bytes encode(const Command& command, Duration timeout) {
+  Encoder encoder;
+  encoder.u8(kCommandWithTimeout);
+  encoder.i64(timeout.ns());
+  encoder.raw(encode(command));
+  return std::move(encoder).take();
+}
+
+std::optional<Duration> timeout_of(std::string_view command) {
+  Decoder decoder(command);
+  if (decoder.u8() != kCommandWithTimeout) return std::nullopt;
+  const Duration timeout(decoder.i64());
+  if (timeout <= Duration() || timeout > kTimeoutMax) return std::nullopt;
+  return timeout;
+}
+
 Result<Command> decode_command(std::string_view bytes) {
+  if (timeout_of(bytes)) bytes.remove_prefix(kTimeoutSize);
   Decoder decoder(bytes);
   Command command;
   const std::uint8_t format = decoder.u8();

@@ -7,6 +7,7 @@
 //   then for each step
 //            u8 kind, bytes key, [bytes value: all but get and delete], [bool has expected, [bytes]: cas,
 //            add]
+//            or u8 4, i64 timeout in nanoseconds, and a command of version 2 or 3
 //   reply:   u8 version (1 or 2), [bytes token: 2], u8 code, bool duplicate, u64 index, u32 results, then for
 //   each result
 //            bool ok, u64 version, stored
@@ -20,7 +21,9 @@
 #include "common/codec.h"
 #include "common/kv_api.h"
 #include "common/result.h"
+#include "common/time.h"
 
+#include <optional>
 #include <string_view>
 
 namespace ordeal::kv {
@@ -28,6 +31,14 @@ namespace ordeal::kv {
 /// Fields that a step's kind does not use are left out, so they come back empty.
 [[nodiscard]] Bytes encode(const Command& command);
 [[nodiscard]] Bytes encode(const Reply& reply);
+
+/// The longest timeout that a command may carry.
+inline constexpr Duration kTimeoutMax = seconds(86'400);
+/// The command together with how long its client will wait. The timeout does not change what the command
+/// does, so decode_command skips it. Requires: 0 < timeout <= kTimeoutMax.
+[[nodiscard]] Bytes encode(const Command& command, Duration timeout);
+/// None: the encoded command carries no timeout.
+[[nodiscard]] std::optional<Duration> timeout_of(std::string_view command);
 
 /// kCorruption for bytes that no encoder made; says nothing about sizes (see find_fault).
 [[nodiscard]] Result<Command> decode_command(std::string_view bytes);

@@ -9,8 +9,8 @@
 namespace ordeal {
 
 std::span<const ProtocolRow* const> protocol_rows() {
-  static const std::array<const ProtocolRow*, 5> all = {&raft_row(), &multipaxos_row(), &crdt_row(),
-                                                        &redlock_row(), &single_copy_row()};
+  static const std::array<const ProtocolRow*, 6> all = {&raft_row(),    &multipaxos_row(),  &crdt_row(),
+                                                        &redlock_row(), &single_copy_row(), &service_row()};
   return all;
 }
 

@@ -10,5 +10,6 @@ const ProtocolRow& multipaxos_row();
 const ProtocolRow& crdt_row();
 [[nodiscard]] const ProtocolRow& redlock_row();
 const ProtocolRow& single_copy_row();
+[[nodiscard]] const ProtocolRow& service_row();
 
 }  // namespace ordeal

@@ -55,7 +55,8 @@ Status check_value(const CoreSetting& setting, std::string_view text) {
     case Kind::kWord:
       break;
   }
-  if (is_one_of(text, setting.values)) return {};
+  // A word without a list of values is free text, which the core parses (setting_rules.h).
+  if (setting.values.empty() || is_one_of(text, setting.values)) return {};
   return invalid_argument(fmt::format("'{}' is not one of {}", text, setting.values));
 }
 
@@ -71,7 +72,7 @@ std::string allowed_values(const CoreSetting& setting) {
     case Kind::kWord:
       break;
   }
-  return std::string(setting.values);
+  return setting.values.empty() ? "a list with commas" : std::string(setting.values);
 }
 
 const CoreSetting* find_setting(std::span<const CoreSetting> settings, std::string_view name) {

@@ -2,6 +2,7 @@
 
 #include "common/codec.h"
 #include "node/kv/codec.h"
+#include "node/kv/request_notes.h"
 #include "node/kv/state_machine.h"
 
 #include <fmt/format.h>
@@ -136,7 +137,8 @@ class SingleCopy : public Protocol {
     } else {
       Batch batch;
       if (task.from != config_.self) {
-        const auto first = note(task, batch);
+        const auto first =
+            kv::note_request(store_, {task.from, task.ask.life, task.ask.number, task.ask.floor}, batch);
         if (!first.ok()) return first.error();
         if (!*first) return out.events.push_back({"request-repeated", "a request came again"}), Status();
       }
@@ -156,29 +158,6 @@ class SingleCopy : public Protocol {
       out.sends.push_back({task.from, encode(Tell{task.ask.life, task.ask.number, std::move(reply)}), after});
     }
     return {};
-  }
-
-  /// Whether the write was not asked for before; then the batch gets a note of it.
-  [[nodiscard]] Result<bool> note(const Task& task, Batch& batch) const {
-    Encoder key;
-    key.raw("asked");
-    key.u64(task.from.value());
-    key.u64(task.ask.life);
-    const auto record = store_.get(Space::kLog, key.data());
-    if (!record.ok()) return record.error();
-    Decoder known(record->has_value() ? std::string_view(**record) : std::string_view());
-    const std::uint64_t floor = record->has_value() ? known.u64() : 0;
-    if (task.ask.number < floor) return false;
-    Encoder now;
-    now.u64(std::max(floor, task.ask.floor));
-    now.u64(task.ask.number);
-    while (known.ok() && !known.at_end()) {
-      const std::uint64_t number = known.u64();
-      if (number == task.ask.number) return false;
-      if (number >= task.ask.floor) now.u64(number);
-    }
-    batch.put(Space::kLog, std::move(key).take(), std::move(now).take());
-    return true;
   }
 
   const Config config_;

@@ -42,7 +42,8 @@ class BuiltinSystem final : public SystemUnderTest {
     options.system = ordeal_system({.protocol = plan.protocol,
                                     .flags = plan.node_flags,
                                     .plants = plan.plants,
-                                    .programs = folders.programs});
+                                    .programs = folders.programs,
+                                    .seed = plan.seed});
     options.data_directory = folders.data();
     return {};
   }

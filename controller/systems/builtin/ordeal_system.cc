@@ -36,6 +36,7 @@ NodeProcess replica_process(const OrdealNodes& nodes, const NodeSite& site) {
   for (const Endpoint& peer : site.all) command.insert(command.end(), {"--peer", peer_flag(peer)});
   for (const auto& [name, value] : nodes.flags) command.insert(command.end(), {"--" + name, value});
   for (const std::string& plant : nodes.plants) command.insert(command.end(), {"--plant", plant});
+  if (nodes.seed) command.insert(command.end(), {"--seed", std::to_string(*nodes.seed)});
   return process;
 }
 

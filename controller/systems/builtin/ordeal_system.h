@@ -3,7 +3,9 @@
 
 #include "controller/env/cluster.h"
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,7 +16,8 @@ struct OrdealNodes {
   std::string cluster = "ordeal";                 ///< its name
   std::map<std::string, std::string> flags = {};  ///< name without dashes -> value
   std::vector<std::string> plants = {};
-  std::string programs = {};  ///< folder of ordeal-node; empty: that of the running program
+  std::string programs = {};               ///< folder of ordeal-node; empty: that of the running program
+  std::optional<std::uint64_t> seed = {};  ///< none: each node picks its own
 };
 
 [[nodiscard]] System ordeal_system(OrdealNodes nodes);

@@ -2,6 +2,7 @@
 
 #include "common/byte_text.h"
 #include "node/host/duties/http_message.h"
+#include "node/kv/codec.h"
 
 #include <fmt/format.h>
 
@@ -116,6 +117,16 @@ Result<std::optional<kv::SessionStamp>> parse_session(const json::object& object
   return std::optional<kv::SessionStamp>({*client, *number});
 }
 
+Result<std::optional<Duration>> parse_timeout(const json::object& object) {
+  const json::value* value = object.if_contains("timeout_ms");
+  if (value == nullptr || value->is_null()) return std::optional<Duration>();
+  const std::int64_t* ms = value->if_int64();
+  if (ms == nullptr || *ms < 1 || *ms > kv::kTimeoutMax.ms())
+    return invalid_argument(
+        fmt::format("'timeout_ms' must be a whole number from 1 to {}", kv::kTimeoutMax.ms()));
+  return std::optional<Duration>(milliseconds(*ms));
+}
+
 Result<NodeId> parse_node(const json::value& value, std::string_view name) {
   const json::string* text = value.if_string();
   const NodeId node = text != nullptr ? parse_node_name(text_of(*text)) : kNoNode;
@@ -165,14 +176,14 @@ void append_stored(const kv::Stored& stored, std::string& out) {
 
 }  // namespace
 
-Result<kv::Command> parse_transaction(std::string_view body) {
+Result<TransactionBody> parse_transaction(std::string_view body) {
   std::array<unsigned char, 4096> space;  // NOLINT: filled by the parser before it is read
   json::monotonic_resource memory(space.data(), space.size());
   const auto value = parse(body, &memory);
   if (!value.ok()) return value.error();
   const json::object& object = value->get_object();
-  const Status members =
-      only_members(object, std::array<std::string_view, 4>{"session", "sequence", "token", "steps"});
+  const Status members = only_members(
+      object, std::array<std::string_view, 5>{"session", "sequence", "token", "steps", "timeout_ms"});
   if (!members.ok()) return members.error();
   kv::Command command;
   auto session = parse_session(object);
@@ -191,7 +202,9 @@ Result<kv::Command> parse_transaction(std::string_view body) {
     if (!step.ok()) return step.error();
     command.steps.push_back(std::move(*step));
   }
-  return command;
+  const auto timeout = parse_timeout(object);
+  if (!timeout.ok()) return timeout.error();
+  return TransactionBody{std::move(command), *timeout};
 }
 
 Result<NodeId> parse_leadership(std::string_view body) {

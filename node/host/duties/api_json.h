@@ -5,15 +5,21 @@
 #include "common/ids.h"
 #include "common/kv_api.h"
 #include "common/result.h"
+#include "common/time.h"
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace ordeal::host {
 
+struct TransactionBody {
+  kv::Command command;
+  std::optional<Duration> timeout;  ///< how long the client will wait
+};
 /// The body of POST /v1/txn. Sizes are not checked here (kv::find_fault).
-[[nodiscard]] Result<kv::Command> parse_transaction(std::string_view body);
+[[nodiscard]] Result<TransactionBody> parse_transaction(std::string_view body);
 
 /// The body of POST /v1/leadership; kNoNode for {}.
 [[nodiscard]] Result<NodeId> parse_leadership(std::string_view body);

@@ -25,9 +25,9 @@ HttpFault method_not_allowed(std::string_view allowed) {
           fmt::format("Allow: {}\r\n", allowed)};
 }
 
-Call command_call(Route route, const kv::Command& command) {
+Call command_call(Route route, const kv::Command& command, std::optional<Duration> timeout = {}) {
   if (auto fault = kv::find_fault(command)) return {route, bad_request(std::move(*fault))};
-  return {route, KvCall{kv::encode(command), command.read_only()}};
+  return {route, KvCall{timeout ? kv::encode(command, *timeout) : kv::encode(command), command.read_only()}};
 }
 
 std::optional<std::uint64_t> parse_number(std::string_view text) {
@@ -101,9 +101,9 @@ Call route_key(HttpRequest& request, std::string_view path, std::string_view que
 }
 
 Call route_transaction(const HttpRequest& request) {
-  const auto command = parse_transaction(request.body);
-  if (!command.ok()) return {Route::kTransaction, bad_request(command.error().message)};
-  return command_call(Route::kTransaction, *command);
+  const auto body = parse_transaction(request.body);
+  if (!body.ok()) return {Route::kTransaction, bad_request(body.error().message)};
+  return command_call(Route::kTransaction, body->command, body->timeout);
 }
 
 Call route_leadership(const HttpRequest& request) {

@@ -22,6 +22,11 @@ ordeal_test(sim_locks_test
   DEPS ordeal::sim ordeal::report
   LABEL sim TIMEOUT 300)
 
+ordeal_test(sim_service_test
+  SOURCES service_test.cc
+  DEPS ordeal::sim fmt::fmt
+  LABEL sim TIMEOUT 300)
+
 # What `same_everywhere` compares.
 add_executable(trace_hashes trace_hashes.cc)
 target_link_libraries(trace_hashes PRIVATE ordeal::sim fmt::fmt)

@@ -62,6 +62,12 @@ TEST(Options, DefaultsAreThoseOfTheDocument) {
   EXPECT_EQ(options.storage, StorageKind::kRocksdb);
 }
 
+TEST(Options, SeedIsOptional) {
+  EXPECT_FALSE(parse({})->options->seed.has_value());
+  EXPECT_EQ(parse({"--seed", "18446744073709551615"})->options->seed, ~std::uint64_t{0});
+  EXPECT_THAT(failure_of(parse({"--seed", "x"})), HasSubstr("--seed"));
+}
+
 TEST(Options, FlagsSetEverything) {
   const auto parsed = parse({"--plant",
                              "R5",

@@ -129,6 +129,19 @@ TEST(Routes, BadRequestsAreRefusedWithTheReason) {
   }
 }
 
+TEST(Routes, TransactionCarriesItsTimeout) {
+  const auto with = [](const std::string& member) {
+    return route(Method::kPost, "/v1/txn", "{" + member + R"("steps": [{"op": "get", "key": "x"}]})");
+  };
+  const Call timed = with(R"("timeout_ms": 100,)");
+  EXPECT_EQ(kv::timeout_of(std::get<KvCall>(timed.what).command), milliseconds(100));
+  EXPECT_EQ(command_of(timed), command_of(with("")));
+  EXPECT_FALSE(kv::timeout_of(std::get<KvCall>(with("").what).command).has_value());
+  for (const std::string bad : {"0", "-1", "1.5", "86400001", "\"100\""})
+    EXPECT_THAT(fault_of(with(R"("timeout_ms": )" + bad + ",")).message, HasSubstr("from 1 to 86400000"))
+        << bad;
+}
+
 TEST(Routes, TooManyStepsAreRefused) {
   std::string body = R"({"steps": [)";
   for (int i = 0; i < 129; ++i) body += std::string(i > 0 ? "," : "") + R"({"op": "get", "key": "x"})";
