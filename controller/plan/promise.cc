@@ -5,6 +5,7 @@
 #include "controller/plan/protocol_rules.h"
 #include "nemesis/faults/figures.h"
 #include "nemesis/faults/traits.h"
+#include "node/protocols/setting_rules.h"
 
 #include <fmt/format.h>
 
@@ -26,11 +27,10 @@ bool jumps_past_clock_bound(const Plan& plan, const ProtocolRow& protocol) {
   });
 }
 
-/// A write that takes effect twice explains a wrong answer. It explains neither a crash nor replicas that
-/// differ.
-bool may_come_of_duplicates(const Plan& plan, const std::vector<Finding>& findings) {
-  const ClientPolicy& policy = plan.client.policy;
-  if (!policy.retries() || policy.sessions || !plan.plants.empty()) return false;
+/// A write that takes effect twice, or a cache, explains a wrong answer. It explains neither a crash nor
+/// replicas that differ.
+bool only_answers_are_wrong(const Plan& plan, const std::vector<Finding>& findings) {
+  if (!plan.plants.empty()) return false;
   bool invalid = false;
   for (const Finding& finding : findings) {
     if (finding.verdict != Verdict::kInvalid) continue;
@@ -40,11 +40,20 @@ bool may_come_of_duplicates(const Plan& plan, const std::vector<Finding>& findin
   return invalid;
 }
 
+std::optional<std::string> why_wrong_answers_are_allowed(const Plan& plan) {
+  if (plan.client.policy.retries() && !plan.client.policy.sessions)
+    return "with client.sessions set to false, a repeated write can take effect twice";
+  const ProtocolRow* protocol = find_protocol(plan.protocol);
+  if (protocol == nullptr) return std::nullopt;
+  return why_settings_waive_promise(*protocol, plan.nodes, plan.node_flags);
+}
+
 }  // namespace
 
 std::optional<std::string> why_beyond_promise(const Plan& plan, const std::vector<Finding>& findings) {
-  if (may_come_of_duplicates(plan, findings))
-    return "with client.sessions set to false, a repeated write can take effect twice";
+  if (only_answers_are_wrong(plan, findings)) {
+    if (auto why = why_wrong_answers_are_allowed(plan)) return why;
+  }
   if (!powers_of(plan).merges) return beyond_lock_promise(plan, findings);
   std::vector<std::string_view> invalid;
   for (const Finding& finding : findings) {

@@ -2,6 +2,7 @@
 
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/traits.h"
+#include "node/protocols/setting_rules.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -17,11 +18,11 @@ namespace {
 using Kind = CoreSetting::Kind;
 
 /// Flags that the environment gives to every node.
-constexpr std::array<std::string_view, 17> kEnvironmentFlags = {
+constexpr std::array<std::string_view, 18> kEnvironmentFlags = {
     "id",           "cluster",     "data",   "listen",           "peer-listen",
     "peer",         "voter",       "join",   "disk-reserve-mib", "receive-timeout",
     "idle-timeout", "clients-max", "config", "protocol",         "plant",
-    "supervised",   "pid-file"};
+    "supervised",   "pid-file",    "seed"};
 
 /// Flags that a plan may set whatever the protocol is.
 constexpr std::array<CoreSetting, 4> kHostSettings = {{
@@ -150,6 +151,8 @@ std::optional<PlanProblem> find_problem_of_settings(const Plan& plan) {
       return PlanProblem{"node." + name,
                          fmt::format("is '{}'; allowed: {}", value, allowed_values(*setting))};
   }
+  if (auto refused = find_refused_setting(protocol, plan.nodes, plan.node_flags))
+    return PlanProblem{"node." + refused->name, std::move(refused->why)};
   return std::nullopt;
 }
 
