@@ -34,8 +34,8 @@ factors:
     back-off with jitter: {client.backoff: {first: 200ms, most: 2s, jitter: full}}
     retry budget: {client.budget: 10%}
 checks:
-  - {measure: served, from: 7s, to: 9s, least: 90%, label: requests served 5 s after the pause}
+  - {measure: served, from: 7s, to: 9s, least: 90%, label: the share of requests served 5 s after the pause}
 controls:
-  - {measure: served, to: 700ms, least: 90%, label: requests served before the pause}
+  - {measure: served, to: 700ms, least: 90%, label: the share of requests served before the pause}
   - {measure: served, from: 7s, to: 9s, most: 20%, with: {client.backoff: ~},
-     label: requests served 5 s after the pause with immediate retries}
+     label: the share of requests served 5 s after the pause with immediate retries}

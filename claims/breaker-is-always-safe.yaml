@@ -36,7 +36,7 @@ factors:
     one breaker for all shards: {}
     a breaker for each shard: {client.breaker.per: node}
 checks:
-  - {measure: served, from: 2s, to: 6s, least: 55%, label: requests served while one shard is dead}
+  - {measure: served, from: 2s, to: 6s, least: 55%, label: the share of requests served while one shard is dead}
 controls:
   - {measure: served, from: 2s, to: 6s, least: 55%, with: {client.breaker: ~},
-     label: requests served without a breaker}
+     label: the share of requests served without a breaker}

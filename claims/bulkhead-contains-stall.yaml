@@ -29,6 +29,6 @@ plan:
 runs: {sim: 50, real: 6}
 checks:
   - {measure: goodput, from: 2s, to: 6s, against: {client.open_max: ~}, least: 3,
-     label: throughput with a bulkhead relative to none}
+     label: the throughput with a bulkhead relative to none}
 controls:
-  - {measure: served, to: 700ms, least: 95%, label: requests served before the stall}
+  - {measure: served, to: 700ms, least: 95%, label: the share of requests served before the stall}

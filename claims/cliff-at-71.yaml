@@ -22,7 +22,7 @@ plan:
   workload: {name: register, keys: 16, concurrency_per_key: 64, mix: {read: 1}}
   load: {mode: open, concurrency: 20, rate: 142}
 checks:
-  - {measure: mean, against: {load.rate: 140}, least: 1.5, label: mean latency at 71 % load relative to 70 %}
+  - {measure: mean, against: {load.rate: 140}, least: 1.5, label: the mean latency at 71 % load relative to 70 %}
 controls:
   - {measure: mean, with: {load.rate: 180}, against: {load.rate: 140}, least: 1.5,
-     label: mean latency at 90 % load relative to 70 %}
+     label: the mean latency at 90 % load relative to 70 %}

@@ -29,8 +29,8 @@ plan:
       - {at: 1s, for: 1s, fault: pause, target: n1}
   expect: {operations: 0, recovery: 60s}    # a collapse is a result, not a vacuous run
 checks:
-  - {measure: served, from: 7s, to: 9s, least: 90%, label: requests served 5 s after the pause}
+  - {measure: served, from: 7s, to: 9s, least: 90%, label: the share of requests served 5 s after the pause}
 controls:
-  - {measure: served, to: 700ms, least: 90%, label: requests served before the pause}
+  - {measure: served, to: 700ms, least: 90%, label: the share of requests served before the pause}
   - {measure: served, from: 7s, to: 9s, most: 20%, with: {node.drop-expired: false},
-     label: requests served 5 s after the pause without deadlines}
+     label: the share of requests served 5 s after the pause without deadlines}

@@ -26,8 +26,8 @@ plan:
 runs: {sim: 50, real: 6}
 checks:
   - {measure: count, counter: calls, against: {node.single-flight: true}, least: 10,
-     label: database calls relative to single-flight}
+     label: the number of database calls relative to single-flight}
 controls:
   # One call every 1.1 s makes 6.
   - {measure: count, counter: calls, with: {node.single-flight: true}, least: 5, most: 7,
-     label: database calls with single-flight}
+     label: the number of database calls with single-flight}

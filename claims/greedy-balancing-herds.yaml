@@ -31,8 +31,8 @@ factors:
     counts 200 ms old: {client.view: {groups: 1, age: 200ms}}
 checks:
   - {measure: mean, from: 2s, against: {client.balance: random, client.view: ~}, least: 1,
-     label: mean latency relative to random choice}
+     label: the mean latency relative to random choice}
 controls:
   # The theory is 5 service times. One short run at 80 % load has a standard deviation of about 0.7.
   - {measure: mean, from: 2s, with: {client.balance: random, client.view: ~}, least: 60ms, most: 160ms,
-     label: mean latency with random choice}
+     label: the mean latency with random choice}

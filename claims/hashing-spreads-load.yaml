@@ -29,6 +29,6 @@ factors:
     equally popular keys: {}
     a hot key: {workload.skew: 1.5}
 checks:
-  - {measure: goodput, from: 1s, against: {nodes: 2}, least: 2.5, label: throughput of 8 shards relative to 2}
+  - {measure: goodput, from: 1s, against: {nodes: 2}, least: 2.5, label: the throughput of 8 shards relative to 2}
 controls:
-  - {measure: goodput, from: 1s, with: {nodes: 2}, least: 170, most: 230, label: throughput of 2 shards}
+  - {measure: goodput, from: 1s, with: {nodes: 2}, least: 170, most: 230, label: the throughput of 2 shards}

@@ -64,6 +64,7 @@ factors:
     no jitter: {client.backoff.jitter: none}
 checks:
   - {measure: attempts, against: {client.backoff.jitter: full}, least: 0.9, most: 1.1,
-     label: attempts per request relative to full jitter}
+     label: the number of attempts per request relative to full jitter}
 controls:
-  - {measure: attempts, with: {node.workers: 50}, most: 1, label: attempts per request when the server has room for all}
+  - {measure: attempts, with: {node.workers: 50}, most: 1,
+     label: the number of attempts per request when the server has room for all}

@@ -39,6 +39,6 @@ factors:
     dense with fallback:
       node.calls: "n1>n4,n1>n5,n1>n6,n2>n4,n2>n5,n2>n6,n3>n4,n3>n5,n3>n6,n4>n7,n4>n8,n5>n7,n5>n8,n6>n7,n6>n8,n7>n9?,n8>n9?"
 checks:
-  - {measure: served, from: 3500ms, to: 5s, most: 10%, label: requests served by the other eight services}
+  - {measure: served, from: 3500ms, to: 5s, most: 10%, label: the share of requests served by the other eight services}
 controls:
-  - {measure: served, from: 1s, to: 2s, least: 99%, label: requests served before the failure}
+  - {measure: served, from: 1s, to: 2s, least: 99%, label: the share of requests served before the failure}

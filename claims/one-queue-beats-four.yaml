@@ -25,10 +25,10 @@ plan:
 runs: {sim: 20, real: 6}
 checks:
   - {measure: mean, from: 1s, against: {nodes: 4, node.workers: 1}, most: 0.6,
-     label: mean latency with one queue relative to four}
+     label: the mean latency with one queue relative to four}
   - {measure: open, from: 1s, against: {nodes: 4, node.workers: 1}, most: 0.6,
-     label: open requests with one queue relative to four}
+     label: the number of open requests with one queue relative to four}
 controls:
   # The theory is 5 service times. One short run at 80 % load has a standard deviation of about 0.6.
   - {measure: mean, from: 1s, with: {nodes: 4, node.workers: 1}, least: 15ms, most: 40ms,
-     label: mean latency with four queues}
+     label: the mean latency with four queues}

@@ -32,9 +32,9 @@ plan:
 factors:
   load.rate: [40, 120]
 checks:
-  - {measure: served, from: 7s, to: 9s, most: 20%, label: requests served 5 s after the pause}
+  - {measure: served, from: 7s, to: 9s, most: 20%, label: the share of requests served 5 s after the pause}
 controls:
   - {measure: served, to: 700ms, least: 90%, with: {load.rate: 120},    # healthy before the pause
-     label: requests served before the pause}
+     label: the share of requests served before the pause}
   - {measure: served, from: 7s, to: 9s, least: 90%, with: {load.rate: 120, client.attempts: 1},
-     label: requests served 5 s after the pause without retries}
+     label: the share of requests served 5 s after the pause without retries}

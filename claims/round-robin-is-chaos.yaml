@@ -30,7 +30,7 @@ factors:
     one at half speed: {node.service-time: "20ms,n1=40ms"}
 checks:
   - {measure: mean, from: 1s, against: {client.balance: fewest}, least: 5,
-     label: mean latency relative to choosing the emptiest server}
+     label: the mean latency relative to choosing the emptiest server}
 controls:
   - {measure: mean, from: 1s, with: {client.balance: fewest}, most: 40ms,
-     label: mean latency when choosing the emptiest server}
+     label: the mean latency when choosing the emptiest server}

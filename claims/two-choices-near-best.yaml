@@ -32,6 +32,6 @@ factors:
     32 balancers: {client.view.groups: 32}
 checks:
   - {measure: mean, from: 1s, against: {client.balance: fewest, client.view.groups: 1}, most: 2,
-     label: mean latency relative to the best of all}
+     label: the mean latency relative to the best of all}
 controls:
-  - {measure: mean, from: 1s, with: {client.balance: fewest}, most: 20ms, label: mean latency with the best of all}
+  - {measure: mean, from: 1s, with: {client.balance: fewest}, most: 20ms, label: the mean latency with the best of all}
