@@ -11,6 +11,8 @@ claim:
     Random choice makes nine M/M/1 queues with a mean latency of 5 service times. With current counts, the emptiest
     server gives about 1.5, a ratio of 0.3. With counts that are 200 ms old, all 72 requests of that period go to one
     server, and the ratio is about 6.
+    Added after the first run: that figure assumes that ties always go to the same server. Our balancer breaks ties at
+    random, which spreads each burst over the idle servers. A model of that balancer gives 2.6.
   expect: depends
 setup: >-
   Nine servers each handle one request at a time, in 20 ms on average, at 80 % load. A load balancer sends each request

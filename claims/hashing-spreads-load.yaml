@@ -12,7 +12,7 @@ claim:
     key, so its shard sets the rate and the ratio is about 1.3.
   expect: depends
 setup: >-
-  Each shard is a server that can answer 100 requests a second. A hash of the key picks the shard. 64 clients read 256
+  Each shard is a server that can answer 100 requests a second. A hash of the key picks the shard. 64 clients read 640
   keys as fast as they get answers. The keys are either equally popular, or follow a Zipf distribution with one hot key.
   We compare 8 shards with 2.
 plan:
@@ -20,7 +20,8 @@ plan:
   nodes: 8
   time_limit: 6s
   node: {calls: none, workers: 1, service-time: 10ms, service-law: exponential}
-  workload: {name: register, keys: 256, operations_per_key: 1000000, concurrency_per_key: 64, mix: {read: 1}}
+  # Few keys split unevenly, and the fuller shard then sets the rate. The hash splits these 337 to 303.
+  workload: {name: register, keys: 640, operations_per_key: 1000000, concurrency_per_key: 64, mix: {read: 1}}
   load: {concurrency: 64, rate: 0}
   client: {balance: key}
 runs: {sim: 20, real: 6}
