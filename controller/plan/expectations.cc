@@ -27,7 +27,7 @@ std::uint64_t operations_expected(const Plan& plan, std::uint64_t most) {
 }
 
 std::uint64_t faults_expected(const Plan& plan) {
-  std::uint64_t count = plan.standing_faults.size() + (plan.random_faults ? 1 : 0);
+  std::uint64_t count = plan.random_faults ? 1 : 0;
   for (const FaultEvent& event : plan.fault_events) count += strikes_of(event, plan.time_limit, plan.nodes);
   return count;
 }

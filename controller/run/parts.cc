@@ -28,6 +28,16 @@ bool leader_has_clients(const Plan& plan) {
   return !redirects || plan.client.retry || !plan.client.sticky || plan.load.concurrency >= plan.nodes;
 }
 
+/// Whether the clients' own policy can keep them from a system that serves.
+bool policy_may_starve_clients(const Plan& plan) {
+  const ClientPolicy& policy = plan.client.policy;
+  if (policy.breaker || policy.open_max || policy.attempts) return true;
+  if (!policy.nodes.empty() && policy.nodes.size() < plan.nodes) return true;
+  // A balancer may keep choosing a node that only redirects.
+  const auto flag = plan.node_flags.find("on-follower");
+  return policy.balance && flag != plan.node_flags.end() && flag->second == "redirect";
+}
+
 std::uint32_t client_of(ProcessId process, const Plan& plan) {
   ORDEAL_CHECK(process.value() >= 0);
   return static_cast<std::uint32_t>(static_cast<std::uint64_t>(process.value()) % clients_max(plan));
@@ -84,7 +94,7 @@ std::unique_ptr<Checker> make_recovery_checker(const Plan& plan) {
   if (leader_has_clients(plan)) limits.recovery_seconds = plan.expect_recovery.seconds();
   // A breaker or a retry storm can leave clients of a correct system unserved. With a limit that no outage
   // reaches, the checker still reports crashes.
-  if (plan.client.policy.is_used()) limits.recovery_seconds = kLongerThanAnyRunSeconds;
+  if (policy_may_starve_clients(plan)) limits.recovery_seconds = kLongerThanAnyRunSeconds;
   return make_availability_checker(limits);
 }
 

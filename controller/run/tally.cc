@@ -72,9 +72,14 @@ std::vector<std::string> Tally::vacuous(const Plan& plan, const FaultRunner& run
   const FaultRunner::Counts& faults = runner.counts();
   const bool asked = has_faults(plan);
   const bool all_listed = plan.expect_faults >= faults_expected(plan) - (plan.random_faults ? 1 : 0);
-  if (asked && faults.verified < plan.expect_faults) {
+  // A standing fault that fails stops the load, and one that works must not stand in for a missed event.
+  const auto without_standing = [&](std::uint64_t count) {
+    return count - std::min<std::uint64_t>(count, plan.standing_faults.size());
+  };
+  if (asked && without_standing(faults.verified) < plan.expect_faults) {
     reasons.push_back(fmt::format("{} of {} faults were verified in force; the plan expects at least {}",
-                                  faults.verified, faults.asked, plan.expect_faults));
+                                  without_standing(faults.verified), without_standing(faults.asked),
+                                  plan.expect_faults));
   } else if (faults.verified + faults.skipped < faults.asked) {
     reasons.push_back(fmt::format("{} of {} faults were applied and not seen in force",
                                   faults.asked - faults.skipped - faults.verified, faults.asked));

@@ -125,6 +125,29 @@ faults: {events: [{at: 1s, for: 6s, fault: partition, shape: isolate-one, target
   EXPECT_FALSE(result.beyond_promise);
 }
 
+TEST(SimulatedPolicies, APolicyThatCannotStarveClientsDoesNotExcuseAnOutage) {
+  for (const std::string client : {"{}", "{nodes: 'n1,n2,n3'}", "{balance: random}"}) {
+    const RunResult result = simulated(plan_of(R"(time_limit: 3s
+load: {concurrency: 3, rate: 50}
+node: {election-timeout: 3s}
+faults: {events: [{at: 2500ms, for: 300ms, fault: kill, target: all}]}
+expect: {recovery: 500ms}
+client: )" + client));
+    EXPECT_EQ(result.verdict.verdict, RunVerdict::kInvalid) << client;
+  }
+}
+
+TEST(SimulatedStandingFaults, DoNotStandInForAnEventThatNeverCame) {
+  const RunResult result = simulated(plan_of(R"(time_limit: 1s
+load: {concurrency: 3, rate: 50}
+faults:
+  standing: [{fault: packets, shape: delay, target: all, delay: 1ms}]
+  events: [{when: snapshot-installed, for: 100ms, fault: kill, target: that-node}]
+expect: {faults: 1}
+)"));
+  EXPECT_EQ(result.verdict.verdict, RunVerdict::kVacuous);
+}
+
 TEST(SimulatedPolicies, AnOutageThatABreakerCausesIsNotBlamedOnTheSystem) {
   const RunResult result = simulated(plan_of(R"(time_limit: 6s
 load: {concurrency: 3, rate: 50}

@@ -44,7 +44,7 @@ TEST(PolicyPlan, ReadsAndPrintsEveryKey) {
   EXPECT_EQ(plan.workload.skew_hundredths, 150U);
   ASSERT_EQ(plan.standing_faults.size(), 2U);
   EXPECT_EQ(plan.standing_faults[1].figures.at("delay"), milliseconds(10).ns());
-  EXPECT_EQ(plan.expect_faults, 2U);
+  EXPECT_EQ(plan.expect_faults, 0U);
   EXPECT_EQ(parse_plan(print_plan(plan), "p").value(), plan);
 }
 

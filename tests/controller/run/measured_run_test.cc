@@ -19,7 +19,7 @@ std::string phase_names(const Ran& ran) {
 Plan plan_with_standing_faults() {
   Plan plan = short_plan();
   plan.standing_faults = {{"packets", "delay", "all"}, {"disk", "slow", "n2"}};
-  plan.expect_faults = 2;
+  plan.expect_faults = 0;
   return plan;
 }
 
