@@ -69,7 +69,9 @@ Result<std::string> load_named_system(Plan& plan, const std::string& beside, boo
 
 Result<experiments::Experiment> load_experiment(const ExperimentFile& file) {
   experiments::Surroundings surroundings{read_named_plan, load_named_system};
-  surroundings.version = report::build_versions().at("ordeal");
+  // With the commit, because results of another build may no longer be true.
+  std::map<std::string, std::string> versions = report::build_versions();
+  surroundings.version = versions["ordeal"] + versions["commit"];
   if (!file.system.empty())
     surroundings.changes.push_back({Tree::Kind::kScalar, "system", file.system, {}, "--system"});
   for (const std::string& setting : file.settings) {

@@ -74,6 +74,11 @@ void note_vacuous_runs(const Experiment& experiment, Judgement& judgement) {
     if (record.vacuous.empty()) continue;
     judgement.vacuous.push_back(run);
     vacuous[run.plan].push_back(&record);
+    // Only an invalid run has a headline. Replacing it by a spare seed would hide its violation.
+    if (!record.headline.empty())
+      judgement.void_reasons.push_back(fmt::format("Seed {} of {} was invalid but could not be measured: {}",
+                                                   run.seed, plan_words(experiment, run.plan),
+                                                   as_sentence(record.vacuous, false)));
   }
   for (std::size_t plan = 0; plan < runs.size(); ++plan) {
     // One mishap is a third of a control's runs already, and says nothing about its plan.

@@ -31,10 +31,21 @@ const std::string& machine_words() {
   return words;
 }
 
+/// A plan that expects no operations asks what happens in an outage. Replacing the runs in which nobody was
+/// served would leave only the good ones. A verdict still needs answers.
+bool is_a_measured_outage(const Variant& plan, std::string_view reason) {
+  const auto of_verdict = [](const Measure& measure) { return measure.kind->source == Source::kVerdict; };
+  if (plan.plan.expect_operations > 0 || std::ranges::any_of(plan.measures, of_verdict)) return false;
+  return reason == "no final read was answered" ||
+         (reason.starts_with("none of ") && reason.ends_with(" operations succeeded"));
+}
+
 RunRecord record_of(const Variant& plan, const campaign::RunResult& result) {
   RunRecord record;
   const RunMeter meter(plan.plan, result.info, result.verdict, result.history);
-  if (!result.verdict.vacuous.empty()) record.vacuous = result.verdict.vacuous.front();
+  for (const std::string& reason : result.verdict.vacuous) {
+    if (record.vacuous.empty() && !is_a_measured_outage(plan, reason)) record.vacuous = reason;
+  }
   for (const Measure& measure : plan.measures) {
     const Result<double> value = meter.take(measure);
     if (value.ok()) {
@@ -101,6 +112,7 @@ Status Runner::prepare() {
   for (std::size_t plan = 0; plan < experiment_.plans.size(); ++plan) {
     campaign::CampaignOptions& options = prepared_.emplace_back();
     options.plan = experiment_.plans[plan].plan;
+    options.plan.stop_at_violation = false;  // Measures need the whole load.
     options.plan_given = experiment_.plans[plan].text;
     options.place = options_.place;
     options.argv = options_.argv;

@@ -132,6 +132,13 @@ TEST_F(Decision, FollowsTheCellsAndNotTheExpectation) {
                           HasSubstr("False for “large”: goodput was 5/s")));
 }
 
+TEST_F(Decision, IsVoidWhenASpareSeedWouldHideAViolation) {
+  RunRecords records = run_all([](RunKey run) { return run.plan == 0 && run.seed == 3 ? -1 : 20; });
+  EXPECT_EQ(judge(experiment, "sim", records)->answer, Answer::kSupported);
+  records.at({0, 3}).headline = "Stale read of r1.";
+  EXPECT_EQ(judge(experiment, "sim", records)->answer, Answer::kVoid);
+}
+
 TEST_F(Decision, ExitsWithZeroForTheExpectedVerdict) {
   EXPECT_EQ(exit_code(experiment, Answer::kDepends), 0);
   EXPECT_EQ(exit_code(experiment, Answer::kSupported), 1);

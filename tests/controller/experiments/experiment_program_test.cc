@@ -74,6 +74,34 @@ class ExperimentProgram : public ::testing::Test {
   std::string file = folder.write("e.yaml", std::string(kHead) + "runs: {sim: 7}");
 };
 
+TEST_F(ExperimentProgram, CountsRunsWithAViolationOrATotalOutage) {
+  for (const bool violation : {true, false}) {
+    const std::string text = violation ? R"(plan:
+  protocol: crdt
+  nodes: 3
+  time_limit: 2s
+  stop_at_violation: true
+  workload: {name: register, keys: 1, mix: {read: 1, write: 1}}
+  load: {concurrency: 4, rate: 150}
+checks: [{measure: invalid, most: 0, in: all}, {measure: served, from: 1900ms, least: 90%}]
+)"
+                                       : R"(plan:
+  protocol: single-copy
+  time_limit: 2s
+  workload: {keys: 1, operations_per_key: 100000, concurrency_per_key: 64, mix: {read: 1, write: 1}}
+  load: {concurrency: 4, rate: 50}
+  client: {operation_timeout: 200ms}
+  faults: {standing: [{fault: kill, target: one}]}
+  expect: {operations: 0}
+checks: [{measure: served, least: 20%, in: all}]
+)";
+    file = folder.write("e.yaml", "version: 1\nname: lost\nquestion: Is all well?\nruns: {sim: 12}\n" + text);
+    const Finished finished = run(violation ? "violation" : "outage");
+    EXPECT_EQ(finished.exit_code, 1) << finished.out << finished.err;
+    EXPECT_THAT(finished.out, HasSubstr("refuted"));
+  }
+}
+
 TEST_F(ExperimentProgram, IsVoidWhenAControlFails) {
   EXPECT_EQ(run("store").exit_code, 0);
   file = folder.write("e.yaml", read_file(file) + "\ncontrols: [{measure: goodput, least: 500}]");
