@@ -1,6 +1,6 @@
 #pragma once
 // How the operations of a workload are asked of ordeal-node: the steps of a transaction, and what its answer
-// says about the operation. A row for each workload; what the operations are is docs/workloads.md.
+// says about the operation. A row for each workload; what the operations are is docs/reference/workloads.md.
 
 #include "clients/kv_wire.h"
 #include "common/kv_api.h"

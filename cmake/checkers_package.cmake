@@ -1,4 +1,4 @@
-# The checkers for other projects, as docs/checkers-library.md tells: ordeal::checkers and ordeal::checkers_c, the same in this
+# The checkers for other projects, as docs/guides/checkers-library.md tells: ordeal::checkers and ordeal::checkers_c, the same in this
 # tree, in a project that has it as a folder, and installed.
 include(GNUInstallDirs)
 

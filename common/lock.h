@@ -1,5 +1,5 @@
 #pragma once
-// How clients use a distributed lock: the section `lock` of a plan (docs/locks.md).
+// How clients use a distributed lock: the section `lock` of a plan (docs/guides/locks.md).
 
 #include "common/time.h"
 

@@ -24,7 +24,7 @@ class BankWorkload : public Workload {
   static constexpr std::array kOptions = {
       IntegerOption<Options>{"accounts", &Options::accounts, 2, 100},
       IntegerOption<Options>{"transfer_max", &Options::transfer_max, 1, 1000}};
-  /// What an account holds that nobody has written yet. Clients know it (docs/workloads.md).
+  /// What an account holds that nobody has written yet. Clients know it (docs/reference/workloads.md).
   static constexpr std::int64_t kFirstBalance = 100;
 
   explicit BankWorkload(const Options& options) : options_(options) {}

@@ -1,6 +1,6 @@
 #pragma once
-// The client of everything that takes locks (docs/locks.md). It has the operations of the workload `lock`
-// (workloads/lock.h), or those of a register, each of which is: lock, read, write if need be, unlock.
+// The client of everything that takes locks (docs/guides/locks.md). It has the operations of the workload
+// `lock` (workloads/lock.h), or those of a register, each of which is: lock, read, write if need be, unlock.
 
 #include "clients/lock/options.h"
 #include "common/client.h"

@@ -1,6 +1,7 @@
 #pragma once
 // Plans with locks: what they may say, and what the lock promises under their settings and faults
-// (docs/locks.md). A violation is reported in any case; this decides whether it is called a broken promise.
+// (docs/guides/locks.md). A violation is reported in any case; this decides whether it is called a broken
+// promise.
 
 #include "checkers/checker.h"
 #include "controller/plan/plan.h"
