@@ -122,7 +122,7 @@ Result<const learn::Lesson*> choose_lesson(const OpenCourse& course, const Learn
       "No lesson has been started here. Go to your course folder, or run `ordeal learn start`.");
 }
 
-Result<int> start_for_student(OpenCourse& course, const learn::Work& work,
+Result<int> start_for_student(const OpenCourse& course, const learn::Work& work,
                               const learn::Variables& variables) {
   if (!learn::is_course(course.folder)) {
     if (Status written = learn::write_student(course.folder, course.student); !written.ok())
@@ -132,7 +132,6 @@ Result<int> start_for_student(OpenCourse& course, const learn::Work& work,
   if (!copied.ok()) return copied.error();
   const Result<std::string> text = learn::lesson_text(work, variables);
   if (!text.ok()) return text.error();
-  course.progress.current = work.lesson->number;
   const std::string folder = path_from_here(work.folder);
   std::string out = fmt::format("{}\n----\nStudent: {}\n", *text, course.student.name);
   if (!copied->created.empty())
@@ -239,8 +238,12 @@ Result<int> learn_as_student(const LearnCommandOptions& options) {
                      : options.action == "check" ? check_for_student(*course, work, *variables)
                                                  : Result<int>(hint_for_student(*course, work, *variables));
   if (!code.ok()) return code;
-  if (Status saved = learn::write_progress(course->folder, course->progress); !saved.ok())
-    return saved.error();
+  // A check can take a minute. Keep what commands in other terminals have saved meanwhile.
+  learn::Progress progress = learn::read_progress(course->folder);
+  progress.lessons = course->progress.lessons;
+  if (options.action == "start") progress.current = work.lesson->number;
+  progress.by_lesson[work.lesson->number] = course->progress.by_lesson[work.lesson->number];
+  if (Status saved = learn::write_progress(course->folder, progress); !saved.ok()) return saved.error();
   return code;
 }
 

@@ -1,3 +1,4 @@
+#include "checkers/driver/load_history.h"
 #include "checkers/formats/jsonl.h"
 #include "controller/learn/sample.h"
 #include "controller/learn/step.h"
@@ -21,6 +22,7 @@ constexpr const char* kMisjudgedFile = "misjudged.jsonl";
 struct JudgedHistory {
   std::string lines;
   std::string verdict;
+  std::string name = {};  ///< of a file in given/; empty: simulated
 };
 
 std::string last_lines(std::string text, int count) {
@@ -29,6 +31,28 @@ std::string last_lines(std::string text, int count) {
   for (; count > 0 && from != std::string::npos && from > 0; --count) from = text.rfind('\n', from - 1);
   if (from != std::string::npos && from > 0) text.erase(0, from + 1);
   return text.size() > 1000 ? text.substr(text.size() - 1000) : text;
+}
+
+/// A lesson's own histories cover the cases that its plan does not produce.
+Status add_given_histories(const std::filesystem::path& folder, const std::string& model,
+                           std::vector<JudgedHistory>& histories) {
+  std::set<std::filesystem::path> files;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
+    if (at->path().extension() == ".jsonl") files.insert(at->path());
+  }
+  if (error) return os::path_error("read", folder, error.value());
+  for (const std::filesystem::path& file : files) {
+    const Result<LoadedHistory> loaded = load_history_file(file, {});
+    if (!loaded.ok()) return loaded.error();
+    const Result<Finding> finding = check_model(loaded->history, model);
+    if (!finding.ok()) return finding.error();
+    if (finding->verdict == Verdict::kUnknown)
+      return invalid_argument(fmt::format("`{}` has no verdict on {}.", model, file.string()));
+    histories.push_back({print_jsonl(loaded->history.to_history()), std::string(to_text(finding->verdict)),
+                         file.filename().string()});
+  }
+  return {};
 }
 
 Result<std::vector<JudgedHistory>> make_histories(const AgreesStep& step, const Work& work) {
@@ -48,6 +72,8 @@ Result<std::vector<JudgedHistory>> make_histories(const AgreesStep& step, const 
   // Otherwise a program that always prints the same word would pass.
   if (verdicts.size() < 2)
     return invalid_argument(fmt::format("{} must give both valid and invalid histories.", file.string()));
+  if (Status added = add_given_histories(file.parent_path(), step.model, histories); !added.ok())
+    return added.error();
   return histories;
 }
 
@@ -70,7 +96,8 @@ StepResult judge_output(const os::Captured& run, const JudgedHistory& history, c
   if (said == history.verdict) return passed();
   return failed(
       said == "valid" ? "missed" : "false-alarm",
-      fmt::format("Your program calls a history {}, and `{}` calls it {}.", said, model, history.verdict));
+      fmt::format("Your program calls a history {}, and `{}` calls it {}.", said, model, history.verdict),
+      history.name);
 }
 
 }  // namespace

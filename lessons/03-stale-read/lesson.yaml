@@ -21,6 +21,10 @@ steps:
         answer: missed_value
         is: "{{run.result}}"
         say: That is what the read returned. What should it have returned?
+      - name: process-number
+        answer: stale_read
+        is: "{{run.process}}"
+        say: That is the process that read. `index` is the first number on the line.
 
   - title: Name the two leaders
     points: 2
@@ -28,12 +32,15 @@ steps:
       expect: {stale_node: "{{run.node}}", new_leader: "{{run.leader}}"}
     hints:
       - Followers pass requests on, so the node that acknowledged a write need not be the leader. Who has the highest term?
-      - Look under Leaders in run.html. Without a browser, search that file for "Leaders".
+      - Look under Leaders in run.html. Task 1 of the lesson has a command that prints this table.
     advice:
       - name: old-leader
         answer: new_leader
         is: "{{run.node}}"
         say: Two nodes called themselves leader at that moment. Could the one that you named reach a majority?
+      - name: other-node
+        problem: wrong
+        say: A node that answers a client may only have passed the request on. Look under Leaders in run.html.
 
   - title: Minimise the history
     verdict:

@@ -33,6 +33,10 @@ steps:
         answer: story
         is: D C B A
         say: While it leads, even this node waits for a majority. What ends its wait?
+      - name: blames-step-down
+        answer: bug
+        is: B
+        say: Raft lets a leader step down at any time. Which event tells somebody a thing that is not true?
       - name: blames-read
         answer: bug
         is: A

@@ -10,7 +10,7 @@ steps:
       choices: ["yes", "no"]
       outcome: Both [1, 4] and [1, 3, 4] are valid. Nobody knows whether 3 was added, so a checker must allow both.
 
-  - title: Agree with set-full on 40 histories
+  - title: Agree with set-full
     points: 5
     seconds: 120
     agrees: {command: [python3, checker.py], files: [checker.py], plan: plan.yaml, model: set-full, histories: 40}
@@ -21,6 +21,10 @@ steps:
       - name: demands-too-much
         problem: false-alarm
         say: Look up an element that you call lost. What was its client told? Did your read come after that?
+      - name: any-read
+        problem: missed
+        shows: vanishes
+        say: One read returned the element. Is it still there in the end?
       - name: demands-too-little
         problem: missed
         say: Run `ordeal check` on that history with `--model set-full`. Was the lost element ever in any read?

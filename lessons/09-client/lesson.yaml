@@ -11,7 +11,14 @@ steps:
 
   - title: Report each outcome truthfully
     points: 4
-    runs: {plan: plan.yaml, files: [client.py], is: valid, runs: 3, ok_min: {read: 5, write: 3}, fail_min: {write: 1}}
+    runs:
+      plan: plan.yaml
+      files: [client.py]
+      set: {network: resets}
+      is: valid
+      runs: 3
+      ok_min: {read: 5, write: 3}
+      fail_min: {write: 1}
     hints:
       - After which errors can you be sure that the server never got the request?
       - Catch ConnectionRefusedError apart from all other errors. Only one of the two groups is a `fail`.

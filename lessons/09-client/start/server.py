@@ -1,16 +1,20 @@
 """A store on one node. A line of JSON in, a line of JSON out."""
+import itertools
 import json
 import os
+import socket
 import socketserver
+import struct
 import sys
 import threading
 
-own, path, disk = sys.argv[1:]
+own, path, disk, network = sys.argv[1:]
 lock = threading.Lock()
 data: dict[str, int] = {}
 if os.path.exists(path) and disk == "keeps":
     data.update(json.loads(line) for line in open(path))
 log = open(path, "a")
+answers = itertools.count(1)
 
 
 def answer(request: dict) -> object:
@@ -26,7 +30,12 @@ def answer(request: dict) -> object:
 class Connection(socketserver.StreamRequestHandler):
     def handle(self) -> None:
         for line in self.rfile:
-            self.wfile.write(json.dumps(answer(json.loads(line))).encode() + b"\n")
+            reply = answer(json.loads(line))
+            if network == "resets" and next(answers) % 10 == 0:  # Lose this answer, as a proxy might.
+                self.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+                os.close(self.connection.detach())
+                return
+            self.wfile.write(json.dumps(reply).encode() + b"\n")
 
 
 class Server(socketserver.ThreadingTCPServer):
