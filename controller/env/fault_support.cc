@@ -94,8 +94,7 @@ Result<FaultSupport> parse_fault_support(std::string_view body) {
   if (faults == nullptr || !faults->is_object()) return support_of_old_agents();
   FaultSupport support;
   for (const auto& kind : faults->get_object()) {
-    if (kind.value().is_object())
-      support.kinds[std::string(kind.key())] = read_kind(kind.value());
+    if (kind.value().is_object()) support.kinds[std::string(kind.key())] = read_kind(kind.value());
   }
   return support;
 }
