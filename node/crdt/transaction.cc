@@ -1,5 +1,7 @@
 #include "node/crdt/transaction.h"
 
+#include "node/kv/answer_limit.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -47,18 +49,25 @@ class Transaction {
 
   Result<Carried> run(const kv::Command& command) {
     Carried carried;
+    kv::AnswerLimit limit;
     for (const kv::Step& step : command.steps) {
       const auto record = workspace_.open(step.key);
       if (!record.ok()) return record.error();
       const bool too_long = step.kind == kv::StepKind::kAppend && is_full(**record, step.value);
-      if (!too_long) carried.reply.results.push_back(take(step, **record, command.steps.size() > 1, carried));
+      bool step_ok = false;
+      if (!too_long) {
+        kv::StepResult result = take(step, **record, command.steps.size() > 1, carried);
+        step_ok = result.ok;
+        limit.add(std::move(result), carried.reply);
+      }
       ++step_;
-      if (!too_long && carried.reply.results.back().ok) continue;
+      if (step_ok) continue;
       carried.reply.code = too_long ? kv::ReplyCode::kInvalid : kv::ReplyCode::kAborted;
       carried.lacks = std::move(lacks_);
       take_back(carried);
       break;
     }
+    limit.finish(command, carried.reply);
     return carried;
   }
 

@@ -1,4 +1,4 @@
 ordeal_library(kv
-  HEADERS codec.h plants.h request_notes.h sessions.h state_machine.h
+  HEADERS answer_limit.h codec.h plants.h request_notes.h sessions.h state_machine.h
   SOURCES codec.cc plants.cc request_notes.cc sessions.cc state_machine.cc
   DEPS ordeal::common ordeal::node_contract)

@@ -1,5 +1,6 @@
 #include "node/kv/state_machine.h"
 
+#include "node/kv/answer_limit.h"
 #include "node/kv/codec.h"
 #include "node/kv/sessions.h"
 
@@ -48,16 +49,18 @@ class Transaction {
   /// Runs the steps in order up to the first that is not ok. An error is that of the store.
   Result<Reply> run(const Command& command) {
     Reply reply;
+    AnswerLimit limit;
     reply.index = LogIndex(version_.value());
     for (const Step& step : command.steps) {
       auto result = run_step(step);
       if (!result.ok()) return result.error();
       const bool step_ok = result->ok;
-      reply.results.push_back(std::move(*result));
+      limit.add(std::move(*result), reply);
       if (step_ok) continue;
       reply.code = ReplyCode::kAborted;
       break;
     }
+    limit.finish(command, reply);
     if (!too_long_) return reply;
     return Reply{.code = ReplyCode::kInvalid, .duplicate = false, .index = reply.index, .results = {}};
   }

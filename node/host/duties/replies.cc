@@ -1,6 +1,7 @@
 #include "node/host/duties/replies.h"
 
 #include "node/host/duties/api_json.h"
+#include "node/kv/answer_limit.h"
 #include "node/kv/codec.h"
 
 #include <fmt/format.h>
@@ -47,7 +48,16 @@ HttpAnswer reply_answer(std::string_view bytes) {
   switch (reply->code) {
     case kv::ReplyCode::kCommitted:
     case kv::ReplyCode::kAborted:
-      return HttpContent{print_reply(*reply)};
+      if (!reply->results.empty()) return HttpContent{print_reply(*reply)};
+      if (reply->code == kv::ReplyCode::kCommitted) {
+        return make_fault(
+            ApiError::kInternal,
+            fmt::format("the transaction committed, but its results exceed {} bytes and were left out",
+                        kv::kAnswerSizeMax));
+      }
+      return make_fault(ApiError::kTooLarge,
+                        fmt::format("the results would exceed {} bytes; read fewer values in one request",
+                                    kv::kAnswerSizeMax));
     case kv::ReplyCode::kSessionExpired:
       return make_fault(ApiError::kSessionExpired, "the session was dropped: too many clients came after it");
     case kv::ReplyCode::kSequenceTooOld:

@@ -42,6 +42,16 @@ TEST(Crdt, EachSideOfAPartitionGoesOn) {
   EXPECT_EQ(nodes.broken(), "");
 }
 
+TEST(Crdt, ResultsBeyondTheLimitAreLeftOut) {
+  Replicas nodes(1);
+  nodes.now(1, StepKind::kPut, "x", Bytes(kv::kValueSizeMax, 'v'));
+  kv::Command command = get("x");
+  command.steps.resize(kv::kStepsMax, command.steps.front());
+  const kv::Reply reply = nodes.now(1, command);
+  EXPECT_EQ(reply.code, kv::ReplyCode::kAborted);
+  EXPECT_TRUE(reply.results.empty());
+}
+
 TEST(Crdt, TheLastWriterWinsAlsoOverADeletion) {
   Replicas nodes(2);
   nodes.now(1, StepKind::kPut, "x", "old");

@@ -101,6 +101,22 @@ TEST(KvStateMachine, ListThatWouldGrowTooLongIsRefused) {
   EXPECT_EQ(replica.store.content, before);
 }
 
+TEST(KvStateMachine, ResultsBeyondTheLimitAreLeftOutAndWritesStillCount) {
+  Replica replica;
+  replica.apply({{}, {put("k", Bytes(kValueSizeMax, 'v'))}});
+  Command command{{}, std::vector<Step>(15, get("k"))};
+  EXPECT_EQ(replica.apply(command).results.size(), 15U);
+  command.steps.push_back(get("k"));
+  const Reply read = replica.apply(command);
+  EXPECT_EQ(read.code, ReplyCode::kAborted);
+  EXPECT_TRUE(read.results.empty());
+  command.steps.push_back(put("after", "1"));
+  const Reply written = replica.apply(command);
+  EXPECT_EQ(written.code, ReplyCode::kCommitted);
+  EXPECT_TRUE(written.results.empty());
+  EXPECT_EQ(only(replica.apply({{}, {get("after")}})).value, Stored(Bytes("1")));
+}
+
 TEST(KvStateMachine, AddsToWhatIsThereAndAnswersTheSum) {
   Replica replica;
   EXPECT_EQ(only(replica.apply({{}, {add("n", "5")}})), found(Bytes("5"), 1));

@@ -1,5 +1,6 @@
 #include "node/host/duties/routes.h"
 
+#include "node/host/duties/replies.h"
 #include "node/kv/codec.h"
 
 #include <gmock/gmock.h>
@@ -182,6 +183,16 @@ TEST(HttpMessage, FaultSaysWhetherItIsDefinite) {
             R"({"error":{"code":"not_leader","message":"n2 is \"it\"","outcome":"definite","leader":"n2",)"
             R"("endpoint":"http://h:1"}})");
   EXPECT_THAT(make_response(HttpFault{ApiError::kTimeout, "", {}, {}, {}}, true), HasSubstr("indefinite"));
+}
+
+TEST(Replies, AnswerThatWasTooLargeIsDefiniteOnlyIfNothingWasWritten) {
+  const auto error_of = [](kv::ReplyCode code) {
+    kv::Reply reply;
+    reply.code = code;
+    return std::get<HttpFault>(reply_answer(kv::encode(reply))).error;
+  };
+  EXPECT_EQ(error_of(kv::ReplyCode::kAborted), ApiError::kTooLarge);
+  EXPECT_EQ(error_of(kv::ReplyCode::kCommitted), ApiError::kInternal);
 }
 
 }  // namespace
