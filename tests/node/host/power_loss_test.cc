@@ -100,6 +100,49 @@ TEST(PowerLoss, EffectsAtTheEndOfALogFileAreNotLostAlone) {
   }
 }
 
+/// Three starts, so that the data lie in several tables and in the log file. Each start erases a range.
+void write_in_three_lives(const host::RocksOptions& options) {
+  for (int life = 0; life < 3; ++life) {
+    host::RecordingSink sink;
+    auto storage = host::open_rocks_storage(options);
+    ASSERT_TRUE(storage.ok()) << storage.error().message;
+    (*storage)->start(sink);
+    Batch batch;
+    batch.erase_range(Space::kLog, fmt::format("{}-2", life - 1), fmt::format("{}-5", life - 1));
+    for (int i = 0; i < 10; ++i) batch.put(Space::kLog, fmt::format("{}-{}", life, i), Bytes(5000, 'v'));
+    (*storage)->write(Ticket(1), batch);
+    (*storage)->flush();
+    ASSERT_TRUE(sink.settle_until(**storage, [](host::RecordingSink& s) { return s.durable == Ticket(1); }));
+  }
+}
+
+/// None: opening or reading ended in an error.
+std::optional<std::size_t> keys_after_opening(const host::RocksOptions& options) {
+  auto storage = host::open_rocks_storage(options);
+  if (!storage.ok()) return std::nullopt;
+  std::size_t keys = 0;
+  const Status read = (*storage)->view().scan(Space::kLog, "", "", [&](auto, auto) { return ++keys > 0; });
+  return read.ok() ? std::optional(keys) : std::nullopt;
+}
+
+TEST(ReadError, EachReadOfAnOpeningMayFailWithoutALoss) {
+  constexpr std::size_t kKeys = 3 * 10 - 2 * 3;
+  std::uint64_t read = 0;
+  for (;; ++read) {
+    FaultyDisk disk{Rng(1)};
+    host::RocksOptions options;
+    options.directory = "/data";
+    options.file_system = make_faulty_file_system(disk);
+    options.free_bytes = [](const std::string&) { return UINT64_MAX; };
+    ASSERT_NO_FATAL_FAILURE(write_in_three_lives(options));
+    disk.plan({DiskFault::Kind::kReadFails, FileKind::kAny, read});
+    EXPECT_EQ(keys_after_opening(options).value_or(kKeys), kKeys) << "read " << read << " failed";
+    if (disk.struck(DiskFault::Kind::kReadFails) == 0) break;
+    EXPECT_EQ(keys_after_opening(options), kKeys) << "at the start after read " << read << " failed";
+  }
+  EXPECT_GE(read, 20U);
+}
+
 class Troubled : public ::testing::TestWithParam<Trouble> {};
 
 TEST_P(Troubled, EndsInAnErrorOrInWhatMustBeThere) {
@@ -119,11 +162,10 @@ std::string trouble_name(const ::testing::TestParamInfo<Trouble>& info) {
   }
   return name;
 }
-// Writes that the disk loses or puts elsewhere and reads that fail are not among them: docs/limits.md,
-// "Open problems".
+// Writes that the disk loses or puts elsewhere are not among them: docs/limits.md, "Open problems".
 INSTANTIATE_TEST_SUITE_P(Troubles, Troubled,
                          ::testing::Values(Trouble::kSyncError, Trouble::kSyncLie, Trouble::kRot,
-                                           Trouble::kNoSpace),
+                                           Trouble::kNoSpace, Trouble::kReadError),
                          trouble_name);
 
 // --- The planted bugs
