@@ -1,0 +1,9 @@
+# These need the programs that compatibility_test depends on.
+if(ORDEAL_ROCKSDB)
+  add_test(NAME tester_sample_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tester_test.py --sample)
+  set_tests_properties(tester_sample_test PROPERTIES
+    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 400 RUN_SERIAL TRUE)
+  add_test(NAME tester_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tester_test.py)
+  set_tests_properties(tester_test PROPERTIES
+    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS long TIMEOUT 1800 RUN_SERIAL TRUE)
+endif()
