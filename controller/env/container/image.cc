@@ -29,6 +29,13 @@ Error lacks(const std::string& program, std::string_view remedy) {
   return {ErrorCode::kNotFound, fmt::format("{} is not on this machine: {}", program, remedy)};
 }
 
+/// The programs of the portable archive look for their libraries relative to their own folder.
+std::string path_in_image(const std::string& library) {
+  const std::size_t bundled = library.rfind("/../lib/ordeal/");
+  if (bundled == std::string::npos) return library;
+  return fs::path(kProgramFolder + library.substr(bundled)).lexically_normal();
+}
+
 /// A file with all that the loader will look for.
 Status pack(Packed& packed, const std::string& path, const std::string& file) {
   if (!packed.files.emplace(path, file).second) return {};
@@ -37,7 +44,7 @@ Status pack(Packed& packed, const std::string& path, const std::string& file) {
   if (said->exit_code != 0) return {};  // static
   const auto libraries = libraries_in(said->text);
   if (!libraries.ok()) return Error{libraries.error().code, file + ": " + libraries.error().message};
-  for (const std::string& library : *libraries) packed.files.emplace(library, library);
+  for (const std::string& library : *libraries) packed.files.emplace(path_in_image(library), library);
   return {};
 }
 
