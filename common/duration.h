@@ -9,7 +9,7 @@
 
 namespace ordeal {
 
-/// "500ms", "2s", "1.5s", "1m", "2h"; also us and ns.
+/// "500ms", "1.5s", "1m30s", "2 min", "500µs" or "0". The units are h, m, s, ms, us and ns, and their names.
 [[nodiscard]] Result<Duration> parse_duration(std::string_view text);
 /// The same, where a bare number is of seconds, as in Jepsen's --time-limit.
 [[nodiscard]] Result<Duration> parse_time_limit(std::string_view text);

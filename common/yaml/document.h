@@ -1,0 +1,46 @@
+#pragma once
+// The one YAML loader, for plans, systems, experiments, lessons, node configurations and kubeconfigs. It
+// expands aliases and merge keys within fixed limits, so no text can exhaust memory or the stack
+// (docs/internals/decisions/001-yaml-in-the-plan.md).
+
+#include "common/result.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ordeal {
+
+struct YamlNode {
+  enum class Kind : std::uint8_t { kNull, kScalar, kList, kMap };
+
+  Kind kind = Kind::kNull;
+  std::string key = {};              ///< in the map that holds it; empty in a list
+  std::string text = {};             ///< of a scalar
+  std::vector<YamlNode> items = {};  ///< of a list or a map, in the order of the file; keys are unique
+  int line = 1;                      ///< of its key, if it has one
+
+  [[nodiscard]] bool is_null() const { return kind == Kind::kNull; }
+  [[nodiscard]] bool is_scalar() const { return kind == Kind::kScalar; }
+  [[nodiscard]] bool is_list() const { return kind == Kind::kList; }
+  [[nodiscard]] bool is_map() const { return kind == Kind::kMap; }
+  /// Null when this is not a map, or has no such member.
+  [[nodiscard]] const YamlNode* find(std::string_view name) const;
+};
+
+/// The number of values and the bytes of their text count what each alias stands for.
+struct YamlLimits {
+  std::size_t bytes = std::size_t{1} << 20;
+  std::size_t expanded_bytes = std::size_t{16} << 20;
+  std::size_t values = 200'000;
+  std::size_t depth = 32;
+};
+
+/// Loads the one document of a text in UTF-8, UTF-16 or UTF-32. Empty documents are ignored, and a text
+/// without any other gives a null node. kInvalidArgument: "NAME:7: ...", where `name` is the file's name.
+[[nodiscard]] Result<YamlNode> load_yaml(std::string_view text, std::string_view name,
+                                         const YamlLimits& limits = {});
+
+}  // namespace ordeal
