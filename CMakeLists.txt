@@ -56,6 +56,7 @@ if(ORDEAL_ONLY_CHECKERS)
   return()
 endif()
 
+add_subdirectory(common/yaml)
 add_subdirectory(os)
 add_subdirectory(workloads)
 add_subdirectory(clients)

@@ -64,7 +64,7 @@ TEST(HostilePlan, IsRefusedWithFileAndLine) {
       {"unknown bug", "version: 1\nplants: [R99]\n", "there is no planted bug 'R99' in raft; allowed: R1"},
       {"unknown node flag", "version: 1\nnode: {warp-speed: 9}\n",
        "p.yaml:2: node.warp-speed is no flag of ordeal-node; allowed: on-follower"},
-      {"not YAML", "{[: not yaml", "p.yaml:1: not YAML: "},
+      {"not YAML", "{[ not yaml", "p.yaml:1: not YAML: "},
       {"empty", "", "the plan is empty; write at least 'version: 1'"},
   };
   const TemporaryDirectory directory;

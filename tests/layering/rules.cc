@@ -22,6 +22,7 @@ struct Folder {
 // The table of docs/ARCHITECTURE.md, section 4. The longest matching path counts.
 const std::vector<Folder> kFolders = {
     {"common", {}, {"fmt"}, true},
+    {"common/yaml", {"common"}, {"fmt", "yaml-cpp"}, true},
     {"checkers", {"common"}, {"fmt"}, true},
     {"checkers/formats", {"common", "checkers"}, {"fmt", "Boost.JSON"}, true},
     {"checkers/driver", {"common", "checkers"}, {"fmt", "zlib"}, false},
@@ -63,7 +64,7 @@ const std::vector<Folder> kFolders = {
      true},
     {"controller/plan",
      {"common", "checkers", "workloads", "clients", "nemesis/faults", "node/protocols"},
-     {"fmt", "yaml-cpp"},
+     {"fmt"},
      true},
     {"controller/run",
      {"common", "checkers", "workloads", "clients", "nemesis/faults", "node/protocols", "controller/plan"},

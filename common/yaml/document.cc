@@ -1,0 +1,340 @@
+// yaml-cpp throws, and so does the builder here, to stop it. No exception leaves this file.
+
+#include "common/yaml/document.h"
+
+#include "common/ids.h"
+#include "common/user_text.h"
+
+#include <fmt/format.h>
+#include <yaml-cpp/eventhandler.h>
+#include <yaml-cpp/exceptions.h>
+#include <yaml-cpp/mark.h>
+#include <yaml-cpp/parser.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <sstream>
+#include <utility>
+
+namespace ordeal {
+namespace {
+
+using Kind = YamlNode::Kind;
+
+struct YamlRefusal {
+  int line;
+  std::string message;
+};
+
+constexpr std::string_view kBracesHint = "Put quotes around a text that contains {{, as in \"{{id}}\"";
+
+/// What a node costs each time that an alias repeats it.
+struct Weight {
+  std::size_t values = 0;
+  std::size_t bytes = 0;
+  std::size_t depth = 0;
+};
+
+Weight weigh(const YamlNode& node) {
+  Weight weight{1, node.key.size() + node.text.size(), 0};
+  for (const YamlNode& item : node.items) {
+    const Weight inner = weigh(item);
+    weight = {weight.values + inner.values, weight.bytes + inner.bytes,
+              std::max(weight.depth, inner.depth + 1)};
+  }
+  return weight;
+}
+
+/// Such as "n2", "n1,n2" or the link "n1>n2".
+bool starts_with_node(std::string_view text) {
+  return parse_node_name(text.substr(0, text.find_first_of(",>"))) != kNoNode;
+}
+
+/// Builds the tree from the parser's events, so that each limit applies before the memory is taken.
+class Builder final : public YAML::EventHandler {
+ public:
+  Builder(std::string_view text, const YamlLimits& limits) : text_(text), limits_(limits) {}
+
+  [[nodiscard]] YamlNode take_root() { return std::move(root_); }
+  /// Of the last scalar.
+  [[nodiscard]] int last_line() const { return last_line_; }
+
+  void OnDocumentStart(const YAML::Mark& mark) override {
+    // At a stray token, such as a comma, yaml-cpp reports empty documents without end.
+    if (mark.pos == document_at_)
+      throw YAML::ParserException(mark, "unexpected character after the document");
+    document_at_ = mark.pos;
+  }
+  void OnDocumentEnd() override {}
+
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    if (open_.empty()) return;
+    finish(begin(Kind::kNull, mark), anchor);
+  }
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                const std::string& value) override {
+    YamlNode node = begin(Kind::kScalar, mark);
+    last_line_ = node.line;
+    charge({0, value.size(), 0}, node.line);
+    node.text = value;
+    if (expects_key()) {
+      const bool plain = tag == "?";
+      const std::size_t next = text_.find_first_not_of(" \t\n", mark.pos + value.size());
+      open_.back().merges = plain && value == "<<";
+      open_.back().bare = plain && next < text_.size() && (text_[next] == ',' || text_[next] == '}');
+    }
+    finish(std::move(node), anchor);
+  }
+  void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    const int line = mark.line + 1;
+    const auto found = anchors_.find(anchor);
+    if (found == anchors_.end())
+      throw YamlRefusal{line, "this alias is inside its own anchor, so the value would never end"};
+    charge(weigh(found->second), line);
+    YamlNode copy = found->second;
+    copy.line = line;
+    finish(std::move(copy), YAML::NullAnchor);
+  }
+
+  void OnSequenceStart(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t anchor,
+                       YAML::EmitterStyle::value /*style*/) override {
+    open_.push_back({begin(Kind::kList, mark), anchor});
+  }
+  void OnSequenceEnd() override { close(); }
+  void OnMapStart(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t anchor,
+                  YAML::EmitterStyle::value /*style*/) override {
+    open_.push_back({begin(Kind::kMap, mark), anchor});
+  }
+  void OnMapEnd() override { close(); }
+
+ private:
+  /// A list or a map whose end has not come yet.
+  struct Open {
+    YamlNode node;
+    YAML::anchor_t anchor = YAML::NullAnchor;
+    std::optional<YamlNode> key = {};      ///< that waits for its value
+    bool merges = false;                   ///< that key is <<
+    bool bare = false;                     ///< that key has no colon
+    std::map<std::string, int> seen = {};  ///< the line of each key
+    std::vector<YamlNode> merged = {};     ///< members that apply unless the map has its own
+  };
+
+  [[nodiscard]] bool expects_key() const {
+    return !open_.empty() && open_.back().node.is_map() && !open_.back().key;
+  }
+
+  void charge(const Weight& weight, int line) {
+    const auto refuse = [&](std::size_t limit, std::string_view what) {
+      throw YamlRefusal{line, fmt::format("the file has more than {} {}, counting each use of an alias. "
+                                          "Make it smaller",
+                                          limit, what)};
+    };
+    values_ += weight.values;
+    bytes_ += weight.bytes;
+    if (values_ > limits_.values) refuse(limits_.values, "values");
+    if (bytes_ > limits_.expanded_bytes) refuse(limits_.expanded_bytes, "bytes of text");
+    if (open_.size() + weight.depth > limits_.depth)
+      throw YamlRefusal{line, fmt::format("nested too deeply. The limit is {} levels", limits_.depth)};
+  }
+
+  YamlNode begin(Kind kind, const YAML::Mark& mark) {
+    const int line = std::max(mark.line + 1, 1);
+    if (open_.empty() && !root_.is_null()) {
+      throw YamlRefusal{line,
+                        "a second document starts here, but the file must have only one. Remove the '---' "
+                        "above, or check the indentation"};
+    }
+    charge({expects_key() ? 0U : 1U, 0, 0}, line);
+    return {.kind = kind, .line = line};
+  }
+
+  void close() {
+    Open done = std::move(open_.back());
+    open_.pop_back();
+    for (YamlNode& member : done.merged) {
+      if (done.seen.emplace(member.key, member.line).second) done.node.items.push_back(std::move(member));
+    }
+    finish(std::move(done.node), done.anchor);
+  }
+
+  void finish(YamlNode node, YAML::anchor_t anchor) {
+    if (anchor != YAML::NullAnchor) {
+      charge(weigh(node), node.line);  // Nested anchors would otherwise multiply the memory.
+      anchors_[anchor] = node;
+    }
+    if (open_.empty()) {
+      root_ = std::move(node);
+    } else if (open_.back().node.is_list()) {
+      open_.back().node.items.push_back(std::move(node));
+    } else if (expects_key()) {
+      check_key(node);
+      open_.back().key = std::move(node);
+    } else {
+      add_member(open_.back(), std::move(node));
+    }
+  }
+
+  static void check_key(const YamlNode& key) {
+    if (key.is_scalar()) return;
+    const std::string what = key.is_map()    ? fmt::format("a map. {}", kBracesHint)
+                             : key.is_list() ? "a list"
+                                             : "nothing";
+    throw YamlRefusal{key.line, "a key must be a single value, not " + what};
+  }
+
+  static void add_member(Open& map, YamlNode value) {
+    value.key = std::move(map.key->text);
+    value.line = map.key->line;
+    map.key.reset();
+    const bool merges = std::exchange(map.merges, false);
+    std::vector<YamlNode>& members = map.node.items;
+    // To YAML, {target: n1,n2} has a key n2 without a value. Its author means two nodes.
+    if (std::exchange(map.bare, false) && value.is_null() && starts_with_node(value.key) &&
+        !members.empty() && starts_with_node(members.back().text)) {
+      members.back().text += "," + value.key;
+      return;
+    }
+    if (const auto [first, is_new] = map.seen.emplace(value.key, value.line); !is_new) {
+      throw YamlRefusal{value.line, fmt::format("key '{}' stands twice, first in line {}",
+                                                terminal_text(value.key), first->second)};
+    }
+    if (merges) return merge(map, std::move(value));
+    members.push_back(std::move(value));
+  }
+
+  /// The merge key of YAML 1.1: one map or a list of maps, of which earlier ones win.
+  static void merge(Open& map, YamlNode value) {
+    const int line = value.line;
+    std::vector<YamlNode> sources;
+    if (value.is_list()) {
+      sources = std::move(value.items);
+    } else {
+      sources.push_back(std::move(value));
+    }
+    for (YamlNode& source : sources) {
+      if (!source.is_map()) throw YamlRefusal{line, "<< must name a map, such as *base, or a list of maps"};
+      for (YamlNode& member : source.items) map.merged.push_back(std::move(member));
+    }
+  }
+
+  std::string_view text_;
+  YamlLimits limits_;
+  YamlNode root_;
+  std::vector<Open> open_;
+  std::map<YAML::anchor_t, YamlNode> anchors_;  ///< those whose node is complete
+  std::size_t values_ = 0;
+  std::size_t bytes_ = 0;
+  int document_at_ = -1;
+  int last_line_ = 1;
+};
+
+/// In UTF-8, with line feeds as line ends.
+std::string decode_yaml(std::string_view bytes, const YamlLimits& limits) {
+  if (bytes.size() > limits.bytes)
+    throw YamlRefusal{1, fmt::format("the file is larger than {} bytes. Make it smaller", limits.bytes)};
+  const std::optional<std::string> utf8 = to_utf8(bytes);
+  if (!utf8) throw YamlRefusal{1, "the file is damaged UTF-16 or UTF-32. Save it as UTF-8"};
+  std::string text;
+  int line = 1;
+  char before = 0;
+  for (const char c : *utf8) {
+    // yaml-cpp takes \x04 for the end of the text.
+    if (c == '\0' || c == '\x04')
+      throw YamlRefusal{line, fmt::format("not YAML: the line has the byte {}", terminal_text({&c, 1}))};
+    if (std::exchange(before, c) == '\r' && c == '\n') continue;
+    text += c == '\r' ? '\n' : c;
+    if (text.back() == '\n') ++line;
+  }
+  return text;
+}
+
+/// What yaml-cpp is given.
+std::string for_parser(std::string_view text) {
+  // It notices a quote that is never closed only if the text does not end in a line break. Otherwise the
+  // rest of the file silently becomes one value.
+  const std::string_view trimmed = text.substr(0, text.find_last_not_of(" \t") + 1);
+  // The byte order mark keeps it from guessing an encoding.
+  return fmt::format("\xef\xbb\xbf{}{}", trimmed.ends_with('\n') ? trimmed : text,
+                     trimmed.ends_with('\n') ? "#" : "");
+}
+
+std::vector<std::string_view> yaml_lines(std::string_view text) {
+  std::vector<std::string_view> lines;
+  do {
+    lines.push_back(text.substr(0, text.find('\n')));
+    text.remove_prefix(std::min(lines.back().size() + 1, text.size()));
+  } while (!text.empty());
+  return lines;
+}
+
+/// A slip that the parser notices only in the next line. Empty if there is none.
+std::string_view find_slip_in_key(std::string_view line) {
+  constexpr std::string_view kKeyCharacters =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
+  line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
+  const std::size_t colon = line.find_first_not_of(kKeyCharacters);
+  if (colon == std::string_view::npos) return {};
+  const std::string_view rest = line.substr(colon);
+  if (rest.starts_with("\xc2\xa0") || rest.starts_with(":\xc2\xa0"))
+    return "the line has a no-break space. Replace it with an ordinary space";
+  const bool joined = colon > 0 && rest.size() > 1 && rest[0] == ':' && rest.find_first_of(" \t/", 1) != 1;
+  return joined ? "a space is missing after the colon" : "";
+}
+
+/// Names the usual causes, for which the parser's own words mean little, and shows the line.
+YamlRefusal explain(const YAML::Exception& error, std::string_view text, int last_line) {
+  const std::vector<std::string_view> lines = yaml_lines(text);
+  const auto at = [&](std::size_t index, std::string_view why) {
+    return YamlRefusal{static_cast<int>(index) + 1,
+                       fmt::format("not YAML: {}\n  {} | {}", why, index + 1, terminal_text(lines[index]))};
+  };
+  const auto index_of = [&](int line) {
+    return std::min(static_cast<std::size_t>(std::max(line, 1)), lines.size()) - 1;
+  };
+  if (error.msg == YAML::ErrorMsg::EOF_IN_SCALAR)
+    return at(index_of(last_line), "a quote that opens in or after this line is never closed");
+  const std::size_t index = index_of(error.mark.line + 1);
+  const std::string_view line = lines[index];
+  if (line.substr(0, line.find_first_not_of(" \t")).find('\t') != std::string_view::npos)
+    return at(index, "the line is indented with a tab. Indent with spaces");
+  for (std::size_t before = index; before-- > 0;) {
+    if (const std::string_view slip = find_slip_in_key(lines[before]); !slip.empty()) return at(before, slip);
+    if (lines[before].find_first_not_of(" \t") != std::string_view::npos) break;
+  }
+  if (const std::string_view slip = find_slip_in_key(line); !slip.empty()) return at(index, slip);
+  const std::string why = terminal_text(error.msg);
+  return at(index, line.find("{{") == std::string_view::npos ? why : fmt::format("{}. {}", why, kBracesHint));
+}
+
+YamlNode build(const std::string& text, const YamlLimits& limits) {
+  std::istringstream stream(for_parser(text));
+  Builder builder(text, limits);
+  try {
+    YAML::Parser parser(stream);
+    while (parser.HandleNextDocument(builder)) {
+    }
+  } catch (const YAML::Exception& error) {
+    throw explain(error, text, builder.last_line());
+  }
+  return builder.take_root();
+}
+
+}  // namespace
+
+const YamlNode* YamlNode::find(std::string_view name) const {
+  if (!is_map()) return nullptr;
+  const auto found =
+      std::find_if(items.begin(), items.end(), [&](const YamlNode& item) { return item.key == name; });
+  return found == items.end() ? nullptr : &*found;
+}
+
+Result<YamlNode> load_yaml(std::string_view text, std::string_view name, const YamlLimits& limits) {
+  try {
+    return build(decode_yaml(text, limits), limits);
+  } catch (const YamlRefusal& refusal) {
+    return invalid_argument(fmt::format("{}:{}: {}", name, refusal.line, refusal.message));
+  }
+}
+
+}  // namespace ordeal

@@ -1,0 +1,191 @@
+#include "controller/plan/yaml_fields.h"
+
+#include "common/duration.h"
+#include "common/quantity.h"
+#include "common/user_text.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+
+namespace ordeal::plan_yaml {
+namespace {
+
+[[noreturn]] void fail_kind(const YamlNode& node, std::string_view path, std::string_view wanted) {
+  const std::string_view found = node.is_map()      ? "a map"
+                                 : node.is_list()   ? "a list"
+                                 : node.is_scalar() ? "a value"
+                                                    : "nothing";
+  const bool joined = node.text.find(':') != std::string::npos;
+  fail(node,
+       fmt::format(
+           "{} must be {}, not {}{}", path.empty() ? "the plan" : terminal_text(path), wanted, found,
+           joined ? fmt::format(". Is a space missing after the colon in '{}'?", terminal_text(node.text))
+                  : ""));
+}
+
+template <class T>
+T value_or_fail(Result<T> read, const YamlNode& node, const std::string& path) {
+  if (!read.ok()) fail(node, fmt::format("{}: {}", path, read.error().message));
+  return *std::move(read);
+}
+
+std::uint64_t at_most(std::uint64_t value, std::uint64_t high, const YamlNode& node,
+                      const std::string& path) {
+  if (value > high) fail(node, fmt::format("{} is {}; allowed: up to {}", path, node.text, high));
+  return value;
+}
+
+}  // namespace
+
+void fail(const YamlNode& node, std::string message) {
+  throw PlanError{node.line, std::move(message)};
+}
+
+const std::vector<YamlNode>& members_of(const YamlNode& node, const std::string& path) {
+  if (!node.is_map() && !node.is_null()) fail_kind(node, path, "a map");
+  return node.items;
+}
+
+void read_map(const YamlNode& node, const std::string& path, const std::vector<Field>& fields) {
+  for (const YamlNode& member : members_of(node, path)) {
+    const auto field =
+        std::find_if(fields.begin(), fields.end(), [&](const Field& one) { return one.first == member.key; });
+    if (field != fields.end()) {
+      field->second(member, path.empty() ? member.key : path + "." + member.key);
+      continue;
+    }
+    std::vector<std::string_view> names;
+    names.reserve(fields.size());
+    for (const Field& one : fields) names.push_back(one.first);
+    const bool joined = member.key.find(':') != std::string::npos;
+    fail(member,
+         fmt::format("unknown key '{}'; allowed: {}{}", terminal_text(member.key), fmt::join(names, ", "),
+                     joined ? ". Is a space missing after the colon?" : did_you_mean(member.key, names)));
+  }
+}
+
+void read_list(const YamlNode& node, const std::string& path, const Read& read) {
+  if (!node.is_list() && !node.is_null()) fail_kind(node, path, "a list");
+  for (std::size_t i = 0; i < node.items.size(); ++i) read(node.items[i], fmt::format("{}[{}]", path, i));
+}
+
+const std::string& read_text(const YamlNode& node, std::string_view path) {
+  if (!node.is_scalar()) fail_kind(node, path, "a single value");
+  return node.text;
+}
+
+std::uint64_t read_integer(const YamlNode& node, const std::string& path, std::uint64_t high) {
+  const std::string& text = read_text(node, path);
+  if (const Result<std::uint64_t> number = parse_whole_number(text); number.ok())
+    return at_most(*number, high, node, path);
+  if (!text.empty() && text.find_first_not_of("0123456789") == std::string::npos)
+    fail(node, fmt::format("{} is {}; allowed: up to {}", path, terminal_text(text), high));
+  fail(node, fmt::format("{} must be a whole number from 0, not '{}'", path, terminal_text(text)));
+}
+
+Duration read_duration(const YamlNode& node, const std::string& path) {
+  return value_or_fail(parse_duration(read_text(node, path)), node, path);
+}
+
+std::uint64_t read_size(const YamlNode& node, const std::string& path) {
+  return at_most(value_or_fail(parse_size(read_text(node, path)), node, path), INT64_MAX, node, path);
+}
+
+std::uint32_t read_share(const YamlNode& node, const std::string& path, std::uint32_t whole) {
+  const std::uint64_t parts = value_or_fail(parse_share(read_text(node, path), whole), node, path);
+  return static_cast<std::uint32_t>(at_most(parts, UINT32_MAX, node, path));
+}
+
+std::size_t read_choice(const YamlNode& node, const std::string& path,
+                        const std::vector<std::string_view>& choices) {
+  std::string word = read_text(node, path);
+  for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const auto found = std::find(choices.begin(), choices.end(), word);
+  if (found != choices.end()) return static_cast<std::size_t>(found - choices.begin());
+  fail(node, fmt::format("{} is '{}'; allowed: {}{}", path, terminal_text(node.text),
+                         fmt::join(choices, ", "), did_you_mean(word, choices)));
+}
+
+std::string read_target(const YamlNode& node, const std::string& path) {
+  std::vector<std::string> names;
+  if (node.is_list()) {
+    texts_field("", names).second(node, path);
+    // An empty target would mean the fault's default.
+    if (names.empty() || names.front().empty())
+      fail(node, path + " is empty. Name a node, or leave the key out");
+  } else {
+    names.push_back(read_text(node, path));
+  }
+  std::string text = fmt::format("{}", fmt::join(names, ","));
+  if (text.find('>') != std::string::npos) std::erase(text, ' ');  // Links, such as "n1>n2, n2>n3".
+  const Result<std::vector<NodeId>> nodes = parse_node_list(text);
+  if (!nodes.ok()) return text;
+  names.clear();
+  for (const NodeId one : *nodes) names.push_back(node_name(one));
+  return fmt::format("{}", fmt::join(names, ","));
+}
+
+Field text_field(std::string_view name, std::string& into) {
+  return {name, [&into](const YamlNode& node, const std::string& path) { into = read_text(node, path); }};
+}
+
+Field texts_field(std::string_view name, std::vector<std::string>& into) {
+  return {name, [&into](const YamlNode& node, const std::string& path) {
+            into.clear();
+            read_list(node, path, [&](const YamlNode& item, const std::string& inner) {
+              into.push_back(read_text(item, inner));
+            });
+          }};
+}
+
+Field target_field(std::string_view name, std::string& into) {
+  return {name, [&into](const YamlNode& node, const std::string& path) { into = read_target(node, path); }};
+}
+
+Field boolean_field(std::string_view name, bool& into) {
+  return {name, [&into](const YamlNode& node, const std::string& path) {
+            const Result<bool> truth = parse_boolean(read_text(node, path));
+            into = truth.ok() ? *truth : read_choice(node, path, {"true", "false"}) == 0;
+          }};
+}
+
+Field choice_field(std::string_view name, bool& into, std::string_view yes, std::string_view no) {
+  return {name, [&into, yes, no](const YamlNode& node, const std::string& path) {
+            into = read_choice(node, path, {yes, no}) == 0;
+          }};
+}
+
+Field duration_field(std::string_view name, Duration& into) {
+  return {name, [&into](const YamlNode& node, const std::string& path) { into = read_duration(node, path); }};
+}
+
+Field duration_field(std::string_view name, std::optional<Duration>& into) {
+  return {name, [&into](const YamlNode& node, const std::string& path) { into = read_duration(node, path); }};
+}
+
+Field range_field(std::string_view name, Duration& low, Duration& high) {
+  return {name, [&low, &high](const YamlNode& node, const std::string& path) {
+            std::vector<Duration> bounds;
+            read_list(node, path, [&](const YamlNode& item, const std::string& inner) {
+              bounds.push_back(read_duration(item, inner));
+            });
+            if (bounds.size() != 2) fail(node, fmt::format("{} must be a pair such as [1s, 3s]", path));
+            low = bounds[0];
+            high = bounds[1];
+          }};
+}
+
+Field size_field(std::string_view name, std::uint64_t& into) {
+  return {name, [&into](const YamlNode& node, const std::string& path) { into = read_size(node, path); }};
+}
+
+Field share_field(std::string_view name, std::uint32_t& into, std::uint32_t whole) {
+  return {name, [&into, whole](const YamlNode& node, const std::string& path) {
+            into = read_share(node, path, whole);
+          }};
+}
+
+}  // namespace ordeal::plan_yaml
