@@ -1,6 +1,8 @@
 #include "workloads/options.h"
 
 #include "common/duration.h"
+#include "common/quantity.h"
+#include "common/user_text.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -24,7 +26,8 @@ OptionReader::OptionReader(const Value& value, std::string path) : path_(std::mo
   static const Value::Map empty;
   members_ = value.as_map();
   if (members_ != nullptr) return;
-  problem_ = OptionProblem{path_, fmt::format("must be a map, not {}", kind_of(value))};
+  // An empty section is an empty map.
+  if (!value.is_nil()) problem_ = OptionProblem{path_, fmt::format("must be a map, not {}", kind_of(value))};
   members_ = &empty;
 }
 
@@ -39,15 +42,12 @@ void OptionReader::text(std::string_view name, std::string& into) {
 void OptionReader::integer(std::string_view name, std::uint32_t& into) {
   const std::string* found = ask_text(name);
   if (found == nullptr) return;
-  std::uint64_t number = 0;
-  const char* end = found->data() + found->size();
-  const auto [stop, error] = std::from_chars(found->data(), end, number);
-  if (error == std::errc::invalid_argument || stop != end || found->empty())
-    return fail(name, fmt::format("must be a whole number from 0, not '{}'", *found));
+  const Result<std::uint64_t> number = parse_whole_number(*found);
   constexpr std::uint32_t kMax = std::numeric_limits<std::uint32_t>::max();
-  if (error != std::errc() || number > kMax)
-    return fail(name, fmt::format("is {}; allowed: up to {}", *found, kMax));
-  into = static_cast<std::uint32_t>(number);
+  if (!number.ok())
+    return fail(name, fmt::format("must be a whole number from 0, not '{}'", terminal_text(*found)));
+  if (*number > kMax) return fail(name, fmt::format("is {}; allowed: up to {}", *number, kMax));
+  into = static_cast<std::uint32_t>(*number);
 }
 
 void OptionReader::hundredths(std::string_view name, std::uint32_t& into) {
@@ -60,8 +60,8 @@ void OptionReader::hundredths(std::string_view name, std::uint32_t& into) {
   std::uint32_t number = 0;
   const auto [stop, error] = std::from_chars(digits.data(), end, number);
   if (point == 0 || decimals.size() > 2 || error != std::errc() || stop != end)
-    return fail(name,
-                fmt::format("must be a number such as 1.5, with at most two decimals, not '{}'", *found));
+    return fail(name, fmt::format("must be a number such as 1.5, with at most two decimals, not '{}'",
+                                  terminal_text(*found)));
   into = number;
 }
 
@@ -79,9 +79,13 @@ void OptionReader::duration(std::string_view name, Duration& into) {
 void OptionReader::choice(std::string_view name, bool& into, std::string_view yes, std::string_view no) {
   const std::string* found = ask_text(name);
   if (found == nullptr) return;
-  if (*found != yes && *found != no)
-    return fail(name, fmt::format("is '{}'; allowed: {}, {}", *found, yes, no));
-  into = *found == yes;
+  const Result<bool> truth = parse_boolean(*found);
+  const bool boolean = yes == "true" && truth.ok();
+  if (!boolean && *found != yes && *found != no) {
+    return fail(name, fmt::format("is '{}'; allowed: {}, {}{}", terminal_text(*found), yes, no,
+                                  did_you_mean(*found, {yes, no})));
+  }
+  into = boolean ? *truth : *found == yes;
 }
 
 void OptionReader::value(std::string_view name, Value& into) {
@@ -100,6 +104,7 @@ void OptionReader::list(std::string_view name, const std::function<void(OptionRe
   const Value* found = ask(name);
   if (found == nullptr) return;
   const Value::List* items = found->as_list();
+  if (found->is_nil()) return;
   if (items == nullptr) return fail(name, fmt::format("must be a list, not {}", kind_of(*found)));
   for (std::size_t i = 0; i < items->size() && !problem_; ++i) {
     OptionReader item((*items)[i], fmt::format("{}[{}]", path_of(name), i));
@@ -113,7 +118,9 @@ std::optional<OptionProblem> OptionReader::finish() {
   for (const auto& [name, member] : *members_) {
     if (std::find(asked_.begin(), asked_.end(), name) != asked_.end()) continue;
     return OptionProblem{path_of(name),
-                         fmt::format("unknown key '{}'; allowed: {}", name, fmt::join(asked_, ", ")), true};
+                         fmt::format("unknown key '{}'; allowed: {}{}", terminal_text(name),
+                                     fmt::join(asked_, ", "), did_you_mean(name, asked_)),
+                         true};
   }
   return std::nullopt;
 }

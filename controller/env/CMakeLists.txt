@@ -21,4 +21,4 @@ ordeal_library(env
           local/local.cc
           wire/agent_wire.cc wire/line_channel.cc wire/node_wire.cc wire/reach.cc wire/transport.cc
   DEPS ordeal::common ordeal::os ordeal::faults ordeal::run ordeal::shim
-  PRIVATE_DEPS ordeal::os_json CURL::libcurl Boost::json yaml-cpp)
+  PRIVATE_DEPS ordeal::os_json CURL::libcurl Boost::json ordeal::yaml)

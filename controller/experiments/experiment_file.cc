@@ -2,6 +2,8 @@
 
 #include "common/duration.h"
 #include "common/prng.h"
+#include "common/quantity.h"
+#include "common/user_text.h"
 #include "controller/experiments/experiment.h"
 #include "controller/experiments/schedule.h"
 #include "controller/plan/system_kind.h"
@@ -34,7 +36,7 @@ struct Refusal {
 // --- Single values ----------------------------------------------------------------------------------------
 
 const std::vector<Tree>& items_of(const Tree& tree, Kind kind, std::string_view what) {
-  if (tree.kind != kind)
+  if (tree.kind != kind && tree.kind != Kind::kNull)
     refuse(tree, fmt::format("{} must be a {}", what, kind == Kind::kMap ? "map" : "list"));
   return tree.items;
 }
@@ -42,8 +44,8 @@ const std::vector<Tree>& items_of(const Tree& tree, Kind kind, std::string_view 
 void allow_keys(const Tree& tree, std::string_view what, const Words& keys) {
   for (const Tree& member : items_of(tree, Kind::kMap, what)) {
     if (std::find(keys.begin(), keys.end(), member.key) == keys.end())
-      refuse(member,
-             fmt::format("unknown key '{}' in {}. Allowed: {}", member.key, what, fmt::join(keys, ", ")));
+      refuse(member, fmt::format("unknown key '{}' in {}. Allowed: {}{}", terminal_text(member.key), what,
+                                 fmt::join(keys, ", "), did_you_mean(member.key, keys)));
   }
 }
 
@@ -68,7 +70,8 @@ std::string optional_text(const Tree& tree, std::string_view key) {
 std::size_t choice_of(const Tree& tree, const Words& choices) {
   const auto found = std::find(choices.begin(), choices.end(), text_of(tree));
   if (found == choices.end())
-    refuse(tree, fmt::format("'{}' is not allowed here. Allowed: {}", tree.text, fmt::join(choices, ", ")));
+    refuse(tree, fmt::format("'{}' is not allowed here. Allowed: {}{}", terminal_text(tree.text),
+                             fmt::join(choices, ", "), did_you_mean(tree.text, choices)));
   return static_cast<std::size_t>(found - choices.begin());
 }
 
@@ -103,7 +106,7 @@ double bound_of(const Tree& tree, Unit unit) {
   const bool percent = (unit == Unit::kShare || unit == Unit::kRatio) && (rest == "%" || rest == " %");
   const bool whole = rest.empty() || percent || (unit == Unit::kRate && rest == "/s");
   if (parsed.ec != std::errc() || !whole || !std::isfinite(number) || number < 0) {
-    refuse(tree, fmt::format("{} must be a number from 0, not '{}'{}", tree.key, text,
+    refuse(tree, fmt::format("{} must be a number from 0, not '{}'{}", tree.key, terminal_text(text),
                              unit == Unit::kRatio ? ". With 'against', the bound is a ratio" : ""));
   }
   if (percent) number /= 100;
@@ -117,14 +120,12 @@ double bound_of(const Tree& tree, Unit unit) {
 
 std::uint32_t rounds_of(const Tree& tree) {
   const std::string text = text_of(tree);
-  std::uint32_t rounds = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), rounds);
-  if (parsed.ec != std::errc() || *parsed.ptr != '\0' || rounds < kMedianSamplesMin ||
-      rounds > kSimulatedRunsMax) {
+  const Result<std::uint64_t> rounds = parse_whole_number(text);
+  if (!rounds.ok() || *rounds < kMedianSamplesMin || *rounds > kSimulatedRunsMax) {
     refuse(tree, fmt::format("runs.{} must be a whole number from {} to {}, not '{}'", tree.key,
-                             kMedianSamplesMin, kSimulatedRunsMax, text));
+                             kMedianSamplesMin, kSimulatedRunsMax, terminal_text(text)));
   }
-  return rounds;
+  return static_cast<std::uint32_t>(*rounds);
 }
 
 // --- Checks and controls ----------------------------------------------------------------------------------
@@ -161,10 +162,11 @@ Measure read_measure(const Tree& tree, bool control) {
   if (measure.to && *measure.to <= measure.from) refuse(tree, "'to' must be later than 'from'");
   if (const Tree* f = tree.find("f")) measure.f = names_of(*f);
   if (const Tree* nodes = tree.find("node")) {
-    for (const std::string& name : names_of(*nodes)) {
-      measure.nodes.push_back(parse_node_name(name));
-      if (measure.nodes.back() == kNoNode) refuse(*nodes, fmt::format("'{}' is not a node such as n1", name));
-    }
+    const std::string text =
+        nodes->kind == Kind::kList ? fmt::format("{}", fmt::join(names_of(*nodes), ",")) : text_of(*nodes);
+    const Result<std::vector<NodeId>> named = parse_node_list(text);
+    if (!named.ok()) refuse(*nodes, "node: " + named.error().message);
+    measure.nodes = *named;
   }
   measure.checker = optional_text(tree, "checker");
   if (measure.kind->name == "count") measure.counter = text_of(required(tree, "counter", what));

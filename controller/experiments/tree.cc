@@ -1,55 +1,34 @@
-// yaml-cpp throws. No exception leaves this file.
-
 #include "controller/experiments/tree.h"
 
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
+#include "common/yaml/document.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <yaml-cpp/yaml.h>
 
 #include <algorithm>
 #include <charconv>
-#include <set>
 
 namespace ordeal::experiments {
 namespace {
 
-constexpr std::size_t kDocumentBytesMax = std::size_t{1024} * 1024;
-// Aliases let a small text stand for a huge or endless tree.
-constexpr std::size_t kTreeNodesMax = 100'000;
 constexpr int kTreeDepthMax = 32;
 
-struct TreeProblem {
-  int line;
-  std::string message;
-};
-
-Tree convert(const YAML::Node& node, Tree tree, int depth, std::size_t& nodes) {
-  if (depth > kTreeDepthMax || ++nodes > kTreeNodesMax)
-    throw TreeProblem{tree.line, "the document is nested too deeply, or its aliases make it too large"};
-  if (node.IsScalar()) {
-    tree.kind = Tree::Kind::kScalar;
-    tree.text = node.Scalar();
-    if (!is_utf8(tree.text)) throw TreeProblem{tree.line, "this text is not UTF-8. Save the file as UTF-8."};
-  } else if (node.IsSequence()) {
-    tree.kind = Tree::Kind::kList;
-    for (const auto& item : node)
-      tree.items.push_back(
-          convert(item, {.file = tree.file, .line = item.Mark().line + 1}, depth + 1, nodes));
-  } else if (node.IsMap()) {
-    tree.kind = Tree::Kind::kMap;
-    std::set<std::string> seen;
-    for (const auto& member : node) {
-      const int line = member.first.Mark().line + 1;
-      if (!member.first.IsScalar() || member.first.Scalar().empty())
-        throw TreeProblem{line, "a key must be a word. Put quotes around a text that contains a comma."};
-      const std::string& key = member.first.Scalar();
-      if (!seen.insert(key).second) throw TreeProblem{line, fmt::format("the key '{}' is repeated", key)};
-      tree.items.push_back(
-          convert(member.second, {.key = key, .file = tree.file, .line = line}, depth + 1, nodes));
-    }
+Result<Tree> convert(const YamlNode& node, const std::string& file) {
+  Tree tree{.key = node.key, .text = node.text, .file = file, .line = node.line};
+  tree.kind = node.is_scalar() ? Tree::Kind::kScalar
+              : node.is_list() ? Tree::Kind::kList
+              : node.is_map()  ? Tree::Kind::kMap
+                               : Tree::Kind::kNull;
+  if (!is_utf8(node.key) || !is_utf8(node.text))
+    return invalid_argument(tree.place() + ": this text is not UTF-8. Save the file as UTF-8.");
+  for (const YamlNode& item : node.items) {
+    Result<Tree> inner = convert(item, file);
+    if (!inner.ok()) return inner;
+    if (node.is_map() && item.key.empty())
+      return invalid_argument(inner->place() + ": a key must not be empty");
+    tree.items.push_back(*std::move(inner));
   }
   return tree;
 }
@@ -142,18 +121,11 @@ std::string Tree::place() const {
 }
 
 Result<Tree> read_tree(std::string_view text, const std::string& file) {
-  TreeProblem problem{1, "the file must be one YAML map that begins with 'version: 1'"};
-  try {
-    if (text.size() > kDocumentBytesMax) throw TreeProblem{1, "the file is larger than 1 MiB"};
-    const std::vector<YAML::Node> documents = YAML::LoadAll(std::string(text));
-    std::size_t nodes = 0;
-    if (documents.size() == 1 && documents[0].IsMap()) return convert(documents[0], {.file = file}, 0, nodes);
-  } catch (const TreeProblem& thrown) {
-    problem = thrown;
-  } catch (const YAML::Exception& thrown) {
-    problem = {thrown.mark.line + 1, "not YAML: " + thrown.msg};
-  }
-  return invalid_argument(fmt::format("{}:{}: {}", file, problem.line, problem.message));
+  const Result<YamlNode> root = load_yaml(text, file);
+  if (!root.ok()) return root.error();
+  if (root->is_map()) return convert(*root, file);
+  return invalid_argument(
+      fmt::format("{}:1: the file must be one YAML map that begins with 'version: 1'", file));
 }
 
 Status apply_change(Tree& root, const Tree& change) {

@@ -1,7 +1,6 @@
 #include "controller/learn/grade.h"
 
 #include "controller/learn/check.h"
-#include "controller/learn/isolate.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -41,13 +40,6 @@ fs::path course_below(const fs::path& folder, int levels) {
 Result<Student> identify(const Submission& submission, const GradeOptions& options) {
   if (submission.course.empty())
     return invalid_argument("The submission has no student.yaml. Hand in the whole folder `course`.");
-  // A YAML alias that contains itself crashes the reader. That must not end the grading of a class.
-  const auto try_reading = [&](const fs::path& /*scratch*/) {
-    (void)read_student(submission.course);
-    return std::string();
-  };
-  if (const Result<std::string> tried = run_isolated(try_reading, seconds(60)); !tried.ok())
-    return invalid_argument("Could not read student.yaml. " + tried.error().message);
   Result<Student> student = read_student(submission.course);
   if (options.name.empty()) return student;
   return Student{options.name, student.ok() ? student->version : options.version};

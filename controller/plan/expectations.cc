@@ -43,7 +43,8 @@ Duration recovery_expected(const Plan& plan) {
   if (flag == plan.node_flags.end()) return kRecovery;
   const Result<Duration> election = parse_duration(flag->second);
   // Ignored: the rules of the plan refuse it.
-  return election.ok() ? std::max(kRecovery, *election * kElections) : kRecovery;
+  return election.ok() ? std::max(kRecovery, std::min(*election, seconds(24 * 3600)) * kElections)
+                       : kRecovery;
 }
 
 }  // namespace ordeal

@@ -1,5 +1,6 @@
 #include "controller/plan/plan_rules.h"
 
+#include "common/user_text.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/policy_rules.h"
@@ -41,7 +42,8 @@ bool contains(const std::vector<std::string_view>& names, std::string_view name)
 Problem check_name_known(std::string path, std::string_view name,
                          const std::vector<std::string_view>& known) {
   if (contains(known, name)) return std::nullopt;
-  return PlanProblem{std::move(path), fmt::format("is '{}'; allowed: {}", name, fmt::join(known, ", "))};
+  return PlanProblem{std::move(path), fmt::format("is '{}'; allowed: {}{}", terminal_text(name),
+                                                  fmt::join(known, ", "), did_you_mean(name, known))};
 }
 
 Problem check_range(std::string path, std::uint64_t value, std::uint64_t low, std::uint64_t high) {
@@ -84,12 +86,22 @@ Problem check_plan_name(const std::string& name) {
                     name.front() != '-' && std::all_of(name.begin(), name.end(), fits);
   if (good) return std::nullopt;
   return PlanProblem{"name", fmt::format("is '{}'; allowed: 1 to {} of A-Z a-z 0-9 . _ -, not . or - first",
-                                         name, kNameSizeMax)};
+                                         terminal_text(name), kNameSizeMax)};
 }
 
 Problem check_protocol_known(const std::string& name) {
-  if (find_protocol(name) != nullptr) return std::nullopt;
-  return PlanProblem{"protocol", fmt::format("is '{}'; allowed: {}", name, protocol_names())};
+  std::vector<std::string_view> names;
+  for (const ProtocolRow* row : protocol_rows()) names.push_back(row->name);
+  return check_name_known("protocol", name, names);
+}
+
+/// Adds the nearest name, if the request misspells its fault, its shape or its target.
+PlanProblem refused_request(const std::string& path, const FaultRequest& request, const Error& error) {
+  const Fault* fault = find_fault(request.fault);
+  std::string suggestion = fault == nullptr ? did_you_mean(request.fault, fault_names())
+                                            : did_you_mean(request.shape, fault->shapes());
+  if (suggestion.empty() && fault != nullptr) suggestion = did_you_mean(request.target, target_names());
+  return {path, fmt::format("cannot be: {}{}", error.message, suggestion)};
 }
 
 Problem check_load(const Plan& plan) {
@@ -186,7 +198,7 @@ Problem check_event(const FaultEvent& event, std::size_t number, const Plan& pla
     soonest = event.at + event.trigger->after;
   }
   Status status = check_fault(request, plan.nodes);
-  if (!status.ok()) return PlanProblem{path, fmt::format("cannot be: {}", status.error().message)};
+  if (!status.ok()) return refused_request(path, request, status.error());
   if (event.at < Duration()) return PlanProblem{path + ".at", "is negative"};
   if (event.length < kFaultLengthMin) {
     return PlanProblem{path + ".for", fmt::format("is {}; allowed: {} and more", print_duration(event.length),
@@ -217,7 +229,7 @@ Problem check_standing(const Plan& plan) {
                       request.target)};
     }
     if (const Status status = check_fault(request, plan.nodes); !status.ok())
-      return PlanProblem{path, fmt::format("cannot be: {}", status.error().message)};
+      return refused_request(path, request, status.error());
   }
   return std::nullopt;
 }

@@ -1,5 +1,6 @@
 #include "controller/plan/protocol_rules.h"
 
+#include "common/user_text.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/traits.h"
 #include "node/protocols/setting_rules.h"
@@ -144,8 +145,9 @@ std::optional<PlanProblem> find_problem_of_settings(const Plan& plan) {
   for (const auto& [name, value] : plan.node_flags) {
     const CoreSetting* setting = find_known(protocol, name);
     if (setting == nullptr) {
-      return PlanProblem{"node." + name, fmt::format("{}; allowed: {}", why_unknown(name),
-                                                     fmt::join(setting_names(protocol), ", "))};
+      return PlanProblem{"node." + name, fmt::format("{}; allowed: {}{}", why_unknown(name),
+                                                     fmt::join(setting_names(protocol), ", "),
+                                                     did_you_mean(name, setting_names(protocol)))};
     }
     if (!check_value(*setting, value).ok())
       return PlanProblem{"node." + name,

@@ -1,10 +1,11 @@
 #include "node/protocols/settings.h"
 
+#include "common/duration.h"
+#include "common/quantity.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 
 namespace ordeal {
 namespace {
@@ -35,8 +36,14 @@ Status status_of(const Result<T>& parsed) {
   return parsed.ok() ? Status() : Status(parsed.error());
 }
 
+/// A count of bytes may have a unit.
+Result<std::uint64_t> parse_count_of(const CoreSetting& setting, std::string_view text) {
+  const Result<std::uint64_t> size = parse_size(text);
+  return setting.values == "bytes" && size.ok() ? size : parse_count(text);
+}
+
 Status check_count(const CoreSetting& setting, std::string_view text) {
-  const auto count = parse_count(text);
+  const auto count = parse_count_of(setting, text);
   if (!count.ok()) return count.error();
   if (setting.low <= *count && *count <= setting.high) return {};
   return invalid_argument(fmt::format("'{}' is not {}", text, range(setting)));
@@ -86,7 +93,8 @@ Duration SettingReader::duration(std::string_view name) const {
 }
 
 std::uint64_t SettingReader::count(std::string_view name) const {
-  return *parse_count(text(name));
+  const std::string_view given = text(name);
+  return *parse_count_of(*find_setting(settings_, name), given);
 }
 
 bool SettingReader::on(std::string_view name) const {
@@ -101,29 +109,19 @@ std::string_view SettingReader::text(std::string_view name) const {
 }
 
 Result<Duration> parse_node_duration(std::string_view text) {
-  std::int64_t n = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
-  const std::string_view unit = text.substr(static_cast<std::size_t>(end - text.data()));
-  constexpr std::array<std::pair<std::string_view, std::int64_t>, 5> kUnits = {
-      {{"ns", 1}, {"us", 1'000}, {"ms", 1'000'000}, {"s", 1'000'000'000}, {"m", 60'000'000'000}}};
-  for (const auto& [name, size] : kUnits) {
-    if (error == std::errc() && unit == name && n >= 0 && n <= std::int64_t{1'000'000'000'000'000'000} / size)
-      return Duration(n * size);
-  }
+  constexpr Duration kLongestSetting = seconds(1'000'000'000);
+  if (Result<Duration> length = parse_duration(text); length.ok() && *length <= kLongestSetting)
+    return length;
   return invalid_argument(fmt::format("'{}' is no duration; write 250us, 100ms, 5s or 2m", text));
 }
 
 Result<std::uint64_t> parse_count(std::string_view text) {
-  std::uint64_t n = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
-  if (error != std::errc() || end != text.data() + text.size() || text.empty())
-    return invalid_argument(fmt::format("'{}' is no whole number", text));
-  return n;
+  if (Result<std::uint64_t> count = parse_whole_number(text); count.ok()) return count;
+  return invalid_argument(fmt::format("'{}' is no whole number", text));
 }
 
 Result<bool> parse_switch(std::string_view text) {
-  if (text == "true" || text == "on") return true;
-  if (text == "false" || text == "off") return false;
+  if (Result<bool> truth = parse_boolean(text); truth.ok()) return truth;
   return invalid_argument(fmt::format("'{}' is neither true nor false", text));
 }
 

@@ -43,9 +43,9 @@ TEST(OptionReader, NamesTheMemberThatIsWrong) {
   EXPECT_THAT(problem_of(Value::Map{{"steps", Value::List{Value::Map{}, Value::Map{{"at", "soon"}}}}}),
               HasSubstr("workload.steps[1].at: workload.steps[1].at: 'soon' is not a duration"));
   EXPECT_EQ(problem_of(Value::Map{{"mix", Value::Map{{"raed", "1"}}}}),
-            "workload.mix.raed: unknown key 'raed'; allowed: read");
+            "workload.mix.raed: unknown key 'raed'; allowed: read. Did you mean 'read'?");
   EXPECT_EQ(problem_of(Value::Map{{"kyes", "1"}}),
-            "workload.kyes: unknown key 'kyes'; allowed: keys, values, steps, mix");
+            "workload.kyes: unknown key 'kyes'; allowed: keys, values, steps, mix. Did you mean 'keys'?");
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
 #include "controller/env/k8s/access.h"
 
 #include "common/byte_text.h"
+#include "common/quantity.h"
+#include "common/yaml/document.h"
 #include "controller/env/k8s/json.h"
 #include "os/fd.h"
 #include "os/files.h"
@@ -8,7 +10,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <yaml-cpp/yaml.h>
 
 #include <sys/mman.h>
 
@@ -25,12 +26,24 @@ namespace fs = std::filesystem;
 
 /// A cluster, user or context of a kubeconfig.
 struct ConfigEntry {
-  YAML::Node fields;
+  YamlNode fields;
   fs::path folder;  ///< of its file, where its relative paths begin
 
   [[nodiscard]] std::string text(const std::string& name) const {
-    const YAML::Node field = fields[name];
-    return field && field.IsScalar() ? field.Scalar() : std::string();
+    const YamlNode* field = fields.find(name);
+    return field != nullptr ? field->text : std::string();
+  }
+  /// Its fields are null if there is no such member.
+  [[nodiscard]] ConfigEntry part(const std::string& name) const {
+    const YamlNode* field = fields.find(name);
+    return {field != nullptr ? *field : YamlNode(), folder};
+  }
+  [[nodiscard]] std::vector<ConfigEntry> list(const std::string& name) const {
+    std::vector<ConfigEntry> items;
+    if (const YamlNode* field = fields.find(name)) {
+      for (const YamlNode& item : field->items) items.push_back({item, folder});
+    }
+    return items;
   }
   [[nodiscard]] Result<std::string> pem(const std::string& name) const {
     if (const std::string data = text(name + "-data"); data == "DATA+OMITTED" || data == "REDACTED")
@@ -50,13 +63,13 @@ std::string variable(const char* name) {
 }
 
 void read_plugin(const ConfigEntry& user, Access& access) {
-  if (!user.fields["exec"] || !user.fields["exec"].IsMap()) return;
-  const ConfigEntry exec{user.fields["exec"], user.folder};
+  const ConfigEntry exec = user.part("exec");
+  if (!exec.fields.is_map()) return;
   const std::string command = exec.text("command");
   access.plugin = {command.find('/') == std::string::npos ? command : (user.folder / command).string()};
-  for (const auto& word : exec.fields["args"]) access.plugin.push_back(word.Scalar());
-  for (const auto& pair : exec.fields["env"])
-    access.plugin_environment.push_back(pair["name"].Scalar() + "=" + pair["value"].Scalar());
+  for (const ConfigEntry& word : exec.list("args")) access.plugin.push_back(word.fields.text);
+  for (const ConfigEntry& pair : exec.list("env"))
+    access.plugin_environment.push_back(pair.text("name") + "=" + pair.text("value"));
   access.plugin_environment.push_back(fmt::format(
       R"(KUBERNETES_EXEC_INFO={{"apiVersion":{},"kind":"ExecCredential","spec":{{"interactive":false}}}})",
       json::serialize(json::value(exec.text("apiVersion")))));
@@ -72,7 +85,7 @@ Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& contex
   const ConfigEntry& user = entries.at("user " + context.text("user"));
   // To pass over one of these would mean acting as somebody else than kubectl does.
   for (const char* field : {"as", "auth-provider", "username"}) {
-    if (user.fields[field])
+    if (user.fields.find(field) != nullptr)
       return invalid_argument(
           fmt::format("`{}` of the kubeconfig is not supported: use a context with a certificate, a token or "
                       "an exec plugin",
@@ -86,7 +99,8 @@ Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& contex
         fmt::format("server '{}' of the kubeconfig: write https://HOST:PORT", access.server));
   access.server_name = cluster.text("tls-server-name");
   access.proxy = cluster.text("proxy-url");
-  access.insecure = cluster.text("insecure-skip-tls-verify") == "true";
+  const Result<bool> insecure = parse_boolean(cluster.text("insecure-skip-tls-verify"));
+  access.insecure = insecure.ok() && *insecure;
   if (!context.text("namespace").empty()) access.name_space = context.text("namespace");
   for (const auto& [entry, name, into] : {std::tuple(&cluster, "certificate-authority", &access.authority),
                                           std::tuple(&user, "client-certificate", &access.certificate),
@@ -145,26 +159,34 @@ Status run_plugin(Access& access) {
 }  // namespace
 
 Result<Access> read_kubeconfig(const std::vector<std::string>& files, std::string context) {
-  try {
-    ConfigEntries entries;
-    for (const std::string& file : files) {
-      const auto text = read_bytes(file);
-      if (!text.ok()) return text.error();
-      const ConfigEntry root{YAML::Load(*text), fs::absolute(file).parent_path()};
-      if (context.empty()) context = root.text("current-context");
-      for (const std::string kind : {"cluster", "user", "context"}) {
-        for (const auto& entry : root.fields[kind + "s"])
-          entries.emplace(kind + " " + entry["name"].Scalar(), ConfigEntry{entry[kind], root.folder});
+  // The certificates of many clusters make it larger than a plan.
+  static constexpr YamlLimits kLimits{.bytes = std::size_t{4} << 20};
+  ConfigEntries entries;
+  for (const std::string& file : files) {
+    const auto refuse = [&](const std::string& why) {
+      // Only its first line, because the next one quotes the file, which holds credentials.
+      return invalid_argument(fmt::format("{} is no kubeconfig: {}", file, why.substr(0, why.find('\n'))));
+    };
+    const auto text = os::read_file(file, kLimits.bytes, os::Pipes::kWait);
+    if (!text.ok()) return invalid_argument(text.error().message);
+    Result<YamlNode> loaded = load_yaml(*text, file, kLimits);
+    if (!loaded.ok()) return refuse(loaded.error().message);
+    if (!loaded->is_map() && !loaded->is_null()) return refuse("it must be a map");
+    const ConfigEntry root{*std::move(loaded), fs::absolute(file).parent_path()};
+    if (context.empty()) context = root.text("current-context");
+    for (const std::string kind : {"cluster", "user", "context"}) {
+      for (const ConfigEntry& entry : root.list(kind + "s")) {
+        if (entry.fields.find("name") == nullptr)
+          return refuse(fmt::format("the {} in line {} has no name", kind, entry.fields.line));
+        entries.emplace(kind + " " + entry.text("name"), entry.part(kind));
       }
     }
-    const auto chosen = entries.find("context " + context);
-    if (chosen != entries.end()) return access_of(entries, chosen->second);
-    return invalid_argument(
-        fmt::format("{} has no context '{}': give --context one of `kubectl config get-contexts`",
-                    fmt::join(files, ":"), context));
-  } catch (const YAML::Exception& error) {
-    return invalid_argument(fmt::format("{} is no kubeconfig: {}", fmt::join(files, ":"), error.what()));
   }
+  const auto chosen = entries.find("context " + context);
+  if (chosen != entries.end()) return access_of(entries, chosen->second);
+  return invalid_argument(
+      fmt::format("{} has no context '{}': give --context one of `kubectl config get-contexts`",
+                  fmt::join(files, ":"), context));
 }
 
 Result<Access> find_access(const Settings& settings) {

@@ -122,6 +122,52 @@ TEST(Plan, ABareTimeLimitIsOfSeconds) {
   EXPECT_EQ(parsed("version: 1\ntime_limit: 90").time_limit, seconds(90));
 }
 
+TEST(Plan, OrdinarySpellingsMeanTheSame) {
+  const auto event = [](std::string_view rest) {
+    return fmt::format("faults: {{events: [{{at: 1s, for: 1s, {}}}]}}", rest);
+  };
+  const std::vector<std::pair<std::string, std::string>> same = {
+      {"client: {retry: Yes, sticky: OFF}", "client: {retry: true, sticky: false}"},
+      {"load: {mode: Open, rate: 10_000}", "load: {mode: open, rate: 10000}"},
+      {"seed: 0042", "seed: 42"},
+      {"time_limit: 2 min", "time_limit: 120"},
+      {"sim: {loss: 0.5%, slow: 5 %, bandwidth: 8Mbit}", "sim: {loss: 5, slow: 50, bandwidth: 1000000}"},
+      {"faults:\nload:\nplants:\nnode:\nexpect:", ""},
+      {"protocol: crdt\nworkload:", "protocol: crdt"},
+      {"client: {nodes: [n2, n1]}", "client: {nodes: 'n2,n1'}"},
+      {event("fault: kill, target: [n1, n3]"), event("fault: kill, target: 'n1,n3'")},
+      {event("fault: kill, target: 'N1, n3'"), event("fault: kill, target: 'n1,n3'")},
+      {event("target: n1,n3, fault: kill"), event("fault: kill, target: 'n1,n3'")},
+      {event("fault: cpu, share: 25%"), event("fault: cpu, share: 25")},
+      {event("fault: memory, headroom: 1GiB"), event("fault: memory, headroom: 1024")},
+      {event("fault: packets, shape: throttle, rate: 64KiB/s"),
+       event("fault: packets, shape: throttle, rate: 65536")},
+  };
+  for (const auto& [typed, plain] : same)
+    EXPECT_EQ(parsed("version: 1\n" + typed), parsed("version: 1\n" + plain)) << typed;
+}
+
+TEST(Plan, NodeSettingsTakeTheSameSpellings) {
+  const Plan plan =
+      parsed("version: 1\nnode: {election-timeout: 1.5s, pre-vote: No, append-bytes-max: 2KiB}");
+  const SettingReader settings(find_protocol(plan.protocol)->settings, plan.node_flags);
+  EXPECT_EQ(settings.duration("election-timeout"), milliseconds(1500));
+  EXPECT_FALSE(settings.on("pre-vote"));
+  EXPECT_EQ(settings.count("append-bytes-max"), 2048U);
+}
+
+TEST(Plan, SuggestsTheNearestName) {
+  const auto event = [](const std::string& rest) {
+    return refusal("version: 1\nfaults: {events: [{at: 1s, for: 1s, " + rest + "}]}");
+  };
+  EXPECT_THAT(refusal("version: 1\ntime-limit: 5"), HasSubstr("Did you mean 'time_limit'?"));
+  EXPECT_THAT(refusal("version: 1\nprotocol: Raft"), HasSubstr("Did you mean 'raft'?"));
+  EXPECT_THAT(refusal("version: 1\nworkload: {name: regster}"), HasSubstr("Did you mean 'register'?"));
+  EXPECT_THAT(event("fault: partiton"), HasSubstr("Did you mean 'partition'?"));
+  EXPECT_THAT(event("fault: partition, shape: halfes"), HasSubstr("Did you mean 'halves'?"));
+  EXPECT_THAT(event("fault: kill, target: laeder"), HasSubstr("Did you mean 'leader'?"));
+}
+
 // --- What is refused, to the letter -----------------------------------------------------------------------
 
 struct Refused {
@@ -149,14 +195,17 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: partition,\n   "
                 "    shpae: halves}",
                 "plan.yaml:5: unknown key 'shpae'; allowed: at, when, node, count, after, for, fault, shape, "
-                "target, every, rolling, by, ppm, period, delay, jitter, share, rate, sample, headroom"},
+                "target, every, rolling, by, ppm, period, delay, jitter, share, rate, sample, headroom. Did "
+                "you mean 'shape'?"},
         Refused{"version: 1\nnodes: 3\nload: {}\nnodes: 5",
                 "plan.yaml:4: key 'nodes' stands twice, first in line 2"},
         Refused{"nodes: 3", "plan.yaml:1: the plan lacks 'version: 1'"},
         Refused{"version: 2", "plan.yaml:1: version is '2'; this program reads version 1"},
         Refused{"", "plan.yaml:1: the plan is empty; write at least 'version: 1'"},
         Refused{"- version", "plan.yaml:1: the plan must be a map, not a list"},
-        Refused{"version: 1\n---\nversion: 1", "plan.yaml:3: a second document; a plan is one"},
+        Refused{"version: 1\n---\nversion: 1",
+                "plan.yaml:3: a second document starts here, but the file must have only one. Remove the "
+                "'---' above, or check the indentation"},
         Refused{"version: 1\n? [a]\n: b", "plan.yaml:2: a key must be a single value, not a list"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, fault: kill}]}",
                 "plan.yaml:2: faults.events[0] lacks 'for'; an event has at or when, for, fault, and "
@@ -174,7 +223,18 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"version: 1\nseed: 18446744073709551616",
                 "plan.yaml:2: seed is 18446744073709551616; allowed: up to 18446744073709551615"},
         Refused{"version: 1\nworkload: register", "plan.yaml:2: workload must be a map, not a value"},
-        Refused{"version: 1\nload:", "plan.yaml:2: load must be a map, not nothing"},
+        Refused{"version: 1\nnodes:\n\nname: a", "plan.yaml:2: nodes must be a single value, not nothing"},
+        Refused{"version: 1\nsystem: [a]", "plan.yaml:2: system must be a map, not a list"},
+        Refused{"version: 1\nsystem: ''", "plan.yaml:2: system lacks 'folder', where its system.yaml is"},
+        Refused{
+            "version: 1\nload:\n  rate:5",
+            "plan.yaml:2: load must be a map, not a value. Is a space missing after the colon in 'rate:5'?"},
+        Refused{"version: 1\nload: {mode: \"open\\n\\e[2J\"}",
+                "plan.yaml:2: load.mode is 'open\\n\\x1b[2J'; allowed: open, closed. Did you mean 'open'?"},
+        Refused{"version: 1\nload:\n  mode: closed\xc2\xa0",
+                "plan.yaml:3: load.mode is 'closed\\u00a0'; allowed: open, closed. Did you mean 'closed'?"},
+        Refused{"version: 1\nsim: {loss: 0.05%}",
+                "plan.yaml:2: sim.loss: '0.05%' is not a percentage in steps of 0.1%, such as 0.5%"},
         Refused{"version: 1\nplants: R5", "plan.yaml:2: plants must be a list, not a value"},
         Refused{"version: 1\nclient: {operation_timeout: 60}",
                 "plan.yaml:2: client.operation_timeout: '60' is not a duration; write a number and h, m, s, "
@@ -234,7 +294,8 @@ INSTANTIATE_TEST_SUITE_P(
             "plan.yaml:3: node.snapshot-evry is no flag of ordeal-node; allowed: on-follower, read-mode, "
             "snapshot-every, "
             "snapshot-keep, snapshot-chunk-bytes, append-bytes-max, inflight-messages-max, election-timeout, "
-            "heartbeat, pre-vote, check-quorum, clock-drift-max, request-timeout, storage, log-level"},
+            "heartbeat, pre-vote, check-quorum, clock-drift-max, request-timeout, storage, log-level. "
+            "Did you mean 'snapshot-every'?"},
         Refused{
             "version: 1\nnode:\n  data: /tmp",
             "plan.yaml:3: node.data is set by the run itself; allowed: on-follower, read-mode, "
@@ -243,8 +304,8 @@ INSTANTIATE_TEST_SUITE_P(
             "heartbeat, pre-vote, check-quorum, clock-drift-max, request-timeout, storage, log-level"},
         Refused{"version: 1\nnode:\n  snapshot-every: lots",
                 "plan.yaml:3: node.snapshot-every is 'lots'; allowed: a whole number of entries"},
-        Refused{"version: 1\nnode: {heartbeat: 1.5s}",
-                "plan.yaml:2: node.heartbeat is '1.5s'; allowed: a duration such as 250us, 100ms, 5s or 2m"},
+        Refused{"version: 1\nnode: {heartbeat: 1.5}",
+                "plan.yaml:2: node.heartbeat is '1.5'; allowed: a duration such as 250us, 100ms, 5s or 2m"},
         Refused{"version: 1\nnode: {read-mode: stale}",
                 "plan.yaml:2: node.read-mode is 'stale'; allowed: read-index, lease, log"},
         Refused{"version: 1\nplants: [r5]",
@@ -256,7 +317,7 @@ INSTANTIATE_TEST_SUITE_P(
     ::testing::Values(
         Refused{"version: 1\nworkload:\n  operations:\n    - {at: 1s, f: read, key: a}",
                 "plan.yaml:3: unknown key 'operations'; allowed: name, keys, operations_per_key, "
-                "concurrency_per_key, values, mix, skew"},
+                "concurrency_per_key, values, mix, skew. Did you mean 'operations_per_key'?"},
         Refused{"version: 1\nworkload:\n  name: script\n  operations:\n    - {at: 1s, f: jump, key: a}",
                 "plan.yaml:5: workload.operations[0].f is 'jump'; allowed: read, write, cas"},
         Refused{
@@ -410,11 +471,11 @@ TEST(Plan, SyntaxErrorsNameTheLine) {
 }
 
 TEST(Plan, HostileTextsAreRefusedInTime) {
-  EXPECT_THAT(refusal(std::string(2'000'000, 'a')), HasSubstr("a plan has at most 1048576"));
+  EXPECT_THAT(refusal(std::string(2'000'000, 'a')), HasSubstr("larger than 1048576 bytes"));
   EXPECT_THAT(refusal("version: 1\nname: " + std::string(100'000, '[')), StartsWith("plan.yaml:"));
   std::string laughs = "version: 1\na0: &a0 [x, x]\n";
   for (int i = 1; i < 40; ++i) laughs += fmt::format("a{0}: &a{0} [*a{1}, *a{1}]\n", i, i - 1);
-  EXPECT_THAT(refusal(laughs), HasSubstr("unknown key 'a0'"));
+  EXPECT_THAT(refusal(laughs), HasSubstr("more than 200000 values"));
   EXPECT_THAT(refusal("version: 1\nplants: &p [*p]"), StartsWith("plan.yaml:"));
 }
 
@@ -458,11 +519,16 @@ TEST(PlanDuration, ReadsEveryUnitExactly) {
   EXPECT_EQ(*parse_duration("0s"), Duration());
   EXPECT_EQ(*parse_duration("0.000000001s"), nanoseconds(1));
   EXPECT_EQ(*parse_duration("7us"), microseconds(7));
+  EXPECT_EQ(*parse_duration("1h2m3.5s"), milliseconds(3'723'500));
+  EXPECT_EQ(*parse_duration("1 min 30 sec"), seconds(90));
+  EXPECT_EQ(*parse_duration(".25S"), milliseconds(250));
+  EXPECT_EQ(*parse_duration("7\xc2\xb5s"), microseconds(7));
+  EXPECT_EQ(*parse_duration("0"), Duration());
 }
 
 TEST(PlanDuration, RefusesWhatIsNone) {
-  for (const char* wrong : {"", "s", "5", "-5s", "5 s", "1.s", ".5s", "1.5.5s", "5sec", "1e3s",
-                            "0.0000000001s", "99999999999h", "5s "}) {
+  for (const char* wrong : {"", "s", "5", "-5s", "1.s", ".s", "1.5.5s", "1e3s", "0.0000000001s",
+                            "99999999999h", "1s1s", "30s1m", "1m30", "5M", "1 0s", "876000h1s"}) {
     EXPECT_FALSE(parse_duration(wrong).ok()) << wrong;
   }
 }

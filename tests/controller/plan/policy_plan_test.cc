@@ -91,7 +91,7 @@ TEST(PolicyPlan, NamesTheLineOfABadSetting) {
       {"client:\n  nodes: n1,n6", "p:3: client.nodes has n6; allowed: n1 to n5"},
       {"client:\n  nodes: n1,n1", "p:3: client.nodes has n1 twice"},
       {"client:\n  nodes: n1,", "p:3: client.nodes must be node names"},
-      {"client:\n  nodes: [n1]", "p:3: client.nodes must be node names"},
+      {"client:\n  nodes: [leader]", "p:3: client.nodes must be node names"},
       {"protocol: redlock\nclient: {attempts: 2}", "p:3: client has client policies, but lock clients"},
       {"workload:\n  skew: 4.01", "p:3: workload.skew is 4.01; allowed: 0 to 4"},
       {"workload:\n  skew: -1", "p:3: workload.skew must be a number"},

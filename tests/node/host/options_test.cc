@@ -184,13 +184,12 @@ TEST(Options, FileMistakesAreNamedWithTheirLine) {
   EXPECT_THAT(failure("heartbeat: 50ms\ncolour: red\n"), HasSubstr("F:2: unknown setting 'colour'"));
   EXPECT_THAT(failure("heartbeat: soon\n"), HasSubstr("F:1: heartbeat: 'soon'"));
   EXPECT_THAT(failure("\nheartbeat: [1s, 2s]\n"), HasSubstr("F:2: heartbeat takes one value"));
-  EXPECT_THAT(failure("heartbeat: 1s\nheartbeat: 2s\n"), HasSubstr("F:2: 'heartbeat' is set twice"));
+  EXPECT_THAT(failure("heartbeat: 1s\nheartbeat: 2s\n"), HasSubstr("F:2: key 'heartbeat' stands twice"));
   EXPECT_THAT(failure("heartbeat: {a: 1}\n"), HasSubstr("F:1"));
   EXPECT_THAT(failure("- a\n"), HasSubstr("F:1: a configuration is a map"));
   EXPECT_THAT(failure("heartbeat: [1s\n"), HasSubstr("F:"));
-  EXPECT_THAT(failure("heartbeat: 50ms\n---\nlog-level: debug\n"),
-              HasSubstr("F:3: a configuration is one document"));
-  EXPECT_THAT(failure("---\n---\nlog-level: debug\n"), HasSubstr("F:3: a configuration is one document"));
+  EXPECT_THAT(failure("heartbeat: 50ms\n---\nlog-level: debug\n"), HasSubstr("F:3: a second document"));
+  EXPECT_THAT(failure("heartbeat: &a [*a]\n"), HasSubstr("F:1: this alias is inside its own anchor"));
 }
 
 TEST(Options, FileMayBeginAndEndAsADocument) {
@@ -210,7 +209,7 @@ TEST(Options, HelpIsText) {
 TEST(Options, Durations) {
   EXPECT_EQ(*parse_node_duration("250us"), microseconds(250));
   EXPECT_EQ(*parse_node_duration("2m"), seconds(120));
-  for (const std::string text : {"", "5", "s", "-1s", "1.5s", "1 s", "1h", "99999999999999999s"})
+  for (const std::string text : {"", "5", "s", "-1s", "1.s", "500000h", "99999999999999999s"})
     EXPECT_FALSE(parse_node_duration(text).ok()) << text;
 }
 
