@@ -157,6 +157,18 @@ void add_model_note(CheckReport& report) {
   }
 }
 
+/// Such a history is valid by most models, as it is to Knossos, but it says nothing about the system.
+void add_success_note(CheckReport& report) {
+  if (report.transactions || report.operations == 0) return;
+  const HistoryTable& history = report.history;
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    if (history.type(i) == OpType::kOk && history.process(i) != kNemesisProcess) return;
+  }
+  report.notes.push_back(
+      fmt::format("none of the {} operations succeeded, so the history shows nothing about consistency",
+                  report.operations));
+}
+
 /// The first answer of a register, if it is of what nobody had asked it to hold, and nothing else had been
 /// written for certain.
 std::optional<std::size_t> find_initial_read(const HistoryTable& history, Cell key) {
@@ -201,6 +213,16 @@ void add_initial_note(CheckReport& report) {
                     history.number(*read), to_text(found), how));
     return;
   }
+}
+
+/// People name the property, and mean that of a register.
+bool names_linearizability(std::string_view model) {
+  return model == "linearizable" || model == "linearizability";
+}
+
+std::string model_meant(const std::string& model, HistoryFormat format) {
+  if (names_linearizability(model)) return "register";
+  return model.empty() ? std::string(usual_model(format)) : model;
 }
 
 /// Limits as a budget that begins to run now.
@@ -290,7 +312,7 @@ Result<std::vector<KeyProof>> prove_history(const HistoryTable& history, const C
 
 Result<Finding> check_loaded(const LoadedHistory& loaded, const std::string& model,
                              const CheckLimits& limits) {
-  const std::string name = model.empty() ? std::string(usual_model(loaded.format)) : model;
+  const std::string name = model_meant(model, loaded.format);
   Result<std::unique_ptr<Checker>> checker = make_model_checker(name);
   if (!checker.ok()) return checker.error();
   const std::optional<TransactionTable>& transactions = loaded.transactions;
@@ -301,13 +323,15 @@ Result<Finding> check_loaded(const LoadedHistory& loaded, const std::string& mod
                    .witnesses = {},
                    .details = {}};
   }
+  const bool guessed = model.empty() || names_linearizability(model);
   const std::optional<std::string> no_register =
-      transactions || !model.empty() ? std::nullopt : find_no_register(loaded.history);
+      transactions || !guessed ? std::nullopt : find_no_register(loaded.history);
   if (no_register) {
     return Finding{.checker = std::string((*checker)->name()),
                    .verdict = Verdict::kUnknown,
-                   .why = fmt::format("no model was named, and these are no operations of a {}: {}; {}", name,
-                                      *no_register, suggest_models(loaded.history)),
+                   .why = fmt::format("no {} was named, and these are no operations of a {}: {}; {}",
+                                      model.empty() ? "model" : "object", name, *no_register,
+                                      suggest_models(loaded.history)),
                    .witnesses = {},
                    .details = {}};
   }
@@ -357,7 +381,7 @@ Result<CheckReport> check_file(const std::string& path, const CheckOptions& opti
   const Clock::time_point start = Clock::now();
   // What is wrong with the command is said before a large file is read.
   if (!options.model.empty()) {
-    const auto known = make_model_checker(options.model);
+    const auto known = make_model_checker(model_meant(options.model, HistoryFormat::kJsonl));
     if (!known.ok()) return known.error();
     if (Status fit = check_extras(**known, options); !fit.ok()) return fit.error();
   }
@@ -366,7 +390,7 @@ Result<CheckReport> check_file(const std::string& path, const CheckOptions& opti
   if (!loaded.ok()) return loaded.error();
   CheckReport report;
   static_cast<LoadedHistory&>(report) = *std::move(loaded);
-  report.model = options.model.empty() ? std::string(usual_model(report.format)) : options.model;
+  report.model = model_meant(options.model, report.format);
   report.operations =
       report.transactions ? report.transactions->access_count() : report.history.operations().size();
   if (Status fit = check_fitness(report, options); !fit.ok()) return fit.error();
@@ -383,6 +407,7 @@ Result<CheckReport> check_file(const std::string& path, const CheckOptions& opti
   }
   if (options.model.empty()) add_model_note(report);
   add_initial_note(report);
+  add_success_note(report);
   if (options.prove) {
     const Result<std::unique_ptr<Checker>> checker = make_model_checker(report.model);
     Result<std::vector<KeyProof>> proofs = prove_history(report.history, **checker, options.limits);

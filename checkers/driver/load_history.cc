@@ -4,12 +4,17 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <utility>
 
+#include "checkers/driver/misnamed_members.h"
 #include "checkers/driver/read_file.h"
+#include "checkers/formats/dbcop.h"
 #include "checkers/formats/jsonl_table.h"
+#include "checkers/formats/loose_json.h"
 #include "checkers/formats/plume.h"
+#include "common/user_text.h"
 
 namespace ordeal {
 namespace {
@@ -22,7 +27,18 @@ bool is_blank(std::string_view text) {
   return text.find_first_not_of(" \t\r\n") == std::string_view::npos;
 }
 
-Error unknown_format() {
+Error unknown_format(std::string_view head) {
+  constexpr std::array<std::array<std::string_view, 3>, 4> kPackers = {
+      {{"\xfd\x37zXZ", "xz", "xz -dc"},
+       {"\x28\xb5\x2f\xfd", "zstd", "zstd -dc"},
+       {"BZh", "bzip2", "bzip2 -dc"},
+       {"PK\x03\x04", "zip", "unzip -p"}}};
+  for (const auto& [magic, name, command] : kPackers) {
+    if (!head.starts_with(magic)) continue;
+    return invalid_argument(
+        fmt::format("is compressed with {}, and Ordeal unpacks only gzip. Run `{} FILE | ordeal check -`",
+                    name, command));
+  }
   std::vector<std::string_view> names;
   for (const FormatInfo& info : list_formats()) names.push_back(info.name);
   return invalid_argument(
@@ -82,27 +98,42 @@ class HistoryLoader {
  private:
   /// Takes the head, once it shows the format or nothing more comes.
   Status begin(bool at_end) {
+    if (is_text() && is_wide_text(head_)) {
+      head_enough_ = SIZE_MAX;  // It is converted as a whole.
+      if (!at_end) return {};
+      std::optional<std::string> converted = to_utf8(head_);
+      if (!converted) return invalid_argument("is damaged UTF-16 or UTF-32. Save it as UTF-8");
+      head_ = *std::move(converted);
+    }
     if (!known_) {
       const std::optional<HistoryFormat> format = detect_format(head_);
       if (!at_end && (is_blank(head_) || (!format && head_.size() < kHeadSizeMax))) {
         head_enough_ = 2 * head_.size();
         return {};
       }
-      if (!format) return unknown_format();
+      if (!format) return unknown_format(head_);
       loaded_.format = *format;
       known_ = true;
+      loose_ = *format == HistoryFormat::kJsonl && is_loose_jsonl(after_byte_order_mark(head_));
     }
     begun_ = true;
     const std::string head = std::move(head_);
     return take_text(loaded_.format == HistoryFormat::kDbcop ? head : after_byte_order_mark(head));
   }
 
+  [[nodiscard]] bool is_text() const {
+    if (!known_) return !looks_like_dbcop(head_);
+    return loaded_.format != HistoryFormat::kDbcop && loaded_.format != HistoryFormat::kCobra;
+  }
+  /// Whether the text has one event on each line, and is read as it arrives.
+  [[nodiscard]] bool by_line() const { return loaded_.format == HistoryFormat::kJsonl && !loose_; }
+
   Status take_text(std::string_view piece) {
     if (loaded_.format == HistoryFormat::kPlume) {
       bytes_ += piece.size();
       return bytes_ > memory_max_ ? too_large() : plume_.feed(piece);
     }
-    if (loaded_.format != HistoryFormat::kJsonl) {
+    if (!by_line()) {
       text_ += piece;
       return text_.size() * memory_of_a_byte() > memory_max_ ? too_large() : Status();
     }
@@ -113,10 +144,11 @@ class HistoryLoader {
 
   Result<LoadedHistory> judge() {
     if (const Status status = loaded_.history.check_well_formed(); !status.ok()) {
-      const std::string_view counted =
-          loaded_.format == HistoryFormat::kJsonl ? " (operation N is on line N + 1)" : " (counted from 0)";
+      const std::string_view counted = by_line() ? " (operation N is on line N + 1)" : " (counted from 0)";
       return Error{status.error().code, fmt::format("{}{}", status.error().message, counted)};
     }
+    if (const Status named = check_member_names(loaded_.history, by_line()); !named.ok())
+      return named.error();
     return std::move(loaded_);
   }
 
@@ -133,6 +165,7 @@ class HistoryLoader {
       case HistoryFormat::kEdn:
       case HistoryFormat::kEdnIndependent:
         return 15;
+      case HistoryFormat::kJsonl:
       case HistoryFormat::kJepsenJson:
       case HistoryFormat::kJepsenLog:
         return 22;
@@ -158,7 +191,7 @@ class HistoryLoader {
   }
 
   Status parse_text() {
-    if (loaded_.format == HistoryFormat::kJsonl) {
+    if (by_line()) {
       Result<ParsedTable> parsed = std::move(*lines_).finish();
       if (!parsed.ok()) return parsed.error();
       loaded_.history = std::move(parsed->table);
@@ -167,7 +200,7 @@ class HistoryLoader {
     }
     if (loaded_.format == HistoryFormat::kPlume) return keep(std::move(plume_).finish());
     if (has_bare_transactions(loaded_.format)) return keep(parse_transactions(text_, loaded_.format));
-    Result<ParsedHistory> parsed = parse_history(text_, loaded_.format);
+    Result<ParsedHistory> parsed = loose_ ? parse_loose_jsonl(text_) : parse_history(text_, loaded_.format);
     text_ = {};  // The columns need its memory.
     return keep(std::move(parsed));
   }
@@ -212,6 +245,7 @@ class HistoryLoader {
   const std::uint64_t bytes_expected_;
   bool known_ = false;  ///< the format
   bool named_ = false;  ///< it was not guessed
+  bool loose_ = false;  ///< our own format, with spellings of loose_json.h
   std::string head_;    ///< what came until it was
   std::size_t head_enough_ = kHeadSize;
   bool begun_ = false;  ///< with the text, after the head

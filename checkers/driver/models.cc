@@ -20,6 +20,7 @@
 #include "checkers/simple/queue.h"
 #include "checkers/simple/set_full.h"
 #include "checkers/simple/unique_ids.h"
+#include "common/user_text.h"
 
 namespace ordeal {
 namespace {
@@ -180,8 +181,8 @@ Result<std::unique_ptr<Checker>> make_model_checker(std::string_view name) {
     for (const ModelInfo& info : list_models()) names.push_back(info.name);
     return invalid_argument(
         fmt::format("there is no model \"{}\"; give one of {}; :VALUE behind a register's says what "
-                    "it holds at the beginning",
-                    model, fmt::join(names, ", ")));
+                    "it holds at the beginning{}",
+                    terminal_text(model), fmt::join(names, ", "), did_you_mean(model, names)));
   }
   Value initial;
   if (colon != std::string_view::npos) {

@@ -1,6 +1,7 @@
 #include "checkers/driver/read_file.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 #include <zlib.h>
 
 #include <algorithm>
@@ -37,6 +38,9 @@ Result<File> open_file(const std::string& path) {
                              path)};
   }
   File file(std::fopen(path.c_str(), "rb"), &std::fclose);
+  // A socket, or the pipe of another user, cannot be opened by its name.
+  if (file == nullptr && path == "/dev/stdin" && !std::filesystem::is_regular_file(path, ignored))
+    file.reset(::fdopen(::dup(STDIN_FILENO), "rb"));
   if (file == nullptr) return system_error(path, errno);
   return file;
 }

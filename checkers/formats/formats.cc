@@ -18,6 +18,7 @@
 #include "checkers/formats/jsonl.h"
 #include "checkers/formats/plume.h"
 #include "common/check.h"
+#include "common/user_text.h"
 
 namespace ordeal {
 namespace {
@@ -127,7 +128,8 @@ Result<HistoryFormat> parse_format_name(std::string_view name) {
     names.push_back(info.name);
   }
   return Error{ErrorCode::kInvalidArgument,
-               fmt::format("there is no format \"{}\"; give one of {}", name, fmt::join(names, ", "))};
+               fmt::format("there is no format \"{}\"; give one of {}{}", terminal_text(name),
+                           fmt::join(names, ", "), did_you_mean(name, names))};
 }
 
 std::string_view to_text(HistoryFormat format) {

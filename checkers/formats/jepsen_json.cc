@@ -10,6 +10,7 @@
 #include "checkers/formats/jepsen_op.h"
 #include "checkers/formats/json_objects.h"
 #include "checkers/formats/json_text.h"
+#include "checkers/formats/loose_json.h"
 #include "checkers/micro_op.h"
 #include "common/byte_text.h"
 
@@ -107,17 +108,22 @@ class JsonMembers {
 Result<ParsedHistory> parse_jepsen_json(std::string_view text) {
   JsonObjects objects(text);
   ForeignOps ops;
+  LooseMembers loose(text);
   JepsenOps reader(JepsenSyntax::kJson);
   while (true) {
     Result<std::optional<JsonObject>> object = objects.next();
     if (!object.ok()) return object.error();
-    if (!*object) return std::move(ops).settle();
+    if (!*object) break;
     JsonObject& found = **object;
-    Result<JepsenOp> read = reader.read(std::move(found.members));
+    const Status rewritten = loose.rewrite(found.members);
+    Result<JepsenOp> read = rewritten.ok() ? reader.read(std::move(found.members)) : rewritten.error();
     if (!read.ok())
       return Error{read.error().code, fmt::format("line {}: {}", found.line, read.error().message)};
     ops.add(*std::move(read));
   }
+  Result<ParsedHistory> parsed = std::move(ops).settle();
+  if (parsed.ok()) loose.add_notes(parsed->notes);
+  return parsed;
 }
 
 Result<PrintedHistory> print_jepsen_json(const History& history) {

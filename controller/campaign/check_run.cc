@@ -4,9 +4,27 @@
 #include "controller/campaign/finish.h"
 #include "controller/campaign/stored_run.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 namespace ordeal::campaign {
+namespace {
+
+/// A run that was copied in part may have lost exactly the operations that made it invalid.
+std::optional<std::string> find_missing_operations(const report::VerdictRecord& record,
+                                                   const HistoryTable& history) {
+  const report::OutcomeCounts& counted = record.operations;
+  const report::OutcomeCounts found = report::count_outcomes(history);
+  if (found.invoked >= counted.invoked && found.ok >= counted.ok) return std::nullopt;
+  return fmt::format(
+      "the history is incomplete. It has {} operations ({} ok), but the run's verdict, which was {}, counted "
+      "{} "
+      "({} ok). Copy the whole run again",
+      found.invoked, found.ok, report::to_text(record.verdict), counted.invoked, counted.ok);
+}
+
+}  // namespace
 
 Result<CheckedRun> check_run(const std::string& history, CheckOptions options) {
   const std::optional<std::filesystem::path> run = run_directory(history);
@@ -21,8 +39,13 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options) {
   report::ReportInput input;
   // Before the history is read: a run that ends meanwhile must not lend its verdict to a part of its history.
   if (run) input.summary.vacuous = vacuous_reasons(*run);
+  const Result<report::VerdictRecord> record = run ? read_verdict(*run) : Error();
   Result<CheckReport> file = check_file(history, options);
   if (!file.ok()) return file.error();
+  if (record.ok()) {
+    if (auto missing = find_missing_operations(*record, file->history))
+      input.summary.vacuous.push_back(*std::move(missing));
+  }
   if (as_planned && !file->transactions) {
     for (Finding& finding : judge_cluster(*run, file->history)) file->findings.push_back(std::move(finding));
   }

@@ -37,7 +37,7 @@ TEST(CoreSettings, RefuseWhatIsNoValue) {
   EXPECT_THAT(refusal("size", "10"), HasSubstr("'10' is not from 1 to 9"));
   EXPECT_THAT(refusal("size", "0"), HasSubstr("'0'"));
   EXPECT_THAT(refusal("size", "-1"), HasSubstr("no whole number"));
-  EXPECT_THAT(refusal("pause", "1.5s"), HasSubstr("no duration"));
+  EXPECT_THAT(refusal("pause", "1.5"), HasSubstr("no duration"));
   EXPECT_THAT(refusal("careful", "maybe"), HasSubstr("neither true nor false"));
   EXPECT_EQ(refusal("way", "down"), "taken");
   for (const char* word : {"", "u", "up,", "up, down", "sideways"})
