@@ -30,13 +30,13 @@ Cuts isolate_one(const Nodes& target, const ClusterView& cluster, Rng& /*rng*/) 
   return cuts;
 }
 
-/// A single target is joined by others drawn at random, until the side is as large as a minority can be.
+/// A single target is joined by others drawn at random, until the side has half of the nodes, rounded down.
 Cuts halves(const Nodes& target, const ClusterView& cluster, Rng& rng) {
   const auto n = static_cast<std::uint32_t>(cluster.nodes.size());
   Nodes side = target;
   Nodes others = without(cluster.nodes, target);
   rng.shuffle(others);
-  while (side.size() < minority_size(n)) {
+  while (side.size() < n / 2) {
     side.push_back(others.back());
     others.pop_back();
   }

@@ -3,7 +3,7 @@
 // that is cut off from its followers goes on talking to its clients.
 //
 //   isolate-one    one node against all others (target: leader, follower, one, or a name)
-//   halves         a minority with the target in it against the rest (also: minority;
+//   halves         half of the nodes, rounded down, with the target in it against the rest (also: minority;
 //                  names are the side itself)
 //   majority-ring  every node sees a majority, no two see the same one (Jepsen's
 //                  majorities-ring); no target

@@ -65,6 +65,14 @@ TEST(Partition, HalvesPutTheTargetIntoAMinority) {
   }
 }
 
+TEST(Partition, HalvesOfAnEvenClusterAreEqual) {
+  for (const std::uint32_t nodes : {2U, 4U, 6U, 8U}) {
+    const ClusterView view = cluster(nodes, 1);
+    for (const auto& [node, side] : hears(cuts_of("halves", "leader", view, nodes), view))
+      EXPECT_EQ(side.size(), nodes / 2) << node_name(node) << " of " << nodes;
+  }
+}
+
 TEST(Partition, HalvesTakeNamesAsOneSide) {
   const ClusterView view = cluster(5, 1);
   const auto heard = hears(cuts_of("halves", "n1,n2,n3", view, 1), view);
