@@ -30,8 +30,10 @@ std::optional<std::int64_t> parse_time(const std::string& text) {
 
 std::string rule_text(const ChainRule& rule) {
   const std::string expiry = rule.stop ? fmt::format(" -m time --datestop {}", time_text(*rule.stop)) : "";
-  return fmt::format("-A {} -s {}{} -m comment --comment {}{} -j DROP\n", kChainName, rule.source, expiry,
-                     kCommentPrefix, rule.fault);
+  const std::string probes =
+      rule.probe_port != 0 ? fmt::format(" -p udp -m udp --dport {}", rule.probe_port) : "";
+  return fmt::format("-A {} -s {}{}{} -m comment --comment {}{} -j DROP\n", kChainName, rule.source, probes,
+                     expiry, kCommentPrefix, rule.fault);
 }
 
 // Types 135 and 136, neighbour solicitation and advertisement (RFC 4861). No fault's id has a colon.
@@ -95,6 +97,7 @@ std::string single_address(const std::string& source) {
 std::optional<ChainRule> parse_rule(const std::vector<std::string>& words, std::size_t from) {
   ChainRule rule;
   bool drops = false;
+  bool udp = false;
   for (std::size_t i = from; i + 1 < words.size(); i += 2) {
     const std::string& option = words[i];
     const std::string& argument = words[i + 1];
@@ -105,14 +108,19 @@ std::optional<ChainRule> parse_rule(const std::vector<std::string>& words, std::
       if (!rule.stop) return std::nullopt;
     } else if (option == "--comment" && argument.starts_with(kCommentPrefix)) {
       rule.fault = argument.substr(kCommentPrefix.size());
+    } else if (option == "--dport") {
+      std::from_chars(argument.data(), argument.data() + argument.size(), rule.probe_port);
+    } else if (option == "-p") {
+      udp = argument == "udp" || argument == "17";  // by number where /etc/protocols is missing
+      if (!udp) return std::nullopt;
     } else if (option == "-j") {
       drops = argument == "DROP";
-    } else if (option != "-m" || (argument != "time" && argument != "comment")) {
+    } else if (option != "-m" || (argument != "time" && argument != "comment" && argument != "udp")) {
       return std::nullopt;
     }
   }
-  const bool complete =
-      drops && !rule.source.empty() && !rule.fault.empty() && (words.size() - from) % 2 == 0;
+  const bool complete = drops && udp == (rule.probe_port != 0) && !rule.source.empty() &&
+                        !rule.fault.empty() && (words.size() - from) % 2 == 0;
   return complete ? std::optional(rule) : std::nullopt;
 }
 

@@ -25,6 +25,8 @@ struct ChainRule {
   std::string fault;
   std::optional<std::int64_t>
       stop;  ///< last second, since 1970, in which the rule is in force; none: no expiry
+  /// Not 0: the rule matches only the agents' probes to this UDP port, so that the next counts the system's.
+  std::uint16_t probe_port = 0;
 
   friend bool operator==(const ChainRule&, const ChainRule&) = default;
 };

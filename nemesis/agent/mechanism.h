@@ -90,6 +90,8 @@ class Mechanism {
   [[nodiscard]] virtual Status set(const std::vector<WantedFault>& faults, const Guard& guard) = 0;
   /// The same members have these addresses now. The next set() rewrites what depends on them.
   virtual void set_peers(const Peers& /*peers*/) {}
+  /// What the node has written so far must survive every later fault.
+  [[nodiscard]] virtual Status make_durable() { return {}; }
   /// Looks at the machine, not at what set() believes. By the ids of the faults that were set last.
   [[nodiscard]] virtual Result<std::map<std::string, FaultSeen>> observe() = 0;
 

@@ -55,8 +55,8 @@ std::unique_ptr<Mechanism> make_partitions(const Options& options, const Capabil
     if (node != options.node) others.insert(node);
   }
   return std::make_unique<Partitions>(
-      PacketFilter(options.peers, std::move(families), capabilities.has(kKernelExpiry)), std::move(others),
-      std::move(possible), metrics);
+      PacketFilter(options.peers, std::move(families), capabilities.has(kKernelExpiry), options.probe_port),
+      std::move(others), std::move(possible), metrics);
 }
 
 std::unique_ptr<Mechanism> make_links(const Options& options, const Capabilities& capabilities) {
@@ -68,7 +68,8 @@ std::unique_ptr<Mechanism> make_links(const Options& options, const Capabilities
                                  queue.install.empty() ? "" : "; needed: " + queue.install)};
   return std::make_unique<Links>(
       options.peers, options.node,
-      queue.available ? needed_families(options, capabilities) : std::vector<Family>(), std::move(possible));
+      queue.available ? needed_families(options, capabilities) : std::vector<Family>(), std::move(possible),
+      options.probe_port);
 }
 
 std::unique_ptr<Mechanism> make_request_resets(const Options& options, const Capabilities& capabilities) {
@@ -96,6 +97,13 @@ Status find_shim(const Options& options) {
 std::string data_folder(const Options& options) {
   std::error_code error;
   return std::filesystem::weakly_canonical(options.data, error);
+}
+
+PowerLoss make_power_loss(const Options& options, const Status& shim) {
+  UnsyncedWrites writes(options.shim_record, data_folder(options), shim);
+  if (options.disk_image.empty()) return PowerLoss(std::move(writes));
+  return PowerLoss(std::move(writes),
+                   os::LoopDisk{options.disk_image, options.disk_device, data_folder(options)});
 }
 
 /// For a message: "partition, kill or pause".
@@ -133,8 +141,7 @@ Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilit
     return all;
   }
   const Status shim = find_shim(options);
-  all.push_back(std::make_unique<ReplicaFaults>(
-      Replica(options.pid_file), UnsyncedWrites(options.shim_record, data_folder(options), shim)));
+  all.push_back(std::make_unique<ReplicaFaults>(Replica(options.pid_file), make_power_loss(options, shim)));
   all.push_back(std::make_unique<ProgramFaults>(options.shim_record, data_folder(options),
                                                 Replica(options.pid_file), shim));
   all.push_back(
@@ -162,14 +169,22 @@ Status check_kind(const Mechanisms& mechanisms, std::string_view kind) {
   return invalid_argument(fmt::format("kind must be {}, not {}", names(mechanisms), kind));
 }
 
-std::string capabilities_body(const Capabilities& capabilities, const Mechanisms& mechanisms) {
+std::string capabilities_body(const Capabilities& capabilities, const Mechanisms& mechanisms,
+                              const Options& options) {
   boost::json::object faults;
   for (const auto& mechanism : mechanisms) {
     for (const FaultKind& kind : mechanism->kinds())
       faults[{kind.name.data(), kind.name.size()}] = to_json(kind);
   }
-  return boost::json::serialize(boost::json::object{
-      {"version", 1}, {"capabilities", to_json(capabilities)}, {"faults", std::move(faults)}});
+  boost::json::object traced;
+  for (const FaultKind& kind : traced_kinds(!options.disk_image.empty()))
+    traced[{kind.name.data(), kind.name.size()}] = to_json(kind);
+  boost::json::object body{{"version", 1},
+                           {"capabilities", to_json(capabilities)},
+                           {"faults", std::move(faults)},
+                           {"traced_faults", std::move(traced)}};
+  if (!options.shim_record.empty() && find_traced(Replica(options.pid_file))) body["traced"] = true;
+  return boost::json::serialize(body);
 }
 
 }  // namespace ordeal::agent

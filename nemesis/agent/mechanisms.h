@@ -22,7 +22,8 @@ namespace ordeal::agent {
 /// known.
 [[nodiscard]] Status check_kind(const Mechanisms& mechanisms, std::string_view kind);
 
-/// Of GET /capabilities and --capabilities.
-[[nodiscard]] std::string capabilities_body(const Capabilities& capabilities, const Mechanisms& mechanisms);
+/// Of GET /capabilities and --capabilities. `options`: of the agent beside a node, if there is one.
+[[nodiscard]] std::string capabilities_body(const Capabilities& capabilities, const Mechanisms& mechanisms,
+                                            const Options& options = {});
 
 }  // namespace ordeal::agent

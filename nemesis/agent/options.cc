@@ -70,6 +70,10 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
   app.add_option("--shim-record", options.shim_record,
                  "file that libordeal_shim.so in the node's program reads, for clocks and disks");
   app.add_option("--data", options.data, "folder of the node's data, on the disk that disk faults strike");
+  auto* image = app.add_option("--disk-image", options.disk_image,
+                               "ext4 image that is mounted at --data, and that a power loss shuts down")
+                    ->needs("--data");
+  image->needs(app.add_option("--disk-device", options.disk_device, "loop device of --disk-image"));
   app.add_flag("--capabilities", options.capabilities, "print what this machine can do, as JSON, and exit");
   app.add_flag(
       "--in-place", options.in_place,

@@ -15,7 +15,7 @@ std::string program(Family family, std::string_view what) {
 
 bool has_source(const ChainState& state, const std::string& fault, const std::string& address) {
   return std::any_of(state.rules.begin(), state.rules.end(), [&](const CountedRule& counted) {
-    return counted.rule.fault == fault && counted.rule.source == address;
+    return counted.rule.fault == fault && counted.rule.source == address && counted.rule.probe_port == 0;
   });
 }
 
@@ -52,12 +52,13 @@ Status PacketFilter::write(const std::vector<DropRule>& drops, Now now) {
     if (Status written = write_family(family, rules); !written) return written;
   }
   written_for_ = peers_;
-  for (auto counts = counted_before_.begin(); counts != counted_before_.end();) {
-    const bool wanted = std::any_of(drops.begin(), drops.end(), [&](const DropRule& drop) {
-      return drop.fault == counts->first.first && drop.from == counts->first.second;
+  const auto is_over = [&](const auto& counts) {
+    return std::none_of(drops.begin(), drops.end(), [&](const DropRule& drop) {
+      return drop.fault == counts.first.first && drop.from == counts.first.second;
     });
-    counts = wanted ? std::next(counts) : counted_before_.erase(counts);
-  }
+  };
+  std::erase_if(counted_before_.dropped, is_over);
+  std::erase_if(counted_before_.dropped_of_system, is_over);
   return {};
 }
 
@@ -85,19 +86,20 @@ std::vector<ChainRule> PacketFilter::rules_of(Family family, const std::vector<D
   for (const DropRule& drop : drops) {
     const WallTime deadline = now.wall + (drop.deadline - now.monotonic);
     const auto stop = kernel_expiry_ ? std::optional(stop_second(deadline.ns())) : std::nullopt;
-    for (const std::string& address : peers_.at(drop.from).of(family))
+    for (const std::string& address : peers_.at(drop.from).of(family)) {
+      if (probe_port_ != 0) rules.push_back({address, drop.fault, stop, probe_port_});
       rules.push_back({address, drop.fault, stop});
+    }
   }
   return rules;
 }
 
 Result<FilterObservation> PacketFilter::observe() const {
-  FilterObservation observed;
-  observed.dropped = counted_before_;
+  FilterObservation observed = counted_before_;
   for (const Family family : families_) {
     auto state = read_chain(family);
     if (!state) return state.error();
-    add_counts(observed.dropped, family, *state);
+    add_counts(observed, family, *state);
     observed.chains.emplace(family, std::move(*state));
   }
   return observed;
@@ -121,10 +123,13 @@ Status PacketFilter::check(const FilterObservation& observed, const std::string&
   return {};
 }
 
-void PacketFilter::add_counts(DropCounts& counts, Family family, const ChainState& state) const {
+void PacketFilter::add_counts(FilterObservation& counts, Family family, const ChainState& state) const {
   for (const CountedRule& counted : state.rules) {
     const NodeId peer = owner_of(family, counted.rule.source);
-    if (peer != kNoNode) counts[{counted.rule.fault, peer}][family] += counted.packets;
+    if (peer == kNoNode) continue;
+    counts.dropped[{counted.rule.fault, peer}][family] += counted.packets;
+    if (counted.rule.probe_port == 0)
+      counts.dropped_of_system[{counted.rule.fault, peer}][family] += counted.packets;
   }
 }
 

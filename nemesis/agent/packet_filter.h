@@ -29,6 +29,7 @@ using DropCounts = std::map<std::pair<std::string, NodeId>, std::map<Family, std
 struct FilterObservation {
   std::map<Family, ChainState> chains;  ///< of the families that are covered
   DropCounts dropped;
+  DropCounts dropped_of_system = {};  ///< without the agents' probes
 };
 
 /// Reads one family's chain of the network namespace that the caller is in.
@@ -43,8 +44,11 @@ class PacketFilter {
  public:
   /// `families`: those that the kernel and the tools can do. Without `kernel_expiry` rules stay until they
   /// are removed.
-  PacketFilter(Peers peers, std::vector<Family> families, bool kernel_expiry)
-      : peers_(std::move(peers)), families_(std::move(families)), kernel_expiry_(kernel_expiry) {}
+  PacketFilter(Peers peers, std::vector<Family> families, bool kernel_expiry, std::uint16_t probe_port = 0)
+      : peers_(std::move(peers)),
+        families_(std::move(families)),
+        kernel_expiry_(kernel_expiry),
+        probe_port_(probe_port) {}
 
   /// Makes exactly these drops be in force; an empty list removes the chain. After an error the state is
   /// unknown: call again, also with an empty list.
@@ -65,14 +69,16 @@ class PacketFilter {
   [[nodiscard]] Status write_family(Family family, const std::vector<ChainRule>& rules);
   [[nodiscard]] std::vector<ChainRule> rules_of(Family family, const std::vector<DropRule>& drops,
                                                 Now now) const;
-  void add_counts(DropCounts& counts, Family family, const ChainState& state) const;
+  void add_counts(FilterObservation& counts, Family family, const ChainState& state) const;
   [[nodiscard]] NodeId owner_of(Family family, const std::string& address) const;
 
   Peers peers_;
   Peers written_for_;  ///< whose addresses the rules in the kernel have
   std::vector<Family> families_;
   bool kernel_expiry_;
-  DropCounts counted_before_;  ///< of rules that were rewritten since; a rewritten rule counts from zero
+  std::uint16_t probe_port_;
+  FilterObservation
+      counted_before_;  ///< of rules that were rewritten since; a rewritten rule counts from zero
 };
 
 }  // namespace ordeal::agent

@@ -78,7 +78,12 @@ Result<std::map<std::string, FaultSeen>> Partitions::observe() {
       const auto counts = observed->dropped.find({partition.id, peer});
       if (counts != observed->dropped.end()) dropped[member_name(peer)] = by_family(counts->second);
     }
-    seen[partition.id] = {filter_.check(*observed, partition.id, drops), {{"dropped", std::move(dropped)}}};
+    std::uint64_t of_system = 0;
+    for (const auto& [link, counts] : observed->dropped_of_system) {
+      for (const auto& [family, count] : counts) of_system += link.first == partition.id ? count : 0;
+    }
+    seen[partition.id] = {filter_.check(*observed, partition.id, drops),
+                          {{"dropped", std::move(dropped)}, {"system_packets", of_system}}};
   }
   return seen;
 }

@@ -1,7 +1,11 @@
 #include "nemesis/agent/program_faults.h"
 
 #include "nemesis/agent/family.h"
+#include "nemesis/agent/sockets.h"
+#include "nemesis/agent/trace/tracee.h"
+#include "nemesis/agent/trace/vdso.h"
 #include "os/clocks.h"
+#include "os/files.h"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -103,8 +107,12 @@ Result<boost::json::object> ProgramFaults::read(std::string_view kind, JsonObjec
 
 ProgramFaults::Before ProgramFaults::count(const shim::Record& record) {
   const shim::Evidence& evidence = record.evidence;
-  return {evidence.wall_reads, evidence.steady_reads, evidence.syncs_delayed + evidence.syncs_failed,
-          evidence.writes_refused, static_cast<std::uint64_t>(evidence.sync_delay)};
+  return {evidence.wall_reads,
+          evidence.steady_reads,
+          evidence.syncs_delayed + evidence.syncs_failed,
+          evidence.writes_refused,
+          static_cast<std::uint64_t>(evidence.sync_delay),
+          os::monotonic_now()};
 }
 
 Status ProgramFaults::set(const std::vector<WantedFault>& faults, const Guard& guard) {
@@ -147,10 +155,24 @@ std::optional<ProcessRef> find_traced(const Replica& node) {
     return std::filesystem::read_symlink(fmt::format("/proc/{}/exe", process.pid), error);
   };
   const std::filesystem::path ours = program_of(*supervisor);
-  for (const ProcessRef& process : family_of(*replica)) {
+  const std::vector<ProcessRef> family = family_of(*replica);
+  // A static shell that starts the server is not the program.
+  const std::vector<ProcessRef> servers = listening_processes(family);
+  for (const ProcessRef& process : servers.empty() ? family : servers) {
     if (program_of(process) != ours && bypasses_c_library(process.pid)) return process;
   }
   return std::nullopt;
+}
+
+std::vector<FaultKind> traced_kinds(bool own_disk) {
+  FaultKind disk{"disk", {"slow"}};
+  if (kCanFailCalls) disk.shapes.insert(disk.shapes.end(), {"full", "sync-error"});
+  FaultKind power{"power"};
+  if (!own_disk)
+    power.possible = Error{
+        ErrorCode::kUnsupported,
+        "static and Go programs can lose power only on a loop device, which needs --env local and root"};
+  return {{"clock", {"jump-forward", "jump-back", "strobe"}, VdsoClock::possible()}, disk, power};
 }
 
 Status ProgramFaults::trace(const std::vector<WantedFault>& faults) {
@@ -164,6 +186,10 @@ Status ProgramFaults::trace(const std::vector<WantedFault>& faults) {
     return Error{ErrorCode::kUnsupported,
                  "the node's program is static or in Go: its wall clock can jump and strobe, but not run at "
                  "another rate"};
+  if (const shim::Disk disk = wanted_disk(faults); !kCanFailCalls && (disk.full != 0 || disk.sync_fails != 0))
+    return Error{
+        ErrorCode::kUnsupported,
+        "the node's program is static or in Go, and its system calls can be made to fail only on x86-64"};
   return tracer_.start(*program, path_);
 }
 
@@ -172,9 +198,40 @@ Status ProgramFaults::start_broken() const {
   return broken && *broken ? replica_.start() : Status();
 }
 
-FaultSeen ProgramFaults::look(const WantedFault& fault, const shim::Record& record) const {
+Status ProgramFaults::check_servers(const shim::Readers& readers, Before& before) const {
+  if (before.served) return {};
+  const auto replica = replica_.find_replica();
+  if (!replica) return replica.error();
+  const std::vector<ProcessRef> servers = serving_processes(family_of(*replica));
+  const std::optional<ProcessRef> traced = find_traced(replica_);
+  const auto name_of = [](const ProcessRef& process) {
+    const auto name = read_small_file(fmt::format("/proc/{}/comm", process.pid));
+    return name ? name->substr(0, name->find('\n')) : "?";
+  };
+  bool read = servers.empty();  // A lock client, say, listens on nothing. Then any process counts.
+  for (const ProcessRef& server : servers) {
+    if (readers.has_read(server.pid, before.at.ns())) {
+      read = true;
+      continue;
+    }
+    const auto maps = os::read_file(fmt::format("/proc/{}/maps", server.pid));
+    if (server == traced || !maps || maps->empty() || maps->find("libordeal_shim.so") != std::string::npos)
+      continue;
+    return not_met(fmt::format(
+        "the serving process {} has the true time, because libordeal_shim.so is not loaded in it. Keep "
+        "LD_PRELOAD and {} in its environment",
+        name_of(server), shim::kRecordVariable));
+  }
+  if (!read)
+    return not_met(
+        fmt::format("the serving process {} has not read the false clock", name_of(servers.front())));
+  before.served = true;
+  return {};
+}
+
+FaultSeen ProgramFaults::look(const WantedFault& fault, const shim::Record& record) {
   const Before now = count(record);
-  const Before& before = before_.at(fault.id);
+  Before& before = before_.at(fault.id);
   const shim::Evidence& evidence = record.evidence;
   const auto grew = [&](std::uint64_t Before::*counter) { return now.*counter - before.*counter; };
   if (evidence.programs == 0)
@@ -186,7 +243,8 @@ FaultSeen ProgramFaults::look(const WantedFault& fault, const shim::Record& reco
     const bool rate = number_of(fault, "rate_ppm") != 0;
     const std::uint64_t reads = rate ? grew(&Before::steady_reads) : grew(&Before::wall_reads);
     const std::int64_t error = rate ? evidence.steady_error : evidence.wall_error;
-    return {seen(reads, "looked at its clock"),
+    return {reads == 0 ? seen(reads, "looked at its clock")
+                       : check_servers(rate ? record.steady_readers : record.wall_readers, before),
             {{"reads", reads},
              {"error_ns", error},
              {"elapsed_ns", os::monotonic_now().ns() - record.clocks.since}}};

@@ -23,6 +23,9 @@ namespace ordeal::agent {
 /// The node's program, if it is one that a preloaded library does not reach.
 [[nodiscard]] std::optional<ProcessRef> find_traced(const Replica& node);
 
+/// What can be done to such a program on this machine. `own_disk`: its data is on a disk that can lose power.
+[[nodiscard]] std::vector<FaultKind> traced_kinds(bool own_disk);
+
 class ProgramFaults : public Mechanism {
  public:
   /// `record`: the file that the program was started with; `folder`: of its data. `possible`: why not, if
@@ -54,9 +57,13 @@ class ProgramFaults : public Mechanism {
     std::uint64_t syncs = 0;
     std::uint64_t refusals = 0;
     std::uint64_t sync_delay_ns = 0;
+    MonotonicTime at = {};
+    bool served = false;  ///< since then a serving process has read the false clock; stays true
   };
   [[nodiscard]] static Before count(const shim::Record& record);
-  [[nodiscard]] FaultSeen look(const WantedFault& fault, const shim::Record& record) const;
+  [[nodiscard]] FaultSeen look(const WantedFault& fault, const shim::Record& record);
+  /// Whether the processes that serve have the false time, and not only others beside them.
+  [[nodiscard]] Status check_servers(const shim::Readers& readers, Before& before) const;
   /// A failing disk may have ended the replica, which then waits for somebody to start it.
   [[nodiscard]] Status start_broken() const;
   /// Has a tracer follow the record for a program that the library does not reach.

@@ -137,7 +137,7 @@ Status ReplicaFaults::check(const WantedFault& fault, const std::vector<WantedFa
 Status ReplicaFaults::set(const std::vector<WantedFault>& faults, const Guard& guard) {
   // The controller's first word comes after the system was set up. What an installer left unsynced is not the
   // system's fault.
-  writes_.begin();
+  power_.begin();
   wanted_ = faults;
   if (!faults.empty()) deadline_ = {};
   for (const WantedFault& fault : faults) deadline_ = std::max(deadline_, fault.deadline);
@@ -150,6 +150,12 @@ Status ReplicaFaults::set(const std::vector<WantedFault>& faults, const Guard& g
   }
   for (const ReplicaAction action : plan_actions(in_force_, target)) {
     if (Status done = carry_out(action, guard); !done) return done;
+  }
+  // Also when another fault had killed the replica already.
+  if (!loss_ && std::any_of(faults.begin(), faults.end(), is_power)) {
+    auto loss = power_.strike();
+    if (!loss) return loss.error();
+    loss_ = *std::move(loss);
   }
   return share != 0 ? limit(share, guard) : tell(guard);
 }
@@ -178,6 +184,8 @@ Status ReplicaFaults::carry_out(ReplicaAction action, const Guard& guard) {
       undo_.paused = {};
       break;
     case ReplicaAction::kStart:
+      if (Status done = power_.restore(); !done) return done;
+      loss_.reset();
       if (Status done = replica_.start(); !done) return done;
       undo_.supervisor = {};
       break;
@@ -204,12 +212,11 @@ Status ReplicaFaults::kill(const Guard& guard) {
   if (!replica) return replica.error();
   const auto supervisor = replica_.find_supervisor();
   if (!supervisor) return supervisor.error();
-  const bool power = std::any_of(wanted_.begin(), wanted_.end(), is_power);
-  if (power) {
-    if (find_traced(replica_))
+  if (std::any_of(wanted_.begin(), wanted_.end(), is_power)) {
+    if (!power_.has_own_disk() && find_traced(replica_))
       return Error{ErrorCode::kUnsupported,
                    "the node's program is static or in Go, so what it has synced is not known"};
-    if (Status watched = writes_.watch(); !watched) return watched;
+    if (Status prepared = power_.prepare(); !prepared) return prepared;
   }
   undo_.supervisor = *supervisor;
   if (Status told = tell(guard); !told) {
@@ -221,10 +228,7 @@ Status ReplicaFaults::kill(const Guard& guard) {
   undo_.paused = {};
   if (all_clean(wanted_)) replica_.ask_to_end(*replica);
   obeyed_ = !is_alive(*replica);
-  if (Status killed = replica_.kill(*replica); !killed || !power) return killed;
-  const auto lost = writes_.lose();
-  lost_bytes_ = lost ? *lost : 0;
-  return lost ? Status() : lost.error();
+  return replica_.kill(*replica);
 }
 
 Status ReplicaFaults::tell(const Guard& guard) const {
@@ -246,7 +250,7 @@ Result<std::map<std::string, FaultSeen>> ReplicaFaults::observe() {
       continue;
     }
     seen[fault.id] = {replica ? check_seen(is_kill(fault), *replica, in_force_) : replica.error(), {}};
-    if (is_power(fault)) seen[fault.id].counters = {{"lost_bytes", lost_bytes_}};
+    if (is_power(fault) && loss_) seen[fault.id].counters = *loss_;
     if (fault.body.members.contains(kClean)) seen[fault.id].counters = {{"obeyed", obeyed_ ? 1 : 0}};
   }
   return seen;
@@ -257,6 +261,10 @@ Status ReplicaFaults::undo(std::string_view what) const {
   const auto left = parse_undo(what);
   if (!left) return left.error();
   const Status resumed = resume_family(left->paused);
+  // A node that started on a folder without its disk would seem to have lost everything.
+  if (left->supervisor.pid != 0) {
+    if (Status restored = power_.restore(); !restored) return restored;
+  }
   const Status told = signal_if_there(left->supervisor, SIGUSR1);
   return resumed ? told : resumed;
 }

@@ -4,9 +4,10 @@
 
 #include "nemesis/agent/cpu_limiter.h"
 #include "nemesis/agent/mechanism.h"
+#include "nemesis/agent/power_loss.h"
 #include "nemesis/agent/replica.h"
-#include "nemesis/agent/unsynced_writes.h"
 
+#include <optional>
 #include <vector>
 
 namespace ordeal::agent {
@@ -32,18 +33,19 @@ struct ReplicaUndo {
 
 class ReplicaFaults : public Mechanism {
  public:
-  ReplicaFaults(Replica replica, UnsyncedWrites writes)
-      : replica_(replica), limiter_(std::move(replica)), writes_(std::move(writes)) {}
+  ReplicaFaults(Replica replica, PowerLoss power)
+      : replica_(replica), limiter_(std::move(replica)), power_(std::move(power)) {}
 
   [[nodiscard]] std::string_view name() const override { return "replica"; }
   [[nodiscard]] std::vector<FaultKind> kinds() const override {
-    return {{"kill"}, {"power", {}, writes_.possible()}, {"pause"}, {"cpu"}};
+    return {{"kill"}, {"power", {}, power_.possible()}, {"pause"}, {"cpu"}};
   }
   [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override;
   /// Refuses a pause while another fault keeps the replica dead.
   [[nodiscard]] Status check(const WantedFault& fault, const std::vector<WantedFault>& others) const override;
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
+  [[nodiscard]] Status make_durable() override { return power_.make_durable(); }
   [[nodiscard]] Status undo(std::string_view what) const override;
   /// A supervisor that has not noticed the death of its replica yet has nothing to start.
   [[nodiscard]] bool may_strike_late(std::string_view what) const override;
@@ -58,12 +60,12 @@ class ReplicaFaults : public Mechanism {
 
   Replica replica_;
   CpuLimiter limiter_;
-  UnsyncedWrites writes_;
-  std::uint64_t lost_bytes_ = 0;     ///< by the last loss of power
-  bool obeyed_ = false;              ///< the last clean stop needed no SIGKILL
-  std::uint32_t share_ = 0;          ///< of the limiter that runs; 0: none does
-  std::vector<WantedFault> wanted_;  ///< since the last set()
-  MonotonicTime deadline_;           ///< the last of those
+  PowerLoss power_;
+  std::optional<boost::json::object> loss_;  ///< counters, from the loss of power until the replica starts
+  bool obeyed_ = false;                      ///< the last clean stop needed no SIGKILL
+  std::uint32_t share_ = 0;                  ///< of the limiter that runs; 0: none does
+  std::vector<WantedFault> wanted_;          ///< since the last set()
+  MonotonicTime deadline_;                   ///< the last of those
   ReplicaTarget in_force_ = ReplicaTarget::kRunning;
   ReplicaUndo undo_;
 };

@@ -1,6 +1,7 @@
 #include "nemesis/agent/routes.h"
 
 #include "nemesis/agent/mechanisms.h"
+#include "nemesis/agent/sockets.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>
@@ -80,6 +81,8 @@ void Routes::dispatch(const HttpRequest& request, const HttpServer::Reply& reply
   if (target == "/probe") return probe(request, reply);
   if (target == "/peers") return peers(request, reply);
   if (target == "/ready") return ready(request, reply);
+  if (target == "/sync") return sync(request, reply);
+  if (target == "/connections") return connections(request, reply);
   if (target == "/quit") return quit(request, reply);
   if (target == "/node") {
     if (request.method != "GET") return reply(not_allowed(request, "GET"));
@@ -87,7 +90,7 @@ void Routes::dispatch(const HttpRequest& request, const HttpServer::Reply& reply
   }
   if (target == "/capabilities") {
     if (request.method != "GET") return reply(not_allowed(request, "GET"));
-    return reply(ok(capabilities_body(capabilities_, mechanisms_)));
+    return reply(ok(capabilities_body(capabilities_, mechanisms_, options_)));
   }
   if (target == "/metrics") {
     if (request.method != "GET") return reply(not_allowed(request, "GET"));
@@ -207,6 +210,28 @@ void Routes::ready(const HttpRequest& request, const HttpServer::Reply& reply) {
         const std::string& file = options_.ready_file;
         if (file.empty() || std::ofstream(file)) return ok("{}");
         return failure({ErrorCode::kInternal, fmt::format("--ready-file: cannot write {}", file)});
+      },
+      reply);
+}
+
+void Routes::sync(const HttpRequest& request, const HttpServer::Reply& reply) {
+  if (request.method != "POST") return reply(not_allowed(request, "POST"));
+  answer(
+      [this] {
+        for (const auto& mechanism : mechanisms_) {
+          if (Status done = mechanism->make_durable(); !done) return failure(done.error());
+        }
+        return ok("{}");
+      },
+      reply);
+}
+
+void Routes::connections(const HttpRequest& request, const HttpServer::Reply& reply) {
+  if (request.method != "GET") return reply(not_allowed(request, "GET"));
+  answer(
+      [this, members = probes_.peers()] {
+        return ok(fmt::format(R"({{"connections":{}}})",
+                              count_peer_connections(read_sockets(), members, options_.node)));
       },
       reply);
 }

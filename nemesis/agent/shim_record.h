@@ -34,6 +34,11 @@ class ShimRecord {
   [[nodiscard]] const shim::Record& look() const { return *record_; }
   /// For whoever strikes in the library's place.
   [[nodiscard]] shim::Evidence& evidence() { return record_->evidence; }
+  [[nodiscard]] shim::Readers& wall_readers() { return record_->wall_readers; }
+  /// Whatever each file holds now counts as synced.
+  void forget_writes() {
+    for (auto& slot : record_->written) slot.store(0);
+  }
   /// From now on the program notes what it has synced. False: it did so already.
   bool watch_losses() { return !record_->watches_losses.exchange(true); }
   void set_clocks(const WantedClocks& wanted, MonotonicTime now);

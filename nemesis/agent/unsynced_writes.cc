@@ -3,11 +3,18 @@
 #include "nemesis/agent/shim_record.h"
 #include "nemesis/agent/wait.h"
 #include "nemesis/shim/durable_size.h"
+#include "os/fd.h"
 
 #include <fmt/format.h>
+#include <sys/mman.h>
 
+#include <algorithm>
+#include <cerrno>
 #include <chrono>
+#include <cstdlib>
+#include <cstring>
 #include <filesystem>
+#include <fstream>
 #include <system_error>
 #include <thread>
 
@@ -17,7 +24,63 @@ namespace {
 /// In which the program writes what it is about to lose.
 constexpr Duration kWatched = milliseconds(200);
 
+const auto kPageBytes = static_cast<std::uint64_t>(sysconf(_SC_PAGESIZE));
+
+/// Adds Shared_Dirty and Private_Dirty of the mapping that begins at this address.
+std::uint64_t dirty_bytes_of_mapping(const void* address) {
+  const std::string heading = fmt::format("{:x}-", reinterpret_cast<std::uintptr_t>(address));
+  std::ifstream maps("/proc/self/smaps");
+  std::string line;
+  while (std::getline(maps, line) && !line.starts_with(heading)) {
+  }
+  std::uint64_t kib = 0;
+  while (std::getline(maps, line) && !line.starts_with("VmFlags:")) {
+    if (line.starts_with("Shared_Dirty:") || line.starts_with("Private_Dirty:"))
+      kib += std::strtoull(line.c_str() + line.find(':') + 1, nullptr, 10);
+  }
+  return kib * 1024;
+}
+
+/// The bytes of those pages in a range that the kernel has yet to write. smaps shows this for any mapped
+/// file, to any user and on any kernel. Requires: `from` is the start of a page, and `to` is within the file.
+std::uint64_t dirty_bytes(const os::Fd& file, std::uint64_t from, std::uint64_t to) {
+  if (to <= from) return 0;
+  void* const pages = mmap(nullptr, to - from, PROT_READ, MAP_SHARED, file.get(), static_cast<off_t>(from));
+  if (pages == MAP_FAILED) return 0;
+  // Only what is mapped in is counted. A page that is not in memory is clean, and need not be read.
+  std::vector<unsigned char> resident((to - from + kPageBytes - 1) / kPageBytes, 1);
+  mincore(pages, to - from, resident.data());
+  for (std::size_t page = 0; page < resident.size(); ++page) {
+    if ((resident[page] & 1U) == 0) continue;
+    [[maybe_unused]] const char touched = static_cast<const volatile char*>(pages)[page * kPageBytes];
+  }
+  const std::uint64_t dirty = dirty_bytes_of_mapping(pages);
+  munmap(pages, to - from);
+  return dirty;
+}
+
 }  // namespace
+
+std::vector<std::string> files_below(const std::string& folder) {
+  std::vector<std::string> files;
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator it(folder, error), end; !error && it != end;
+       it.increment(error)) {
+    std::error_code gone;  // Ignored: then it is no file any more.
+    if (std::filesystem::is_regular_file(it->symlink_status(gone))) files.push_back(it->path());
+  }
+  return files;
+}
+
+void UnsyncedWrites::make_durable() const {
+  if (!possible_) return;
+  if (auto record = ShimRecord::open(record_)) record->forget_writes();
+  for (const std::string& path : files_below(folder_)) {
+    const os::Fd file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+    // Ignored when it fails: the file was removed meanwhile, or a later power loss reports it as kept.
+    if (file.open()) fdatasync(file.get());
+  }
+}
 
 void UnsyncedWrites::begin() {
   if (begun_ || !possible_) return;
@@ -37,24 +100,36 @@ Status UnsyncedWrites::watch() const {
   return {};
 }
 
-Result<std::uint64_t> UnsyncedWrites::lose() const {
+Result<Loss> UnsyncedWrites::lose() const {
   auto record = ShimRecord::open(record_);
   if (!record) return record.error();
-  std::uint64_t lost = 0;
-  std::error_code error;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder_, error)) {
+  Loss loss;
+  std::uint64_t most_kept = 0;
+  for (const std::string& path : files_below(folder_)) {
+    const os::Fd opened(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
     shim::WrittenFile file;
-    if (!shim::look_at_file(AT_FDCWD, entry.path().c_str(), file)) continue;
+    if (!opened.open() || !shim::look_at_file(opened.get(), "", file)) continue;
     const std::uint64_t word = record->look().written[file.slot];
     const std::uint64_t durable = word & shim::WrittenFile::kSizeMask;
-    if (!file.owns(word) || durable >= file.size) continue;
-    std::filesystem::resize_file(entry.path(), durable, error);
-    if (error) break;
-    lost += file.size - durable;
+    const std::uint64_t tail = durable / kPageBytes * kPageBytes;
+    // A clean page in the tail shows a sync that the library missed.
+    const bool cuts =
+        file.owns(word) && durable < file.size && dirty_bytes(opened, tail, file.size) >= file.size - tail;
+    const std::uint64_t kept = dirty_bytes(opened, 0, cuts ? tail : file.size);
+    loss.kept_bytes += kept;
+    if (kept > most_kept) {
+      most_kept = kept;
+      loss.kept_file = std::filesystem::path(path).lexically_relative(folder_);
+    }
+    if (!cuts) continue;
+    if (truncate(path.c_str(), static_cast<off_t>(durable)) != 0)
+      return Error{ErrorCode::kInternal,
+                   fmt::format("cannot cut off what was not synced in {}: {}", path, std::strerror(errno))};
+    fdatasync(
+        opened.get());  // Ignored when it fails. Otherwise the next loss would find the last page dirty.
+    loss.lost_bytes += file.size - durable;
   }
-  if (!error) return lost;
-  return Error{ErrorCode::kInternal,
-               fmt::format("cannot cut off what was not synced below {}: {}", folder_, error.message())};
+  return loss;
 }
 
 }  // namespace ordeal::agent

@@ -1,14 +1,26 @@
 #pragma once
-// What a loss of power takes from the node's disk: the ends of files that its program had not synced. The
-// library inside the program notes what is safe while it is watched; afterwards the rest is cut off. What had
-// been written before, and names of files, are kept.
+// A power loss for a node without a disk of its own. The library inside the program notes how much of each
+// file is synced, and the rest is cut off afterwards. The library misses many ways to write and to sync, so
+// the kernel's dirty pages check it: nothing is cut that is on the disk, and what should have been lost but
+// was not is reported.
 
 #include "common/result.h"
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace ordeal::agent {
+
+/// The regular files below a folder. Links are not followed.
+[[nodiscard]] std::vector<std::string> files_below(const std::string& folder);
+
+/// What a power loss did to a node's data.
+struct Loss {
+  std::uint64_t lost_bytes = 0;
+  std::uint64_t kept_bytes = 0;  ///< not synced, and still there; in whole pages
+  std::string kept_file = {};    ///< the file with most of those
+};
 
 class UnsyncedWrites {
  public:
@@ -16,14 +28,17 @@ class UnsyncedWrites {
   UnsyncedWrites(std::string record, std::string folder, Status possible)
       : record_(std::move(record)), folder_(std::move(folder)), possible_(std::move(possible)) {}
 
+  [[nodiscard]] const std::string& folder() const { return folder_; }
   [[nodiscard]] const Status& possible() const { return possible_; }
   /// From now on what the program appends can be lost, if the library is in it.
   void begin();
   /// Before the strike: if nothing has been watched yet, watches for a moment. kUnsupported: the library is
   /// not in the program.
   [[nodiscard]] Status watch() const;
-  /// Requires: the program that was watched is dead. Gives how many bytes are gone.
-  [[nodiscard]] Result<std::uint64_t> lose() const;
+  /// Syncs every file, so that no power loss takes what they hold now.
+  void make_durable() const;
+  /// Requires: the program that was watched is dead.
+  [[nodiscard]] Result<Loss> lose() const;
 
  private:
   std::string record_;

@@ -39,6 +39,7 @@ std::vector<FaultRequest> fitting_requests(const RandomFaults& random, std::stri
     return fits;
   };
   for (const std::string& shape : shapes) {
+    if (std::ranges::count(random.left_out, std::pair(std::string(kind), shape)) > 0) continue;
     // A shape that takes no target refuses every one.
     bool taken = false;
     for (const std::string& target : random.targets) taken = add(shape, target) || taken;

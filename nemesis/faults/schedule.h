@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace ordeal {
@@ -27,6 +28,8 @@ struct RandomFaults {
   Duration gap_max = seconds(3);
   Duration duration_min = seconds(2);
   Duration duration_max = seconds(4);
+  /// Kinds and shapes that cannot run where this plan does. Set before a real run, never by a plan's text.
+  std::vector<std::pair<std::string, std::string>> left_out = {};
 
   friend bool operator==(const RandomFaults&, const RandomFaults&) = default;
 };

@@ -1,4 +1,4 @@
-ordeal_library(shim HEADERS clocks.h durable_size.h find_library.h record.h)
+ordeal_library(shim HEADERS clocks.h durable_size.h find_library.h linkage.h record.h)
 
 # Preloaded into any program, so it brings nothing along but the C library. A sanitizer's own library must come first in a
 # program, so there is none in such a build, and agents say that they cannot do these faults.
@@ -7,8 +7,11 @@ if(NOT ORDEAL_SANITIZE)
   ordeal_compile_options(ordeal-shim)
   target_include_directories(ordeal-shim PRIVATE ${PROJECT_SOURCE_DIR})
   target_compile_features(ordeal-shim PRIVATE cxx_std_20)
-  target_compile_options(ordeal-shim PRIVATE -fno-exceptions -fno-rtti -fno-threadsafe-statics)
-  target_link_options(ordeal-shim PRIVATE -Wl,--as-needed)
+  target_compile_options(ordeal-shim PRIVATE -fno-exceptions -fno-rtti -fno-threadsafe-statics -U_FORTIFY_SOURCE)
+  # Not linked against this machine's C library, so its symbols have no versions and bind to the program's own, be that an
+  # older glibc or musl. Before 2.34 glibc has dlsym in libdl; musl ignores that name.
+  target_link_options(ordeal-shim PRIVATE -nostdlib -Wl,--no-as-needed)
+  target_link_libraries(ordeal-shim PRIVATE -l:libdl.so.2 gcc)
   set_target_properties(ordeal-shim PROPERTIES OUTPUT_NAME ordeal_shim CXX_VISIBILITY_PRESET hidden UNITY_BUILD OFF
                                                LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
   install(TARGETS ordeal-shim LIBRARY DESTINATION lib/ordeal COMPONENT ordeal)

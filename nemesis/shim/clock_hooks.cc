@@ -5,11 +5,14 @@
 #include "nemesis/shim/library.h"
 
 #include <errno.h>
+#include <linux/futex.h>
 #include <pthread.h>
 #include <semaphore.h>
+#include <stdarg.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 namespace ordeal::shim {
@@ -29,7 +32,8 @@ timespec to_timespec(std::int64_t ns) {
 }
 
 std::int64_t from_timespec(const timespec& time) {
-  return std::int64_t{time.tv_sec} * kSecond + time.tv_nsec;
+  // Programs wait for ever by naming the largest time, which must not overflow into the past.
+  return least(time.tv_sec, 4 * kSecond) * kSecond + time.tv_nsec;
 }
 
 bool is_wall(clockid_t clock) {
@@ -41,8 +45,10 @@ bool is_steady(clockid_t clock) {
 }
 
 std::int64_t false_wall(std::int64_t wall, const Clocks& clocks) {
-  const std::int64_t error = wall_error_at(clocks, true_time(CLOCK_MONOTONIC));
+  const std::int64_t now = true_time(CLOCK_MONOTONIC);
+  const std::int64_t error = wall_error_at(clocks, now);
   if (error == 0) return wall;
+  record()->wall_readers.note(getpid(), now);
   Evidence& evidence = record()->evidence;
   evidence.wall_error.store(error, std::memory_order_relaxed);
   evidence.wall_reads.fetch_add(1, std::memory_order_relaxed);
@@ -55,6 +61,7 @@ std::int64_t false_steady(std::int64_t now, const Clocks& clocks) {
     Evidence& evidence = record()->evidence;
     evidence.steady_error.store(steady - now - clocks.gained, std::memory_order_relaxed);
     evidence.steady_reads.fetch_add(1, std::memory_order_relaxed);
+    record()->steady_readers.note(getpid(), now);
   }
   return steady;
 }
@@ -80,12 +87,21 @@ int wait_in_steps(const timespec& deadline, bool wall, bool may_wake_early, Wait
   for (;;) {
     const std::int64_t due = true_deadline(from_timespec(deadline), wall, clocks);
     const std::int64_t soon = true_time(wall ? CLOCK_REALTIME : CLOCK_MONOTONIC) + kLookAgain;
-    const int result = wait(to_timespec(least(due, soon)));
+    const int result = wait(to_timespec(due < 0 ? 0 : least(due, soon)));
     if (result != ETIMEDOUT || due <= soon) return result;
     // As if woken for no reason, which callers must expect: they look at their clock and wait again.
     if (may_wake_early) return 0;
     if (!read_clocks(clocks)) return wait(deadline);
   }
+}
+
+/// For the calls that return -1 and set errno.
+template <class Wait>
+int wait_with_errno(const timespec& deadline, bool wall, bool may_wake_early, Wait wait) {
+  const int error = wait_in_steps(deadline, wall, may_wake_early,
+                                  [&](const timespec& until) { return wait(until) == 0 ? 0 : errno; });
+  if (error != 0) errno = error;
+  return error == 0 ? 0 : -1;
 }
 
 }  // namespace
@@ -94,7 +110,8 @@ int wait_in_steps(const timespec& deadline, bool wall, bool may_wake_early, Wait
 using namespace ordeal::shim;
 
 ORDEAL_HOOK int clock_gettime(clockid_t clock, timespec* time) noexcept {
-  if (!is_wall(clock) && !is_steady(clock)) return static_cast<int>(syscall(SYS_clock_gettime, clock, time));
+  if (!is_wall(clock) && !is_steady(clock))
+    return static_cast<int>(raw_syscall(SYS_clock_gettime, clock, reinterpret_cast<long>(time)));
   std::int64_t now = true_time(clock);
   Clocks clocks;
   if (read_clocks(clocks)) now = is_wall(clock) ? false_wall(now, clocks) : false_steady(now, clocks);
@@ -134,6 +151,7 @@ ORDEAL_HOOK int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_
                                        const timespec* deadline) {
   using Function = int(pthread_cond_t*, pthread_mutex_t*, clockid_t, const timespec*);
   static Function* const next = next_function<Function>("pthread_cond_clockwait");
+  if (next == nullptr) return ENOSYS;
   return wait_in_steps(*deadline, is_wall(clock), true,
                        [&](const timespec& until) { return next(condition, mutex, clock, &until); });
 }
@@ -141,12 +159,78 @@ ORDEAL_HOOK int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_
 ORDEAL_HOOK int sem_timedwait(sem_t* semaphore, const timespec* deadline) {
   using Function = int(sem_t*, const timespec*);
   static Function* const next = next_function<Function>("sem_timedwait");
-  const int error = wait_in_steps(*deadline, true, false, [&](const timespec& until) {
-    return next(semaphore, &until) == 0 ? 0 : errno;
-  });
-  if (error != 0) errno = error;
-  return error == 0 ? 0 : -1;
+  return wait_with_errno(*deadline, true, false,
+                         [&](const timespec& until) { return next(semaphore, &until); });
 }
+
+ORDEAL_HOOK int sem_clockwait(sem_t* semaphore, clockid_t clock, const timespec* deadline) {
+  static auto* const next = next_function<int(sem_t*, clockid_t, const timespec*)>("sem_clockwait");
+  if (next == nullptr) return errno = ENOSYS, -1;
+  return wait_with_errno(*deadline, is_wall(clock), false,
+                         [&](const timespec& until) { return next(semaphore, clock, &until); });
+}
+
+// Each pair waits for a lock: the first function by the wall clock, the second by a clock that it is told.
+// NOLINTBEGIN(bugprone-macro-parentheses): Lock is a type.
+#define ORDEAL_LOCK_HOOKS(Lock, timed, clocked)                                                              \
+  ORDEAL_HOOK int timed(Lock* lock, const timespec* deadline) noexcept {                                     \
+    static auto* const next = next_function<int(Lock*, const timespec*)>(#timed);                            \
+    return wait_in_steps(*deadline, true, false, [&](const timespec& until) { return next(lock, &until); }); \
+  }                                                                                                          \
+  ORDEAL_HOOK int clocked(Lock* lock, clockid_t clock, const timespec* deadline) noexcept {                  \
+    static auto* const next = next_function<int(Lock*, clockid_t, const timespec*)>(#clocked);               \
+    if (next == nullptr) return ENOSYS;                                                                      \
+    return wait_in_steps(*deadline, is_wall(clock), false,                                                   \
+                         [&](const timespec& until) { return next(lock, clock, &until); });                  \
+  }
+// NOLINTEND(bugprone-macro-parentheses)
+
+ORDEAL_LOCK_HOOKS(pthread_mutex_t, pthread_mutex_timedlock, pthread_mutex_clocklock)
+ORDEAL_LOCK_HOOKS(pthread_rwlock_t, pthread_rwlock_timedrdlock, pthread_rwlock_clockrdlock)
+ORDEAL_LOCK_HOOKS(pthread_rwlock_t, pthread_rwlock_timedwrlock, pthread_rwlock_clockwrlock)
+
+ORDEAL_HOOK int pthread_clockjoin_np(pthread_t thread, void** result, clockid_t clock,
+                                     const timespec* deadline) {
+  static auto* const next =
+      next_function<int(pthread_t, void**, clockid_t, const timespec*)>("pthread_clockjoin_np");
+  if (next == nullptr) return ENOSYS;
+  if (deadline == nullptr) return next(thread, result, clock, nullptr);
+  return wait_in_steps(*deadline, is_wall(clock), false,
+                       [&](const timespec& until) { return next(thread, result, clock, &until); });
+}
+
+#if defined(ORDEAL_HOOKS_SYSCALL)
+// Rust's standard library and libstdc++ wait on futexes this way, and some stores sync this way.
+ORDEAL_HOOK long syscall(long number, ...) noexcept {
+  long words[6];
+  va_list arguments;
+  va_start(arguments, number);
+  for (long& word : words) word = va_arg(arguments, long);
+  va_end(arguments);
+  const auto [a, b, c, d, e, f] = words;
+  if (record() == nullptr) return raw_syscall(number, a, b, c, d, e, f);
+  const auto first = static_cast<int>(a);
+  Clocks clocks;
+  // NOLINTBEGIN(performance-no-int-to-ptr): the caller passed pointers.
+  if (number == SYS_fsync) return fsync(first);
+  if (number == SYS_fdatasync) return fdatasync(first);
+  if (number == SYS_syncfs) return syncfs(first);
+  if (number == SYS_pwritev2)
+    return pwritev2(first, reinterpret_cast<const iovec*>(b), static_cast<int>(c), d, static_cast<int>(f));
+  if (number == SYS_clock_gettime && b != 0 && read_clocks(clocks))
+    return clock_gettime(first, reinterpret_cast<timespec*>(b));
+  const auto operation = static_cast<int>(b);
+  if (number == SYS_futex && (operation & FUTEX_CMD_MASK) == FUTEX_WAIT_BITSET && d != 0) {
+    return wait_with_errno(*reinterpret_cast<const timespec*>(d), (operation & FUTEX_CLOCK_REALTIME) != 0,
+                           true, [&words](const timespec& until) {
+                             return raw_syscall(SYS_futex, words[0], words[1], words[2],
+                                                reinterpret_cast<long>(&until), 0, words[5]);
+                           });
+  }
+  // NOLINTEND(performance-no-int-to-ptr)
+  return raw_syscall(number, a, b, c, d, e, f);
+}
+#endif
 
 ORDEAL_HOOK int clock_nanosleep(clockid_t clock, int flags, const timespec* length, timespec* left) {
   using Function = int(clockid_t, int, const timespec*, timespec*);

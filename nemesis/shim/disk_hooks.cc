@@ -152,6 +152,15 @@ void leave_no_room(const char* path, Stats* stats) {
   count(record()->evidence.writes_refused);
 }
 
+/// A write that is durable by its flags makes the last synced size meaningless. This comes before the write,
+/// because the program may be killed the moment it returns.
+void note_write_flags(int descriptor, int flags) {
+  WrittenFile file;
+  if ((flags & (RWF_DSYNC | RWF_SYNC)) == 0 || !is_watched(descriptor, file)) return;
+  std::atomic<std::uint64_t>& slot = record()->written[file.slot];
+  if (file.owns(slot.load())) slot.store(0);
+}
+
 }  // namespace
 }  // namespace ordeal::shim
 
@@ -176,12 +185,12 @@ ORDEAL_HOOK int fdatasync(int file) {
 }
 
 ORDEAL_HOOK void sync() noexcept {
-  syscall(SYS_sync);
+  raw_syscall(SYS_sync);
   note_all_durable();
 }
 
 ORDEAL_HOOK int syncfs(int file) noexcept {
-  const auto result = static_cast<int>(syscall(SYS_syncfs, file));
+  const auto result = static_cast<int>(raw_syscall(SYS_syncfs, file));
   if (result == 0) note_all_durable();
   return result;
 }
@@ -205,6 +214,17 @@ ORDEAL_DISK_HOOK(ssize_t, pwritev, before_write, (int file, const iovec* parts, 
                  (file, parts, number, at))
 ORDEAL_DISK_HOOK(ssize_t, pwritev64, before_write, (int file, const iovec* parts, int number, off64_t at),
                  (file, parts, number, at))
+
+ORDEAL_HOOK ssize_t pwritev2(int file, const iovec* parts, int number, off_t at, int flags) {
+  if (!before_write(file)) return -1;
+  note_write_flags(file, flags);
+  return raw_syscall(SYS_pwritev2, file, reinterpret_cast<long>(parts), number, at, 0, flags);
+}
+
+ORDEAL_HOOK ssize_t pwritev64v2(int file, const iovec* parts, int number, off64_t at, int flags) {
+  return pwritev2(file, parts, number, at, flags);
+}
+
 ORDEAL_DISK_HOOK(int, fallocate, before_write, (int file, int mode, off_t at, off_t size),
                  (file, mode, at, size))
 ORDEAL_DISK_HOOK(int, fallocate64, before_write, (int file, int mode, off64_t at, off64_t size),

@@ -10,6 +10,8 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 namespace ordeal::shim {
 
@@ -27,7 +29,8 @@ struct WrittenFile {
 inline bool look_at_file(int descriptor, const char* path, WrittenFile& file) {
   struct statx status {};
   constexpr unsigned kWanted = STATX_TYPE | STATX_INO | STATX_SIZE | STATX_BTIME;
-  if (statx(descriptor, path, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, kWanted, &status) != 0 ||
+  // By number, since older C libraries have no statx().
+  if (syscall(SYS_statx, descriptor, path, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, kWanted, &status) != 0 ||
       !S_ISREG(status.stx_mode) || status.stx_size > WrittenFile::kSizeMask)
     return false;
   // With the time of birth, since a new file often gets the inode of one that was just deleted.

@@ -20,8 +20,12 @@ bool is_supervisor() {
   if (file < 0) return false;
   const ssize_t size = read(file, text, sizeof text - 1);
   close(file);
+  if (size <= 0) return false;
+  text[size] = '\0';
+  const char* folder_end = strrchr(text, '/');
   constexpr char kFlag[] = "--supervised";
-  return size > 0 && memmem(text, static_cast<std::size_t>(size), kFlag, sizeof kFlag) != nullptr;
+  return strcmp(folder_end == nullptr ? text : folder_end + 1, "ordeal-node") == 0 &&
+         memmem(text, static_cast<std::size_t>(size), kFlag, sizeof kFlag) != nullptr;
 }
 
 __attribute__((constructor)) void load() {
@@ -62,7 +66,8 @@ std::int64_t true_time(clockid_t clock) {
   static Function* const next = next_function<Function>("clock_gettime");
   timespec time{};
   // Before the C library is found: slower, and as true.
-  if (next == nullptr || next(clock, &time) != 0) syscall(SYS_clock_gettime, clock, &time);
+  if (next == nullptr || next(clock, &time) != 0)
+    raw_syscall(SYS_clock_gettime, clock, reinterpret_cast<long>(&time));
   return std::int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
 }
 

@@ -46,6 +46,26 @@ struct Evidence {
   std::atomic<std::uint64_t> programs;  ///< that have loaded the library
 };
 
+/// When each process last read a false clock. A slot is one word, with the process id above the milliseconds.
+/// A process that another pushes out of its slot takes it back with its next read.
+struct Readers {
+  static constexpr std::size_t kSlots = 256;
+  static constexpr unsigned kTimeBits = 40;
+
+  std::atomic<std::uint64_t> slots[kSlots];
+
+  void note(int process, std::int64_t now) {
+    slots[static_cast<std::size_t>(process) % kSlots].store(word(process, now), std::memory_order_relaxed);
+  }
+  [[nodiscard]] bool has_read(int process, std::int64_t since) const {
+    const std::uint64_t last = slots[static_cast<std::size_t>(process) % kSlots].load();
+    return last >> kTimeBits == static_cast<std::uint64_t>(process) && last >= word(process, since);
+  }
+  static std::uint64_t word(int process, std::int64_t time) {
+    return static_cast<std::uint64_t>(process) << kTimeBits | static_cast<std::uint64_t>(time / 1'000'000);
+  }
+};
+
 inline constexpr std::size_t kWrittenFilesMax = 4096;
 inline constexpr std::size_t kFolderMax = 1024;
 
@@ -57,6 +77,8 @@ struct Record {
   Evidence evidence;
   std::atomic<bool> watches_losses;
   std::atomic<std::uint64_t> written[kWrittenFilesMax];  ///< see durable_size.h
+  Readers wall_readers;
+  Readers steady_readers;
 };
 
 static_assert(std::atomic<std::uint64_t>::is_always_lock_free, "two processes share the record");

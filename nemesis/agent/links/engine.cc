@@ -58,6 +58,7 @@ class Engine {
   struct Peer {
     Line line;
     std::vector<LinkFault> faults;
+    std::uint64_t system_packets = 0;
   };
   /// A packet of the kernel, or a second copy, which is ours.
   struct Held {
@@ -122,7 +123,9 @@ void Engine::take(std::uint32_t id, std::span<const std::uint8_t> packet) {
   const auto peer = header ? by_address_.find(header->source) : by_address_.end();
   if (peer == by_address_.end()) return queue_.accept(id);
   const MonotonicTime now = os::monotonic_now();
-  const Fate fate = peers_.at(peer->second).line.pass(now, header->length, rng_);
+  Peer& from = peers_.at(peer->second);
+  if (!from.faults.empty() && !is_datagram_to(packet, from.faults.front().probe_port)) ++from.system_packets;
+  const Fate fate = from.line.pass(now, header->length, rng_);
   Held held{peer->second, id, false, {}};
   if (fate.stuck) {
     stuck_.push_back(std::move(held));
@@ -203,7 +206,11 @@ Status Engine::set_links(std::vector<LinkFault> links) {
 
 std::string Engine::report() const {
   boost::json::object links;
-  for (const auto& [id, peer] : peers_) links[node_name(id)] = to_json(peer.line.counts());
+  for (const auto& [id, peer] : peers_) {
+    boost::json::object counts = to_json(peer.line.counts());
+    counts["of_system"] = peer.system_packets;
+    links[node_name(id)] = std::move(counts);
+  }
   return boost::json::serialize(boost::json::object{{"links", std::move(links)},
                                                     {"held", held_.size() + stuck_.size()},
                                                     {"lateness_us", to_json(lateness_)}});

@@ -17,9 +17,12 @@ Result<LinkFault> read_link(const boost::json::value& value) {
   if (!addresses) return addresses.error();
   const auto deadline = object->integer("deadline_ns", INT64_MIN, INT64_MAX);
   if (!deadline) return deadline.error();
+  const auto probe_port = object->integer_or("probe_port", 0, UINT16_MAX, 0);
+  if (!probe_port) return probe_port.error();
   const auto weather = read_weather(*object);
   if (!weather) return weather.error();
-  return LinkFault{parse_node_name(*peer), *addresses, *weather, MonotonicTime(*deadline)};
+  return LinkFault{parse_node_name(*peer), *addresses, *weather, MonotonicTime(*deadline),
+                   static_cast<std::uint16_t>(*probe_port)};
 }
 
 }  // namespace
@@ -33,6 +36,7 @@ std::string print_links(const std::vector<LinkFault>& links) {
     for (const std::string& address : link.addresses) addresses.emplace_back(address);
     object["addresses"] = std::move(addresses);
     object["deadline_ns"] = link.deadline.ns();
+    object["probe_port"] = link.probe_port;
     array.emplace_back(std::move(object));
   }
   return boost::json::serialize(boost::json::object{{"links", std::move(array)}});

@@ -31,6 +31,7 @@ struct LinkFault {
   std::vector<std::string> addresses;
   Weather weather;
   MonotonicTime deadline;
+  std::uint16_t probe_port = 0;  ///< datagrams to it are the agents', and not the system's
 
   friend bool operator==(const LinkFault&, const LinkFault&) = default;
 };

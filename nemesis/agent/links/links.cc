@@ -40,8 +40,12 @@ Weather weather_of(const WantedFault& fault) {
 
 }  // namespace
 
-Links::Links(Peers peers, NodeId self, std::vector<Family> families, Status possible)
-    : peers_(std::move(peers)), families_(std::move(families)), possible_(std::move(possible)) {
+Links::Links(Peers peers, NodeId self, std::vector<Family> families, Status possible,
+             std::uint16_t probe_port)
+    : peers_(std::move(peers)),
+      families_(std::move(families)),
+      possible_(std::move(possible)),
+      probe_port_(probe_port) {
   peers_.erase(self);
 }
 
@@ -69,7 +73,7 @@ Status Links::set(const std::vector<WantedFault>& faults, const Guard& guard) {
   for (const WantedFault& fault : faults) {
     note.deadline = std::max(note.deadline, fault.deadline);
     for (const NodeId peer : struck_peers(fault)) {
-      LinkFault link{peer, {}, weather_of(fault), fault.deadline};
+      LinkFault link{peer, {}, weather_of(fault), fault.deadline, probe_port_};
       for (const Family family : kFamilies) {
         const auto& list = peers_.at(peer).of(family);
         link.addresses.insert(link.addresses.end(), list.begin(), list.end());
@@ -154,12 +158,15 @@ Result<std::map<std::string, FaultSeen>> Links::observe() {
   }
   for (const WantedFault& fault : wanted_) {
     boost::json::object counters;
+    std::int64_t of_system = 0;
     for (const NodeId peer : struck_peers(fault)) {
       if (!report.contains("links")) continue;
-      if (const auto* counts = report.at("links").as_object().if_contains(node_name(peer)))
-        counters[member_name(peer)] = *counts;
+      const auto* counts = report.at("links").as_object().if_contains(node_name(peer));
+      if (counts == nullptr) continue;
+      counters[member_name(peer)] = *counts;
+      of_system += counts->as_object().at("of_system").as_int64();
     }
-    seen[fault.id] = {in_force, {{"packets", std::move(counters)}}};
+    seen[fault.id] = {in_force, {{"packets", std::move(counters)}, {"system_packets", of_system}}};
     if (report.contains("lateness_us")) seen[fault.id].counters["lateness_us"] = report.at("lateness_us");
   }
   return seen;

@@ -16,7 +16,7 @@ namespace ordeal::agent {
 class Links : public Mechanism {
  public:
   /// `possible`: why this machine cannot, if it cannot.
-  Links(Peers peers, NodeId self, std::vector<Family> families, Status possible);
+  Links(Peers peers, NodeId self, std::vector<Family> families, Status possible, std::uint16_t probe_port);
 
   [[nodiscard]] std::string_view name() const override { return "links"; }
   [[nodiscard]] std::vector<FaultKind> kinds() const override { return {{"packets", {}, possible_}}; }
@@ -42,6 +42,7 @@ class Links : public Mechanism {
   Peers peers_;  ///< without this node itself
   std::vector<Family> families_;
   Status possible_;
+  std::uint16_t probe_port_;
   EngineProcess engine_;
   std::vector<WantedFault> wanted_;  ///< since the last set()
   std::set<NodeId> queued_;          ///< whose packets go to the engine

@@ -29,6 +29,13 @@ std::optional<PacketHeader> read_header(std::span<const std::uint8_t> packet) {
   return std::nullopt;
 }
 
+bool is_datagram_to(std::span<const std::uint8_t> packet, std::uint16_t port) {
+  constexpr std::uint8_t kUdp = 17;
+  const auto header = read_header(packet);
+  if (!header || packet.size() < header->header + 4) return false;
+  return packet[header->source.size() == 4 ? 9 : 6] == kUdp && read_u16(packet, header->header + 2) == port;
+}
+
 void flip_bit(std::span<std::uint8_t> packet, Rng& rng) {
   const auto header = read_header(packet);
   if (!header || packet.size() <= header->header) return;

@@ -20,6 +20,9 @@ struct PacketHeader {
 /// None: no IP packet.
 [[nodiscard]] std::optional<PacketHeader> read_header(std::span<const std::uint8_t> packet);
 
+/// Whether it is a UDP datagram to this port.
+[[nodiscard]] bool is_datagram_to(std::span<const std::uint8_t> packet, std::uint16_t port);
+
 /// Flips a bit behind the IP header and leaves the checksum as it is: a receiver that checks drops the
 /// packet. Nothing there: nothing is done.
 void flip_bit(std::span<std::uint8_t> packet, Rng& rng);

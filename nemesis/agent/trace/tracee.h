@@ -29,6 +29,13 @@ struct CallVerdict {
   int error = 0;   ///< it fails with this and does nothing; 0: it is let through
 };
 
+/// Whether CallVerdict::error has an effect on this architecture.
+#if defined(__x86_64__)
+inline constexpr bool kCanFailCalls = true;
+#else
+inline constexpr bool kCanFailCalls = false;
+#endif
+
 class Tracee {
  public:
   using Judge = std::function<CallVerdict(const SystemCall&)>;

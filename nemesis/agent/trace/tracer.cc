@@ -199,6 +199,7 @@ class Tracer {
     shim::Evidence& evidence = record_.evidence();
     evidence.wall_error.store(error_, std::memory_order_relaxed);
     count_one(evidence.wall_reads);
+    record_.wall_readers().note(process_, os::monotonic_now().ns());
     clock_seen_ = true;
   }
 

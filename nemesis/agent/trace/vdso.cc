@@ -167,9 +167,19 @@ Status write_at(const os::Fd& memory, std::uint64_t address, const void* bytes, 
 
 }  // namespace
 
+Status VdsoClock::possible() {
+  if (!vdso_functions().empty()) return {};
+#if defined(__x86_64__)
+  return no_false_clock(
+      "clock faults for static and Go programs replace the clock functions of the kernel's vDSO, and this "
+      "kernel has none that are large enough (on some kernels they are only jumps)");
+#else
+  return no_false_clock("clock faults for static and Go programs work only on x86-64");
+#endif
+}
+
 Result<VdsoClock> VdsoClock::find(pid_t process) {
-  if (vdso_functions().empty())
-    return no_false_clock("the clock of a program in Go can be struck on x86-64 alone, with a kernel's vDSO");
+  if (Status usable = possible(); !usable) return usable.error();
   const auto [begin, end] = find_vdso(process);
   if (begin == 0) return no_false_clock("the program has no vDSO, so that its clock cannot be struck");
   os::Fd memory(open(fmt::format("/proc/{}/mem", process).c_str(), O_RDWR | O_CLOEXEC));

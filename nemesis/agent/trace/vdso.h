@@ -16,6 +16,8 @@ namespace ordeal::agent {
 
 class VdsoClock {
  public:
+  /// kUnsupported says why no program's clock can be changed on this machine.
+  [[nodiscard]] static Status possible();
   /// kUnsupported: the process has no such code, or other code than we know how to replace.
   [[nodiscard]] static Result<VdsoClock> find(pid_t process);
 

@@ -55,6 +55,14 @@ TEST(Chain, FirstTransactionInsertsTheJump) {
             "COMMIT\n");
 }
 
+TEST(Chain, ProbesHaveARuleOfTheirOwn) {
+  const ChainRule probes{"10.0.0.2", "f1", 1893456000, 7001};
+  EXPECT_THAT(write_chain_text(Family::kIpv4, {}, {probes}),
+              HasSubstr("-s 10.0.0.2 -p udp -m udp --dport 7001 -m time"));
+  EXPECT_EQ(parse(changed("10.0.0.2/32", "10.0.0.2/32 -p udp -m udp --dport 7001")).rules.at(0).rule, probes);
+  EXPECT_EQ(parse(changed("10.0.0.2/32", "10.0.0.2/32 -p udp")).strange.size(), 1U);
+}
+
 TEST(Chain, LaterTransactionLeavesTheJumpAlone) {
   EXPECT_EQ(write_chain_text(Family::kIpv4, parse(kListing), {{"10.0.0.2", "f1", std::nullopt}}),
             "*filter\n:ORDEAL_IN - [0:0]\n-A ORDEAL_IN -s 10.0.0.2 -m comment --comment ordeal:f1 -j "

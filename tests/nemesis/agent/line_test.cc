@@ -5,6 +5,7 @@
 #include "nemesis/agent/links/lateness.h"
 #include "nemesis/agent/links/packet.h"
 #include "nemesis/agent/links/queue_rules.h"
+#include "nemesis/agent/sockets.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -119,6 +120,36 @@ TEST(Packet, HeadersOfBothFamiliesAreRead) {
   EXPECT_EQ(read_header(ipv6)->source.size(), 16U);
   for (std::size_t size = 0; size < 20; ++size)
     EXPECT_FALSE(read_header(std::span(ipv4).first(size)).has_value());
+}
+
+TEST(Packet, AProbeIsADatagramToItsPort) {
+  std::vector<std::uint8_t> packet(28);
+  packet[0] = 0x45;
+  packet[9] = 17;
+  packet[23] = 99;
+  EXPECT_TRUE(is_datagram_to(packet, 99));
+  EXPECT_FALSE(is_datagram_to(packet, 98));
+  EXPECT_FALSE(is_datagram_to(std::span(packet).first(23), 99));
+  packet[9] = 6;
+  EXPECT_FALSE(is_datagram_to(packet, 99));
+}
+
+TEST(Sockets, ConnectionsToPeersAreCountedAlsoAfterTheirEnd) {
+  const std::vector<SocketEntry> sockets = parse_sockets(
+      "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n"
+      "   0: 00000000:1B9E 00000000:0000 0A 00000000:00000000 00:00000000 00000000 0 0 41 1\n"
+      "   1: 0100000A:1B9E 0200000A:C001 06 00000000:00000000 03:00001000 00000000 0 0 0 3\n"
+      "   2: 0100000A:1B9E FE00000A:C002 01 00000000:00000000 00:00000000 00000000 0 0 42 1\n"
+      "   3: 0100000A:1B9E 0100000A:C003 01 00000000:00000000 00:00000000 00000000 0 0 43 1\n"
+      "   4: 0000000000000000FFFF00000100000A:C004 0000000000000000FFFF00000200000A:1B9E 01 0:0 0:0 0 0 0 44 "
+      "1\n",
+      /*udp=*/false);
+  ASSERT_EQ(sockets.size(), 5U);
+  EXPECT_TRUE(sockets[0].listens);
+  EXPECT_EQ(sockets[0].port, 7070);
+  EXPECT_EQ(sockets[0].inode, 41U);
+  const Peers peers = {{NodeId(1), {{"10.0.0.1"}, {}}}, {NodeId(2), {{"10.0.0.2"}, {}}}};
+  EXPECT_EQ(count_peer_connections(sockets, peers, NodeId(1)), 2U);
 }
 
 TEST(Packet, AFlippedBitLeavesTheHeaderAlone) {

@@ -6,10 +6,14 @@
 #include "nemesis/agent/wait.h"
 #include "nemesis/shim/find_library.h"
 #include "os/clocks.h"
+#include "os/files.h"
 #include "tests/nemesis/shim/subject.h"
 #include "tests/support/program.h"
 
 #include <gtest/gtest.h>
+
+#include <linux/magic.h>
+#include <sys/vfs.h>
 
 #include <cerrno>
 #include <csignal>
@@ -114,6 +118,45 @@ TEST_F(Preload, PowerLossSparesWhatWasSyncedInAnyWay) {
   EXPECT_EQ(std::filesystem::file_size(half), 10U);
 }
 
+TEST_F(Preload, PowerLossTrustsTheKernelWhereTheLibrarySawNothing) {
+  struct statfs disk {};
+  if (statfs(folder_.path().c_str(), &disk) != 0 || disk.f_type == TMPFS_MAGIC)
+    GTEST_SKIP() << "skipped: on tmpfs no page is ever clean";
+  const std::string data = folder_.path() + "/data";
+  std::filesystem::create_directory(data);
+  UnsyncedWrites writes(record_path(), data, {});
+  writes.begin();
+  for (const char* name : {"/synced-unseen", "/unsynced"}) {
+    const auto done = ordeal::test::run_program(
+        {"/bin/dd", "if=/dev/zero", "of=" + data + name, "bs=10", "count=1"}, std::chrono::seconds(60),
+        {"LD_PRELOAD=" + shim::find_library(ORDEAL_BINARY_DIR),
+         std::string(shim::kRecordVariable) + "=" + record_path()});
+    ASSERT_EQ(done.exit_code, 0) << done.err;
+  }
+  ASSERT_TRUE(os::sync_file(data + "/synced-unseen"));
+  static_cast<void>(folder_.write("data/written-unseen", "record"));
+  const auto loss = writes.lose();
+  ASSERT_TRUE(loss);
+  EXPECT_EQ(std::filesystem::file_size(data + "/synced-unseen"), 10U);
+  EXPECT_EQ(loss->kept_file, "written-unseen");
+  EXPECT_EQ(loss->lost_bytes, 10U);
+}
+
+TEST_F(Preload, OnlyOurOwnSupervisorIsSpared) {
+  const auto done = ordeal::test::run_program({"/bin/true", "--supervised"}, std::chrono::seconds(60),
+                                              {"LD_PRELOAD=" + shim::find_library(ORDEAL_BINARY_DIR),
+                                               std::string(shim::kRecordVariable) + "=" + record_path()});
+  EXPECT_EQ(done.exit_code, 0);
+  EXPECT_EQ(record_->look().evidence.programs, 2U);
+}
+
+/// Symbol versions would tie it to this machine's glibc, and musl's loader would refuse it.
+TEST_F(Preload, TheLibraryNeedsNoVersionOfAnySymbol) {
+  const std::string library = ordeal::test::read_file(shim::find_library(ORDEAL_BINARY_DIR));
+  EXPECT_NE(library.find(".dynsym"), std::string::npos);
+  EXPECT_EQ(library.find(".gnu.version_r"), std::string::npos);
+}
+
 TEST_F(Preload, PowerLossTakesWhatWasNotSynced) {
   const UnsyncedWrites writes(record_path(), folder_.path(), {});
   ASSERT_TRUE(writes.watch());
@@ -133,7 +176,7 @@ TEST_F(Preload, PowerLossTakesWhatWasNotSynced) {
   ASSERT_TRUE(wait_until([&] { return !is_alive(program); }, seconds(10)));
   const auto lost = writes.lose();
   ASSERT_TRUE(lost);
-  EXPECT_GE(*lost, 5U);
+  EXPECT_GE(lost->lost_bytes, 5U);
   EXPECT_LE(std::filesystem::file_size(file), synced);
   EXPECT_GT(std::filesystem::file_size(file), 0U);
 }

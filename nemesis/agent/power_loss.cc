@@ -1,0 +1,114 @@
+#include "nemesis/agent/power_loss.h"
+
+#include "common/byte_text.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <boost/json/value.hpp>
+
+#include <algorithm>
+#include <ctime>
+#include <functional>
+#include <map>
+
+namespace ordeal::agent {
+namespace {
+
+/// The loss is measured by comparing files before and after it. Beyond this many bytes it is a lower bound.
+constexpr std::size_t kComparedBytesMax = 64 << 20;
+constexpr std::size_t kPieceBytes = 64 << 10;
+
+std::int64_t stamp_ns(const timespec& time) {
+  return std::int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
+}
+
+std::string read_piece(const os::Fd& file, off_t at) {
+  std::string bytes(kPieceBytes, '\0');
+  bytes.resize(
+      static_cast<std::size_t>(std::max<ssize_t>(pread(file.get(), bytes.data(), bytes.size(), at), 0)));
+  return bytes;
+}
+
+/// A file's data by offset, without its holes. Reading makes nothing durable.
+using Pieces = std::map<off_t, std::string>;
+
+Pieces read_pieces(const std::string& path, std::size_t& bytes_left) {
+  const os::Fd file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  Pieces pieces;
+  const auto step = static_cast<off_t>(kPieceBytes);
+  // From the end, where a log that is too large has its latest writes.
+  for (off_t at = lseek(file.get(), 0, SEEK_END) / step * step; at >= 0 && bytes_left >= kPieceBytes;
+       at -= step) {
+    const off_t data = lseek(file.get(), at, SEEK_DATA);
+    if (data < 0 || data >= at + step) continue;
+    bytes_left -= (pieces[at] = read_piece(file, at)).size();
+  }
+  return pieces;
+}
+
+/// Bytes that differ now. Zeros that were only preallocated are no loss.
+std::uint64_t count_lost(const std::string& path, const Pieces& before) {
+  const os::Fd file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  std::uint64_t lost = 0;
+  for (const auto& [at, bytes] : before) {
+    std::string now = read_piece(file, at);
+    now.resize(bytes.size());
+    if (now == bytes) continue;
+    for (std::size_t i = 0; i < bytes.size(); ++i) lost += now[i] != bytes[i] ? 1 : 0;
+  }
+  return lost;
+}
+
+}  // namespace
+
+void PowerLoss::begin() {
+  if (!disk_) writes_.begin();
+}
+
+Status PowerLoss::make_durable() {
+  timespec now{};
+  clock_gettime(CLOCK_REALTIME_COARSE, &now);
+  durable_until_ns_ = stamp_ns(now);
+  if (disk_) return disk_->sync();
+  writes_.make_durable();
+  return {};
+}
+
+std::vector<std::string> PowerLoss::written_files() const {
+  std::multimap<std::int64_t, std::string, std::greater<>> by_time;
+  for (std::string& path : files_below(writes_.folder())) {
+    struct stat status {};
+    if (lstat(path.c_str(), &status) == 0 && stamp_ns(status.st_ctim) >= durable_until_ns_)
+      by_time.emplace(stamp_ns(status.st_ctim), std::move(path));
+  }
+  std::vector<std::string> files;
+  files.reserve(by_time.size());
+  for (auto& [time, path] : by_time) files.push_back(std::move(path));
+  return files;
+}
+
+Result<Loss> PowerLoss::cut_power(const std::vector<std::string>& written) const {
+  std::map<std::string, Pieces> before;
+  std::size_t bytes_left = kComparedBytesMax;
+  for (const std::string& path : written) before[path] = read_pieces(path, bytes_left);
+  if (Status cut = disk_->cut_power(); !cut) return cut.error();
+  if (Status restored = disk_->restore(); !restored) return restored.error();
+  Loss loss;
+  for (const auto& [path, pieces] : before) loss.lost_bytes += count_lost(path, pieces);
+  return loss;
+}
+
+Result<boost::json::object> PowerLoss::strike() const {
+  const std::vector<std::string> written = written_files();
+  const Result<Loss> loss = disk_ ? cut_power(written) : writes_.lose();
+  if (!loss) return loss.error();
+  boost::json::object counters{
+      {"own_disk", disk_ ? 1 : 0}, {"written_files", written.size()}, {"lost_bytes", loss->lost_bytes}};
+  if (loss->kept_bytes > 0) {
+    counters["kept_bytes"] = loss->kept_bytes;
+    counters["kept_file"] = printable(loss->kept_file);
+  }
+  return counters;
+}
+
+}  // namespace ordeal::agent

@@ -1,0 +1,128 @@
+#include "nemesis/agent/sockets.h"
+
+#include "os/files.h"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+#include <netinet/tcp.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <filesystem>
+#include <set>
+#include <sstream>
+
+namespace ordeal::agent {
+namespace {
+
+std::uint32_t hex_number(std::string_view text) {
+  std::uint32_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number, 16);
+  return number;
+}
+
+/// Of "0100007F:1F90". The kernel prints each 32-bit word of an address in the machine's byte order.
+std::string address_in(std::string_view endpoint) {
+  const std::string_view digits = endpoint.substr(0, endpoint.find(':'));
+  if (digits.size() != 8 && digits.size() != 32) return {};
+  std::array<std::uint32_t, 4> words{};
+  for (std::size_t i = 0; i < digits.size() / 8; ++i) words.at(i) = hex_number(digits.substr(i * 8, 8));
+  const bool mapped = digits.size() == 32 && words[0] == 0 && words[1] == 0 && words[2] == htonl(0xffff);
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  inet_ntop(mapped || digits.size() == 8 ? AF_INET : AF_INET6, &words.at(mapped ? 3 : 0), text.data(),
+            text.size());
+  return text.data();
+}
+
+std::vector<ProcessRef> owners_of_ports(std::vector<ProcessRef> family,
+                                        const std::vector<SocketEntry>& sockets,
+                                        const std::set<std::uint16_t>& ports) {
+  std::set<std::string> links;
+  for (const SocketEntry& socket : sockets) {
+    if (!socket.loopback && ports.contains(socket.port))
+      links.insert(fmt::format("socket:[{}]", socket.inode));
+  }
+  std::erase_if(family, [&](const ProcessRef& process) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator it(fmt::format("/proc/{}/fd", process.pid), error), end;
+         !error && it != end; it.increment(error)) {
+      std::error_code closed;  // Ignored: then it is not one of those sockets.
+      if (links.contains(std::filesystem::read_symlink(it->path(), closed))) return false;
+    }
+    return true;
+  });
+  return family;
+}
+
+std::set<std::uint16_t> listening_ports(const std::vector<SocketEntry>& sockets) {
+  std::set<std::uint16_t> ports;
+  for (const SocketEntry& socket : sockets) {
+    if (socket.listens && !socket.loopback) ports.insert(socket.port);
+  }
+  return ports;
+}
+
+}  // namespace
+
+std::vector<SocketEntry> parse_sockets(std::string_view table, bool udp) {
+  std::vector<SocketEntry> sockets;
+  std::istringstream lines{std::string(table)};
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream words(line);
+    std::array<std::string, 9> word;  // slot, local, remote, state, and five that do not matter
+    SocketEntry socket;
+    for (std::string& each : word) words >> each;
+    if (!(words >> socket.inode)) continue;
+    const std::string local = address_in(word[1]);
+    if (local.empty()) continue;
+    socket.listens = static_cast<int>(hex_number(word[3])) == (udp ? TCP_CLOSE : TCP_LISTEN);
+    socket.loopback = local == "::1" || local.starts_with("127.");
+    socket.port =
+        static_cast<std::uint16_t>(hex_number(std::string_view(word[1]).substr(word[1].find(':') + 1)));
+    socket.remote = address_in(word[2]);
+    sockets.push_back(std::move(socket));
+  }
+  return sockets;
+}
+
+std::vector<SocketEntry> read_sockets() {
+  std::vector<SocketEntry> all;
+  for (const std::string name : {"tcp", "tcp6", "udp", "udp6"}) {
+    const auto table = os::read_file("/proc/net/" + name);
+    if (!table) continue;  // A kernel may lack IPv6.
+    for (SocketEntry& socket : parse_sockets(*table, name.starts_with("udp")))
+      all.push_back(std::move(socket));
+  }
+  return all;
+}
+
+std::uint64_t count_peer_connections(const std::vector<SocketEntry>& sockets, const Peers& peers,
+                                     NodeId self) {
+  std::set<std::string> addresses;
+  for (const auto& [node, peer] : peers) {
+    if (node == self) continue;
+    for (const Family family : kFamilies) addresses.insert(peer.of(family).begin(), peer.of(family).end());
+  }
+  return static_cast<std::uint64_t>(std::ranges::count_if(
+      sockets, [&](const SocketEntry& socket) { return addresses.contains(socket.remote); }));
+}
+
+std::vector<ProcessRef> serving_processes(const std::vector<ProcessRef>& family) {
+  const std::vector<SocketEntry> sockets = read_sockets();
+  const std::set<std::uint16_t> listening = listening_ports(sockets);
+  std::set<std::uint16_t> used;
+  for (const SocketEntry& socket : sockets) {
+    if (!socket.listens && !socket.loopback && listening.contains(socket.port)) used.insert(socket.port);
+  }
+  // The agent's own port is always in use, and belongs to nobody in the family.
+  const std::vector<ProcessRef> busy = owners_of_ports(family, sockets, used);
+  return busy.empty() ? owners_of_ports(family, sockets, listening) : busy;
+}
+
+std::vector<ProcessRef> listening_processes(const std::vector<ProcessRef>& family) {
+  const std::vector<SocketEntry> sockets = read_sockets();
+  return owners_of_ports(family, sockets, listening_ports(sockets));
+}
+
+}  // namespace ordeal::agent

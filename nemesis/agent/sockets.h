@@ -1,0 +1,37 @@
+#pragma once
+// The sockets of the node's network namespace, as /proc shows them: which processes serve, and whether the
+// node talks to its peers by the addresses that link faults match.
+
+#include "nemesis/agent/peers.h"
+#include "nemesis/agent/proc.h"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ordeal::agent {
+
+struct SocketEntry {
+  bool listens = false;   ///< a TCP listener, or a UDP socket without a remote end
+  bool loopback = false;  ///< its local address is one, so no other machine can use it
+  std::uint16_t port = 0;
+  std::string remote;       ///< in canonical text; an IPv4-mapped address is given as IPv4
+  std::uint64_t inode = 0;  ///< 0: no process has it any more, as in TIME_WAIT
+};
+
+/// Reads /proc/net/tcp, tcp6, udp or udp6. Lines of another form are skipped.
+[[nodiscard]] std::vector<SocketEntry> parse_sockets(std::string_view table, bool udp);
+[[nodiscard]] std::vector<SocketEntry> read_sockets();
+
+/// Connections to other members, including those that were closed in about the last minute.
+[[nodiscard]] std::uint64_t count_peer_connections(const std::vector<SocketEntry>& sockets,
+                                                   const Peers& peers, NodeId self);
+
+/// Those of `family` that own a listening socket, or a connection that one has accepted. If some of the ports
+/// have connections, only those ports count, which leaves out an exporter that nobody asks.
+[[nodiscard]] std::vector<ProcessRef> serving_processes(const std::vector<ProcessRef>& family);
+/// The same for all listening ports, which does not change with the load.
+[[nodiscard]] std::vector<ProcessRef> listening_processes(const std::vector<ProcessRef>& family);
+
+}  // namespace ordeal::agent
