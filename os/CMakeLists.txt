@@ -1,5 +1,5 @@
 ordeal_library(os
-  HEADERS capture.h clocks.h fd.h files.h loop_disk.h percent.h pipe.h process.h spawn.h
+  HEADERS capture.h clocks.h end_signals.h fd.h files.h loop_disk.h percent.h pipe.h process.h spawn.h
   SOURCES capture.cc clocks.cc files.cc loop_disk.cc percent.cc pipe.cc process.cc spawn.cc
   DEPS ordeal::common)
 

@@ -50,7 +50,8 @@ class HistoryLoader {
  public:
   /// `bytes_expected`: of the whole text, to reserve memory for; 0 when that is not known.
   HistoryLoader(const LoadOptions& options, std::uint64_t bytes_expected)
-      : memory_max_(options.memory_bytes),
+      : check_names_(options.check_names),
+        memory_max_(options.memory_bytes),
         bytes_expected_(std::min(bytes_expected, memory_max_)),  // what is longer may well be refused
         plume_(bytes_expected_) {}
 
@@ -147,7 +148,8 @@ class HistoryLoader {
       const std::string_view counted = by_line() ? " (operation N is on line N + 1)" : " (counted from 0)";
       return Error{status.error().code, fmt::format("{}{}", status.error().message, counted)};
     }
-    if (const Status named = check_member_names(loaded_.history, by_line()); !named.ok())
+    if (const Status named = check_names_ ? check_member_names(loaded_.history, by_line()) : Status();
+        !named.ok())
       return named.error();
     return std::move(loaded_);
   }
@@ -241,6 +243,7 @@ class HistoryLoader {
                     memory_max_)};
   }
 
+  const bool check_names_;
   const std::uint64_t memory_max_;
   const std::uint64_t bytes_expected_;
   bool known_ = false;  ///< the format

@@ -17,6 +17,8 @@ namespace ordeal {
 struct LoadOptions {
   std::string format;                       ///< a name of list_formats; empty: by what the bytes look like
   std::uint64_t memory_bytes = 4ULL << 30;  ///< that the history may take
+  /// Refuse a history that seems to have its keys or values in members of other names.
+  bool check_names = true;
 };
 
 struct LoadedHistory {

@@ -62,7 +62,7 @@ Status prepare_campaign(CampaignOptions& options) {
 }
 
 Result<RunResult> run_campaign(CampaignOptions options, Observer& observer) {
-  if (options.place == nullptr) return run_simulated(options);
+  if (options.place == nullptr) return run_simulated(options, observer);
   if (options.store.empty()) return invalid_argument("a real run needs a store for its history and logs");
   if (!options.system) {
     if (Status prepared = prepare_campaign(options); !prepared.ok()) return prepared.error();

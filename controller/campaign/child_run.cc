@@ -5,6 +5,7 @@
 #include "controller/campaign/real_run.h"
 #include "controller/campaign/recorder.h"
 #include "controller/campaign/stored_run.h"
+#include "os/end_signals.h"
 #include "os/process.h"
 
 #include <fcntl.h>
@@ -14,7 +15,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
@@ -25,8 +25,6 @@
 namespace ordeal::campaign {
 namespace {
 
-/// Each asks the run to heal and to end.
-constexpr std::array kEndSignals = {SIGINT, SIGTERM, SIGHUP};
 constexpr int kReplayEveryMs = 20;
 
 volatile pid_t current_run = 0;
@@ -40,7 +38,7 @@ void pass_on(int signal) {
 class ParentSignals {
  public:
   ParentSignals() {
-    for (const int signal : kEndSignals) handle(signal, pass_on);
+    for (const int signal : os::end_signals()) handle(signal, pass_on);
     handle(SIGPIPE, SIG_IGN);  // An observer that prints to a closed pipe must not kill the run.
     handle(SIGCHLD, SIG_DFL);  // If it is ignored, no child can be waited for.
   }
@@ -51,7 +49,7 @@ class ParentSignals {
   }
 
   void reset_in_child() const {
-    for (const int signal : kEndSignals) std::signal(signal, SIG_DFL);
+    for (const int signal : os::end_signals()) std::signal(signal, SIG_DFL);
     ::sigaction(SIGPIPE, &before_.at(SIGPIPE), nullptr);
   }
 
@@ -98,7 +96,7 @@ pid_t start_child(const CampaignOptions& options, ChildChannel& channel, const P
   sigset_t ends;
   sigset_t before;
   ::sigemptyset(&ends);
-  for (const int signal : kEndSignals) ::sigaddset(&ends, signal);
+  for (const int signal : os::end_signals()) ::sigaddset(&ends, signal);
   ::sigprocmask(SIG_BLOCK, &ends, &before);
   std::fflush(nullptr);  // or the child would print what is buffered once more
   const pid_t parent = ::getpid();

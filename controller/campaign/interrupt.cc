@@ -1,5 +1,7 @@
 #include "controller/campaign/interrupt.h"
 
+#include "os/end_signals.h"
+
 #include <atomic>
 #include <csignal>
 
@@ -20,7 +22,7 @@ void end_at_next_chance() {
   action.sa_handler = ask;
   action.sa_flags = static_cast<int>(SA_RESETHAND);  // Who asks twice does not want to wait.
   sigemptyset(&action.sa_mask);
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) sigaction(signal, &action, nullptr);
+  for (const int signal : os::end_signals()) sigaction(signal, &action, nullptr);
 }
 
 void set_interrupted() {

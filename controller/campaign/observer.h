@@ -1,5 +1,6 @@
 #pragma once
-// Progress of a real run. A simulated run is over too quickly to report any.
+// Progress of a run. A simulated run calls only `progress`, with the virtual time as `elapsed` and the
+// operations as `invoked`.
 
 #include "controller/run/run_loop.h"
 #include "controller/store/run_info.h"

@@ -25,7 +25,8 @@ void Recorder::append(std::span<const Op> operations) {
 Result<HistoryTable> read_recorded_history(const std::filesystem::path& run, std::size_t events) {
   if (events == 0) return HistoryTable();
   const std::string file = run / report::file_names::kHistory;
-  Result<LoadedHistory> loaded = load_history_file(file, {.format = "jsonl", .memory_bytes = UINT64_MAX});
+  Result<LoadedHistory> loaded =
+      load_history_file(file, {.format = "jsonl", .memory_bytes = UINT64_MAX, .check_names = false});
   if (loaded.ok() && loaded->history.size() == events) return std::move(loaded->history);
   const std::string problem =
       loaded.ok() ? fmt::format("{} has {} of {} events", file, loaded->history.size(), events)

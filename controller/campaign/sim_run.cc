@@ -21,6 +21,8 @@ namespace {
 /// Tells several what it is told, and notes who led when.
 class Onlookers : public sim::Spectator {
  public:
+  explicit Onlookers(Observer& observer) : observer_(observer) {}
+
   void add(sim::Spectator& other) { others_.push_back(&other); }
   [[nodiscard]] const report::LeaderLog& leaders() const { return leaders_; }
 
@@ -41,18 +43,28 @@ class Onlookers : public sim::Spectator {
   }
   void stepped(MonotonicTime at, NodeId node, const Standing& standing) override {
     for (sim::Spectator* other : others_) other->stepped(at, node, standing);
+    // By steps and not by virtual time, which may all but stand still.
+    if (++steps_ % kStepsBetweenProgress != 0) return;
+    progress_.elapsed = at - MonotonicTime();
+    observer_.progress(progress_);
   }
   void happened(MonotonicTime at, NodeId node, const Event& event) override {
     for (sim::Spectator* other : others_) other->happened(at, node, event);
   }
   void operation(MonotonicTime at, const Op& op) override {
     for (sim::Spectator* other : others_) other->operation(at, op);
+    if (op.type == OpType::kInvoke && op.process != kNemesisProcess) ++progress_.invoked;
   }
   void observed(MonotonicTime at, const NodeObservation& seen) override {
     leaders_.observe(at - MonotonicTime(), seen);
   }
 
  private:
+  static constexpr std::uint64_t kStepsBetweenProgress = 1024;
+
+  Observer& observer_;
+  RunProgress progress_;
+  std::uint64_t steps_ = 0;
   std::vector<sim::Spectator*> others_;
   report::LeaderLog leaders_;
 };
@@ -103,12 +115,12 @@ struct Watched {
 
 /// A failing run also leaves its messages in the directory.
 Result<Watched> watch(const Plan& plan, std::uint64_t seed, const sim::SimResult& known, sim::SimOptions how,
-                      const report::RunDirectory& run) {
+                      const report::RunDirectory& run, Observer& observer) {
   const sim::Excerpt excerpt = sim::excerpt_of(known);
   const ProtocolRow* protocol = find_protocol(plan.protocol);
   ORDEAL_CHECK(protocol != nullptr);  // It has run.
   sim::Storyboard board(*protocol, plan.nodes, excerpt);
-  Onlookers onlookers;
+  Onlookers onlookers(observer);
   onlookers.add(board);
   std::optional<report::HistoryWriter> file;
   std::optional<sim::MessageLog> log;
@@ -152,11 +164,11 @@ Result<RunResult> finish_simulated(report::ReportInput input, sim::SimResult sim
 }
 
 Result<RunResult> store_simulated(const CampaignOptions& options, report::ReportInput input,
-                                  sim::SimResult simulated) {
+                                  sim::SimResult simulated, Observer& observer) {
   const Plan& plan = options.plan;
   auto run = report::Store(options.store).create(plan.name, os::now().wall);
   if (!run.ok()) return run.error();
-  auto watched = watch(plan, options.seed, simulated, sim::judged_by(options.for_real_nodes), *run);
+  auto watched = watch(plan, options.seed, simulated, sim::judged_by(options.for_real_nodes), *run, observer);
   if (!watched.ok()) return watched.error();
   input.plan_text = print_plan(plan);
   input.diagram = std::move(watched->diagram);
@@ -178,8 +190,8 @@ Result<RunResult> store_simulated(const CampaignOptions& options, report::Report
 
 }  // namespace
 
-Result<RunResult> run_simulated(const CampaignOptions& options) {
-  Onlookers onlookers;
+Result<RunResult> run_simulated(const CampaignOptions& options, Observer& observer) {
+  Onlookers onlookers(observer);
   sim::SimOptions how = sim::judged_by(options.for_real_nodes);
   how.spectator = &onlookers;
   Result<sim::SimResult> simulated = sim::simulate(options.plan, options.seed, how);
@@ -188,7 +200,7 @@ Result<RunResult> run_simulated(const CampaignOptions& options) {
   input.info = describe_simulated(options);
   input.info.leaders = onlookers.leaders().intervals(simulated->length);
   if (options.store.empty()) return finish_simulated(std::move(input), *std::move(simulated), nullptr);
-  return store_simulated(options, std::move(input), *std::move(simulated));
+  return store_simulated(options, std::move(input), *std::move(simulated), observer);
 }
 
 }  // namespace ordeal::campaign

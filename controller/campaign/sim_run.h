@@ -8,6 +8,6 @@ namespace ordeal::campaign {
 
 /// A run that is stored is simulated twice: once to learn what went wrong and when, and once to draw it.
 /// Errors: those of simulate and of the store.
-[[nodiscard]] Result<RunResult> run_simulated(const CampaignOptions& options);
+[[nodiscard]] Result<RunResult> run_simulated(const CampaignOptions& options, Observer& observer);
 
 }  // namespace ordeal::campaign

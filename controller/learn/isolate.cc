@@ -1,6 +1,7 @@
 #include "controller/learn/isolate.h"
 
 #include "os/clocks.h"
+#include "os/end_signals.h"
 #include "os/files.h"
 #include "os/pipe.h"
 #include "os/process.h"
@@ -86,7 +87,8 @@ int be_keeper(const Job& job, Duration limit, int out) {
   sigset_t signals;
   sigset_t before;
   ::sigemptyset(&signals);
-  for (const int signal : {SIGCHLD, SIGINT, SIGTERM, SIGHUP}) ::sigaddset(&signals, signal);
+  ::sigaddset(&signals, SIGCHLD);
+  for (const int signal : os::end_signals()) ::sigaddset(&signals, signal);
   ::sigprocmask(SIG_BLOCK, &signals, &before);
   ::prctl(PR_SET_PDEATHSIG, SIGTERM);
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
