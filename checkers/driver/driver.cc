@@ -15,6 +15,7 @@
 #include "checkers/consistency/consistency.h"
 #include "checkers/driver/fitting_models.h"
 #include "checkers/driver/models.h"
+#include "checkers/final_reads.h"
 #include "checkers/formats/json_text.h"
 #include "checkers/keyed_checker.h"
 #include "checkers/minimise.h"
@@ -348,7 +349,9 @@ Result<Finding> check_loaded(const LoadedHistory& loaded, const std::string& mod
     return *std::move(finding);
   }
   // Not check_history: what was loaded is known to be well-formed.
-  return judge(**checker, loaded.history, clock, thread_count(limits));
+  Finding finding = judge(**checker, loaded.history, clock, thread_count(limits));
+  require_final_reads(loaded.history, finding);
+  return finding;
 }
 
 namespace {
@@ -400,6 +403,7 @@ Result<CheckReport> check_file(const std::string& path, const CheckOptions& opti
     const BudgetClock clock(options.limits);
     for (const auto& checker : options.checkers)
       report.findings.push_back(judge(*checker, report.history, clock, thread_count(options.limits)));
+    for (Finding& finding : report.findings) require_final_reads(report.history, finding);
   } else {
     Result<Finding> finding = check_loaded(report, options.model, options.limits);
     if (!finding.ok()) return finding.error();

@@ -144,6 +144,9 @@ const std::vector<ModelInfo>& list_models() {
          "read of all accounts, by name or as a list: always the same total, no negative balance; "
          "bank:{\"total\": 100, "
          "\"negative-balances\": true} sets rules"},
+        {"bank-transfers",
+         "each final balance is what the transfers leave; bank-transfers:100 gives the accounts' first "
+         "balance"},
         {"availability",
          "how much was ok, for how long nothing was; availability:{\"ok-fraction\": 0.99, "
          "\"gap-seconds\": 5, \"recovery-seconds\": 10} sets limits"},
@@ -175,6 +178,7 @@ Result<std::unique_ptr<Checker>> make_model_checker(std::string_view name) {
   const std::string_view model = name.substr(0, colon);
   if (model == "availability") return make_with_options(name, make_availability_checker);
   if (model == "bank") return make_with_options(name, make_bank_checker);
+  if (model == "bank-transfers") return make_with_options(name, make_bank_transfers_checker);
   std::optional<RegisterSemantics> semantics = find_semantics(model);
   if (!semantics && !find_object(model, {}) && !make_plain_checker(model)) {
     std::vector<std::string_view> names;

@@ -1,5 +1,6 @@
 #include "checkers/simple/availability.h"
 
+#include "checkers/final_reads.h"
 #include "checkers/simple/convergence.h"
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/finding_builder.h"
@@ -10,6 +11,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -32,19 +34,25 @@ struct OutcomeCounts {
   }
 };
 
+/// A moment on the history's clock, and on one that stands still while no client asks.
+struct AskingTime {
+  Duration real;
+  Duration asked;
+};
+
 /// The longest time between one ok and the next.
 struct OkGap {
-  Duration last;  ///< the last ok, or the beginning
+  AskingTime last;  ///< the last ok, or the beginning
   Duration from;
   Duration length;
   std::optional<OperationRow> before;  ///< the operation whose ok came at `from`
   std::optional<OperationRow> after;   ///< the one that ended it
   std::optional<OperationRow> last_ok;
 
-  void end_at(Duration now, const std::optional<OperationRow>& ok) {
-    if (now - last > length) {
-      from = last;
-      length = now - last;
+  void end_at(AskingTime now, const std::optional<OperationRow>& ok) {
+    if (now.asked - last.asked > length) {
+      from = last.real;
+      length = now.asked - last.asked;
       before = last_ok;
       after = ok;
     }
@@ -53,8 +61,35 @@ struct OkGap {
   }
 };
 
-OkGap begin_at(Duration now) {
-  return {.last = now, .from = now, .length = {}, .before = {}, .after = {}, .last_ok = {}};
+OkGap begin_at(AskingTime now) {
+  return {.last = now, .from = now.real, .length = {}, .before = {}, .after = {}, .last_ok = {}};
+}
+
+/// Requests that the run sent beside the workload, one after the other, until one was served.
+struct RecoveryProbe {
+  OperationRow row;
+  std::string kind;  ///< of operation that it asked for; empty: any
+  std::string node;  ///< that had to serve; empty: any
+};
+
+/// A run has one at a time.
+std::vector<RecoveryProbe> recovery_probes(const HistoryTable& history) {
+  std::vector<RecoveryProbe> probes;
+  const std::optional<OpName> name = history.find_name(kRecoveryProbe);
+  for (std::uint32_t i = 0; name && i < history.size(); ++i) {
+    if (history.f(i) != *name || history.process(i) != kNemesisProcess) continue;
+    if (history.type(i) != OpType::kInvoke) {
+      if (!probes.empty()) probes.back().row.complete = i;
+      continue;
+    }
+    const Value value = history.pool().value(history.value(i));
+    const auto text = [&](std::string_view member) {
+      const Value* found = value.find(member);
+      return found != nullptr && found->as_string() != nullptr ? *found->as_string() : std::string();
+    };
+    probes.push_back({{i, OperationRow::kOpen}, text("f"), text("node")});
+  }
+  return probes;
 }
 
 std::optional<double> as_number(const Value& value) {
@@ -87,8 +122,8 @@ class AvailabilityRun {
     if (!history_.has_times())
       return std::move(builder_).finish(fmt::format("{} of {} operations were ok", all_.ok, all_.all()));
     return std::move(builder_).finish(
-        fmt::format("{} of {} operations were ok; the longest time without one was {:.6f}s", all_.ok,
-                    all_.all(), gap_.length.seconds()));
+        fmt::format("{} of {} operations were ok; the longest time without one was {:.6f}s{}", all_.ok,
+                    all_.all(), gap_.length.seconds(), silent_nodes_));
   }
 
  private:
@@ -108,31 +143,35 @@ class AvailabilityRun {
     }
     std::sort(events.begin(), events.end());
     find_heal();
-    begin_ = history_.time(events.front().first);
+    const AskingTime begin{history_.time(events.front().first), Duration()};
     end_ = history_.time(events.back().first);
-    gap_ = begin_at(begin_);
-    std::map<std::int64_t, Duration> last_event;
+    gap_ = begin_at(begin);
+    std::map<std::int64_t, AskingTime> last_event;
+    AskingTime now = begin;
+    std::int64_t open = 0;
     for (const auto& [position, operation] : events) {
-      const Duration now = history_.time(position);
+      const Duration passed = history_.time(position) - now.real;
+      now.real += passed;
+      if (open > 0 || passed <= kPauseMax) now.asked += passed;
+      open += position == operation->invoke ? 1 : -1;
       const std::int64_t process = history_.process(position).value();
       processes_.try_emplace(process, begin_at(now));
       last_event[process] = now;
       const NodeId node = node_of(history_, *operation);
-      if (node != kNoNode) nodes_.try_emplace(node, begin_at(begin_));
-      if (history_.type(position) == OpType::kOk) succeed(position, *operation);
+      if (node != kNoNode) nodes_.try_emplace(node, begin_at(begin));
+      if (history_.type(position) == OpType::kOk) succeed(position, *operation, now);
     }
-    gap_.end_at(end_, std::nullopt);
-    for (auto& [node, gap] : nodes_) gap.end_at(end_, std::nullopt);
+    gap_.end_at(now, std::nullopt);
+    for (auto& [node, gap] : nodes_) gap.end_at(now, std::nullopt);
     for (auto& [process, gap] : processes_) gap.end_at(last_event[process], std::nullopt);
   }
 
-  void succeed(std::uint32_t position, const OperationRow& operation) {
-    const Duration now = history_.time(position);
+  void succeed(std::uint32_t position, const OperationRow& operation, AskingTime now) {
     gap_.end_at(now, operation);
     processes_.at(history_.process(position).value()).end_at(now, operation);
     const NodeId node = node_of(history_, operation);
     if (node != kNoNode) nodes_.at(node).end_at(now, operation);
-    if (heal_ && !recovery_ && position > *heal_) recovery_ = now - history_.time(*heal_);
+    if (heal_ && !recovery_ && position > *heal_) recovery_ = now.real - history_.time(*heal_);
   }
 
   /// When the last fault was over: its end was seen, or at least asked for.
@@ -209,12 +248,23 @@ class AvailabilityRun {
     }
     const std::vector<FaultTime> faults = fault_times(history_);
     if (faults.empty() && !limits_.recovery_seconds) return;
-    const Service service(history_, operations_);
+    const std::vector<RecoveryProbe> probes = recovery_probes(history_);
+    std::vector<OperationRow> requests = operations_;
+    for (const RecoveryProbe& probe : probes) {
+      if (probe.kind.empty() && probe.node.empty()) requests.push_back(probe.row);
+    }
+    const Service service(history_, requests);
     Outages outages;
     for (const FaultTime& fault : faults) outages.faults.push_back(measure(fault, faults, service));
     if (limits_.recovery_seconds) {
-      judge_crashes(outages);
-      for (const Calm& calm : calms(history_, faults)) judge_calm(calm, service, outages);
+      judge_crashes(faults, outages);
+      const std::vector<Calm> periods = calms(history_, faults);
+      for (const Calm& calm : periods) judge_calm(calm, service, outages);
+      if (limits_.each_kind && outages.outages.empty()) judge_kinds(periods);
+      if (!periods.empty() && periods.back().end == history_.size()) {
+        for (const RecoveryProbe& probe : probes) judge_probe(probe, periods.back());
+        note_silent_nodes(periods.back());
+      }
       if (!limits_.nothing_is_valid && !heal_)
         builder_.give_up("no fault was healed: nothing can be said of the recovery");
       if (!limits_.nothing_is_valid && !recovery_)
@@ -245,7 +295,7 @@ class AvailabilityRun {
   /// For a run that never came to its load.
   void note_crashes() {
     Outages outages;
-    judge_crashes(outages);
+    judge_crashes(fault_times(history_), outages);
     note(outages);
   }
   void note(const Outages& outages) {
@@ -254,21 +304,33 @@ class AvailabilityRun {
     for (auto& [name, value] : details) builder_.note(name, std::move(value));
   }
 
-  void judge_crashes(Outages& outages) {
+  /// What the last fault before a crash was, as the end of a sentence.
+  [[nodiscard]] std::string fault_before(const std::vector<FaultTime>& faults, std::uint32_t crash) const {
+    const FaultTime* last = nullptr;
+    for (const FaultTime& fault : faults) {
+      if (fault.start < crash && (last == nullptr || fault.end.value_or(crash) >= last->end.value_or(crash)))
+        last = &fault;
+    }
+    if (last == nullptr) return "and no fault had struck it";
+    if (last->end.value_or(crash) >= crash) return fmt::format("during a fault ({})", last->kind);
+    return fmt::format("{:.3f}s after the last fault ({})",
+                       (history_.time(crash) - history_.time(*last->end)).seconds(), last->kind);
+  }
+
+  void judge_crashes(const std::vector<FaultTime>& faults, Outages& outages) {
     for (const NodeEnd& crash : crashes(history_)) {
       outages.crashes.push_back({parse_node_name(crash.node), history_.time(crash.position), crash.how});
-      const std::string why = fmt::format("{} crashed at {:.3f}s with {}, and no fault had struck it{}{}",
-                                          crash.node, history_.time(crash.position).seconds(), crash.how,
-                                          crash.words.empty() ? "" : ": ", crash.words);
+      const std::string why = fmt::format(
+          "{} crashed at {:.3f}s with {}, {}{}{}", crash.node, history_.time(crash.position).seconds(),
+          crash.how, fault_before(faults, crash.position), crash.words.empty() ? "" : ": ", crash.words);
       accuse("crashed", {{.invoke = crash.position, .complete = std::nullopt, .text = why}}, why);
     }
   }
 
   void judge_calm(const Calm& calm, const Service& service, Outages& outages) {
-    const Duration limit(static_cast<std::int64_t>(*limits_.recovery_seconds * 1e9));
-    for (const Unserved& time : service.longer_than(limit, {calm.begin, calm.end})) {
+    for (const Unserved& time : service.longer_than(recovery_limit(), {calm.begin, calm.end})) {
       const Outage outage{{time.from, time.to}, service.told(time.from, time.to), time.answered.has_value()};
-      if (outage.told == kDiskFull) continue;
+      if (outage.told == kDiskFull || blames_clients(operations_, time)) continue;
       outages.outages.push_back(outage);
       std::vector<WitnessStep> steps;
       if (calm.healed) {
@@ -282,9 +344,139 @@ class AvailabilityRun {
              fmt::format("nobody was served for {:.3f}s, from {:.3f}s until {}, though no fault was in "
                          "force{}; {}s were allowed",
                          time.length().seconds(), time.from.seconds(), end_text(calm, time),
-                         outage.told.empty() ? "" : fmt::format(" (clients were told: {})", outage.told),
-                         *limits_.recovery_seconds));
+                         told_text(outage.told), *limits_.recovery_seconds));
     }
+  }
+
+  [[nodiscard]] Duration recovery_limit() const {
+    return Duration(static_cast<std::int64_t>(*limits_.recovery_seconds * 1e9));
+  }
+  [[nodiscard]] std::string error_of(const OperationRow& operation) const {
+    if (!operation.completed()) return {};
+    const Value error = history_.pool().value(history_.error(operation.complete));
+    return error.as_string() == nullptr ? std::string() : *error.as_string();
+  }
+  [[nodiscard]] bool ends_within(const OperationRow& operation, const Unserved& time) const {
+    return operation.completed() && operation.complete > time.first &&
+           history_.time(operation.complete) <= time.to;
+  }
+  [[nodiscard]] bool was_served(const OperationRow& operation) const {
+    return operation.completed() && is_served(history_, operation.complete);
+  }
+
+  /// Whether most requests of that time failed in the client programs. The system may have been fine then.
+  bool blames_clients(const std::vector<OperationRow>& operations, const Unserved& time) {
+    std::set<std::int64_t> hung;
+    std::int64_t lead = 0;
+    for (const OperationRow& operation : operations) {
+      if (!ends_within(operation, time) || was_served(operation)) continue;
+      const std::string error = error_of(operation);
+      if (error.starts_with(kClientProgram)) hung.insert(history_.process(operation.invoke).value());
+      if (error != kRunEnded) lead += error.starts_with(kClientProgram) ? 1 : -1;
+    }
+    if (lead <= 0) return false;
+    builder_.note("hung-clients", Value::List(hung.begin(), hung.end()));
+    return true;
+  }
+
+  /// A store that stays read-only serves somebody all the time.
+  void judge_kinds(std::vector<Calm> periods) {
+    std::erase_if(periods, [&](const Calm& calm) {
+      return calm.begin == calm.end ||
+             history_.time(calm.end - 1) - history_.time(calm.begin) <= recovery_limit();
+    });
+    if (periods.empty()) return;
+    std::map<std::string, std::vector<OperationRow>> kinds;
+    for (const OperationRow& operation : operations_) {
+      const bool keyless = history_.key(operation.invoke).is_nil();
+      const std::string& f = history_.f_text(operation.invoke);
+      kinds[keyless ? operation_kind(f, {}, argument_of(history_, operation)) : f].push_back(operation);
+    }
+    for (const auto& kind : kinds) {
+      const std::vector<OperationRow>& asked = kind.second;
+      const auto first =
+          std::ranges::find_if(asked, [&](const OperationRow& each) { return was_served(each); });
+      if (first == asked.end()) continue;
+      const Service service(history_, asked);
+      for (const Calm& calm : periods) {
+        for (const Unserved& time : service.longer_than(recovery_limit(), {calm.begin, calm.end})) {
+          if (first->complete < time.first)
+            judge_kind(kind.first, asked, time, service.told(time.from, time.to));
+        }
+      }
+    }
+  }
+
+  void judge_kind(const std::string& kind, const std::vector<OperationRow>& asked, const Unserved& time,
+                  const std::string& told) {
+    // Where few clients reach a node that serves, chance decides which kinds they ask it for.
+    std::set<NodeId> serving;
+    for (const OperationRow& operation : operations_) {
+      if (ends_within(operation, time) && was_served(operation))
+        serving.insert(history_.node(operation.invoke));
+    }
+    const auto refusals = std::ranges::count_if(asked, [&](const OperationRow& operation) {
+      return ends_within(operation, time) && !was_served(operation) &&
+             serving.contains(history_.node(operation.invoke)) &&
+             !error_of(operation).starts_with(kNotLeader);
+    });
+    if (refusals < kRefusalsMin || told == kDiskFull || blames_clients(asked, time)) return;
+    const std::string why = fmt::format(
+        "no {} was served for {:.3f}s from {:.3f}s on, though no fault was active and this kind of operation "
+        "had "
+        "worked before{}; {}s were allowed",
+        kind, time.length().seconds(), time.from.seconds(), told_text(told), *limits_.recovery_seconds);
+    accuse("kind-not-recovered", {{.invoke = time.first, .complete = std::nullopt, .text = why}}, why);
+  }
+
+  /// A probe that gave up is a `fail`. One that the run ended, or that clients took over from, is an `info`.
+  void judge_probe(const RecoveryProbe& probe, const Calm& calm) {
+    if (outcome_of(history_, probe.row) != OpType::kFail || probe.row.invoke < calm.begin) return;
+    const Duration length = history_.time(probe.row.complete) - history_.time(probe.row.invoke);
+    const std::string told = error_of(probe.row);
+    if (length < recovery_limit() || told == kDiskFull || told.starts_with(kClientProgram)) return;
+    const std::string why =
+        probe.node.empty()
+            ? fmt::format(
+                  "no {} was served in {:.3f}s after the final reads, though this kind of operation had "
+                  "worked before{}",
+                  probe.kind, length.seconds(), told_text(told))
+            : fmt::format(
+                  "{} served no request in {:.3f}s after the final reads, though the plan expects every "
+                  "node to serve{}",
+                  probe.node, length.seconds(), told_text(told));
+    accuse(probe.node.empty() ? "kind-not-recovered" : "node-not-recovered",
+           {{.invoke = probe.row.invoke, .complete = std::nullopt, .text = why}}, why);
+  }
+
+  [[nodiscard]] static std::string told_text(const std::string& told) {
+    return told.empty() ? "" : fmt::format(" (clients were told: {})", told);
+  }
+
+  /// The others may hide a node that never rejoins.
+  void note_silent_nodes(const Calm& calm) {
+    if (!calm.healed) return;
+    std::map<NodeId, std::uint32_t> last_served;
+    std::map<NodeId, std::int64_t> refusals;
+    for (const OperationRow& operation : operations_) {
+      const NodeId node = history_.node(operation.invoke);
+      if (node == kNoNode || !operation.completed()) continue;
+      if (was_served(operation)) {
+        last_served[node] = std::max(last_served[node], operation.complete);
+      } else if (operation.invoke > calm.begin && !error_of(operation).starts_with(kNotLeader)) {
+        ++refusals[node];
+      }
+    }
+    Value::List names;
+    for (const auto& [node, served] : last_served) {
+      if (served > calm.begin || refusals[node] < kSilentRefusalsMin) continue;
+      names.emplace_back(node_name(node));
+      silent_nodes_ += fmt::format(
+          "; {} last served at {:.3f}s, and failed all {} requests in the {:.3f}s after the last fault",
+          node_name(node), history_.time(served).seconds(), refusals[node],
+          (end_ - history_.time(calm.begin)).seconds());
+    }
+    if (!names.empty()) builder_.note("silent-nodes", std::move(names));
   }
 
   [[nodiscard]] std::string end_text(const Calm& calm, const Unserved& time) const {
@@ -294,6 +486,14 @@ class AvailabilityRun {
   }
 
   static constexpr std::size_t kNamedMax = 5;
+  static constexpr Duration kPauseMax = seconds(1);
+  /// Below these, that none was served may be chance.
+  static constexpr std::int64_t kRefusalsMin = 10;
+  static constexpr std::int64_t kSilentRefusalsMin = 3;
+  /// How errors begin that say nothing of a node's health.
+  static constexpr std::string_view kClientProgram = "the client program";
+  static constexpr std::string_view kNotLeader = "not_leader";
+  static constexpr std::string_view kRunEnded = "the run ended";
   /// What a node answers when the machine gives it no room: none of its own failures.
   static constexpr std::string_view kDiskFull = "disk_full";
   static constexpr const char* kNobodyAsked = "no client did anything";
@@ -306,13 +506,13 @@ class AvailabilityRun {
   OutcomeCounts all_;
   std::map<std::string, OutcomeCounts> by_f_;
   std::vector<OperationRow> not_ok_;  ///< the first few
-  Duration begin_;
   Duration end_;
   OkGap gap_;
   std::map<NodeId, OkGap> nodes_;
   std::map<std::int64_t, OkGap> processes_;
   std::optional<std::uint32_t> heal_;  ///< position
   std::optional<Duration> recovery_;
+  std::string silent_nodes_;  ///< the end of the valid finding's sentence
 };
 
 class Availability final : public Checker {

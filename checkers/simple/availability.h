@@ -17,6 +17,11 @@
 // nothing, nor does a time in which a node said that its disk is full, or that a node was killed from
 // outside: the machine is then to blame. With this limit a node that ends by itself is invalid, too.
 //
+// Nor does a time in which most requests failed in the client programs: `hung-clients` then lists their
+// processes. The nemesis's recovery probes count as requests. One that gave up on a kind of operation or on a
+// node after the limit is invalid. `silent-nodes` names the nodes that served nobody after the last fault.
+//
+// A gap leaves out each pause of more than a second in which no request was open.
 // A process has its time from its first event to its last. Those whose last operation is info are over then.
 
 #include "checkers/checker.h"
@@ -33,6 +38,8 @@ struct AvailabilityLimits {
   std::optional<double> recovery_seconds;  ///< without a fault, until somebody is served, at most
   /// A run says itself whether it had load and faults: where there is nothing to judge, all is well.
   bool nothing_is_valid = false;
+  /// `recovery_seconds` also holds for each kind of operation that was served before.
+  bool each_kind = false;
 
   /// From {"ok-fraction": 0.99, "gap-seconds": 5, "recovery-seconds": 10}, each of which may be missing, or
   /// from a number, which is the fraction. The error says what is wrong.

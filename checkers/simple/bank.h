@@ -24,4 +24,17 @@ struct BankRules {
 /// Named "bank". O(n log n) in the accounts of all reads. Unknown when no read succeeded.
 [[nodiscard]] std::unique_ptr<Checker> make_bank_checker(const BankRules& rules);
 
+struct BankStart {
+  std::int64_t balance = 100;  ///< of each account, before any transfer
+
+  /// An integer; nil: the default.
+  [[nodiscard]] static Result<BankStart> parse(const Value& value);
+};
+
+/// Named "bank-transfers". A bank that forgets transfers keeps its total, so this compares each balance of a
+/// node's last final read with the transfers: {from, to, amount}. Those that were acknowledged before the
+/// read must count, and those of unknown outcome may. Only reads with the member `final` count, and without
+/// any the history is valid. Linear in the transfers, for each such read.
+[[nodiscard]] std::unique_ptr<Checker> make_bank_transfers_checker(const BankStart& start);
+
 }  // namespace ordeal

@@ -1,6 +1,7 @@
 #include "checkers/simple/convergence.h"
 
 #include "checkers/elements.h"
+#include "checkers/final_reads.h"
 
 #include <fmt/format.h>
 
@@ -12,9 +13,16 @@ namespace ordeal {
 namespace {
 
 bool is_final(const HistoryTable& history, const OperationRow& read) {
-  for (const std::uint32_t position : {read.invoke, read.complete}) {
-    const std::optional<Cell> mark = history.extra(position, "final");
-    if (mark && history.pool().value(*mark) == Value(true)) return true;
+  return is_marked_final(history, read.invoke) || is_marked_final(history, read.complete);
+}
+
+/// Whether the run itself kept the replicas apart: its final heal failed, or it did not wait for them.
+bool was_read_too_early(const HistoryTable& history) {
+  for (std::size_t i = history.size(); i > 0; --i) {
+    if (history.process(i - 1) != kNemesisProcess) continue;
+    const std::string& f = history.f_text(i - 1);
+    if (f == kFinalReadsInterrupted) return true;
+    if (f == "heal") return history.type(i - 1) == OpType::kInfo && !history.error(i - 1).is_nil();
   }
   return false;
 }
@@ -22,6 +30,7 @@ bool is_final(const HistoryTable& history, const OperationRow& read) {
 /// The position of the last event that is not of a read; -1 when there is none.
 std::int64_t last_change(const HistoryTable& history) {
   for (std::size_t i = history.size(); i > 0; --i) {
+    if (history.f_text(i - 1) == kRecoveryProbe) continue;
     if (history.process(i - 1) == kNemesisProcess || history.f_text(i - 1) != "read")
       return static_cast<std::int64_t>(i) - 1;
   }
@@ -127,6 +136,7 @@ NodeId node_of(const HistoryTable& history, const OperationRow& operation) {
 }
 
 FinalReads find_final_reads(const HistoryTable& history) {
+  if (was_read_too_early(history)) return {};
   std::vector<OperationRow> reads;
   bool marked = false;
   for (const OperationRow& operation : history.operations()) {

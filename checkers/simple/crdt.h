@@ -5,10 +5,11 @@
 // An operation that a type does not have makes the verdict unknown, unless the nodes diverged.
 //
 // crdt-set: `add` and `remove` of an element, `read` of all.
-//   lost          added for certain, no remove of it was ever invoked, and a later final read had it not;
+//   lost          added for certain, and a later final read had it not, although every remove of it was over
+//                 before that addition began, on the same node;
 //   phantom       a read had it, and nobody had asked to add it, or every addition had failed;
-//   resurrected   added once, removed for certain by a session that had added it or read it, and a later
-//                 final read had it.
+//   resurrected   a final read had it, although each addition had been removed for certain, by a session that
+//                 had made that addition, or had read the element while there was no other.
 //
 // crdt-counter: `add` of a number, `increment` and `decrement` by one or by their value, `read` of the sum.
 //   out-of-bounds   a read without what its session had done, or with more than was invoked; a final read

@@ -18,15 +18,20 @@
 namespace ordeal {
 namespace {
 
+/// An addition that may have happened.
+struct CrdtAddition {
+  OperationRow operation;
+  std::optional<OperationRow> remove;  ///< the first that succeeded, of a session that knew of this addition
+};
+
 /// What is known of an element of one key.
 struct CrdtElement {
   Value value;
-  std::int64_t adds = 0;                        ///< that may have happened
-  std::int64_t removes = 0;                     ///< that may have happened
-  std::uint32_t invoked = OperationRow::kOpen;  ///< position of the first of those adds
-  std::optional<OperationRow> failed;           ///< an add that did not happen
-  std::optional<OperationRow> add;              ///< the one that succeeded first
-  std::optional<OperationRow> remove;  ///< the first that succeeded, of a session that knew of the element
+  std::vector<CrdtAddition> adds;       ///< in order of invocation
+  std::vector<OperationRow> removes;    ///< that may have happened
+  std::optional<OperationRow> failed;   ///< an add that did not happen
+  std::optional<OperationRow> kept;     ///< the first add that succeeded and that no remove can undo
+  std::optional<OperationRow> removed;  ///< the remove that undid the last of all additions
   bool lost = false;
   bool phantom = false;
   bool resurrected = false;
@@ -54,6 +59,10 @@ class CrdtSetRun {
       return std::move(builder_).finish({});
     for (const OperationRow& operation : operations) count(operation);
     for (const OperationRow& operation : operations) look_at(operation);
+    for (CrdtElement& element : elements_) {
+      element.kept = addition_that_stays(element);
+      element.removed = removal_of_all(element);
+    }
     judge_all(finals);
     builder_.count("elements", static_cast<std::int64_t>(elements_.size()));
     builder_.count("keys", static_cast<std::int64_t>(finals.size()));
@@ -86,12 +95,9 @@ class CrdtSetRun {
     if (outcome == OpType::kFail) {
       if (f == "add") element.failed = operation;
     } else if (f == "remove") {
-      ++element.removes;
+      element.removes.push_back(operation);
     } else {
-      ++element.adds;
-      element.invoked = std::min(element.invoked, operation.invoke);
-      const bool sooner = !element.add || operation.complete < element.add->complete;
-      if (outcome == OpType::kOk && sooner) element.add = operation;
+      element.adds.push_back({operation, std::nullopt});
     }
   }
 
@@ -101,23 +107,65 @@ class CrdtSetRun {
     const std::string& f = history_.f_text(operation.invoke);
     const Cell key = history_.key(operation.invoke);
     if (f == "add") {
-      knows(operation, number(key, argument_of(history_, operation)));
+      const std::uint32_t id = number(key, argument_of(history_, operation));
+      const std::vector<CrdtAddition>& adds = elements_[id].adds;
+      const auto own = std::partition_point(adds.begin(), adds.end(), [&](const CrdtAddition& add) {
+        return add.operation.invoke < operation.invoke;
+      });
+      knows(operation, id, static_cast<std::size_t>(own - adds.begin()));
     } else if (f == "read") {
       read(operation, key);
     } else if (f == "remove") {
-      const std::uint32_t id = number(key, argument_of(history_, operation));
-      CrdtElement& element = elements_[id];
-      const bool sooner = !element.remove || operation.complete < element.remove->complete;
-      if (element.adds == 1 && sooner && known_.contains(session(operation, id))) element.remove = operation;
+      remove(operation, number(key, argument_of(history_, operation)));
     }
+  }
+
+  void remove(const OperationRow& operation, std::uint32_t id) {
+    const auto known = known_.extract(session(operation, id));
+    if (known.empty()) return;
+    for (const std::size_t add : known.mapped()) {
+      std::optional<OperationRow>& first = elements_[id].adds[add].remove;
+      if (!first || operation.complete < first->complete) first = operation;
+    }
+  }
+
+  /// A remove on another node may be concurrent with the addition, and some sets let the remove win then.
+  [[nodiscard]] std::optional<OperationRow> addition_that_stays(const CrdtElement& element) const {
+    const auto replica = [&](const OperationRow& operation) {
+      const NodeId node = node_of(history_, operation);
+      return std::pair(node, node == kNoNode ? history_.process(operation.invoke) : ProcessId());
+    };
+    std::uint32_t last_remove = 0;
+    for (const OperationRow& each : element.removes) {
+      if (outcome_of(history_, each) != OpType::kOk || replica(each) != replica(element.removes.front()))
+        return std::nullopt;
+      last_remove = std::max(last_remove, each.complete);
+    }
+    std::optional<OperationRow> first;
+    for (const CrdtAddition& each : element.adds) {
+      const OperationRow& add = each.operation;
+      const bool follows = element.removes.empty() ||
+                           (last_remove < add.invoke && replica(add) == replica(element.removes.front()));
+      if (follows && outcome_of(history_, add) == OpType::kOk && (!first || add.complete < first->complete))
+        first = add;
+    }
+    return first;
+  }
+
+  [[nodiscard]] static std::optional<OperationRow> removal_of_all(const CrdtElement& element) {
+    std::optional<OperationRow> last;
+    for (const CrdtAddition& add : element.adds) {
+      if (!add.remove) return std::nullopt;
+      if (!last || last->complete < add.remove->complete) last = add.remove;
+    }
+    return last;
   }
 
   [[nodiscard]] Session session(const OperationRow& operation, std::uint32_t element) const {
     return {element, history_.process(operation.invoke).value(), node_of(history_, operation)};
   }
-  void knows(const OperationRow& operation, std::uint32_t element) {
-    if (elements_[element].adds == 1 && elements_[element].removes > 0)
-      known_.insert(session(operation, element));
+  void knows(const OperationRow& operation, std::uint32_t element, std::size_t add) {
+    if (!elements_[element].removes.empty()) known_[session(operation, element)].insert(add);
   }
 
   void read(const OperationRow& operation, Cell key) {
@@ -132,8 +180,10 @@ class CrdtSetRun {
     }
     for (const Value& value : *list) {
       const std::uint32_t id = number(key, value);
-      if (elements_[id].invoked < operation.complete) {
-        knows(operation, id);
+      const std::vector<CrdtAddition>& adds = elements_[id].adds;
+      if (!adds.empty() && adds.front().operation.invoke < operation.complete) {
+        // Of several additions a read does not tell which it saw.
+        if (adds.size() == 1 || adds[1].operation.invoke > operation.complete) knows(operation, id, 0);
       } else if (!std::exchange(elements_[id].phantom, true)) {
         accuse_phantom(operation, key, elements_[id]);
       }
@@ -164,19 +214,20 @@ class CrdtSetRun {
     for (const std::uint32_t id : of_key_[key]) {
       CrdtElement& element = elements_[id];
       const bool there = present.contains(id);
-      if (!there && element.add && element.removes == 0 && element.add->complete < read.invoke &&
+      if (!there && element.kept && element.kept->complete < read.invoke &&
           !std::exchange(element.lost, true)) {
         const std::string why =
-            fmt::format("{} did not read {} in the end, which was added and never removed",
-                        who_and_when(history_, read), to_text(element.value));
-        accuse("lost", key, {step_of(read, why), step(*element.add, "added it")}, why);
+            fmt::format("{} did not read {} in the end, which was added {}", who_and_when(history_, read),
+                        to_text(element.value),
+                        element.removes.empty() ? "and never removed" : "again after its last removal");
+        accuse("lost", key, {step_of(read, why), step(*element.kept, "added it")}, why);
       }
-      if (there && element.adds == 1 && element.remove && element.remove->complete < read.invoke &&
+      if (there && element.removed && element.removed->complete < read.invoke &&
           !std::exchange(element.resurrected, true)) {
         const std::string why = fmt::format("{} read {} in the end, which had been removed for certain",
                                             who_and_when(history_, read), to_text(element.value));
         accuse("resurrected", key,
-               {step_of(read, why), step(*element.remove, "removed it, and had known of it before")}, why);
+               {step_of(read, why), step(*element.removed, "removed it, and had known of it before")}, why);
       }
     }
   }
@@ -185,9 +236,10 @@ class CrdtSetRun {
     return step_of(operation, fmt::format("{} {}", who_and_when(history_, operation), what));
   }
   void accuse_phantom(const OperationRow& read, Cell key, const CrdtElement& element) {
-    const std::string why = fmt::format(
-        "{} read {}, {}", who_and_when(history_, read), to_text(element.value),
-        element.failed && element.adds == 0 ? "whose addition had failed" : "which nobody had asked to add");
+    const std::string why =
+        fmt::format("{} read {}, {}", who_and_when(history_, read), to_text(element.value),
+                    element.failed && element.adds.empty() ? "whose addition had failed"
+                                                           : "which nobody had asked to add");
     std::vector<WitnessStep> steps = {step_of(read, why)};
     if (element.failed) steps.push_back(step(*element.failed, "failed to add it"));
     accuse("phantom", key, std::move(steps), why);
@@ -207,7 +259,7 @@ class CrdtSetRun {
   DenseNumbers numbers_;  ///< of elements
   std::vector<CrdtElement> elements_;
   std::map<Cell, std::vector<std::uint32_t>> of_key_;
-  std::set<Session> known_;
+  std::map<Session, std::set<std::size_t>> known_;  ///< additions that the session has not removed yet
   std::optional<std::string> problem_;
 };
 

@@ -135,8 +135,10 @@ std::vector<NodeEnd> crashes(const HistoryTable& history) {
     const Value value = history.pool().value(history.value(i));
     // Others call a fault so that they have asked for.
     if (value.find("node") == nullptr || value.find("how") == nullptr) continue;
-    found.push_back({i, text_of(value, "node"), text_of(value, "how"),
-                     history.error(i).is_nil() ? "" : to_text(history.pool().value(history.error(i)))});
+    // Not to_text, which clips: a log line has its message at the end.
+    const Value words = history.pool().value(history.error(i));
+    found.push_back(
+        {i, text_of(value, "node"), text_of(value, "how"), words.is_nil() ? "" : to_full_text(words)});
   }
   return found;
 }

@@ -1,5 +1,6 @@
 #include "checkers/simple/lock_safety.h"
 
+#include "checkers/simple/fault_times.h"
 #include "checkers/simple/finding_builder.h"
 #include "checkers/simple/lock_holds.h"
 
@@ -75,11 +76,18 @@ struct Acceptance {
 
 class LockSafetyRun {
  public:
-  LockSafetyRun(const HistoryTable& history, LockPart part)
+  LockSafetyRun(const HistoryTable& history, LockPart part, const std::optional<LockExcuses>& excuses)
       : history_(history),
         part_(part),
+        excuses_(excuses),
         builder_(kLockModels[static_cast<std::size_t>(part)]),
-        locks_(read_locks(history)) {}
+        locks_(read_locks(history)) {
+    if (!excuses) return;
+    hazards_ = fault_times(history);
+    std::erase_if(hazards_, [&](const FaultTime& fault) {
+      return std::ranges::find(excuses->harmless_faults, fault.kind) != excuses->harmless_faults.end();
+    });
+  }
 
   Finding finish() && {
     for (const auto& [key, lock] : locks_.locks) {
@@ -108,10 +116,29 @@ class LockSafetyRun {
     ++figure;
     parts_[static_cast<std::size_t>(part)].violated = true;
     if (!asked(part)) return;
+    if (excuses_) {
+      const bool explained = is_explained(part, steps);
+      builder_.add(explained ? "explained" : "unexplained", 1);
+      if (explained && excuses_->forgiven) return;
+    }
     Witness witness;
     witness.key = history_.pool().value(key);
     witness.stuck = std::move(steps);
     builder_.accuse(kPartNames[static_cast<std::size_t>(part)], std::move(witness), why);
+  }
+
+  [[nodiscard]] bool is_explained(LockPart part, const std::vector<WitnessStep>& steps) const {
+    std::size_t first = history_.size() - 1;
+    std::size_t last = 0;
+    for (const WitnessStep& step : steps) {
+      first = std::min(first, step.invoke);
+      last = std::max(last, step.complete.value_or(step.invoke));
+    }
+    return std::ranges::any_of(hazards_, [&](const FaultTime& fault) {
+      const bool over = part == LockPart::kOverlap && fault.end &&
+                        history_.time(*fault.end) + excuses_->ttl < history_.time(first);
+      return fault.start < last && !over;
+    });
   }
 
   [[nodiscard]] std::string key_text(Cell key) const { return to_text(history_.pool().value(key)); }
@@ -421,8 +448,10 @@ class LockSafetyRun {
     builder_.count("updates-lost", updates_lost_);
     if (judged.empty() && !locks_.problem)
       builder_.give_up("nothing in the history that this is about: nothing was checked");
+    const std::int64_t explained = builder_.figure("explained");
     return std::move(builder_).finish(
-        fmt::format("{} holds; no violation of {}", holds_, fmt::join(judged, ", ")));
+        fmt::format("{} holds; no violation of {}{}", holds_, fmt::join(judged, ", "),
+                    explained == 0 ? std::string() : fmt::format(" but {} that faults explain", explained)));
   }
 
   struct Part {
@@ -432,8 +461,10 @@ class LockSafetyRun {
 
   const HistoryTable& history_;
   const LockPart part_;
+  const std::optional<LockExcuses>& excuses_;
   FindingBuilder builder_;
   LockHistory locks_;
+  std::vector<FaultTime> hazards_;                     ///< the faults that may explain a violation
   std::map<Cell, std::vector<LongestHolds>> longest_;  ///< by lock
   std::array<Part, kPartNames.size()> parts_;
   std::int64_t holds_ = 0;
@@ -447,23 +478,28 @@ class LockSafetyRun {
 
 class LockSafety final : public Checker {
  public:
-  explicit LockSafety(LockPart part) : part_(part) {}
+  LockSafety(LockPart part, std::optional<LockExcuses> excuses) : part_(part), excuses_(std::move(excuses)) {}
 
   [[nodiscard]] std::string_view name() const override {
     return kLockModels[static_cast<std::size_t>(part_)];
   }
   [[nodiscard]] Finding check(const HistoryTable& history, const Budget& /*budget*/) const override {
-    return LockSafetyRun(history, part_).finish();
+    return LockSafetyRun(history, part_, excuses_).finish();
   }
 
  private:
   const LockPart part_;
+  const std::optional<LockExcuses> excuses_;
 };
 
 }  // namespace
 
 std::unique_ptr<Checker> make_lock_safety_checker(LockPart part) {
-  return std::make_unique<LockSafety>(part);
+  return std::make_unique<LockSafety>(part, std::nullopt);
+}
+
+std::unique_ptr<Checker> make_excusing_lock_checker(LockPart part, LockExcuses excuses) {
+  return std::make_unique<LockSafety>(part, std::move(excuses));
 }
 
 }  // namespace ordeal

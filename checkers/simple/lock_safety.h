@@ -20,7 +20,9 @@
 #include "checkers/checker.h"
 
 #include <memory>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace ordeal {
 
@@ -28,5 +30,17 @@ enum class LockPart : std::uint8_t { kAll, kOverlap, kOverrun, kFencing, kHarm }
 
 /// Named "lock-safety", "lock-overlap", "lock-overrun", "lock-fencing", "lock-harm". O(n log n).
 [[nodiscard]] std::unique_ptr<Checker> make_lock_safety_checker(LockPart part);
+
+/// Faults that a lock does not promise to survive. One of them explains an overlap if it was active between
+/// `ttl` before the first acquire and the end of the second. It explains any other violation that shows after
+/// it began, since a counter that went back stays there.
+struct LockExcuses {
+  std::vector<std::string> harmless_faults;  ///< kinds that explain nothing; all other kinds may
+  Duration ttl;
+  bool forgiven = false;  ///< a violation that is explained does not make the history invalid
+};
+
+/// The same, and `details` count the violations that are `explained` and `unexplained`.
+[[nodiscard]] std::unique_ptr<Checker> make_excusing_lock_checker(LockPart part, LockExcuses excuses);
 
 }  // namespace ordeal

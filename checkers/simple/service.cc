@@ -85,14 +85,14 @@ bool is_symptom(const std::string& error) {
                      [&](std::string_view symptom) { return error.starts_with(symptom); });
 }
 
+}  // namespace
+
 bool is_served(const HistoryTable& history, std::uint32_t position) {
   if (history.type(position) == OpType::kOk) return true;
   if (history.type(position) != OpType::kFail) return false;
   const Cell error = history.error(position);
   return error.is_nil() || history.pool().value(error) == Value("mismatch");
 }
-
-}  // namespace
 
 Service::Service(const HistoryTable& history, const std::vector<OperationRow>& operations)
     : history_(history), nodes_{kNoNode} {

@@ -37,6 +37,9 @@ struct Neglected {
   NodeId node;                     ///< which one
 };
 
+/// Whether the completion at this position is an answer.
+[[nodiscard]] bool is_served(const HistoryTable& history, std::uint32_t position);
+
 class Service {
  public:
   /// Requires: `operations` are those of `history`, which outlives this.

@@ -143,7 +143,15 @@ class SetFullRun {
       return;
     }
     if (!gone) return stale_elements_.push_back(number);
-    accuse_absence(number, absent, "lost");
+    accuse_absence(number, first_without(element), "lost");
+  }
+
+  /// The first of the reads from which on the element is gone. Requires: it is lost.
+  [[nodiscard]] std::uint32_t first_without(const Element& element) const {
+    const auto from = reads_.begin() + (element.last_present == kNowhere ? 0 : element.last_present + 1);
+    const auto first = std::partition_point(
+        from, reads_.end(), [&](const Read& read) { return read.operation.invoke < element.known; });
+    return static_cast<std::uint32_t>(first - reads_.begin());
   }
 
   void accuse(std::string_view name, std::vector<WitnessStep> steps, const std::string& why) {

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "checkers/driver/driver.h"
 #include "tests/checkers/history_builder.h"
 
 namespace ordeal {
@@ -15,6 +16,27 @@ using testing::HistoryBuilder;
 
 TEST(Models, EachNameMakesAChecker) {
   for (const ModelInfo& info : list_models()) EXPECT_TRUE(make_model_checker(info.name).ok()) << info.name;
+}
+
+TEST(Models, AKeyWhoseFinalReadsAllFailedIsNotValid) {
+  HistoryBuilder history;
+  const auto finding = [&](const char* model) {
+    LoadedHistory loaded;
+    loaded.history = history.history();
+    return *check_loaded(loaded, model, {});
+  };
+  history.write(0, 1);
+  history.read(0, 1);
+  const std::size_t last = history.invoke(0, "read");
+  history.fail(0);
+  EXPECT_EQ(finding("register").verdict, Verdict::kValid);
+  history[last].extra["final"] = true;
+  EXPECT_EQ(finding("register").verdict, Verdict::kUnknown);
+  EXPECT_THAT(finding("register").why, HasSubstr("no final read of \"x\" succeeded"));
+  EXPECT_EQ(finding("availability").verdict, Verdict::kValid);
+  const std::size_t again = history.read(1, 1);
+  history[again].extra["final"] = true;
+  EXPECT_EQ(finding("register").verdict, Verdict::kValid);
 }
 
 TEST(Models, ABankTakesRules) {

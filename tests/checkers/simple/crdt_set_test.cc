@@ -90,6 +90,39 @@ TEST(CrdtSet, ARemoveTakesOnlyWhatItsSessionKnew) {
   EXPECT_EQ(check_crdt_set(history).verdict, Verdict::kValid);
 }
 
+TEST(CrdtSet, AnElementIsGoneOnceEachOfItsAdditionsWasRemoved) {
+  HistoryBuilder history;
+  for (const int process : {0, 1}) does(history, process, "add", 7, 7);
+  does(history, 1, "remove", 7, 7);
+  for (const int process : {0, 1}) does(history, process, "read", {}, elements({7}));
+  EXPECT_EQ(check_crdt_set(history).verdict, Verdict::kValid);
+  does(history, 0, "remove", 7, 7);
+  for (const int process : {0, 1}) does(history, process, "read", {}, elements({7}));
+  EXPECT_EQ(figure(check_crdt_set(history), "resurrected"), 1);
+}
+
+TEST(CrdtSet, AnElementThatWasAddedAgainAfterItsRemovalStays) {
+  HistoryBuilder history;
+  for (const char* f : {"add", "remove", "add"}) does(history, 0, f, 7, 7);
+  for (const int process : {0, 1}) does(history, process, "read", {}, elements({}));
+  EXPECT_THAT(check_crdt_set(history).why, HasSubstr("added again after its last removal (lost)"));
+  does(history, 1, "remove", 7, 7);
+  for (const int process : {0, 1}) does(history, process, "read", {}, elements({}));
+  EXPECT_EQ(check_crdt_set(history).verdict, Verdict::kValid);
+}
+
+TEST(CrdtSet, ReplicasThatWereNotHealedMayDiffer) {
+  for (const bool healed : {true, false}) {
+    HistoryBuilder history;
+    does(history, 0, "add", 1, 1);
+    history.invoke(-1, "heal");
+    healed ? history.ok(-1) : history.info(-1);
+    does(history, 0, "read", {}, elements({1}));
+    does(history, 1, "read", {}, elements({}));
+    EXPECT_EQ(check_crdt_set(history).verdict, healed ? Verdict::kInvalid : Verdict::kUnknown);
+  }
+}
+
 TEST(CrdtSet, AnUnknownAdditionMayBeThereOrNot) {
   HistoryBuilder history;
   history.invoke(0, "add", 1);
@@ -161,7 +194,7 @@ class SetByDefinition {
         });
       };
       out["lost"] += std::any_of(operations_.begin(), operations_.end(), [&](const Operation& add) {
-        return is(add, "add", element) && attempts("remove", element).empty() &&
+        return is(add, "add", element) && follows_all_removes(add, element) &&
                final_has(false, *add.complete);
       });
       out["phantom"] += std::any_of(operations_.begin(), operations_.end(), [&](const Operation& read) {
@@ -170,9 +203,11 @@ class SetByDefinition {
                std::none_of(adds.begin(), adds.end(),
                             [&](const Operation& add) { return add.invoke < *read.complete; });
       });
-      out["resurrected"] += std::any_of(operations_.begin(), operations_.end(), [&](const Operation& remove) {
-        return is(remove, "remove", element) && attempts("add", element).size() == 1 &&
-               knew(remove, element) && final_has(true, *remove.complete);
+      out["resurrected"] += std::any_of(finals_.begin(), finals_.end(), [&](const Operation& read) {
+        const auto adds = attempts("add", element);
+        return has(read, element) && !adds.empty() &&
+               std::all_of(adds.begin(), adds.end(),
+                           [&](const Operation& add) { return was_removed(add, element, read); });
       });
     }
     std::set<std::set<Value>> states;
@@ -208,15 +243,31 @@ class SetByDefinition {
     }
     return out;
   }
-  /// Whether its session had added the element or read it, and it had been added by then.
-  bool knew(const Operation& remove, std::int64_t element) const {
-    const Operation add = attempts("add", element).front();
+  bool follows_all_removes(const Operation& add, std::int64_t element) const {
+    const auto removes = attempts("remove", element);
+    return std::all_of(removes.begin(), removes.end(), [&](const Operation& remove) {
+      return outcome(remove) == OpType::kOk && *remove.complete < add.invoke && node(remove) == node(add);
+    });
+  }
+  bool was_removed(const Operation& add, std::int64_t element, const Operation& read) const {
+    return std::any_of(operations_.begin(), operations_.end(), [&](const Operation& remove) {
+      return is(remove, "remove", element) && *remove.complete < read.invoke && knew(remove, add, element);
+    });
+  }
+  /// Whether its session had made the addition, or read the element when no other had been invoked.
+  bool knew(const Operation& remove, const Operation& add, std::int64_t element) const {
+    const auto adds = attempts("add", element);
+    const auto shows_it = [&](const Operation& read) {
+      return std::all_of(adds.begin(), adds.end(), [&](const Operation& each) {
+        return (each.invoke < *read.complete) == (each.invoke == add.invoke);
+      });
+    };
     return std::any_of(operations_.begin(), operations_.end(), [&](const Operation& before) {
       return outcome(before) == OpType::kOk && *before.complete < remove.invoke &&
              history_[before.invoke].process == history_[remove.invoke].process &&
              node(before) == node(remove) &&
-             (is(before, "add", element) ||
-              (is(before, "read") && has(before, element) && add.invoke < *before.complete));
+             (before.invoke == add.invoke ||
+              (is(before, "read") && has(before, element) && shows_it(before)));
     });
   }
 

@@ -55,6 +55,32 @@ TEST(LockOverlap, NamesBothHolders) {
   EXPECT_EQ(check_locks(history, LockPart::kFencing).verdict, Verdict::kUnknown);
 }
 
+/// `order`: k is a kill, p a partition, o an overlap, and . takes 20 ms.
+Finding check_with_excuses(std::string_view order, bool forgiven = true) {
+  HistoryBuilder history;
+  for (const char step : order) {
+    for (int i = 0; step == '.' && i < 10; ++i) releases(history, 3);
+    if (step == 'o') {
+      for (const int process : {1, 2}) acquires(history, process);
+      for (const int process : {1, 2}) releases(history, process);
+    } else if (step != '.') {
+      const std::string kind = step == 'k' ? "kill" : "partition";
+      for (const char* verb : {"start-", "stop-"}) does(history, -1, verb + kind, {}, {});
+    }
+  }
+  return make_excusing_lock_checker(LockPart::kOverlap, {{"partition"}, milliseconds(10), forgiven})
+      ->check(history.history(), {});
+}
+
+TEST(LockOverlap, AFaultExcusesOnlyWhatItCanExplain) {
+  EXPECT_EQ(check_with_excuses("ko").verdict, Verdict::kValid);
+  for (const char* order : {"ok", "k.o", "po", "ko.o"})
+    EXPECT_EQ(check_with_excuses(order).verdict, Verdict::kInvalid) << order;
+  const Finding reported = check_with_excuses("ko", /*forgiven=*/false);
+  EXPECT_EQ(reported.verdict, Verdict::kInvalid);
+  EXPECT_EQ(figure(reported, "explained"), 1);
+}
+
 TEST(LockOverlap, AHoldEndsWithItsValidity) {
   HistoryBuilder history;
   acquires(history, 0, {{"validity", 4 * kMillisecond}});

@@ -43,7 +43,7 @@ class Told {
            std::uint32_t node = 1) {
     Op op;
     op.process = ProcessId(next_process_++);
-    op.f = "read";
+    op.f = f_;
     op.key = "x";
     op.node = NodeId(node);
     op.type = OpType::kInvoke;
@@ -51,6 +51,13 @@ class Told {
     op.type = outcome;
     op.error = std::move(error);
     add(end, std::move(op));
+  }
+
+  /// Of the operations that are told from now on.
+  void kind(std::string f) { f_ = std::move(f); }
+  void probe(std::int64_t from, std::int64_t to, const Value& value, OpType outcome, std::string error = {}) {
+    nemesis(from, "recovery-probe", OpType::kInvoke, value);
+    nemesis(to, "recovery-probe", outcome, value).error = std::move(error);
   }
 
   [[nodiscard]] History history() const {
@@ -64,7 +71,7 @@ class Told {
   [[nodiscard]] Finding judge(double limit = 15) const {
     AvailabilityLimits limits;
     limits.recovery_seconds = limit;
-    limits.nothing_is_valid = true;
+    limits.nothing_is_valid = limits.each_kind = true;
     return make_availability_checker(limits)->check(history(), {});
   }
 
@@ -76,6 +83,7 @@ class Told {
   }
 
   History events_;
+  std::string f_ = "read";
   std::int64_t next_process_ = 0;
 };
 
@@ -187,6 +195,86 @@ TEST(Recovery, ANodeThatCrashesIsNamed) {
   EXPECT_THAT(finding.why, HasSubstr("check failed: term > 0"));
   EXPECT_EQ(read_outages(finding.details).crashes,
             (std::vector<Crash>{{NodeId(3), seconds(4), "signal 11"}}));
+}
+
+TEST(Recovery, ACrashNamesTheFaultBeforeItAndKeepsTheWholeLogLine) {
+  Told told;
+  told.asks(0, 9'000, kOk);
+  told.fault(2'000, 3'000, "power");
+  told.nemesis(4'000, "crash", OpType::kInvoke, Value::Map{{"node", "n3"}, {"how", "signal 6"}}).error =
+      std::string(200, 'x') + " the log is damaged";
+  EXPECT_THAT(told.judge().why, HasSubstr("signal 6, 1.000s after the last fault (power): "));
+  EXPECT_THAT(told.judge().why, HasSubstr("the log is damaged"));
+}
+
+Finding judge_writes_after_a_fault(bool worked_before, const std::string& error, std::uint32_t node = 1) {
+  Told told;
+  told.asks(0, 30'000, kOk);
+  told.fault(2'000, 3'000);
+  told.kind("write");
+  if (worked_before) told.asks(10, 1'000, kOk);
+  told.asks(3'010, 30'000, kFail, error, 100, node);
+  return told.judge();
+}
+
+TEST(Recovery, EachKindOfOperationThatWorkedMustWorkAgain) {
+  EXPECT_THAT(judge_writes_after_a_fault(true, "read-only").why, HasSubstr("no write was served for 26."));
+  EXPECT_EQ(judge_writes_after_a_fault(false, "read-only").verdict, Verdict::kValid);
+  EXPECT_EQ(judge_writes_after_a_fault(true, "mismatch").verdict, Verdict::kValid);
+  // No write went to the node that serves.
+  EXPECT_EQ(judge_writes_after_a_fault(true, "refused", 2).verdict, Verdict::kValid);
+}
+
+TEST(Recovery, AProbeThatGaveUpAfterTheLimitIsInvalid) {
+  const auto judge = [](const Value& goal, std::int64_t to, OpType outcome, const char* error) {
+    Told told;
+    told.asks(0, 1'000, kOk);
+    told.probe(1'000, to, goal, outcome, error);
+    return told.judge();
+  };
+  const Value write = Value::Map{{"f", "write"}};
+  EXPECT_THAT(judge(write, 16'000, kFail, "read-only").why, HasSubstr("no write was served in 15.000s"));
+  EXPECT_THAT(judge(Value::Map{{"node", "n2"}}, 16'000, kFail, "down").why,
+              HasSubstr("n2 served no request"));
+  EXPECT_EQ(judge(write, 15'000, kFail, "read-only").verdict, Verdict::kValid);
+  EXPECT_EQ(judge(write, 16'000, OpType::kInfo, "read-only").verdict, Verdict::kValid);
+  EXPECT_EQ(judge(write, 16'000, kFail, "the client program hung").verdict, Verdict::kValid);
+}
+
+TEST(Recovery, AFreshRequestCountsWhileAllClientsWaitForOlderOnes) {
+  Told told;
+  told.fault(1'000, 3'000, "pause");
+  told.ask(2'000, 20'000, kOk);
+  EXPECT_EQ(told.judge().verdict, Verdict::kValid);
+  told.probe(3'500, 20'001, Value::Map{}, kOk);
+  EXPECT_THAT(told.judge().why, HasSubstr("nobody was served for 17.000s"));
+}
+
+TEST(Recovery, ClientProgramsThatHangAreNoOutageUnlessOthersWereRefused) {
+  Told told;
+  told.asks(0, 20'000, OpType::kInfo, "the client program did not answer in time", 500);
+  EXPECT_EQ(told.judge().verdict, Verdict::kValid);
+  EXPECT_NE(told.judge().details.find("hung-clients"), nullptr);
+  told.asks(10, 20'000, kFail, "no_leader");
+  EXPECT_EQ(told.judge().verdict, Verdict::kInvalid);
+}
+
+TEST(Recovery, ANodeThatNeverRejoinsIsNamed) {
+  Told told;
+  told.asks(0, 9'000, kOk);
+  told.asks(10, 1'000, kOk, "", 100, 2);
+  told.fault(1'000, 2'000);
+  told.asks(1'010, 9'000, kFail, "refused", 100, 2);
+  EXPECT_EQ(told.judge().verdict, Verdict::kValid);
+  EXPECT_THAT(told.judge().why, HasSubstr("; n2 last served at 0.911s, and failed all 70 requests"));
+}
+
+TEST(Recovery, TheLongestGapLeavesOutTimeInWhichNobodyAsked) {
+  Told told;
+  told.ask(0, 10, kOk);
+  told.ask(20, 30, kFail, "refused");
+  told.ask(9'000, 9'300, kOk);
+  EXPECT_THAT(told.judge().why, HasSubstr("the longest time without one was 0.320000s"));
 }
 
 TEST(Recovery, WhomSomebodyOutsideHasKilledIsAFault) {

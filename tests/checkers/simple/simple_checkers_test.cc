@@ -208,6 +208,7 @@ TEST(SetFull, NamesWhatIsLost) {
   does(history, 0, "add", 2, 2);
   const std::size_t had = does(history, 1, "read", {}, list({1, 2}));
   const std::size_t guilty = does(history, 1, "read", {}, list({2}));
+  does(history, 1, "read", {}, list({2}));
   const Finding finding = check_set(history);
   EXPECT_EQ(finding.verdict, Verdict::kInvalid);
   EXPECT_EQ(figure(finding, "lost"), 1);
@@ -462,6 +463,33 @@ TEST(Bank, NamesReadsOfNoMoment) {
                 .details.find("negative-balance")
                 ->as_int()[0],
             0);
+}
+
+/// Account 0 has sent 30 to account 1, and perhaps 5 more.
+Finding check_final_balances(const Value& balances, bool marked = true) {
+  const auto transfer = [](int amount) { return Value::Map{{"from", 0}, {"to", 1}, {"amount", amount}}; };
+  HistoryBuilder history;
+  does(history, 0, "transfer", transfer(30), transfer(30));
+  history.invoke(0, "transfer", transfer(9));
+  history.fail(0, "mismatch");
+  history.invoke(0, "transfer", transfer(5));
+  history.info(0);
+  // Only a node's last final read counts.
+  for (const Value& read : {list({100, 100}), balances}) {
+    const std::size_t at = does(history, 1, "read", {}, read);
+    if (marked) history[at].extra["final"] = true;
+  }
+  return make_bank_transfers_checker({})->check(history.history(), {});
+}
+
+TEST(Bank, FinalBalancesAreWhatTheTransfersLeave) {
+  EXPECT_EQ(check_final_balances(list({70, 130})).verdict, Verdict::kValid);
+  EXPECT_EQ(check_final_balances(Value::Map{{"0", 65}, {"1", 135}}).verdict, Verdict::kValid);
+  EXPECT_EQ(check_final_balances(list({61, 139})).verdict, Verdict::kInvalid);
+  EXPECT_THAT(check_final_balances(list({100, 100})).why,
+              HasSubstr("balance of 100 for account 0, but the transfers leave it with 65 to 70"));
+  EXPECT_EQ(check_final_balances(list({70})).verdict, Verdict::kUnknown);
+  EXPECT_EQ(check_final_balances(list({100, 100}), /*marked=*/false).verdict, Verdict::kValid);
 }
 
 TEST(Bank, BalancesMayBeAList) {

@@ -1,0 +1,165 @@
+#include "checkers/final_reads.h"
+#include "checkers/simple/bank.h"
+#include "checkers/simple/convergence.h"
+#include "checkers/simple/finding_builder.h"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace ordeal {
+namespace {
+
+/// Keeps every sum of amounts far from the limits of 64 bits.
+constexpr std::int64_t kAmountMax = std::int64_t{1} << 30;
+
+struct BankTransfer {
+  OperationRow operation;
+  std::string from;
+  std::string to;
+  std::int64_t amount = 0;
+};
+
+/// What the transfers may have added to an account.
+struct BalanceChange {
+  std::int64_t low = 0;
+  std::int64_t high = 0;
+
+  void add(std::int64_t amount, bool certain) {
+    if (certain || amount < 0) low += amount;
+    if (certain || amount > 0) high += amount;
+  }
+};
+
+std::string account_name(const Value& account) {
+  return account.as_string() != nullptr ? *account.as_string() : to_full_text(account);
+}
+
+class BankTransfersRun {
+ public:
+  BankTransfersRun(const HistoryTable& history, std::int64_t first_balance, FindingBuilder& builder)
+      : history_(history), first_balance_(first_balance), builder_(builder) {}
+
+  void judge(const std::vector<OperationRow>& operations, const std::vector<FinalRead>& reads) && {
+    for (const OperationRow& operation : operations) {
+      if (history_.f_text(operation.invoke) != "transfer" || outcome_of(history_, operation) == OpType::kFail)
+        continue;
+      if (!take(operation)) return;
+    }
+    for (const FinalRead& read : reads) {
+      if (is_marked_final(history_, read.operation.invoke) ||
+          is_marked_final(history_, read.operation.complete))
+        judge_read(read.operation);
+    }
+  }
+
+ private:
+  bool take(const OperationRow& operation) {
+    const Value argument = argument_of(history_, operation);
+    const Value* from = argument.find("from");
+    const Value* to = argument.find("to");
+    const Value* given = argument.find("amount");
+    const std::int64_t* amount = given == nullptr ? nullptr : given->as_int();
+    if (from == nullptr || to == nullptr || amount == nullptr || *amount < 0 || *amount > kAmountMax) {
+      builder_.give_up(fmt::format("operation {} transfers {}. Expected from, to and an amount of 0 to {}",
+                                   history_.number(operation.invoke), to_text(argument), kAmountMax));
+      return false;
+    }
+    transfers_.push_back({operation, account_name(*from), account_name(*to), *amount});
+    return true;
+  }
+
+  [[nodiscard]] std::map<std::string, BalanceChange> changes_before(const OperationRow& read) const {
+    std::map<std::string, BalanceChange> changes;
+    for (const BankTransfer& transfer : transfers_) {
+      if (transfer.operation.invoke > read.complete) break;
+      const bool certain = outcome_of(history_, transfer.operation) == OpType::kOk &&
+                           transfer.operation.complete < read.invoke;
+      changes[transfer.from].add(-transfer.amount, certain);
+      changes[transfer.to].add(transfer.amount, certain);
+    }
+    return changes;
+  }
+
+  [[nodiscard]] static Value::Map balances_by_name(const Value& result) {
+    if (result.as_map() != nullptr) return *result.as_map();
+    Value::Map balances;
+    for (std::size_t i = 0; result.as_list() != nullptr && i < result.as_list()->size(); ++i)
+      balances[std::to_string(i)] = (*result.as_list())[i];
+    return balances;
+  }
+
+  void judge_read(const OperationRow& read) {
+    builder_.add("reads", 1);
+    const Value::Map balances = balances_by_name(result_of(history_, read));
+    std::map<std::string, BalanceChange> changes = changes_before(read);
+    for (const auto& [account, balance] : balances) changes.try_emplace(account);
+    for (const auto& [account, change] : changes) {
+      const auto found = balances.find(account);
+      const std::int64_t* balance = found == balances.end() ? nullptr : found->second.as_int();
+      if (balance == nullptr) {
+        return builder_.give_up(fmt::format("operation {} read no integer balance of account {}",
+                                            history_.number(read.invoke), to_text(account)));
+      }
+      const std::int64_t low = first_balance_ + change.low;
+      const std::int64_t high = first_balance_ + change.high;
+      if (low <= *balance && *balance <= high) continue;
+      const std::string why =
+          fmt::format("{} read a final balance of {} for account {}, but the transfers leave it with {}",
+                      who_and_when(history_, read), *balance, account,
+                      low == high ? fmt::format("{}", low) : fmt::format("{} to {}", low, high));
+      Witness witness;
+      witness.stuck = {step_of(read, why)};
+      return builder_.accuse("wrong-balance", std::move(witness), why);
+    }
+  }
+
+  const HistoryTable& history_;
+  const std::int64_t first_balance_;
+  FindingBuilder& builder_;
+  std::vector<BankTransfer> transfers_;  ///< that may have happened, in order of invocation
+};
+
+class BankTransfers final : public Checker {
+ public:
+  explicit BankTransfers(std::int64_t first_balance) : first_balance_(first_balance) {}
+
+  [[nodiscard]] std::string_view name() const override { return "bank-transfers"; }
+  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
+    FindingBuilder builder(name());
+    for (const char* figure : {"wrong-balance", "reads"}) builder.count(figure, 0);
+    const FinalReads finals = find_final_reads(history);
+    judge_keys(history, budget, {"read", "transfer"}, builder, [&](const auto& operations) {
+      const auto reads = finals.find(history.key(operations.front().invoke));
+      if (reads != finals.end())
+        BankTransfersRun(history, first_balance_, builder).judge(operations, reads->second);
+    });
+    const std::int64_t reads = builder.figure("reads");
+    return std::move(builder).finish(
+        reads == 0 ? "the history has no final reads, so no balance was compared with the transfers"
+                   : fmt::format("{} final reads, each with balances that the transfers explain", reads));
+  }
+
+ private:
+  const std::int64_t first_balance_;
+};
+
+}  // namespace
+
+Result<BankStart> BankStart::parse(const Value& value) {
+  if (value.is_nil()) return BankStart();
+  const std::int64_t* balance = value.as_int();
+  if (balance != nullptr && *balance >= 0 && *balance <= kAmountMax) return BankStart{*balance};
+  return invalid_argument(fmt::format(
+      "the first balance of an account is {}. Give an integer from 0 to {}, as in bank-transfers:100",
+      to_text(value), kAmountMax));
+}
+
+std::unique_ptr<Checker> make_bank_transfers_checker(const BankStart& start) {
+  return std::make_unique<BankTransfers>(start.balance);
+}
+
+}  // namespace ordeal
