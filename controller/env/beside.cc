@@ -1,6 +1,7 @@
 #include "controller/env/beside.h"
 
 #include "controller/env/addresses.h"
+#include "controller/env/fault_support.h"
 #include "controller/env/wire/agent_wire.h"
 #include "nemesis/shim/record.h"
 #include "os/clocks.h"
@@ -45,6 +46,24 @@ Status not_in_time(const HealthCheck& sick, Duration limit) {
                                                     to_text(limit), why, sick.wanted->log_end())};
 }
 
+/// In the order of the nodes.
+std::vector<HttpAnswer> ask_each_agent(const Cluster& cluster, const std::string& method,
+                                       const std::string& path) {
+  Transport transport;
+  std::vector<HttpAnswer> answers(cluster.endpoints().size());
+  std::size_t missing = answers.size();
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    HttpRequest request{method, cluster.endpoints()[i].agent_url() + path, "", cluster.token()};
+    request.timeout = kFirstLeaseLimit;
+    transport.start(std::move(request), [&, i](HttpAnswer answer) {
+      answers[i] = std::move(answer);
+      --missing;
+    });
+  }
+  while (missing > 0) transport.wait(os::monotonic_now() + kAskAgain);
+  return answers;
+}
+
 }  // namespace
 
 Result<std::string> make_token(const std::string& file) {
@@ -66,6 +85,10 @@ std::string shim_record(const NodeSite& site) {
   return std::filesystem::absolute(site.data) / "shim";
 }
 
+std::string system_data(const NodeSite& site) {
+  return site.data_folder.empty() ? site.data : site.data + "/" + site.data_folder;
+}
+
 std::vector<std::string> shim_environment(const std::string& library, const NodeSite& site) {
   return {"LD_PRELOAD=" + library, fmt::format("{}={}", shim::kRecordVariable, shim_record(site))};
 }
@@ -84,7 +107,7 @@ std::vector<std::string> agent_command(const NodeSite& site, const AgentFiles& f
   if (!files.token.empty()) command.insert(command.end(), {"--token-file", files.token});
   if (!site.pid_file.empty()) command.insert(command.end(), {"--pid-file", site.pid_file});
   if (!files.shim_record.empty())
-    command.insert(command.end(), {"--shim-record", files.shim_record, "--data", site.data});
+    command.insert(command.end(), {"--shim-record", files.shim_record, "--data", system_data(site)});
   for (const Endpoint& peer : site.all) {
     const std::vector<std::string> addresses = peer.addresses();
     command.insert(command.end(),
@@ -110,6 +133,32 @@ Status begin_tracking_writes(const Cluster& cluster) {
                       [] { return std::string("see its log"); }});
   }
   return wait_until_healthy(agents, kFirstLeaseLimit, [] { return Status(); });
+}
+
+Status make_data_durable(const Cluster& cluster) {
+  const std::vector<HttpAnswer> answers = ask_each_agent(cluster, "POST", "/sync");
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    // The agent in an older image lacks the route.
+    if (!answers[i].answered || (answers[i].status != 200 && answers[i].status != 404))
+      return answer_error(answers[i], cluster.endpoints()[i].node);
+  }
+  return {};
+}
+
+Result<std::string> fit_faults_to_nodes(const Cluster& cluster, Plan& plan) {
+  const std::vector<HttpAnswer> answers = ask_each_agent(cluster, "GET", "/capabilities");
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    const NodeId node = cluster.endpoints()[i].node;
+    auto support = parse_fault_support(answers[i].body);
+    if (!support.ok()) return answer_error(answers[i], node);
+    if (support->is_traced) {
+      support->limit_to_traced("the program on " + node_name(node));
+      if (const auto problem = support->find_problem(plan))
+        return invalid_argument(fmt::format("{} {}", problem->path, problem->message));
+    }
+    support->leave_out_impossible(plan);
+  }
+  return left_out_text(plan);
 }
 
 HttpRequest node_health_request(const System& system, const Endpoint& node) {

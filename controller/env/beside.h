@@ -17,6 +17,8 @@ namespace ordeal::env {
 /// The file through which an agent tells libordeal_shim.so what to do to the node's programs. Made by whoever
 /// comes first. Absolute, since a program may start in another folder.
 [[nodiscard]] std::string shim_record(const NodeSite& site);
+/// Where the system's processes keep their files.
+[[nodiscard]] std::string system_data(const NodeSite& site);
 /// What programs need so that their clocks and disks can be struck. `library`: where they find it.
 [[nodiscard]] std::vector<std::string> shim_environment(const std::string& library, const NodeSite& site);
 
@@ -34,6 +36,14 @@ struct AgentFiles {
 
 /// Tells the agents that the system is set up: from now on a power loss takes what is not synced.
 [[nodiscard]] Status begin_tracking_writes(const Cluster& cluster);
+
+/// Has the agents sync the nodes' data, so that no power loss takes what was written before the load.
+[[nodiscard]] Status make_data_durable(const Cluster& cluster);
+
+/// Leaves out the random faults that the agents cannot inject into the programs that run now, which may have
+/// come from an image or a script. Gives a sentence on that, or nothing. kInvalidArgument: the plan cannot do
+/// without such a fault.
+[[nodiscard]] Result<std::string> fit_faults_to_nodes(const Cluster& cluster, Plan& plan);
 
 /// Something that must answer 200 before a cluster counts as started.
 struct Healthy {

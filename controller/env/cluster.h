@@ -73,6 +73,7 @@ struct NodeSite {
   /// Not empty: the node shares no files with this machine. System::folder is copied here, and its logs go to
   /// standard output.
   std::string remote_folder = {};
+  std::string data_folder = {};  ///< System::data_folder
 };
 
 /// What runs on the nodes of a cluster.
@@ -90,6 +91,9 @@ struct System {
   std::string image = {};                  ///< has the programs; empty: they are taken from this machine
   std::vector<std::string> programs = {};  ///< that the processes start; paths, or names found in PATH
   std::string folder = {};                 ///< of files that they read; empty: none
+  /// The name of the folder below NodeSite::data in which the processes keep their files. Disk faults and
+  /// power losses affect only that one. Empty: all of NodeSite::data.
+  std::string data_folder = {};
 };
 
 struct ClusterOptions {
@@ -127,6 +131,9 @@ class Cluster {
   };
   /// In order; empty: none was wanted, or this place cannot do it.
   [[nodiscard]] virtual std::vector<PlacedClient> clients() const { return {}; }
+
+  /// What the user should know about how the cluster was set up, as sentences.
+  [[nodiscard]] virtual std::vector<std::string> notes() const { return {}; }
 
   /// Of nodes that only their own runtime can end and start; null: their agents do it.
   [[nodiscard]] virtual NodeRuntime* runtime() { return nullptr; }

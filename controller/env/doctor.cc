@@ -6,6 +6,7 @@
 #include "os/clocks.h"
 #include "os/fd.h"
 #include "os/files.h"
+#include "os/loop_disk.h"
 #include "os/pipe.h"
 #include "os/process.h"
 
@@ -168,6 +169,15 @@ DoctorCheck check_sync_rate(const std::string& directory) {
       "choose a directory on a faster disk: below 50/s elections are disturbed by slow writes alone");
 }
 
+DoctorCheck check_own_disks() {
+  const Status possible = os::check_loop_disks();
+  return make_check(
+      "loop devices", Need::kOptional, possible.ok(),
+      possible.ok() ? "a power loss shuts down the node's own file system" : possible.error().message,
+      "run as root with e2fsprogs installed. Until then a power loss is emulated, and takes only appended "
+      "data");
+}
+
 DoctorCheck check_memory() {
   std::ifstream file("/proc/meminfo");
   std::string key;
@@ -223,6 +233,7 @@ std::vector<DoctorCheck> examine_machine(const DoctorOptions& options) {
   checks.push_back(check_own_program(programs, "ordeal-node"));
   checks.push_back(check_own_program(programs, "ordeal-agent"));
   add_agent_capabilities(programs, checks);
+  checks.push_back(check_own_disks());
   checks.push_back(check_space(data));
   checks.push_back(check_sync_rate(data));
   checks.push_back(check_memory());

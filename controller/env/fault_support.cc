@@ -5,7 +5,9 @@
 #include "controller/plan/listed_faults.h"
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/traits.h"
+#include "nemesis/shim/linkage.h"
 #include "os/json.h"
+#include "os/loop_disk.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -59,7 +61,52 @@ std::string_view agents_kind(const FaultSpec& spec) {
   return disk != nullptr && disk->flipped_bit ? "flip" : fault_kind(spec);
 }
 
+template <class Fits>
+bool has_fault_that(const Plan& plan, Fits fits) {
+  const auto is_such = [&](std::string_view fault) { return fits(fault_traits(fault)); };
+  if (std::ranges::any_of(listed_faults(plan),
+                          [&](const auto& event) { return is_such(event.request.fault); }))
+    return true;
+  return plan.random_faults && std::ranges::any_of(plan.random_faults->kinds, is_such);
+}
+
 }  // namespace
+
+void FaultSupport::limit_to_traced(std::string_view program) {
+  for (const auto& [name, limited] : traced) {
+    const auto found = kinds.find(name);
+    if (found == kinds.end() || !found->second.available) continue;
+    Kind& kind = found->second;
+    if (limited.available && limited.shapes == kind.shapes) continue;
+    kind = limited;
+    kind.detail = limited.available
+                      ? fmt::format("{} is static or written in Go, which leaves only {}", program,
+                                    fmt::join(limited.shapes, ", "))
+                      : fmt::format("{} is static or written in Go: {}", program, limited.detail);
+  }
+}
+
+void FaultSupport::limit_to_programs(const std::vector<std::string>& programs) {
+  for (const std::string& program : programs) {
+    const auto path = program.find('/') == std::string::npos ? os::find_program(program) : program;
+    if (path && shim::bypasses_c_library(*path)) return limit_to_traced(program);
+  }
+}
+
+void FaultSupport::leave_out_impossible(Plan& plan) const {
+  if (!plan.random_faults) return;
+  RandomFaults& random = *plan.random_faults;
+  for (const std::string& kind : random.kinds) {
+    const std::vector<FaultRequest> requests = fitting_requests(random, kind, plan.nodes);
+    const auto can_run = [&](const FaultRequest& request) { return check(kind, request.shape).ok(); };
+    if (std::ranges::none_of(requests, can_run)) continue;
+    for (const FaultRequest& request : requests) {
+      const std::pair shape(kind, request.shape);
+      if (!can_run(request) && std::ranges::count(random.left_out, shape) == 0)
+        random.left_out.push_back(shape);
+    }
+  }
+}
 
 Status FaultSupport::check(std::string_view fault, std::string_view shape) const {
   const auto spec = example(fault, shape);
@@ -73,13 +120,16 @@ Status FaultSupport::check(std::string_view fault, std::string_view shape) const
   if (shape.empty() || shapes.empty() || fault != carried_out_as ||
       std::find(shapes.begin(), shapes.end(), shape) != shapes.end())
     return {};
+  if (!kind->second.detail.empty()) return unsupported(kind->second.detail);
   return unsupported(
       fmt::format("the agents do not know the shape {}, only {}", shape, fmt::join(shapes, ", ")));
 }
 
 std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
+  Plan fitted = plan;
+  leave_out_impossible(fitted);
   return find_problem_of_place(
-      plan, [&](const std::string& fault, const std::string& shape) -> std::optional<std::string> {
+      fitted, [&](const std::string& fault, const std::string& shape) -> std::optional<std::string> {
         const Status possible = check(fault, shape);
         return possible.ok() ? std::nullopt : std::optional(possible.error().message);
       });
@@ -96,6 +146,9 @@ Result<FaultSupport> parse_fault_support(std::string_view body) {
   for (const auto& kind : faults->get_object()) {
     if (kind.value().is_object()) support.kinds[std::string(kind.key())] = read_kind(kind.value());
   }
+  for (const auto& kind : os::object_at(root, "/traced_faults"))
+    support.traced[std::string(kind.key())] = read_kind(kind.value());
+  support.is_traced = os::flag_at(root, "/traced");
   return support;
 }
 
@@ -113,17 +166,26 @@ Result<FaultSupport> ask_agent_program(const std::string& programs) {
   if (output->exit_code != 0)
     return Error{ErrorCode::kInternal,
                  fmt::format("{} --capabilities ended with {}: {}", agent, output->exit_code, output->text)};
-  return parse_fault_support(output->text);
+  auto support = parse_fault_support(output->text);
+  // The agent cannot know that it will get a disk of its own.
+  if (support.ok() && os::check_loop_disks().ok()) support->traced.erase("power");
+  return support;
 }
 
 bool strikes_programs(const Plan& plan) {
-  const auto strikes = [](std::string_view fault) { return fault_traits(fault).needs_shim; };
-  const std::vector<ListedFault> events = listed_faults(plan);
-  if (std::any_of(events.begin(), events.end(),
-                  [&](const auto& event) { return strikes(event.request.fault); }))
-    return true;
-  return plan.random_faults &&
-         std::any_of(plan.random_faults->kinds.begin(), plan.random_faults->kinds.end(), strikes);
+  return has_fault_that(plan, [](const FaultTraits& fault) { return fault.needs_shim; });
+}
+
+std::string left_out_text(const Plan& plan) {
+  if (!plan.random_faults || plan.random_faults->left_out.empty()) return {};
+  std::vector<std::string> names;
+  for (const auto& [kind, shape] : plan.random_faults->left_out)
+    names.push_back(fmt::format("{} {}", kind, shape));
+  return fmt::format("random faults leave out {}, which cannot be injected here", fmt::join(names, ", "));
+}
+
+bool may_lose_power(const Plan& plan) {
+  return has_fault_that(plan, [](const FaultTraits& fault) { return fault.kind == FaultKind::kPower; });
 }
 
 bool is_for_real_nodes(std::string_view fault, std::string_view shape) {

@@ -15,14 +15,24 @@ namespace ordeal::env {
 struct FaultSupport {
   struct Kind {
     bool available = false;
-    std::string detail;               ///< why not
+    std::string detail;               ///< why not, or why only in part
     std::vector<std::string> shapes;  ///< those it can do; empty: all
   };
   std::map<std::string, Kind, std::less<>> kinds;  ///< by the name of the fault in a plan
+  /// The kinds that differ for a static or Go program, which the agent traces.
+  std::map<std::string, Kind, std::less<>> traced = {};
+  bool is_traced = false;  ///< the agent that answered runs beside such a program
+
+  /// Makes `kinds` those of such a program. `program` is its name, for messages.
+  void limit_to_traced(std::string_view program);
+  /// The same if one of these programs of this machine, each a path or a name in PATH, is such a one.
+  void limit_to_programs(const std::vector<std::string>& programs);
+  /// Keeps random faults from drawing shapes that cannot be done. A kind with no other shape stays as it is.
+  void leave_out_impossible(Plan& plan) const;
 
   /// kUnsupported with the reason. `shape` may be empty.
   [[nodiscard]] Status check(std::string_view fault, std::string_view shape) const;
-  /// The first thing of a plan that cannot be done.
+  /// The first thing of a plan that cannot be done, other than shapes that random faults can leave out.
   [[nodiscard]] std::optional<PlanProblem> find_problem(const Plan& plan) const;
 };
 
@@ -36,6 +46,11 @@ struct FaultSupport {
 /// Whether the plan may strike clocks or disks, for which the nodes' programs have to be started with
 /// libordeal_shim.so.
 [[nodiscard]] bool strikes_programs(const Plan& plan);
+
+/// "random faults leave out clock fast, clock slow, which cannot be injected here". Empty: they draw all.
+[[nodiscard]] std::string left_out_text(const Plan& plan);
+
+[[nodiscard]] bool may_lose_power(const Plan& plan);
 
 /// Whether there is a way at all to ask an agent or the cluster for this fault; else it is for the simulator
 /// alone. Needs no agent.

@@ -33,6 +33,8 @@ namespace {
 constexpr int kInternalError = 255;  ///< exit code, docs/ARCHITECTURE.md, section 7
 constexpr unsigned kInterruptsForwarded = 2;
 
+bool mounts_are_private = false;  ///< set in init, and inherited by `inside`
+
 std::atomic<unsigned> interrupt_count{0};
 static_assert(std::atomic<unsigned>::is_always_lock_free, "counted in a signal handler");
 
@@ -116,6 +118,7 @@ Status enter_inner_namespaces() {
     return forbidden("cannot make the mounts private", errno);
   if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0)
     return forbidden("cannot mount /proc of the new PID namespace", errno);
+  mounts_are_private = whole;
   return {};
 }
 
@@ -219,6 +222,10 @@ int wait_and_forward(pid_t init, int lifeline) {
 }
 
 }  // namespace
+
+bool has_private_mounts() {
+  return mounts_are_private;
+}
 
 unsigned interrupts() {
   return interrupt_count.load(std::memory_order_relaxed);

@@ -25,6 +25,9 @@ namespace ordeal::env {
 /// Runs `inside` where we are, with the same interrupts().
 [[nodiscard]] Result<int> run_in_these_namespaces(const std::function<int()>& inside);
 
+/// Whether this process runs in such namespaces, and no mount that it makes can show outside them.
+[[nodiscard]] bool has_private_mounts();
+
 /// How often the operator asked `inside` to end. Only grows.
 [[nodiscard]] unsigned interrupts();
 

@@ -109,7 +109,8 @@ Status DockerCluster::make_network() {
   for (std::size_t i = 0; i < endpoints_.size(); ++i) endpoints_[i].ipv4 = (*addresses)[i];
   for (const Endpoint& endpoint : endpoints_) {
     const std::string data = fmt::format("{}/{}", options_.data_directory, node_name(endpoint.node));
-    members_.push_back({{endpoint, endpoints_, data, data + "/pid.json"}, {}, 0});
+    members_.push_back(
+        {{endpoint, endpoints_, data, data + "/pid.json", "", options_.system.data_folder}, {}, 0});
   }
   return {};
 }

@@ -117,6 +117,10 @@ void Driver::step(const RunInput& input) {
   RunOutput output = loop_.step(os::now(), input);
   ++report_.steps;
   if (!output.history.empty()) hooks_.on_history(output.history);
+  if (hooks_.before_load && output.load_began) {
+    if (const Status done = hooks_.before_load(); !done.ok())
+      inbox_.emplace_back(Trouble{NodeId(1), done.error().message});
+  }
   if (hooks_.on_counts && output.load_began) at_load_start_ = contact_->read_counters();
   if (hooks_.on_counts && output.load_ended) at_load_end_ = contact_->read_counters();
   end_calls(output.cancels);

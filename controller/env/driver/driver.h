@@ -29,6 +29,9 @@ struct DriverHooks {
   FaultInjectorFactory make_injector;
   /// Optional. Called once at the end, if there was a load and the system has counters.
   std::function<void(NodeCounts)> on_counts = {};
+  /// Optional. Called before the first request of the load is sent, and may block. An error makes the run
+  /// vacuous.
+  std::function<Status()> before_load = {};
 };
 
 /// How late something was done, over all that was done.
@@ -48,7 +51,7 @@ struct RunReport {
   Lateness invoke;  ///< open loop only: of invocations, against their planned start
 };
 
-/// Requires: every hook but on_counts is set; `loop` was not stepped before.
+/// Requires: every hook that is not optional is set; `loop` was not stepped before.
 RunReport drive(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks);
 
 /// Counts values by their three leading digits, so its memory does not grow with the length of a run.

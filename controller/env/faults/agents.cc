@@ -31,6 +31,15 @@ EnvironmentResult failed(const Error& error, MonotonicTime earliest) {
   return result;
 }
 
+/// The totals are those of a link fault, and it met no packet of the system.
+bool met_no_packet(const Value& totals) {
+  const Value::Map* nodes = totals.as_map();
+  return nodes != nullptr && std::ranges::all_of(*nodes, [](const auto& node) {
+           const Value* packets = node.second.find("system_packets");
+           return packets != nullptr && *packets == Value(std::int64_t{0});
+         });
+}
+
 }  // namespace
 
 Agents::Agents(std::vector<Endpoint> endpoints, std::string token, NodeApi nodes, Transport& transport,
@@ -63,8 +72,14 @@ Async<Nothing> Agents::serve(EnvironmentRequest request) {
     Value totals = co_await read_totals(remove_verb->fault);
     result = co_await remove(remove_verb->fault);
     add_returns(result.measured);
-    if (Value::Map* measured = result.measured.as_map(); measured != nullptr && !totals.is_nil())
-      measured->emplace("totals", std::move(totals));
+    // Links may have been idle, or the nodes may talk by other addresses.
+    Value connections;
+    if (met_no_packet(totals)) connections = co_await count_peer_connections();
+    if (result.measured.is_nil() && !totals.is_nil()) result.measured = Value::Map();
+    if (Value::Map* measured = result.measured.as_map()) {
+      if (!totals.is_nil()) measured->emplace("totals", std::move(totals));
+      if (!connections.is_nil()) measured->emplace("peer_connections", std::move(connections));
+    }
   } else if (const auto* probe_verb = std::get_if<ProbeFault>(&request.verb)) {
     result = co_await probe(probe_verb->fault);
   } else {

@@ -114,6 +114,8 @@ class Agents final : public FaultInjector {
   Async<Value> sample_links(std::map<Cut, PacketFault> expected, std::uint32_t sample);
   /// What the agents have counted over the whole life of the fault; nil where they count nothing.
   Async<Value> read_totals(FaultId fault);
+  /// The nodes' connections to each other by the addresses that link faults match. Nil if no agent says.
+  Async<Value> count_peer_connections();
   /// Until the agents say that the nodes' programs have met the fault, or the time is over.
   Async<Probed> probe_states(FaultId fault, Duration limit = kInForceLimit);
   Async<Probed> probe_processes(FaultId fault, bool expected_in_force);

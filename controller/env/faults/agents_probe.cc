@@ -29,8 +29,7 @@ std::string health_problem(const HttpAnswer& answer, NodeId node) {
 
 bool has_totals(const FaultSpec& spec) {
   if (const auto* kill = std::get_if<KillFault>(&spec)) return kill->clean;
-  return !is_asked_of_cluster(spec) && !std::holds_alternative<PartitionFault>(spec) &&
-         !std::holds_alternative<PauseFault>(spec);
+  return !is_asked_of_cluster(spec) && !std::holds_alternative<PauseFault>(spec);
 }
 
 }  // namespace
@@ -261,12 +260,27 @@ Async<Value> Agents::read_totals(FaultId fault) {
   co_return std::move(states.measured);
 }
 
+Async<Value> Agents::count_peer_connections() {
+  std::vector<HttpRequest> requests;
+  for (const Endpoint& present : present_endpoints()) {
+    if (!present.client) requests.push_back(to_agent(present.node, "GET", "/connections", ""));
+  }
+  const std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+  std::optional<std::int64_t> sum;
+  for (const HttpAnswer& answer : answers) {
+    if (const auto count = parse_connections(answer)) sum = sum.value_or(0) + *count;
+  }
+  co_return sum ? Value(*sum) : Value();
+}
+
 Async<Agents::Probed> Agents::probe_states(FaultId fault, Duration limit) {
   const MonotonicTime deadline = os::monotonic_now() + limit;
   for (;;) {
     const auto known = faults_.find(fault);
     if (known == faults_.end()) co_return Probed{{kHealedMeanwhile}, {}};
-    const std::vector<NodeId> nodes = known->second.nodes;
+    std::vector<NodeId> nodes = known->second.nodes;
+    // Totals must not hold up the heal by waiting for a node that is away.
+    if (limit == Duration()) std::erase_if(nodes, [this](NodeId node) { return presence_.at(node).absent; });
     std::vector<HttpRequest> requests;
     for (const NodeId node : nodes) requests.push_back(to_agent(node, "GET", "/faults", ""));
     std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
@@ -287,6 +301,7 @@ Async<Agents::Probed> Agents::probe_states(FaultId fault, Duration limit) {
       if (state == states->end()) continue;
       Value::Map counters;
       for (const auto& [name, count] : state->second.counters) counters.emplace(name, count);
+      if (!state->second.kept_file.empty()) counters.emplace("kept_file", state->second.kept_file);
       measured.emplace(node_name(nodes[i]), std::move(counters));
     }
     probed.measured = std::move(measured);

@@ -153,7 +153,9 @@ void PodCluster::note_end(Member& member, const Pod& pod) {
   bool outside = node.exit_code == 0 || node.exit_code == 128 + SIGKILL || node.exit_code == 128 + SIGTERM;
   // A program may answer the kubelet's SIGTERM with any exit code. The load waits for this one question: an
   // end that was told later could miss the history.
-  const std::string stopped = options_.attach.empty() ? "" : printable(why_stopped(api_, pod, container_));
+  std::string stopped = options_.attach.empty() ? "" : printable(why_stopped(api_, pod, container_));
+  if (!outside && stopped.empty() && !options_.attach.empty() && may_be_stopped_unseen(api_, pod, container_))
+    stopped = "a crash or its liveness probe; the pod's events are incomplete and do not tell which";
   outside = outside || !stopped.empty() || node.end_reason == "StartError";
   const std::string code =
       node.end_reason == kEndNotKept ? "an unknown exit code" : fmt::format("exit code {}", node.exit_code);

@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace ordeal::env::k8s {
 namespace {
 
@@ -52,6 +54,10 @@ Pod read_pod(const json::value& object) {
     for (const json::value& status : list_at(object, kind))
       pod.containers[text_at(status, "/name")] = read_container(status);
   }
+  for (const json::value& spec : list_at(object, "/spec/containers")) {
+    if (part_at(spec, "/livenessProbe").is_object() || part_at(spec, "/startupProbe").is_object())
+      pod.containers[text_at(spec, "/name")].probed = true;
+  }
   return pod;
 }
 
@@ -89,6 +95,21 @@ std::string why_stopped(Api& api, const Pod& pod, const std::string& container) 
       return text_at(event, "/message");
   }
   return {};
+}
+
+bool may_be_stopped_unseen(Api& api, const Pod& pod, const std::string& container) {
+  // A kubelet sends 25 events for a pod, and then one every five minutes. Events expire after an hour, so
+  // with fewer than this in sight it was still allowed to send.
+  constexpr std::int64_t kEventsPerHour = 12;
+  if (!pod.container(container).probed) return false;
+  const auto answer = api.ask(
+      {"GET", api.path("events?fieldSelector=" + os::percent_encode("involvedObject.uid=" + pod.uid))});
+  if (!answer.ok()) return true;
+  const json::value events = read_json(*answer);
+  std::int64_t sent = 0;
+  for (const json::value& event : list_at(events, "/items"))
+    sent += std::max<std::int64_t>(number_at(event, "/count"), 1);
+  return sent >= kEventsPerHour;
 }
 
 bool Container::starting() const {

@@ -21,6 +21,7 @@ struct Container {
   std::string start;    ///< if it runs: since when, by its machine's clock
   std::string waiting;  ///< why it does not start: "ErrImagePull: ..."
   std::uint64_t restarts = 0;
+  bool probed = false;  ///< it has a liveness or startup probe, so the kubelet may end it
   // Of the last start that has ended.
   std::string ended_id;  ///< empty: none has
   int exit_code = 0;
@@ -56,6 +57,10 @@ struct Pod {
 /// The kubelet's words, if it was the kubelet that last ended this container: "... failed liveness probe".
 /// Empty if not, or if nobody can say. Waits for the API server.
 [[nodiscard]] std::string why_stopped(Api& api, const Pod& pod, const std::string& container);
+
+/// Whether the lack of such words proves nothing: the container has a probe, and the pod's events cannot be
+/// read or are so many that the kubelet may have dropped some. Waits for the API server.
+[[nodiscard]] bool may_be_stopped_unseen(Api& api, const Pod& pod, const std::string& container);
 
 /// Lists, then watches from there. A watch that drops goes on where it was; after 410 it lists again.
 class PodWatch {

@@ -127,7 +127,8 @@ class StartedCluster final : public PodCluster {
                   endpoints_,
                   "/data/" + run_,
                   fmt::format("{}/pid.json", kSharedFolder),
-                  fmt::format("{}/system", kSharedFolder)};
+                  fmt::format("{}/system", kSharedFolder),
+                  options_.system.data_folder};
     for (std::size_t i = 0; i < members_.size(); ++i) site.all[i].ipv4 = members_[i].pod + "." + service;
     for (std::size_t i = 0; i < members_.size(); ++i) {
       site.self = endpoints_[i];

@@ -1,6 +1,8 @@
 #include "controller/env/local/local.h"
 
 #include "controller/env/beside.h"
+#include "controller/env/fault_support.h"
+#include "controller/env/namespaces.h"
 #include "controller/env/replica_end.h"
 #include "nemesis/shim/find_library.h"
 
@@ -9,6 +11,7 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <signal.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -30,6 +33,9 @@ namespace fs = std::filesystem;
 constexpr Duration kStopLimit = seconds(12);
 /// Of one node, one after the other.
 constexpr int kAgentsMax = 3;
+/// Of a node's own disk. Its image is sparse.
+constexpr std::uint64_t kDiskBytesMin = std::uint64_t{256} << 20U;
+constexpr std::uint64_t kDiskBytesMax = std::uint64_t{16} << 30U;
 
 Error no_directory(const std::string& path, const std::error_code& error) {
   return {ErrorCode::kPermissionDenied,
@@ -152,6 +158,7 @@ Status LocalCluster::make_network() {
     member.network_namespace = std::move(made).value();
     const std::string data = fmt::format("{}/{}", options_.data_directory, node_name(endpoint.node));
     member.site = {endpoint, endpoints_, data, data + "/pid.json"};
+    if (!endpoint.client) member.site.data_folder = options_.system.data_folder;
     // `ip` is another process: it finds the namespace through our descriptor.
     paths.push_back(fmt::format("/proc/{}/fd/{}", ::getpid(), member.network_namespace.get()));
     members_.push_back(std::move(member));
@@ -185,7 +192,29 @@ Status LocalCluster::start_child(Member& member, NodeProcess wanted, bool agent,
   return {};
 }
 
+Status LocalCluster::make_disk(Member& member) const {
+  if (!has_private_mounts()) return Error{ErrorCode::kUnsupported, "the run's mounts are not private"};
+  // All disks together fit into the store's, so that a node meets a full disk and never a failing one.
+  std::error_code error;
+  rlimit file_size{RLIM_INFINITY, RLIM_INFINITY};
+  ::getrlimit(RLIMIT_FSIZE, &file_size);
+  const std::uint64_t bytes =
+      std::min<std::uint64_t>({fs::space(member.site.data, error).available / (options_.nodes + 1),
+                               file_size.rlim_cur, kDiskBytesMax});
+  if (bytes < kDiskBytesMin)
+    return Error{ErrorCode::kResourceExhausted, "the store has no room for disk images"};
+  auto disk = os::make_loop_disk(fs::absolute(member.site.data) / "disk.img",
+                                 fs::absolute(system_data(member.site)), bytes);
+  if (!disk.ok()) return disk.error();
+  member.disk = *std::move(disk);
+  return {};
+}
+
 Status LocalCluster::start_node(Member& member) {
+  if (options_.plan != nullptr && may_lose_power(*options_.plan) && !member.site.data_folder.empty()) {
+    if (const Status made = make_disk(member); !made.ok() && notes_.empty())
+      notes_.push_back("power losses are emulated by truncating files, because " + made.error().message);
+  }
   if (Status given = os::give_to(options_.system.user, member.site.data); !given.ok()) return given;
   for (NodeProcess& process : options_.system.processes(member.site)) {
     if (Status given = os::give_to(process.user, member.site.data); !given.ok()) return given;
@@ -227,6 +256,11 @@ Status LocalCluster::start_agent(Member& member) {
   agent.command =
       agent_command(site, {options_.programs + "/ordeal-agent", options_.data_directory + "/token", state,
                            shim_.empty() ? "" : shim_record(member.site)});
+  if (member.disk) {
+    const os::LoopDisk& disk = member.disk->disk;
+    if (shim_.empty()) agent.command.insert(agent.command.end(), {"--data", disk.folder});
+    agent.command.insert(agent.command.end(), {"--disk-image", disk.image, "--disk-device", disk.device});
+  }
   return start_child(member, std::move(agent), true);
 }
 
@@ -321,6 +355,9 @@ std::vector<std::string> LocalCluster::stop() {
       problems.push_back(fmt::format("left behind: {}", stranger));
   }
   for (const Member& member : members_) {
+    if (member.disk) {
+      if (Status gone = member.disk->disk.unmount(); !gone.ok()) problems.push_back(gone.error().message);
+    }
     std::error_code error;
     fs::remove_all(member.site.data, error);
     if (error) problems.push_back(fmt::format("cannot remove {}: {}", member.site.data, error.message()));

@@ -6,6 +6,7 @@
 #include "controller/env/addresses.h"
 #include "controller/env/cluster.h"
 #include "os/fd.h"
+#include "os/loop_disk.h"
 #include "os/process.h"
 
 #include <memory>
@@ -26,6 +27,7 @@ class LocalCluster : public Cluster {
   [[nodiscard]] const std::vector<Endpoint>& endpoints() const override { return endpoints_; }
   [[nodiscard]] const std::string& token() const override { return token_; }
   [[nodiscard]] std::vector<PlacedClient> clients() const override;
+  [[nodiscard]] std::vector<std::string> notes() const override { return notes_; }
   [[nodiscard]] std::vector<Death> deaths() override;
   [[nodiscard]] std::vector<std::string> logs() const override { return logs_; }
   std::vector<std::string> stop() override;
@@ -40,15 +42,18 @@ class LocalCluster : public Cluster {
   struct Member {
     NodeSite site;
     os::Fd network_namespace;
-    os::Fd channel;                  ///< to a client
-    std::vector<Child> children;     ///< the agent last
-    std::uint64_t replica_dead = 0;  ///< told by deaths() already: an incarnation
+    std::optional<os::HeldLoopDisk> disk;  ///< for its data, if it may lose power
+    os::Fd channel;                        ///< to a client
+    std::vector<Child> children;           ///< the agent last
+    std::uint64_t replica_dead = 0;        ///< told by deaths() already: an incarnation
   };
 
   explicit LocalCluster(ClusterOptions options);
   Status set_up();
   Status make_data();
   Status make_network();
+  /// On failure the node's power losses are emulated.
+  Status make_disk(Member& member) const;
   Status start_node(Member& member);
   Status start_client(Member& member);
   Status start_agent(Member& member);
@@ -62,6 +67,7 @@ class LocalCluster : public Cluster {
   std::string shim_;  ///< libordeal_shim.so, with which the system's programs are started; empty: without
   std::vector<Member> members_;
   std::vector<std::string> logs_;
+  std::vector<std::string> notes_;
   bool stopped_ = false;
   std::uint64_t memory_kills_ = 0;  ///< count_memory_kills at the start
 };

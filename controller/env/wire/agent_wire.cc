@@ -230,7 +230,7 @@ Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& a
   for (const json::value& fault : *all) {
     if (!fault.is_object()) return not_understood(answer, node);
     FaultState& state = states[os::text_at(fault, "/fault")] = {
-        os::text_at(fault, "/state"), os::text_at(fault, "/reason"), {}};
+        os::text_at(fault, "/state"), os::text_at(fault, "/reason"), {}, os::text_at(fault, "/kept_file")};
     for (const auto& member : fault.get_object()) {
       if (member.value().is_int64() && !is_general(member.key()))
         state.counters[std::string(member.key())] = member.value().get_int64();
@@ -242,6 +242,13 @@ Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& a
           os::number_at(lateness, fmt::format("/{}", quantile));
   }
   return states;
+}
+
+std::optional<std::int64_t> parse_connections(const HttpAnswer& answer) {
+  const json::value root = os::read_json(answer.body);
+  if (!answer.answered || answer.status != 200 || !os::part_at(root, "/connections").is_int64())
+    return std::nullopt;
+  return os::number_at(root, "/connections");
 }
 
 Result<ProcessState> parse_process_state(const HttpAnswer& answer, NodeId node) {

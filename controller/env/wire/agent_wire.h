@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -53,10 +54,14 @@ struct FaultState {
   std::string state;                             ///< in-force, absent, failed
   std::string reason;                            ///< of failed
   std::map<std::string, std::int64_t> counters;  ///< what was asked, and what its mechanism counted
+  std::string kept_file = {};  ///< of an emulated power loss: where most unsynced data survived
 };
 /// Of GET /faults and POST /lease: all faults of the agent by name.
 [[nodiscard]] Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& answer,
                                                                            NodeId node);
+
+/// Of GET /connections. None: the agent did not say.
+[[nodiscard]] std::optional<std::int64_t> parse_connections(const HttpAnswer& answer);
 
 struct ProcessState {
   std::int64_t pid = 0;  ///< 0 when there is none

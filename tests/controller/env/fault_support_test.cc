@@ -42,6 +42,30 @@ TEST(FaultSupport, OfAgentsThatListNoFaultsIsWhatTheyCouldAlwaysDo) {
   EXPECT_NE(why_not(*support, "power"), "");
 }
 
+TEST(FaultSupport, RandomFaultsDrawOnlyWhatATracedProgramCanGet) {
+  auto support = parse_fault_support(R"({"version":1,"capabilities":{},
+      "faults":{"clock":{"available":true},"power":{"available":true},
+                "disk":{"available":true,"shapes":["slow","full","sync-error"]}},
+      "traced_faults":{"clock":{"available":true,"shapes":["jump-forward","jump-back"]},
+                       "disk":{"available":true,"shapes":["slow"]},
+                       "power":{"available":false,"detail":"no disk"}}})");
+  ASSERT_TRUE(support.ok());
+  Plan plan = parse_plan("version: 1\nfaults: {random: {kinds: [clock, disk]}}", "plan").value();
+  EXPECT_FALSE(support->find_problem(plan).has_value());
+  support->limit_to_traced("db");
+  support->leave_out_impossible(plan);
+  EXPECT_EQ(
+      left_out_text(plan),
+      "random faults leave out clock fast, clock slow, clock freeze, disk full, disk sync-error, disk lie, "
+      "disk unreadable, which cannot be injected here");
+  for (const FaultRequest& request : fitting_requests(*plan.random_faults, "disk", plan.nodes))
+    EXPECT_EQ(request.shape, "slow");
+  EXPECT_EQ(why_not(*support, "disk", "full"), "db is static or written in Go, which leaves only slow");
+  plan.random_faults->kinds = {"power"};
+  EXPECT_THAT(support->find_problem(plan).value().message,
+              HasSubstr("db is static or written in Go: no disk"));
+}
+
 TEST(FaultSupport, NeedsNoAgentForWhatIsAskedOfTheCluster) {
   EXPECT_EQ(why_not({}, "transfer"), "");
   EXPECT_EQ(why_not({}, "members", "demote"), "");

@@ -59,8 +59,9 @@ class NodesThatReturn : public testing::Test {
         [this, node, host, cut = false](const std::string& request) mutable {
           const std::scoped_lock lock(mutex_);
           const std::string line = request.substr(0, request.find(" HTTP"));
-          if (line.find("/faults") != std::string::npos) cut = line.starts_with("PUT");
-          if (line != "POST /lease" && line != "POST /probe" && line != "GET /node")
+          if (line.find("/faults") != std::string::npos && !line.starts_with("GET"))
+            cut = line.starts_with("PUT");
+          if (line != "POST /lease" && line != "POST /probe" && !line.starts_with("GET"))
             heard_[host].push_back(line + request.substr(request.find("\r\n\r\n") + 4));
           return http(
               200, fmt::format(

@@ -118,6 +118,17 @@ TEST(KubernetesEvents, WhatEndedAnEarlierContainerExcusesNoCrash) {
   EXPECT_EQ(why_stopped(api, pod, "db"), "");
 }
 
+TEST(KubernetesEvents, TheirAbsenceProvesACrashOnlyWhileNoneWereDropped) {
+  Playback server({R"(200 {"items":[{"count":1},{"count":3}]})",
+                   R"(200 {"items":[{"count":1},{"count":24}]})", recorded("403")});
+  Api api(server.access());
+  const Pod pod = parse_pod(R"({"spec":{"containers":[{"name":"db","livenessProbe":{}},{"name":"other"}]}})");
+  EXPECT_FALSE(may_be_stopped_unseen(api, pod, "other"));
+  EXPECT_FALSE(may_be_stopped_unseen(api, pod, "db"));
+  EXPECT_TRUE(may_be_stopped_unseen(api, pod, "db"));
+  EXPECT_TRUE(may_be_stopped_unseen(api, pod, "db")) << "the events cannot be read";
+}
+
 TEST(KubernetesWatch, GoesOnFromTheLastWholeEventWhenItDrops) {
   const std::string events = recorded("watch");
   const std::size_t second = events.find('\n', 4) + 1;
