@@ -133,7 +133,8 @@ std::string suggest_models(const HistoryTable& history) {
   const bool many = has.reads == Shape::kMany;
   const std::array suggestions = {
       Suggestion{{"txn"}, "serializable or strict-serializable"},
-      Suggestion{{"send", "poll", "txn", "assign", "subscribe"}, "kafka-log"},
+      Suggestion{{"send", "poll", "txn", "assign", "subscribe", "crash"}, "kafka-log"},
+      Suggestion{{"echo"}, "echo"},
       Suggestion{{"enqueue", "dequeue"}, "fifo-queue or total-queue"},
       Suggestion{{"enqueue", "dequeue", "drain"}, "total-queue"},
       Suggestion{{"acquire", "release"}, "mutex, owned-mutex or lock-safety"},
@@ -141,6 +142,7 @@ std::string suggest_models(const HistoryTable& history) {
       Suggestion{{"read", "transfer"}, "bank", has.balances},
       Suggestion{{"add", "increment", "decrement", "read"}, "counter or linearizable-counter", !many},
       Suggestion{{"add", "read"}, "set-full or linearizable-set", many},
+      Suggestion{{"broadcast", "read"}, "set-full", has.words.contains("broadcast")},
       Suggestion{{"add", "remove", "contains", "read"}, "linearizable-set or crdt-set"},
       Suggestion{{"write", "read"}, "set-full, if each write adds an element", many && has.elements},
       Suggestion{{"get", "put", "append", "read", "write"}, "append", !many},

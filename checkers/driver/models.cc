@@ -16,6 +16,7 @@
 #include "checkers/simple/crdt.h"
 #include "checkers/simple/kafka_log.h"
 #include "checkers/simple/lock_safety.h"
+#include "checkers/simple/maelstrom.h"
 #include "checkers/simple/monotonic.h"
 #include "checkers/simple/queue.h"
 #include "checkers/simple/set_full.h"
@@ -73,6 +74,10 @@ std::unique_ptr<Checker> make_simple_checker(std::string_view name) {
   if (name == "lock-overrun") return make_lock_safety_checker(LockPart::kOverrun);
   if (name == "lock-fencing") return make_lock_safety_checker(LockPart::kFencing);
   if (name == "lock-harm") return make_lock_safety_checker(LockPart::kHarm);
+  if (name == "echo") return make_echo_checker();
+  if (name == "maelstrom-counter") return make_final_counter_checker();
+  if (name == "maelstrom-read-uncommitted") return make_weak_register_checker(WeakLevel::kReadUncommitted);
+  if (name == "maelstrom-read-committed") return make_weak_register_checker(WeakLevel::kReadCommitted);
   return nullptr;
 }
 
@@ -163,6 +168,10 @@ const std::vector<ModelInfo>& list_models() {
         {"lock-overrun", "nothing is accepted after its hold was over and while another has the lock"},
         {"lock-fencing", "fencing tokens are unique, grow, and never go back at the resource"},
         {"lock-harm", "no update under a lock is lost: a counter's last read, updates of [read, written]"},
+        {"echo", "echo: every request returns its own text"},
+        {"maelstrom-counter", "add and read: each final read is a possible sum of the additions"},
+        {"maelstrom-read-uncommitted", "txn on registers: no value that nobody wrote, no G0"},
+        {"maelstrom-read-committed", "the same, and no G1a, G1b or G1c"},
     };
     all.insert(all.end(), simple.begin(), simple.end());
     for (const ConsistencyLevelInfo& level : list_consistency_levels())

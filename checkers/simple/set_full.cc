@@ -31,8 +31,9 @@ struct Element {
 /// One set.
 class SetFullRun {
  public:
-  SetFullRun(const HistoryTable& history, StaleReads stale, FindingBuilder& builder)
-      : history_(history), stale_(stale), builder_(builder) {}
+  SetFullRun(const HistoryTable& history, StaleReads stale, FindingBuilder& builder,
+             std::vector<std::int64_t>& latencies)
+      : history_(history), stale_(stale), builder_(builder), latencies_(latencies) {}
 
   void judge(const std::vector<OperationRow>& operations) && {
     for (const OperationRow& operation : operations) take(operation);
@@ -67,7 +68,7 @@ class SetFullRun {
   void take(const OperationRow& operation) {
     const std::string& f = history_.f_text(operation.invoke);
     const OpType outcome = outcome_of(history_, operation);
-    if (f == "add" || f == "write") {
+    if (f == "add" || f == "write" || f == "broadcast") {
       add(elements_[number(argument_of(history_, operation))], operation, outcome);
     } else if (f == "read" && outcome == OpType::kOk) {
       read(operation);
@@ -140,6 +141,7 @@ class SetFullRun {
     const std::uint32_t absent = gone ? last : element.gap;
     if (absent == kNowhere || reads_[absent].operation.invoke < element.known) {
       ++stable_;
+      latencies_.push_back(0);
       return;
     }
     if (!gone) return stale_elements_.push_back(number);
@@ -182,6 +184,7 @@ class SetFullRun {
     const std::int64_t latency = (history_.time(reader.invoke) - history_.time(element.known)).ns();
     if (name == "stale" && stale_ == StaleReads::kAllowed) {
       ++stale_seen_;
+      latencies_.push_back(latency);
       latest_ = std::max(latest_, latency);
       return;
     }
@@ -204,8 +207,9 @@ class SetFullRun {
   const HistoryTable& history_;
   const StaleReads stale_;
   FindingBuilder& builder_;
-  ValuePool pool_;        ///< of elements
-  DenseNumbers numbers_;  ///< of elements
+  std::vector<std::int64_t>& latencies_;  ///< gets one for each element that stayed
+  ValuePool pool_;                        ///< of elements
+  DenseNumbers numbers_;                  ///< of elements
   std::vector<Element> elements_;
   std::vector<Read> reads_;
   std::vector<std::uint32_t> stale_elements_;  ///< missing from a read, and there again later
@@ -216,6 +220,15 @@ class SetFullRun {
   std::int64_t latest_ = 0;
   std::optional<std::string> problem_;
 };
+
+/// Jepsen's quantiles, under its names.
+Value stable_quantiles(std::vector<std::int64_t> latencies) {
+  std::sort(latencies.begin(), latencies.end());
+  const auto at = [&](std::size_t percent) {
+    return latencies[std::min(latencies.size() - 1, latencies.size() * percent / 100)];
+  };
+  return Value::Map{{"0", at(0)}, {"0.5", at(50)}, {"0.95", at(95)}, {"0.99", at(99)}, {"1", at(100)}};
+}
 
 class SetFull final : public Checker {
  public:
@@ -229,8 +242,12 @@ class SetFull final : public Checker {
     for (const char* figure :
          {"lost", "stale", "unexpected", "duplicated", "attempted", "stable", "never-read"})
       builder.count(figure, 0);
-    judge_keys(history, budget, {"add", "write", "read"}, builder,
-               [&](const auto& operations) { SetFullRun(history, stale_, builder).judge(operations); });
+    std::vector<std::int64_t> latencies;
+    judge_keys(history, budget, {"add", "write", "read", "broadcast"}, builder, [&](const auto& operations) {
+      SetFullRun(history, stale_, builder, latencies).judge(operations);
+    });
+    if (stale_ == StaleReads::kAllowed && !latencies.empty())
+      builder.note("stable-latencies", stable_quantiles(std::move(latencies)));
     if (builder.figure("stable") + builder.figure("stale") == 0)
       builder.give_up("no element was read after it was there for certain: nothing was checked");
     return std::move(builder).finish(fmt::format("{} elements, none lost", builder.figure("attempted")));
