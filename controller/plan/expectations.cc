@@ -18,6 +18,7 @@ constexpr int kElections = 10;
 }  // namespace
 
 std::uint64_t operations_expected(const Plan& plan, std::uint64_t most) {
+  if (plan.maelstrom) return 1;  // Maelstrom asks for no throughput.
   if (plan.workload.name == "script")
     return std::min<std::uint64_t>(most, (plan.workload.operations.size() + 1) / 2);
   if (plan.load.rate == 0) return most;

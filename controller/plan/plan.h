@@ -8,6 +8,7 @@
 #include "common/lock.h"
 #include "common/result.h"
 #include "common/time.h"
+#include "controller/plan/maelstrom_plan.h"
 #include "nemesis/faults/schedule.h"
 #include "workloads/kind.h"
 
@@ -26,7 +27,8 @@ using WorkloadPlan = WorkloadOptions;
 struct LoadPlan {
   bool open = false;
   std::uint32_t concurrency = 10;
-  std::uint32_t rate = 500;  ///< operations a second; 0: no limit (closed loop only)
+  std::uint32_t rate = 500;   ///< operations a second; 0: no limit (closed loop only)
+  Duration per = seconds(1);  ///< in place of that second; only the section `maelstrom` sets it
 
   friend bool operator==(const LoadPlan&, const LoadPlan&) = default;
 };
@@ -84,6 +86,7 @@ struct Plan {
   std::string name = "default";
   std::string protocol = "raft";
   SystemPlan system;
+  std::optional<MaelstromPlan> maelstrom = {};  ///< in place of `protocol` and `system`
   std::uint32_t nodes = 5;
   Duration time_limit = seconds(60);
   bool stop_at_violation = false;  ///< end the load at the first answer that nothing explains

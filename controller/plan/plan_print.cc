@@ -1,5 +1,6 @@
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
+#include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/plan.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/catalog.h"
@@ -173,7 +174,7 @@ std::string print_plan(const Plan& plan) {
                   plan.stop_at_violation);
   if (plan.seed) out += fmt::format("seed: {}\n", *plan.seed);
   out += system_part(plan);
-  out += workload_part(plan.workload);
+  out += plan.maelstrom ? print_maelstrom_section(plan) : workload_part(plan.workload);
   out += load_and_client_parts(plan.load, plan.client);
   out += policy_part(plan.client.policy);
   if (uses_locks(plan)) out += lock_part(plan.lock);

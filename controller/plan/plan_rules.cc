@@ -3,8 +3,10 @@
 #include "common/user_text.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
+#include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/policy_rules.h"
 #include "controller/plan/protocol_rules.h"
+#include "controller/plan/system_kind.h"
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/client.h"
 #include "nemesis/faults/partition.h"
@@ -24,7 +26,6 @@ namespace {
 
 using Problem = std::optional<PlanProblem>;
 
-constexpr std::uint32_t kNodesMax = 9;
 constexpr Duration kTimeLimitMax = seconds(24 * 3600);
 constexpr Duration kClientTimeoutMin = milliseconds(10);
 constexpr Duration kClientTimeoutMax = seconds(600);
@@ -116,6 +117,7 @@ Problem check_load(const Plan& plan) {
 }
 
 Problem check_workload(const Plan& plan) {
+  if (plan.maelstrom) return find_problem_of_maelstrom(plan);
   const WorkloadKind* kind = find_workload(plan.workload.name);
   if (kind == nullptr) return check_name_known("workload.name", plan.workload.name, workload_names());
   auto problem = kind->check(plan.workload, {plan.load.open, plan.load.concurrency, plan.time_limit});
@@ -295,7 +297,7 @@ std::optional<PlanProblem> find_problem(const Plan& plan) {
   return first({
       [&] { return check_plan_name(plan.name); },
       [&] { return check_protocol_known(plan.protocol); },
-      [&] { return check_range("nodes", plan.nodes, 1, kNodesMax); },
+      [&] { return check_range("nodes", plan.nodes, 1, system_kind(plan).nodes_max); },
       [&] { return check_range("time_limit", plan.time_limit, seconds(1), kTimeLimitMax); },
       [&] { return check_load(plan); },
       [&] { return check_workload(plan); },

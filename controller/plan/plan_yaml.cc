@@ -3,6 +3,7 @@
 #include "common/quantity.h"
 #include "common/user_text.h"
 #include "controller/plan/expectations.h"
+#include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/plan.h"
 #include "controller/plan/plan_rules.h"
 #include "controller/plan/yaml_fields.h"
@@ -42,6 +43,19 @@ Field figure_field(const Figure& figure, Figures& into) {
           }};
 }
 
+[[noreturn]] void refuse_option(const YamlNode& node, const OptionProblem& problem) {
+  const YamlNode parent{.kind = YamlNode::Kind::kMap, .items = {node}};
+  throw PlanError{find_in_yaml(parent, problem.path).line,
+                  problem.whole ? problem.message : problem.path + " " + problem.message};
+}
+
+void read_maelstrom(const YamlNode& node, const std::string& path, Plan& plan) {
+  const Value value = yaml_value(node);
+  OptionReader options(value, path);
+  read_maelstrom_section(options, plan);
+  if (const auto problem = options.finish()) refuse_option(node, *problem);
+}
+
 /// The workload reads what is said of it.
 void read_workload(const YamlNode& node, const std::string& path, WorkloadPlan& workload) {
   if (node.is_null()) return;
@@ -58,10 +72,7 @@ void read_workload(const YamlNode& node, const std::string& path, WorkloadPlan& 
                             fmt::format("is '{}'; allowed: {}{}", terminal_text(workload.name),
                                         fmt::join(names, ", "), did_you_mean(workload.name, names))};
   }
-  if (!problem) return;
-  const YamlNode parent{.kind = YamlNode::Kind::kMap, .items = {node}};
-  throw PlanError{find_in_yaml(parent, problem->path).line,
-                  problem->whole ? problem->message : problem->path + " " + problem->message};
+  if (problem) refuse_option(node, *problem);
 }
 
 void read_load(const YamlNode& node, const std::string& path, LoadPlan& load) {
@@ -264,6 +275,7 @@ Plan read_plan(const YamlNode& root) {
             text_field("name", plan.name),
             text_field("protocol", plan.protocol),
             part_field("system", plan.system, read_system),
+            part_field("maelstrom", plan, read_maelstrom),
             integer_field("nodes", plan.nodes),
             part_field("time_limit", plan.time_limit, read_time_limit),
             boolean_field("stop_at_violation", plan.stop_at_violation),
@@ -285,7 +297,13 @@ Plan read_plan(const YamlNode& root) {
 Plan complete_plan(const YamlNode& root) {
   Plan plan = read_plan(root);
   const auto written = [&](std::string_view path) { return find_in_yaml(root, path).found; };
-  if (const ProtocolRow* protocol = find_protocol(plan.protocol); protocol != nullptr && !written("workload"))
+  if (plan.maelstrom && written("workload")) {
+    throw PlanError{
+        find_in_yaml(root, "workload").line,
+        "a plan for Maelstrom nodes names its workload in maelstrom.workload. Remove this section"};
+  }
+  if (const ProtocolRow* protocol = find_protocol(plan.protocol);
+      protocol != nullptr && !written("workload") && !plan.maelstrom)
     plan.workload.name = protocol->workload;
   if (!written("expect.operations"))
     plan.expect_operations = operations_expected(plan, plan.expect_operations);

@@ -64,9 +64,40 @@ constexpr SystemKind kExternalKind = {
     .lock_server_endurance = foreign_endurance,
 };
 
+const ProtocolRow& maelstrom_row(const Plan& /*plan*/) {
+  static const ProtocolRow row = [] {
+    ProtocolRow node{};
+    node.name = "a Maelstrom node";
+    return node;
+  }();
+  return row;
+}
+
+Duration maelstrom_final_wait(const Plan& plan) {
+  return has_maelstrom_final_reads(plan.workload.name) ? plan.maelstrom->final_wait : Duration();
+}
+
+constexpr SystemKind kMaelstromKind = {
+    .id = SystemKind::Id::kMaelstrom,
+    .has_folder = false,
+    .takes_node_settings = false,
+    .has_client_programs = false,
+    .has_known_speed = false,
+    .can_be_simulated = false,
+    .protocol = maelstrom_row,
+    .powers = [](const Plan&) { return ProtocolPowers(); },
+    .has_lock_servers = [](const Plan&) { return false; },
+    .lock_server_endurance = foreign_endurance,
+    .takes_extra_requests = false,
+    .runs_on_pipes = true,
+    .nodes_max = 100,
+    .wait_before_final_reads = maelstrom_final_wait,
+};
+
 }  // namespace
 
 const SystemKind& system_kind(const Plan& plan) {
+  if (plan.maelstrom) return kMaelstromKind;
   return plan.system.folder.empty() ? kBuiltinKind : kExternalKind;
 }
 

@@ -12,7 +12,7 @@ namespace ordeal {
 
 struct SystemKind {
   /// Only for choosing the SystemUnderTest (controller/systems/catalog.cc).
-  enum class Id : std::uint8_t { kBuiltin, kExternal };
+  enum class Id : std::uint8_t { kBuiltin, kExternal, kMaelstrom };
 
   Id id;
   /// `Plan::system` names a folder, which is resolved, copied and printed with the plan.
@@ -35,6 +35,15 @@ struct SystemKind {
   bool (*has_lock_servers)(const Plan& plan);
   /// The faults that such lock servers survive. Requires: the plan's protocol exists.
   Endurance (*lock_server_endurance)(const Plan& plan);
+
+  /// It may be sent requests beyond those of the workload, such as probes and repeated final reads. If not,
+  /// the run does not judge its recovery, and the workload need not have final reads.
+  bool takes_extra_requests = true;
+  /// Its nodes speak Maelstrom's protocol, so it runs in the environment `pipes`, and nothing else does.
+  bool runs_on_pipes = false;
+  std::uint32_t nodes_max = 9;
+  /// How long it is left alone between the heal and the final reads. Null: the run loop decides.
+  Duration (*wait_before_final_reads)(const Plan& plan) = nullptr;
 };
 
 [[nodiscard]] const SystemKind& system_kind(const Plan& plan);

@@ -12,7 +12,7 @@ constexpr Duration kCatchUpMax = seconds(1);
 
 Arrivals::Arrivals(const LoadPlan& load, MonotonicTime start, Rng rng)
     : open_(load.open),
-      mean_gap_ns_(load.rate == 0 ? 0 : seconds(1).ns() / load.rate),
+      mean_gap_ns_(load.rate == 0 ? 0 : load.per.ns() / load.rate),
       rng_(rng),
       next_(start) {
   ORDEAL_CHECK(!load.open || load.rate > 0);

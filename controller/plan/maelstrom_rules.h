@@ -1,0 +1,37 @@
+#pragma once
+// Reads, prints and checks the section `maelstrom` of a plan, and derives what follows from it: the names of
+// the nodes and their topology.
+
+#include "controller/plan/plan_rules.h"
+#include "workloads/options.h"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ordeal {
+
+/// Sets `plan.maelstrom`, `plan.workload.name` and `plan.load.per`.
+void read_maelstrom_section(OptionReader& reader, Plan& plan);
+
+// All others require: `plan.maelstrom` is set.
+
+[[nodiscard]] std::string print_maelstrom_section(const Plan& plan);
+[[nodiscard]] std::optional<PlanProblem> find_problem_of_maelstrom(const Plan& plan);
+
+/// In the order of `node_ids` in `init`.
+[[nodiscard]] std::vector<std::string> maelstrom_node_ids(const Plan& plan);
+
+/// The name of NodeId 1, 2 and so on. Histories and plans count nodes from n1, and Maelstrom from n0. A node
+/// keeps its name wherever that is possible, and the others take the numbers that are left: of n0 to n4, only
+/// n0 differs, and is NodeId 5. So "n5" never means two nodes, and can be replaced in any text.
+[[nodiscard]] std::vector<std::string> maelstrom_node_names(const Plan& plan);
+
+/// The member `topology` of the request of that name: a map from each node to its neighbours.
+[[nodiscard]] Value maelstrom_topology(const Plan& plan);
+
+/// The name under which this process sends. The first names are those of the clients that send `init`.
+[[nodiscard]] std::string maelstrom_client_name(const Plan& plan, ProcessId process);
+
+}  // namespace ordeal
