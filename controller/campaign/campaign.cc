@@ -23,7 +23,7 @@ bool runs_local_programs(const CampaignOptions& options) {
 
 Status check_faults(const CampaignOptions& options) {
   const env::Place& place = *options.place;
-  const Result<env::FaultSupport> support = place.ask_faults(options.programs);
+  const Result<env::FaultSupport> support = ask_faults(options);
   if (!support.ok()) return support.error();
   if (const auto problem = support->find_problem(options.plan))
     return invalid_argument(fmt::format("{} {}", problem->path, problem->message));
@@ -47,6 +47,13 @@ Status load_system(CampaignOptions& options) {
   const std::vector<std::string> missing = options.system->missing_needs(options.plan);
   if (missing.empty()) return {};
   return Error{ErrorCode::kUnsupported, fmt::format("{}", fmt::join(missing, "\n"))};
+}
+
+Result<env::FaultSupport> ask_faults(const CampaignOptions& options) {
+  Result<env::FaultSupport> support = options.place->ask_faults(options.programs);
+  if (support.ok() && runs_local_programs(options))
+    support->limit_to_programs(options.system->programs(options.plan));
+  return support;
 }
 
 Status prepare_campaign(CampaignOptions& options) {

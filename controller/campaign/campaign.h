@@ -41,6 +41,9 @@ struct CampaignOptions {
 /// Requires: options.place is set.
 [[nodiscard]] Status load_system(CampaignOptions& options);
 
+/// The faults that the environment can inject into this system's programs. Requires: load_system.
+[[nodiscard]] Result<env::FaultSupport> ask_faults(const CampaignOptions& options);
+
 /// Checks everything that can be checked without running: the plan, the system, and that the environment can
 /// inject every fault. Errors as of load_system. Requires for a real run: no other thread.
 [[nodiscard]] Status prepare_campaign(CampaignOptions& options);

@@ -8,7 +8,9 @@
 #include "controller/env/driver/driver.h"
 #include "controller/env/namespaces.h"
 #include "controller/env/places.h"
+#include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/report/fault_effects.h"
 #include "controller/report/report.h"
 #include "controller/run/parts.h"
 #include "controller/run/replica_log.h"
@@ -61,6 +63,13 @@ report::RunInfo describe(const CampaignOptions& options, const std::filesystem::
   if (const Result<double> rate = env::measure_sync_rate(run); rate.ok())
     info.machine.fdatasync_per_second = *rate;
   return info;
+}
+
+report::EffectsNeeded effects_needed(const CampaignOptions& options) {
+  const Plan& plan = options.plan;
+  // Lock servers answer their clients independently.
+  return {.peer_traffic = options.system->has_peer_traffic() && plan.nodes > 1 && !uses_locks(plan),
+          .data_files = !system_kind(plan).takes_node_settings};
 }
 
 class Campaign {
@@ -117,6 +126,7 @@ class Campaign {
   Status drive() {
     auto cluster = start_cluster();
     if (!cluster.ok()) return cluster.error();
+    for (const std::string& note : (*cluster)->notes()) observer_.note(NoteKind::kSetup, "note: " + note);
     Plan plan = options_.plan;
     // A cluster that runs already may hold what an earlier run wrote.
     if (!options_.attach.empty())
@@ -149,10 +159,16 @@ class Campaign {
   }
 
   /// Starts the clients that are processes of their own.
-  Result<ClientHosting> prepare_load(const Plan& plan, const env::Connection& connection,
-                                     env::Cluster& cluster) {
+  Result<ClientHosting> prepare_load(Plan& plan, const env::Connection& connection, env::Cluster& cluster) {
     if (env::strikes_programs(plan)) {
       if (Status tracked = env::begin_tracking_writes(cluster); !tracked.ok()) return tracked.error();
+      const Result<std::string> left_out = env::fit_faults_to_nodes(cluster, plan);
+      if (!left_out.ok()) return left_out.error();
+      if (!left_out->empty()) observer_.note(NoteKind::kSetup, "note: " + *left_out);
+    }
+    // Once now, so that the sync at the start of the load has little left to do.
+    if (env::may_lose_power(plan)) {
+      if (Status synced = env::make_data_durable(cluster); !synced.ok()) return synced.error();
     }
     Result<ClientHosting> hosting = env::start_holders(plan, connection.holder_programs, cluster);
     if (!hosting.ok()) return hosting;
@@ -175,6 +191,8 @@ class Campaign {
     // A history that cannot be written is like an operator who asks to end: heal, and stop.
     hooks.interrupted = [&] { return env::interrupts() + (recorder_->failure() ? 1U : 0U); };
     hooks.on_counts = [&](NodeCounts counts) { info_.counts = std::move(counts); };
+    if (env::may_lose_power(options_.plan))
+      hooks.before_load = [&] { return env::make_data_durable(cluster); };
     hooks.make_contact = connection.make_contact;
     hooks.make_injector = options_.place->injector(cluster, connection.node_api);
     driven_ = env::drive(loop, cluster, hooks);
@@ -192,6 +210,9 @@ class Campaign {
     input.history = *std::move(history);
     input.findings = check_history(input.history, checkers_, limits);
     input.summary = summary_;
+    for (std::string& reason :
+         report::missing_effects(report::faults_of(input.history), effects_needed(options_)))
+      input.summary.vacuous.push_back(std::move(reason));
     info_.ended = os::now().wall;
     info_.leaders = recorder_->leaders(end_);
     info_.health = recorder_->health();

@@ -9,6 +9,7 @@
 #include "controller/cli/run_table.h"
 #include "controller/env/places.h"
 #include "controller/plan/plan_rules.h"
+#include "controller/plan/system_kind.h"
 #include "controller/store/store.h"
 #include "os/process.h"
 
@@ -69,20 +70,27 @@ void print_place(const env::FaultSupport& support, const std::vector<std::string
 }
 
 /// kInvalidArgument: the plan has what this place cannot do. `nodes`: those that run there already.
-Status check_place(const MadePlan& made, const RunCommandOptions& run, const env::Place& where,
-                   const std::vector<std::string>& nodes) {
+Status check_place(const MadePlan& made, const RunCommandOptions& run,
+                   const campaign::CampaignOptions& loaded, const std::vector<std::string>& nodes) {
+  const env::Place& where = *loaded.place;
   const PlanOptions& options = run.plan;
-  const Result<env::FaultSupport> support = where.ask_faults(os::program_folder());
+  const Result<env::FaultSupport> support = campaign::ask_faults(loaded);
   if (!support.ok()) return support.error();
   if (run.dry_run || !nodes.empty()) print_place(*support, nodes);
+  Plan fitted = made.plan;
+  support->leave_out_impossible(fitted);
+  if (const std::string text = env::left_out_text(fitted); run.dry_run && !text.empty())
+    fmt::print("note: {}\n", text);
   const auto problem = support->find_problem(made.plan);
   if (!problem) return where.check_plan ? where.check_plan(made.plan) : Status();
+  const char* advice =
+      system_kind(made.plan).can_be_simulated ? "; run the plan with `ordeal sim --plan`" : "";
   // What flags brought in has no line.
   const bool from_file = !made.given.empty() && !options.nemesis;
   const std::string place =
       from_file ? fmt::format("{}:{}", options.plan_file, line_in_plan(made.given, problem->path)) : "plan";
-  return Error{ErrorCode::kInvalidArgument, fmt::format("{}: {} {}; run the plan with `ordeal sim --plan`",
-                                                        place, problem->path, problem->message)};
+  return Error{ErrorCode::kInvalidArgument,
+               fmt::format("{}: {} {}{}", place, problem->path, problem->message, advice)};
 }
 
 int refuse_run(const Error& error) {
@@ -180,7 +188,7 @@ int run_command(const RunCommandOptions& given) {
   run.argv = options.argv;
   if (Status status = load_system_of(options.plan, run); !status.ok()) return refuse_run(status.error());
   made->plan = run.plan;
-  if (Status status = check_place(*made, options, where->place, where->nodes); !status.ok())
+  if (Status status = check_place(*made, options, run, where->nodes); !status.ok())
     return refuse_run(status.error());
   if (where->place.remote) {
     const Result<std::optional<int>> code = hand_to_job(options, made->plan, where->attach);

@@ -1,6 +1,7 @@
 #include "controller/cli/run_printer.h"
 
 #include "controller/cli/verdict_text.h"
+#include "controller/report/fault_effects.h"
 #include "controller/report/sides.h"
 #include "controller/store/store.h"
 #include "os/clocks.h"
@@ -78,6 +79,7 @@ void print_run_result(const campaign::RunResult& result) {
   fmt::print("faults: {} asked for, {} verified in force,{} {} verified healed; final heal {}\n",
              faults.asked, faults.verified, declined, faults.healed,
              verdict.healed ? "verified" : "NOT verified");
+  fmt::print("{}", report::effects_text(report::faults_of(result.history), result.info.nodes));
   fmt::print("{}", report::sides_text(report::count_sides(result.history, result.info.nodes)));
   if (result.driver) print_lateness(*result.driver);
   for (const std::string& gray : verdict.gray_failures) fmt::print("gray failure: {}\n", gray);

@@ -2,6 +2,7 @@
 
 #include "checkers/simple/outages.h"
 #include "controller/report/encode.h"
+#include "controller/report/fault_effects.h"
 #include "controller/report/reasons.h"
 #include "controller/report/wording.h"
 #include "controller/store/store.h"
@@ -87,7 +88,7 @@ std::string matrix_svg(const FaultRecord& fault, const MeasuredCuts& measured, s
       label, nodes * kCell, cells);
 }
 
-std::string measured_html(const FaultRecord& fault, std::uint32_t nodes) {
+std::string probed_html(const FaultRecord& fault, std::uint32_t nodes) {
   // A picture of a hundred nodes would be no picture.
   constexpr std::uint32_t kMatrixNodesMax = 16;
   const std::optional<MeasuredCuts> cuts = measured_cuts(fault.measured);
@@ -98,6 +99,14 @@ std::string measured_html(const FaultRecord& fault, std::uint32_t nodes) {
   if (const Value* totals = fault.measured_after.find("totals"))
     words = (fault.links.empty() ? "" : words + "; at ") + describe_measured(*totals);
   return words.empty() ? "–" : escape_html(words);
+}
+
+/// The effect on the system comes first. The probe's figures follow.
+std::string measured_html(const FaultRecord& fault, std::uint32_t nodes) {
+  const std::string effect = describe_effect(fault);
+  if (effect.empty()) return probed_html(fault, nodes);
+  return fmt::format(R"(<div><div data-testid="fault-effect">Effect: {}.</div>{}</div>)", escape_html(effect),
+                     probed_html(fault, nodes));
 }
 
 /// What the fault did to clients, from when it was asked for until the next one was.

@@ -59,6 +59,11 @@ class SystemUnderTest {
   [[nodiscard]] virtual bool can_attach() const { return false; }
   /// What it needs and this machine lacks, each with the way to install it.
   [[nodiscard]] virtual std::vector<std::string> missing_needs(const Plan& /*plan*/) const { return {}; }
+  /// The programs that its nodes start, each a path or a name in PATH. Empty: they are Ordeal's own.
+  [[nodiscard]] virtual std::vector<std::string> programs(const Plan& /*plan*/) const { return {}; }
+  /// Whether its nodes talk to each other by addresses that it chooses itself. A run must then show that link
+  /// faults reach that traffic.
+  [[nodiscard]] virtual bool has_peer_traffic() const { return false; }
   /// Of the programs on this machine. Empty: unknown, or the same as Ordeal's.
   [[nodiscard]] virtual std::string version(const Plan& /*plan*/) const { return {}; }
 

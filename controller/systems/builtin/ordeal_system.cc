@@ -7,6 +7,8 @@
 namespace ordeal::env {
 namespace {
 
+constexpr const char* kStoreFolder = "store";
+
 std::string peer_flag(const Endpoint& peer) {
   return fmt::format("{}={}:{}/{}:{}", node_name(peer.node), peer.host(), peer.peer_port, peer.host(),
                      peer.api_port);
@@ -25,7 +27,7 @@ NodeProcess replica_process(const OrdealNodes& nodes, const NodeSite& site) {
                      "--cluster",
                      nodes.cluster,
                      "--data",
-                     site.data + "/store",
+                     site.data + "/" + kStoreFolder,
                      "--listen",
                      fmt::format("{}:{}", self.host(), self.api_port),
                      "--peer-listen",
@@ -46,6 +48,7 @@ System ordeal_system(OrdealNodes nodes) {
   if (nodes.programs.empty()) nodes.programs = os::program_folder();
   System system;
   system.name = "ordeal";
+  system.data_folder = kStoreFolder;
   system.health_path = "/healthz";
   system.bad_settings_exit_code = 254;
   system.processes = [nodes = std::move(nodes)](const NodeSite& site) {

@@ -1,7 +1,7 @@
 ordeal_library(report_sample HEADERS sample.h SOURCES sample.cc DEPS ordeal::report)
 
 ordeal_test(report_test
-  SOURCES digest_test.cc encode_test.cc faults_test.cc page_test.cc report_test.cc violation_test.cc health_test.cc
+  SOURCES digest_test.cc encode_test.cc fault_effects_test.cc faults_test.cc page_test.cc report_test.cc violation_test.cc health_test.cc
   DEPS ordeal::report_sample)
 ordeal_test(report_transactions_test
   SOURCES transactions_sample.cc transactions_test.cc

@@ -1,0 +1,140 @@
+#include "controller/report/fault_effects.h"
+
+#include "controller/report/wording.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+namespace ordeal::report {
+namespace {
+
+/// By node. They are counted at the end of a fault, and until then the probe's own stand in.
+const Value::Map& totals_of(const FaultRecord& fault) {
+  static const Value::Map none;
+  const Value* totals = fault.measured_after.find("totals");
+  const Value::Map* nodes = totals != nullptr ? totals->as_map() : fault.measured.as_map();
+  return fault.began && nodes != nullptr ? *nodes : none;
+}
+
+std::optional<std::uint64_t> counter_in(const Value& counters, std::string_view name) {
+  const Value* count = counters.find(name);
+  if (count == nullptr || count->as_int() == nullptr) return std::nullopt;
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(*count->as_int(), 0));
+}
+
+/// None: no node has this counter.
+std::optional<std::uint64_t> total_of(const FaultRecord& fault, std::string_view name) {
+  std::optional<std::uint64_t> sum;
+  for (const auto& [node, counters] : totals_of(fault)) {
+    if (const auto count = counter_in(counters, name)) sum = sum.value_or(0) + *count;
+  }
+  return sum;
+}
+
+std::string power_effect(const FaultRecord& fault, std::uint64_t lost) {
+  const std::uint64_t kept = total_of(fault, "kept_bytes").value_or(0);
+  const bool real = total_of(fault, "own_disk") == totals_of(fault).size();
+  return fmt::format("{} and lost {} in {} written since the load began{}",
+                     real ? "shut down the data file system" : "emulated the loss",
+                     count_words(lost, "unsynced byte", "unsynced bytes"),
+                     count_words(total_of(fault, "written_files").value_or(0), "file", "files"),
+                     kept == 0 ? "" : fmt::format("; up to {} more survived", count_words(kept)));
+}
+
+std::optional<std::string> missing_traffic(const std::vector<FaultRecord>& faults) {
+  std::uint64_t idle = 0;
+  for (const FaultRecord& fault : faults) {
+    const auto connections = counter_in(fault.measured_after, "peer_connections");
+    if (!fault.clients.empty()) continue;
+    if (total_of(fault, "system_packets").value_or(0) > 0 || connections.value_or(0) > 0) return std::nullopt;
+    if (connections) ++idle;
+  }
+  if (idle == 0) return std::nullopt;
+  return fmt::format(
+      "{} hit none of the system's packets, and no node was connected to another by the addresses that "
+      "Ordeal "
+      "cuts. If the nodes talk through published ports, a NodePort, a proxy or other addresses, let them use "
+      "their own. If they need not talk, set `independent_nodes: true` in system.yaml",
+      count_words(idle, "network fault", "network faults"));
+}
+
+std::optional<std::string> surviving_writes(const std::vector<FaultRecord>& faults) {
+  for (const FaultRecord& fault : faults) {
+    for (const auto& [node, counters] : totals_of(fault)) {
+      const Value* file = counters.find("kept_file");
+      if (file == nullptr) continue;
+      return fmt::format(
+          "the power loss at {} was emulated, and could not take the unsynced writes to {} on {}. Emulation "
+          "takes only data that was appended with write(), and cannot be checked on tmpfs. For a real power "
+          "loss, run as root with --env local",
+          moment_words(fault.asked), value_words(*file), value_words(Value(node)));
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> missing_files(const std::vector<FaultRecord>& faults) {
+  std::uint64_t losses = 0;
+  for (const FaultRecord& fault : faults) {
+    const auto written = total_of(fault, "written_files");
+    if (written.value_or(0) > 0) return std::nullopt;
+    if (written) ++losses;
+  }
+  if (losses == 0) return std::nullopt;
+  return fmt::format(
+      "{} found no file in {{{{data}}}} that was written during the load, so durability was not tested. Keep "
+      "the "
+      "system's files in {{{{data}}}}. If it has none, use the fault kill",
+      count_words(losses, "power loss", "power losses"));
+}
+
+}  // namespace
+
+std::string describe_effect(const FaultRecord& fault) {
+  if (const auto packets = total_of(fault, "system_packets"))
+    return fmt::format("{} {} of the system's packets", fault.traits().cuts_links ? "dropped" : "acted on",
+                       count_words(*packets));
+  if (const auto lost = total_of(fault, "lost_bytes"); lost && total_of(fault, "own_disk"))
+    return power_effect(fault, *lost);
+  if (const auto reads = total_of(fault, "reads"))
+    return fmt::format("the system read the false time at least {}", count_words(*reads, "time", "times"));
+  if (const auto syncs = total_of(fault, "syncs"))
+    return fmt::format("{} {}", fault.shape == "sync-error" ? "failed" : "delayed",
+                       count_words(*syncs, "sync", "syncs"));
+  if (const auto refused = total_of(fault, "refused"))
+    return fmt::format("refused {} for space", count_words(*refused, "request", "requests"));
+  if (const auto reset = total_of(fault, "reset"))
+    return fmt::format("reset {}", count_words(*reset, "request", "requests"));
+  return {};
+}
+
+std::string effects_text(const std::vector<FaultRecord>& faults, std::uint32_t nodes) {
+  constexpr std::size_t kLinesMax = 12;
+  std::string text;
+  std::size_t lines = 0;
+  for (const FaultRecord& fault : faults) {
+    const std::string effect = describe_effect(fault);
+    if (effect.empty() || ++lines > kLinesMax) continue;
+    text += fmt::format("  {:.1f} s, {} {}: {}\n", fault.asked.seconds(), fault.kind,
+                        describe_targets(fault, nodes), effect);
+  }
+  if (lines > kLinesMax) text += fmt::format("  and {} more in the report\n", lines - kLinesMax);
+  return text;
+}
+
+std::vector<std::string> missing_effects(const std::vector<FaultRecord>& faults, EffectsNeeded needed) {
+  std::vector<std::string> reasons;
+  const auto add = [&](std::optional<std::string> reason) {
+    if (reason) reasons.push_back(*std::move(reason));
+  };
+  if (needed.peer_traffic) add(missing_traffic(faults));
+  if (needed.data_files) {
+    add(surviving_writes(faults));
+    add(missing_files(faults));
+  }
+  return reasons;
+}
+
+}  // namespace ordeal::report

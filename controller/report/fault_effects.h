@@ -1,0 +1,28 @@
+#pragma once
+// What each fault did to the system under test, from the totals that the agents counted. A probe shows that a
+// mechanism works. Only these totals show that the system met it. A history without them, such as the
+// simulator's, has no effects to show and none that are missing.
+
+#include "controller/report/faults.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace ordeal::report {
+
+/// "dropped 212 of the system's packets". Empty: nothing of the kind was counted.
+[[nodiscard]] std::string describe_effect(const FaultRecord& fault);
+/// A line for each fault that has such a description, for the terminal.
+[[nodiscard]] std::string effects_text(const std::vector<FaultRecord>& faults, std::uint32_t nodes);
+
+/// What has to be shown because Ordeal does not know it of the system.
+struct EffectsNeeded {
+  bool peer_traffic = false;  ///< the nodes talk by the addresses that link faults match
+  bool data_files = false;    ///< the nodes keep their data where a power loss reaches it
+};
+/// The reasons why the run is vacuous although its probes saw the faults.
+[[nodiscard]] std::vector<std::string> missing_effects(const std::vector<FaultRecord>& faults,
+                                                       EffectsNeeded needed);
+
+}  // namespace ordeal::report

@@ -1,0 +1,55 @@
+#include "controller/report/fault_effects.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace ordeal::report {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+FaultRecord fault_with_totals(std::string kind, Value::Map counters, std::optional<int> connections = {}) {
+  FaultRecord fault;
+  fault.kind = std::move(kind);
+  fault.began = TimeBounds{};
+  Value::Map after{{"totals", Value::Map{{"n2", std::move(counters)}}}};
+  if (connections) after["peer_connections"] = *connections;
+  fault.measured_after = std::move(after);
+  return fault;
+}
+
+TEST(FaultEffects, CutsThatHitNothingCountOnlyIfTheNodesUseThoseAddresses) {
+  const FaultRecord missed = fault_with_totals("partition", {{"system_packets", 0}}, 0);
+  const FaultRecord idle = fault_with_totals("partition", {{"system_packets", 0}}, 4);
+  const FaultRecord hit = fault_with_totals("packets", {{"system_packets", 1200}});
+  EXPECT_THAT(missing_effects({missed, missed}, {.peer_traffic = true}),
+              ElementsAre(HasSubstr("2 network faults hit none")));
+  EXPECT_THAT(missing_effects({missed}, {}), IsEmpty());
+  EXPECT_THAT(missing_effects({missed, idle}, {.peer_traffic = true}), IsEmpty());
+  EXPECT_THAT(missing_effects({missed, hit}, {.peer_traffic = true}), IsEmpty());
+  EXPECT_EQ(describe_effect(missed), "dropped 0 of the system's packets");
+  EXPECT_EQ(describe_effect(hit), "acted on 1,200 of the system's packets");
+}
+
+TEST(FaultEffects, APowerLossMayTakeNothingButMustReachTheData) {
+  const auto reasons = [](Value::Map counters) {
+    return missing_effects({fault_with_totals("power", std::move(counters))}, {.data_files = true});
+  };
+  EXPECT_THAT(reasons({{"own_disk", 1}, {"written_files", 2}, {"lost_bytes", 0}}), IsEmpty());
+  EXPECT_THAT(reasons({{"own_disk", 1}, {"written_files", 0}, {"lost_bytes", 0}}),
+              ElementsAre(HasSubstr("found no file in {{data}}")));
+  EXPECT_THAT(reasons({{"own_disk", 0}, {"written_files", 1}, {"kept_bytes", 4096}, {"kept_file", "wal"}}),
+              ElementsAre(HasSubstr("could not take the unsynced writes to wal on n2")));
+}
+
+TEST(FaultEffects, NoneAreMissingWhereNobodyCounts) {
+  const std::vector<FaultRecord> faults = {fault_with_totals("partition", {}),
+                                           fault_with_totals("power", {{"lost_bytes", 0}})};
+  EXPECT_THAT(missing_effects(faults, {.peer_traffic = true, .data_files = true}), IsEmpty());
+  EXPECT_EQ(effects_text(faults, 3), "");
+}
+
+}  // namespace
+}  // namespace ordeal::report
