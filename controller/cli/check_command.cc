@@ -2,10 +2,12 @@
 
 #include "checkers/driver/driver.h"
 #include "checkers/driver/large_blocks.h"
+#include "common/user_text.h"
 #include "controller/campaign/check_run.h"
 #include "controller/cli/check_outputs.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/results.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/store/machine.h"
 #include "controller/store/run_info.h"
@@ -54,7 +56,7 @@ Finding with_numbers_of_file(const campaign::CheckedRun& checked, Finding findin
 }
 
 int refused(const Error& error) {
-  fmt::print(stderr, "ordeal check: {}\n", error.message);
+  print_error("check", error.message);
   return exit_of_error(error);
 }
 
@@ -81,6 +83,7 @@ int exit_of_error(const Error& error) {
 }
 
 std::string history_path(const std::string& path, const std::string& format) {
+  if (path == "-") return "/dev/stdin";
   const Result<HistoryFormat> named = parse_format_name(format);
   return named.ok() && is_folder_format(*named) ? path : find_history(path);
 }
@@ -92,14 +95,16 @@ void add_check_options(CLI::App& command, CheckCommandOptions& options) {
                   "of etcd's "
                   "robustness tests, or logs with --format cobra")
       ->required();
+  command.add_option("more", options.more_paths, "Check each of these too. The path - is standard input");
   command.add_option("--model", options.model, "what the history should be; see `ordeal list models`");
   command.add_option("--format", options.format,
                      "how it is written; default: by its content; see `ordeal list formats`");
   command.add_option("--seconds", options.seconds, "give up after so many seconds; 0: never")
       ->capture_default_str()
-      ->check(seconds_from(0));
+      ->transform(seconds_from(0));
   command.add_option("--memory", options.memory_mb, "give up at so many MiB")
       ->capture_default_str()
+      ->transform(mebibytes())
       ->check(whole_number(1, 1 << 20));
   command.add_option("--steps", options.steps, "give up after so many states of one key; 0: never")
       ->check(whole_number(0));
@@ -109,7 +114,7 @@ void add_check_options(CLI::App& command, CheckCommandOptions& options) {
                   "linearizable models and levels from snapshot-isolation on")
       ->check(not_empty());
   command
-      .add_option("--minimise", options.minimise,
+      .add_option("--minimise,--minimize", options.minimise,
                   "file for a bad history without what its violation does not need, which is invalid "
                   "still; for all models but availability, convergence, crdt-* and kafka-*")
       ->check(not_empty());
@@ -117,8 +122,9 @@ void add_check_options(CLI::App& command, CheckCommandOptions& options) {
       ->check(not_empty());
 }
 
-int check_command(const CheckCommandOptions& options) {
-  tune_large_blocks();
+namespace {
+
+int check_one(const CheckCommandOptions& options) {
   const std::string history = history_path(options.path, options.format);
   if (const Status writable = check_outputs(options, history); !writable.ok())
     return refused(writable.error());
@@ -135,17 +141,50 @@ int check_command(const CheckCommandOptions& options) {
   if (!checked.ok()) return refused(checked.error());
   const CheckReport& file = checked->file;
   const report::VerdictRecord& verdict = checked->run.verdict;
-  for (const std::string& note : file.notes) fmt::print(stderr, "note: {}\n", note);
+  for (const std::string& note : file.notes) fmt::print(stderr, "note: {}\n", terminal_text(note, 2000));
   fmt::print("{}", headline_text(verdict.headline));
+  CommandResult result = result_of(checked->run.info, verdict, "");
+  result.name = options.path;
+  result.seed.reset();
+  result.text.clear();
   for (const Finding& finding : verdict.findings)
-    fmt::print("{}", finding_text(with_numbers_of_file(*checked, finding)));
+    result.text += finding_text(with_numbers_of_file(*checked, finding));
+  fmt::print("{}", result.text);
   fmt::print("{} operations as {}, model {}, {:.3f} s of which {:.3f} s reading\n", file.operations,
              to_text(file.format), file.model, file.seconds, file.seconds_reading);
-  for (const std::string& reason : verdict.vacuous) fmt::print("vacuous: {}\n", reason);
+  for (const std::string& reason : verdict.vacuous) fmt::print("vacuous: {}\n", terminal_text(reason, 2000));
   fmt::print("verdict: {}\n", report::to_text(verdict.verdict));
   std::fflush(stdout);  // The verdict stands, whatever becomes of the files.
-  if (const Status written = write_outputs(options, *checked); !written.ok()) return refused(written.error());
-  return verdict.exit_code;
+  const Status written = write_outputs(options, *checked);
+  if (written.ok()) result.report = options.report;
+  record_result(std::move(result));
+  return written.ok() ? verdict.exit_code : refused(written.error());
+}
+
+}  // namespace
+
+int check_command(const CheckCommandOptions& options) {
+  tune_large_blocks();
+  if (options.more_paths.empty()) return check_one(options);
+  if (!(options.report + options.certificate + options.minimise).empty())
+    return refused(
+        invalid_argument("--report, --certificate and --minimise take one history. Check each by itself"));
+  std::vector<std::string> paths = options.more_paths;
+  paths.insert(paths.begin(), options.path);
+  CheckCommandOptions one = options;
+  std::string table;
+  int worst = kExitValid;
+  for (const std::string& path : paths) {
+    one.path = path;
+    fmt::print("{}:\n", terminal_text(path, 4096));
+    std::fflush(stdout);
+    const int code = check_one(one);
+    fmt::print("\n");
+    table += fmt::format("  {:<8} {}\n", verdict_of_exit(code), terminal_text(path, 4096));
+    worst = worst_exit(worst, code);
+  }
+  fmt::print("{} histories:\n{}", paths.size(), table);
+  return worst;
 }
 
 }  // namespace ordeal::cli

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace ordeal::cli {
 
@@ -14,7 +15,8 @@ namespace ordeal::cli {
 [[nodiscard]] std::uint64_t usual_memory_mb();
 
 struct CheckCommandOptions {
-  std::string path;  ///< a history, or a run's directory in the store
+  std::string path;                     ///< a history, or a run's directory in the store; "-": standard input
+  std::vector<std::string> more_paths;  ///< each is checked by itself, after `path`
   std::string model;
   std::string format;
   double seconds = 60;

@@ -6,6 +6,7 @@
 #include "controller/cli/exit_code.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/output_file.h"
+#include "controller/cli/results.h"
 
 #include <fmt/format.h>
 
@@ -81,7 +82,7 @@ void add_convert_options(CLI::App& command, ConvertCommandOptions& options) {
 int convert_command(const ConvertCommandOptions& options) {
   const Status converted = convert(options);
   if (converted.ok()) return kExitValid;
-  fmt::print(stderr, "ordeal convert: {}\n", converted.error().message);
+  print_error("convert", converted.error().message);
   return exit_of_error(converted.error());
 }
 

@@ -49,7 +49,7 @@ void add_running_flags(CLI::App& command, ExperimentOptions& options) {
   command
       .add_option("--env", options.environment,
                   "Use only this environment. Default: sim and then local, as the file allows")
-      ->check(CLI::IsMember(environments));
+      ->check(one_of(environments));
   CLI::Option* dry = command.add_flag("--dry-run", options.dry_run,
                                       "Check every plan and print the runs and their time, without running");
   command

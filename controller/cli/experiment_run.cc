@@ -1,10 +1,13 @@
 #include "controller/cli/experiment_run.h"
 
+#include "checkers/formats/json_text.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/progress_line.h"
+#include "controller/cli/results.h"
 #include "controller/env/k8s/place.h"
 #include "controller/env/places.h"
+#include "controller/experiments/result_json.h"
 #include "controller/experiments/runner/runner.h"
 #include "controller/experiments/words.h"
 #include "controller/report/encode.h"
@@ -204,7 +207,26 @@ class ExperimentWork {
     say("verdict: " + outcome_);
     if (results->leading() != nullptr)
       say("report: " + (folder_.path() / report::file_names::kReport).string());
-    return complete ? exit_code(experiment_, counting->answer) : kExitUnknown;
+    const int code = complete ? exit_code(experiment_, counting->answer) : kExitUnknown;
+    record(*results, complete ? counting : nullptr, code);
+    return code;
+  }
+
+  /// `judgement` is null if runs are missing.
+  void record(const experiments::Results& results, const experiments::Judgement* judgement, int code) const {
+    CommandResult result{name(), code,
+                         judgement != nullptr ? std::string(to_text(judgement->answer)) : outcome_,
+                         fmt::format("{}: {}", outcome_, experiment_.statement)};
+    if (judgement != nullptr) {
+      for (const std::string& sentence : finding_sentences(experiment_, *judgement))
+        result.text += sentence + "\n";
+    }
+    if (results.leading() != nullptr) {
+      result.report = folder_.path() / report::file_names::kReport;
+      if (Result<Value> details = parse_json(experiments::print_results(experiment_, results)); details.ok())
+        result.details = *std::move(details);
+    }
+    record_result(std::move(result));
   }
 
   void print_judgement(const experiments::Judgement& judgement) const {
@@ -256,7 +278,7 @@ int prepare_all(std::list<ExperimentWork>& all, const ExperimentOptions& options
 }  // namespace
 
 int experiment_failed(const Error& error) {
-  fmt::print(stderr, "ordeal: {}\n", printable(error.message));
+  print_error("", error.message);
   return error.code == ErrorCode::kInvalidArgument || error.code == ErrorCode::kNotFound ? kExitArguments
                                                                                          : kExitInternal;
 }
@@ -282,7 +304,7 @@ int run_experiments(const std::vector<ChosenExperiment>& chosen, const Experimen
     if (all.size() > 1) say("");
   }
   if (campaign::interrupted()) {
-    fmt::print(stderr, "ordeal: Interrupted. The finished runs are kept. Repeat the command to resume.\n");
+    print_error("", "Interrupted. The finished runs are kept. Repeat the command to resume.");
     return worst_exit(worst, kExitUnknown);
   }
   if (all.size() == 1) return worst;

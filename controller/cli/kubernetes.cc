@@ -1,7 +1,9 @@
 #include "controller/cli/kubernetes.h"
 
+#include "controller/campaign/stored_run.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/results.h"
 #include "controller/env/k8s/image.h"
 #include "controller/env/k8s/job.h"
 #include "controller/env/k8s/leftovers.h"
@@ -112,8 +114,14 @@ int run_as_job(const RunCommandOptions& options, const Plan& plan, env::k8s::Ord
   };
   const Result<int> code =
       env::k8s::run_job({options.kubernetes, !options.attach.empty(), std::move(orders), limit, show, keep});
+  for (const auto& [wanted, run] : runs) {
+    const Result<report::RunInfo> info = campaign::read_run_info(run);
+    const Result<report::VerdictRecord> verdict = campaign::read_verdict(run);
+    // Ignored: a run without a verdict shows in the Job's exit code.
+    if (info.ok() && verdict.ok()) record_result(result_of(*info, *verdict, run));
+  }
   if (!code.ok()) {
-    fmt::print(stderr, "ordeal run: {}\n", code.error().message);
+    print_error("run", code.error().message);
     if (env::interrupts() > 0) return kExitUnknown;
     return code.error().code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
   }
@@ -211,7 +219,7 @@ Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const P
 
 int clean_namespace_command(const env::k8s::Settings& settings) {
   const auto refuse = [](const Error& error) {
-    fmt::print(stderr, "ordeal doctor: {}\n", error.message);
+    print_error("doctor", error.message);
     return error.code == ErrorCode::kInternal ? kExitInternal : kExitArguments;
   };
   const auto access = env::k8s::find_access(settings);
@@ -243,7 +251,7 @@ int image_command(const ImageCommandOptions& options) {
   const Status done =
       options.copy_to.empty() ? write_image(options) : env::k8s::copy_programs(options.copy_to);
   if (done.ok()) return kExitValid;
-  fmt::print(stderr, "ordeal image: {}\n", done.error().message);
+  print_error("image", done.error().message);
   return done.error().code == ErrorCode::kInternal ? kExitInternal : kExitArguments;
 }
 

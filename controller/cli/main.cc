@@ -1,6 +1,7 @@
 // The `ordeal` program: parses the command line and calls one command.
 
 #include "controller/cli/check_command.h"
+#include "controller/cli/command_line.h"
 #include "controller/cli/convert_command.h"
 #include "controller/cli/doctor_command.h"
 #include "controller/cli/exit_code.h"
@@ -9,6 +10,7 @@
 #include "controller/cli/learn_command.h"
 #include "controller/cli/list_command.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/results.h"
 #include "controller/cli/run_command.h"
 #include "controller/cli/sim_command.h"
 #include "controller/serve/serve.h"
@@ -36,14 +38,14 @@ int serve_command(const report::ServeOptions& options) {
     std::fflush(stdout);
   });
   if (status.ok()) return kExitValid;
-  fmt::print(stderr, "ordeal serve: {}\n", status.error().message);
+  print_error("serve", status.error().message);
   return status.error().code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
 }
 
 int holder_command() {
   const Status status = env::run_holder(fileno(stdin));
   if (status.ok()) return kExitValid;
-  fmt::print(stderr, "ordeal holder: {}\n", status.error().message);
+  print_error("holder", status.error().message);
   return status.error().code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
 }
 
@@ -67,7 +69,11 @@ struct Commands {
         app.add_subcommand("run", "run a plan on a cluster of real processes; without flags the default");
     add_run_options(*command, run);
     run.argv.assign(argv, argv + argc);
-    command->callback([this] { chosen = [this] { return run_command(run); }; });
+    add_plan_word(*command);
+    command->callback([this, command] {
+      take_plan_word(*command, run.plan);
+      chosen = [this] { return run_command(run); };
+    });
   }
 
   void add_check(CLI::App& app) {
@@ -88,13 +94,17 @@ struct Commands {
         "the same in virtual time: one seed, or a hunt over many; without --plan each seed draws its own");
     add_sim_options(*command, sim);
     sim.argv = run.argv;
-    command->callback([this] { chosen = [this] { return sim_command(sim); }; });
+    add_plan_word(*command);
+    command->callback([this, command] {
+      take_plan_word(*command, sim.plan);
+      chosen = [this] { return sim_command(sim); };
+    });
   }
 
   void add_list(CLI::App& app) {
     CLI::App* command =
         app.add_subcommand("list", fmt::format("what there is: {}", fmt::join(list_topics(), ", ")));
-    command->add_option("what", topic, "the topic")->required()->check(CLI::IsMember(list_topics()));
+    command->add_option("what", topic, "the topic")->required()->check(one_of(list_topics()));
     command->callback([this] {
       chosen = [this] {
         fmt::print("{}", list_text(topic));
@@ -166,22 +176,14 @@ int run_program(int argc, char** argv) {
   commands.add_serve(app);
   commands.add_image(app);
   commands.add_learn(app);
+  ResultOptions results;
+  finish_options(app, results);
   try {
-    app.parse(argc, argv);
-  } catch (const CLI::RequiredError& error) {
-    if (app.get_subcommands().empty()) {
-      std::string names;
-      for (const CLI::App* command : app.get_subcommands(nullptr))
-        names += (names.empty() ? "" : ", ") + command->get_name();
-      fmt::print(stderr, "ordeal: {}; allowed: {}\n",
-                 argc > 1 ? fmt::format("'{}' is no command", argv[1]) : "a command is missing", names);
-      return kExitArguments;
-    }
-    return app.exit(error) == 0 ? kExitValid : kExitArguments;
+    parse_words(app, std::vector<std::string>(argv + std::min(argc, 1), argv + argc));
   } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? kExitValid : kExitArguments;
+    return explain_parse_error(app, error);
   }
-  return commands.chosen();
+  return run_with_results(app.get_subcommands().front()->get_name(), results, commands.chosen);
 }
 
 }  // namespace

@@ -1,7 +1,13 @@
 #include "controller/cli/numbers.h"
 
-#include <fmt/format.h>
+#include "common/duration.h"
+#include "common/quantity.h"
+#include "common/user_text.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <optional>
@@ -31,12 +37,32 @@ CLI::Validator whole_number(std::uint64_t low, std::uint64_t high) {
 
 CLI::Validator seconds_from(double low, bool above) {
   return {[low, above](std::string& text) -> std::string {
+            if (const Result<Duration> length = parse_duration(text); length.ok())
+              text = fmt::format("{}", length->seconds());
             const auto number = parse<double>(text);
             if (number && std::isfinite(*number) && (above ? *number > low : *number >= low)) return {};
             return fmt::format("is '{}'; allowed: a number of seconds, {} {}", text,
                                above ? "above" : "at least", low);
           },
           ""};
+}
+
+CLI::Validator mebibytes() {
+  return {[](std::string& text) {
+            const Result<std::uint64_t> bytes = parse_size(text);
+            if (bytes.ok() && !parse_whole_number(text).ok()) text = std::to_string(*bytes >> 20);
+            return std::string();
+          },
+          ""};
+}
+
+CLI::Validator one_of(const std::vector<std::string>& names) {
+  const std::string all = fmt::format("{{{}}}", fmt::join(names, ","));
+  return {[names, all](std::string& text) -> std::string {
+            if (std::find(names.begin(), names.end(), text) != names.end()) return {};
+            return fmt::format("{} not in {}{}", text, all, did_you_mean(text, {names.begin(), names.end()}));
+          },
+          all};
 }
 
 CLI::Validator not_empty() {

@@ -87,7 +87,7 @@ void ProgressLine::show(const RunProgress& progress, MonotonicTime now) {
 
 void ProgressLine::note(const std::string& text) {
   erase();
-  fmt::print(out_, "{}\n", text);
+  fmt::print(out_, "{}\n", printable(text));
   std::fflush(out_);
 }
 

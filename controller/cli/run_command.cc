@@ -5,6 +5,7 @@
 #include "controller/cli/exit_code.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/results.h"
 #include "controller/cli/run_printer.h"
 #include "controller/cli/run_table.h"
 #include "controller/env/places.h"
@@ -94,14 +95,14 @@ Status check_place(const MadePlan& made, const RunCommandOptions& run,
 }
 
 int refuse_run(const Error& error) {
-  fmt::print(stderr, "ordeal run: {}\n", error.message);
+  print_error("run", error.message);
   return error.code == ErrorCode::kUnsupported || error.code == ErrorCode::kInternal ? kExitInternal
                                                                                      : kExitArguments;
 }
 
 /// Says on standard error what went wrong.
 int failed(const Error& error) {
-  fmt::print(stderr, "ordeal run: {}\n", error.message);
+  print_error("run", error.message);
   if (error.code == ErrorCode::kUnavailable && campaign::interrupted()) return kExitUnknown;
   return error.code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
 }
@@ -117,6 +118,7 @@ TableRow run_and_print(const campaign::CampaignOptions& run) {
     row.exit_code = failed(result.error());
     return row;
   }
+  record_result(result_of(result->info, result->verdict, result->directory));
   print_run_result(*result);
   row.exit_code = result->agreement.ok() ? result->verdict.exit_code : failed(result->agreement.error());
   row.verdict = report::to_text(result->verdict.verdict);
@@ -135,7 +137,7 @@ int run_each_seed(campaign::CampaignOptions run, std::uint32_t count) {
     run.plan.seed = run.seed;
     if (campaign::interrupted()) {
       fmt::print("{}", run_table(std::move(rows)));
-      fmt::print(stderr, "ordeal run: interrupted after {} of {} runs\n", done, count);
+      print_error("run", fmt::format("interrupted after {} of {} runs", done, count));
       return worst_exit(worst, kExitUnknown);
     }
     if (count > 1) fmt::print("run {} of {}\n", done + 1, count);
@@ -156,7 +158,7 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
     names.emplace_back(place.name);
     where += fmt::format(" {} ({})", place.name, place.text);
   }
-  command.add_option("--env", options.environment, where)->check(CLI::IsMember(names));
+  command.add_option("--env", options.environment, where)->check(one_of(names));
   std::string attached = "test a cluster that runs already, with --system:";
   for (const env::Place& place : env::attachments())
     attached += fmt::format(" {}{}{};", place.name, place.separator, place.text);
@@ -168,7 +170,7 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
   command.add_option("--test-count", options.test_count, "how many runs, each with the next seed")
       ->check(whole_number(1, 10'000));
   command.add_option("--check-seconds", options.check_seconds, "seconds for the checkers of a run")
-      ->check(seconds_from(0, true));
+      ->transform(seconds_from(0, true));
   add_kubernetes_options(command, options.kubernetes);
 }
 

@@ -1,5 +1,7 @@
 #include "controller/cli/run_printer.h"
 
+#include "common/byte_text.h"
+#include "common/user_text.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/report/fault_effects.h"
 #include "controller/report/sides.h"
@@ -35,7 +37,7 @@ void RunPrinter::started(const report::RunInfo& info, const std::filesystem::pat
       info.machine.kernel,
       info.machine.fdatasync_per_second ? fmt::format("{:.0f}", *info.machine.fdatasync_per_second) : "?");
   if (!plan_.plants.empty()) fmt::print("PLANTED BUGS ARE ON: {}\n", fmt::join(plan_.plants, ", "));
-  fmt::print("store: {}\n", directory.string());
+  fmt::print("store: {}\n", terminal_text(directory.string(), 4096));
   std::fflush(stdout);
 }
 
@@ -46,7 +48,7 @@ void RunPrinter::progress(const RunProgress& progress) {
 void RunPrinter::note(campaign::NoteKind kind, const std::string& text) {
   switch (kind) {
     case campaign::NoteKind::kSetup:
-      fmt::print("{}\n", text);
+      fmt::print("{}\n", printable(text));
       std::fflush(stdout);
       return;
     case campaign::NoteKind::kRun:
@@ -82,8 +84,9 @@ void print_run_result(const campaign::RunResult& result) {
   fmt::print("{}", report::effects_text(report::faults_of(result.history), result.info.nodes));
   fmt::print("{}", report::sides_text(report::count_sides(result.history, result.info.nodes)));
   if (result.driver) print_lateness(*result.driver);
-  for (const std::string& gray : verdict.gray_failures) fmt::print("gray failure: {}\n", gray);
-  for (const std::string& reason : verdict.vacuous) fmt::print("vacuous: {}\n", reason);
+  for (const std::string& gray : verdict.gray_failures)
+    fmt::print("gray failure: {}\n", terminal_text(gray, 2000));
+  for (const std::string& reason : verdict.vacuous) fmt::print("vacuous: {}\n", terminal_text(reason, 2000));
   fmt::print("verdict: {}\n", report::to_text(verdict.verdict));
   fmt::print("report: {}\n", (result.directory / report::file_names::kReport).string());
   std::fflush(stdout);

@@ -1,11 +1,14 @@
 #include "controller/cli/sim_command.h"
 
+#include "common/quantity.h"
+#include "common/user_text.h"
 #include "controller/campaign/campaign.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/campaign/sim_hunt.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/progress_line.h"
+#include "controller/cli/results.h"
 #include "controller/cli/sim_flags.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/env/fault_support.h"
@@ -17,7 +20,6 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <chrono>
 #include <cstdio>
 #include <fstream>
@@ -31,7 +33,8 @@ constexpr double kShrinkSeconds = 60;
 constexpr double kProgressSeconds = 1.0;
 constexpr std::size_t kLineWidthMax = 79;  ///< of a line that is rewritten: it must not wrap
 constexpr std::uint64_t kSeedsOfACampaign = 1'000'000;
-constexpr std::uint64_t kJobsMax = 256;  ///< more threads than cores only wait for each other
+constexpr std::uint64_t kSeedResultsMax = 100;  ///< failing seeds that --json and --junit list
+constexpr std::uint64_t kJobsMax = 256;         ///< more threads than cores only wait for each other
 
 using campaign::end_at_next_chance;
 using campaign::HuntResult;
@@ -47,8 +50,9 @@ double seconds_since(Clock::time_point begin) {
 Result<SeedRange> parse_seeds(const std::string& text) {
   const std::size_t dots = text.find("..");
   const auto number = [](std::string_view part, std::uint64_t& into) {
-    const auto [end, error] = std::from_chars(part.data(), part.data() + part.size(), into);
-    return error == std::errc() && end == part.data() + part.size() && !part.empty();
+    const Result<std::uint64_t> read = parse_whole_number(part);
+    if (read.ok()) into = *read;
+    return read.ok();
   };
   SeedRange seeds;
   const std::string_view all = text;
@@ -56,18 +60,18 @@ Result<SeedRange> parse_seeds(const std::string& text) {
                     number(all.substr(dots + 2), seeds.last) && seeds.first <= seeds.last;
   if (good) return seeds;
   return Error{ErrorCode::kInvalidArgument,
-               fmt::format("--seeds is '{}'; write first..last, such as 1..1000", text)};
+               fmt::format("--seeds is '{}'; write first..last, such as 1..1000", terminal_text(text))};
 }
 
 /// Of flags and plans: nothing was run.
 int refuse(const Error& error) {
-  fmt::print(stderr, "ordeal sim: {}\n", error.message);
+  print_error("sim", error.message);
   return kExitArguments;
 }
 
 /// Of what came up meanwhile.
 int fail(const Error& error) {
-  fmt::print(stderr, "ordeal sim: {}\n", error.message);
+  print_error("sim", error.message);
   return error.code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
 }
 
@@ -98,15 +102,19 @@ std::string commented(const std::string& lines) {
   return comment;
 }
 
-/// Says that shrinking goes on: in one line that is rewritten on a terminal, by a line now and then
+/// Says that some work goes on: in one line that is rewritten on a terminal, by a line now and then
 /// elsewhere.
-class ShrinkLine {
+class WorkLine {
  public:
-  explicit ShrinkLine(std::FILE* out)
-      : out_(out), terminal_(rewrites_lines(out)), period_(terminal_ ? 0.25 : 10), next_(period_) {}
-  ShrinkLine(const ShrinkLine&) = delete;
-  ShrinkLine& operator=(const ShrinkLine&) = delete;
-  ~ShrinkLine() {
+  WorkLine(std::FILE* out, std::string_view work)
+      : out_(out),
+        work_(work),
+        terminal_(rewrites_lines(out)),
+        period_(terminal_ ? 0.25 : 10),
+        next_(period_) {}
+  WorkLine(const WorkLine&) = delete;
+  WorkLine& operator=(const WorkLine&) = delete;
+  ~WorkLine() {
     if (terminal_) fmt::print(out_, "\r\x1b[K");
     std::fflush(out_);
   }
@@ -114,7 +122,7 @@ class ShrinkLine {
   void show(const std::string& text, double elapsed) {
     if (elapsed < next_) return;
     next_ = elapsed + period_;
-    std::string line = fmt::format("shrinking, {:.0f}s, {}", elapsed, text);
+    std::string line = fmt::format("{}, {:.0f}s, {}", work_, elapsed, text);
     if (terminal_) line = "\r\x1b[K" + line.substr(0, kLineWidthMax);
     fmt::print(out_, "{}{}", line, terminal_ ? "" : "\n");
     std::fflush(out_);
@@ -122,9 +130,27 @@ class ShrinkLine {
 
  private:
   std::FILE* out_;
+  std::string_view work_;
   bool terminal_;
   double period_;  ///< seconds between two lines
   double next_;    ///< what is over before needs no line
+};
+
+class SimulationProgress final : public campaign::Observer {
+ public:
+  SimulationProgress(std::string_view work, Duration time_limit)
+      : line_(stderr, work), time_limit_(time_limit) {}
+
+  void progress(const RunProgress& progress) override {
+    line_.show(fmt::format("{:.0f}s of {:.0f}s virtual, {} operations", progress.elapsed.seconds(),
+                           time_limit_.seconds(), progress.invoked),
+               seconds_since(begin_));
+  }
+
+ private:
+  WorkLine line_;
+  Duration time_limit_;
+  Clock::time_point begin_ = Clock::now();
 };
 
 /// Writes the plan that remains, and says what it is.
@@ -141,7 +167,7 @@ int shrink_to_file(const SimCommandOptions& options, const Plan& plan, std::uint
   end_at_next_chance();
   fmt::print("shrinking seed {}, for at most {:.0f}s\n", seed, kShrinkSeconds);
   std::fflush(stdout);
-  std::optional<ShrinkLine> line(std::in_place, stderr);
+  std::optional<WorkLine> line(std::in_place, stderr, "shrinking");
   how.progress = [&](const std::string& text) { line->show(text, seconds_since(begin)); };
   const auto shrunk = sim::shrink(plan, seed, how);
   line.reset();
@@ -188,7 +214,8 @@ Result<campaign::RunResult> simulate_seed(const SimCommandOptions& options, cons
   run.store = store;
   run.argv = options.argv;
   run.for_real_nodes = options.for_real_nodes;
-  return campaign::run_campaign(std::move(run));
+  SimulationProgress progress(store.empty() ? "simulating" : "simulating for the report", plan.time_limit);
+  return campaign::run_campaign(std::move(run), progress);
 }
 
 /// Prints each seed that is not valid, and on a terminal a line of progress.
@@ -202,6 +229,7 @@ HuntResult run_hunt_over(const SimCommandOptions& options, const Plan& given, Se
   hunt.for_real_nodes = options.for_real_nodes;
   const auto begin = Clock::now();
   double next_show = 0;
+  std::uint64_t recorded = 0;
   const auto erase = [&] {
     if (next_show > 0) fmt::print(stderr, "\r\033[K");
   };
@@ -210,6 +238,11 @@ HuntResult run_hunt_over(const SimCommandOptions& options, const Plan& given, Se
       erase();
       fmt::print("seed {}: {}: {}: {}\n", result.seed, to_text(result.outcome), result.kind, result.why);
       std::fflush(stdout);
+      if (++recorded <= kSeedResultsMax) {
+        const int code = result.bad() ? kExitInvalid : kExitUnknown;
+        record_result({fmt::format("seed {}", result.seed), code, verdict_of_exit(code),
+                       fmt::format("{}: {}", result.kind, result.why), "", result.seed});
+      }
     }
     const double elapsed = seconds_since(begin);
     if (!rewrites_lines(stderr) || elapsed < next_show) return;
@@ -223,12 +256,13 @@ HuntResult run_hunt_over(const SimCommandOptions& options, const Plan& given, Se
   return result;
 }
 
-/// The run in the store, for somebody to look at.
-int store(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed) {
+/// The run in the store, for somebody to look at. `result` gets the path of its report.
+int store(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed, CommandResult& result) {
   if (options.no_store) return kExitValid;
   const auto stored = simulate_seed(options, plan, seed, options.store.value_or("store"));
   if (!stored.ok()) return fail(stored.error());
-  fmt::print("report: {}\n", (stored->directory / report::file_names::kReport).string());
+  result.report = stored->directory / report::file_names::kReport;
+  fmt::print("report: {}\n", result.report);
   return kExitValid;
 }
 
@@ -244,7 +278,9 @@ int run_one(const SimCommandOptions& options, const Plan& given, std::uint64_t s
   fmt::print("{}", headline_text(seen->verdict.headline));
   print_result(*result, seconds_since(begin));
   for (const std::string& reason : seen->verdict.vacuous) fmt::print("vacuous: {}\n", reason);
-  const int stored = store(options, plan, seed);
+  CommandResult outcome = result_of(seen->info, seen->verdict, "");
+  const int stored = store(options, plan, seed, outcome);
+  record_result(std::move(outcome));
   if (!seen->agreement.ok()) return fail(seen->agreement.error());
   int code = worst_exit(seen->verdict.exit_code, stored);
   if (!result->bad()) nothing_to_shrink(options);
@@ -277,17 +313,34 @@ int exit_of_good(const SimCommandOptions& options, const HuntResult& hunt) {
   return shown && hunt.tally.unknown() == 0 && !interrupted() ? kExitValid : kExitUnknown;
 }
 
-int conclude(const SimCommandOptions& options, const Plan& given, const HuntResult& hunt) {
+int conclude(const SimCommandOptions& options, const Plan& given, const HuntResult& hunt,
+             CommandResult& result) {
   if (!hunt.first_bad) {
     nothing_to_shrink(options);
     return exit_of_good(options, hunt);
   }
   const Plan plan = plan_of(options, given, *hunt.first_bad);
-  const int code = worst_exit(kExitInvalid, store(options, plan, *hunt.first_bad));
+  const int code = worst_exit(kExitInvalid, store(options, plan, *hunt.first_bad, result));
   if (!options.shrink) return code;
   if (!interrupted()) return worst_exit(code, shrink_to_file(options, plan, *hunt.first_bad));
   fmt::print("interrupted: seed {} is not shrunk and {} not written\n", *hunt.first_bad, *options.shrink);
   return code;
+}
+
+/// Without its verdict.
+CommandResult result_of_hunt(SeedRange seeds, const HuntResult& hunt) {
+  const sim::HuntTally& tally = hunt.tally;
+  const auto count = [](std::uint64_t number) { return Value(static_cast<std::int64_t>(number)); };
+  return {.name = fmt::format("seeds {}..{}", seeds.first, seeds.last),
+          .verdict = "",
+          .summary = fmt::format("{} seeds ran: {} failed, {} unknown, {} vacuous", tally.seeds(),
+                                 tally.bad(), tally.unknown(), tally.vacuous()),
+          .text = tally.text(hunt.seconds),
+          .seed = hunt.first_bad,
+          .details = Value::Map{{"seeds", count(tally.seeds())},
+                                {"failed", count(tally.bad())},
+                                {"unknown", count(tally.unknown())},
+                                {"vacuous", count(tally.vacuous())}}};
 }
 
 int run_hunt(const SimCommandOptions& options, const Plan& given, SeedRange seeds) {
@@ -299,7 +352,11 @@ int run_hunt(const SimCommandOptions& options, const Plan& given, SeedRange seed
   if (interrupted()) fmt::print("interrupted after {} seeds\n", hunt.tally.seeds());
   fmt::print("{}", hunt.tally.text(hunt.seconds));
   const int written = write_hashes(options, hunt.traces);
-  return worst_exit(written, conclude(options, given, hunt));
+  CommandResult result = result_of_hunt(seeds, hunt);
+  result.exit_code = conclude(options, given, hunt, result);
+  result.verdict = verdict_of_exit(result.exit_code);
+  record_result(result);
+  return worst_exit(written, result.exit_code);
 }
 
 /// How many runs a bug takes to be found: hunts with seeds of their own.
@@ -318,8 +375,9 @@ int run_campaigns(SimCommandOptions options, const Plan& given) {
   }
   if (interrupted()) fmt::print("interrupted: ");
   fmt::print("{}\n", found.text());
-  if (found.found() > 0) return kExitInvalid;
-  return interrupted() ? kExitUnknown : kExitValid;
+  const int code = found.found() > 0 ? kExitInvalid : interrupted() ? kExitUnknown : kExitValid;
+  record_result({"campaigns", code, verdict_of_exit(code), found.text()});
+  return code;
 }
 
 }  // namespace
@@ -333,7 +391,7 @@ void add_sim_options(CLI::App& command, SimCommandOptions& options) {
   command
       .add_option("--budget", options.budget_seconds,
                   "seconds after which a hunt ends, with --campaigns seconds of processor time; 0: no limit")
-      ->check(seconds_from(0, false));
+      ->transform(seconds_from(0, false));
   command
       .add_option("--campaigns", options.campaigns,
                   "so many hunts, and how many runs each took to find something")
@@ -360,6 +418,9 @@ int sim_command(const SimCommandOptions& options) {
   if (!made.ok()) return refuse(made.error());
   const auto settings = sim::Settings::read(made->plan);
   if (!settings.ok()) return refuse(settings.error());
+  const Plan typical = plan_of(options, made->plan, made->plan.seed.value_or(1));
+  const bool with_report = !options.no_store && !options.seeds && !options.campaigns;
+  if (const Status fits = check_sim_memory(typical, with_report); !fits.ok()) return refuse(fits.error());
   if (options.campaigns) return run_campaigns(options, made->plan);
   if (!options.seeds) return run_one(options, made->plan, made->plan.seed.value_or(1));
   const auto seeds = parse_seeds(*options.seeds);

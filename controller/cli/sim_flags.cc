@@ -1,8 +1,15 @@
 #include "controller/cli/sim_flags.h"
 
+#include "common/quantity.h"
+#include "controller/sim/simulation.h"
+#include "controller/store/machine.h"
+#include "os/files.h"
+
 #include <fmt/format.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <initializer_list>
 #include <optional>
@@ -65,7 +72,57 @@ Status check_writable(std::string_view flag, const std::optional<std::string>& p
                fmt::format("{} cannot be written: '{}'; give a file in a folder that is there", flag, *path)};
 }
 
+/// The least of the machine's memory, the container's limit and `ulimit -v`.
+std::uint64_t usable_memory() {
+  std::uint64_t bytes = report::describe_machine().memory_bytes;
+  if (rlimit limit{}; ::getrlimit(RLIMIT_AS, &limit) == 0)
+    bytes = std::min<std::uint64_t>(bytes, limit.rlim_cur);
+  for (const char* file : {"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"}) {
+    const Result<std::string> text = os::read_file(file);
+    const Result<std::uint64_t> limit =
+        parse_whole_number(text.ok() ? text->substr(0, text->find('\n')) : "");
+    if (limit.ok()) bytes = std::min(bytes, *limit);
+  }
+  return bytes;
+}
+
+/// Operations in a virtual second without faults. Clients in a closed loop may stay far below the plan's
+/// rate.
+double sample_rate(Plan plan) {
+  plan.time_limit = seconds(1);
+  plan.random_faults.reset();
+  plan.fault_events.clear();
+  plan.expect_faults = 0;
+  sim::SimOptions how;
+  how.liveness = false;
+  how.checker_steps_max = 1;
+  const Result<sim::SimResult> sample = sim::simulate(plan, 1, how);
+  // Ignored: a plan that cannot be cut to a second is taken at its word.
+  return sample.ok() ? static_cast<double>(sample->summary.progress.invoked) : plan.load.rate;
+}
+
 }  // namespace
+
+Status check_sim_memory(const Plan& plan, bool with_report) {
+  // At the end of a run, when the checkers and the report hold copies of the history (docs/measurements.md).
+  const double operation_bytes = with_report ? 4900 : 1600;
+  // Such a run may end long before its time limit. A script has only the operations that it lists.
+  if (plan.stop_at_violation || plan.workload.name == "script") return {};
+  const auto memory = static_cast<double>(usable_memory());
+  const double operations_max = memory / operation_bytes;
+  const double length = plan.time_limit.seconds();
+  if (length <= 10 || (plan.load.rate > 0 && plan.load.rate * length <= operations_max)) return {};
+  const double rate = plan.load.open ? plan.load.rate : sample_rate(plan);
+  if (rate * length <= operations_max) return {};
+  return invalid_argument(
+      fmt::format("a simulation of {} at about {:.0f} operations a second would take about {:.0f} MiB of "
+                  "memory, and there are "
+                  "{:.0f} MiB. Use --time-limit {:.0f} or less, or a lower --rate. To cover more time, run "
+                  "more seeds with "
+                  "--seeds",
+                  print_duration(plan.time_limit), rate, rate * length * operation_bytes / (1 << 20),
+                  memory / (1 << 20), std::max(1.0, operations_max / rate / 2)));
+}
 
 Status check_sim_flags(const SimCommandOptions& options) {
   if (Status status = check_writable("--hashes", options.hashes); !status.ok()) return status;

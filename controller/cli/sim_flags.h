@@ -10,4 +10,8 @@ namespace ordeal::cli {
 /// kInvalidArgument names the flag that would mean nothing, why, and what to do.
 [[nodiscard]] Status check_sim_flags(const SimCommandOptions& options);
 
+/// kInvalidArgument: the history of this plan would not fit into the memory that this process may use. The
+/// message gives a time limit that fits.
+[[nodiscard]] Status check_sim_memory(const Plan& plan, bool with_report);
+
 }  // namespace ordeal::cli

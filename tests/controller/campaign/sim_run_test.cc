@@ -46,6 +46,19 @@ Failing first_failing(const std::string& plant, sim::Outcome outcome) {
   return {};
 }
 
+TEST(SimRun, ReportsItsProgress) {
+  struct Latest final : Observer {
+    void progress(const RunProgress& progress) override { seen = progress; }
+    RunProgress seen;
+  } latest;
+  CampaignOptions options;
+  options.plan = parse_plan("{version: 1, time_limit: 2s}", "plan").value();
+  options.store = "";
+  ASSERT_TRUE(run_campaign(options, latest).ok());
+  EXPECT_GT(latest.seen.elapsed, seconds(1));
+  EXPECT_GT(latest.seen.invoked, 0U);
+}
+
 class StoredSimRun : public testing::Test {
  protected:
   void store(const Plan& plan, std::uint64_t seed, bool for_real_nodes = false) {
@@ -54,7 +67,7 @@ class StoredSimRun : public testing::Test {
     options.seed = seed;
     options.store = directory_.path();
     options.for_real_nodes = for_real_nodes;
-    auto stored = run_simulated(options);
+    auto stored = run_campaign(options);
     ASSERT_TRUE(stored.ok()) << stored.error().message;
     result_ = stored->simulation.value();
     run_ = stored->directory;

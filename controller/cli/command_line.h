@@ -1,0 +1,30 @@
+#pragma once
+// What all commands have in common on the command line: `help`, the flags for CI, how numbers are read, and
+// what is said about a mistake.
+
+#include "controller/cli/plan_options.h"
+#include "controller/cli/results.h"
+
+#include <CLI/CLI.hpp>
+
+#include <string>
+#include <vector>
+
+namespace ordeal::cli {
+
+/// Call it after all commands are added. Whole numbers are then read as parse_whole_number reads them.
+/// Commands that give a verdict get --json and --junit, and refuse empty values.
+void finish_options(CLI::App& app, ResultOptions& results);
+
+/// Lets `ordeal run FILE` stand for `ordeal run --plan FILE`. Call take_plan_word in the command's callback.
+void add_plan_word(CLI::App& command);
+/// Throws CLI::ValidationError as find_plan does.
+void take_plan_word(const CLI::App& command, PlanOptions& options);
+
+/// `words` lacks the program's name. `ordeal help run` stands for `ordeal run --help`. Throws as CLI11 does.
+void parse_words(CLI::App& app, std::vector<std::string> words);
+
+/// Prints the help that was asked for, or the mistake and the nearest name. Returns the exit code.
+[[nodiscard]] int explain_parse_error(CLI::App& app, const CLI::ParseError& error);
+
+}  // namespace ordeal::cli

@@ -1,0 +1,51 @@
+#pragma once
+// The outcome of a command, for programs: `--json` and `--junit` (docs/formats/results.md). Commands record
+// results and errors as they print them. Like standard output, the record belongs to the process. Only the
+// thread that may print may add to it.
+
+#include "common/value.h"
+#include "controller/store/run_info.h"
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace ordeal::cli {
+
+/// One run, history, seed sweep or experiment.
+struct CommandResult {
+  std::string name;
+  int exit_code = 0;  ///< that this result alone would give
+  std::string verdict;
+  std::string summary = {};  ///< one line
+  std::string text = {};     ///< the findings, as the terminal shows them
+  std::optional<std::uint64_t> seed = {};
+  std::string report = {};  ///< path
+  Value details = {};
+};
+
+/// `directory` is the run's, or empty if it was not stored.
+[[nodiscard]] CommandResult result_of(const report::RunInfo& info, const report::VerdictRecord& verdict,
+                                      const std::filesystem::path& directory);
+/// "valid", "invalid", "unknown" or "error".
+[[nodiscard]] std::string verdict_of_exit(int exit_code);
+
+/// Its duration is the time since the previous result.
+void record_result(CommandResult result);
+/// Prints "ordeal COMMAND: MESSAGE" to standard error, with control characters escaped, and records it.
+void print_error(std::string_view command, std::string_view message);
+
+struct ResultOptions {
+  bool json = false;
+  std::string junit;  ///< file; empty: none
+};
+
+/// Runs the command, writes what the options ask for, and returns the exit code. With `json`, everything else
+/// that the command prints goes to standard error.
+[[nodiscard]] int run_with_results(std::string_view command, const ResultOptions& options,
+                                   const std::function<int()>& run);
+
+}  // namespace ordeal::cli
