@@ -5,6 +5,7 @@
 #include "checkers/formats/output_formats.h"
 #include "common/check.h"
 #include "common/node_event.h"
+#include "controller/cli/shipped_files.h"
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/traits.h"
 #include "node/host/duties/storage_plants.h"
@@ -104,7 +105,9 @@ const std::map<std::string, Printer>& printers() {
       {"formats", [] { return table(list_formats()); }},
       {"models", [] { return table(list_models()); }},
       {"output-formats", [] { return table(list_output_formats()); }},
+      {"plans", shipped_plans_text},
       {"protocols", protocols},
+      {"systems", shipped_systems_text},
       {"workloads", workloads},
   };
   return all;

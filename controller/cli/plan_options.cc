@@ -1,8 +1,11 @@
 #include "controller/cli/plan_options.h"
 
+#include "common/user_text.h"
+#include "common/yaml/document.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/shipped_files.h"
 #include "controller/plan/expectations.h"
+#include "controller/plan/plan_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "os/files.h"
@@ -24,8 +27,10 @@ constexpr std::uint32_t kSystemNodes = 3;
 Result<std::string> read_text(const std::string& path) {
   if (std::error_code ignored; std::filesystem::is_directory(path, ignored))
     return Error{ErrorCode::kNotFound, fmt::format("cannot read plan {}: it is a directory", path)};
-  Result<std::string> text = os::read_file(path, os::kNoSizeLimit, os::Pipes::kWait);
+  Result<std::string> text = os::read_file(path, YamlLimits().bytes, os::Pipes::kWait);
   if (text.ok()) return text;
+  if (!text.error().message.starts_with("cannot read"))
+    return invalid_argument("plan " + text.error().message);
   std::string message = text.error().message;  // "cannot read PATH: REASON"
   return Error{ErrorCode::kNotFound, message.insert(std::string_view("cannot read").size(), " plan")};
 }
@@ -33,7 +38,7 @@ Result<std::string> read_text(const std::string& path) {
 std::vector<std::string> split_commas(const std::string& text) {
   std::vector<std::string> parts;
   std::istringstream stream(text);
-  for (std::string part; std::getline(stream, part, ',');) parts.push_back(part);
+  for (std::string part; std::getline(stream >> std::ws, part, ',');) parts.push_back(part);
   return parts;
 }
 
@@ -53,10 +58,20 @@ Status choose_fencing(const PlanOptions& options, Plan& plan) {
   if (!options.fencing) return {};
   const auto* const name = std::find(kFencingNames.begin(), kFencingNames.end(), *options.fencing);
   if (name == kFencingNames.end())
-    return invalid_argument(
-        fmt::format("--fencing is '{}'; allowed: {}", *options.fencing, fmt::join(kFencingNames, ", ")));
+    return invalid_argument(fmt::format(
+        "--fencing is '{}'; allowed: {}{}", terminal_text(*options.fencing), fmt::join(kFencingNames, ", "),
+        did_you_mean(*options.fencing, {kFencingNames.begin(), kFencingNames.end()})));
   plan.lock.fencing = static_cast<Fencing>(name - kFencingNames.begin());
   return {};
+}
+
+/// Each client of a closed loop needs room on some key, and there is no flag for the number of keys.
+void adapt_keys(const PlanOptions& options, const std::string& given, Plan& plan) {
+  if (!options.concurrency || (!given.empty() && plan_says(given, "workload.keys"))) return;
+  const std::optional<PlanProblem> problem = find_problem(plan);
+  const std::uint32_t per_key = plan.workload.concurrency_per_key;
+  if (!problem || problem->path != "load.concurrency" || per_key == 0) return;
+  plan.workload.keys = std::max(plan.workload.keys, (plan.load.concurrency + per_key - 1) / per_key);
 }
 
 /// Expectations that nobody wrote follow the flags: a shorter load owes less.
@@ -181,6 +196,7 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     plan.time_limit = *limit;
   }
   adapt_expectations(options, made.given, plan);
+  adapt_keys(options, made.given, plan);
   if (Status status = check_plan(plan); !status.ok()) return status.error();
   return made;
 }

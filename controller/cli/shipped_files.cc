@@ -1,11 +1,14 @@
 #include "controller/cli/shipped_files.h"
 
+#include "common/user_text.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 namespace ordeal::cli {
 namespace {
@@ -29,6 +32,15 @@ bool is_name(const std::string& given) {
   return !given.empty() && given.front() != '/' && given.find('.') == std::string::npos;
 }
 
+std::string listed_line(const std::string& name, const fs::path& file) {
+  std::ifstream stream(file);
+  std::string comment;
+  for (std::string line; std::getline(stream, line) && line.starts_with("# ");) comment += line.substr(1);
+  const std::size_t stop = comment.find(". ");
+  if (stop != std::string::npos) comment.resize(stop + 1);
+  return fmt::format("{:<27}{}\n", name, comment);
+}
+
 }  // namespace
 
 std::vector<std::string> shipped_plans() {
@@ -45,6 +57,32 @@ std::vector<std::string> shipped_plans() {
   return names;
 }
 
+std::vector<std::string> shipped_systems() {
+  std::vector<std::string> names;
+  std::error_code error;
+  for (fs::directory_iterator at(shipped_folder("systems") / "", error), end; !error && at != end;
+       at.increment(error)) {
+    if (std::error_code ignored; fs::exists(at->path() / "system.yaml", ignored))
+      names.push_back(at->path().filename().string());
+  }
+  std::sort(names.begin(), names.end());
+  return names;
+}
+
+std::string shipped_plans_text() {
+  std::string text = "Plans that come with Ordeal. Run one with `ordeal run NAME` or `ordeal sim NAME`.\n\n";
+  for (const std::string& name : shipped_plans())
+    text += listed_line(name, plans_folder() / (name + kPlanEnding));
+  return text;
+}
+
+std::string shipped_systems_text() {
+  std::string text = "Systems that come with Ordeal. Test one with `ordeal run --system NAME`.\n\n";
+  for (const std::string& name : shipped_systems())
+    text += listed_line(name, shipped_folder("systems") / name / "system.yaml");
+  return text;
+}
+
 std::string shipped_lessons() {
   return shipped_folder("lessons");
 }
@@ -58,15 +96,12 @@ std::string find_system(const std::string& given) {
   if (!is_name(given) || fs::exists(fs::path(given) / "system.yaml", error)) return given;
   const fs::path folder = shipped_folder("systems");
   if (fs::exists(folder / given / "system.yaml", error)) return (folder / given).string();
-  std::vector<std::string> names;
-  for (fs::directory_iterator at(folder / "", error), end; !error && at != end; at.increment(error))
-    names.push_back(at->path().filename().string());
+  const std::vector<std::string> names = shipped_systems();
   if (names.empty()) return given;
-  std::sort(names.begin(), names.end());
   throw CLI::ValidationError(fmt::format(
       "there is neither a folder '{}' with a system.yaml nor a system of that name; those that come "
-      "with Ordeal: {}",
-      given, fmt::join(names, ", ")));
+      "with Ordeal: {}{}",
+      given, fmt::join(names, ", "), did_you_mean(given, {names.begin(), names.end()})));
 }
 
 std::string find_plan(const std::string& given) {
@@ -78,8 +113,8 @@ std::string find_plan(const std::string& given) {
   const std::vector<std::string> names = shipped_plans();
   if (type == fs::file_type::directory || names.empty()) return given;
   throw CLI::ValidationError(
-      fmt::format("there is neither a file '{}' nor a plan of that name; those that come with Ordeal: {}",
-                  given, fmt::join(names, ", ")));
+      fmt::format("there is neither a file '{}' nor a plan of that name; those that come with Ordeal: {}{}",
+                  given, fmt::join(names, ", "), did_you_mean(given, {names.begin(), names.end()})));
 }
 
 }  // namespace ordeal::cli

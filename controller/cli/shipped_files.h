@@ -18,6 +18,13 @@ namespace ordeal::cli {
 /// Names of the plans that come with Ordeal, in order; empty when they are not installed.
 [[nodiscard]] std::vector<std::string> shipped_plans();
 
+/// The same for systems.
+[[nodiscard]] std::vector<std::string> shipped_systems();
+
+/// For `ordeal list`: a line for each, with the first sentence of the comment at the top of its file.
+[[nodiscard]] std::string shipped_plans_text();
+[[nodiscard]] std::string shipped_systems_text();
+
 /// The folder of the lessons that come with Ordeal.
 [[nodiscard]] std::string shipped_lessons();
 

@@ -1,5 +1,6 @@
 #include "controller/env/namespaces.h"
 
+#include "os/end_signals.h"
 #include "os/fd.h"
 #include "os/files.h"
 #include "os/pipe.h"
@@ -51,7 +52,7 @@ void expect_children() {
 sigset_t forwarded_signals() {
   sigset_t set;
   ::sigemptyset(&set);
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) ::sigaddset(&set, signal);
+  for (const int signal : os::end_signals()) ::sigaddset(&set, signal);
   return set;
 }
 
@@ -125,7 +126,7 @@ Status enter_inner_namespaces() {
 void install_interrupt_handlers() {
   struct sigaction action {};
   action.sa_handler = count_interrupt;  // no SA_RESTART: waits return EINTR and look at interrupts()
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) ::sigaction(signal, &action, nullptr);
+  for (const int signal : os::end_signals()) ::sigaction(signal, &action, nullptr);
 }
 
 [[noreturn]] void run_inside(const std::function<int()>& inside, const sigset_t& mask) {
