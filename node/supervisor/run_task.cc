@@ -23,8 +23,6 @@
 namespace ordeal::supervisor {
 namespace {
 
-/// A step that fails is tried every second for so long: a standby waits for its primary.
-constexpr int kStepTries = 60;
 /// Less than a supervisor waits.
 constexpr time_t kStopSeconds = 8;
 constexpr int kStopped = -1;
@@ -86,10 +84,13 @@ class Runner {
       if (error) return "cannot make " + task_.folder + ": " + error.message();
       if (const std::string problem = give(task_.folder); !problem.empty()) return problem;
     }
-    for (const auto& [path, text] : task_.files) {
+    for (const auto& [path, text, mode] : task_.files) {
       if (std::filesystem::exists(path, error)) continue;
       std::filesystem::create_directories(std::filesystem::path(path).parent_path(), error);
       std::ofstream stream(path);
+      // Before the text is there, and before the file is another user's.
+      if (stream && mode && chmod(path.c_str(), *mode) != 0)
+        return "cannot set the mode of " + path + ": " + std::strerror(errno);
       stream << text;
       stream.close();
       if (!stream) return "cannot write " + path + ": " + std::strerror(errno);
@@ -108,7 +109,7 @@ class Runner {
   }
 
   bool take(const Step& step) {
-    for (int tries = 0; tries < kStepTries && !ended_; ++tries) {
+    for (int tries = 0; tries < task_.step_seconds && !ended_; ++tries) {
       const pid_t process = launch(launch_of(step.command, task_.steps_log));
       step_ = process;
       while (step_ == process && !ended_) wait_for_signal(nullptr);
@@ -118,7 +119,7 @@ class Runner {
       for (int signal = 1; signal != 0 && !ended_;) signal = wait_for_signal(&second);
     }
     std::fprintf(stderr, "%s failed for %d s; %s has what it said\n", step.command.front().c_str(),
-                 kStepTries, task_.steps_log.c_str());
+                 task_.step_seconds, task_.steps_log.c_str());
     return false;
   }
 

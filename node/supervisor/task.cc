@@ -39,11 +39,15 @@ Task task_of(const json::object& object) {
   task.started_note = text_of(object, "started_note");
   task.steps_log = text_of(object, "steps_log");
   task.stop = text_of(object, "stop", "TERM");
+  if (const json::value* limit = object.if_contains("step_seconds"))
+    task.step_seconds = static_cast<int>(limit->as_int64());
   each(object, "environment",
        [&](const json::value& item) { task.environment.emplace_back(item.as_string()); });
   each(object, "files", [&](const json::value& item) {
-    const std::vector<std::string> pair = texts_of(item);
-    task.files.emplace_back(pair.at(0), pair.at(1));
+    const std::vector<std::string> parts = texts_of(item);  // path, text, and perhaps the mode in octal
+    task.files.push_back({parts.at(0), parts.at(1)});
+    if (parts.size() > 2)
+      task.files.back().mode = static_cast<std::uint32_t>(std::stoul(parts[2], nullptr, 8));
   });
   each(object, "before_first_start",
        [&](const json::value& item) { task.before_first_start.push_back({texts_of(item)}); });

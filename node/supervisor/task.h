@@ -3,8 +3,8 @@
 // anew at every start, so that addresses may have changed.
 
 #include <cstdint>
+#include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace ordeal::supervisor {
@@ -19,16 +19,24 @@ struct TaskProcess {
   std::string log;  ///< its output is appended here
 };
 
+struct TaskFile {
+  std::string path;
+  std::string text;
+  std::optional<std::uint32_t> mode = {};  ///< none: as the umask has it
+};
+
 struct Task {
-  std::string user;                                        ///< empty: as we are
-  std::string folder;                                      ///< working folder; made, and the user's
-  std::vector<std::string> environment;                    ///< NAME=VALUE, added to ours
-  std::vector<std::pair<std::string, std::string>> files;  ///< path and text; written once
+  std::string user;                      ///< empty: as we are
+  std::string folder;                    ///< working folder; made, and the user's
+  std::vector<std::string> environment;  ///< NAME=VALUE, added to ours
+  std::vector<TaskFile> files;           ///< written once
   std::vector<Step> before_first_start;
   std::vector<TaskProcess> processes;
   std::vector<Step> after_first_start;
-  std::string started_note;   ///< a file that is there once the first start went well
-  std::string steps_log;      ///< what the steps print
+  std::string started_note;  ///< a file that is there once the first start went well
+  std::string steps_log;     ///< what the steps print
+  int step_seconds =
+      60;  ///< a step that fails is tried every second for so long: a standby waits for its primary
   std::string stop = "TERM";  ///< name of the signal that asks the processes to stop
 };
 
