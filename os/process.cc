@@ -1,5 +1,6 @@
 #include "os/process.h"
 
+#include "common/byte_text.h"
 #include "os/capture.h"
 #include "os/clocks.h"
 #include "os/fd.h"
@@ -126,6 +127,9 @@ Result<Process> Process::start(Options options) {
                              options.command[0].substr(options.command[0].rfind('/') + 1))};
   const Fd in(::open("/dev/null", O_RDONLY | O_CLOEXEC));
   const Fd out(::open(options.log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+  if (!out.open() && errno == EMFILE)
+    return Error{ErrorCode::kResourceExhausted,
+                 fmt::format("cannot start {}: too many files are open; raise `ulimit -n`", options.name)};
   if (!in.open() || !out.open())
     return Error{ErrorCode::kPermissionDenied,
                  fmt::format("cannot write {}: {}; choose another directory for the run", options.log,
@@ -211,10 +215,17 @@ int wait_for_child(pid_t pid) {
 }
 
 std::string tail(const std::string& path, std::size_t lines) {
-  std::ifstream file(path);
+  constexpr std::streamoff kBytesRead = 256 * 1024;
+  constexpr std::size_t kLineBytesMax = 1000;
+  std::ifstream file(path, std::ios::ate);
+  const std::streamoff start = std::max<std::streamoff>(0, std::streamoff(file.tellg()) - kBytesRead);
+  file.seekg(start);
   std::deque<std::string> last;
   for (std::string line; std::getline(file, line);) {
-    last.push_back(std::move(line));
+    if (start > 0 && last.empty()) line.insert(0, "...");
+    if (line.ends_with('\r')) line.pop_back();
+    if (line.size() > kLineBytesMax) line.replace(kLineBytesMax, std::string::npos, "...");
+    last.push_back(printable(line));
     if (last.size() > lines) last.pop_front();
   }
   if (last.empty()) return "    (empty)";
