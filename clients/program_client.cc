@@ -1,6 +1,8 @@
 #include "clients/program_client.h"
 
 #include "checkers/formats/json_text.h"
+#include "common/byte_text.h"
+#include "common/user_text.h"
 
 #include <fmt/format.h>
 
@@ -14,18 +16,7 @@ namespace {
 /// Longer than the program was given, so that its own time-out comes first.
 constexpr Duration kGrace = seconds(1);
 
-/// Many databases answer with text: "12" is 12, also within lists.
-Value numbers_of(Value value) {
-  if (Value::List* list = value.as_list()) {
-    for (Value& item : *list) item = numbers_of(std::move(item));
-    return value;
-  }
-  const std::string* text = value.as_string();
-  if (text == nullptr || text->empty()) return value;
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), number);
-  return error == std::errc() && end == text->data() + text->size() ? Value(number) : value;
-}
+constexpr std::size_t kErrorBytesMax = 1000;
 
 std::string text_member(const Value& answer, std::string_view name) {
   const Value* member = answer.find(name);
@@ -48,6 +39,37 @@ bool asks_for_value(const Op& op) {
 
 }  // namespace
 
+Value numbers_of(Value value) {
+  if (Value::List* list = value.as_list()) {
+    for (Value& item : *list) item = numbers_of(std::move(item));
+    return value;
+  }
+  const std::string* text = value.as_string();
+  if (text == nullptr || text->empty()) return value;
+  std::int64_t number = 0;
+  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), number);
+  return error == std::errc() && end == text->data() + text->size() ? Value(number) : value;
+}
+
+std::string error_in_answer(const Value& answer) {
+  const Value* error = answer.find("error");
+  if (error == nullptr || error->is_nil()) return {};
+  const std::string* given = error->as_string();
+  std::string text = given == nullptr ? print_json(*error) : is_utf8(*given) ? *given : printable(*given);
+  if (text.size() <= kErrorBytesMax) return text;
+  std::size_t kept = kErrorBytesMax;
+  while (utf8_sequence(std::string_view(text).substr(kept)) == 0) --kept;
+  return fmt::format("{}... ({} bytes)", text.substr(0, kept), text.size());
+}
+
+bool says_not_applied(const Value& answer) {
+  const Value* value = answer.find("value");
+  for (const Value& no : {Value(false), Value("false"), Value("False"), Value("mismatch")}) {
+    if (value != nullptr && *value == no) return true;
+  }
+  return text_member(answer, "error") == "mismatch";
+}
+
 ProgramClient::ProgramClient(ProcessId process, ProgramClientOptions options)
     : process_(process), options_(std::move(options)) {}
 
@@ -58,13 +80,13 @@ ClientOutput ProgramClient::on(Now now, Rng& rng, const ClientInput& input) {
   } else if (!open_) {
     return output;  // of an operation that is over
   } else if (const auto* reply = std::get_if<WireReply>(&input)) {
-    if (reply->id == open_->line) answer(*reply, output);
+    if (reply->id == open_->line) end(now, answer(*reply), output);
   } else if (const auto* closed = std::get_if<WireClosed>(&input)) {
     if (closed->id == open_->line)
-      end(without_answer(closed->sent ? OpType::kInfo : OpType::kFail, closed->reason), output);
+      end(now, without_answer(closed->sent ? OpType::kInfo : OpType::kFail, closed->reason), output);
   } else if (std::get<TimerFired>(input).id == open_->deadline) {
     output.cancels.push_back(open_->line);
-    end(without_answer(OpType::kInfo, "timeout"), output);
+    end(now, without_answer(OpType::kInfo, kProgramSilent), output);
   }
   return output;
 }
@@ -75,7 +97,20 @@ void ProgramClient::invoke(Now now, Rng& rng, const Invoke& input, ClientOutput&
   if (!input.attempt && !options_.sticky)
     node = NodeId(static_cast<std::uint32_t>(1 + rng.below(options_.nodes)));
   const Duration timeout = input.attempt ? input.attempt->timeout : options_.operation_timeout;
-  open_ = Operation{op, node, ++last_wire_, ++last_timer_};
+  const std::uint32_t attempts_max = options_.retry && !input.attempt ? std::max(2U, options_.nodes) : 1;
+  open_ = Operation{op, node, {}, {}, now.monotonic + timeout, attempts_max};
+  send(now, output);
+}
+
+void ProgramClient::send(Now now, ClientOutput& output) {
+  const Op& op = open_->op;
+  const NodeId node = open_->node;
+  open_->line = ++last_wire_;
+  open_->deadline = ++last_timer_;
+  // A write that timed out is never repeated, so it gets all the time that is left.
+  Duration timeout = open_->end - now.monotonic;
+  if (++open_->attempts < open_->attempts_max && op.f == "read")
+    timeout = std::min(timeout, options_.attempt_timeout);
   Value::Map line;
   line["process"] = process_.value();
   line["f"] = op.f;
@@ -96,7 +131,7 @@ void ProgramClient::invoke(Now now, Rng& rng, const Invoke& input, ClientOutput&
   output.timers.push_back({open_->deadline, now.monotonic + timeout + kGrace});
 }
 
-void ProgramClient::answer(const WireReply& reply, ClientOutput& output) {
+ClientOutcome ProgramClient::answer(const WireReply& reply) const {
   ClientOutcome outcome;
   outcome.node = open_->node;
   const Result<Value> parsed = parse_json(reply.body);
@@ -105,6 +140,10 @@ void ProgramClient::answer(const WireReply& reply, ClientOutput& output) {
     // Taking it for null would accuse the database of losing what the client only failed to pass on.
     outcome.type = OpType::kInfo;
     outcome.error = R"(the client program answered ok without "value"; for nothing, say "value":null)";
+  } else if (type == "ok" && (open_->op.f == "cas" || open_->op.f == "transfer") &&
+             says_not_applied(*parsed)) {
+    outcome.type = OpType::kInfo;
+    outcome.error = R"(the client program answered ok and false; for a mismatch, say "type":"fail")";
   } else if (type == "ok") {
     outcome.type = OpType::kOk;
     const Value* value = parsed->find("value");
@@ -118,17 +157,16 @@ void ProgramClient::answer(const WireReply& reply, ClientOutput& output) {
     }
   } else if (type == "fail") {
     outcome.type = OpType::kFail;
-    outcome.error = text_member(*parsed, "error");
+    outcome.error = error_in_answer(*parsed);
   } else {
     outcome.type = OpType::kInfo;
-    outcome.error = type == "info" ? text_member(*parsed, "error")
-                                   : fmt::format("the client program answered {}",
-                                                 std::string_view(reply.body).substr(0, 200));
+    outcome.error = type == "info" ? error_in_answer(*parsed)
+                                   : fmt::format("the client program answered {}", terminal_text(reply.body));
   }
   // Who had to ask another node, such as the primary, says which.
   const NodeId told = parsed.ok() ? parse_node_name(text_member(*parsed, "node")) : kNoNode;
   if (told != kNoNode) outcome.node = told;
-  end(std::move(outcome), output);
+  return outcome;
 }
 
 ClientOutcome ProgramClient::without_answer(OpType type, std::string error) const {
@@ -139,7 +177,15 @@ ClientOutcome ProgramClient::without_answer(OpType type, std::string error) cons
   return outcome;
 }
 
-void ProgramClient::end(ClientOutcome outcome, ClientOutput& output) {
+void ProgramClient::end(Now now, ClientOutcome outcome, ClientOutput& output) {
+  const bool refused =
+      outcome.type == OpType::kFail && outcome.error != "mismatch" && outcome.error != "unsupported";
+  const bool had_no_effect = refused || (outcome.type == OpType::kInfo && open_->op.f == "read");
+  if (had_no_effect && open_->attempts < open_->attempts_max && now.monotonic < open_->end) {
+    if (options_.retry_elsewhere) open_->node = NodeId(open_->node.value() % options_.nodes + 1);
+    return send(now, output);
+  }
+  if (open_->attempts_max > 1) outcome.attempt = open_->attempts;
   if (outcome.type != OpType::kOk && outcome.error.empty()) outcome.error = "no reason given";
   outcome.safe_to_repeat = open_->op.f == "read";  // Ordeal cannot know whether a system has sessions.
   open_.reset();

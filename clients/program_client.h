@@ -23,7 +23,21 @@ struct ProgramClientOptions {
   bool sticky = true;       ///< false: a node at random for each operation
   Duration operation_timeout = seconds(5);
   std::string key_prefix = {};  ///< put before each key, where another run's data may still be there
+  /// Repeats an operation that certainly had no effect, at most once for each node.
+  bool retry = false;
+  bool retry_elsewhere = true;            ///< false: at the same node, where sessions depend on it
+  Duration attempt_timeout = seconds(1);  ///< of a read that may be repeated
 };
+
+/// The error of an operation that its program did not answer, not even with `info`.
+inline constexpr const char* kProgramSilent = "the client program did not answer in time";
+
+/// Many databases answer with text: "12" is 12, also within lists.
+[[nodiscard]] Value numbers_of(Value value);
+/// An answer's `error`, shortened. One that is not a text becomes its JSON. Empty if there is none.
+[[nodiscard]] std::string error_in_answer(const Value& answer);
+/// Whether an answer says by its `value` or `error` that a conditional operation did not take effect.
+[[nodiscard]] bool says_not_applied(const Value& answer);
 
 class ProgramClient : public Client {
  public:
@@ -37,12 +51,16 @@ class ProgramClient : public Client {
     NodeId node;
     WireId line;
     TimerId deadline;
+    MonotonicTime end;  ///< of all attempts
+    std::uint32_t attempts_max = 1;
+    std::uint32_t attempts = 0;
   };
 
   void invoke(Now now, Rng& rng, const Invoke& input, ClientOutput& output);
-  void answer(const WireReply& reply, ClientOutput& output);
+  void send(Now now, ClientOutput& output);
+  [[nodiscard]] ClientOutcome answer(const WireReply& reply) const;
   [[nodiscard]] ClientOutcome without_answer(OpType type, std::string error) const;
-  void end(ClientOutcome outcome, ClientOutput& output);
+  void end(Now now, ClientOutcome outcome, ClientOutput& output);
   [[nodiscard]] Value with_prefix(const Value& key) const;
   [[nodiscard]] Value without_prefix(Value key) const;
 

@@ -2,6 +2,7 @@
 
 #include "checkers/formats/json_text.h"
 #include "clients/kv_wire.h"
+#include "clients/program_client.h"
 
 #include <fmt/format.h>
 
@@ -87,8 +88,8 @@ Bytes to_line(const Request& request, NodeId node, Duration timeout) {
 Vote read_program_answer(std::string_view line) {
   const Result<Value> said = parse_json(line);
   if (!said.ok()) return {.error = "the client program answered no JSON"};
-  Vote vote{.value = bytes_in(said->find("value")),
-            .error = bytes_in(said->find("error")).value_or("no reason given")};
+  Vote vote{.value = bytes_in(said->find("value")), .error = error_in_answer(*said)};
+  if (vote.error.empty()) vote.error = "no reason given";
   const auto type = bytes_in(said->find("type"));
   if (type == "ok") vote.kind = Vote::Kind::kYes;
   if (type == "fail") vote.kind = vote.error == "mismatch" ? Vote::Kind::kNo : Vote::Kind::kRefused;
