@@ -1,7 +1,7 @@
 ordeal_library(campaign
   HEADERS campaign.h check_report.h check_run.h child_channel.h child_run.h finish.h interrupt.h live_finding.h observer.h
-          real_run.h recorder.h result.h sim_hunt.h sim_run.h stored_run.h
+          private_run.h real_run.h recorder.h result.h sim_hunt.h sim_run.h stored_run.h
   SOURCES campaign.cc check_report.cc check_run.cc child_channel.cc child_run.cc finish.cc interrupt.cc live_finding.cc
-          real_run.cc recorder.cc sim_hunt.cc sim_run.cc stored_run.cc
+          private_run.cc real_run.cc recorder.cc sim_hunt.cc sim_run.cc stored_run.cc
   DEPS ordeal::checker_driver ordeal::env ordeal::report ordeal::run ordeal::sim ordeal::systems
   PRIVATE_DEPS ordeal::protocols ordeal::workloads Threads::Threads)

@@ -30,6 +30,28 @@ Status check_faults(const CampaignOptions& options) {
   return place.check_plan ? place.check_plan(options.plan) : Status();
 }
 
+/// Refuses what would put a secret where it cannot be masked, and masks the command line.
+Status guard_secrets(CampaignOptions& options) {
+  const env::Secrets& secrets = options.system->secrets();
+  for (const std::string& option : secrets.options()) {
+    if (!options.plan_given.empty() && plan_says(options.plan_given, "system." + option))
+      return invalid_argument(
+          fmt::format("the plan sets the secret option '{}', but plans are stored with their runs. Remove it "
+                      "from the plan, "
+                      "and use the variable or the file that system.yaml names.",
+                      option));
+    if (options.place->remote && options.attach.empty())
+      return invalid_argument(
+          fmt::format("the option '{}' is secret, but Kubernetes keeps what the nodes print, where Ordeal "
+                      "cannot mask it. "
+                      "Use --attach, or another --env.",
+                      option));
+  }
+  for (std::string& argument : options.argv) argument = secrets.mask_whole(argument);
+  options.plan_given = secrets.mask_whole(options.plan_given);
+  return {};
+}
+
 }  // namespace
 
 Status load_system(CampaignOptions& options) {
@@ -43,10 +65,13 @@ Status load_system(CampaignOptions& options) {
   if (!options.attach.empty() && !options.system->can_attach())
     return invalid_argument(
         "--attach needs --system FOLDER, whose client program speaks to the nodes that run there");
-  if (!runs_local_programs(options)) return {};
-  const std::vector<std::string> missing = options.system->missing_needs(options.plan);
-  if (missing.empty()) return {};
-  return Error{ErrorCode::kUnsupported, fmt::format("{}", fmt::join(missing, "\n"))};
+  if (Status guarded = guard_secrets(options); !guarded.ok()) return guarded;
+  if (runs_local_programs(options)) {
+    const std::vector<std::string> missing = options.system->missing_needs(options.plan);
+    if (!missing.empty()) return Error{ErrorCode::kUnsupported, fmt::format("{}", fmt::join(missing, "\n"))};
+  }
+  // There the clients may run in a Job.
+  return options.place->remote ? Status() : options.system->check_clients(options.plan);
 }
 
 Result<env::FaultSupport> ask_faults(const CampaignOptions& options) {

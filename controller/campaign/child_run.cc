@@ -2,6 +2,7 @@
 
 #include "controller/campaign/child_channel.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/campaign/private_run.h"
 #include "controller/campaign/real_run.h"
 #include "controller/campaign/recorder.h"
 #include "controller/campaign/stored_run.h"
@@ -162,7 +163,8 @@ Result<RunResult> run_in_child(const CampaignOptions& options, Observer& observe
   const pid_t child = channel.open() ? start_child(options, channel, *signals) : -1;
   if (child < 0)
     return Error{ErrorCode::kInternal, fmt::format("cannot start a process: {}", std::strerror(errno))};
-  const int status = follow_child(child, channel, observer);
+  WorkFolderGuard guard(observer, *options.system);
+  const int status = follow_child(child, channel, guard);
   signals.reset();  // Reading a long history back takes time, and a second Ctrl-C may end that.
   const std::optional<Result<RunResult>>& outcome = channel.outcome();
   if (!outcome) return lost_run(status);

@@ -2,6 +2,7 @@
 
 #include "checkers/driver/driver.h"
 #include "controller/campaign/finish.h"
+#include "controller/campaign/private_run.h"
 #include "controller/campaign/recorder.h"
 #include "controller/env/beside.h"
 #include "controller/env/doctor.h"
@@ -22,6 +23,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <optional>
@@ -72,19 +74,42 @@ report::EffectsNeeded effects_needed(const CampaignOptions& options) {
           .data_files = !system_kind(plan).takes_node_settings};
 }
 
+/// Faults that end before the election timeout never test a failover, and the verdict does not show that.
+std::optional<std::string> note_on_unchanged_leader(const Plan& plan, const report::ReportInput& input,
+                                                    Duration end) {
+  const std::vector<report::LeaderInterval>& leaders = input.info.leaders;
+  const auto is_first = [&](const report::LeaderInterval& led) { return led.node == leaders.front().node; };
+  if (!system_kind(plan).has_client_programs || plan.nodes == 1 || uses_locks(plan) || leaders.empty() ||
+      !std::ranges::all_of(leaders, is_first))
+    return std::nullopt;
+  Duration longest;
+  for (const report::FaultRecord& fault : report::faults_of(input.history)) {
+    if (fault.began) longest = std::max(longest, fault.to(end) - fault.from());
+  }
+  if (longest == Duration()) return std::nullopt;
+  return fmt::format(
+      "note: the leader never changed from {}, so no failover was tested. The longest fault lasted {:.1f} s. "
+      "If the election timeout is longer, use longer faults, as --plan failover does",
+      node_name(leaders.front().node), longest.seconds());
+}
+
 class Campaign {
  public:
   Campaign(const CampaignOptions& options, Observer& observer, report::RunDirectory run)
       : options_(options),
         observer_(observer),
         run_(std::move(run)),
-        folders_{run_.path(), options.programs} {}
+        secrets_(options.system->secrets()),
+        folders_{run_.path(), options.programs, !secrets_.empty()} {}
 
   Result<RunResult> execute() {
     info_ = describe(options_, run_.path());
     if (Status status = write_beginning(); !status.ok()) return status.error();
     observer_.started(info_, run_.path());
-    if (Status status = drive(); !status.ok()) return status.error();
+    const Status driven = drive();
+    const Status closed = options_.system->close_work_folder(run_.path());
+    if (!driven.ok()) return driven.error();
+    if (!closed.ok()) observer_.note(NoteKind::kCleanup, closed.error().message);
     return judge();
   }
 
@@ -147,7 +172,7 @@ class Campaign {
     recorder_.emplace(*std::move(writer), run_.path(), start);
     watch(loop, *connection, **cluster);
     end_ = os::monotonic_now();
-    summary_ = loop.summary();
+    summary_ = masked(loop.summary(), secrets_);
     options_.system->keep_logs(plan, folders_, **cluster);
     for (const std::string& left : (*cluster)->stop()) observer_.note(NoteKind::kCleanup, left);
     report::remove_live(run_.path());
@@ -179,11 +204,14 @@ class Campaign {
 
   void watch(RunLoop& loop, const env::Connection& connection, env::Cluster& cluster) {
     env::DriverHooks hooks;
-    hooks.on_history = [&](std::span<const Op> operations) { recorder_->append(operations); };
+    hooks.on_history = [&](std::span<const Op> operations) {
+      secrets_.empty() ? recorder_->append(operations) : recorder_->append(masked(operations, secrets_));
+    };
     hooks.on_observation = [&](const NodeObservation& observation) {
       recorder_->observe(observation, os::monotonic_now());
     };
-    hooks.on_progress = [&](const RunProgress& progress) {
+    hooks.on_progress = [&](const RunProgress& unmasked) {
+      const RunProgress progress = masked(unmasked, secrets_);
       observer_.progress(progress);
       recorder_->progress(progress, os::monotonic_now());
     };
@@ -217,6 +245,8 @@ class Campaign {
     info_.leaders = recorder_->leaders(end_);
     info_.health = recorder_->health();
     input.info = info_;
+    if (const auto note = note_on_unchanged_leader(options_.plan, input, summary_.phases.back().to))
+      observer_.note(NoteKind::kSetup, *note);
     Result<RunResult> result = finish_run(std::move(input), {.plan = &options_.plan, .directory = &run_});
     if (result.ok()) result->driver = driven_;
     return result;
@@ -225,6 +255,7 @@ class Campaign {
   const CampaignOptions& options_;
   Observer& observer_;
   report::RunDirectory run_;
+  const env::Secrets& secrets_;
   env::RunFolders folders_;
   report::RunInfo info_;
   std::optional<Recorder> recorder_;
@@ -241,7 +272,10 @@ Result<RunResult> run_here(const CampaignOptions& options, Observer& observer) {
   if (!swept.empty()) observer.note(NoteKind::kSetup, report::to_text(swept));
   auto run = report::Store(options.store).create(options.plan.name, os::now().wall);
   if (!run.ok()) return run.error();
-  return Campaign(options, observer, *std::move(run)).execute();
+  MaskingObserver masking(observer, options.system->secrets());
+  Result<RunResult> result = Campaign(options, masking, *std::move(run)).execute();
+  if (result.ok()) return result;
+  return Error{result.error().code, masked(result.error().message, options.system->secrets())};
 }
 
 }  // namespace ordeal::campaign

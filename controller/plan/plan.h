@@ -76,6 +76,10 @@ struct SystemPlan {
   std::string level = {};
   /// Put before each key, where another run's data may still be there. By who runs it.
   std::string key_prefix = {};
+  /// How long the cluster may take to answer its first operation. By system.yaml.
+  Duration start_timeout = seconds(30);
+  /// That time was already spent in vain before the run loop began. By who runs it.
+  bool start_timed_out = false;
   /// The workload's own checkers, and the one that follows the load, judge another promise than the system's.
   [[nodiscard]] bool promises_other() const { return !level.empty() && level != "linearizable"; }
 

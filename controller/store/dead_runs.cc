@@ -12,6 +12,9 @@ namespace ordeal::report {
 namespace fs = std::filesystem;
 namespace {
 
+/// Where a run keeps secrets and private files while it lasts (controller/systems/system_under_test.h).
+constexpr const char* kWorkOfRun = ".work";
+
 bool is_plain_folder(const fs::path& path) {
   std::error_code error;
   return fs::symlink_status(path, error).type() == fs::file_type::directory;
@@ -30,7 +33,7 @@ bool is_old(const fs::path& run, WallTime now) {
 bool is_dead(const Store& store, const std::string& id, WallTime now) {
   const fs::path run = store.root() / id;
   // First: most runs have no data any more, and a folder that only looks like one is no run.
-  if (!is_plain_folder(run / file_names::kData)) return false;
+  if (!is_plain_folder(run / file_names::kData) && !is_plain_folder(run / kWorkOfRun)) return false;
   const RunLock::Holder holder = RunLock::look(run);
   if (holder == RunLock::Holder::kLives || (holder == RunLock::Holder::kUnknown && !is_old(run, now)))
     return false;
@@ -90,7 +93,11 @@ std::vector<SweptRun> sweep_dead_runs(const fs::path& store, WallTime now) {
     for (const std::string& time : folders_in(store / name)) {
       const std::string id = fmt::format("{}/{}", name, time);
       if (!is_dead(Store(store), id, now)) continue;
-      const std::uint64_t bytes = remove_databases(store / id / file_names::kData);
+      const fs::path work = store / id / kWorkOfRun;
+      const std::uint64_t bytes =
+          remove_databases(store / id / file_names::kData) + (is_plain_folder(work) ? bytes_below(work) : 0);
+      std::error_code ignored;  // Ignored: the next run tries again.
+      fs::remove_all(work, ignored);
       if (bytes > 0) swept.push_back({id, bytes});
     }
   }

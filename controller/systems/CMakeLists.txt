@@ -1,11 +1,11 @@
 ordeal_library(systems
-  HEADERS catalog.h holder_process.h holders.h system_under_test.h
+  HEADERS catalog.h holder_process.h holders.h secrets.h system_under_test.h
           builtin/builtin_system.h builtin/ordeal_system.h
           external/client_programs.h external/description.h external/external_system.h external/foreign.h external/prepare.h
-          external/program_contact.h external/system_folder.h
-  SOURCES catalog.cc holder_process.cc holders.cc
+          external/commands.h external/known_answers.h external/program_contact.h external/system_folder.h
+  SOURCES catalog.cc holder_process.cc holders.cc secrets.cc
           builtin/builtin_system.cc builtin/ordeal_system.cc
           external/client_programs.cc external/description.cc external/external_system.cc external/foreign.cc external/prepare.cc
-          external/program_contact.cc external/system_folder.cc
+          external/commands.cc external/known_answers.cc external/program_contact.cc external/system_folder.cc
   DEPS ordeal::common ordeal::env ordeal::run
   PRIVATE_DEPS ordeal::clients ordeal::consistency ordeal::duties ordeal::formats ordeal::workloads Boost::json)

@@ -32,11 +32,13 @@ Result<HolderSetup> parse_holder_setup(const std::string& line) {
     const boost::json::value told = boost::json::parse(line);
     auto plan = parse_plan(value_to<std::string>(told.at("plan")), "the holder's plan");
     if (!plan.ok()) return plan.error();
-    return HolderSetup{*std::move(plan),
-                       value_to<std::vector<std::string>>(told.at("api_urls")),
-                       {value_to<std::vector<std::string>>(told.at("command")),
-                        value_to<std::string>(told.at("folder")), value_to<std::string>(told.at("logs")),
-                        value_to<std::map<std::string, std::string>>(told.at("nodes"))}};
+    HolderSetup setup{*std::move(plan),
+                      value_to<std::vector<std::string>>(told.at("api_urls")),
+                      {value_to<std::vector<std::string>>(told.at("command")),
+                       value_to<std::string>(told.at("folder")), value_to<std::string>(told.at("logs")),
+                       value_to<std::map<std::string, std::string>>(told.at("nodes"))}};
+    setup.programs.environment = value_to<std::vector<std::string>>(told.at("environment"));
+    return setup;
   } catch (const std::exception& error) {
     return invalid_argument(fmt::format("the first line is no setup: {}", error.what()));
   }
@@ -185,6 +187,7 @@ std::string print_holder_setup(const HolderSetup& setup) {
                                                     {"command", value_from(setup.programs.command)},
                                                     {"folder", setup.programs.folder},
                                                     {"logs", setup.programs.logs},
+                                                    {"environment", value_from(setup.programs.environment)},
                                                     {"nodes", value_from(setup.programs.nodes)}});
 }
 

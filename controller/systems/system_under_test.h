@@ -10,6 +10,7 @@
 #include "controller/plan/plan.h"
 #include "controller/run/run_loop.h"
 #include "controller/systems/external/client_programs.h"
+#include "controller/systems/secrets.h"
 
 #include <filesystem>
 #include <functional>
@@ -23,12 +24,20 @@ namespace ordeal::env {
 /// original has changed.
 inline constexpr const char* kSystemCopy = "system";
 
+/// The folder of a run that holds what must not stay in the store. It exists only while the run lasts.
+inline constexpr const char* kWorkFolder = ".work";
+
 struct RunFolders {
   std::filesystem::path run;  ///< the run's directory in the store
   std::string programs;       ///< holds ordeal-node, ordeal-agent and ordeal-supervisor
+  bool has_secrets = false;   ///< then logs and data are in the work folder
 
-  [[nodiscard]] std::filesystem::path logs() const { return run / "nodes"; }
-  [[nodiscard]] std::filesystem::path data() const { return run / "data"; }
+  [[nodiscard]] std::filesystem::path logs() const {
+    return (has_secrets ? run / kWorkFolder : run) / "nodes";
+  }
+  [[nodiscard]] std::filesystem::path data() const {
+    return (has_secrets ? run / kWorkFolder : run) / "data";
+  }
 };
 
 /// How the load reaches a cluster that is up.
@@ -66,6 +75,20 @@ class SystemUnderTest {
   [[nodiscard]] virtual bool has_peer_traffic() const { return false; }
   /// Of the programs on this machine. Empty: unknown, or the same as Ordeal's.
   [[nodiscard]] virtual std::string version(const Plan& /*plan*/) const { return {}; }
+
+  /// kInvalidArgument: the run is certain to fail once the cluster is up. Requires: nothing is missing.
+  [[nodiscard]] virtual Status check_clients(const Plan& /*plan*/) const { return {}; }
+
+  /// The values that the run must neither store nor print.
+  [[nodiscard]] virtual const Secrets& secrets() const {
+    static const Secrets none;
+    return none;
+  }
+  /// Whether describe_nodes makes a kWorkFolder.
+  [[nodiscard]] virtual bool uses_work_folder() const { return false; }
+  /// Moves the logs from the run's work folder into the store, without secrets, and removes that folder. Does
+  /// nothing if there is none. Requires: the cluster is down.
+  [[nodiscard]] virtual Status close_work_folder(const std::filesystem::path& /*run*/) const { return {}; }
 
   /// Sets what the nodes run (`system`) and where they keep their data (`data_directory`).
   [[nodiscard]] virtual Status describe_nodes(const Plan& plan, const RunFolders& folders,

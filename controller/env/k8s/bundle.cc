@@ -11,17 +11,33 @@
 
 namespace ordeal::env::k8s {
 
-Status add_folder(Orders& orders, const std::string& from, const std::string& to) {
+namespace {
+
+/// A pod gets files only, so a link to a folder beside it becomes a copy. Links in that copy are not followed
+/// again, since they may form a cycle.
+Status add_files(Orders& orders, const std::string& from, const std::string& to, bool follows_links) {
   std::error_code error;
   for (std::filesystem::recursive_directory_iterator it(from, error), end; !error && it != end;
        it.increment(error)) {
-    if (std::error_code dangling; !it->is_regular_file(dangling)) continue;
+    const std::string path = to / it->path().lexically_relative(from);
+    std::error_code dangling;
+    if (follows_links && it->is_symlink(dangling) && it->is_directory(dangling) &&
+        std::filesystem::read_symlink(it->path(), dangling).is_relative()) {
+      if (Status added = add_files(orders, it->path(), path, false); !added.ok()) return added;
+    }
+    if (!it->is_regular_file(dangling)) continue;
     auto content = read_bytes(it->path());
     if (!content.ok()) return content.error();
-    orders.files[to / it->path().lexically_relative(from)] = *std::move(content);
+    orders.files[path] = *std::move(content);
   }
   if (error) return invalid_argument(fmt::format("cannot read {}: {}", from, error.message()));
   return {};
+}
+
+}  // namespace
+
+Status add_folder(Orders& orders, const std::string& from, const std::string& to) {
+  return add_files(orders, from, to, true);
 }
 
 void Bundle::add_orders(const std::string& key, const Orders& orders) {

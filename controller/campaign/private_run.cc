@@ -1,0 +1,74 @@
+#include "controller/campaign/private_run.h"
+
+#include "controller/env/container/caretaker.h"
+
+#include <fmt/format.h>
+
+#include <poll.h>
+
+namespace ordeal::campaign {
+namespace {
+
+constexpr int kCloseTries = 20;
+constexpr int kCloseAgainMs = 100;
+
+/// The nodes of a killed run may still write for a moment.
+void close_after_kill(const env::SystemUnderTest& system, const std::filesystem::path& run) {
+  for (int tries = 0; tries < kCloseTries; ++tries) {
+    std::error_code ignored;  // Ignored: the next run sweeps what is left.
+    if (!std::filesystem::exists(run / env::kWorkFolder, ignored)) return;
+    ::poll(nullptr, 0, kCloseAgainMs);
+    static_cast<void>(system.close_work_folder(run).ok());
+  }
+}
+
+}  // namespace
+
+std::string masked(const std::string& message, const env::Secrets& secrets) {
+  std::string text = secrets.mask(message);
+  const std::string work = fmt::format("/{}/", env::kWorkFolder);
+  for (std::size_t at = text.find(work + "nodes/"); at != std::string::npos;
+       at = text.find(work + "nodes/", at))
+    text.replace(at, work.size(), "/");
+  return text;
+}
+
+std::vector<Op> masked(std::span<const Op> operations, const env::Secrets& secrets) {
+  std::vector<Op> copies(operations.begin(), operations.end());
+  for (Op& op : copies) secrets.mask(op);
+  return copies;
+}
+
+RunProgress masked(RunProgress progress, const env::Secrets& secrets) {
+  if (progress.violation) secrets.mask(progress.violation->answer);
+  return progress;
+}
+
+RunSummary masked(RunSummary summary, const env::Secrets& secrets) {
+  summary.progress = masked(std::move(summary.progress), secrets);
+  for (std::string& reason : summary.vacuous) reason = masked(reason, secrets);
+  return summary;
+}
+
+struct WorkFolderGuard::Watch {
+  std::filesystem::path run;
+  env::docker::Caretaker caretaker;
+};
+
+WorkFolderGuard::WorkFolderGuard(Observer& next, const env::SystemUnderTest& system)
+    : ForwardingObserver(next), system_(system) {}
+
+WorkFolderGuard::~WorkFolderGuard() {
+  if (watch_) close_after_kill(system_, watch_->run);
+}
+
+void WorkFolderGuard::started(const report::RunInfo& info, const std::filesystem::path& directory) {
+  if (system_.uses_work_folder()) {
+    watch_ = std::make_unique<Watch>();
+    watch_->run = directory;
+    watch_->caretaker = env::docker::Caretaker([&] { close_after_kill(system_, directory); });
+  }
+  ForwardingObserver::started(info, directory);
+}
+
+}  // namespace ordeal::campaign

@@ -1,0 +1,65 @@
+#pragma once
+// Keeps a system's secrets and private files out of the store and the output of a real run.
+
+#include "controller/campaign/observer.h"
+#include "controller/systems/system_under_test.h"
+
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace ordeal::campaign {
+
+/// Paths in the work folder also become those that the files have in the store afterwards.
+[[nodiscard]] std::string masked(const std::string& message, const env::Secrets& secrets);
+[[nodiscard]] std::vector<Op> masked(std::span<const Op> operations, const env::Secrets& secrets);
+[[nodiscard]] RunProgress masked(RunProgress progress, const env::Secrets& secrets);
+[[nodiscard]] RunSummary masked(RunSummary summary, const env::Secrets& secrets);
+
+/// Passes everything on to another observer, which must outlive it.
+class ForwardingObserver : public Observer {
+ public:
+  explicit ForwardingObserver(Observer& next) : next_(next) {}
+
+  void started(const report::RunInfo& info, const std::filesystem::path& directory) override {
+    next_.started(info, directory);
+  }
+  void progress(const RunProgress& progress) override { next_.progress(progress); }
+  void note(NoteKind kind, const std::string& text) override { next_.note(kind, text); }
+  void checking(std::uint64_t events) override { next_.checking(events); }
+
+ private:
+  Observer& next_;
+};
+
+class MaskingObserver final : public ForwardingObserver {
+ public:
+  MaskingObserver(Observer& next, const env::Secrets& secrets)
+      : ForwardingObserver(next), secrets_(secrets) {}
+
+  void note(NoteKind kind, const std::string& text) override {
+    ForwardingObserver::note(kind, masked(text, secrets_));
+  }
+
+ private:
+  const env::Secrets& secrets_;
+};
+
+/// For the parent of a run. Closes the run's work folder if the run could not: when this object ends, or from
+/// a process of its own when the parent is killed. Requires: no other thread.
+class WorkFolderGuard final : public ForwardingObserver {
+ public:
+  WorkFolderGuard(Observer& next, const env::SystemUnderTest& system);
+  ~WorkFolderGuard() override;
+
+  void started(const report::RunInfo& info, const std::filesystem::path& directory) override;
+
+ private:
+  struct Watch;
+
+  const env::SystemUnderTest& system_;
+  std::unique_ptr<Watch> watch_;
+};
+
+}  // namespace ordeal::campaign

@@ -1,0 +1,119 @@
+#include "controller/systems/secrets.h"
+
+#include "checkers/formats/json_text.h"
+#include "common/byte_text.h"
+#include "common/check.h"
+#include "common/user_text.h"
+#include "os/percent.h"
+
+#include <algorithm>
+#include <array>
+#include <sstream>
+#include <utility>
+
+namespace ordeal::env {
+namespace {
+
+constexpr std::size_t kSecretLineMin = 8;
+constexpr std::size_t kSecretPartMax = 1024;
+/// A text of this length may have been cut without a mark.
+constexpr std::size_t kMaybeCutBytes = 200;
+constexpr std::array<std::string_view, 2> kEllipses = {"...", "\xe2\x80\xa6"};
+constexpr std::array<std::string_view, 3> kProtocolWords = {"mismatch", "unsupported", "append"};
+
+/// Half-open ranges of a text.
+using SecretSpans = std::vector<std::pair<std::size_t, std::size_t>>;
+
+void find_whole(std::string_view text, std::string_view secret, SecretSpans& spans) {
+  for (std::size_t at = text.find(secret); at != std::string_view::npos; at = text.find(secret, at + 1))
+    spans.emplace_back(at, at + secret.size());
+}
+
+/// The start of the secret just before `from`, and its end just after `to`.
+void find_cut(std::string_view text, std::size_t from, std::size_t to, std::string_view secret,
+              SecretSpans& spans) {
+  for (std::size_t size = std::min(secret.size(), kSecretPartMax); size >= Secrets::kBytesMin; --size) {
+    if (text.substr(0, from).ends_with(secret.substr(0, size))) spans.emplace_back(from - size, from);
+    if (text.substr(to).starts_with(secret.substr(secret.size() - size))) spans.emplace_back(to, to + size);
+  }
+}
+
+std::string with_masks(std::string_view text, SecretSpans spans) {
+  std::sort(spans.begin(), spans.end());
+  std::string masked;
+  std::size_t done = 0;
+  for (const auto& [begin, end] : spans) {
+    if (begin >= done) masked.append(text.substr(done, begin - done)).append(Secrets::kMask);
+    done = std::max(done, end);
+  }
+  return masked.append(text.substr(done));
+}
+
+bool is_protocol_word(std::string_view text) {
+  return std::find(kProtocolWords.begin(), kProtocolWords.end(), text) != kProtocolWords.end();
+}
+
+}  // namespace
+
+void Secrets::add(std::string option, const std::string& value) {
+  ORDEAL_CHECK(value.size() >= kBytesMin);
+  ORDEAL_CHECK(value.size() <= kBytesMax);
+  options_.push_back(std::move(option));
+  std::string json;
+  append_json_string(json, value);
+  const std::string base64 = to_base64(value);
+  spellings_.insert(spellings_.end(), {value, json.substr(1, json.size() - 2), os::percent_encode(value),
+                                       os::percent_encode(value, os::Slash::kKeep), printable(value),
+                                       terminal_text(value, kBytesMax), base64.substr(0, base64.find('='))});
+  std::istringstream lines(value);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.ends_with('\r')) line.pop_back();
+    if (line.size() >= kSecretLineMin) spellings_.push_back(line);
+  }
+  std::sort(spellings_.begin(), spellings_.end());
+  spellings_.erase(std::unique(spellings_.begin(), spellings_.end()), spellings_.end());
+}
+
+std::string Secrets::mask_whole(std::string_view text) const {
+  SecretSpans spans;
+  for (const std::string& secret : spellings_) find_whole(text, secret, spans);
+  return with_masks(text, std::move(spans));
+}
+
+std::string Secrets::mask(std::string_view text) const {
+  SecretSpans spans;
+  for (const std::string& secret : spellings_) {
+    find_whole(text, secret, spans);
+    if (text.size() >= kMaybeCutBytes) find_cut(text, text.size(), text.size(), secret, spans);
+    for (const std::string_view mark : kEllipses) {
+      for (std::size_t at = text.find(mark); at != std::string_view::npos; at = text.find(mark, at + 1))
+        find_cut(text, at, at + mark.size(), secret, spans);
+    }
+  }
+  return with_masks(text, std::move(spans));
+}
+
+void Secrets::mask(Op& op) const {
+  if (empty()) return;
+  if (!is_protocol_word(op.error)) op.error = mask(op.error);
+  mask_texts(op.value);
+  for (auto& [name, member] : op.extra) mask_texts(member);
+}
+
+void Secrets::mask_texts(Value& value) const {
+  if (Value::List* list = value.as_list()) {
+    for (Value& item : *list) mask_texts(item);
+  } else if (Value::Map* map = value.as_map()) {
+    Value::Map masked;
+    for (auto& [name, member] : *map) {
+      mask_texts(member);
+      masked.emplace(mask_whole(name), std::move(member));
+    }
+    *map = std::move(masked);
+  } else if (const std::string* text = value.as_string()) {
+    const bool is_number = text->find_first_not_of("-0123456789") == std::string::npos;
+    if (!is_number && !is_protocol_word(*text)) value = mask_whole(*text);
+  }
+}
+
+}  // namespace ordeal::env

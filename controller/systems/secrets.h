@@ -1,0 +1,43 @@
+#pragma once
+// The values of a system's secret options, and their removal from any text that a run stores or prints.
+
+#include "common/op.h"
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ordeal::env {
+
+class Secrets {
+ public:
+  /// A shorter value would occur in any log by chance, and its masks would give it away.
+  static constexpr std::size_t kBytesMin = 4;
+  static constexpr std::size_t kBytesMax = std::size_t{64} * 1024;
+  static constexpr std::string_view kMask = "***";
+
+  /// Requires: `value` has kBytesMin to kBytesMax bytes.
+  void add(std::string option, const std::string& value);
+
+  [[nodiscard]] bool empty() const { return options_.empty(); }
+  [[nodiscard]] const std::vector<std::string>& options() const { return options_; }
+
+  /// Replaces each value with kMask, also where it is escaped for JSON, a URL or a terminal, or is in base64.
+  /// The long lines of a value count as values too.
+  [[nodiscard]] std::string mask_whole(std::string_view text) const;
+  /// The same for messages and logs, which may quote a shortened text: it also masks the part of a value that
+  /// is left next to an ellipsis.
+  [[nodiscard]] std::string mask(std::string_view text) const;
+  /// Masks the error and the texts in the value. Numbers and the words of the client protocol stay, because
+  /// the verdict depends on them.
+  void mask(Op& op) const;
+
+ private:
+  void mask_texts(Value& value) const;
+
+  std::vector<std::string> options_;
+  std::vector<std::string> spellings_;
+};
+
+}  // namespace ordeal::env
