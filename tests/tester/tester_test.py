@@ -34,7 +34,8 @@ class Case:
 
     @staticmethod
     def read(file):
-        header = {"expect": [], "says": [], "never says": [], "needs": [], "flags": [], "sample": []}
+        header = {"expect": [], "says": [], "never says": [], "needs": [], "flags": [], "sample": [],
+                  "wrapper": []}
         for word, text in re.findall(r"^# ([a-z ]+): (.*)$", file.read_text(), re.MULTILINE):
             if word not in header:
                 sys.exit(f"{file}: unknown header '{word}'. Use one of: {', '.join(header)}")
@@ -64,6 +65,7 @@ def run(case, folder):
     path = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]
     # setpriv ends the run if this script is killed.
     command = ["setpriv", "--pdeathsig", "KILL", "timeout", "--foreground", "-k", "10", str(SECONDS_MAX),
+               *shlex.split(" ".join(case.header["wrapper"])),
                "setpriv", "--pdeathsig", "KILL", os.path.abspath(os.environ["ORDEAL"]), "run",
                "--plan", f"cases/{case.name}.yaml", "--store", f"store/{case.name}",
                *shlex.split(" ".join(case.header["flags"]))]

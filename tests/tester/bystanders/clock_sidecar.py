@@ -1,0 +1,1 @@
+../toy/clock_sidecar.py

@@ -1,0 +1,1 @@
+../toy/fallback_reads.py
