@@ -8,7 +8,7 @@ ORDEAL_BUILD_PACKAGES=(
   librocksdb-dev libcurl4-openssl-dev libyaml-cpp-dev libfmt-dev libspdlog-dev prometheus-cpp-dev libcli11-dev zlib1g-dev
   libgtest-dev libgmock-dev # ./run configures the build that ./test uses too
 )
-ORDEAL_RUN_PACKAGES=(iproute2 iptables)
+ORDEAL_RUN_PACKAGES=(iproute2 iptables e2fsprogs)
 ORDEAL_PACKAGE_PACKAGES=(dpkg-dev file help2man patchelf)
 ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy git python3 shellcheck flake8 mypy)
 ORDEAL_TEST_PACKAGES=('mold?' procps python3 pkgconf git)
