@@ -29,8 +29,27 @@ std::optional<Op> BankWorkload::next(Rng& rng, ProcessId process) {
   const std::int64_t accounts = options_.accounts;
   const std::int64_t from = rng.between(0, accounts - 1);
   const std::int64_t to = (from + rng.between(1, accounts - 1)) % accounts;
-  return make_op(process, "transfer", kBank,
-                 Value::Map{{"from", from}, {"to", to}, {"amount", rng.between(1, options_.transfer_max)}});
+  const std::int64_t amount = rng.between(1, options_.transfer_max);
+  changes_[static_cast<std::size_t>(from)].invoked(-amount);
+  changes_[static_cast<std::size_t>(to)].invoked(amount);
+  return make_op(process, "transfer", kBank, Value::Map{{"from", from}, {"to", to}, {"amount", amount}});
+}
+
+void BankWorkload::completed(const Op& invoke, const Op& completion) {
+  if (invoke.f != "transfer") return;
+  const auto member = [&](const char* name) { return *invoke.value.find(name)->as_int(); };
+  changes_[static_cast<std::size_t>(member("from"))].completed(-member("amount"), completion.type);
+  changes_[static_cast<std::size_t>(member("to"))].completed(member("amount"), completion.type);
+}
+
+bool BankWorkload::is_behind(const Op& answer) const {
+  const Value::List* list = answer.value.as_list();
+  for (std::size_t i = 0; i < changes_.size(); ++i) {
+    const Value* balance =
+        list != nullptr && i < list->size() ? &(*list)[i] : answer.value.find(std::to_string(i));
+    if (balance != nullptr && changes_[i].excludes(*balance, kFirstBalance)) return true;
+  }
+  return false;
 }
 
 std::optional<Op> BankWorkload::next_final(Rng& /*rng*/, ProcessId process) {
@@ -40,6 +59,7 @@ std::optional<Op> BankWorkload::next_final(Rng& /*rng*/, ProcessId process) {
 std::vector<std::unique_ptr<Checker>> BankWorkload::checkers() const {
   std::vector<std::unique_ptr<Checker>> list;
   list.push_back(make_bank_checker({.total = kFirstBalance * options_.accounts, .negative_balances = false}));
+  list.push_back(make_bank_transfers_checker({kFirstBalance}));
   return list;
 }
 

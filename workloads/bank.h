@@ -1,9 +1,10 @@
 #pragma once
 // The bank workload: money moves between accounts, and all balances are read at once. Whatever happens, the
 // total stays and no balance falls below zero; a read that is not of one moment, a lost update and a transfer
-// that was half done show in it.
+// that was half done show in it. Transfers that were lost as a whole show in the final balances.
 
 #include "workloads/integer_options.h"
+#include "workloads/sum_bounds.h"
 #include "workloads/workload.h"
 
 #include <array>
@@ -27,12 +28,14 @@ class BankWorkload : public Workload {
   /// What an account holds that nobody has written yet. Clients know it (docs/reference/workloads.md).
   static constexpr std::int64_t kFirstBalance = 100;
 
-  explicit BankWorkload(const Options& options) : options_(options) {}
+  explicit BankWorkload(const Options& options) : options_(options), changes_(options.accounts) {}
 
   [[nodiscard]] std::string_view name() const override { return "bank"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
-  void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
+  void completed(const Op& invoke, const Op& completion) override;
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
+  [[nodiscard]] bool allows_stale_reads() const override { return true; }
+  [[nodiscard]] bool is_behind(const Op& answer) const override;
   [[nodiscard]] Op probe() const override { return read({}, kProbeKey); }
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
@@ -41,6 +44,7 @@ class BankWorkload : public Workload {
   [[nodiscard]] Op read(ProcessId process, const char* bank) const;
 
   const Options options_;
+  std::vector<SumBounds> changes_;  ///< by account
   int final_reads_ = 0;
 };
 

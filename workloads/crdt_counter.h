@@ -4,10 +4,12 @@
 
 #include "workloads/integer_options.h"
 #include "workloads/key_pool.h"
+#include "workloads/sum_bounds.h"
 #include "workloads/workload.h"
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -31,14 +33,16 @@ class CrdtCounterWorkload : public Workload {
 
   [[nodiscard]] std::string_view name() const override { return "crdt-counter"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
-  void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
+  void completed(const Op& invoke, const Op& completion) override;
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
   [[nodiscard]] bool compares_final_reads() const override { return true; }
+  [[nodiscard]] bool is_behind(const Op& answer) const override;
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 
  private:
   KeyPool keys_;
+  std::map<Value, SumBounds> sums_;  ///< by key
 };
 
 [[nodiscard]] const WorkloadKind& crdt_counter_kind();

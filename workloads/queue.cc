@@ -47,7 +47,10 @@ std::optional<Op> QueueWorkload::next_final(Rng& rng, ProcessId process) {
 }
 
 void QueueWorkload::completed_final(const Op& invoke, const Op& completion) {
-  if (completion.type == OpType::kOk && completion.value.is_nil()) ++find(invoke).seen_empty;
+  if (completion.type != OpType::kOk || !completion.value.is_nil()) return;
+  Queue& queue = find(invoke);
+  ++queue.seen_empty;
+  queue.length = 0;
 }
 
 std::vector<std::unique_ptr<Checker>> QueueWorkload::checkers() const {

@@ -157,6 +157,13 @@ std::optional<Op> RegisterWorkload::next_final(Rng& rng, ProcessId process) {
   return op;
 }
 
+/// A cas that probes the recovery afterwards should match, since not every client calls a mismatch so.
+void RegisterWorkload::completed_final(const Op& invoke, const Op& completion) {
+  for (Key& key : live_) {
+    if (invoke.key == Value(key.name)) learn(key, completion);
+  }
+}
+
 std::vector<std::unique_ptr<Checker>> RegisterWorkload::checkers() const {
   std::vector<std::unique_ptr<Checker>> list;
   list.push_back(make_linearizable_register_checker());

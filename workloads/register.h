@@ -43,6 +43,7 @@ class RegisterWorkload : public Workload {
   void completed(const Op& invoke, const Op& completion) override;
   /// Every live key and those retired last, each several times, by whichever processes ask.
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
+  void completed_final(const Op& invoke, const Op& completion) override;
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
   [[nodiscard]] Result<LiveRegisters> live_checker() const override;

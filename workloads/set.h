@@ -8,6 +8,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -29,13 +30,15 @@ class SetWorkload : public Workload {
 
   [[nodiscard]] std::string_view name() const override { return "set"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
-  void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
+  void completed(const Op& invoke, const Op& completion) override;
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
+  [[nodiscard]] bool is_behind(const Op& answer) const override;
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 
  private:
   KeyPool keys_;
+  std::map<Value, std::vector<std::int64_t>> acknowledged_;  ///< by key
   std::int64_t last_element_ = 0;
 };
 

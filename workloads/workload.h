@@ -65,6 +65,11 @@ class Workload {
   virtual void completed_final(const Op& /*invoke*/, const Op& /*completion*/) {}
   /// Final reads of one key must agree, so no write may be open while they run.
   [[nodiscard]] virtual bool compares_final_reads() const { return false; }
+  /// The checkers allow a read to lag behind, but not a node's last final read.
+  [[nodiscard]] virtual bool allows_stale_reads() const { return compares_final_reads(); }
+  /// Whether this answer to a final read does not fit the changes that were acknowledged. Where stale reads
+  /// are allowed, the read is then repeated.
+  [[nodiscard]] virtual bool is_behind(const Op& /*answer*/) const { return false; }
   /// An operation on kProbeKey that each client of this workload can do: answered, the system serves.
   [[nodiscard]] virtual Op probe() const { return make_op({}, "read", kProbeKey); }
   /// Time-outs of these are `fail`, not `info`: they change nothing.

@@ -3,8 +3,13 @@
 #include "controller/campaign/live_finding.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/promise.h"
+#include "controller/run/parts.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace ordeal::campaign {
@@ -23,6 +28,24 @@ std::vector<report::PhaseSpan> phase_spans(const RunSummary& summary) {
     spans.push_back({std::string(cut_short ? kLoadCutShort : to_text(time.phase)), time.from, time.to});
   }
   return spans;
+}
+
+/// `availability` does not hold such an outage against the system, and the run has then not tested it.
+void blame_hung_clients(const Plan& plan, const std::vector<Finding>& findings,
+                        std::vector<std::string>& vacuous) {
+  std::set<std::int64_t> clients;
+  for (const Finding& finding : findings) {
+    const Value* hung = finding.details.find("hung-clients");
+    if (hung == nullptr || hung->as_list() == nullptr) continue;
+    for (const Value& process : *hung->as_list()) clients.insert(*process.as_int() % clients_max(plan) + 1);
+  }
+  if (clients.empty()) return;
+  std::string reason = fmt::format(
+      "requests went unserved for longer than expect.recovery because the client programs client-{} gave no "
+      "usable answer. Their logs are in nodes/clients. A client program must answer info when timeout_ms is "
+      "over",
+      fmt::join(clients, ", client-"));
+  if (std::ranges::find(vacuous, reason) == vacuous.end()) vacuous.insert(vacuous.begin(), std::move(reason));
 }
 
 Status write_result(const report::RunDirectory& run, report::ReportInput& input,
@@ -47,6 +70,7 @@ Result<RunResult> finish_run(report::ReportInput input, const FinishOptions& opt
   if (options.own_finding) findings.insert(findings.begin(), *options.own_finding);
   worst_first(findings);
   if (options.plan != nullptr) {
+    blame_hung_clients(*options.plan, findings, input.summary.vacuous);
     if (const auto reason = why_beyond_promise(*options.plan, findings)) {
       input.beyond_promise = true;
       note_beyond_promise(*reason, findings);

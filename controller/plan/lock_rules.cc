@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 namespace ordeal {
 namespace {
@@ -34,9 +35,9 @@ struct LockHazards {
   bool client_clock_drifts = false;
 };
 
-LockHazards hazards_of(const Plan& plan) {
+LockHazards hazards_of(const std::vector<FaultRequest>& faults) {
   LockHazards hazards;
-  for (const FaultRequest& request : possible_faults(plan)) {
+  for (const FaultRequest& request : faults) {
     const std::string& shape = request.shape;
     const FaultTraits& fault = fault_traits(request.fault);
     hazards.restart |= fault.shape(shape).may_restart_node();
@@ -54,8 +55,7 @@ LockHazards hazards_of(const Plan& plan) {
   return hazards;
 }
 
-std::optional<std::string> why_two_may_hold(const Plan& plan) {
-  const LockHazards hazards = hazards_of(plan);
+std::optional<std::string> why_two_may_hold(const Plan& plan, const LockHazards& hazards) {
   if (hazards.client_clock_drifts)
     return "a client's clock runs at a wrong rate, and clients time their leases by it";
   if (!has_lock_servers(plan)) return std::nullopt;
@@ -70,21 +70,24 @@ std::optional<std::string> why_two_may_hold(const Plan& plan) {
   return std::nullopt;
 }
 
-std::optional<std::string> why_tokens_may_go_back(const Plan& plan) {
+std::optional<std::string> why_tokens_may_go_back(const Plan& plan, const LockHazards& hazards) {
   if (!has_lock_servers(plan)) return std::nullopt;
   if (plan.lock.fencing == Fencing::kNaive)
     return "naive tokens come from counters that different majorities do not share";
-  if (hazards_of(plan).restart && !system_kind(plan).lock_server_endurance(plan).keeps_locks)
+  if (hazards.restart && !system_kind(plan).lock_server_endurance(plan).keeps_locks)
     return "a server restarts, and the counters behind the tokens may not be synced";
-  return why_two_may_hold(plan);
+  return why_two_may_hold(plan, hazards);
 }
 
-std::optional<std::string> why_not_promised(const Plan& plan, std::string_view checker) {
-  if (checker == "lock-overlap") return why_two_may_hold(plan);
-  if (checker == "lock-fencing") return why_tokens_may_go_back(plan);
+std::optional<std::string> why_not_promised(const Plan& plan, std::string_view checker,
+                                            const std::vector<FaultRequest>& faults) {
+  const LockHazards hazards = hazards_of(faults);
+  if (checker == "lock-overlap") return why_two_may_hold(plan, hazards);
+  if (checker == "lock-fencing") return why_tokens_may_go_back(plan, hazards);
   if (checker == "availability" || plan.lock.fencing != Fencing::kNone) return std::nullopt;
-  return why_two_may_hold(plan).value_or(
-      "the resource checks no fencing token, and no lock that expires can stop a write that comes late");
+  return why_two_may_hold(plan, hazards)
+      .value_or(
+          "the resource checks no fencing token, and no lock that expires can stop a write that comes late");
 }
 
 std::optional<PlanProblem> problem_without_locks(const Plan& plan) {
@@ -127,6 +130,8 @@ bool has_lock_servers(const Plan& plan) {
 
 std::optional<PlanProblem> find_problem_of_locks(const Plan& plan) {
   if (!uses_locks(plan)) return problem_without_locks(plan);
+  if (plan.expect_every_node)
+    return PlanProblem{"expect.every_node", "is true, but a lock client chooses its nodes itself. Remove it"};
   const std::string& workload = plan.workload.name;
   if (workload != "lock" && workload != "register" && workload != "script")
     return PlanProblem{"workload.name", fmt::format("is '{}'; allowed with {}: lock, register, script",
@@ -139,8 +144,20 @@ std::optional<PlanProblem> find_problem_of_locks(const Plan& plan) {
 }
 
 bool lock_plan_asks_for(const Plan& plan, std::string_view checker) {
-  if (plan.lock.fencing == Fencing::kNone) return checker != "lock-fencing";
-  return plan.lock.fencing == Fencing::kNaive || !why_not_promised(plan, checker);
+  return plan.lock.fencing != Fencing::kNone || checker != "lock-fencing";
+}
+
+std::optional<LockExcuses> lock_excuses(const Plan& plan, std::string_view checker) {
+  if (checker != "lock-overlap" && checker != "lock-fencing") return std::nullopt;
+  const std::vector<FaultRequest> faults = possible_faults(plan);
+  if (why_not_promised(plan, checker, {}) || !why_not_promised(plan, checker, faults)) return std::nullopt;
+  std::map<std::string, std::vector<FaultRequest>> kinds;
+  for (const FaultRequest& request : faults) kinds[request.fault].push_back(request);
+  LockExcuses excuses{{}, plan.lock.ttl, plan.lock.fencing == Fencing::kMajority};
+  for (const auto& [kind, requests] : kinds) {
+    if (!why_not_promised(plan, checker, requests)) excuses.harmless_faults.push_back(kind);
+  }
+  return excuses;
 }
 
 std::optional<std::string> beyond_lock_promise(const Plan& plan, const std::vector<Finding>& findings) {
@@ -148,8 +165,8 @@ std::optional<std::string> beyond_lock_promise(const Plan& plan, const std::vect
   std::optional<std::string> reason;
   for (const Finding& finding : findings) {
     if (finding.verdict != Verdict::kInvalid) continue;
-    auto why = why_not_promised(plan, finding.checker);
-    if (!why) return std::nullopt;
+    auto why = why_not_promised(plan, finding.checker, possible_faults(plan));
+    if (!why || finding.details.find("unexplained") != nullptr) return std::nullopt;
     if (!reason) reason = std::move(why);
   }
   return reason;

@@ -4,6 +4,7 @@
 // promise.
 
 #include "checkers/checker.h"
+#include "checkers/simple/lock_safety.h"
 #include "controller/plan/plan.h"
 #include "controller/plan/plan_rules.h"
 
@@ -22,9 +23,11 @@ namespace ordeal {
 /// Of the section `lock`, the workload and faults of clients. Requires: protocol and faults exist.
 [[nodiscard]] std::optional<PlanProblem> find_problem_of_locks(const Plan& plan);
 
-/// Whether this checker of the workload has a say in the verdict. Full fencing is there to make a second
-/// holder harmless, so where the plan provokes one, only harm counts.
+/// Whether this checker of the workload has a say in the verdict.
 [[nodiscard]] bool lock_plan_asks_for(const Plan& plan, std::string_view checker);
+/// The plan's faults that may explain a violation of this checker; none: no fault does. Full fencing is there
+/// to make a second holder harmless, so with it a violation that a fault explains is forgiven.
+[[nodiscard]] std::optional<LockExcuses> lock_excuses(const Plan& plan, std::string_view checker);
 
 /// Why the plan's lock does not promise what these findings call invalid. None: nothing is invalid, the plan
 /// has no locks, or a promise is broken.

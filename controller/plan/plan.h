@@ -108,6 +108,7 @@ struct Plan {
   std::uint64_t expect_operations = 100;
   std::uint64_t expect_faults = 1;  ///< below the number of fault_events, some of these may fail to come
   Duration expect_recovery = seconds(15);  ///< without a fault, until somebody is served: more is invalid
+  bool expect_every_node = false;          ///< must serve at the end of the run
 
   friend bool operator==(const Plan&, const Plan&) = default;
 };

@@ -181,8 +181,10 @@ std::string print_plan(const Plan& plan) {
   out += faults_part(plan);
   out += node_part(plan);
   out += sim_part(plan.sim);
-  out += fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}}}\n", list(plan.plants),
-                     plan.expect_operations, plan.expect_faults, print_duration(plan.expect_recovery));
+  out +=
+      fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}{}}}\n", list(plan.plants),
+                  plan.expect_operations, plan.expect_faults, print_duration(plan.expect_recovery),
+                  plan.expect_every_node ? ", every_node: true" : "");
   return out;
 }
 

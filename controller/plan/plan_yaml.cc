@@ -264,7 +264,8 @@ void read_time_limit(const YamlNode& node, const std::string& path, Duration& in
 void read_expect(const YamlNode& node, const std::string& path, Plan& plan) {
   read_map(node, path,
            {integer_field("operations", plan.expect_operations), integer_field("faults", plan.expect_faults),
-            duration_field("recovery", plan.expect_recovery)});
+            duration_field("recovery", plan.expect_recovery),
+            boolean_field("every_node", plan.expect_every_node)});
 }
 
 Plan read_plan(const YamlNode& root) {

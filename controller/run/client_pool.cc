@@ -36,13 +36,16 @@ void ClientPool::renew(Slot slot, ProcessId process) {
   state.rng = rng_.split("client", static_cast<std::uint64_t>(process.value()));
 }
 
-ClientPool::Started ClientPool::invoke(Slot slot, const Op& op, Now now, RunOutput& output, bool final) {
+ClientPool::Started ClientPool::invoke(Slot slot, const Op& op, Now now, RunOutput& output, bool final,
+                                       NodeId node) {
   ORDEAL_CHECK(!busy(slot));
   ORDEAL_CHECK(op.type == OpType::kInvoke);
   slots_[slot].open = op;
   const std::size_t calls_before = output.calls.size();
   Started started;
-  started.ended = feed(slot, now, Invoke{op, std::nullopt, final}, output);
+  std::optional<Attempt> attempt;
+  if (node != kNoNode) attempt = Attempt{node, plan_.client.operation_timeout};
+  started.ended = feed(slot, now, Invoke{op, attempt, final}, output);
   if (output.calls.size() == calls_before + 1 && !slots_[slot].placed)
     started.node = output.calls[calls_before].endpoint;
   if (traffic_ && started.ended) started.node = started.ended->outcome.node;  // that a policy has refused

@@ -45,7 +45,9 @@ class ClientPool {
     NodeId node;
     std::optional<Ended> ended;  ///< over at once
   };
-  [[nodiscard]] Started invoke(Slot slot, const Op& op, Now now, RunOutput& output, bool final = false);
+  /// `node`: the one to ask first; kNoNode: the client chooses.
+  [[nodiscard]] Started invoke(Slot slot, const Op& op, Now now, RunOutput& output, bool final = false,
+                               NodeId node = kNoNode);
   /// Answers to calls that are not waited for any more are ignored.
   [[nodiscard]] std::optional<Ended> reply(const CallReply& reply, Now now, RunOutput& output);
   [[nodiscard]] std::optional<Ended> closed(const CallClosed& closed, Now now, RunOutput& output);

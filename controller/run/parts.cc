@@ -79,6 +79,12 @@ std::vector<std::unique_ptr<Checker>> make_checkers(const Workload& workload, co
   if (uses_locks(plan)) {
     auto asked = workload.checkers();
     std::erase_if(asked, [&](const auto& checker) { return !lock_plan_asks_for(plan, checker->name()); });
+    for (std::unique_ptr<Checker>& checker : asked) {
+      auto excuses = lock_excuses(plan, checker->name());
+      if (!excuses) continue;
+      const LockPart part = checker->name() == "lock-overlap" ? LockPart::kOverlap : LockPart::kFencing;
+      checker = make_excusing_lock_checker(part, *std::move(excuses));
+    }
     return asked;
   }
   if (!plan.system.promises_other()) return workload.checkers();
@@ -95,7 +101,14 @@ std::unique_ptr<Checker> make_recovery_checker(const Plan& plan) {
   // A breaker or a retry storm can leave clients of a correct system unserved. With a limit that no outage
   // reaches, the checker still reports crashes.
   if (policy_may_starve_clients(plan)) limits.recovery_seconds = kLongerThanAnyRunSeconds;
+  // Clients that miss a node may miss the only one that takes writes. Locks and scripts make some kinds wait.
+  const bool reach_all = !plan.client.sticky || plan.load.concurrency >= plan.nodes;
+  limits.each_kind = reach_all && !uses_locks(plan) && plan.workload.name != "script";
   return make_availability_checker(limits);
+}
+
+bool limits_outages(const Plan& plan) {
+  return leader_has_clients(plan) && !policy_may_starve_clients(plan);
 }
 
 std::unique_ptr<Client> make_program_client(ProcessId process, const Plan& plan) {

@@ -32,6 +32,9 @@ namespace ordeal {
 /// workload's own checkers. It is named "availability".
 [[nodiscard]] std::unique_ptr<Checker> make_recovery_checker(const Plan& plan);
 
+/// Whether an outage of the plan's clients is the system's doing, so that `expect.recovery` limits it.
+[[nodiscard]] bool limits_outages(const Plan& plan);
+
 /// A ClientFactory for ordeal-node. A process that ended info is followed by process + clients_max, so that
 /// process mod clients_max says which client this is: client i keeps to node 1 + i mod n.
 [[nodiscard]] std::unique_ptr<Client> make_client(ProcessId process, const Plan& plan);

@@ -1,5 +1,7 @@
 #include "controller/run/run_loop.h"
 
+#include "checkers/final_reads.h"
+#include "controller/plan/system_kind.h"
 #include "controller/run/parts.h"
 #include "controller/run/run_state.h"
 
@@ -42,6 +44,8 @@ RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workloa
       faults(rng.split("faults"), recorder, clients.faults()),
       standing(plan.standing_faults, faults),
       arrivals(plan.load, at, rng.split("arrivals")),
+      answers(plan, *workload),
+      probes(plan, hosting, *workload, clients, recorder, rng.split("probes")),
       workload_rng(rng.split("workload")) {
   ORDEAL_CHECK(workload != nullptr);
   ORDEAL_CHECK(check_plan(plan).ok());
@@ -93,6 +97,10 @@ void RunLoop::State::on(const Interrupt&) {
   hurried = interrupted;
   if (!interrupted) tally.blame(fmt::format("interrupted in phase {}", to_text(phase)));
   interrupted = true;
+  if (hurried && in_final_reads() && !final_reads_over && answers.waits_for_replicas()) {
+    Op op = make_op(kNemesisProcess, kFinalReadsInterrupted, {});
+    recorder.append(std::move(op), now.monotonic, *output);
+  }
   if ((phase == RunPhase::kStarting && !standing.began()) || (hurried && in_final_reads())) {
     begin_done();
   } else if (phase == RunPhase::kStarting || phase == RunPhase::kLoad) {
@@ -224,7 +232,7 @@ bool RunLoop::State::run_converging() {
 
 std::optional<Duration> RunLoop::State::phase_limit() const {
   if (phase == RunPhase::kStarting) return standing.began() ? std::nullopt : std::optional(kStartTimeout);
-  if (phase == RunPhase::kFinalReads)
+  if (phase == RunPhase::kFinalReads && !final_reads_over)
     return plan.expect_recovery + (tally.recovered() ? kFinalReadsTimeout : kBeyondRecovery);
   if (phase == RunPhase::kConverging) return plan.expect_recovery;
   if (phase != RunPhase::kHealing) return std::nullopt;
@@ -239,16 +247,37 @@ void RunLoop::State::begin_final_reads() {
 }
 
 bool RunLoop::State::run_final_reads() {
-  const bool in_time = !hurried && now.monotonic < phase_start + *phase_limit();
-  if (in_time && dispatch_final_reads()) return false;
-  if (in_time && open_operations() > 0) return false;
+  if (!final_reads_over) {
+    const bool in_time = !hurried && now.monotonic < phase_start + *phase_limit();
+    if (in_time && (dispatch_final_reads() || dispatch_repeats() || open_operations() > 0)) return false;
+    end_final_reads();
+  }
+  // Without these the run has its verdict, or cannot be valid.
+  const bool worth_probing =
+      tally.recovered() && faults.heal_verified() == true && !interrupted && !violation;
+  if (worth_probing && !probes.run_last(now, *output)) return false;
+  if (probes.failure()) tally.blame(*probes.failure());
   begin_done();
   return true;
 }
 
-/// What is still open has no known outcome.
+void RunLoop::State::end_final_reads() {
+  final_reads_over = true;
+  abandon_operations();
+  probes.begin_last(now.monotonic, *output);
+  if (!tally.recovered() || !system_kind(plan).takes_extra_requests) return;
+  if (auto reason = answers.unanswered()) tally.blame(*std::move(reason));
+}
+
 void RunLoop::State::begin_done() {
   enter(RunPhase::kDone);
+  abandon_operations();
+  probes.stop(now.monotonic, *output);
+  output->notes.push_back("run ended");
+}
+
+/// What is still open has no known outcome.
+void RunLoop::State::abandon_operations() {
   for (const Slot slot : load_slots) {
     if (!clients.busy(slot)) continue;
     Op op = clients.abandon(slot, *output);
@@ -257,7 +286,6 @@ void RunLoop::State::begin_done() {
     tally.completed(op, final_ops.contains(slot));
     record(std::move(op));
   }
-  output->notes.push_back("run ended");
 }
 
 MonotonicTime RunLoop::State::next_wake() const {
@@ -269,6 +297,7 @@ MonotonicTime RunLoop::State::next_wake() const {
   const bool asks_readiness = phase == RunPhase::kStarting || (phase == RunPhase::kHealing && recovery_start);
   if (asks_readiness) consider(readiness.next_due());
   consider(faults.next_due());
+  consider(probes.next_due(now.monotonic));
   if (phase == RunPhase::kStarting) consider(standing.next_due());
   if (phase == RunPhase::kConverging) consider(agreement.next_due(now.monotonic));
   if (!resting.empty()) consider(resting.front().first);
@@ -303,6 +332,9 @@ RunOutput RunLoop::step(Now now, const RunInput& input) {
     state.fire_due();
     while (state.run_phase()) {
     }
+    if (state.load_began && state.phase != RunPhase::kDone)
+      state.probes.watch(state.now, state.faults.quiet(), state.idle.empty() && state.resting.empty(),
+                         output);
   }
   output.finished = state.phase == RunPhase::kDone;
   output.next_wake = state.next_wake();

@@ -75,7 +75,7 @@ bool RunLoop::State::dispatch_final_reads() {
     // An open write could take effect between two reads that are compared. Until the load has drained, reads
     // only show when the cluster serves again, and are repeated later.
     const bool early = workload->compares_final_reads() && open_operations() > final_ops.size();
-    if (early && tally.recovered()) break;
+    if (early && (tally.recovered() || !system_kind(plan).takes_extra_requests)) break;
     const Slot slot = idle.front();
     std::optional<Op> op;
     if (unread.empty()) {
@@ -87,13 +87,40 @@ bool RunLoop::State::dispatch_final_reads() {
     left = op.has_value();
     if (!left) break;
     idle.pop_front();
-    final_ops.insert(slot);
-    if (early) early_reads.insert(slot);
-    // A client program may read more strictly then, and checkers of convergence compare the marked reads.
-    if (!early && (system_kind(plan).has_client_programs || powers.merges)) op->extra["final"] = true;
-    start(slot, std::move(*op), std::nullopt);
+    start_final(slot, std::move(*op), early);
   }
   return left;
+}
+
+/// Reads the keys again that are not settled, until the system has had its time. False: no client that is
+/// free or rests has anything to repeat.
+bool RunLoop::State::dispatch_repeats() {
+  if (!tally.recovered() || !system_kind(plan).takes_extra_requests) return false;
+  const bool overdue = now.monotonic >= phase_start + plan.expect_recovery;
+  for (std::size_t left = idle.size(); left > 0 && !answers.settled(); --left) {
+    const Slot slot = idle.front();
+    idle.pop_front();
+    if (std::optional<Op> op = answers.repeat(slot, overdue)) {
+      repeated_reads.insert(slot);
+      start_final(slot, std::move(*op), /*early=*/false);
+    } else {
+      idle.push_back(slot);
+    }
+  }
+  return !answers.settled() && !resting.empty();
+}
+
+void RunLoop::State::start_final(Slot slot, Op op, bool early) {
+  final_ops.insert(slot);
+  if (early) {
+    early_reads.insert(slot);
+  } else {
+    answers.invoked(op, repeated_reads.contains(slot));
+    // A client program may read more strictly then, and checkers of convergence compare the marked reads.
+    if (system_kind(plan).has_client_programs || powers.merges || workload->allows_stale_reads())
+      op.extra["final"] = true;
+  }
+  start(slot, std::move(op), std::nullopt);
 }
 
 /// In an open loop a client is added while there is room and none is free.
@@ -119,6 +146,7 @@ void RunLoop::State::start(Slot slot, Op op, std::optional<MonotonicTime> planne
   auto started = clients.invoke(slot, op, now, *output, final_ops.contains(slot));
   op.node = started.node;
   tally.invoked(op, final_ops.contains(slot));
+  probes.client_asked();
   record(std::move(op));
   finish(std::move(started.ended));
 }
@@ -129,6 +157,7 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended> ended) {
     readiness.ended(*ended, now.monotonic);
     return;
   }
+  if (probes.owns(ended->slot)) return probes.ended(*ended, now.monotonic, *output);
   const Slot slot = ended->slot;
   ClientOutcome& outcome = ended->outcome;
   Op op = ended->invoke;
@@ -142,18 +171,23 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended> ended) {
   op.extra = std::move(outcome.extra);
   const bool final = final_ops.erase(slot) > 0;
   const bool early = early_reads.erase(slot) > 0;
+  const bool repeated = repeated_reads.erase(slot) > 0;
   tally.completed(op, final);
+  probes.client_completed(ended->invoke, op);
   if (final) {
     workload->completed_final(ended->invoke, op);
+    if (!early) answers.completed(ended->invoke, op, repeated);
   } else {
     workload->completed(ended->invoke, op);
+    answers.load_completed(op);
   }
   // Until the cluster serves somebody, it is asked: that is how the history knows for how long it did not.
-  if (early || (final && !tally.recovered())) unread.push_back(question(ended->invoke));
+  if (early || (final && !tally.recovered() && system_kind(plan).takes_extra_requests))
+    unread.push_back(question(ended->invoke));
   starved = false;
   if (op.type == OpType::kInfo) clients.renew(slot, clients.process(slot) + clients_max(plan));
   const bool refused = op.type == OpType::kFail && op.error != "mismatch";
-  if (refused && (final || !plan.load.open)) {
+  if (repeated || (refused && (final || !plan.load.open))) {
     resting.emplace_back(now.monotonic + kRefusedRest, slot);
   } else {
     idle.push_back(slot);

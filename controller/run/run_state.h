@@ -8,8 +8,10 @@
 #include "controller/run/client_pool.h"
 #include "controller/run/cluster_watch.h"
 #include "controller/run/fault_runner.h"
+#include "controller/run/final_answers.h"
 #include "controller/run/readiness.h"
 #include "controller/run/recorder.h"
+#include "controller/run/recovery_probes.h"
 #include "controller/run/run_loop.h"
 #include "controller/run/standing_faults.h"
 #include "controller/run/tally.h"
@@ -50,13 +52,17 @@ struct RunLoop::State {
   void begin_load();
   void begin_healing();
   void begin_final_reads();
+  void end_final_reads();
   void begin_done();
+  void abandon_operations();
 
   // The load.
   bool hold_load();
   void dispatch_load();
   void dispatch_schedule(const std::vector<ScheduledOp>& schedule);
   bool dispatch_final_reads();
+  bool dispatch_repeats();
+  void start_final(Slot slot, Op op, bool early);
   std::optional<Slot> free_slot();
   /// When an open loop may add a client, if nobody is free until then; none when there are enough.
   [[nodiscard]] std::optional<MonotonicTime> next_growth() const;
@@ -106,6 +112,8 @@ struct RunLoop::State {
   StandingFaults standing;
   Arrivals arrivals;
   Tally tally;
+  FinalAnswers answers;
+  RecoveryProbes probes;
 
   Rng workload_rng;
 
@@ -118,8 +126,10 @@ struct RunLoop::State {
   std::map<Slot, std::deque<Op>> waiting;  ///< due, and their client is not free
   std::set<Slot> final_ops;                ///< slots whose open operation is a final read
   std::set<Slot> early_reads;              ///< of these, begun too early to be compared
+  std::set<Slot> repeated_reads;           ///< of these, given by `answers`
   std::deque<Op> unread;                   ///< final reads to be asked again
   bool heal_asked = false;
+  bool final_reads_over = false;                ///< the rest of their phase is for the last probes
   std::optional<MonotonicTime> recovery_start;  ///< when the heal was verified, or given up
 };
 

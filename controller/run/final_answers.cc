@@ -1,0 +1,104 @@
+#include "controller/run/final_answers.h"
+
+#include "checkers/final_reads.h"
+#include "controller/plan/protocol_rules.h"
+#include "controller/plan/system_kind.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ordeal {
+namespace {
+
+/// Sets come in any order, and null stands for an empty one.
+Value comparable_state(Value value) {
+  Value::List* list = value.as_list();
+  if (list == nullptr) return value;
+  std::sort(list->begin(), list->end());
+  return list->empty() ? Value() : value;
+}
+
+bool promises_convergence(const Plan& plan) {
+  return plan.system.level == "convergence" || plan.system.level.starts_with("crdt-");
+}
+
+}  // namespace
+
+// Built-in nodes that merge have had their time before the final reads (agreement.h).
+FinalAnswers::FinalAnswers(const Plan& plan, const Workload& workload)
+    : workload_(workload),
+      waits_(!powers_of(plan).merges && (workload.allows_stale_reads() || plan.system.promises_other())),
+      compares_(waits_ && (workload.compares_final_reads() || promises_convergence(plan))),
+      asks_all_writers_(compares_ && system_kind(plan).has_client_programs) {}
+
+void FinalAnswers::load_completed(const Op& completion) {
+  if (asks_all_writers_ && completion.type == OpType::kOk && completion.f != "read")
+    writers_.insert(completion.node);
+}
+
+void FinalAnswers::invoked(const Op& invoke, bool repeated) {
+  if (repeated) return;
+  const Keys keys = keys_touched(invoke.key, invoke.value);
+  Subject& subject = subjects_[keys];
+  subject.question = make_op({}, invoke.f, invoke.key, invoke.value);
+  ++subject.open;
+  update(keys, subject);
+}
+
+void FinalAnswers::completed(const Op& invoke, const Op& completion, bool repeated) {
+  const Keys keys = keys_touched(invoke.key, invoke.value);
+  Subject& subject = subjects_.at(keys);
+  if (!repeated) --subject.open;
+  if (completion.type == OpType::kOk) {
+    subject.latest[completion.node] = {compares_ ? comparable_state(completion.value) : Value(),
+                                       waits_ && workload_.is_behind(completion)};
+  } else {
+    subject.error = completion.error;
+  }
+  update(keys, subject);
+}
+
+// Replicas may agree only because the one that has the latest write was not asked.
+bool FinalAnswers::is_settled(const Subject& subject) const {
+  if (subject.latest.empty()) return false;
+  const Value& first = subject.latest.begin()->second.state;
+  const auto agrees = [&](const auto& each) { return !each.second.behind && each.second.state == first; };
+  return std::ranges::all_of(subject.latest, agrees) &&
+         std::ranges::all_of(writers_, [&](NodeId node) { return subject.latest.contains(node); });
+}
+
+void FinalAnswers::update(const Keys& keys, const Subject& subject) {
+  if (subject.open > 0 || is_settled(subject)) {
+    unsettled_.erase(keys);
+  } else {
+    unsettled_.insert(keys);
+  }
+}
+
+std::optional<Op> FinalAnswers::repeat(ClientPool::Slot slot, bool overdue) {
+  Subject* next = nullptr;
+  for (const Keys& keys : unsettled_) {
+    Subject& subject = subjects_.at(keys);
+    const Repeat& last = subject.repeats[slot];
+    if (!last.overdue && (next == nullptr || last.number < next->repeats[slot].number)) next = &subject;
+  }
+  if (next == nullptr) return std::nullopt;
+  next->repeats[slot] = {++repeats_, overdue};
+  return next->question;
+}
+
+std::optional<std::string> FinalAnswers::unanswered() const {
+  Keys unread;
+  std::string error;
+  for (const auto& [keys, subject] : subjects_) {
+    if (!subject.latest.empty()) continue;
+    unread.insert(unread.end(), keys.begin(), keys.end());
+    if (error.empty()) error = subject.error;
+  }
+  if (unread.empty()) return std::nullopt;
+  return fmt::format("no final read of {} succeeded, so the data may be lost{}{}", name_keys(unread),
+                     error.empty() ? "" : ". The last error was: ", error);
+}
+
+}  // namespace ordeal
