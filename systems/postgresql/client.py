@@ -18,6 +18,9 @@ READ = """insert into registers values (%s, null)
 on conflict (key) do update set value = registers.value returning value"""
 APPEND = """insert into lists values (%s, array[%s])
 on conflict (key) do update set elements = lists.elements || excluded.elements"""
+# Other errors of COMMIT leave the outcome open, 40003 (statement_completion_unknown) among them.
+ROLLED_BACK = ("40001", "40P01")
+MISMATCH = object()
 isolation, synchronous = sys.argv[1], sys.argv[2] == "true"
 deadline = 0
 connection = None
@@ -89,9 +92,10 @@ def execute(cursor, op):
     if f == "write":
         cursor.execute(UPSERT, (key, value))
     elif f == "cas":
-        cursor.execute("update registers set value = %s where key = %s and value = %s", (value[1], key, value[0]))
-        if cursor.rowcount == 0:
-            raise Refused("mismatch")
+        cursor.execute(READ, (key,))  # It locks the row.
+        if cursor.fetchone()[0] != value[0]:
+            return MISMATCH  # A mismatch is a read, and counts only once it is committed.
+        cursor.execute(UPSERT, (key, value[1]))
     elif f == "txn":
         return transact(cursor, value)
     elif f == "setup":
@@ -118,6 +122,8 @@ def run(op):
     connection.commit()
     if any("synchronous replication" in notice for notice in connection.notices):
         raise RuntimeError("committed here, but perhaps not on a standby")
+    if result is MISMATCH:
+        raise Refused("mismatch")
     return result
 
 
@@ -128,7 +134,7 @@ for line in sys.stdin:
     try:
         answer.update(type="ok", value=run(op))
     except Exception as error:
-        undone = isinstance(error, (Refused, extensions.TransactionRollbackError))
+        undone = isinstance(error, Refused) or getattr(error, "pgcode", None) in ROLLED_BACK
         answer.update(type="fail" if undone else "info", error=str(error).strip())
         try:
             connection.rollback()
