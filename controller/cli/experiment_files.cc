@@ -3,6 +3,7 @@
 #include "controller/cli/shipped_files.h"
 #include "controller/store/machine.h"
 #include "controller/systems/catalog.h"
+#include "controller/systems/external/system_folder.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -17,10 +18,11 @@ namespace {
 using experiments::Tree;
 
 /// Looks beside the file that has the name, and then where `--plan` and `--system` would look.
-Result<std::string> find_beside(const std::string& name, const std::string& file, const char* inner,
+Result<std::string> find_beside(const std::string& name, const std::string& file,
+                                bool (*is_there)(const std::string&),
                                 std::string (*find_shipped)(const std::string&)) {
   const std::string near = std::filesystem::path(file).parent_path() / name;
-  if (std::error_code error; std::filesystem::is_regular_file(near + inner, error)) return near;
+  if (is_there(near)) return near;
   try {
     return find_shipped(name);
   } catch (const CLI::ValidationError& unknown) {
@@ -29,7 +31,11 @@ Result<std::string> find_beside(const std::string& name, const std::string& file
 }
 
 Result<Tree> read_named_plan(const std::string& name, const std::string& beside) {
-  const Result<std::string> path = find_beside(name, beside, "", find_plan);
+  const auto is_file = [](const std::string& near) {
+    std::error_code error;
+    return std::filesystem::is_regular_file(near, error);
+  };
+  const Result<std::string> path = find_beside(name, beside, is_file, find_plan);
   if (!path.ok()) return path.error();
   const Result<std::string> text = os::read_file(*path);
   return text.ok() ? experiments::read_tree(*text, *path) : text.error();
@@ -38,7 +44,7 @@ Result<Tree> read_named_plan(const std::string& name, const std::string& beside)
 /// system.yaml and the files beside it that it names, such as the client. The folder's other files may be
 /// logs, or the experiment itself, and must not keep an experiment from resuming.
 Result<std::string> describe_system(const std::filesystem::path& folder) {
-  const Result<std::string> yaml = os::read_file(folder / "system.yaml");
+  const Result<std::string> yaml = os::read_file(env::find_system_file(folder).value_or(folder));
   if (!yaml.ok()) return yaml.error();
   std::set<std::string> named;
   std::error_code error;
@@ -54,15 +60,27 @@ Result<std::string> describe_system(const std::filesystem::path& folder) {
 }
 
 Result<std::string> load_named_system(Plan& plan, const std::string& beside, bool nodes_given) {
-  const Result<std::string> folder = find_beside(plan.system.folder, beside, "/system.yaml", find_system);
+  const auto is_system = [](const std::string& near) { return env::find_system_file(near).has_value(); };
+  const Result<std::string> folder = find_beside(plan.system.folder, beside, is_system, find_system);
   if (!folder.ok()) return folder.error();
   // A run works in another directory.
   plan.system.folder = (std::filesystem::absolute(*folder) / "").lexically_normal().parent_path();
+  const std::map<std::string, std::string> given = plan.system.options;
   const auto system = env::load_system_under_test(plan);
   if (!system.ok()) return system.error();
+  const env::Secrets& secrets = (*system)->secrets();
+  for (const std::string& option : secrets.options()) {
+    if (given.contains(option))
+      return invalid_argument(
+          fmt::format("an experiment stores its settings, so it cannot set the secret option '{}'. Use the "
+                      "variable or the file that system.yaml names",
+                      option));
+  }
   if (!nodes_given) plan.nodes = (*system)->usual_nodes().value_or(plan.nodes);
   if (const Status fits = check_plan(plan); !fits.ok()) return fits.error();
-  return describe_system(plan.system.folder);
+  const Result<std::string> description = describe_system(plan.system.folder);
+  if (!description.ok()) return description.error();
+  return secrets.mask_whole(*description);
 }
 
 }  // namespace

@@ -187,7 +187,7 @@ Status check_kubernetes_options(const RunCommandOptions& options, bool on_kubern
 }
 
 Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const Plan& plan,
-                                       const std::string& attach) {
+                                       const std::string& attach, bool has_secrets) {
   const std::optional<int> ours;
   const env::k8s::Settings& settings = options.kubernetes;
   if (options.dry_run && attach.empty() && settings.controller == "auto") return ours;  // to know takes a pod
@@ -203,6 +203,11 @@ Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const P
   if (settings.controller == "auto")
     fmt::print("pods cannot be reached from here, so the controller has to run as a Job\n");
   std::fflush(stdout);
+  if (has_secrets)
+    return invalid_argument(
+        "the system has a secret option, and Ordeal cannot hand a secret to a Job. Run it where the pods can "
+        "be "
+        "reached, with --controller here.");
   if (system_kind(plan).has_client_programs && settings.client_image.empty())
     return invalid_argument(
         "--client-image is missing: an image in which the Job can run the system's client program, such as "

@@ -19,7 +19,7 @@ void add_kubernetes_options(CLI::App& command, env::k8s::Settings& settings);
 /// Where the controller has to run in the cluster, has it run there and gives its exit code; none: the run
 /// is this process's. `attach`: as ClusterOptions::attach.
 [[nodiscard]] Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const Plan& plan,
-                                                     const std::string& attach);
+                                                     const std::string& attach, bool has_secrets);
 
 /// `ordeal doctor --clean` with one of those flags. Without, it speaks to no cluster: the current one may be
 /// any.

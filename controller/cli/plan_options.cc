@@ -8,6 +8,8 @@
 #include "controller/plan/plan_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/store/store.h"
+#include "controller/systems/external/system_folder.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -93,8 +95,15 @@ void adapt_expectations(const PlanOptions& options, const std::string& given, Pl
 std::string folder_in_plan(const std::string& named, const std::string& plan_file) {
   namespace fs = std::filesystem;
   const fs::path beside = fs::path(plan_file).parent_path() / named;
-  std::error_code error;
-  return fs::exists(beside / "system.yaml", error) ? beside.string() : find_system(named);
+  return env::find_system_file(beside) ? beside.string() : find_system(named);
+}
+
+/// A plan's name has stricter rules than a folder's.
+std::string plan_name_of_folder(const std::string& folder) {
+  constexpr std::size_t kNameBytesMax = 64;
+  std::string safe = report::directory_name(std::filesystem::path(folder).filename().string());
+  safe.erase(0, safe.find_first_not_of("-."));
+  return safe.empty() ? "system" : safe.substr(0, kNameBytesMax);
 }
 
 /// --system and --set, or what the plan says; the folder becomes absolute, since the run works elsewhere.
@@ -116,7 +125,7 @@ Status choose_system(const PlanOptions& options, Plan& plan) {
   const std::filesystem::path folder = std::filesystem::absolute(plan.system.folder) / "";
   plan.system.folder = folder.lexically_normal().parent_path().string();
   if (options.plan_file.empty()) {
-    plan.name = std::filesystem::path(plan.system.folder).filename().string();
+    plan.name = plan_name_of_folder(plan.system.folder);
     plan.nodes = kSystemNodes;
   }
   return {};

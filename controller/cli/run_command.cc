@@ -193,7 +193,8 @@ int run_command(const RunCommandOptions& given) {
   if (Status status = check_place(*made, options, run, where->nodes); !status.ok())
     return refuse_run(status.error());
   if (where->place.remote) {
-    const Result<std::optional<int>> code = hand_to_job(options, made->plan, where->attach);
+    const Result<std::optional<int>> code =
+        hand_to_job(options, made->plan, where->attach, !run.system->secrets().empty());
     if (!code.ok()) return refuse_run(code.error());
     if (*code) return **code;
   }

@@ -1,6 +1,7 @@
 #include "controller/cli/shipped_files.h"
 
 #include "common/user_text.h"
+#include "controller/systems/external/system_folder.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -93,7 +94,10 @@ std::string shipped_claims_folder() {
 
 std::string find_system(const std::string& given) {
   std::error_code error;
-  if (!is_name(given) || fs::exists(fs::path(given) / "system.yaml", error)) return given;
+  const fs::path around = fs::path(given).parent_path() / ".";
+  if (const auto file = env::find_system_file(around); file && fs::equivalent(*file, given, error))
+    return around.string();
+  if (!is_name(given) || env::find_system_file(given)) return given;
   const fs::path folder = shipped_folder("systems");
   if (fs::exists(folder / given / "system.yaml", error)) return (folder / given).string();
   const std::vector<std::string> names = shipped_systems();
