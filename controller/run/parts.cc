@@ -1,6 +1,5 @@
 #include "controller/run/parts.h"
 
-#include "checkers/consistency/consistency.h"
 #include "checkers/simple/availability.h"
 #include "clients/lock/client.h"
 #include "clients/ordeal_kv.h"
@@ -11,6 +10,7 @@
 #include "controller/plan/system_kind.h"
 #include "node/protocols/catalog.h"
 #include "workloads/catalog.h"
+#include "workloads/models.h"
 
 #include <fmt/format.h>
 
@@ -88,10 +88,7 @@ std::vector<std::unique_ptr<Checker>> make_checkers(const Workload& workload, co
     return asked;
   }
   if (!plan.system.promises_other()) return workload.checkers();
-  std::vector<std::unique_ptr<Checker>> list;
-  list.push_back(make_consistency_checker(plan.system.level));
-  ORDEAL_CHECK(list.back() != nullptr);  // system.yaml was read
-  return list;
+  return make_model_checkers(workload, plan.system.level);
 }
 
 std::unique_ptr<Checker> make_recovery_checker(const Plan& plan) {
@@ -122,6 +119,12 @@ std::unique_ptr<Client> make_program_client(ProcessId process, const Plan& plan)
   options.sticky = plan.client.sticky;
   options.operation_timeout = plan.client.operation_timeout;
   options.key_prefix = plan.system.key_prefix;
+  options.retry = plan.client.retry;
+  options.attempt_timeout = plan.client.attempt_timeout;
+  // Weak guarantees may hold only for a session that keeps to its node.
+  const bool weak = plan.system.promises_other() || plan.workload.name.starts_with("causal-") ||
+                    plan.workload.name.starts_with("crdt-");
+  options.retry_elsewhere = !plan.client.sticky || !weak;
   return std::make_unique<ProgramClient>(process, std::move(options));
 }
 

@@ -12,7 +12,6 @@
 namespace ordeal {
 namespace {
 
-constexpr Duration kStartTimeout = seconds(30);
 constexpr Duration kFaultsGoneTimeout = seconds(45);  ///< above the time-out of one request
 /// So that not every final read meets an election. Who needs longer is asked by them: what is in the history
 /// counts.
@@ -22,6 +21,13 @@ constexpr Duration kFinalReadsTimeout = seconds(15);  ///< once the cluster serv
 constexpr Duration kBeyondRecovery = seconds(1);
 constexpr Duration kHeartbeat = seconds(1);
 constexpr Duration kLateMax = seconds(1);  ///< of an open loop, before it is worth a note
+
+Duration start_limit(const Plan& plan) {
+  // If the time is spent already, one more operation shows what clients are told.
+  if (plan.system.start_timed_out)
+    return std::min(plan.system.start_timeout, plan.client.operation_timeout + seconds(2));
+  return plan.system.start_timeout;
+}
 
 }  // namespace
 
@@ -144,13 +150,14 @@ bool RunLoop::State::run_starting() {
     begin_healing();
     return true;
   }
-  if (now.monotonic < phase_start + kStartTimeout) return false;
+  if (now.monotonic < phase_start + start_limit(plan)) return false;
   const std::string leads =
       cluster.leader() == kNoNode ? "" : fmt::format(", though {} leads", node_name(cluster.leader()));
   tally.blame(may_serve()
-                  ? fmt::format("no operation was answered within {}{}{}", to_text(kStartTimeout), leads,
+                  ? fmt::format("no operation was answered within {}{}{}", to_text(plan.system.start_timeout),
+                                leads,
                                 readiness.refusal().empty() ? "" : "; the last one: " + readiness.refusal())
-                  : fmt::format("no leader within {}", to_text(kStartTimeout)));
+                  : fmt::format("no leader within {}", to_text(plan.system.start_timeout)));
   begin_done();
   return true;
 }
@@ -231,7 +238,7 @@ bool RunLoop::State::run_converging() {
 }
 
 std::optional<Duration> RunLoop::State::phase_limit() const {
-  if (phase == RunPhase::kStarting) return standing.began() ? std::nullopt : std::optional(kStartTimeout);
+  if (phase == RunPhase::kStarting) return standing.began() ? std::nullopt : std::optional(start_limit(plan));
   if (phase == RunPhase::kFinalReads && !final_reads_over)
     return plan.expect_recovery + (tally.recovered() ? kFinalReadsTimeout : kBeyondRecovery);
   if (phase == RunPhase::kConverging) return plan.expect_recovery;
