@@ -8,3 +8,13 @@ foreach(reader awdit cobra dbcop dbcop_json dbcop_text edn edn_independent etcd 
   target_link_options(fuzz_${reader} PRIVATE -fsanitize=fuzzer)
   set_target_properties(fuzz_${reader} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 endforeach()
+
+foreach(reader yaml answer)
+  add_executable(fuzz_${reader} inputs.cc)
+  target_compile_definitions(fuzz_${reader} PRIVATE ORDEAL_FUZZ_CHECK=check_${reader})
+  target_include_directories(fuzz_${reader} PRIVATE ${PROJECT_SOURCE_DIR})
+  target_link_libraries(fuzz_${reader} PRIVATE ordeal::clients ordeal::formats ordeal::yaml)
+  ordeal_compile_options(fuzz_${reader})
+  target_link_options(fuzz_${reader} PRIVATE -fsanitize=fuzzer)
+  set_target_properties(fuzz_${reader} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+endforeach()

@@ -1,0 +1,12 @@
+// The YAML loader or the reader of client answers on any bytes. ORDEAL_FUZZ_CHECK says which.
+
+#include "tests/fuzz/input_properties.h"
+
+#include <cstddef>
+#include <cstdint>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
+                                      std::size_t size) {  // NOLINT: libFuzzer's name
+  ordeal::fuzz::ORDEAL_FUZZ_CHECK(std::string_view(reinterpret_cast<const char*>(data), size));
+  return 0;
+}
