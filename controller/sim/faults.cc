@@ -419,7 +419,7 @@ void World::heal_everything() {
 
 void World::pass(Duration length) {
   const MonotonicTime end = now_ + length;
-  while (!broken_ && !queue_.empty() && queue_.next_time() <= end) happen_next();
+  while (goes_on() && queue_.next_time() <= end) happen_next();
   now_ = std::max(now_, end);
 }
 

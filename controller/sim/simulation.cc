@@ -44,6 +44,19 @@ void judge_history(const std::vector<std::unique_ptr<Checker>>& checkers, const 
   }
 }
 
+/// What the history shows up to then stands. Nothing is known of the rest.
+void note_overrun(const std::string& why, SimResult& result) {
+  Finding finding;
+  finding.checker = "event-limit";
+  finding.why = why;
+  if (!result.bad()) {
+    result.outcome = Outcome::kUnknown;
+    result.kind = finding.checker;
+    result.why = why;
+  }
+  result.findings.push_back(std::move(finding));
+}
+
 void take_marks(const Marks& marks, const ProtocolRow& protocol, SimResult& result) {
   for (std::size_t i = 0; i < kMarkCount; ++i) {
     const auto mark = static_cast<Mark>(i);
@@ -128,6 +141,7 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
     stuck = world.check_liveness();
     result.liveness_checked = true;
   }
+  if (world.overrun()) stuck.reset();
   result.beyond_promise = world.beyond_promise();
   result.notes = world.notes();
   if (world.broken()) {
@@ -148,6 +162,7 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
     result.why = std::move(*stuck);
     result.broken_at = world.now();
   }
+  if (world.overrun()) note_overrun(*world.overrun(), result);
   excuse(plan, result);
   result.events = world.events();
   result.trace_hash = world.trace_hash();

@@ -18,6 +18,10 @@ constexpr Duration kObserveMin = milliseconds(5);
 constexpr Duration kObserveMax = milliseconds(60);
 /// Nodes that merge change with every write. They are polled about as often as real ones.
 constexpr Duration kPollPause = milliseconds(90);
+/// So many events within kPaceMin of virtual time are a storm of messages that feeds itself. A cluster under
+/// full load has a tenth of them.
+constexpr std::uint64_t kPaceEvents = 1U << 20;
+constexpr Duration kPaceMin = milliseconds(250);
 
 }  // namespace
 
@@ -54,7 +58,7 @@ void World::run(RunLoop& loop, Duration length_max) {
   for (std::uint32_t n = 1; n <= plan_.nodes; ++n) start_node(NodeId(n));
   step_loop(Wake{});
   const MonotonicTime end = now_ + length_max;
-  while (!finished_ && !broken_ && !queue_.empty() && now_ < end) happen_next();
+  while (!finished_ && goes_on() && now_ < end) happen_next();
   if (at_load_end_.empty()) at_load_end_ = read_counters();  // A broken invariant has ended the load.
   loop_ = nullptr;
 }
@@ -67,6 +71,17 @@ void World::happen_next() {
     std::visit([this](auto& event) { on(event); }, happening);
   });
   tell_node_events();
+  if (events_ % kPaceEvents == 0) watch_pace();
+}
+
+void World::watch_pace() {
+  const Duration took = now_ - std::exchange(paced_at_, now_);
+  if (took >= kPaceMin) return;
+  overrun_ = fmt::format(
+      "the simulation stopped at {}, because its last {} events took only {} of virtual time. The nodes may "
+      "be in "
+      "a storm of messages",
+      to_text(now_ - MonotonicTime()), kPaceEvents, to_text(took));
 }
 
 static_assert(std::endian::native == std::endian::little, "a trace hash must mean the same everywhere");

@@ -86,6 +86,9 @@ class World : private NodeOutlet {
   [[nodiscard]] std::optional<std::string> check_liveness();
 
   [[nodiscard]] const std::optional<Broken>& broken() const { return broken_; }
+  /// Why the world stopped although nothing is broken: its events outgrew what can be simulated. None: it did
+  /// not.
+  [[nodiscard]] const std::optional<std::string>& overrun() const { return overrun_; }
   /// A fault that no protocol here promises to survive came about by the plan: what; none: it did not.
   [[nodiscard]] const std::optional<std::string>& beyond_promise() const { return beyond_promise_; }
   /// Of faults that did not strike, and why.
@@ -166,6 +169,8 @@ class World : private NodeOutlet {
 
   // --- Events
   void happen_next();
+  void watch_pace();
+  [[nodiscard]] bool goes_on() const { return !broken_ && !overrun_ && !queue_.empty(); }
   void on(PeerArrival& event);
   void on(const DiskRound& event);
   void on(const NodeWake& event);
@@ -284,6 +289,8 @@ class World : private NodeOutlet {
   CounterReadings at_load_end_;
   std::uint64_t hash_ = 0;
   std::optional<Broken> broken_;
+  std::optional<std::string> overrun_;
+  MonotonicTime paced_at_;  ///< when watch_pace last looked
   std::optional<std::string> beyond_promise_;
   std::vector<std::string> notes_;
   bool clients_lose_ = true;  ///< requests and answers; until all is healed

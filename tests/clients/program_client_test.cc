@@ -27,6 +27,17 @@ TEST(ProgramClient, AnAnswerThatLeavesOutWhatWasReadProvesNothing) {
   EXPECT_EQ(outcome_of_answer("txn", {}, steps, R"({"type":"ok"})").type, OpType::kInfo);
 }
 
+TEST(ProgramClient, TakesIdsOfAnySize) {
+  const auto id = [](const std::string& value) {
+    return outcome_of_answer("generate", "x", {}, (R"({"type":"ok","value":)" + value + "}").c_str()).value;
+  };
+  EXPECT_EQ(id("9223372036854775807"), Value(INT64_MAX));
+  EXPECT_EQ(id("9223372036854775808"), Value("9223372036854775808"));
+  EXPECT_EQ(id("[1,-123456789012345678901234567890]"),
+            Value(Value::List{1, "-123456789012345678901234567890"}));
+  EXPECT_EQ(id(R"("a\"99999999999999999999")"), Value("a\"99999999999999999999"));
+}
+
 TEST(ProgramClient, NullIsAValueAndWritesNeedNone) {
   EXPECT_EQ(outcome_of_answer("read", "x", {}, R"({"type":"ok","value":null})").type, OpType::kOk);
   EXPECT_EQ(outcome_of_answer("write", "x", "5", R"({"type":"ok"})").type, OpType::kOk);

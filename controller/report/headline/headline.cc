@@ -4,6 +4,7 @@
 #include "controller/report/encode.h"
 #include "controller/report/faults.h"
 #include "controller/report/headline/lock_tale.h"
+#include "controller/report/headline/loss_tale.h"
 #include "controller/report/headline/named_kind.h"
 #include "controller/report/headline/outage_tale.h"
 #include "controller/report/headline/register_kind.h"
@@ -93,7 +94,8 @@ class Writer {
 
   Headline write(const Subject& subject) {
     if (subject.witness != nullptr) headline_.key = subject.witness->key;
-    if (!write_outage(subject) && !write_register(subject) && !write_object(subject) && !write_lock(subject))
+    if (!write_outage(subject) && !write_register(subject) && !write_object(subject) &&
+        !write_lock(subject) && !write_loss(subject))
       write_named(subject);
     return std::move(headline_);
   }
@@ -112,21 +114,54 @@ class Writer {
     return true;
   }
 
+  /// False: it shows no write to a set or a list to be lost.
+  bool write_loss(const Subject& subject) {
+    if (subject.witness == nullptr || subject.shown >= history_.size()) return false;
+    const std::optional<LostWrite> loss = find_lost_write(history_, *subject.finding, *subject.witness);
+    if (!loss) return false;
+    headline_.kind = "lost write";
+    headline_.key = loss->key;
+    place(loss->missed);
+    // The faults that matter are those of the write, not those of the read that missed it.
+    headline_.faults = situation_.in_force(history_.time(loss->known));
+    compose_sentence(loss->key.is_nil() ? "" : value_words(loss->key),
+                     tell_loss(history_, *loss, faults_, nodes_));
+    return true;
+  }
+
+  struct RegisterCase {
+    std::vector<RegisterOperation> operations;
+    RegisterViolation violation;
+  };
+
+  [[nodiscard]] std::optional<RegisterCase> register_case(std::size_t shown) const {
+    if (shown >= history_.size()) return std::nullopt;
+    std::vector<RegisterOperation> operations = register_operations(history_, shown);
+    const auto guilty = std::ranges::find_if(
+        operations, [&](const RegisterOperation& each) { return each.row.complete == shown; });
+    if (guilty == operations.end()) return std::nullopt;
+    const auto violation =
+        classify(operations, static_cast<std::size_t>(guilty - operations.begin()), situation_, nodes_);
+    if (!violation) return std::nullopt;
+    return RegisterCase{std::move(operations), *violation};
+  }
+
   /// False: it is about no register.
   bool write_register(const Subject& subject) {
     const std::string& checker = subject.finding->checker;
-    if ((checker != "linearizable" && checker != "live") || subject.shown >= history_.size()) return false;
-    const std::vector<RegisterOperation> operations = register_operations(history_, subject.shown);
-    const auto guilty = std::ranges::find_if(
-        operations, [&](const RegisterOperation& each) { return each.row.complete == subject.shown; });
-    if (guilty == operations.end()) return false;
-    const auto violation =
-        classify(operations, static_cast<std::size_t>(guilty - operations.begin()), situation_, nodes_);
-    if (!violation) return false;
-    const RegisterOperation& answer = operations[violation->answer];
-    const RegisterTale tale = tell(operations, *violation, situation_);
+    if (checker != "linearizable" && checker != "live") return false;
+    std::optional<RegisterCase> found = register_case(subject.shown);
+    if (!found) return false;
+    // A key that is soon written again hides a loss, which another key may show.
+    for (const Witness& witness : subject.finding->witnesses) {
+      if (found->violation.kind != RegisterKind::kStaleOrLost) break;
+      std::optional<RegisterCase> other = register_case(shown_at(witness));
+      if (other && other->violation.kind == RegisterKind::kLostWrite) found = std::move(other);
+    }
+    const RegisterOperation& answer = found->operations[found->violation.answer];
+    const RegisterTale tale = tell(found->operations, found->violation, situation_);
     headline_.key = history_.pool().value(history_.key(answer.row.invoke));
-    headline_.kind = to_text(violation->kind);
+    headline_.kind = to_text(found->violation.kind);
     place(answer.row.complete);
     compose(headline_.key.is_nil() ? "" : value_words(headline_.key), tale);
     return true;

@@ -10,10 +10,25 @@
 namespace ordeal::report {
 namespace {
 
-OutageTale tell_crash(const Crash& crash) {
+/// "1.02 s after the last fault (power n3)", or what stands for it.
+std::string fault_before_crash(const std::vector<FaultRecord>& faults, std::uint32_t nodes, Duration at) {
+  const FaultRecord* last = nullptr;
+  for (const FaultRecord& fault : faults) {
+    const bool later = last == nullptr || std::min(fault.to(at), at) >= std::min(last->to(at), at);
+    if (fault.began && fault.asked <= at && later) last = &fault;
+  }
+  if (last == nullptr) return "though no fault had struck it";
+  const std::string targets = describe_targets(*last, nodes);
+  const std::string fault =
+      fmt::format("({}{})", printable(last->kind), targets.empty() ? "" : " " + targets);
+  if (last->to(at) >= at) return "during a fault " + fault;
+  return fmt::format("{} after the last fault {}", length_words(at - last->to(at)), fault);
+}
+
+OutageTale tell_crash(const Crash& crash, const std::vector<FaultRecord>& faults, std::uint32_t nodes) {
   return {.kind = "crash",
-          .text = fmt::format("{} ended by itself with {}, though no fault had struck it",
-                              node_name(crash.node), printable(crash.how)),
+          .text = fmt::format("{} ended by itself with {}, {}", node_name(crash.node), printable(crash.how),
+                              fault_before_crash(faults, nodes, crash.at)),
           .at = crash.at,
           .node = crash.node};
 }
@@ -54,8 +69,9 @@ std::optional<OutageTale> tell_outage(const Outages& outages, const std::vector<
   const auto silence =
       std::ranges::min_element(outages.outages, {}, [](const Outage& outage) { return outage.time.from; });
   const bool crashed = crash != outages.crashes.end();
-  if (silence == outages.outages.end()) return crashed ? std::optional(tell_crash(*crash)) : std::nullopt;
-  if (crashed && crash->at <= silence->time.to) return tell_crash(*crash);
+  if (silence == outages.outages.end())
+    return crashed ? std::optional(tell_crash(*crash, faults, nodes)) : std::nullopt;
+  if (crashed && crash->at <= silence->time.to) return tell_crash(*crash, faults, nodes);
   return tell_silence(*silence, faults, nodes);
 }
 

@@ -23,10 +23,11 @@ class Classifier {
     if (read_.made()) return {RegisterKind::kLostUpdate, guilty_, newer, other_update()};
     if (!newer) return {RegisterKind::kStaleOrLost, guilty_, {}, newer_answer()};
     const bool known = is_unique(*read_.saw) && is_unique(*all_[*newer].gives);
-    const RegisterKind kind = !known                   ? RegisterKind::kStaleOrLost
-                              : is_lost(*newer)        ? RegisterKind::kLostWrite
-                              : is_still_there(*newer) ? RegisterKind::kStaleRead
-                                                       : RegisterKind::kStaleOrLost;
+    const RegisterKind kind = !known                    ? RegisterKind::kStaleOrLost
+                              : is_lost(*newer)         ? RegisterKind::kLostWrite
+                              : is_still_there(*newer)  ? RegisterKind::kStaleRead
+                              : old_value_stays(*newer) ? RegisterKind::kLostWrite
+                                                        : RegisterKind::kStaleOrLost;
     return {kind, guilty_, newer, {}};
   }
 
@@ -159,6 +160,21 @@ class Classifier {
     if (was_seen(write)) return false;
     const std::optional<Duration> cut = situation_.cut_off_since(write.node, write.to);
     return (cut && *cut <= write.from) || (nodes_ > 2 && without.size() * 2 > nodes_);
+  }
+
+  /// From this read until the end nobody saw another value, though several asked, on several nodes or on the
+  /// one that had confirmed the write.
+  [[nodiscard]] bool old_value_stays(std::size_t newer) const {
+    constexpr int kAnswersMin = 3;
+    int answers = 0;
+    std::set<NodeId> nodes;
+    for (const RegisterOperation& each : all_) {
+      if (each.outcome != OpType::kOk || each.row.invoke < read_.row.invoke) continue;
+      if (each.made() || each.saw != read_.saw) return false;
+      ++answers;
+      if (each.node != kNoNode) nodes.insert(each.node);
+    }
+    return answers >= kAnswersMin && (nodes.size() > 1 || nodes.contains(all_[newer].node));
   }
 
   /// Somebody saw it later, or the one who answered could not know of it.

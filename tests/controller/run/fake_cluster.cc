@@ -36,7 +36,7 @@ class FakeCluster {
     const MonotonicTime start{1'000'000'000};
     now_ = start_ = start;
     const ClientFactory clients = system_kind(plan_).has_client_programs ? make_program_client : make_client;
-    RunLoop loop(plan_, seed, std::move(workload).value(), clients, start);
+    RunLoop loop(plan_, seed, std::move(workload).value(), clients, start, script_.hosting);
     schedule_script(start);
     RunOutput output = loop.step(at(start), Wake{});
     while (take(output), !output.finished) {
@@ -110,6 +110,7 @@ class FakeCluster {
     ++ran_.calls;
     EXPECT_TRUE(open_.insert(call.call).second);
     if (script_.silent_from && now_ >= start_ + *script_.silent_from) return;
+    if (script_.swallows && script_.swallows(call, now_ - start_)) return;
     const MonotonicTime when =
         now_ + Duration(rng_.between(script_.latency_min.ns(), script_.latency_max.ns()));
     if (rng_.below(1000) < script_.refuse_of_1000) {

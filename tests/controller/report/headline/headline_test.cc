@@ -8,6 +8,7 @@
 #include "checkers/simple/availability.h"
 #include "checkers/simple/outages.h"
 #include "checkers/simple/queue.h"
+#include "checkers/simple/set_full.h"
 #include "tests/checkers/history_builder.h"
 
 #include <gmock/gmock.h>
@@ -153,6 +154,36 @@ TEST(Headline, SaysNoMoreThanTheHistoryShows) {
   EXPECT_EQ(story.headline().kind, "stale read");
 }
 
+TEST(Headline, KnowsALostWriteByAnOldValueThatStays) {
+  Story story;
+  story.write(1, "a", 1);
+  story.write(1, "b", 1);
+  story.read(2, "b", 1);
+  for (int i = 0; i < 3; ++i) story.read(2, "a", 2);
+  EXPECT_EQ(story.headline().kind, "stale read or lost write");
+  story.read(3, "a", 3);
+  EXPECT_EQ(story.headline().kind, "lost write");
+}
+
+TEST(Headline, TellsALostElementFromItsAcknowledgement) {
+  Story story;
+  story.cut_off(1);
+  for (const int element : {7, 8}) {
+    story.invoke(1, "add", element);
+    story.ok(1);
+    story.at(1);
+  }
+  story.join();
+  for (int i = 0; i < 40; ++i) story.read(2, Value::List{}, 2);
+  const Finding finding = make_set_full_checker(StaleReads::kForbidden)->check(story.slow(), {});
+  const Headline headline = make_headline(story.slow(), {finding}, {}, 5);
+  EXPECT_EQ(
+      headline.text,
+      "Lost write of x at 1.00 s: the write of 7 was acknowledged by n1 at 0.40 s, during a fault (partition "
+      "n1 | n2 n3 n4 n5), but the read at 1.00 s and all later reads lack it; 2 writes were lost.");
+  EXPECT_EQ(headline.faults.size(), 1U);
+}
+
 TEST(Headline, NamesTheNewerValueThatWasReadWhenNobodyConfirmedItsWrite) {
   Story story;
   story.write(1, "a", 1);
@@ -246,6 +277,21 @@ TEST(Headline, TellsTransactionsInTheWordsOfTheField) {
   EXPECT_THAT(strict_headline(lost).text, StartsWith("Lost update"));
 }
 
+TEST(Headline, NamesARolledBackTransactionALostWrite) {
+  HistoryBuilder story{Value()};
+  const auto commit = [&](const char* f, const Value& asked, const Value& answered) {
+    story.invoke(0, "txn", transaction({micro(f, "x", asked)}));
+    story.ok(0, transaction({micro(f, "x", answered)}));
+  };
+  commit("append", 1, 1);
+  commit("r", {}, Value::List{});
+  EXPECT_EQ(strict_headline(story).kind, "stale read");
+  commit("append", 2, 2);
+  commit("r", {}, Value::List{2});
+  EXPECT_THAT(strict_headline(story).text,
+              StartsWith("Lost write of x at 0.00 s: the write of 1 was acknowledged"));
+}
+
 TEST(Headline, TellsOfOneObjectWhatItsCheckerSays) {
   HistoryBuilder story("q");
   story.invoke(1, "dequeue");
@@ -312,6 +358,11 @@ TEST(Headline, NamesANodeThatCrashed) {
   finding.details = details;
   EXPECT_EQ(make_headline({}, {finding}, {}, 0).text,
             "Crash at 5.20 s: n3 ended by itself with signal 11, though no fault had struck it.");
+  Story story;
+  story.kill(3);
+  story.nemesis("stop-kill", Value::Map{{"fault", 2}});
+  EXPECT_THAT(make_headline(story.slow(), {finding}, {}, 5).text,
+              HasSubstr(" s after the last fault (kill n3)."));
 }
 
 TEST(Headline, TellsWhatWasSeenDuringTheLoadWhenNoCheckerGotSoFar) {

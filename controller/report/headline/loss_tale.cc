@@ -1,0 +1,187 @@
+#include "controller/report/headline/loss_tale.h"
+
+#include "checkers/final_reads.h"
+#include "checkers/transactions/list_history.h"
+#include "controller/report/encode.h"
+#include "controller/report/headline/situation.h"
+#include "controller/report/wording.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+namespace ordeal::report {
+namespace {
+
+/// The steps are the first read without the element, its addition, and perhaps the last read with it.
+std::optional<LostWrite> lost_set_element(const HistoryTable& history, const Finding& finding,
+                                          const Witness& witness) {
+  const std::vector<WitnessStep>& steps = witness.stuck;
+  if (!witness.why.ends_with("(lost)") || steps.size() < 2 || !steps[0].complete) return std::nullopt;
+  LostWrite loss;
+  loss.key = witness.key;
+  loss.element = history.pool().value(history.value(steps[1].invoke));
+  loss.missed = *steps[0].complete;
+  loss.acknowledged = steps[1].complete && history.type(*steps[1].complete) == OpType::kOk &&
+                      *steps[1].complete < steps[0].invoke;
+  const std::optional<std::size_t> known = loss.acknowledged ? steps[1].complete : steps.back().complete;
+  if (!known) return std::nullopt;
+  loss.known = *known;
+  if (const Value* count = finding.details.find("lost"); count != nullptr && count->as_int() != nullptr)
+    loss.count = *count->as_int();
+  return loss;
+}
+
+/// The committed appends to one list, and the reads of it.
+class ListLosses {
+ public:
+  ListLosses(const HistoryTable& history, const ListHistory& lists, KeyIndex key)
+      : history_(history), lists_(lists), key_(key) {
+    for (std::uint32_t t = 0; t < lists.transactions.size(); ++t) {
+      for (const ListAccess& access : lists.accesses_of(t)) {
+        if (access.key == key) take(t, access);
+      }
+    }
+  }
+
+  /// The one that was acknowledged first, with their number.
+  [[nodiscard]] std::optional<LostWrite> first() const {
+    std::optional<LostWrite> found;
+    std::int64_t count = 0;
+    for (const auto& [element, append] : appends_) {
+      const std::optional<std::size_t> missed = lost_from(append);
+      if (!missed) continue;
+      ++count;
+      if (found && found->known < append.by->complete) continue;
+      found = LostWrite{lists_.keys.value(key_), lists_.element_names.value(element), true,
+                        append.by->complete, *missed};
+    }
+    if (!found) return std::nullopt;
+    found->count = count;
+    found->counts_one_key = true;
+    return found;
+  }
+
+ private:
+  struct Append {
+    const ListTransaction* by = nullptr;
+    std::size_t reads_until_last = 0;  ///< so many reads up to the last that had it
+  };
+  struct Read {
+    std::uint32_t transaction = 0;
+    const ListAccess* access = nullptr;
+  };
+
+  void take(std::uint32_t t, const ListAccess& access) {
+    const ListTransaction& transaction = lists_.transactions[t];
+    if (transaction.outcome != TransactionOutcome::kCommitted) return;
+    if (access.append) appends_[access.element].by = &transaction;
+    if (access.append || !access.known) return;
+    reads_.push_back({t, &access});
+    for (const ElementIndex element : lists_.elements_of(access))
+      appends_[element].reads_until_last = reads_.size();
+  }
+
+  /// That no later read has it is not enough, since a few stale reads look the same.
+  [[nodiscard]] std::optional<std::size_t> lost_from(const Append& append) const {
+    if (append.by == nullptr) return std::nullopt;
+    std::optional<std::size_t> first;
+    for (std::size_t i = append.reads_until_last; i < reads_.size(); ++i) {
+      const ListTransaction& reader = lists_.transactions[reads_[i].transaction];
+      if (reader.invoke < append.by->complete) continue;
+      if (!first) first = reader.complete;
+      const bool writes = std::ranges::any_of(lists_.accesses_of(reads_[i].transaction), &ListAccess::append);
+      const bool taken_back = append.reads_until_last > 0 && writes;
+      if (taken_back || is_marked_final(history_, reader.invoke) || went_on(*reads_[i].access, append))
+        return first;
+    }
+    return std::nullopt;
+  }
+
+  /// Whether the list ends with an element that was appended after this one had been acknowledged.
+  [[nodiscard]] bool went_on(const ListAccess& read, const Append& append) const {
+    if (read.length == 0) return false;
+    const ListTransaction* last = appends_.at(lists_.elements_of(read).back()).by;
+    return last != nullptr && last->invoke > append.by->complete;
+  }
+
+  const HistoryTable& history_;
+  const ListHistory& lists_;
+  const KeyIndex key_;
+  std::map<ElementIndex, Append> appends_;
+  std::vector<Read> reads_;  ///< in order of invocation
+};
+
+std::optional<LostWrite> lost_list_element(const HistoryTable& history, const Witness& witness) {
+  std::set<Value> keys;
+  if (!witness.key.is_nil()) keys.insert(witness.key);
+  for (const WitnessEdge& edge : witness.edges) {
+    if (!edge.key.is_nil()) keys.insert(edge.key);
+  }
+  if (keys.empty() || !history.find_name("txn")) return std::nullopt;
+  const Result<ListHistory> lists = read_list_history(history);
+  if (!lists.ok()) return std::nullopt;  // Ignored: these are transactions over registers.
+  std::optional<LostWrite> first;
+  for (KeyIndex key = 0; key < lists->keys.size(); ++key) {
+    if (!keys.contains(lists->keys.value(key))) continue;
+    std::optional<LostWrite> loss = ListLosses(history, *lists, key).first();
+    if (loss && (!first || loss->known < first->known)) first = std::move(loss);
+  }
+  return first;
+}
+
+/// ", during the partition (n1 | n2 n3)": the faults at the acknowledgement, or else the next one before the
+/// miss.
+std::string faults_at_loss(const std::vector<FaultRecord>& faults, std::uint32_t nodes, Duration known,
+                           Duration missed) {
+  const auto name = [&](const FaultRecord& fault) {
+    const std::string targets = describe_targets(fault, nodes);
+    return fmt::format("{}{}", printable(fault.kind), targets.empty() ? "" : " " + targets);
+  };
+  std::vector<std::string> active;
+  const FaultRecord* next = nullptr;
+  for (const FaultRecord& fault : faults) {
+    if (!fault.began || fault.from() > missed) continue;
+    if (fault.from() <= known && known <= fault.to(missed)) active.push_back(name(fault));
+    if (fault.from() > known && next == nullptr) next = &fault;
+  }
+  if (!active.empty())
+    return fmt::format(", during {} ({})", active.size() == 1 ? "a fault" : "faults", join_words(active));
+  if (next == nullptr) return "";
+  return fmt::format(", {} before a fault ({})", length_words(next->from() - known), name(*next));
+}
+
+}  // namespace
+
+std::optional<LostWrite> find_lost_write(const HistoryTable& history, const Finding& finding,
+                                         const Witness& witness) {
+  if (finding.checker.starts_with("set-full")) return lost_set_element(history, finding, witness);
+  return lost_list_element(history, witness);
+}
+
+std::string tell_loss(const HistoryTable& history, const LostWrite& loss,
+                      const std::vector<FaultRecord>& faults, std::uint32_t nodes) {
+  const auto who = [&](std::size_t position) {
+    const NodeId node = history.node(position);
+    return node == kNoNode ? fmt::format("process {}", history.process(position)) : node_name(node);
+  };
+  const auto when = [&](std::size_t position) {
+    return history.has_times() ? "at " + short_moment(history.time(position)) : history.when(position);
+  };
+  const bool by_node = history.node(loss.known) != kNoNode;
+  const std::string element = value_words(loss.element);
+  std::string text = loss.acknowledged ? fmt::format("the write of {} was acknowledged {} {}", element,
+                                                     by_node ? "by" : "to", who(loss.known))
+                                       : fmt::format("{} was last read {} {}", element, by_node ? "on" : "by",
+                                                     who(loss.known));
+  text += fmt::format(" {}{}, but the read {} and all later reads lack it", when(loss.known),
+                      faults_at_loss(faults, nodes, history.time(loss.known), history.time(loss.missed)),
+                      when(loss.missed));
+  if (loss.count <= 1) return text;
+  return fmt::format("{}; {} writes{} were lost", text, loss.count,
+                     loss.counts_one_key ? " to this key" : "");
+}
+
+}  // namespace ordeal::report
