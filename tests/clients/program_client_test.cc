@@ -45,5 +45,48 @@ TEST(ProgramClient, NullIsAValueAndWritesNeedNone) {
   EXPECT_EQ(outcome_of_answer("txn", {}, steps, R"({"type":"ok"})").type, OpType::kOk);
 }
 
+TEST(ProgramClient, KeepsAnErrorOfAnyTypeAndShortensALongOne) {
+  EXPECT_EQ(outcome_of_answer("write", "x", 5, R"({"type":"fail","error":{"code":40001}})").error,
+            R"({"code":40001})");
+  std::string answer = R"({"type":"info","error":"x)";
+  for (int i = 0; i < 1'000'000; ++i) answer += "\xc3\xa9";
+  const std::string error = outcome_of_answer("write", "x", 5, (answer + R"("})").c_str()).error;
+  EXPECT_LT(error.size(), 1100U);
+  EXPECT_THAT(error, ::testing::EndsWith("\xc3\xa9... (2000001 bytes)"));
+}
+
+TEST(ProgramClient, ACasThatIsOkAndFalseIsNoSuccess) {
+  const Value::List change{5, 6};
+  EXPECT_EQ(outcome_of_answer("cas", "x", change, R"({"type":"ok","value":false})").type, OpType::kInfo);
+  EXPECT_EQ(outcome_of_answer("cas", "x", change, R"({"type":"ok","value":true})").type, OpType::kOk);
+}
+
+/// The nodes that a client with `retry` asks, if each gives this answer.
+std::string nodes_retried(const char* f, const char* answer, bool elsewhere = true) {
+  ProgramClientOptions options;
+  options.nodes = 3;
+  options.retry = true;
+  options.retry_elsewhere = elsewhere;
+  ProgramClient client(ProcessId(1), options);
+  Op op;
+  op.f = f;
+  Rng rng{1};
+  std::string asked;
+  for (ClientOutput output = client.on({}, rng, Invoke{op}); !output.outcome;) {
+    asked += node_name(output.sends.at(0).endpoint);
+    output = client.on({}, rng, WireReply{output.sends.at(0).id, 200, answer});
+  }
+  return asked;
+}
+
+TEST(ProgramClient, RetriesOnlyWhatCertainlyHadNoEffect) {
+  EXPECT_EQ(nodes_retried("write", R"({"type":"fail","error":"not the primary"})"), "n1n2n3");
+  EXPECT_EQ(nodes_retried("read", R"({"type":"info"})"), "n1n2n3");
+  EXPECT_EQ(nodes_retried("read", R"({"type":"info"})", false), "n1n1n1");
+  EXPECT_EQ(nodes_retried("write", R"({"type":"info"})"), "n1");
+  EXPECT_EQ(nodes_retried("dequeue", R"({"type":"info"})"), "n1");
+  EXPECT_EQ(nodes_retried("cas", R"({"type":"fail","error":"mismatch"})"), "n1");
+}
+
 }  // namespace
 }  // namespace ordeal

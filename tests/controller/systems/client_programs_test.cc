@@ -8,6 +8,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <sys/resource.h>
+
 #include <csignal>
 #include <filesystem>
 #include <functional>
@@ -32,6 +34,7 @@ class ClientProgram : public testing::Test {
     options.logs = folder_.path() + "/logs";
     options.start_interval = milliseconds(1);
     options.silence_max = silence_max_;
+    options.log_part_bytes = 1000;
     options.nodes = {{"n1", "10.0.0.2"}, {"n2", "10.0.0.3"}};
     programs_ = std::make_unique<ClientPrograms>(
         std::move(options), transport_, [this](const std::string& what) { failures_.push_back(what); });
@@ -143,6 +146,44 @@ TEST_F(ClientProgram, TenFailuresInARowEndTheRunWithTheLastWords) {
   ASSERT_TRUE(programs_->broken());
   EXPECT_THAT(*programs_->broken(),
               AllOf(HasSubstr("10 times in a row"), HasSubstr("no module named toydb")));
+}
+
+TEST_F(ClientProgram, ThatFloodsItsLogKeepsTheStartAndTheEnd) {
+  run("read -r line; " + kId +
+      R"({ echo first; seq 100000; echo last; } >&2; echo "{\"id\":$id}"; read -r line)");
+  EXPECT_TRUE(ask().answered);
+  programs_.reset();
+  const std::string log = test::read_file(folder_.path() + "/logs/one.log");
+  EXPECT_LE(log.size(), 4000U);
+  EXPECT_THAT(log, AllOf(testing::StartsWith("first\n"), HasSubstr("left out"), testing::EndsWith("last\n")));
+}
+
+TEST_F(ClientProgram, LastWordsAreShortAndShowTheirEscapes) {
+  run(R"(head -c 2000000 /dev/zero | tr '\0' x >&2; printf '\n\033[31mred' >&2)");
+  EXPECT_FALSE(ask().answered);
+  EXPECT_LT(failures_.at(0).size(), 3000U);
+  EXPECT_THAT(failures_.at(0), HasSubstr(R"(\x1b[31mred)"));
+}
+
+TEST_F(ClientProgram, ThatIsOnlySlowIsNotTakenForOneThatNeverFlushes) {
+  EXPECT_FALSE(run("cat").prints_only_at_end_of_input(seconds(60)));
+  EXPECT_FALSE(run("cat >/dev/null").prints_only_at_end_of_input(milliseconds(1)));
+}
+
+TEST_F(ClientProgram, ManyRaiseTheLimitOnOpenFiles) {
+  rlimit before{};
+  ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &before), 0);
+  const rlimit low{64, before.rlim_max};
+  ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &low), 0);
+  ClientPrograms& programs = run("exec cat");
+  int answered = 0;
+  for (int i = 0; i < 40; ++i)
+    programs.ask(std::to_string(i), "{}",
+                 [&](const ClientPrograms::Answer& answer) { answered += answer.answered ? 1 : 0; });
+  wait_until([&] { return answered == 40 || programs.broken(); });
+  EXPECT_EQ(programs.broken(), std::nullopt);
+  EXPECT_EQ(setrlimit(RLIMIT_NOFILE, &before), 0);
+  EXPECT_THAT(ClientPrograms::check_open_files(before.rlim_max / 2).error().message, HasSubstr("ulimit -n"));
 }
 
 TEST_F(ClientProgram, ThatIsNotThereIsNamed) {

@@ -1,7 +1,13 @@
 #include "controller/systems/external/description.h"
 
+#include "controller/run/parts.h"
+#include "controller/systems/external/commands.h"
+#include "controller/systems/external/foreign.h"
+#include "os/process.h"
 #include "tests/paths.h"
 #include "tests/support/program.h"
+#include "workloads/catalog.h"
+#include "workloads/models.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -93,8 +99,8 @@ TEST(SystemDescription, ErrorsSayTheLineAndWhatIsAllowed) {
   EXPECT_THAT(error_of(with("lists: {all: {between: \",\"}}")),
               AllOf(StartsWith("system.yaml:7: "), HasSubstr("lacks 'each'")));
   EXPECT_THAT(error_of(replaced(kSmall, "--port", "\"{{prot}}\"")),
-              AllOf(StartsWith("system.yaml:4: "), HasSubstr("'{{prot}}' is no word here; there are "),
-                    HasSubstr("folder")));
+              AllOf(StartsWith("system.yaml:4: "), HasSubstr("unknown placeholder '{{prot}}'"),
+                    HasSubstr("write '{{{{'"), HasSubstr("folder")));
   EXPECT_THAT(error_of(replaced(kSmall, "[register]", "[regster]")),
               AllOf(StartsWith("system.yaml:6: "), HasSubstr("'regster'"), HasSubstr("register")));
   EXPECT_THAT(error_of(replaced(kSmall, "[register]", "{register: linear}")),
@@ -111,6 +117,132 @@ TEST(SystemDescription, WordsHaveOneMeaning) {
   EXPECT_THAT(error_of(with("options: {host: [a, b]}")), HasSubstr("has the name of another word"));
   EXPECT_THAT(error_of(with("options: {a: 1}\nlists: {a: {each: b}}")),
               HasSubstr("has the name of another word"));
+}
+
+TEST(SystemDescription, FourBracesStandForTwo) {
+  EXPECT_EQ(read(replaced(kSmall, "--port", "'{{{{.Level}}'")).processes.size(), 1U);
+  EXPECT_EQ(fill_in("{{{{.Level}} {{ name }} ${{{name}}}", {{"name", "n1"}}), "{{.Level}} n1 ${n1}");
+}
+
+TEST(SystemDescription, ACommandMayBeOneText) {
+  const auto client = [](const std::string& text) {
+    return read(replaced(kSmall, "[python3, client.py]", text)).client;
+  };
+  EXPECT_THAT(client("python3  client.py {{ id }}"), ElementsAre("python3", "client.py", "{{ id }}"));
+  EXPECT_THAT(client("[/usr/bin/java -jar lib/a.jar]"), ElementsAre("/usr/bin/java", "-jar", "lib/a.jar"));
+  EXPECT_THAT(client("A=1 client | cat"), ElementsAre("sh", "-c", "A=1 client | cat"));
+  EXPECT_THAT(client("/opt/my db/client"), ElementsAre("/opt/my db/client"));
+}
+
+TEST(SystemDescription, AProcessNameCannotLeaveTheFolderOfLogs) {
+  for (const char* name : {"../../out", "a/b", R"("a\nb")"})
+    EXPECT_THAT(error_of(replaced(kSmall, "{toy:", std::string("{") + name + ":")), HasSubstr("log file"));
+}
+
+TEST(SystemDescription, FilesHaveAModeAndThoseWithASecretArePrivate) {
+  const auto files = [](const std::string& text) {
+    return replaced(with("options: {key: {secret: Yes, env: KEY}}"), "node:\n",
+                    "node:\n  files: " + text + "\n");
+  };
+  EXPECT_THAT(read(files(R"({a: {text: x, mode: 0o400}, b: "{{key}}", c: x, d: {mode: 755}})")).file_modes,
+              ElementsAre(testing::Pair("a", 0400U), testing::Pair("b", 0600U), testing::Pair("d", 0755U)));
+  for (const char* mode : {"rw", "0680", "4755", "6"})
+    EXPECT_THAT(error_of(files(std::string("{a: {mode: ") + mode + "}}")), HasSubstr("three octal digits"));
+}
+
+TEST(SystemDescription, ASecretSaysWhereItComesFrom) {
+  for (const char* option : {"{secret: true}", "{env: KEY}", "{secret: false, env: KEY}"})
+    EXPECT_THAT(error_of(with(std::string("options: {key: ") + option + "}")), HasSubstr("secret: true"));
+}
+
+TEST(SystemDescription, AModelMustFitItsWorkload) {
+  const auto model = [](const std::string& workload, const std::string& name) {
+    return model_for(read(replaced(kSmall, "[register]", "{" + workload + ": " + name + "}")), workload);
+  };
+  EXPECT_EQ(*model("set", "set-full"), "set-full");
+  EXPECT_EQ(*model("register", "register"), "");
+  EXPECT_EQ(*model("register", "sequential"), "sequential");
+  EXPECT_THAT(model("set", "causal").error().message, HasSubstr("allowed: linearizable, set-full"));
+  EXPECT_FALSE(model("list-append", "pram").ok());
+  EXPECT_THAT(error_of(replaced(kSmall, "[register]", "{queue: set-full}")), HasSubstr("fifo-queue"));
+}
+
+TEST(SystemDescription, ASetThatMayBeStaleIsNotCheckedForLinearizability) {
+  Plan plan;
+  plan.workload.name = "set";
+  plan.system.level = "set-full";
+  EXPECT_EQ(make_checkers(**make_workload(plan), plan).at(0)->name(), "set-full");
+}
+
+TEST(SystemDescription, EveryModelThatIsOfferedHasCheckers) {
+  for (const std::string_view name : workload_names()) {
+    Plan plan;
+    plan.workload.name = name;
+    if (name == "script") continue;  // It needs operations.
+    for (const std::string_view model : models_of(name))
+      EXPECT_FALSE(make_model_checkers(**make_workload(plan), model).empty()) << name << " " << model;
+  }
+}
+
+TEST(SystemDescription, ASystemMayTakeAsLongToStartAsToRecover) {
+  const test::TemporaryDirectory folder;
+  Plan plan;
+  plan.system.folder = folder.path();
+  const auto limits = [&](const std::string& text, Duration recovery) {
+    static_cast<void>(folder.write("system.yaml", text));
+    plan.expect_recovery = recovery;
+    const SystemDescription system = *env::load_system(plan);
+    return std::pair(plan.system.start_timeout.ms(), env::set_up_limit(system, plan.system).ms());
+  };
+  EXPECT_THAT(limits(kSmall, seconds(15)), testing::Pair(30'000, 60'000));
+  EXPECT_THAT(limits(kSmall, seconds(90)), testing::Pair(90'000, 90'000));
+  EXPECT_THAT(limits(with("start_timeout: 2min"), seconds(15)), testing::Pair(120'000, 120'000));
+  EXPECT_THAT(error_of(with("start_timeout: 0")), HasSubstr("allowed: 1s to"));
+}
+
+TEST(SystemDescription, IsTheSameHoweverAnEditorSavedIt) {
+  std::string windows = "\xef\xbb\xbf";
+  std::string wide = "\xff\xfe";
+  for (const char c : replaced(kSmall, "name: toy", "name:\ttoy  # a comment")) {
+    windows += c == '\n' ? "\r\n" : std::string(1, c);
+    wide += std::string{c, '\0'};
+  }
+  for (const std::string& text : {windows, wide, "---\n" + kSmall + "options:\n---\n"}) {
+    const SystemDescription system = read(text);
+    EXPECT_EQ(system.name, "toy");
+    EXPECT_EQ(system.client, read(kSmall).client);
+  }
+  EXPECT_THAT(error_of(replaced(kSmall, "name:", "Name:")), HasSubstr("Did you mean 'name'"));
+  EXPECT_THAT(error_of(replaced(kSmall, "register", "Register")), HasSubstr("Did you mean 'register'"));
+  EXPECT_THAT(error_of(replaced(kSmall, "  processes", "\tprocesses")), HasSubstr("tab"));
+  EXPECT_THAT(error_of(replaced(kSmall, "--port", "{{id}}")), HasSubstr("quote"));
+}
+
+/// What the script prints when the option `value` is set so.
+std::string shell_output(const std::string& script, const std::string& value) {
+  const SystemDescription system =
+      read(with("options: {value: $((1+1))}\nlists: {all: {each: \"{{value}}\", between: +}}"));
+  std::vector<NodeWords> nodes = three_nodes();
+  nodes[0].data = "/my  data";
+  const Words words = words_at(system, nodes, 0, {{"value", value}});
+  return os::run_command(fill_in_command(system, {"env", "sh", "-ec", script}, words))->text;
+}
+
+TEST(SystemCommands, AValueStaysTextInEveryKindOfQuotes) {
+  for (const std::string value :
+       {"$(echo x)", "`echo x`", "a;echo x", "it's", R"(a"b\)", "a\necho x", "$HOME"}) {
+    for (const char* script :
+         {R"(printf %s "{{value}}")", "printf %s '{{value}}'", "IFS=; printf %s {{value}}",
+          R"x(printf %s "$(printf %s '{{value}}')")x", "# it's a comment\n: \\'; printf %s \"{{value}}\""})
+      EXPECT_EQ(shell_output(script, value), value) << script;
+    EXPECT_THAT(shell_output(R"(printf %s "{{all}}")", value), StartsWith(value + "+" + value));
+  }
+}
+
+TEST(SystemCommands, ScriptsOfEarlierReleasesKeepTheirMeaning) {
+  EXPECT_EQ(shell_output("printf '<%s>' {{value}} {{data}}", "--a  b"), "<--a><b></my  data>");
+  EXPECT_EQ(shell_output("printf %s {{value}}", "/dev/nul[l]"), "/dev/null");
+  EXPECT_EQ(shell_output("printf %s {{value}}", "$((1+1))"), "2");  // The author of system.yaml wrote it.
 }
 
 TEST(SystemDescription, ThoseThatComeWithOrdealAreRead) {

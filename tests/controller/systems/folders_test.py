@@ -1,0 +1,247 @@
+"""Runs system folders as people write them, with their secrets, private files and mistakes.
+
+The environment variable ORDEAL is the path of the program under test.
+"""
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+
+# A correct register in files. A test adds a function `change` that sees each request and answer.
+CLIENT = """import fcntl, json, os, sys
+def perform(op):
+    if op["f"] not in ("read", "write"):
+        return {"type": "fail", "error": "unsupported"}
+    with open("key-" + op["key"], "a+") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        file.seek(0)
+        if op["f"] == "read":
+            return {"type": "ok", "value": json.loads(file.read() or "null")}
+        file.truncate(0)
+        file.write(str(op["value"]))
+        return {"type": "ok"}
+def change(op, answer):
+    return answer
+%s
+for op in map(json.loads, sys.stdin):
+    print(json.dumps({"id": op["id"], **change(op, perform(op))}), flush=True)
+"""
+SYSTEM = {"version": 1, "name": "toy", "nodes": 1, "node": {"processes": {"idle": ["sleep", "infinity"]}},
+          "client": ["python3", "-S", "client.py"], "workloads": ["register"]}
+PLAN = {"version": 1, "time_limit": "1s", "load": {"concurrency": 2, "rate": 100},
+        "expect": {"operations": 1}}
+PASSWORD = "tangerine-4711"
+KEY = "marmalade-0815"
+SECRETS = {"password": {"secret": True, "env": "TOY_PASSWORD"}, "key": {"secret": True, "file": "key.txt"}}
+
+
+class FolderTest(unittest.TestCase):
+    def setUp(self):
+        self.top = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.folder = self.top / "toy"
+        self.stored = self.top / "store" / "latest"
+        # Use this interpreter, because python3 on PATH may be a slow wrapper.
+        self.environment = {**os.environ, "PATH": os.path.dirname(sys.executable) + ":" + os.environ["PATH"]}
+
+    def write(self, name, text):
+        file = self.folder / name
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(text.encode())
+        return file
+
+    def describe(self, code="", plan=(), **keys):
+        self.write("system.yaml", json.dumps({**SYSTEM, **keys}))
+        self.write("client.py", CLIENT % code)
+        (self.top / "plan.yaml").write_text(json.dumps({**PLAN, **dict(plan)}))
+
+    def start(self, *arguments):
+        command = ["setpriv", "--pdeathsig", "KILL", os.path.abspath(os.environ["ORDEAL"]), *arguments]
+        process = subprocess.Popen(command, cwd=self.top, env=self.environment, stdin=subprocess.DEVNULL,
+                                   stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        self.enterContext(process)
+        self.addCleanup(process.kill)
+        return process
+
+    def start_run(self, *flags):
+        return self.start("run", "--system", self.folder.name, "--plan", "plan.yaml", *flags)
+
+    def finish(self, process, code, *phrases):
+        output = process.communicate(timeout=120)[0]
+        self.assertEqual(process.returncode, code, output)
+        for phrase in phrases:
+            self.assertIn(phrase, output)
+        return output
+
+    def read_until(self, process, phrase):
+        self.assertTrue(any(phrase in line for line in process.stdout), phrase)
+
+
+class Secrets(FolderTest):
+    def setUp(self):
+        super().setUp()
+        self.write("key.txt", KEY + "\r\n")
+        self.write("copy.conf", f"password={PASSWORD}\n")
+        self.write(".env", "OTHER=quince-1234\n")
+        self.environment["TOY_PASSWORD"] = PASSWORD
+
+    def describe_talkative(self, last_command, **keys):
+        """Nodes and clients repeat the secrets wherever they can."""
+        code = f"""def change(op, answer):
+    given = os.environ["TOY_PASSWORD"] + " " + sys.argv[1]
+    assert given == "{PASSWORD} {KEY}"
+    print("login", given, file=sys.stderr)
+    failed = op["f"] == "read" and op["id"] % 3 == 0
+    return {{"type": "fail", "error": {{"login": given}}}} if failed else answer"""
+        node = {"files": {"{{data}}/db.conf": "{{password}} {{key}}\n"}, "logs": ["{{data}}/db.conf"],
+                "version": ["echo", "1.0 {{password}}"],
+                "before_first_start": [{"run": ["echo", "{{key}}"]}],
+                "processes": {"db": ["sh", "-c", "stat -c %a db.conf; cat db.conf; " + last_command]}}
+        self.describe(code, options=SECRETS, node=node, client=[*SYSTEM["client"], "{{key}}"], **keys)
+
+    def assert_nowhere(self, output=""):
+        files = [file for file in (self.top / "store").rglob("*") if file.is_file()]
+        self.assertIn("db.log", [file.name for file in files])
+        for secret in PASSWORD, KEY, "quince-1234":
+            self.assertNotIn(secret, output)
+            self.assertEqual([file for file in files if secret.encode() in file.read_bytes()], [])
+
+    def test_a_run_stores_and_prints_no_secret(self):
+        self.describe_talkative("exec sleep infinity")
+        self.environment["TOY_PASSWORD"] = "outranked"
+        self.assert_nowhere(self.finish(self.start_run("--set", "password=" + PASSWORD), 0))
+        self.assertEqual((self.stored / "nodes/n1/db.log").read_text(), "600\n*** ***\n")
+        for name in "nodes/n1/db.conf", "nodes/clients/client-1.log", "history.jsonl":
+            self.assertIn("*** ***", (self.stored / name).read_text())
+        self.assertIn("password=***", (self.stored / "run.json").read_text())
+        self.assertFalse((self.stored / "system/key.txt").exists())
+
+    def test_the_message_of_a_failed_start_has_no_secret(self):
+        self.describe_talkative("exit 3", plan={"time_limit": "60s"})
+        self.write("client.py", CLIENT % 'change = lambda op, answer: {"type": "fail", "error": sys.argv[1]}')
+        self.assert_nowhere(self.finish(self.start_run(), 254, "does not run on n1", "*** ***"))
+
+    def test_a_killed_run_leaves_no_secret(self):
+        self.describe_talkative("exec sleep infinity", plan={"time_limit": "60s"})
+        process = self.start_run()
+        self.read_until(process, "load begins")
+        self.assertTrue((self.stored / ".work").exists())
+        process.kill()
+        deadline = time.monotonic() + 60
+        while (self.stored / ".work").exists() and time.monotonic() < deadline:
+            time.sleep(0.05)
+        self.assert_nowhere()
+        # As after a crash of the machine, which leaves the work folder to the next run.
+        work = self.stored.resolve() / ".work"
+        work.mkdir()
+        (work / "task.json").write_text(PASSWORD)
+        self.describe()
+        self.finish(self.start_run(), 0)
+        self.assertFalse(work.exists())
+
+    def test_files_that_are_stored_cannot_set_a_secret(self):
+        self.describe(options=SECRETS, plan={"system": {"folder": "toy", "password": PASSWORD}})
+        experiment = {"version": 1, "name": "toy", "question": "Valid?", "plan": {"system": "toy"},
+                      "checks": [{"measure": "p50", "most": "1s"}]}
+        (self.top / "experiment.yaml").write_text(json.dumps(experiment))
+        for arguments in (["run", "--plan", "plan.yaml"],
+                          ["experiment", "experiment.yaml", "--set", "password=" + PASSWORD]):
+            self.assertNotIn(PASSWORD, self.finish(self.start(*arguments), 254, "secret option 'password'"))
+        self.assertFalse((self.top / "store").exists())
+
+    def test_a_missing_secret_is_named_with_its_source(self):
+        self.describe(options=SECRETS)
+        self.environment["TOY_PASSWORD"] = ""
+        self.finish(self.start_run("--dry-run"), 254, "environment variable TOY_PASSWORD")
+
+
+class Folders(FolderTest):
+    def test_an_untidy_folder_runs_and_the_store_keeps_only_what_it_should(self):
+        self.folder = self.top / "my db é"
+        script = 'stat -c %a key; echo "{{greeting}}" {{{{.Level}}; cat {{folder}}/.env; exec sleep infinity'
+        node = {"files": {"{{data}}/key": {"text": "k", "mode": "0400"}}, "stop": "sigterm",
+                "processes": {"db": ["sh", "-c", script]}, "version": "cat {{folder}}/build/version"}
+        self.describe(node=node, options={"greeting": "hi", "token": "none"}, client="./lib/client",
+                      needs={"{{folder}}/build/version": "run make"})
+        self.write("src/client", "#!/bin/sh\ncat build/version >&2\nexec python3 -S client.py\n").chmod(0o755)
+        (self.folder / "lib").symlink_to("src")
+        (self.folder / ".#client.py").symlink_to("nowhere")
+        (self.folder / "system.yaml").rename(self.folder / "system.yml")
+        for name, text in {".env": "private\n", ".git/HEAD": "", "build/version": "toy 2.5\n",
+                           ".ordealignore": "build/\r\n", "large.bin": "x" * 21_000_000}.items():
+            self.write(name, text)
+        greeting = "$(touch MARK); `touch MARK` \"'"
+        run = self.start("run", "--system", self.folder.name, "--nemesis", "none", "--concurrency", "2",
+                         "--time-limit", "1", "--set", "greeting=" + greeting, "--set", "token=x")
+        self.finish(run, 0, "21 MB are 'large.bin'", "the value of 'token' is stored")
+        self.assertEqual((self.stored / "nodes/n1/db.log").read_text(),
+                         "400\n" + greeting + " {{.Level}}\nprivate\n")
+        self.assertEqual((self.stored / "nodes/clients/client-1.log").read_text(), "toy 2.5\n")
+        self.assertIn("toy 2.5", (self.stored / "run.json").read_text())
+        kept = {file.name for file in (self.stored / "system").iterdir()}
+        self.assertEqual(kept & {".env", ".git", "build", "lib", "system.yml"}, {"lib", "system.yml"})
+        self.assertFalse((self.stored / ".work").exists())
+
+    def test_a_value_in_needs_is_not_executed(self):
+        self.describe(options={"binary": "sleep"},
+                      needs={"{{binary}}": "install it", "test -x '{{binary}}' -o -n '{{binary}}'": "?"})
+        self.finish(self.start_run("--dry-run", "--set", "binary=echo '$(touch MARK)"), 255, "install it")
+        self.assertFalse((self.top / "MARK").exists())
+        program = self.write("my tools/db", "")
+        self.finish(self.start_run("--dry-run", "--set", f"binary={program}"), 0)
+
+    def test_a_client_that_cannot_be_executed_is_refused_before_the_start(self):
+        self.describe(client=["{{folder}}/client.sh"])
+        self.finish(self.start_run("--dry-run"), 254, "client.sh does not exist")
+        script = self.write("client.sh", "#!/bin/sh\r\ncat\r\n")
+        self.finish(self.start_run("--dry-run"), 254, "chmod +x")
+        script.chmod(0o755)
+        self.finish(self.start_run("--dry-run"), 254, "carriage return")
+
+    def test_the_system_file_names_its_folder(self):
+        self.describe()
+        self.finish(self.start("run", "--system", "toy/system.yaml", "--nemesis", "none", "--dry-run"), 0)
+
+
+class Starting(FolderTest):
+    REFUSED = 'change = lambda op, answer: {"type": "fail", "error": "refused \\x1b[31m"}'
+
+    def test_a_setup_that_fails_is_shown_and_can_be_interrupted(self):
+        self.describe(self.REFUSED)
+        process = self.start_run()
+        self.read_until(process, '"error": "refused')
+        process.send_signal(signal.SIGINT)
+        self.finish(process, 2, "interrupted while setting up toy")
+
+    def test_the_system_sets_the_time_for_its_setup_and_its_first_answer(self):
+        self.describe(self.REFUSED, start_timeout="2s")
+        self.finish(self.start_run(), 255, "could not be set up within 2")
+        self.describe(self.REFUSED + ' if op["f"] == "read" else answer', start_timeout="2s")
+        output = self.finish(self.start_run(), 2, "no operation was answered within 2")
+        self.assertNotIn("\x1b", output)
+
+    def test_a_client_that_never_flushes_is_told_so(self):
+        self.describe(client=["sh", "-c", "python3 -S client.py | sort"])
+        self.finish(self.start_run(), 254, "answers only when its input ends", "flush")
+
+    def test_retry_takes_a_refused_request_to_the_next_node(self):
+        code = """ask = perform
+perform = lambda op: ask(op) if op["node"] == "n1" else {"type": "fail", "error": "not the primary"}"""
+        self.describe(code, nodes=2, plan={"client": {"retry": True}})
+        self.finish(self.start_run(), 0, " 0 fail, ")
+        self.assertIn('"attempt":2', (self.stored / "history.jsonl").read_text())
+
+    def test_a_leader_that_outlasts_every_fault_is_pointed_out(self):
+        code = """def change(op, answer):
+    return {"type": "ok", "value": 1 if op["node"] == "n1" else None} if op["f"] == "status" else answer"""
+        pause = {"at": "100ms", "for": "200ms", "fault": "pause", "target": "n1"}
+        self.describe(code, nodes=2, plan={"time_limit": "2s", "faults": {"events": [pause]}})
+        self.finish(self.start_run(), 0, "the leader never changed from n1")
+
+
+if __name__ == "__main__":
+    unittest.main()
