@@ -1,21 +1,29 @@
-"""A bank in memory. Mode `plain`: a restart forgets every transfer. Mode `conflicts`: no transfer ever
-commits."""
-from wire import MODE, fail, lock, ok, serve, state
+"""A bank. Mode `plain` syncs each transfer, and `lagging` also answers reads with the balances of a second
+ago. Wrong: in mode `forgets` a restart loses every transfer."""
+import json
+import time
+
+from wire import LOG, MODE, RESTARTED, append_and_sync, fail, lock, ok, serve
+
+transfers = [json.loads(line) for line in open(LOG)] if RESTARTED and MODE != "forgets" else []
+
+
+def balance(key, account, until):
+    return 100 + sum(((move["to"] == account) - (move["from"] == account)) * move["amount"]
+                     for move in transfers if move["key"] == key and move["at"] <= until)
 
 
 def answer(op):
     with lock:
         if op["f"] == "read":
-            return ok([state.get(account, 100) for account in op["value"] or []])
+            now = time.monotonic() - (MODE == "lagging")
+            return ok([balance(op["key"], account, now) for account in op["value"] or []])
         if op["f"] != "transfer":
             return fail("unsupported")
-        source, target, amount = (op["value"][name] for name in ("from", "to", "amount"))
-        if MODE == "conflicts":
-            return fail("could not serialize")
-        if state.get(source, 100) < amount:
+        if balance(op["key"], op["value"]["from"], time.monotonic()) < op["value"]["amount"]:
             return fail("mismatch")
-        state[source] = state.get(source, 100) - amount
-        state[target] = state.get(target, 100) + amount
+        transfers.append({**op["value"], "key": op["key"], "at": time.monotonic()})
+        append_and_sync(json.dumps(transfers[-1]).encode() + b"\n")
         return ok()
 
 

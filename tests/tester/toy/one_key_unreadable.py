@@ -1,6 +1,9 @@
-"""Wrong: a restart destroys the first set, and asking for it is an error from then on. The others work."""
-from wire import fail, replay, serve, state, store
+"""For MODE seconds after a restart, asking for the set s1 is an error. The other sets work."""
+import time
+
+from wire import MODE, RESTARTED, fail, replay, serve, store
 
 replay()
-gone = sorted(set(state) - {"ordeal-probe"})[:1]
-serve(lambda op: fail("segment not found") if op.get("key") in gone else store(op))
+back = time.monotonic() + (float(MODE) if RESTARTED else 0)
+serve(lambda op: fail("segment not found") if op.get("key") == "s1" and time.monotonic() < back
+      else store(op))

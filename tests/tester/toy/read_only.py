@@ -1,5 +1,9 @@
-"""Wrong: after a restart it answers reads and never takes a write again."""
-from wire import RESTARTED, fail, replay, serve, store
+"""After a restart it answers reads, and takes no write for MODE seconds."""
+import time
+
+from wire import MODE, RESTARTED, fail, replay, serve, store
 
 replay()
-serve(lambda op: fail("read-only") if RESTARTED and op["f"] in ("write", "add") else store(op))
+writable = time.monotonic() + (float(MODE) if RESTARTED else 0)
+serve(lambda op: fail("read-only") if op["f"] in ("write", "add") and time.monotonic() < writable
+      else store(op))

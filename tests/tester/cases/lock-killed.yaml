@@ -1,0 +1,13 @@
+# Correct lock servers.
+# expect: valid
+version: 1
+seed: 1
+system: {folder: ../toy, server: latch}
+nodes: 3
+time_limit: 4s
+workload: {name: lock, keys: 1}
+load: {concurrency: 3, rate: 60}
+client: {operation_timeout: 1s}
+expect: {operations: 5}
+lock: {work: 20ms}
+faults: {events: [{at: 3s, for: 300ms, fault: kill, target: n3}]}

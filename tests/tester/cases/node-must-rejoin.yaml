@@ -1,0 +1,13 @@
+# The same, where the plan expects every node to serve.
+# expect: invalid
+# says: n2 served no request
+version: 1
+seed: 1
+system: {folder: ../toy, server: never_rejoins}
+nodes: 3
+time_limit: 2s
+workload: {name: register}
+load: {concurrency: 3, rate: 60}
+client: {operation_timeout: 1s}
+expect: {operations: 5, recovery: 2s, every_node: true}
+faults: {events: [{at: 1s, for: 300ms, fault: kill, target: n2}]}

@@ -1,0 +1,13 @@
+# A node that never rejoins is named.
+# expect: valid
+# says: n2 last served at
+version: 1
+seed: 1
+system: {folder: ../toy, server: never_rejoins}
+nodes: 3
+time_limit: 2s
+workload: {name: register}
+load: {concurrency: 3, rate: 60}
+client: {operation_timeout: 1s}
+expect: {operations: 5}
+faults: {events: [{at: 1s, for: 300ms, fault: kill, target: n2}]}
