@@ -37,11 +37,12 @@ void FinalAnswers::load_completed(const Op& completion) {
     writers_.insert(completion.node);
 }
 
-void FinalAnswers::invoked(const Op& invoke, bool repeated) {
+void FinalAnswers::invoked(const Op& invoke, bool repeated, MonotonicTime now) {
   if (repeated) return;
   const Keys keys = keys_touched(invoke.key, invoke.value);
   Subject& subject = subjects_[keys];
   subject.question = make_op({}, invoke.f, invoke.key, invoke.value);
+  if (!subject.first_asked) subject.first_asked = now;
   ++subject.open;
   update(keys, subject);
 }
@@ -88,11 +89,11 @@ std::optional<Op> FinalAnswers::repeat(ClientPool::Slot slot, bool overdue) {
   return next->question;
 }
 
-std::optional<std::string> FinalAnswers::unanswered() const {
+std::optional<std::string> FinalAnswers::unanswered(MonotonicTime patient_since) const {
   Keys unread;
   std::string error;
   for (const auto& [keys, subject] : subjects_) {
-    if (!subject.latest.empty()) continue;
+    if (!subject.latest.empty() || (subject.error.empty() && *subject.first_asked > patient_since)) continue;
     unread.insert(unread.end(), keys.begin(), keys.end());
     if (error.empty()) error = subject.error;
   }

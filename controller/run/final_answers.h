@@ -22,7 +22,7 @@ class FinalAnswers {
   /// An operation of the load has ended.
   void load_completed(const Op& completion);
   /// `repeated`: `repeat` gave it. While a read that the workload gave is open, its key is not repeated.
-  void invoked(const Op& invoke, bool repeated);
+  void invoked(const Op& invoke, bool repeated, MonotonicTime now);
   void completed(const Op& invoke, const Op& completion, bool repeated);
 
   /// A read of the unsettled key that this client has not repeated for longest. `overdue`: the system has had
@@ -32,7 +32,8 @@ class FinalAnswers {
   /// Whether replicas may lag behind, and get time to catch up.
   [[nodiscard]] bool waits_for_replicas() const { return waits_; }
   /// A reason that names the keys whose reads were tried and never answered; none: there are no such keys.
-  [[nodiscard]] std::optional<std::string> unanswered() const;
+  /// A read that is still open counts only if it was sent before `patient_since`.
+  [[nodiscard]] std::optional<std::string> unanswered(MonotonicTime patient_since) const;
 
  private:
   using Keys = std::vector<Value>;
@@ -46,6 +47,7 @@ class FinalAnswers {
   };
   struct Subject {
     Op question;
+    std::optional<MonotonicTime> first_asked;
     std::uint32_t open = 0;  ///< reads that the workload gave
     std::string error;       ///< of the latest read that failed
     std::map<NodeId, Answer> latest;

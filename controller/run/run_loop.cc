@@ -273,7 +273,7 @@ void RunLoop::State::end_final_reads() {
   abandon_operations();
   probes.begin_last(now.monotonic, *output);
   if (!tally.recovered() || !system_kind(plan).takes_extra_requests) return;
-  if (auto reason = answers.unanswered()) tally.blame(*std::move(reason));
+  if (auto reason = answers.unanswered(now.monotonic - plan.expect_recovery)) tally.blame(*std::move(reason));
 }
 
 void RunLoop::State::begin_done() {

@@ -115,7 +115,7 @@ void RunLoop::State::start_final(Slot slot, Op op, bool early) {
   if (early) {
     early_reads.insert(slot);
   } else {
-    answers.invoked(op, repeated_reads.contains(slot));
+    answers.invoked(op, repeated_reads.contains(slot), now.monotonic);
     // A client program may read more strictly then, and checkers of convergence compare the marked reads.
     if (system_kind(plan).has_client_programs || powers.merges || workload->allows_stale_reads())
       op.extra["final"] = true;
