@@ -6,6 +6,8 @@
 #include "common/user_text.h"
 #include "os/percent.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <sstream>
@@ -49,6 +51,25 @@ std::string with_masks(std::string_view text, SecretSpans spans) {
   return masked.append(text.substr(done));
 }
 
+/// With \uXXXX for all that is not ASCII, as Python prints JSON. Requires: `json` is UTF-8.
+std::string ascii_json(std::string_view json) {
+  std::string ascii;
+  while (!json.empty()) {
+    const std::size_t size = utf8_sequence(json);
+    std::uint32_t code = static_cast<unsigned char>(json[0]) & (0xFFU >> size);
+    for (std::size_t i = 1; i < size; ++i) code = code << 6 | (static_cast<unsigned char>(json[i]) & 0x3FU);
+    if (size == 1) {
+      ascii += json[0];
+    } else if (code < 0x10000) {
+      ascii += fmt::format("\\u{:04x}", code);
+    } else {
+      ascii += fmt::format("\\u{:04x}\\u{:04x}", 0xD7C0 + (code >> 10), 0xDC00 + (code & 0x3FF));
+    }
+    json.remove_prefix(size);
+  }
+  return ascii;
+}
+
 bool is_protocol_word(std::string_view text) {
   return std::find(kProtocolWords.begin(), kProtocolWords.end(), text) != kProtocolWords.end();
 }
@@ -61,8 +82,9 @@ void Secrets::add(std::string option, const std::string& value) {
   options_.push_back(std::move(option));
   std::string json;
   append_json_string(json, value);
+  json = json.substr(1, json.size() - 2);
   const std::string base64 = to_base64(value);
-  spellings_.insert(spellings_.end(), {value, json.substr(1, json.size() - 2), os::percent_encode(value),
+  spellings_.insert(spellings_.end(), {value, json, ascii_json(json), os::percent_encode(value),
                                        os::percent_encode(value, os::Slash::kKeep), printable(value),
                                        terminal_text(value, kBytesMax), base64.substr(0, base64.find('='))});
   std::istringstream lines(value);

@@ -26,6 +26,7 @@ TEST(Secrets, AreMaskedInTheirUsualSpellings) {
        {R"(p@ss "word")", R"(p@ss \"word\")", "p%40ss%20%22word%22", "cEBzcyAid29yZCI"})
     EXPECT_EQ(secrets.mask(std::string("<") + spelling + ">"), "<***>");
   EXPECT_EQ(secret_of("first line\nsecond line").mask("    first line\n    second line"), "    ***\n    ***");
+  EXPECT_EQ(secret_of("k\xc3\xa4se\xf0\x9f\xa7\x80").mask("k\\u00e4se\\ud83e\\uddc0"), "***");
   EXPECT_EQ(secret_of("abab").mask("ababab ab"), "*** ab");
 }
 
