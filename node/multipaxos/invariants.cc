@@ -134,14 +134,16 @@ ClusterInvariants::Slot& ClusterInvariants::slot(LogIndex index) {
 
 std::optional<Violation> ClusterInvariants::check_mark(NodeId node, const Mark& mark) {
   Slot& known = slot(mark.index);
-  for (const Proposal& proposal : known.proposals) {
-    if (proposal.ballot != mark.ballot) continue;
-    if (proposal.value == mark.value) return std::nullopt;
+  // Kept in the order of their ballots: proposers that duel leave thousands in each open slot.
+  const auto place = std::partition_point(known.proposals.begin(), known.proposals.end(),
+                                          [&](const Proposal& each) { return each.ballot < mark.ballot; });
+  if (place != known.proposals.end() && place->ballot == mark.ballot) {
+    if (place->value == mark.value) return std::nullopt;
     return violation("one-value-a-ballot",
                      fmt::format("{} has another value in slot {} for ballot {} than another node",
                                  node_name(node), mark.index, to_text(mark.ballot)));
   }
-  known.proposals.push_back({mark.ballot, mark.value});
+  known.proposals.insert(place, {mark.ballot, mark.value});
   if (!known.chosen || mark.ballot < known.chosen->ballot || mark.value == known.chosen->value)
     return std::nullopt;
   return violation(
