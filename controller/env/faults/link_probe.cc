@@ -15,6 +15,8 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::uint32_t kBurstCount = 50;
+/// Over all delayed links together. A larger burst queues behind itself, which reads as a longer delay.
+constexpr std::size_t kDelayedBurstMax = 150;
 constexpr std::uint32_t kPadding = 1200;
 constexpr std::uint32_t kPacket = kPadding + 90;  ///< with all headers, about
 /// What a busy machine may add to a delay before that counts as another delay.
@@ -89,6 +91,13 @@ LinkBurst burst_for(const std::map<Cut, PacketFault>& expected) {
   const bool by_size = std::any_of(expected.begin(), expected.end(),
                                    [](const auto& link) { return link.second.size_max > 0; });
   if (by_size) burst.padding = kPadding;
+  const bool only_delayed = std::all_of(expected.begin(), expected.end(), [](const auto& link) {
+    const PacketFault& weather = link.second;
+    return weather.delay > Duration() && weather.loss == 0 && weather.duplicates == 0 && !weather.overtaking;
+  });
+  if (only_delayed && !expected.empty())
+    burst.count = static_cast<std::uint32_t>(
+        std::clamp<std::size_t>(kDelayedBurstMax / expected.size(), 3, kBurstCount));
   if (narrowest == 0) return burst;
   // Two families, a third of a second each.
   burst.padding = kPadding;

@@ -97,5 +97,19 @@ TEST(LinkProbe, AddsUpTheFaultsOfOneLinkAlone) {
   EXPECT_FALSE(all.clogged);
 }
 
+TEST(LinkProbe, BurstOverManyDelayedLinksIsSmallUnlessItMeasuresAShare) {
+  PacketFault late;
+  late.delay = milliseconds(10);
+  std::map<Cut, PacketFault> expected;
+  for (std::uint32_t from = 1; from <= 7; ++from) {
+    for (std::uint32_t to = 1; to <= 7; ++to) {
+      if (from != to) expected[Cut{NodeId(from), NodeId(to)}] = late;
+    }
+  }
+  EXPECT_LE(burst_for(expected).count * expected.size(), 150U);
+  expected.begin()->second.loss = 10;
+  EXPECT_EQ(burst_for(expected).count, 50U);
+}
+
 }  // namespace
 }  // namespace ordeal::env
