@@ -9,6 +9,7 @@ ordeal_library(env
           k8s/manifests.h k8s/place.h k8s/pod_cluster.h k8s/pods.h k8s/rights.h k8s/settings.h k8s/started.h k8s/target.h
           local/local.h
           wire/agent_wire.h wire/async.h wire/line_channel.h wire/node_wire.h wire/reach.h wire/transport.h
+          pipes/envelope.h pipes/host.h pipes/network.h pipes/node_program.h pipes/pipes.h pipes/services.h
   SOURCES addresses.cc beside.cc cluster.cc doctor.cc fault_support.cc namespaces.cc places.cc replica_end.cc
           container/archive.cc container/caretaker.cc container/image.cc container/run_owner.cc
           docker/agent_container.cc docker/attached.cc docker/cluster.cc docker/container_runtime.cc docker/containers.cc
@@ -20,5 +21,6 @@ ordeal_library(env
           k8s/manifests.cc k8s/place.cc k8s/pod_cluster.cc k8s/pods.cc k8s/rights.cc k8s/started.cc k8s/target.cc
           local/local.cc
           wire/agent_wire.cc wire/line_channel.cc wire/node_wire.cc wire/reach.cc wire/transport.cc
+          pipes/envelope.cc pipes/host.cc pipes/network.cc pipes/node_program.cc pipes/pipes.cc pipes/routing.cc pipes/services.cc
   DEPS ordeal::common ordeal::os ordeal::faults ordeal::run ordeal::shim
-  PRIVATE_DEPS ordeal::os_json CURL::libcurl Boost::json ordeal::yaml)
+  PRIVATE_DEPS ordeal::formats ordeal::os_json CURL::libcurl Boost::json ordeal::yaml)

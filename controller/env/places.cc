@@ -6,6 +6,7 @@
 #include "controller/env/k8s/place.h"
 #include "controller/env/local/local.h"
 #include "controller/env/namespaces.h"
+#include "controller/env/pipes/pipes.h"
 
 #include <fmt/format.h>
 
@@ -35,6 +36,7 @@ const std::vector<Place>& places() {
        run_in_these_namespaces, docker::DockerCluster::start, docker::clean},
       {"k8s", "pods of the Kubernetes cluster that kubectl uses", nullptr, run_in_these_namespaces, nullptr,
        nullptr, nullptr, k8s::configure_place},
+      pipes::make_place(),
   };
   return all;
 }

@@ -231,6 +231,12 @@ std::vector<std::string> maelstrom_node_names(const Plan& plan) {
   return names;
 }
 
+NodeId maelstrom_node(const Plan& plan, std::size_t position) {
+  const std::vector<std::string> names = maelstrom_node_names(plan);
+  const auto found = std::ranges::find(names, maelstrom_node_ids(plan).at(position));
+  return NodeId(static_cast<std::uint32_t>(found - names.begin()) + 1);
+}
+
 Value maelstrom_topology(const Plan& plan) {
   const std::vector<std::string> names = maelstrom_node_ids(plan);
   Value::Map topology;

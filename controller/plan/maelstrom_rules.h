@@ -28,6 +28,9 @@ void read_maelstrom_section(OptionReader& reader, Plan& plan);
 /// n0 differs, and is NodeId 5. So "n5" never means two nodes, and can be replaced in any text.
 [[nodiscard]] std::vector<std::string> maelstrom_node_names(const Plan& plan);
 
+/// The node at this position of `node_ids`.
+[[nodiscard]] NodeId maelstrom_node(const Plan& plan, std::size_t position);
+
 /// The member `topology` of the request of that name: a map from each node to its neighbours.
 [[nodiscard]] Value maelstrom_topology(const Plan& plan);
 

@@ -70,6 +70,10 @@ std::uint32_t clients_max(const Plan& plan) {
 }
 
 Result<std::unique_ptr<Workload>> make_workload(const Plan& plan) {
+  if (plan.maelstrom) {
+    return make_maelstrom_workload(plan.workload.name, plan.maelstrom->workload, plan.nodes,
+                                   plan.load.concurrency);
+  }
   WorkloadPlan workload = plan.workload;
   workload.numbers = system_kind(plan).has_client_programs;
   return make_workload(workload);

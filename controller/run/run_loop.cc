@@ -223,6 +223,10 @@ bool RunLoop::State::run_healing() {
   readiness.run_due(now, may_serve(), *output);
   const bool waited_enough = now.monotonic >= *recovery_start + kSettleTimeout;
   if (!readiness.ready() && !waited_enough && !hurried) return false;
+  if (const auto wait = system_kind(plan).wait_before_final_reads; wait != nullptr && !hurried) {
+    // Every client is to make a final read, so each must be free by then.
+    if (now.monotonic < *recovery_start + wait(plan) || idle.size() < load_slots.size()) return false;
+  }
   if (!powers.merges) return begin_final_reads(), true;
   enter(RunPhase::kConverging);
   agreement.begin(now.monotonic, *recovery_start, plan.expect_recovery);
@@ -303,6 +307,9 @@ MonotonicTime RunLoop::State::next_wake() const {
   consider(clients.next_timer());
   const bool asks_readiness = phase == RunPhase::kStarting || (phase == RunPhase::kHealing && recovery_start);
   if (asks_readiness) consider(readiness.next_due());
+  if (const auto wait = system_kind(plan).wait_before_final_reads; wait != nullptr && recovery_start) {
+    if (const MonotonicTime end = *recovery_start + wait(plan); end > now.monotonic) consider(end);
+  }
   consider(faults.next_due());
   consider(probes.next_due(now.monotonic));
   if (phase == RunPhase::kStarting) consider(standing.next_due());

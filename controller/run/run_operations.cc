@@ -36,6 +36,7 @@ bool RunLoop::State::hold_load() {
 }
 
 void RunLoop::State::dispatch_load() {
+  if (plan.maelstrom && plan.load.rate == 0) starved = true;  // There it means no load, not no limit.
   if (const auto* schedule = workload->schedule()) return dispatch_schedule(*schedule);
   const MonotonicTime at = now.monotonic;
   while (!starved && arrivals.next() <= at) {

@@ -2,6 +2,7 @@
 
 #include "controller/plan/expectations.h"
 #include "controller/plan/listed_faults.h"
+#include "controller/plan/system_kind.h"
 #include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
@@ -99,7 +100,8 @@ std::vector<std::string> Tally::vacuous(const Plan& plan, const FaultRunner& run
                                   faults.verified - faults.healed, faults.verified));
   }
   if (!healed) reasons.push_back("the final heal was not verified" + runner.heal_problem());
-  if (final_.ok == 0) reasons.emplace_back("no final read was answered");
+  if (final_.ok == 0 && system_kind(plan).takes_extra_requests)
+    reasons.emplace_back("no final read was answered");
   return reasons;
 }
 
@@ -112,6 +114,7 @@ void Tally::judge_operations(const Plan& plan, std::vector<std::string>& reasons
   std::uint64_t ok = 0;
   for (const auto& [f, count] : load_) {
     ok += count.ok;
+    if (plan.maelstrom && f == "crash") continue;  // The kafka workload asks its clients to.
     if (count.invoked >= kNeverOkMin && count.ok == 0)
       reasons.push_back(fmt::format("none of {} {} operations succeeded", count.invoked, f));
   }

@@ -3,6 +3,7 @@
 #include "controller/plan/system_kind.h"
 #include "controller/systems/builtin/builtin_system.h"
 #include "controller/systems/external/external_system.h"
+#include "controller/systems/maelstrom/maelstrom_system.h"
 
 namespace ordeal::env {
 
@@ -12,6 +13,8 @@ Result<std::shared_ptr<const SystemUnderTest>> load_system_under_test(Plan& plan
       return load_builtin_system(plan);
     case SystemKind::Id::kExternal:
       return load_external_system(plan);
+    case SystemKind::Id::kMaelstrom:
+      return load_maelstrom_system(plan);
   }
   return Error{ErrorCode::kInternal, "the plan has an unknown kind of system"};
 }

@@ -46,6 +46,8 @@ struct Connection {
   ContactFactory make_contact;  ///< carries the clients' requests and polls the nodes' status
   NodeApi node_api = NodeApi::kNone;
   ClientPrograms::Options holder_programs = {};  ///< for start_holders
+  /// Optional. Called before the run loop begins, with the instant from which the history counts.
+  std::function<void(MonotonicTime)> on_start = {};
 };
 
 /// Every `plan` is the one that the system was loaded for, or a copy with another seed.
