@@ -6,6 +6,7 @@
 #include "controller/report/health/disagreements.h"
 #include "controller/report/health/health_section.h"
 #include "controller/report/lock_section.h"
+#include "controller/report/node_names.h"
 #include "controller/report/page.h"
 #include "controller/report/replicas.h"
 #include "controller/report/report_data.h"
@@ -61,7 +62,27 @@ std::string assemble(const ReportFacts& facts, std::string data) {
             .data = std::move(data)};
   for (const SectionRow& row : kReportSections)
     page.sections.push_back({std::string(row.id), std::string(row.link), row.make(facts)});
+  const std::vector<std::string>& names = facts.input.info.node_names;
+  page.summary = with_node_names(page.summary, names);
+  for (PageSection& section : page.sections) {
+    // A plan has to stay as it can be read back.
+    if (section.id != "plan") section.content.body = with_node_names(section.content.body, names);
+  }
   return render_page(page);
+}
+
+void use_node_names(const std::vector<std::string>& names, VerdictRecord& record) {
+  const auto rename = [&](std::string& text) { text = with_node_names(text, names); };
+  rename(record.headline.text);
+  for (std::string& reason : record.vacuous) rename(reason);
+  for (Finding& finding : record.findings) {
+    rename(finding.why);
+    for (Witness& witness : finding.witnesses) {
+      rename(witness.why);
+      for (WitnessStep& step : witness.longest) rename(step.text);
+      for (WitnessStep& step : witness.stuck) rename(step.text);
+    }
+  }
 }
 
 }  // namespace
@@ -81,6 +102,7 @@ VerdictRecord make_verdict(const ReportInput& input) {
     record.headline =
         input.headline ? *input.headline
                        : make_headline(input.history, input.findings, input.info.leaders, input.info.nodes);
+  use_node_names(input.info.node_names, record);
   return record;
 }
 
@@ -102,8 +124,8 @@ Result<std::string> render_report(const ReportInput& input, const ReportLimits& 
   std::string data;
   for (std::size_t shown_max = limits.operations_max;;) {
     shown = choose_shown(summary, always, shown_max);
-    data = print_report_data(
-        {input.history, summary, faults, input.info.leaders, shown, guilty, input.info.nodes});
+    data = print_report_data({input.history, summary, faults, input.info.leaders, shown, guilty,
+                              input.info.nodes, input.info.node_names});
     if (data.size() <= limits.bytes_max || shown.size() <= always.size() + 1) break;
     // Some operations are longer than others, so this aims a little lower.
     shown_max = std::min(shown.size() - 1, shown.size() * (limits.bytes_max / 10 * 9) / data.size());

@@ -4,6 +4,7 @@
 #include "controller/report/accesses.h"
 #include "controller/report/encode.h"
 #include "controller/report/events.h"
+#include "controller/report/node_names.h"
 #include "controller/report/pack.h"
 #include "controller/report/reasons.h"
 #include "controller/report/wording.h"
@@ -118,12 +119,13 @@ Value::List faults_json(const ReportData& data) {
   for (const FaultRecord& fault : data.faults) {
     Value::List nodes;
     for (const NodeId node : fault.nodes) nodes.emplace_back(static_cast<std::int64_t>(node.value()));
-    out.emplace_back(Value::Map{{"kind", printable(fault.kind)},
-                                {"targets", describe_targets(fault, data.nodes)},
-                                {"nodes", std::move(nodes)},
-                                {"from_ns", fault.from().ns()},
-                                {"to_ns", fault.to(data.digest.end).ns()},
-                                {"verified", fault.began.has_value()}});
+    out.emplace_back(
+        Value::Map{{"kind", printable(fault.kind)},
+                   {"targets", with_node_names(describe_targets(fault, data.nodes), data.node_names)},
+                   {"nodes", std::move(nodes)},
+                   {"from_ns", fault.from().ns()},
+                   {"to_ns", fault.to(data.digest.end).ns()},
+                   {"verified", fault.began.has_value()}});
   }
   return out;
 }
@@ -147,6 +149,7 @@ std::string print_report_data(const ReportData& data) {
                             {"end_ns", data.digest.end.ns()},
                             {"lanes", count_value(data.digest.lanes)},
                             {"nodes", count_value(data.nodes)},
+                            {"names", Value::List(data.node_names.begin(), data.node_names.end())},
                             {"operations", operations_json(data, unit)},
                             {"slices", slices_json(data.digest.slices)},
                             {"faults", faults_json(data)},

@@ -19,6 +19,7 @@ struct ReportData {
   const std::vector<std::size_t>& shown;  ///< positions in digest.operations
   const std::set<std::size_t>& guilty;    ///< positions of invocations
   std::uint32_t nodes = 0;
+  std::vector<std::string> node_names = {};  ///< as in RunInfo
 };
 
 /// JSON, not yet safe inside HTML: see escape_script.

@@ -77,6 +77,8 @@ struct RunInfo {
   std::vector<HealthChange> health = {};  ///< by time; empty: nobody watched
   /// Node name -> counter name -> its change during the load. A counter that could not be read is absent.
   std::map<std::string, std::map<std::string, std::int64_t>> counts = {};
+  /// What n1, n2 and so on of the history call themselves. Empty: the same.
+  std::vector<std::string> node_names = {};
 };
 
 /// Null if the load never began. The operations of the load are those invoked at or before its `to`.

@@ -220,6 +220,7 @@ std::string print_run_info(const RunInfo& info) {
                       {"leaders", leaders_value(info.leaders)}};
   if (!info.health.empty()) document["health"] = health_value(info.health);
   if (!info.counts.empty()) document["counts"] = node_counts_value(info);
+  if (!info.node_names.empty()) document["node_names"] = texts_value(info.node_names);
   if (info.ended) document["ended"] = to_iso_text(*info.ended);
   return print_document(std::move(document));
 }
@@ -253,6 +254,7 @@ Result<RunInfo> parse_run_info(std::string_view text) {
   info.health = read_health(document);
   info.leaders = read_leaders(document);
   read_node_counts(document, info);
+  info.node_names = texts_member(document, "node_names");
   return info;
 }
 

@@ -50,6 +50,7 @@ const ready = (async () => {
     seconds: Math.max(raw.end_ns / 1e9, 0.001),
     lanes: raw.lanes,
     nodes: raw.nodes,
+    nodeName: (n) => raw.names[n - 1] ?? "n" + n,
     slices: raw.slices,
     faults: raw.faults.map((f) => ({ ...f, from: f.from_ns / 1e9, to: f.to_ns / 1e9 })),
     leaders: raw.leaders.map((l) => ({ ...l, from: l.from_ns / 1e9, to: l.to_ns / 1e9 })),

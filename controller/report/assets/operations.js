@@ -112,7 +112,7 @@ class OperationTable {
     const error = data.texts[data.error[i]];
     const cells = [
       element("button", { type: "button", class: "link", onclick: () => this.choose(i) }, data.start(i).toFixed(6) + " s"),
-      data.answered(i) ? timeText(data.end(i) - data.start(i)) : "–", "p" + data.process[i], data.node[i] ? "n" + data.node[i] : "–",
+      data.answered(i) ? timeText(data.end(i) - data.start(i)) : "–", "p" + data.process[i], data.node[i] ? data.nodeName(data.node[i]) : "–",
       keyText(i) || "–", element("code", {}, data.texts[data.words[i]]), outcomeNames[data.outcome[i]] + (error ? ": " + error : "")];
     return element("tr", data.guilty[i] ? { class: "guilty" } : {},
       ...cells.map((cell, n) => element("td", { "data-label": this.headings[n] }, cell)));

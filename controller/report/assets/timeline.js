@@ -63,7 +63,7 @@ ready.then(() => {
       context.font = "11px " + fontFamily;
       context.textAlign = "right";
       context.fillStyle = colours.muted;
-      context.fillText("n" + n, gutter - 8, y + rowHeight / 2);
+      context.fillText(data.nodeName(n), gutter - 8, y + rowHeight / 2);
       context.strokeStyle = colours.line;
       context.beginPath();
       context.moveTo(gutter, y + rowHeight / 2 + 0.5);
@@ -250,7 +250,7 @@ ready.then(() => {
       `p${data.process[i]}`, describeShort(i), outcomeNames[data.outcome[i]],
       `${data.start(i).toFixed(6)} s, ${data.answered(i) ? "took " + timeText(data.end(i) - data.start(i)) : "no answer"}`,
     ];
-    if (data.node[i]) parts.push("n" + data.node[i]);
+    if (data.node[i]) parts.push(data.nodeName(data.node[i]));
     const error = data.texts[data.error[i]];
     if (error) parts.push(error);
     return (data.guilty[i] ? "guilty: " : "") + parts.join(" · ");
