@@ -3,5 +3,5 @@ ordeal_library(campaign
           private_run.h real_run.h recorder.h result.h sim_hunt.h sim_run.h stored_run.h
   SOURCES campaign.cc check_report.cc check_run.cc child_channel.cc child_run.cc finish.cc interrupt.cc live_finding.cc
           private_run.cc real_run.cc recorder.cc sim_hunt.cc sim_run.cc stored_run.cc
-  DEPS ordeal::checker_driver ordeal::env ordeal::report ordeal::run ordeal::sim ordeal::systems
+  DEPS ordeal::checker_driver ordeal::env ordeal::maelstrom ordeal::report ordeal::run ordeal::sim ordeal::systems
   PRIVATE_DEPS ordeal::protocols ordeal::workloads Threads::Threads)

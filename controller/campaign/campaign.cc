@@ -2,7 +2,9 @@
 
 #include "controller/campaign/child_run.h"
 #include "controller/campaign/sim_run.h"
+#include "controller/env/pipes/pipes.h"
 #include "controller/env/places.h"
+#include "controller/plan/system_kind.h"
 #include "controller/sim/settings.h"
 #include "controller/systems/catalog.h"
 #include "os/process.h"
@@ -56,6 +58,12 @@ Status guard_secrets(CampaignOptions& options) {
 
 Status load_system(CampaignOptions& options) {
   ORDEAL_CHECK(options.place != nullptr);
+  if (const bool needs_pipes = system_kind(options.plan).runs_on_pipes;
+      needs_pipes != (options.place->name == env::pipes::kPlaceName)) {
+    return invalid_argument(
+        needs_pipes ? "the plan tests Maelstrom nodes. Run it with `ordeal maelstrom test --plan`"
+                    : "the environment pipes runs only Maelstrom nodes. See `ordeal maelstrom test --help`");
+  }
   // Here, where the path means what it means to the caller: in namespaces of its own a program in a chroot
   // sees its path from the machine's root.
   if (options.programs.empty()) options.programs = os::program_folder();

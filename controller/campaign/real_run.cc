@@ -9,6 +9,7 @@
 #include "controller/env/driver/driver.h"
 #include "controller/env/namespaces.h"
 #include "controller/env/places.h"
+#include "controller/maelstrom/conclusion.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/fault_effects.h"
@@ -35,6 +36,11 @@ std::vector<std::string> repeat_command(const CampaignOptions& options, const st
   std::vector<std::string> command = {"ordeal", "run",
                                       "--plan", run / report::file_names::kPlanExecuted,
                                       "--seed", std::to_string(options.seed)};
+  if (system_kind(options.plan).runs_on_pipes) {
+    command[1] = "test";
+    command.insert(command.begin() + 1, "maelstrom");
+    return command;
+  }
   const std::string place(options.place->name);
   if (!options.attach.empty())
     command.insert(command.end(), {"--attach", place + options.place->separator + options.attach});
@@ -62,6 +68,7 @@ report::RunInfo describe(const CampaignOptions& options, const std::filesystem::
     if (!version.empty()) info.versions[info.protocol] = version;
   }
   info.machine = report::describe_machine();
+  if (system_kind(options.plan).runs_on_pipes) return info;  // Few such nodes use the disk.
   if (const Result<double> rate = env::measure_sync_rate(run); rate.ok())
     info.machine.fdatasync_per_second = *rate;
   return info;
@@ -170,6 +177,7 @@ class Campaign {
     const MonotonicTime start = os::monotonic_now();
     RunLoop loop(plan, options_.seed, *std::move(workload), connection->make_client, start, *hosting);
     recorder_.emplace(*std::move(writer), run_.path(), start);
+    if (connection->on_start) connection->on_start(start);
     watch(loop, *connection, **cluster);
     end_ = os::monotonic_now();
     summary_ = masked(loop.summary(), secrets_);
@@ -178,7 +186,7 @@ class Campaign {
     report::remove_live(run_.path());
     checkers_ = make_checkers(loop.workload(), plan);
     add_replica_checker(summary_.replicas, checkers_);
-    checkers_.push_back(make_recovery_checker(options_.plan));
+    if (system_kind(plan).takes_extra_requests) checkers_.push_back(make_recovery_checker(options_.plan));
     if (recorder_->failure()) return *recorder_->failure();
     return {};
   }
@@ -247,6 +255,10 @@ class Campaign {
     input.info = info_;
     if (const auto note = note_on_unchanged_leader(options_.plan, input, summary_.phases.back().to))
       observer_.note(NoteKind::kSetup, *note);
+    if (options_.plan.maelstrom) {
+      if (Status concluded = maelstrom::conclude(options_.plan, run_.path(), input); !concluded.ok())
+        return concluded.error();
+    }
     Result<RunResult> result = finish_run(std::move(input), {.plan = &options_.plan, .directory = &run_});
     if (result.ok()) result->driver = driven_;
     return result;

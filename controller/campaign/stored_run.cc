@@ -1,6 +1,8 @@
 #include "controller/campaign/stored_run.h"
 
 #include "checkers/driver/models.h"
+#include "controller/maelstrom/conclusion.h"
+#include "controller/plan/system_kind.h"
 #include "controller/run/parts.h"
 #include "controller/sim/settings.h"
 #include "controller/sim/simulation.h"
@@ -24,16 +26,17 @@ bool was_simulated(const fs::path& run) {
 
 /// Simulated machines may be too slow to recover in the time that the plan allows.
 bool is_held_to_recovery(const fs::path& run, const Plan& plan) {
-  if (!was_simulated(run)) return true;
+  if (!was_simulated(run)) return system_kind(plan).takes_extra_requests;
   const Result<sim::Settings> settings = sim::Settings::read(plan);
   return settings.ok() && sim::judges_recovery(plan, *settings);
 }
 
-/// It came from the nodes' status, which the history does not hold, so it cannot be judged again.
-std::optional<Finding> stored_replica_finding(const fs::path& run) {
+/// For findings about the nodes' status or messages. The history holds neither, so they cannot be judged
+/// again.
+std::optional<Finding> stored_finding(const fs::path& run, std::string_view name) {
   const Result<report::VerdictRecord> record = read_verdict(run);
   if (!record.ok()) return std::nullopt;  // Ignored: vacuous_reasons reports a missing or damaged file.
-  const auto found = std::ranges::find(record->findings, "replicas", &Finding::checker);
+  const auto found = std::ranges::find(record->findings, name, &Finding::checker);
   return found == record->findings.end() ? std::nullopt : std::optional(*found);
 }
 
@@ -91,7 +94,10 @@ std::string model_of_workload(const fs::path& run) {
 std::vector<Finding> judge_cluster(const fs::path& run, const HistoryTable& history) {
   std::vector<Finding> findings;
   const std::optional<Plan> plan = executed_plan(run);
-  if (auto replicas = stored_replica_finding(run)) findings.push_back(*std::move(replicas));
+  for (const std::string_view name : {std::string_view("replicas"), maelstrom::kNodesFinding,
+                                      maelstrom::kProtocolFinding, maelstrom::kMarksFinding}) {
+    if (auto stored = stored_finding(run, name)) findings.push_back(*std::move(stored));
+  }
   if (plan && is_held_to_recovery(run, *plan))
     findings.push_back(make_recovery_checker(*plan)->check(history, {}));
   return findings;

@@ -9,6 +9,7 @@
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/learn_command.h"
 #include "controller/cli/list_command.h"
+#include "controller/cli/maelstrom_command.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_command.h"
@@ -171,6 +172,7 @@ int run_program(int argc, char** argv) {
   commands.add_check(app);
   commands.add_convert(app);
   add_experiment_commands(app, commands.run.argv, commands.chosen);
+  add_maelstrom_command(app, commands.run.argv, commands.chosen);
   commands.add_list(app);
   commands.add_doctor(app);
   commands.add_serve(app);
@@ -179,7 +181,7 @@ int run_program(int argc, char** argv) {
   ResultOptions results;
   finish_options(app, results);
   try {
-    parse_words(app, std::vector<std::string>(argv + std::min(argc, 1), argv + argc));
+    parse_words(app, words_after_program(commands.run.argv));
   } catch (const CLI::ParseError& error) {
     return explain_parse_error(app, error);
   }

@@ -111,6 +111,7 @@ Status Host::spawn(Node& node) {
   auto program = NodeProgram::start(command, data_ / name(node));
   if (!program.ok()) return program.error();
   node.program = *std::move(program);
+  node.holding = true;
   watch(node, kOutput, EPOLL_CTL_ADD);
   watch(node, kErrors, EPOLL_CTL_ADD);
   return {};
@@ -127,14 +128,12 @@ void Host::watch(const Node& node, Stream stream, int operation) {
 
 void Host::begin(MonotonicTime zero) {
   zero_ = zero;
-  for (Node& node : nodes_) send_init(node);
 }
 
 // --- Initialisation ---------------------------------------------------------------------------------------
 
 void Host::send_init(Node& node) {
   node.stage = Stage::kInit;
-  node.holding = true;
   node.deadline = now() + options_.init_timeout;
   const std::vector<std::string> ids = maelstrom_node_ids(plan_);
   const Value body = Value::Map{
@@ -236,7 +235,6 @@ void Host::follow_faults() {
     if (!node.program) {
       if (const Status spawned = spawn(node); !spawned.ok())
         return fail(nullptr, "no restart", spawned.error().message + ".");
-      send_init(node);
     }
     const bool paused = targets_node<PauseFault>(faults_, node.address);
     if (std::exchange(node.paused, paused) == paused) continue;
@@ -285,6 +283,9 @@ void Host::poll() {
 
 void Host::run_due() {
   now_ = now();
+  for (Node& node : nodes_) {
+    if (node.program && node.stage == Stage::kDown) send_init(node);
+  }
   for (const Transport::Callback& callback : std::exchange(refused_, {}))
     callback({.answered = false, .status = 0, .body = {}, .sent = false, .reason = "the node is down"});
   deliver_due();
@@ -308,7 +309,8 @@ MonotonicTime Host::next_due() const {
 
 void Host::inspect(Node& node) {
   const std::optional<std::string> end = node.program->ended();
-  const bool overdue = node.stage != Stage::kReady && !node.paused && now_ >= node.deadline;
+  const bool overdue =
+      node.stage != Stage::kReady && node.stage != Stage::kDown && !node.paused && now_ >= node.deadline;
   if (!end && !overdue) return;
   // Its last words may be the answer, or say what happened.
   read_output(node);
@@ -316,9 +318,10 @@ void Host::inspect(Node& node) {
   deliver_due();
   if (end && node.stage != Stage::kLastChance) {
     const char* when = node.stage == Stage::kInit ? ", before it answered init" : "";
+    const char* hint =
+        *end == "exited with code 0" ? " A node must keep reading its input until it is killed." : "";
     return fail(&node, "crash",
-                fmt::format("{} {} at {:.2f} s{}. A node must keep reading its input until it is killed.",
-                            name(node), *end, now_.seconds(), when));
+                fmt::format("{} {} at {:.2f} s{}.{}", name(node), *end, now_.seconds(), when, hint));
   }
   if (end || (node.stage != Stage::kReady && now_ >= node.deadline)) give_up_on(node);
 }

@@ -34,7 +34,7 @@ class Host {
 
   /// Opens the files and starts the programs.
   [[nodiscard]] Status start();
-  /// Sends `init`. The history's times count from `zero`.
+  /// The history's times count from `zero`. The next `run_due` sends `init`.
   void begin(MonotonicTime zero);
   /// Kills the nodes and writes network.json. The second call does nothing.
   [[nodiscard]] Status stop();
@@ -73,7 +73,7 @@ class Host {
   struct Node {
     Address address = 0;
     Address client = 0;                    ///< that sends it `init` and `topology`
-    std::unique_ptr<NodeProgram> program;  ///< null in kDown
+    std::unique_ptr<NodeProgram> program;  ///< null while it is killed
     Stage stage = Stage::kDown;
     Duration deadline;  ///< of a stage in which an answer is awaited
     bool paused = false;

@@ -16,7 +16,7 @@ inline constexpr const char* kEndsEarly = "the run ends early";
 
 // Both require: the cluster was started by that place.
 
-/// Initialises the nodes. The history's times count from `start`.
+/// The history's times count from `start`.
 void begin_run(Cluster& cluster, MonotonicTime start);
 /// Carries the requests of clients/maelstrom_client.h.
 [[nodiscard]] ContactFactory make_contact(Cluster& cluster);

@@ -1,0 +1,374 @@
+#include "controller/maelstrom/conclusion.h"
+
+#include "checkers/formats/json_text.h"
+#include "checkers/simple/finding_builder.h"
+#include "clients/maelstrom_client.h"
+#include "controller/env/pipes/host.h"
+#include "controller/maelstrom/story.h"
+#include "controller/plan/maelstrom_rules.h"
+#include "controller/report/headline/headline.h"
+#include "controller/report/node_names.h"
+#include "controller/report/wording.h"
+#include "os/files.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace ordeal::maelstrom {
+namespace {
+
+/// Nil if there is no such member.
+const Value& part_of(const Value& map, std::string_view name) {
+  static const Value nil;
+  const Value* member = map.find(name);
+  return member != nullptr ? *member : nil;
+}
+
+std::int64_t number_in(const Value& map, std::string_view name) {
+  const std::int64_t* number = part_of(map, name).as_int();
+  return number != nullptr ? *number : 0;
+}
+
+std::string text_in(const Value& map, std::string_view name) {
+  const std::string* text = part_of(map, name).as_string();
+  return text != nullptr ? *text : std::string();
+}
+
+Value::List list_in(const Value& map, std::string_view name) {
+  const Value::List* list = part_of(map, name).as_list();
+  return list != nullptr ? *list : Value::List();
+}
+
+Value validity(Verdict verdict) {
+  return verdict == Verdict::kUnknown ? Value(":unknown") : Value(verdict == Verdict::kValid);
+}
+
+/// The results hold only maps, numbers, booleans and keywords.
+std::string print_results(const Value& value, std::size_t indent) {
+  if (value.as_string() != nullptr) return *value.as_string();
+  if (value.as_map() == nullptr) return print_json(value);
+  std::string out;
+  for (const auto& [name, member] : *value.as_map()) {
+    const std::string key = name.front() == '0' || name.front() == '1' ? name : ":" + name;
+    if (!out.empty()) out += ",\n" + std::string(indent + 1, ' ');
+    out += key + " " + print_results(member, indent + key.size() + 2);
+  }
+  return "{" + out + "}";
+}
+
+struct Tally {
+  std::int64_t ok = 0;
+  std::int64_t fail = 0;
+  std::int64_t info = 0;
+  std::optional<OperationRow> first_miss;
+
+  [[nodiscard]] std::int64_t count() const { return ok + fail + info; }
+  void add(const OperationRow& operation, OpType outcome) {
+    ++(outcome == OpType::kOk ? ok : outcome == OpType::kFail ? fail : info);
+    if (outcome != OpType::kOk && !first_miss) first_miss = operation;
+  }
+  [[nodiscard]] Value::Map value() const {
+    return {
+        {"valid?", ok > 0}, {"count", count()}, {"ok-count", ok}, {"fail-count", fail}, {"info-count", info}};
+  }
+};
+
+class Conclusion {
+ public:
+  Conclusion(const Plan& plan, const std::filesystem::path& run, report::ReportInput& input, Value network)
+      : plan_(plan), run_(run), input_(input), history_(input.history), network_(std::move(network)) {}
+
+  Status write() {
+    input_.info.node_names = maelstrom_node_names(plan_);
+    for (const OperationRow& operation : history_.operations()) {
+      total_.add(operation, outcome_of(history_, operation));
+      by_f_[history_.f_text(operation.invoke)].add(operation, outcome_of(history_, operation));
+    }
+    gather_complaints();
+    Value::Map results = {{"workload", workload_results()}, {"stats", stats()}, {"net", net()}};
+    Story story = part_of(network_, "failure").is_nil() ? judge_load(results) : judge_failure();
+    if (!complaints_.empty()) {
+      const std::string all = fmt::format("{}", fmt::join(complaints_, "\n"));
+      add(kProtocolFinding, plan_.maelstrom->workload.strict ? Verdict::kInvalid : Verdict::kValid, all);
+      if (plan_.maelstrom->workload.strict && story.headline.text.empty() && count_invalid() == 1)
+        story.headline = headline_of("protocol error", complaints_.front());
+    }
+    const double fraction = total_.count() == 0 ? 1 : per_operation(total_.ok);
+    results["availability"] =
+        Value::Map{{"valid?", fraction >= plan_.maelstrom->workload.availability}, {"ok-fraction", fraction}};
+    const report::RunVerdict verdict = report::judge(input_.findings, input_.summary.vacuous);
+    results["valid?"] = validity(verdict == report::RunVerdict::kValid     ? Verdict::kValid
+                                 : verdict == report::RunVerdict::kInvalid ? Verdict::kInvalid
+                                                                           : Verdict::kUnknown);
+    add(kResultsFinding, Verdict::kValid, figures(results), results);
+    if (!story.headline.text.empty()) input_.headline = story.headline;
+    input_.diagram = report::with_node_names(draw_messages(story, history_, plan_), input_.info.node_names);
+    const Status written =
+        os::replace_file(run_ / kResultsFile, print_results(results, 0) + "\n", os::Durable::kNo);
+    return written.ok() ? os::replace_file(run_ / kDiagramFile, input_.diagram, os::Durable::kNo) : written;
+  }
+
+ private:
+  void add(std::string_view name, Verdict verdict, std::string why, Value details = {}) {
+    input_.findings.push_back({std::string(name), verdict, std::move(why), {}, std::move(details)});
+  }
+  [[nodiscard]] Finding* find(std::string_view name) const {
+    const auto found = std::ranges::find(input_.findings, name, &Finding::checker);
+    return found == input_.findings.end() ? nullptr : &*found;
+  }
+  [[nodiscard]] std::ptrdiff_t count_invalid() const {
+    return std::ranges::count(input_.findings, Verdict::kInvalid, &Finding::verdict);
+  }
+  [[nodiscard]] double per_operation(std::int64_t count) const {
+    return static_cast<double>(count) / static_cast<double>(std::max<std::int64_t>(total_.count(), 1));
+  }
+
+  // --- Figures --------------------------------------------------------------------------------------------
+
+  [[nodiscard]] Value stats() const {
+    Value::Map by_f;
+    bool all_succeeded = true;
+    for (const auto& [f, tally] : by_f_) {
+      by_f[f] = tally.value();
+      all_succeeded = all_succeeded && (tally.ok > 0 || f == "crash");
+    }
+    Value::Map all = total_.value();
+    all["valid?"] = all_succeeded;
+    all["by-f"] = std::move(by_f);
+    return all;
+  }
+
+  [[nodiscard]] Value net() const {
+    const auto counts = [&](std::initializer_list<std::string_view> sides, bool per_op) {
+      std::int64_t sent = 0;
+      std::int64_t received = 0;
+      for (const std::string_view side : sides) {
+        sent += number_in(part_of(network_, side), "sent");
+        received += number_in(part_of(network_, side), "received");
+      }
+      Value::Map out = {{"send-count", sent}, {"recv-count", received}, {"msg-count", sent}};
+      if (per_op) out["msgs-per-op"] = per_operation(sent);
+      return out;
+    };
+    return Value::Map{{"valid?", true},
+                      {"all", counts({"clients", "servers"}, true)},
+                      {"clients", counts({"clients"}, false)},
+                      {"servers", counts({"servers"}, true)}};
+  }
+
+  [[nodiscard]] Value workload_results() const {
+    Verdict verdict = Verdict::kValid;
+    for (const Finding& finding : input_.findings) {
+      if (finding.checker != "availability") verdict = worst(verdict, finding.verdict);
+    }
+    Value::Map out = {{"valid?", validity(verdict)}};
+    const Finding* set = find("set-full");
+    if (set == nullptr) return out;
+    out["attempt-count"] = number_in(set->details, "attempted");
+    for (const char* name : {"lost", "stale", "never-read"})
+      out[fmt::format("{}-count", name)] = number_in(set->details, name);
+    out["stable-count"] = number_in(set->details, "stable") + number_in(set->details, "stale");
+    if (const Value::Map* quantiles = part_of(set->details, "stable-latencies").as_map()) {
+      Value::Map in_ms;
+      for (const auto& [quantile, ns] : *quantiles) in_ms[quantile] = Duration(*ns.as_int()).ms();
+      out["stable-latencies"] = std::move(in_ms);
+    }
+    return out;
+  }
+
+  [[nodiscard]] std::string figures(const Value& results) const {
+    std::vector<std::string> kinds;
+    for (const auto& [f, tally] : by_f_)
+      kinds.push_back(fmt::format("{} {} of {}", f, tally.ok, tally.count()));
+    std::string out =
+        fmt::format("operations: {} ({} ok, {} fail, {} info), ok-fraction {:g}", total_.count(), total_.ok,
+                    total_.fail, total_.info, per_operation(total_.ok));
+    if (kinds.size() > 1) out += fmt::format("\nok by kind: {}", fmt::join(kinds, ", "));
+    const std::int64_t servers = number_in(part_of(network_, "servers"), "sent");
+    out += fmt::format("\nmessages: {} between servers (msgs-per-op {:.2f}), {} with clients", servers,
+                       per_operation(servers), number_in(part_of(network_, "clients"), "sent"));
+    if (const Value& ms = part_of(part_of(results, "workload"), "stable-latencies"); !ms.is_nil()) {
+      out +=
+          fmt::format("\nstable-latencies: median {} ms, 95% {} ms, 99% {} ms, maximum {} ms",
+                      number_in(ms, "0.5"), number_in(ms, "0.95"), number_in(ms, "0.99"), number_in(ms, "1"));
+    }
+    for (const Value& fault : list_in(network_, "faults")) {
+      const std::int64_t count = number_in(fault, "affected");
+      const bool cuts = text_in(fault, "kind") == "partition";
+      out += fmt::format("\nthe {} at {:.2f} s {} {}", cuts ? "partition" : "packet fault",
+                         Duration(number_in(fault, "at_ns")).seconds(), cuts ? "stopped" : "affected",
+                         count == 0
+                             ? "no message"
+                             : report::count_words(static_cast<std::uint64_t>(count), "message", "messages"));
+    }
+    if (plan_.maelstrom->latency > Duration())
+      out += fmt::format("\nhost lateness: at most {} ms", Duration(number_in(network_, "late_ns")).ms());
+    return out;
+  }
+
+  // --- Findings -------------------------------------------------------------------------------------------
+
+  void gather_complaints() {
+    const auto add_complaint = [&](std::string text, std::int64_t count) {
+      complaints_.push_back(count == 1 ? std::move(text) : fmt::format("{} ({} times)", text, count));
+    };
+    for (const Value& complaint : list_in(network_, "complaints"))
+      add_complaint(text_in(complaint, "first"), number_in(complaint, "count"));
+    std::map<std::string, std::pair<std::string, std::int64_t>> malformed;  // by f: the first, and how many
+    for (const OperationRow& operation : history_.operations()) {
+      const std::string error = error_of(history_, operation);
+      if (!error.starts_with(kMalformedReply)) continue;
+      auto& seen = malformed[history_.f_text(operation.invoke)];
+      if (++seen.second == 1) seen.first = explain_miss(history_, operation, plan_);
+    }
+    for (const auto& [f, seen] : malformed) add_complaint(seen.first, seen.second);
+  }
+
+  /// A time-out is often caused by a message that the host had to drop.
+  [[nodiscard]] std::string explain(const OperationRow& operation) const {
+    std::string text = explain_miss(history_, operation, plan_);
+    if (error_of(history_, operation) != "timeout") return text;
+    if (!complaints_.empty()) return text + " " + complaints_.front();
+    if (input_.summary.progress.faults_asked > 0) return text;
+    return text + " Check that the node handles this type, replies to it, and flushes standard output.";
+  }
+
+  Story judge_failure() {
+    const Value& failure = part_of(network_, "failure");
+    // The checkers saw a run that was broken off, and the run loop was interrupted for it.
+    input_.findings.clear();
+    input_.summary.vacuous.clear();
+    const bool of_node = !part_of(failure, "node").is_nil();
+    add(kNodesFinding, of_node ? Verdict::kInvalid : Verdict::kUnknown, text_in(failure, "text"), failure);
+    Story story = tell_end(run_);
+    story.headline = headline_of(text_in(failure, "kind"), text_in(failure, "text"));
+    return story;
+  }
+
+  Story judge_load(const Value::Map& results) {
+    std::vector<std::string>& vacuous = input_.summary.vacuous;
+    if (plan_.load.rate == 0) vacuous = {"--rate 0 sends no load, so only the nodes' logs say anything"};
+    std::vector<std::string> never;
+    for (const auto& [f, tally] : by_f_) {
+      // A few compare-and-sets may all be refused by chance.
+      const bool by_chance = tally.info == 0 && tally.count() < 10 && plan_.workload.name == "lin-kv" &&
+                             error_of(history_, tally.first_miss.value_or(OperationRow())) != "timeout";
+      if (tally.ok > 0 || f == "crash" || by_chance) continue;
+      never.push_back(fmt::format("No {} succeeded. {}", f, explain(*tally.first_miss)));
+    }
+    if (!never.empty()) {
+      // The run loop says the same, without the reason.
+      std::erase_if(vacuous, [](const std::string& text) {
+        return text.find("operations succeeded") != std::string::npos;
+      });
+      vacuous.insert(vacuous.begin(), never.begin(), never.end());
+    }
+    Story story = tell_violation();
+    judge_marks(results, story);
+    return story;
+  }
+
+  Story tell_violation() {
+    Finding* opinion = find(kSecondOpinion);
+    const auto worst_finding = std::ranges::find(input_.findings, Verdict::kInvalid, &Finding::verdict);
+    const Finding* invalid = worst_finding == input_.findings.end() ? nullptr : &*worst_finding;
+    const Finding* set = find("set-full");
+    const bool doubted = opinion != nullptr && !part_of(opinion->details, "violated").is_nil() &&
+                         (invalid == nullptr || invalid == opinion);
+    std::optional<Story> story;
+    if (set != nullptr && (doubted || number_in(set->details, "lost") > 0))
+      story = tell_missing_element(run_, history_, plan_);
+    if (story && doubted) opinion->why = story->headline.text;
+    const bool unanswered =
+        invalid != nullptr && (invalid->checker == "availability" ||
+                               (invalid->checker == "echo" && !invalid->why.ends_with("(changed)")));
+    if (!story && unanswered && total_.first_miss) {
+      const OperationRow& miss = *total_.first_miss;
+      story = tell_operations(run_, history_, plan_, {miss});
+      story->headline = headline_of(
+          "unavailable",
+          fmt::format("{} of {} requests did not succeed, which is more than this test allows. {}",
+                      total_.count() - total_.ok, total_.count(), explain(miss)));
+    }
+    if (!story && invalid != nullptr) story = tell_by_witness(*worst_finding);
+    // A second opinion that adds nothing is left out.
+    std::erase_if(input_.findings,
+                  [&](const Finding& finding) { return finding.checker == kSecondOpinion && !doubted; });
+    return story ? *std::move(story) : tell_beginning(run_, history_);
+  }
+
+  /// Falls back on the report's usual headline, and follows the witness that this is about.
+  Story tell_by_witness(Finding& finding) const {
+    report::Headline usual = report::make_headline(history_, {finding}, {}, plan_.nodes);
+    // Here keys are numbers, as values are.
+    const std::string key = " of " + report::value_words(usual.key) + " at ";
+    if (const std::size_t at = usual.text.find(key); at < usual.text.find(':'))
+      usual.text.insert(at + 4, "key ");
+    const auto witness = std::ranges::find(finding.witnesses, usual.key, &Witness::key);
+    if (witness != finding.witnesses.end() && witness != finding.witnesses.begin()) {
+      std::iter_swap(finding.witnesses.begin(), witness);
+      if (!finding.witnesses.front().why.empty()) finding.why = finding.witnesses.front().why;
+    }
+    Story story = tell_finding(run_, history_, plan_, finding);
+    if (story.headline.text.empty()) story.headline = std::move(usual);
+    return story;
+  }
+
+  void judge_marks(const Value& results, Story& story) {
+    const MaelstromPlan& options = *plan_.maelstrom;
+    const Value& latencies = part_of(part_of(results, "workload"), "stable-latencies");
+    const std::int64_t late_ms = Duration(number_in(network_, "late_ns")).ms();
+    Verdict verdict = Verdict::kValid;
+    std::vector<std::string> parts;
+    const auto judge = [&](std::string_view name, double figure, std::int64_t mark, std::string_view unit) {
+      if (mark == 0) return;
+      const double excess = figure - static_cast<double>(mark);
+      // An element passes several nodes, and the host may have been late more than once on its way.
+      const bool excused = !unit.empty() && excess < static_cast<double>(2 * late_ms);
+      if (excess >= 0) verdict = worst(verdict, excused ? Verdict::kUnknown : Verdict::kInvalid);
+      parts.push_back(fmt::format("{} {:.{}f}{} is {}below {}{}", name, figure, unit.empty() ? 2 : 0, unit,
+                                  excess < 0 ? "" : "not ", mark, unit));
+    };
+    judge("msgs-per-op", per_operation(number_in(part_of(network_, "servers"), "sent")),
+          options.max_msgs_per_op, "");
+    if (!latencies.is_nil()) {
+      judge("median latency", static_cast<double>(number_in(latencies, "0.5")),
+            options.max_median_latency.ms(), " ms");
+      judge("maximum latency", static_cast<double>(number_in(latencies, "1")), options.max_latency.ms(),
+            " ms");
+    }
+    if (parts.empty()) return;
+    std::string why = fmt::format("{}", fmt::join(parts, ", "));
+    if (verdict == Verdict::kUnknown)
+      why +=
+          fmt::format(". The host itself was up to {} ms late, so run it again on an idle machine", late_ms);
+    if (verdict == Verdict::kInvalid && count_invalid() == 0)
+      story.headline = headline_of("missed mark", why + ".");
+    add(kMarksFinding, verdict, std::move(why));
+  }
+
+  const Plan& plan_;
+  const std::filesystem::path& run_;
+  report::ReportInput& input_;
+  const HistoryTable& history_;
+  const Value network_;
+  Tally total_;
+  std::map<std::string, Tally> by_f_;
+  std::vector<std::string> complaints_;
+};
+
+}  // namespace
+
+Status conclude(const Plan& plan, const std::filesystem::path& run, report::ReportInput& input) {
+  const Result<std::string> text = os::read_file(run / env::pipes::kNetworkFile);
+  if (!text.ok()) return text.error();
+  Result<Value> network = parse_json(*text);
+  if (!network.ok()) return network.error();
+  return Conclusion(plan, run, input, *std::move(network)).write();
+}
+
+}  // namespace ordeal::maelstrom

@@ -1,0 +1,427 @@
+#include "controller/maelstrom/story.h"
+
+#include "checkers/formats/json_text.h"
+#include "checkers/simple/finding_builder.h"
+#include "clients/maelstrom_client.h"
+#include "common/user_text.h"
+#include "controller/plan/maelstrom_rules.h"
+#include "controller/report/faults.h"
+#include "controller/report/wording.h"
+#include "controller/store/store.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <fstream>
+#include <functional>
+#include <map>
+#include <set>
+
+namespace ordeal::maelstrom {
+namespace {
+
+constexpr std::size_t kFlightsMax = 40;
+
+// --- The journal ------------------------------------------------------------------------------------------
+
+/// A line `sent`, before anything of it is copied or parsed.
+struct Sent {
+  Duration time;
+  std::string_view from;
+  std::string_view to;
+  std::string_view json;
+};
+
+enum class Choice : std::uint8_t { kSkip, kKeep, kOffending, kEnough };
+
+struct Chosen {
+  std::vector<Flight> flights;  ///< in the order of sending
+  bool whole = false;           ///< the journal covers the run and was read to its end
+};
+
+/// The host prints its own members first, so the first match is never inside a node's text.
+std::string_view after(std::string_view line, std::string_view label) {
+  const std::size_t at = line.find(label);
+  return at == std::string_view::npos ? std::string_view() : line.substr(at + label.size());
+}
+
+std::string_view word_after(std::string_view line, std::string_view label) {
+  const std::string_view rest = after(line, label);
+  return rest.substr(0, rest.find('"'));
+}
+
+std::int64_t number_after(std::string_view line, std::string_view label) {
+  const std::string_view rest = after(line, label);
+  std::int64_t number = 0;
+  std::from_chars(rest.data(), rest.data() + rest.size(), number);
+  return number;
+}
+
+/// Without the members that number messages. Nil if it cannot be read.
+Value payload_in(std::string_view json) {
+  const Result<Value> message = parse_json(json);
+  Value body = message.ok() && message->find("body") != nullptr ? *message->find("body") : Value();
+  if (Value::Map* members = body.as_map()) {
+    members->erase("msg_id");
+    members->erase("in_reply_to");
+  }
+  return body;
+}
+
+std::string label_of(std::string_view json) {
+  constexpr std::size_t kBytesMax = 300;
+  Value body = payload_in(json);
+  const Value* type = body.find("type");
+  if (type == nullptr || type->as_string() == nullptr) return terminal_text(json, kBytesMax);
+  const std::string kind = *type->as_string();
+  body.as_map()->erase("type");
+  return terminal_text(body.as_map()->empty() ? kind : kind + " " + print_json(body), kBytesMax);
+}
+
+/// Asks `choose` about each message, from the first at or after byte `start`, until it has had enough.
+Chosen choose_flights(const std::filesystem::path& run, const std::function<Choice(const Sent&)>& choose,
+                      std::uintmax_t start = 0) {
+  std::ifstream file(run / report::file_names::kMessages);
+  std::string line;
+  std::getline(file.seekg(static_cast<std::streamoff>(start)), line);  // the header, or the rest of a line
+  Chosen chosen{{}, file.good()};
+  std::map<std::int64_t, std::size_t> open;  // by the message's number
+  bool enough = false;
+  for (std::uint64_t number = 0; !(enough && open.empty()) && std::getline(file, line); ++number) {
+    const std::string_view what = word_after(line, "\"what\":\"");
+    const Moment moment{number, Duration(number_after(line, "\"time\":"))};
+    const std::int64_t id = number_after(line, "\"message\":");
+    if (what == "cut") chosen.whole = false;
+    if (const auto flight = open.find(id); flight != open.end()) {
+      chosen.flights[flight->second].ended = moment;
+      if (what == "lost") chosen.flights[flight->second].lost = word_after(line, ",\"text\":\"");
+      open.erase(flight);
+    }
+    if (what != "sent" || enough) continue;
+    const std::string_view rest = after(line, ",\"json\":");
+    const Sent sent{moment.time, word_after(line, "\"from\":\""), word_after(line, "\"to\":\""),
+                    rest.substr(0, rest.size() - 1)};
+    const Choice choice = choose(sent);
+    enough = choice == Choice::kEnough;
+    if (choice == Choice::kSkip || enough) continue;
+    open[id] = chosen.flights.size();
+    chosen.flights.push_back({std::string(sent.from), std::string(sent.to), label_of(sent.json), moment});
+    chosen.flights.back().offending = choice == Choice::kOffending;
+  }
+  chosen.whole = chosen.whole && !enough;
+  return chosen;
+}
+
+bool is_client_name(std::string_view name) {
+  return name.starts_with('c') && name.find_first_not_of("0123456789", 1) == std::string_view::npos;
+}
+
+bool is_with_client(const Sent& sent) {
+  return is_client_name(sent.from) || is_client_name(sent.to);
+}
+
+/// When an operation was open, and under which name its client sent.
+struct Span {
+  Span(const HistoryTable& history, const OperationRow& operation, const Plan& plan)
+      : client(maelstrom_client_name(plan, history.process(operation.invoke))),
+        from(history.time(operation.invoke)),
+        to(history.time(operation.completed() ? operation.complete : history.size() - 1)) {}
+
+  [[nodiscard]] bool covers(const Sent& sent) const { return from <= sent.time && sent.time <= to; }
+  [[nodiscard]] bool owns(const Sent& sent) const {
+    return covers(sent) && (sent.from == client || sent.to == client);
+  }
+
+  std::string client;
+  Duration from;
+  Duration to;
+};
+
+std::string seconds_text(Duration time) {
+  return fmt::format("{:.2f} s", time.seconds());
+}
+
+std::string node_asked(const HistoryTable& history, const OperationRow& operation, const Plan& plan) {
+  return maelstrom_node_names(plan)[history.node(operation.invoke).value() - 1];
+}
+
+// --- A missing element ------------------------------------------------------------------------------------
+
+struct Missing {
+  OperationRow add;
+  OperationRow read;
+  std::uint64_t count = 0;  ///< of elements that this read lacks
+};
+
+std::optional<Missing> find_missing(const HistoryTable& history) {
+  std::vector<OperationRow> operations = history.operations();
+  std::erase_if(operations,
+                [&](const OperationRow& each) { return outcome_of(history, each) != OpType::kOk; });
+  for (auto read = operations.rbegin(); read != operations.rend(); ++read) {
+    if (!history.extra(read->invoke, "final")) continue;
+    const Value result = result_of(history, *read);
+    const std::set<Value> elements(result.as_list()->begin(), result.as_list()->end());
+    std::optional<Missing> missing;
+    for (const OperationRow& add : operations) {
+      if (history.f_text(add.invoke) == "read" || elements.contains(argument_of(history, add))) continue;
+      if (!missing) missing = Missing{add, *read};
+      ++missing->count;
+    }
+    if (missing) return missing;
+  }
+  return std::nullopt;
+}
+
+/// Nodes may send an element in any form. This finds it as a number, a string or the name of a member.
+bool mentions(const Value& value, const Value& element, const std::string& digits) {
+  if (const Value::List* list = value.as_list())
+    return std::ranges::any_of(*list, [&](const Value& item) { return mentions(item, element, digits); });
+  if (const Value::Map* map = value.as_map()) {
+    return std::ranges::any_of(*map, [&](const auto& member) {
+      return member.first == digits || mentions(member.second, element, digits);
+    });
+  }
+  return value == element || value == Value(digits);
+}
+
+/// What the journal says of the element's way to `reader`, as sentences with a space before each. Sets
+/// `known` to when the element last reached that node.
+std::string trace_element(const Chosen& chosen, const std::string& element, const std::string& reader,
+                          std::optional<Duration>& known) {
+  const Flight* arrived = nullptr;
+  const Flight* dropped = nullptr;
+  std::uint64_t drops = 0;
+  bool spread = false;
+  bool under_way = false;
+  for (const Flight& flight : chosen.flights) {
+    if (is_client_name(flight.from) || is_client_name(flight.to)) continue;
+    spread = true;
+    if (flight.to != reader) continue;
+    under_way = under_way || !flight.ended;
+    if (flight.ended) (flight.lost.empty() ? arrived : dropped) = &flight;
+    if (!flight.lost.empty()) ++drops;
+  }
+  if (arrived != nullptr) {
+    known = arrived->ended->time;
+    return fmt::format(" A message from {} that contained {} reached {} at {}.", arrived->from, element,
+                       reader, seconds_text(*known));
+  }
+  if (!chosen.whole || known) return "";
+  if (under_way)
+    return fmt::format(" A message to {} that contained {} was still under way.", reader, element);
+  if (dropped != nullptr) {
+    const std::string which =
+        drops == 1 ? fmt::format("The only message to {} that contained {} was dropped", reader, element)
+                   : fmt::format("All {} messages to {} that contained {} were dropped, the last", drops,
+                                 reader, element);
+    return fmt::format(" {} at {} ({}). No node sent it again after that.", which,
+                       seconds_text(dropped->ended->time), dropped->lost);
+  }
+  return spread ? fmt::format(" Nodes passed {} on, but no message to {} contained it.", element, reader)
+                : fmt::format(" No message between nodes contained {}.", element);
+}
+
+std::string tell_kill(const HistoryTable& history, NodeId node, Duration since, const std::string& name) {
+  for (const report::FaultRecord& fault : report::faults_of(history)) {
+    if (fault.kind != "kill" || fault.from() < since || std::ranges::count(fault.nodes, node) == 0) continue;
+    return fmt::format(
+        " {} was killed at {} and lost its memory. Keep the data in the folder $ORDEAL_DATA, or "
+        "fetch it from other nodes after init.",
+        name, seconds_text(fault.from()));
+  }
+  return "";
+}
+
+/// Keeps the first and the last few of the messages between nodes to the reader.
+void thin_out(std::vector<Flight>& flights, const std::string& reader) {
+  constexpr std::ptrdiff_t kAtEachEnd = 4;
+  const auto is_attempt = [&](const Flight& flight) {
+    return flight.to == reader && !is_client_name(flight.from);
+  };
+  const std::ptrdiff_t attempts = std::ranges::count_if(flights, is_attempt);
+  std::ptrdiff_t seen = 0;
+  std::vector<Flight> kept;
+  for (Flight& flight : flights) {
+    if (!is_attempt(flight) || ++seen <= kAtEachEnd || seen > attempts - kAtEachEnd)
+      kept.push_back(std::move(flight));
+  }
+  flights = std::move(kept);
+}
+
+}  // namespace
+
+report::Headline headline_of(const std::string& kind, const std::string& text) {
+  report::Headline headline;
+  headline.kind = kind;
+  headline.text = fmt::format("{}: {}", kind, text);
+  headline.text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(headline.text.front())));
+  std::ranges::replace(headline.text, '\n', ' ');
+  return headline;
+}
+
+std::string error_of(const HistoryTable& history, const OperationRow& operation) {
+  if (!operation.completed()) return "";
+  const Value error = history.pool().value(
+      history.extra(operation.complete, "commit").value_or(history.error(operation.complete)));
+  return error.as_string() != nullptr ? *error.as_string() : "";
+}
+
+std::string explain_miss(const HistoryTable& history, const OperationRow& operation, const Plan& plan) {
+  const std::string error = error_of(history, operation);
+  const std::string node = node_asked(history, operation, plan);
+  const std::string when = seconds_text(history.time(operation.invoke));
+  if (error.starts_with(kMalformedReply))
+    return fmt::format("{} sent a malformed reply at {}: {}", node, when,
+                       error.substr(kMalformedReply.size()));
+  const std::string request =
+      fmt::format("the {} that {} sent at {}", history.f_text(operation.invoke),
+                  maelstrom_client_name(plan, history.process(operation.invoke)), when);
+  if (error == "timeout")
+    return fmt::format("{} did not answer {} within {}.", node, request,
+                       print_duration(plan.client.operation_timeout));
+  return fmt::format("On {}, {} ended with: {}.", node, request, error);
+}
+
+Story tell_beginning(const std::filesystem::path& run, const HistoryTable& history) {
+  const std::vector<OperationRow> operations = history.operations();
+  const Duration start = operations.empty() ? Duration() : history.time(operations.front().invoke);
+  std::size_t count = 0;
+  const auto choose = [&](const Sent& sent) {
+    if (sent.time < start) return Choice::kSkip;
+    return ++count > kFlightsMax ? Choice::kEnough : Choice::kKeep;
+  };
+  return {{}, "The first messages of the load", choose_flights(run, choose).flights};
+}
+
+Story tell_end(const std::filesystem::path& run) {
+  constexpr std::uintmax_t kTailBytes = std::uintmax_t{256} * 1024;
+  std::error_code error;
+  const std::uintmax_t size = std::filesystem::file_size(run / report::file_names::kMessages, error);
+  const auto every = [](const Sent&) { return Choice::kKeep; };
+  Chosen chosen = choose_flights(run, every, error || size < kTailBytes ? 0 : size - kTailBytes);
+  std::vector<Flight>& flights = chosen.flights;
+  if (flights.size() > kFlightsMax) flights.erase(flights.begin(), flights.end() - kFlightsMax);
+  return {
+      {}, chosen.whole ? "The last messages of the run" : "The last recorded messages", std::move(flights)};
+}
+
+Story tell_operations(const std::filesystem::path& run, const HistoryTable& history, const Plan& plan,
+                      const std::vector<OperationRow>& operations) {
+  std::vector<Span> spans;
+  std::vector<std::string> nodes;
+  Duration end;
+  for (const OperationRow& operation : operations) {
+    end = std::max(end, spans.emplace_back(history, operation, plan).to);
+    nodes.push_back(node_asked(history, operation, plan));
+  }
+  std::vector<std::size_t> room(spans.size(), kFlightsMax / std::max<std::size_t>(spans.size(), 3));
+  constexpr std::size_t kOwnedMax = 6;  // A node may send a client any number of messages.
+  std::vector<std::size_t> owned(spans.size());
+  const auto choose = [&](const Sent& sent) {
+    if (sent.time > end) return Choice::kEnough;
+    for (std::size_t i = 0; i < spans.size(); ++i) {
+      if (room[i] > 0 && spans[i].covers(sent) && !is_with_client(sent) &&
+          (sent.from == nodes[i] || sent.to == nodes[i])) {
+        --room[i];
+        return Choice::kKeep;
+      }
+      if (spans[i].owns(sent) && ++owned[i] <= kOwnedMax) return i == 0 ? Choice::kOffending : Choice::kKeep;
+    }
+    return Choice::kSkip;
+  };
+  return {
+      {},
+      "The operations that show the violation, and the first messages of their nodes while they were open",
+      choose_flights(run, choose).flights};
+}
+
+Story tell_finding(const std::filesystem::path& run, const HistoryTable& history, const Plan& plan,
+                   const Finding& finding) {
+  constexpr std::size_t kOperationsMax = 8;
+  if (finding.witnesses.empty()) return tell_beginning(run, history);
+  const Witness& witness = finding.witnesses.front();
+  std::vector<WitnessStep> steps = witness.stuck;
+  // The end of the order that the checker built shows what the key held.
+  const auto context = static_cast<std::ptrdiff_t>(std::min<std::size_t>(witness.longest.size(), 3));
+  steps.insert(steps.end(), witness.longest.rbegin(), witness.longest.rbegin() + context);
+  std::vector<OperationRow> operations;
+  for (const WitnessStep& step : steps) {
+    if (operations.size() == kOperationsMax) break;
+    operations.push_back({static_cast<std::uint32_t>(step.invoke),
+                          static_cast<std::uint32_t>(step.complete.value_or(OperationRow::kOpen))});
+  }
+  Story story = tell_operations(run, history, plan, operations);
+  const auto own_words = [&] { return witness.why.substr(0, witness.why.rfind(" (")) + "."; };
+  if (finding.checker == "echo") story.headline = headline_of("wrong echo", own_words());
+  if (finding.checker == "maelstrom-counter") story.headline = headline_of("wrong sum", own_words());
+  if (finding.checker.starts_with("maelstrom-read-")) {
+    const std::string name = witness.why.substr(witness.why.rfind(" (") + 2);
+    story.headline = headline_of("anomaly " + name.substr(0, name.size() - 1), own_words());
+  }
+  if (witness.why.ends_with("(unseen)") && !operations.empty()) {
+    const Value steps_of_send = argument_of(history, operations[0]);
+    const Value::List& send = *steps_of_send.as_list()->front().as_list();
+    story.headline = headline_of(
+        "lost message",
+        fmt::format("{} acknowledged message {} of key {} at {}, but no poll returned it, not even the "
+                    "final polls from offset 0.",
+                    node_asked(history, operations[0], plan), to_text(send.back()), to_text(witness.key),
+                    seconds_text(history.time(operations[0].complete))));
+  }
+  if (finding.checker == "unique-ids" && operations.size() == 2) {
+    story.headline =
+        headline_of("duplicate id", fmt::format("{} returned {} at {}, and {} returned it again at {}.",
+                                                node_asked(history, operations[0], plan),
+                                                terminal_text(print_json(result_of(history, operations[0]))),
+                                                seconds_text(history.time(operations[0].complete)),
+                                                node_asked(history, operations[1], plan),
+                                                seconds_text(history.time(operations[1].complete))));
+  }
+  return story;
+}
+
+std::optional<Story> tell_missing_element(const std::filesystem::path& run, const HistoryTable& history,
+                                          const Plan& plan) {
+  constexpr std::size_t kAttemptsMax = 100'000;
+  const std::optional<Missing> missing = find_missing(history);
+  if (!missing) return std::nullopt;
+  const Value element = argument_of(history, missing->add);
+  const std::string digits = to_text(element);
+  const std::string origin = node_asked(history, missing->add, plan);
+  const std::string reader = node_asked(history, missing->read, plan);
+  const Span add(history, missing->add, plan);
+  const Span read(history, missing->read, plan);
+  std::size_t owned = 0;
+  std::size_t others = 0;
+  std::size_t attempts = 0;
+  const auto choose = [&](const Sent& sent) {
+    if (attempts == kAttemptsMax) return Choice::kEnough;
+    if ((add.owns(sent) || read.owns(sent)) && ++owned <= kFlightsMax)
+      return read.owns(sent) ? Choice::kOffending : Choice::kKeep;
+    if (sent.time < add.from || sent.time > read.from || is_with_client(sent)) return Choice::kSkip;
+    if (sent.to != reader && others == kFlightsMax / 2) return Choice::kSkip;
+    if (sent.json.find(digits) == std::string_view::npos || !mentions(payload_in(sent.json), element, digits))
+      return Choice::kSkip;
+    ++(sent.to == reader ? attempts : others);
+    return Choice::kKeep;
+  };
+  Chosen chosen = choose_flights(run, choose);
+
+  const bool of_broadcast = plan.workload.name == "broadcast";
+  std::string text = fmt::format("{} acknowledged {} {} at {}, but the final read of {} at {} lacks it",
+                                 origin, of_broadcast ? "message" : "element", digits, seconds_text(add.to),
+                                 reader, seconds_text(read.from));
+  text += missing->count == 1 ? "." : fmt::format(" and {} more.", report::count_words(missing->count - 1));
+  std::optional<Duration> known = origin == reader ? std::optional(add.from) : std::nullopt;
+  text += trace_element(chosen, digits, reader, known);
+  if (known) text += tell_kill(history, history.node(missing->read.invoke), *known, reader);
+  thin_out(chosen.flights, reader);
+  return Story{headline_of(of_broadcast ? "lost broadcast" : "lost element", text),
+               fmt::format("The messages that contain {}: the first ones, and the first and last ones to {}",
+                           digits, reader),
+               std::move(chosen.flights)};
+}
+
+}  // namespace ordeal::maelstrom
