@@ -22,9 +22,10 @@ namespace {
 /// A text shows its format in its first bytes, as a rule; but a log may begin with much that is no history.
 constexpr std::size_t kHeadSize = std::size_t{1} << 16;
 constexpr std::size_t kHeadSizeMax = std::size_t{1} << 24;
+constexpr std::size_t kHeadQuoted = 20;
 
 bool is_blank(std::string_view text) {
-  return text.find_first_not_of(" \t\r\n") == std::string_view::npos;
+  return std::ranges::all_of(text, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
 }
 
 Error unknown_format(std::string_view head) {
@@ -41,8 +42,9 @@ Error unknown_format(std::string_view head) {
   }
   std::vector<std::string_view> names;
   for (const FormatInfo& info : list_formats()) names.push_back(info.name);
-  return invalid_argument(
-      fmt::format("looks like no history format that is known; say which it is: {}", fmt::join(names, ", ")));
+  return invalid_argument(fmt::format(
+      "looks like no history format that is known; say which it is: {}. It begins with '{}'",
+      fmt::join(names, ", "), terminal_text(head.substr(0, std::min(head.find('\n'), kHeadQuoted)))));
 }
 
 /// Reads a history as its bytes arrive. Its errors do not say where the bytes are from.
@@ -107,8 +109,9 @@ class HistoryLoader {
       head_ = *std::move(converted);
     }
     if (!known_) {
-      const std::optional<HistoryFormat> format = detect_format(head_);
-      if (!at_end && (is_blank(head_) || (!format && head_.size() < kHeadSizeMax))) {
+      const bool waits = !at_end && is_blank(head_);
+      const std::optional<HistoryFormat> format = waits ? std::nullopt : detect_format(head_);
+      if (waits || (!at_end && !format && head_.size() < kHeadSizeMax)) {
         head_enough_ = 2 * head_.size();
         return {};
       }

@@ -209,7 +209,7 @@ bool is_loose_jsonl(std::string_view head) {
     if (tried == 0 && !loose) {
       const std::string_view line = start.substr(0, start.find('\n'));
       const std::size_t last = line.find_last_not_of(" \t\r");
-      loose = member_or_nil(members, "index") == Value(1) || line[last] != '}';
+      loose = member_or_nil(members, "index") == Value(1) || line[last] != '}' || line.find('\r') < last;
     }
     return !loose && ++tried < kLooseObjectsTried;
   });
@@ -251,7 +251,7 @@ Result<ParsedHistory> parse_loose_jsonl(std::string_view text) {
   if (first_index != 0) parsed.notes.emplace_back("the index counts from 1");
   if (!nodes.empty()) parsed.notes.emplace_back("nodes are called n1, n2, ... in order of appearance");
   if (parsed.notes.empty())
-    parsed.notes.emplace_back("operations span several lines, and are read as one each");
+    parsed.notes.emplace_back("the operations are not one to a line, so each JSON object is read as one");
   return parsed;
 }
 

@@ -13,6 +13,7 @@
 #include "controller/store/run_info.h"
 
 #include <fmt/format.h>
+#include <sys/resource.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -65,7 +66,12 @@ int refused(const Error& error) {
 std::uint64_t usual_memory_mb() {
   constexpr std::uint64_t kMost = 4096;
   constexpr std::uint64_t kLeast = 256;
-  return std::clamp(report::describe_machine().memory_bytes / 4 >> 20, kLeast, kMost);
+  std::uint64_t bytes = report::describe_machine().memory_bytes / 4;
+  // Under `ulimit -v` a clear refusal has to come before the failed allocation. A growing buffer exists
+  // twice.
+  if (rlimit cap{}; ::getrlimit(RLIMIT_AS, &cap) == 0)
+    bytes = std::min<std::uint64_t>(bytes, cap.rlim_cur / 3);
+  return std::clamp(bytes >> 20, kLeast, kMost);
 }
 
 int exit_of_error(const Error& error) {

@@ -382,7 +382,8 @@ TEST_F(CheckOfARun, NeverWritesIntoAHistoryThatIsAFolder) {
 
 TEST_F(CheckOfARun, WritesBesideAHistoryOfJepsen) {
   std::filesystem::remove(path("history.jsonl"));
-  std::ofstream(path("history.edn")) << "{:process 0, :type :invoke, :f :read, :value nil}\n";
+  std::ofstream(path("history.edn")) << "{:process 0, :type :invoke, :f :read, :value nil}\n"
+                                        "{:process 0, :type :ok, :f :read, :value nil}\n";
   CheckCommandOptions options;
   options.path = directory_.path();
   options.certificate = path("certificate");
