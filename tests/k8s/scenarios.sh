@@ -245,6 +245,32 @@ kill_in_partition() {
 }
 
 # Nodes from an image that has nothing of ours.
+# A Job gets the whole folder, links included. A secret is refused wherever the cluster would keep it.
+private_files() {
+  local attached=(--attach statefulset/etcd --system ./etcd --plan plan.yaml)
+  local job=(--controller job --client-image k8s-lab.local/python:1)
+  start_etcd
+  cp -r "$tests/../../systems/etcd" .
+  mkdir etcd/src
+  mv etcd/client.py etcd/src
+  ln -s src etcd/lib
+  echo tangerine-4711 > etcd/.env
+  sed -i 's|client.py|lib/client.py|' etcd/system.yaml
+  sed -i 's|^connections = {}|&\nassert open(".env").read()|' etcd/src/client.py
+  plan 3s 'at: 1s, for: 1s, fault: pause, target: n2'
+  run 0 "${attached[@]}" "${job[@]}"
+  sed -i 's|^options: {|&password: {secret: true, file: .env}, |' etcd/system.yaml
+  sed -i 's|^assert \(.*\)|print(\1, file=sys.stderr)|' etcd/src/client.py
+  run 254 --env k8s --system ./etcd --plan plan.yaml
+  says "'password' is secret"
+  run 254 "${attached[@]}" "${job[@]}"
+  says 'cannot hand a secret to a Job'
+  run 0 "${attached[@]}"
+  grep -qF '***' store/latest/nodes/clients/client-1.log
+  if grep -r tangerine-4711 store said; then false; fi
+  eventually nothing_left
+}
+
 other_system() {
   cp -r "$tests/../../systems/etcd" .
   sed -i 's|^node:|&\n  image: k8s-lab.local/etcd:1|' etcd/system.yaml
