@@ -18,10 +18,11 @@ constexpr Duration kObserveMin = milliseconds(5);
 constexpr Duration kObserveMax = milliseconds(60);
 /// Nodes that merge change with every write. They are polled about as often as real ones.
 constexpr Duration kPollPause = milliseconds(90);
-/// So many events within kPaceMin of virtual time are a storm of messages that feeds itself. A cluster under
-/// full load has a tenth of them.
+/// So many events within kPaceMin of virtual time are a storm of messages among the nodes, unless clients
+/// keep them that busy.
 constexpr std::uint64_t kPaceEvents = 1U << 20;
-constexpr Duration kPaceMin = milliseconds(250);
+constexpr Duration kPaceMin = seconds(2);
+constexpr std::size_t kBusyHistoryLines = kPaceEvents / 100;
 
 }  // namespace
 
@@ -76,7 +77,9 @@ void World::happen_next() {
 
 void World::watch_pace() {
   const Duration took = now_ - std::exchange(paced_at_, now_);
-  if (took >= kPaceMin) return;
+  const bool busy = history_.size() > kBusyHistoryLines &&
+                    history_[history_.size() - kBusyHistoryLines].time > now_ - MonotonicTime() - took;
+  if (took >= kPaceMin || busy) return;
   overrun_ = fmt::format(
       "the simulation stopped at {}, because its last {} events took only {} of virtual time. The nodes may "
       "be in "

@@ -28,6 +28,19 @@ TEST(BankWorkload, MovesMoneyBetweenTwoAccounts) {
   EXPECT_GT(transfers, 50);
 }
 
+TEST(BankWorkload, KnowsAFinalReadThatLacksAnAcknowledgedTransfer) {
+  BankWorkload workload({.accounts = 2});
+  Rng rng(1);
+  Op transfer;
+  while (transfer.f != "transfer") transfer = *workload.next(rng, ProcessId(0));
+  const Op untouched = make_op({}, "read", "bank", Value::List{100, 100});
+  EXPECT_FALSE(workload.is_behind(untouched));
+  Op completion = transfer;
+  completion.type = OpType::kOk;
+  workload.completed(transfer, completion);
+  EXPECT_TRUE(workload.is_behind(untouched));
+}
+
 TEST(BankWorkload, FindsMoneyThatCameOrWentAndDebts) {
   const BankWorkload workload({.accounts = 2});
   const auto verdict = [&](std::int64_t one, std::int64_t other) {

@@ -35,10 +35,10 @@ struct Done {
   return history;
 }
 
-/// By the only checker of the workload.
+/// By the first checker of the workload.
 [[nodiscard]] inline Finding judge(const Workload& workload, const std::vector<Done>& operations) {
   const auto checkers = workload.checkers();
-  ORDEAL_CHECK(checkers.size() == 1);
+  ORDEAL_CHECK(!checkers.empty());
   return checkers.front()->check(HistoryTable(history_of(operations)), Budget());
 }
 

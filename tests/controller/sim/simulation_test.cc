@@ -386,6 +386,23 @@ TEST(Simulation, DoesNotCompareWithALogThatASnapshotReplaced) {
   EXPECT_THAT(result.marks, ::testing::Contains(Mark::kSnapshotInstalled));
 }
 
+TEST(Simulation, StopsAStormOfMessages) {
+  const Result<Plan> plan = parse_plan(R"(
+version: 1
+protocol: multipaxos
+plants: [P15]
+time_limit: 24s
+node: {election-timeout: 500ms, heartbeat: 50ms}
+sim: {delay: [1us, 5us], sync: [1us, 5us]}
+faults: {events: [{at: 1s, for: 2s, fault: partition, shape: halves, target: minority}]}
+)",
+                                       "storm");
+  ASSERT_TRUE(plan.ok()) << plan.error().message;
+  const SimResult result = run(*plan, 1);
+  EXPECT_EQ(result.outcome, Outcome::kUnknown);
+  EXPECT_THAT(result.why, HasSubstr("storm of messages"));
+}
+
 TEST(Simulation, RefusesAPlanThatTheNodeWouldRefuse) {
   Plan plan = default_plan();
   plan.node_flags["heartbeat"] = "5s";

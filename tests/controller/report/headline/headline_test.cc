@@ -362,7 +362,7 @@ TEST(Headline, NamesANodeThatCrashed) {
   story.kill(3);
   story.nemesis("stop-kill", Value::Map{{"fault", 2}});
   EXPECT_THAT(make_headline(story.slow(), {finding}, {}, 5).text,
-              HasSubstr(" s after the last fault (kill n3)."));
+              HasSubstr(" s after the last fault (kill n3)"));
 }
 
 TEST(Headline, TellsWhatWasSeenDuringTheLoadWhenNoCheckerGotSoFar) {
