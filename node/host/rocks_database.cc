@@ -143,26 +143,30 @@ Status make_directory(rocksdb::Env& env, const std::string& directory) {
   return sync_directory(env, above);
 }
 
+Status iterator_status(const rocksdb::Iterator& it, const ReadGuard& guard, std::string_view doing) {
+  const rocksdb::Status status = it.status().ok() ? rocksdb::Status(guard.status()) : it.status();
+  return status.ok() ? Status() : Status(rocks_error(status, doing));
+}
+
 class RocksRange : public RocksDatabase::Range {
  public:
-  RocksRange(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family, std::size_t prefix_size, Bytes first,
-             Bytes last)
-      : prefix_size_(prefix_size), last_(std::move(last)), bound_(last_) {
+  RocksRange(rocksdb::DB& db, const ReadGuard& guard, rocksdb::ColumnFamilyHandle* family,
+             std::size_t prefix_size, Bytes first, Bytes last)
+      : guard_(guard), prefix_size_(prefix_size), last_(std::move(last)), bound_(last_) {
     rocksdb::ReadOptions options;
     if (!last_.empty()) options.iterate_upper_bound = &bound_;
     it_.reset(db.NewIterator(options, family));
     it_->Seek(first);
   }
 
-  [[nodiscard]] bool valid() const override { return it_->Valid(); }
+  [[nodiscard]] bool valid() const override { return it_->Valid() && guard_.status().ok(); }
   [[nodiscard]] std::string_view key() const override { return view(it_->key()).substr(prefix_size_); }
   [[nodiscard]] std::string_view value() const override { return view(it_->value()); }
   void next() override { it_->Next(); }
-  [[nodiscard]] Status status() const override {
-    return it_->status().ok() ? Status() : Status(rocks_error(it_->status(), "reading a range"));
-  }
+  [[nodiscard]] Status status() const override { return iterator_status(*it_, guard_, "reading a range"); }
 
  private:
+  const ReadGuard& guard_;
   std::size_t prefix_size_;
   Bytes last_;
   rocksdb::Slice bound_;
@@ -171,8 +175,14 @@ class RocksRange : public RocksDatabase::Range {
 
 class PinnedState : public StateCursor {
  public:
-  PinnedState(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family, Bytes prefix, Bytes end)
-      : db_(db), prefix_(std::move(prefix)), end_(std::move(end)), bound_(end_), pin_(db.GetSnapshot()) {
+  PinnedState(rocksdb::DB& db, const ReadGuard& guard, rocksdb::ColumnFamilyHandle* family, Bytes prefix,
+              Bytes end)
+      : db_(db),
+        guard_(guard),
+        prefix_(std::move(prefix)),
+        end_(std::move(end)),
+        bound_(end_),
+        pin_(db.GetSnapshot()) {
     rocksdb::ReadOptions options;
     options.snapshot = pin_;
     options.fill_cache = false;
@@ -185,16 +195,15 @@ class PinnedState : public StateCursor {
   }
 
   void seek(std::string_view key) override { it_->Seek(prefix_ + Bytes(key)); }
-  [[nodiscard]] bool valid() const override { return it_->Valid(); }
+  [[nodiscard]] bool valid() const override { return it_->Valid() && guard_.status().ok(); }
   [[nodiscard]] std::string_view key() const override { return view(it_->key()).substr(prefix_.size()); }
   [[nodiscard]] std::string_view value() const override { return view(it_->value()); }
   void next() override { it_->Next(); }
-  [[nodiscard]] Status status() const override {
-    return it_->status().ok() ? Status() : Status(rocks_error(it_->status(), "reading a snapshot"));
-  }
+  [[nodiscard]] Status status() const override { return iterator_status(*it_, guard_, "reading a snapshot"); }
 
  private:
   rocksdb::DB& db_;
+  const ReadGuard& guard_;
   Bytes prefix_;
   Bytes end_;
   rocksdb::Slice bound_;
@@ -213,8 +222,9 @@ Error rocks_error(const rocksdb::Status& status, std::string_view doing) {
 
 Result<std::unique_ptr<RocksDatabase>> RocksDatabase::open(const RocksOptions& how) {
   std::unique_ptr<RocksDatabase> database(new RocksDatabase());
-  const auto file_system =
-      with_plants(how.file_system ? how.file_system : rocksdb::FileSystem::Default(), how.plants);
+  database->guard_ =
+      std::make_shared<ReadGuard>(how.file_system ? how.file_system : rocksdb::FileSystem::Default());
+  const auto file_system = with_plants(database->guard_, how.plants);
   database->env_ = rocksdb::NewCompositeEnv(
       with_allocated_wal(file_system, [&wait = database->wait_for_room_] { return wait && wait(); }));
   if (Status made = make_directory(*database->env_, how.directory); !made.ok()) return made.error();
@@ -229,8 +239,10 @@ Result<std::unique_ptr<RocksDatabase>> RocksDatabase::open(const RocksOptions& h
   options.wal_filter = database->no_gaps_.get();
   const rocksdb::Status status =
       rocksdb::DB::Open(options, how.directory, families, &database->families_, &db);
-  if (!status.ok()) return open_error(how.directory, status);
   database->db_.reset(db);
+  if (const rocksdb::Status read = database->guard_->status(); !read.ok())
+    return rocks_error(read, "opening " + how.directory);
+  if (!status.ok()) return open_error(how.directory, status);
   auto mark = DurableMark::open(*database->env_, how.directory);
   if (!mark.ok()) return mark.error();
   database->mark_ = std::move(*mark);
@@ -372,6 +384,7 @@ Result<std::optional<Bytes>> RocksDatabase::get(Space space, Generation generati
                                                 std::string_view key) const {
   Bytes value;
   const rocksdb::Status status = db_->Get({}, family(space), full_key(space, generation, key), &value);
+  if (const rocksdb::Status read = guard_->status(); !read.ok()) return rocks_error(read, "reading a key");
   if (status.ok()) return std::optional<Bytes>(std::move(value));
   if (status.IsNotFound()) return std::optional<Bytes>();
   return rocks_error(status, "reading a key");
@@ -382,12 +395,12 @@ std::unique_ptr<RocksDatabase::Range> RocksDatabase::range(Space space, Generati
                                                            std::string_view last) const {
   const std::size_t prefix_size = space == Space::kLog ? 0 : 4;
   return std::make_unique<RocksRange>(
-      *db_, family(space), prefix_size, full_key(space, generation, first),
+      *db_, *guard_, family(space), prefix_size, full_key(space, generation, first),
       last.empty() ? end_of(space, generation) : full_key(space, generation, last));
 }
 
 std::unique_ptr<StateCursor> RocksDatabase::pin(Generation generation) const {
-  return std::make_unique<PinnedState>(*db_, families_[2], generation_prefix(generation),
+  return std::make_unique<PinnedState>(*db_, *guard_, families_[2], generation_prefix(generation),
                                        end_of(Space::kState, generation));
 }
 

@@ -10,6 +10,7 @@
 #include "node/host/overlay.h"
 #include "node/host/rocks_full_disk.h"
 #include "node/host/rocks_options.h"
+#include "node/host/rocks_read_guard.h"
 #include "node/store.h"
 
 #include <rocksdb/db.h>
@@ -114,6 +115,7 @@ class RocksDatabase {
 
   std::shared_ptr<Watcher> watcher_;
   WaitForRoom wait_for_room_;
+  std::shared_ptr<ReadGuard> guard_;
   std::unique_ptr<rocksdb::Env> env_;  // outlives db_ and mark_
   std::unique_ptr<DurableMark> mark_;
   std::unique_ptr<rocksdb::WalFilter> no_gaps_;  // asked while the database opens

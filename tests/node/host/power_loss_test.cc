@@ -100,6 +100,8 @@ TEST(PowerLoss, EffectsAtTheEndOfALogFileAreNotLostAlone) {
   }
 }
 
+constexpr std::size_t kKeysOfThreeLives = 3 * 10 - 2 * 3;
+
 /// Three starts, so that the data lie in several tables and in the log file. Each start erases a range.
 void write_in_three_lives(const host::RocksOptions& options) {
   for (int life = 0; life < 3; ++life) {
@@ -126,7 +128,6 @@ std::optional<std::size_t> keys_after_opening(const host::RocksOptions& options)
 }
 
 TEST(ReadError, EachReadOfAnOpeningMayFailWithoutALoss) {
-  constexpr std::size_t kKeys = 3 * 10 - 2 * 3;
   std::uint64_t read = 0;
   for (;; ++read) {
     FaultyDisk disk{Rng(1)};
@@ -136,11 +137,30 @@ TEST(ReadError, EachReadOfAnOpeningMayFailWithoutALoss) {
     options.free_bytes = [](const std::string&) { return UINT64_MAX; };
     ASSERT_NO_FATAL_FAILURE(write_in_three_lives(options));
     disk.plan({DiskFault::Kind::kReadFails, FileKind::kAny, read});
-    EXPECT_EQ(keys_after_opening(options).value_or(kKeys), kKeys) << "read " << read << " failed";
+    EXPECT_EQ(keys_after_opening(options).value_or(kKeysOfThreeLives), kKeysOfThreeLives)
+        << "read " << read << " failed";
     if (disk.struck(DiskFault::Kind::kReadFails) == 0) break;
-    EXPECT_EQ(keys_after_opening(options), kKeys) << "at the start after read " << read << " failed";
+    EXPECT_EQ(keys_after_opening(options), kKeysOfThreeLives)
+        << "at the start after read " << read << " failed";
   }
   EXPECT_GE(read, 20U);
+}
+
+TEST(ReadError, IsFinalUntilTheNextStart) {
+  FaultyDisk disk{Rng(1)};
+  host::RocksOptions options;
+  options.directory = "/data";
+  options.file_system = make_faulty_file_system(disk);
+  options.free_bytes = [](const std::string&) { return UINT64_MAX; };
+  ASSERT_NO_FATAL_FAILURE(write_in_three_lives(options));
+  {
+    auto storage = host::open_rocks_storage(options);
+    ASSERT_TRUE(storage.ok()) << storage.error().message;
+    disk.plan({DiskFault::Kind::kReadFails, FileKind::kTable, 0});
+    EXPECT_FALSE((*storage)->view().scan(Space::kLog, "", "", [](auto, auto) { return true; }).ok());
+    EXPECT_FALSE((*storage)->view().get(Space::kLog, "0-0").ok());
+  }
+  EXPECT_EQ(keys_after_opening(options), kKeysOfThreeLives);
 }
 
 class Troubled : public ::testing::TestWithParam<Trouble> {};
