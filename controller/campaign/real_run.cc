@@ -199,6 +199,9 @@ class Campaign {
       if (!left_out.ok()) return left_out.error();
       if (!left_out->empty()) observer_.note(NoteKind::kSetup, "note: " + *left_out);
     }
+    if (effects_needed(options_).peer_traffic) {
+      if (Status covered = env::cover_further_addresses(cluster); !covered.ok()) return covered.error();
+    }
     // Once now, so that the sync at the start of the load has little left to do.
     if (env::may_lose_power(plan)) {
       if (Status synced = env::make_data_durable(cluster); !synced.ok()) return synced.error();

@@ -6,9 +6,11 @@
 #include "nemesis/shim/record.h"
 #include "os/clocks.h"
 #include "os/fd.h"
+#include "os/json.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <boost/json/value.hpp>
 
 #include <fcntl.h>
 #include <sys/random.h>
@@ -19,6 +21,7 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <map>
 
 namespace ordeal::env {
 namespace {
@@ -48,12 +51,12 @@ Status not_in_time(const HealthCheck& sick, Duration limit) {
 
 /// In the order of the nodes.
 std::vector<HttpAnswer> ask_each_agent(const Cluster& cluster, const std::string& method,
-                                       const std::string& path) {
+                                       const std::string& path, const std::string& body = "") {
   Transport transport;
   std::vector<HttpAnswer> answers(cluster.endpoints().size());
   std::size_t missing = answers.size();
   for (std::size_t i = 0; i < answers.size(); ++i) {
-    HttpRequest request{method, cluster.endpoints()[i].agent_url() + path, "", cluster.token()};
+    HttpRequest request{method, cluster.endpoints()[i].agent_url() + path, body, cluster.token()};
     request.timeout = kFirstLeaseLimit;
     transport.start(std::move(request), [&, i](HttpAnswer answer) {
       answers[i] = std::move(answer);
@@ -159,6 +162,30 @@ Result<std::string> fit_faults_to_nodes(const Cluster& cluster, Plan& plan) {
     support->leave_out_impossible(plan);
   }
   return left_out_text(plan);
+}
+
+Status cover_further_addresses(Cluster& cluster) {
+  if (cluster.runtime() != nullptr) return {};
+  std::map<std::string, std::vector<std::size_t>> owners;
+  std::vector<HttpAnswer> answers = ask_each_agent(cluster, "GET", "/connections");
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    const boost::json::value root = os::read_json(answers[i].body);
+    for (const boost::json::value& address : os::list_at(root, "/addresses"))
+      owners[os::text_at(address, "")].push_back(i);
+  }
+  std::vector<Endpoint> all = endpoints_with_clients(cluster);
+  for (const Endpoint& endpoint : all) {
+    for (const std::string& known : endpoint.addresses()) owners.erase(known);
+  }
+  // An address that several nodes have says nothing about who sent a packet.
+  std::erase_if(owners, [](const auto& entry) { return entry.second.size() > 1; });
+  if (owners.empty()) return {};
+  for (const auto& [address, nodes] : owners) all[nodes.front()].more_addresses.push_back(address);
+  answers = ask_each_agent(cluster, "PUT", "/peers", peers_body(all));
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    if (!answers[i].answered || answers[i].status != 200) return answer_error(answers[i], all[i].node);
+  }
+  return {};
 }
 
 HttpRequest node_health_request(const System& system, const Endpoint& node) {

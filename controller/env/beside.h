@@ -45,6 +45,10 @@ struct AgentFiles {
 /// without such a fault.
 [[nodiscard]] Result<std::string> fit_faults_to_nodes(const Cluster& cluster, Plan& plan);
 
+/// Has link faults match the further addresses that nodes have given themselves. Does nothing where a runtime
+/// may move the nodes, since it tells their addresses then.
+[[nodiscard]] Status cover_further_addresses(Cluster& cluster);
+
 /// Something that must answer 200 before a cluster counts as started.
 struct Healthy {
   std::string name;  ///< "ordeal-node of n1"

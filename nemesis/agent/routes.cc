@@ -4,9 +4,16 @@
 #include "nemesis/agent/sockets.h"
 #include "os/clocks.h"
 
+#include <arpa/inet.h>
 #include <fmt/format.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <boost/json/array.hpp>
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
 
 #include <algorithm>
+#include <array>
 #include <fstream>
 #include <utility>
 
@@ -44,6 +51,28 @@ HttpResponse not_allowed(const HttpRequest& request, const std::string& allow) {
           error_body("method_not_allowed",
                      fmt::format("{} takes {}, not {}", shown(request.target), allow, request.method)),
           "application/json", allow};
+}
+
+/// Those by which another node could reach this one, in the families in which `known` has one.
+boost::json::array interface_addresses(const PeerAddresses& known) {
+  boost::json::array found;
+  ifaddrs* all = nullptr;
+  if (getifaddrs(&all) != 0) return found;
+  for (const ifaddrs* each = all; each != nullptr; each = each->ifa_next) {
+    if (each->ifa_addr == nullptr || (each->ifa_flags & IFF_LOOPBACK) != 0) continue;
+    const int family = each->ifa_addr->sa_family;
+    std::array<char, INET6_ADDRSTRLEN> text{};
+    if (family == AF_INET && !known.ipv4.empty()) {
+      inet_ntop(family, &reinterpret_cast<const sockaddr_in*>(each->ifa_addr)->sin_addr, text.data(),
+                text.size());
+    } else if (family == AF_INET6 && !known.ipv6.empty()) {
+      const in6_addr& address = reinterpret_cast<const sockaddr_in6*>(each->ifa_addr)->sin6_addr;
+      if (!IN6_IS_ADDR_LINKLOCAL(&address)) inet_ntop(family, &address, text.data(), text.size());
+    }
+    if (text[0] != '\0') found.emplace_back(text.data());
+  }
+  freeifaddrs(all);
+  return found;
 }
 
 }  // namespace
@@ -230,8 +259,9 @@ void Routes::connections(const HttpRequest& request, const HttpServer::Reply& re
   if (request.method != "GET") return reply(not_allowed(request, "GET"));
   answer(
       [this, members = probes_.peers()] {
-        return ok(fmt::format(R"({{"connections":{}}})",
-                              count_peer_connections(read_sockets(), members, options_.node)));
+        return ok(boost::json::serialize(boost::json::object{
+            {"connections", count_peer_connections(read_sockets(), members, options_.node)},
+            {"addresses", interface_addresses(members.at(options_.node))}}));
       },
       reply);
 }

@@ -1,12 +1,10 @@
-# The same store, with traffic that the cut misses.
-# expect: vacuous
-# says: dropped 0 of
-# says: hit none of the system's packets
-# sample: yes
+# The cut also reaches an address that the nodes have given themselves.
+# expect: invalid
+# says: dropped [1-9][0-9,]* of the system's packets
 version: 1
 seed: 1
 system: {folder: ../second-address}
-time_limit: 2s
+time_limit: 3s
 workload: {name: register}
 load: {concurrency: 2, rate: 60}
 client: {operation_timeout: 1s}

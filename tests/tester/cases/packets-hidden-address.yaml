@@ -3,7 +3,7 @@
 # says: acted on 0 of
 version: 1
 seed: 1
-system: {folder: ../second-address}
+system: {folder: ../second-address, device: lo}
 time_limit: 2s
 workload: {name: register}
 load: {concurrency: 2, rate: 60}
