@@ -27,6 +27,9 @@ struct YamlRefusal {
   std::string message;
 };
 
+/// Far above the limit on depth, because brackets in quotes and comments are counted too.
+constexpr std::size_t kOpenBracketsMax = 10'000;
+
 constexpr std::string_view kBracesHint = "Put quotes around a text that contains {{, as in \"{{id}}\"";
 
 /// What a node costs each time that an alias repeats it.
@@ -238,10 +241,17 @@ std::string decode_yaml(std::string_view bytes, const YamlLimits& limits) {
   std::string text;
   int line = 1;
   char before = 0;
+  std::size_t brackets = 0;
   for (const char c : *utf8) {
     // yaml-cpp takes \x04 for the end of the text.
     if (c == '\0' || c == '\x04')
       throw YamlRefusal{line, fmt::format("not YAML: the line has the byte {}", terminal_text({&c, 1}))};
+    // yaml-cpp scans all of these before its first event, which would take seconds.
+    if (c == '[' || c == '{') ++brackets;
+    if ((c == ']' || c == '}') && brackets > 0) --brackets;
+    if (brackets > kOpenBracketsMax)
+      throw YamlRefusal{line,
+                        fmt::format("nested too deeply. More than {} brackets are open", kOpenBracketsMax)};
     if (std::exchange(before, c) == '\r' && c == '\n') continue;
     text += c == '\r' ? '\n' : c;
     if (text.back() == '\n') ++line;

@@ -137,6 +137,7 @@ TEST(YamlLoader, EachLimitCountsWhatAliasesStandFor) {
   EXPECT_THAT(loaded("[&a 12345, *a, *a]", {.expanded_bytes = 17}), HasSubstr("more than 17 bytes of text"));
   EXPECT_EQ(loaded("[[[1]]]", {.depth = 3}), "[[[1]]]");
   EXPECT_THAT(loaded("[&a [[1]], [*a]]", {.depth = 3}), HasSubstr("nested too deeply"));
+  EXPECT_THAT(loaded(std::string(10'001, '[')), HasSubstr("More than 10000 brackets"));
   EXPECT_THAT(loaded("[1, 2]", {.bytes = 5}), HasSubstr("larger than 5 bytes"));
 }
 

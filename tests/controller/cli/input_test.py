@@ -272,8 +272,9 @@ class Limits(Case):
             self.ordeal(command, "/dev/zero", code=REFUSED, preexec_fn=cap_memory)
 
     def test_an_endless_history_is_refused_within_a_gigabyte(self):
-        with subprocess.Popen(["yes", " " * 1000], stdout=subprocess.PIPE) as blanks:
-            self.ordeal("check", "-", stdin=blanks.stdout, code=REFUSED, says="--memory", preexec_fn=cap_memory)
+        says = f"takes more than {10**9 // 3 >> 20 << 20} bytes"
+        with subprocess.Popen(["yes", "{:process 0 :type :invoke :f :read}"], stdout=subprocess.PIPE) as edn:
+            self.ordeal("check", "-", stdin=edn.stdout, code=REFUSED, says=says, preexec_fn=cap_memory)
 
     def test_a_simulation_that_cannot_fit_is_refused(self):
         for rate in ("500", "0"):

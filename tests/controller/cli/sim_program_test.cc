@@ -98,8 +98,8 @@ TEST(SimProgram, RefusesFlagsThatWouldMeanNothing) {
 }
 
 TEST(SimProgram, RefusesSeedsThatAreNoRange) {
-  for (const char* seeds : {"", "7", "5..1", "a..b", "1..", "..5", "1...5", "-1..5", "1..5x", "0x1..5",
-                            "1..18446744073709551616"}) {
+  for (const char* seeds :
+       {"7", "5..1", "a..b", "1..", "..5", "1...5", "-1..5", "1..5x", "1e1..50", "1..18446744073709551616"}) {
     expect_refused({{{"--seeds", seeds}, "such as 1..1000"}});
   }
 }
