@@ -225,6 +225,9 @@ class NodeClient final : public Client {
       const Value send = Value::List{"send", first_step()[1], Value::List{payload, first_step()[2]}};
       return end(OpType::kOk, Value::List{send});
     }
+    // The checker takes a map for the whole reply, which is what Maelstrom records.
+    if (op_.f == "echo" && payload.as_map() != nullptr)
+      return end(OpType::kOk, Value::Map{{"echo", payload}});
     const Payload wanted = payload_of(options_.workload, type_);
     if (wanted.fits == is_list && payload.is_nil()) payload = Value::List();
     end(OpType::kOk, wanted.name.empty() ? op_.value : payload);

@@ -104,6 +104,26 @@ std::unique_ptr<Checker> after_final_reads(std::string_view name, Check check) {
   return std::make_unique<ComposedChecker>(name, std::move(guarded));
 }
 
+/// Maelstrom skips a final read that failed, so a node that hangs escapes its check.
+Check with_every_final_read(std::string_view name, Check check) {
+  auto strict = [name, check = std::move(check)](const HistoryTable& history, const Budget& budget) {
+    Finding finding = check(history, budget);
+    if (finding.verdict == Verdict::kInvalid) return finding;
+    for (const OperationRow& read : history.operations()) {
+      if (!history.extra(read.invoke, "final") || outcome_of(history, read) == OpType::kOk) continue;
+      const std::string why = fmt::format("the final read of {} {} did not succeed",
+                                          node_name(history.node(read.invoke)), history.when(read.invoke));
+      Witness witness;
+      witness.stuck = {step_of(read, why)};
+      FindingBuilder builder(name);
+      builder.accuse("unread", std::move(witness), why);
+      return std::move(builder).finish("");
+    }
+    return finding;
+  };
+  return check_of(after_final_reads(name, std::move(strict)));
+}
+
 std::unique_ptr<Checker> second_opinion(Check check, bool counts) {
   auto opinion = [check = std::move(check), counts](const HistoryTable& history, const Budget& budget) {
     Finding finding = check(history, budget);
@@ -203,8 +223,7 @@ class GrowingSet final : public Base {
  private:
   void add_checkers(Checkers& list) const override {
     list.push_back(after_final_reads("set-full", check_set));
-    list.push_back(
-        second_opinion(check_of(after_final_reads("crdt-set", check_set_strictly)), options().strict));
+    list.push_back(second_opinion(with_every_final_read("crdt-set", check_set_strictly), options().strict));
   }
 
   std::int64_t elements_ = 0;
@@ -222,9 +241,8 @@ class Counter final : public Base {
  private:
   void add_checkers(Checkers& list) const override {
     list.push_back(make_final_counter_checker());
-    list.push_back(
-        second_opinion(check_of(after_final_reads("crdt-counter", check_of(make_crdt_counter_checker()))),
-                       options().strict));
+    list.push_back(second_opinion(
+        with_every_final_read("crdt-counter", check_of(make_crdt_counter_checker())), options().strict));
   }
 };
 
@@ -343,7 +361,8 @@ class Kafka final : public Base {
  public:
   using Base::Base;
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override {
-    if (rng.chance(1, 1000)) return make_op(process, "crash", {});
+    // A client's crash is not ok, and would count against the nodes' availability.
+    if (options().availability == 0 && rng.chance(1, 1000)) return make_op(process, "crash", {});
     if (rng.chance(1, 8)) {
       std::set<std::string> names;
       for (std::uint64_t left = 1 + rng.below(4); left > 0; --left)

@@ -61,7 +61,8 @@ class EchoChecker final : public Checker {
     const Value result = result_of(history, operation);
     const Value* member = result.find(":echo") != nullptr ? result.find(":echo") : result.find("echo");
     if (result == sent || (member != nullptr && *member == sent)) return;
-    accuse_one(builder, "changed", operation, fmt::format("{} and returned {}", asked(), to_text(result)));
+    accuse_one(builder, "changed", operation,
+               fmt::format("{} and returned {}", asked(), to_text(member != nullptr ? *member : result)));
   }
 };
 

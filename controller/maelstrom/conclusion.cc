@@ -260,6 +260,8 @@ class Conclusion {
       if (tally.ok > 0 || f == "crash" || by_chance) continue;
       never.push_back(fmt::format("No {} succeeded. {}", f, explain(*tally.first_miss)));
     }
+    if (const auto poll = first_poll_if_no_commit_succeeded())
+      never.push_back("No commit_offsets succeeded. " + explain(*poll));
     if (!never.empty()) {
       // The run loop says the same, without the reason.
       std::erase_if(vacuous, [](const std::string& text) {
@@ -267,9 +269,34 @@ class Conclusion {
       });
       vacuous.insert(vacuous.begin(), never.begin(), never.end());
     }
+    explain_missing_final_reads();
     Story story = tell_violation();
     judge_marks(results, story);
     return story;
+  }
+
+  /// A poll stays ok when its commit fails, so the counts by operation do not show this.
+  [[nodiscard]] std::optional<OperationRow> first_poll_if_no_commit_succeeded() const {
+    std::optional<OperationRow> first;
+    for (const OperationRow& poll : history_.operations()) {
+      if (history_.f_text(poll.invoke) != "poll" || outcome_of(history_, poll) != OpType::kOk) continue;
+      const Value steps = result_of(history_, poll);
+      if (steps.as_list()->front().as_list()->back().as_map()->empty()) continue;  // nothing to commit
+      if (error_of(history_, poll).empty()) return std::nullopt;
+      if (!first) first = poll;
+    }
+    return first;
+  }
+
+  /// Gives the reason to a checker that has no final read to judge.
+  void explain_missing_final_reads() {
+    const auto finding = std::ranges::find(input_.findings, "no final read was answered", &Finding::why);
+    if (finding == input_.findings.end()) return;
+    for (const OperationRow& read : history_.operations()) {
+      if (!history_.extra(read.invoke, "final")) continue;
+      finding->why += ". " + explain(read);
+      return;
+    }
   }
 
   Story tell_violation() {

@@ -275,9 +275,10 @@ std::string explain_miss(const HistoryTable& history, const OperationRow& operat
   if (error.starts_with(kMalformedReply))
     return fmt::format("{} sent a malformed reply at {}: {}", node, when,
                        error.substr(kMalformedReply.size()));
-  const std::string request =
-      fmt::format("the {} that {} sent at {}", history.f_text(operation.invoke),
-                  maelstrom_client_name(plan, history.process(operation.invoke)), when);
+  const bool of_commit = operation.completed() && history.extra(operation.complete, "commit");
+  const std::string request = fmt::format(
+      "the {} that {} sent at {}", of_commit ? "commit_offsets" : history.f_text(operation.invoke),
+      maelstrom_client_name(plan, history.process(operation.invoke)), when);
   if (error == "timeout")
     return fmt::format("{} did not answer {} within {}.", node, request,
                        print_duration(plan.client.operation_timeout));
@@ -354,6 +355,8 @@ Story tell_finding(const std::filesystem::path& run, const HistoryTable& history
   }
   Story story = tell_operations(run, history, plan, operations);
   const auto own_words = [&] { return witness.why.substr(0, witness.why.rfind(" (")) + "."; };
+  if (witness.why.ends_with("(unread)"))
+    story.headline = headline_of("failed final read", explain_miss(history, operations.front(), plan));
   if (finding.checker == "echo") story.headline = headline_of("wrong echo", own_words());
   if (finding.checker == "maelstrom-counter") story.headline = headline_of("wrong sum", own_words());
   if (finding.checker.starts_with("maelstrom-read-")) {

@@ -72,6 +72,9 @@ class Workloads(Case):
             self.assertNotIn("[2J<script>", (self.last / page).read_text())
         xml.dom.minidom.parse(str(self.last / "messages.svg"))
 
+    def test_echo_of_the_whole_body(self):
+        self.check("nested", "-w echo --node-count 1", 1, "Wrong echo: .* and returned {.*msg_id")
+
     def test_unique_ids(self):
         self.check("echo.py", "-w unique-ids --availability total --nemesis partition", 0,
                    "the partition at .* stopped no message")
@@ -111,6 +114,17 @@ class Workloads(Case):
     def test_kafka(self):
         self.check("primary.py", "-w kafka --concurrency 2n --rate 500", 0, "kafka-log-drained: valid")
         self.check("primary.py local", "-w kafka --concurrency 2n", 1, "kafka-log-drained: invalid")
+
+    def test_kafka_client(self):
+        flags = "-w kafka --node-count 1"
+        self.check("plain", f"{flags} --rate 10000 --availability total --time-limit 2", 0)
+        self.check("no-commit", flags, 2, "No commit_offsets succeeded. On n0, the commit_offsets .* busy")
+        self.check("no-poll", flags, 2, "no final read was answered. On n0, the poll .* busy")
+
+    def test_failed_final_read(self):
+        flags = "-w broadcast --node-count 1 --concurrency 2"
+        self.check("unread", flags, 0, "but --strict would not.*final read of n0")
+        self.check("unread", f"{flags} --strict", 1, "Failed final read: On n0, the read .* busy")
 
     def test_second_opinion(self):
         self.check("twice", "-w broadcast --node-count 1", 0, "but --strict would not.*more than once")

@@ -84,6 +84,8 @@ def flood():
 
 def answer(body):
     kind = body["type"]
+    if kind == "echo" and MODE == "nested":
+        return {"echo": body}
     if kind == "echo":
         return {"echo": "\x1b[2J<script>" if MODE == "wrong" else body["echo"]}
     if kind == "generate":
@@ -97,6 +99,16 @@ def answer(body):
         return {"value": sum(seen)}
     if kind == "read":
         return {"messages": (seen * 2 if MODE == "twice" else seen) or None}
+    if kind == "send":
+        seen.append((body["key"], body["msg"]))
+        return {"offset": len(seen)}
+    if kind == "poll":
+        skipped = 1 if MODE == "skips-first" else 0
+        return {"msgs": {key: [[at, msg] for at, (its, msg) in enumerate(seen, 1)
+                               if its == key and at >= start and at > skipped]
+                         for key, start in body["offsets"].items()}}
+    if kind == "list_committed_offsets":
+        return {"offsets": {}}
     if kind == "txn":
         return {"txn": [[f, key, 12345 if f == "r" else value] for f, key, value in body["txn"]]}
     return {}
@@ -124,7 +136,9 @@ for text in sys.stdin:
             reply["colour"] = "red"
         if MODE == "unaddressed":
             del reply["in_reply_to"]
-        if MODE == "busy":
+        refused = {"no-commit": asked["type"] == "commit_offsets", "no-poll": asked["type"] == "poll",
+                   "unread": asked["type"] == "read" and request["src"] == "c2"}
+        if MODE == "busy" or refused.get(MODE):
             reply = {"type": "error", "code": 11, "text": "busy", "in_reply_to": asked["msg_id"]}
     send(request["src"], reply)
     if MODE.startswith("flood") and asked["type"] == "init":
