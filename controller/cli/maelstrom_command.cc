@@ -69,6 +69,7 @@ class Printer final : public campaign::Observer {
   void note(campaign::NoteKind kind, const std::string& text) override {
     if (text.ends_with(env::pipes::kEndsEarly)) told_of_wait_ = true;
     if (kind != campaign::NoteKind::kRun) return show(text);
+    if (text.starts_with(env::pipes::kLogPrefix)) return show(text.substr(env::pipes::kLogPrefix.size()));
     for (const auto& [prefix, words] : kShown) {
       if (text.starts_with(prefix))
         show(std::string(words) + report::with_node_names(text.substr(prefix.size()), names_));
@@ -76,8 +77,8 @@ class Printer final : public campaign::Observer {
   }
 
  private:
-  static constexpr std::array<std::pair<std::string_view, std::string_view>, 3> kShown = {
-      {{"in force: ", "Injected: "}, {"gone: ", "Healed: "}, {env::pipes::kLogPrefix, ""}}};
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 2> kShown = {
+      {{"in force: ", "Injected: "}, {"gone: ", "Healed: "}}};
 
   static void show(const std::string& line) {
     fmt::print("{}\n", printable(line));

@@ -264,6 +264,10 @@ class Mistakes(Case):
     def test_no_in_reply_to(self):
         self.check("unaddressed", "-w echo", 1, 'did not answer the echo .* without "in_reply_to"')
 
+    def test_own_text_is_not_renamed(self):
+        self.check("off-by-one", "-w echo --log-stderr", 0, 'does not exist.*"dest": "n2"', "sending to n2")
+        self.assertIn("&quot;dest&quot;: &quot;n2&quot;", (self.last / "report.html").read_text())
+
     def test_unavailable(self):
         self.check("busy", "-w unique-ids --availability total", 1, "temporarily-unavailable: busy")
 

@@ -132,6 +132,9 @@ for text in sys.stdin:
         assert MODE != "crash", "the node's last words"
         if MODE == "chatty":
             os.write(1, b"got a request\n")
+        if MODE == "off-by-one":
+            print("sending to n2", file=sys.stderr, flush=True)
+            send("n2", {"type": "hello"})
         if MODE == "extra":
             reply["colour"] = "red"
         if MODE == "unaddressed":
