@@ -3,6 +3,7 @@
 #include "checkers/formats/json_text.h"
 #include "checkers/simple/finding_builder.h"
 #include "clients/maelstrom_client.h"
+#include "common/user_text.h"
 #include "controller/env/pipes/host.h"
 #include "controller/maelstrom/story.h"
 #include "controller/plan/maelstrom_rules.h"
@@ -15,6 +16,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <fstream>
 #include <map>
 #include <utility>
 
@@ -58,6 +60,31 @@ std::string print_results(const Value& value, std::size_t indent) {
     out += key + " " + print_results(member, indent + key.size() + 2);
   }
   return "{" + out + "}";
+}
+
+/// The line of a crashed node's log that most likely names the cause. Empty if the log is.
+std::string cause_in(const std::filesystem::path& log) {
+  constexpr std::uintmax_t kTailBytes = std::uintmax_t{1} << 20;
+  constexpr std::size_t kTraceLinesMax = 30;
+  std::error_code error;
+  const std::uintmax_t size = std::filesystem::file_size(log, error);
+  std::ifstream file(log);
+  if (!error && size > kTailBytes) file.seekg(static_cast<std::streamoff>(size - kTailBytes));
+  std::vector<std::string> lines;
+  for (std::string line; std::getline(file, line);) {
+    if (!line.empty()) lines.push_back(std::move(line));
+  }
+  for (std::size_t back = 1; back <= lines.size(); ++back) {
+    const std::string& line = lines[lines.size() - back];
+    // Go prints the cause first, and then the stacks of all goroutines.
+    if (line.starts_with("panic: ") || line.starts_with("fatal error: ")) return line;
+    const auto has = [&](std::string_view word) { return line.find(word) != std::string::npos; };
+    const bool of_trace = line.front() == ' ' || line.front() == '\t';
+    if (back <= kTraceLinesMax && !of_trace &&
+        (has("Error:") || has("Error)") || has("Exception") || has(" panicked at ")))
+      return line;
+  }
+  return lines.empty() ? "" : lines.back();
 }
 
 struct Tally {
@@ -243,9 +270,14 @@ class Conclusion {
     input_.findings.clear();
     input_.summary.vacuous.clear();
     const bool of_node = !part_of(failure, "node").is_nil();
-    add(kNodesFinding, of_node ? Verdict::kInvalid : Verdict::kUnknown, text_in(failure, "text"), failure);
+    std::string text = text_in(failure, "text");
+    if (text_in(failure, "kind") == "crash") {
+      const std::string cause = cause_in(run_ / env::pipes::kLogFolder / (text_in(failure, "node") + ".log"));
+      if (!cause.empty()) text += " Its log says: " + terminal_text(cause);
+    }
+    add(kNodesFinding, of_node ? Verdict::kInvalid : Verdict::kUnknown, text, failure);
     Story story = tell_end(run_);
-    story.headline = headline_of(text_in(failure, "kind"), text_in(failure, "text"));
+    story.headline = headline_of(text_in(failure, "kind"), text);
     return story;
   }
 
@@ -290,7 +322,9 @@ class Conclusion {
 
   /// Gives the reason to a checker that has no final read to judge.
   void explain_missing_final_reads() {
-    const auto finding = std::ranges::find(input_.findings, "no final read was answered", &Finding::why);
+    const auto finding = std::ranges::find_if(input_.findings, [](const Finding& each) {
+      return each.why.starts_with("no final read was answered");
+    });
     if (finding == input_.findings.end()) return;
     for (const OperationRow& read : history_.operations()) {
       if (!history_.extra(read.invoke, "final")) continue;
@@ -316,10 +350,11 @@ class Conclusion {
     if (!story && unanswered && total_.first_miss) {
       const OperationRow& miss = *total_.first_miss;
       story = tell_operations(run_, history_, plan_, {miss});
+      const bool of_echo = invalid->checker == "echo";
       story->headline = headline_of(
-          "unavailable",
-          fmt::format("{} of {} requests did not succeed, which is more than this test allows. {}",
-                      total_.count() - total_.ok, total_.count(), explain(miss)));
+          of_echo ? "failed echo" : "unavailable",
+          fmt::format("{} of {} requests did not succeed{}. {}", total_.count() - total_.ok, total_.count(),
+                      of_echo ? "" : ", which is more than --availability allows", explain(miss)));
     }
     if (!story && invalid != nullptr) story = tell_by_witness(*worst_finding);
     // A second opinion that adds nothing is left out.

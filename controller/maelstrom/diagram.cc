@@ -200,7 +200,13 @@ class Diagram {
 }  // namespace
 
 std::string draw_messages(const Story& story, const HistoryTable& history, const Plan& plan) {
-  return Diagram(story, history, plan).svg();
+  std::string svg = Diagram(story, history, plan).svg();
+  // JSON allows U+FFFE and U+FFFF, but XML does not.
+  for (const std::string_view forbidden : {"\xef\xbf\xbe", "\xef\xbf\xbf"}) {
+    for (std::size_t at = svg.find(forbidden); at != std::string::npos; at = svg.find(forbidden, at))
+      svg.replace(at, forbidden.size(), "\xef\xbf\xbd");
+  }
+  return svg;
 }
 
 }  // namespace ordeal::maelstrom

@@ -250,6 +250,31 @@ void thin_out(std::vector<Flight>& flights, const std::string& reader) {
   flights = std::move(kept);
 }
 
+// --- Other violations -------------------------------------------------------------------------------------
+
+/// Empty unless the offending read went to seq-kv and the final reads differ.
+std::string hint_at_stale_read(const HistoryTable& history, const std::vector<Flight>& flights) {
+  std::set<Value> sums;
+  for (const OperationRow& read : history.operations()) {
+    if (history.extra(read.invoke, "final") && outcome_of(history, read) == OpType::kOk)
+      sums.insert(result_of(history, read));
+  }
+  if (sums.size() < 2 || std::ranges::count(flights, "seq-kv", &Flight::from) == 0) return "";
+  return " The final reads differ, and the node asked seq-kv, which may answer a read from an older state.";
+}
+
+/// Requires: `send` is a kafka send that succeeded.
+std::string tell_unseen(const HistoryTable& history, const OperationRow& send, const Plan& plan) {
+  const Value steps = result_of(history, send);
+  const Value::List& step = *steps.as_list()->front().as_list();
+  const Value::List& record = *step[2].as_list();
+  return fmt::format(
+      "{} acknowledged message {} of key {} with offset {} at {}, but no poll returned it. The final polls "
+      "began at offset 0. A poll must also return the message at the requested offset.",
+      node_asked(history, send, plan), print_json(record[1]), print_json(step[1]), print_json(record[0]),
+      seconds_text(history.time(send.complete)));
+}
+
 }  // namespace
 
 report::Headline headline_of(const std::string& kind, const std::string& text) {
@@ -358,7 +383,10 @@ Story tell_finding(const std::filesystem::path& run, const HistoryTable& history
   if (witness.why.ends_with("(unread)"))
     story.headline = headline_of("failed final read", explain_miss(history, operations.front(), plan));
   if (finding.checker == "echo") story.headline = headline_of("wrong echo", own_words());
-  if (finding.checker == "maelstrom-counter") story.headline = headline_of("wrong sum", own_words());
+  if (finding.checker == "maelstrom-counter")
+    story.headline = headline_of("wrong sum", own_words() + hint_at_stale_read(history, story.flights));
+  if (finding.checker.starts_with("kafka-") && witness.why.ends_with("(unseen)"))
+    story.headline = headline_of("lost message", tell_unseen(history, operations.front(), plan));
   if (finding.checker.starts_with("maelstrom-read-")) {
     const std::string name = witness.why.substr(witness.why.rfind(" (") + 2);
     story.headline = headline_of("anomaly " + name.substr(0, name.size() - 1), own_words());
@@ -417,6 +445,9 @@ std::optional<Story> tell_missing_element(const std::filesystem::path& run, cons
                                  origin, of_broadcast ? "message" : "element", digits, seconds_text(add.to),
                                  reader, seconds_text(read.from));
   text += missing->count == 1 ? "." : fmt::format(" and {} more.", report::count_words(missing->count - 1));
+  const Value elements = result_of(history, missing->read);
+  if (std::ranges::count(*elements.as_list(), Value(digits)) > 0)
+    text += fmt::format(" It has the string \"{}\" in place of the number.", digits);
   std::optional<Duration> known = origin == reader ? std::optional(add.from) : std::nullopt;
   text += trace_element(chosen, digits, reader, known);
   if (known) text += tell_kill(history, history.node(missing->read.invoke), *known, reader);

@@ -245,6 +245,19 @@ class Mistakes(Case):
                    "AssertionError: the node's last words")
         self.ordeal("check store/latest/history.jsonl", 1, "exited with code 1")
 
+    def test_cause_of_a_crash(self):
+        self.check("panic", "-w echo", 1, "Its log says: fatal error: concurrent map writes")
+        self.assertIn("concurrent map writes", (self.last / "report.html").read_text())
+
+    def test_reply_to_itself(self):
+        self.check("unswapped", "-w echo --node-count 1 --init-timeout 3", 1, "sent a reply to itself. Swap")
+
+    def test_strings_for_numbers(self):
+        self.check("strings", "-w broadcast --node-count 1", 1, 'It has the string "0" in place')
+
+    def test_message_never_polled(self):
+        self.check("skips-first", "-w kafka --node-count 1", 1, "Lost message: n0 .* with offset 1 at")
+
     def test_no_flush(self):
         self.check("no-flush", "-w echo --node-count 1 --init-timeout 3", 1, "Output not flushed: n0")
 

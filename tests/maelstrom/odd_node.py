@@ -24,6 +24,7 @@ def call(service, **body):
 
 
 def try_services():
+    send("lin-kv", {"type": "error", "code": 10})  # A reply to this would confuse the next call.
     assert [call("lin-tso", type="ts")["ts"] for _ in range(3)] == [0, 1, 2]
     key, value = {"a": [1]}, {"x": 0.1, "y": [None, 2**62]}
     assert call("lin-kv", type="read", key=key)["code"] == 20
@@ -87,7 +88,7 @@ def answer(body):
     if kind == "echo" and MODE == "nested":
         return {"echo": body}
     if kind == "echo":
-        return {"echo": "\x1b[2J<script>" if MODE == "wrong" else body["echo"]}
+        return {"echo": "\x1b[2J<script>\uffff" if MODE == "wrong" else body["echo"]}
     if kind == "generate":
         seen.append(0)
         return {"id": 2**100 + len(seen) if MODE == "wide" else len(seen)}
@@ -97,6 +98,8 @@ def answer(body):
             file.write(f"{seen[-1]}\n")
     if kind == "read" and MODE == "sum":
         return {"value": sum(seen)}
+    if kind == "read" and MODE == "strings":
+        return {"messages": [str(each) for each in seen]}
     if kind == "read":
         return {"messages": (seen * 2 if MODE == "twice" else seen) or None}
     if kind == "send":
@@ -128,8 +131,13 @@ for text in sys.stdin:
     if MODE == "no-flush":
         print(json.dumps({"src": name, "dest": request["src"], "body": reply}))
         continue
+    if MODE == "unswapped":
+        send(name, reply, src=request["src"])
+        continue
     if asked["type"] != "init":
         assert MODE != "crash", "the node's last words"
+        if MODE == "panic":
+            sys.exit("fatal error: concurrent map writes\n" + "goroutine 7 [select]:\n\tmain.go:12\n" * 500)
         if MODE == "chatty":
             os.write(1, b"got a request\n")
         if MODE == "off-by-one":

@@ -146,7 +146,7 @@ void Host::initialised(Node& node, const HttpAnswer& answer) {
   if (node.stage == Stage::kLastChance && answer.answered) {
     return fail(&node, "output not flushed",
                 fmt::format("{} printed its answer to init only when its input was closed, after {}. Flush "
-                            "standard output after every message.",
+                            "standard output after every message, and handle each line as it arrives.",
                             name(node), print_duration(options_.init_timeout)));
   }
   if (!is_answer_ok(node, "init", answer)) return;

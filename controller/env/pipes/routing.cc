@@ -66,6 +66,10 @@ void Host::route(const Node& node, std::string_view line) {
   }
   const std::optional<Address> to = network_.find(envelope->dest);
   if (!to) return complain(node.address, "sent a message to a \"dest\" that does not exist", line);
+  if (*to == node.address && envelope->in_reply_to && envelope->type.ends_with("_ok") &&
+      network_.is_client(*network_.find(envelope->src))) {
+    return complain(node.address, "sent a reply to itself. Swap the request's \"src\" and \"dest\"", line);
+  }
   send({.from = node.address,
         .to = *to,
         .kind = std::move(envelope->type),
@@ -187,6 +191,8 @@ void Host::write_input(Node& node) {
 
 void Host::serve(const Message& message) {
   if (!network_.is_node(message.from)) return;  // A forged `src` must not make two services talk for ever.
+  // Nor must a node that answers a late reply with an error.
+  if (message.kind == "error") return;
   const Result<Value> request = parse_json(message.json);
   const Value* body = request.ok() ? request->find("body") : nullptr;
   const Value* src = request.ok() ? request->find("src") : nullptr;
