@@ -40,7 +40,7 @@ const std::vector<WorkloadModel>& workload_models() {
       {"cas-register", {"register", "script"}, make_cas_register_model},
       {"bank", {"bank"}},
       {"set-full-linearizable", {"set"}},
-      {"set-full", {"set"}, [] { return make_set_full_checker(StaleReads::kAllowed); }},
+      {"set-full", {"set"}, [] { return make_set_full_checker(StaleReads::kAllowedUntilFinal); }},
       {"linearizable-set", {"set"}, [] { return make_linearizable_checker(make_set()); }, kInAddition},
       {"counter", {"counter"}},
       {"linearizable-counter",

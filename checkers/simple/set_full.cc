@@ -2,6 +2,8 @@
 
 #include "checkers/dense_numbers.h"
 #include "checkers/elements.h"
+#include "checkers/final_reads.h"
+#include "checkers/simple/convergence.h"
 #include "checkers/simple/finding_builder.h"
 
 #include <fmt/format.h>
@@ -35,11 +37,13 @@ class SetFullRun {
              std::vector<std::int64_t>& latencies)
       : history_(history), stale_(stale), builder_(builder), latencies_(latencies) {}
 
-  void judge(const std::vector<OperationRow>& operations) && {
+  /// `finals`: reads that must not be stale.
+  void judge(const std::vector<OperationRow>& operations, const std::vector<FinalRead>& finals) && {
     for (const OperationRow& operation : operations) take(operation);
     if (problem_) return builder_.give_up(*problem_);
     for (std::uint32_t i = 0; i < reads_.size(); ++i) look_at(i);
     for (std::uint32_t i = 0; i < elements_.size(); ++i) judge_element(i);
+    for (const FinalRead& read : finals) judge_final(read);
     // What came back is told after what is gone.
     for (const std::uint32_t number : stale_elements_) accuse_absence(number, elements_[number].gap, "stale");
     builder_.add("attempted", attempted_);
@@ -148,6 +152,26 @@ class SetFullRun {
     accuse_absence(number, first_without(element), "lost");
   }
 
+  /// Only stale elements are left to judge, since a lost one has been reported.
+  void judge_final(const FinalRead& last) {
+    const OperationRow& operation = last.operation;
+    if (!is_marked_final(history_, operation.invoke)) return;
+    const Read& read = *std::partition_point(reads_.begin(), reads_.end(), [&](const Read& each) {
+      return each.operation.invoke < operation.invoke;
+    });
+    for (const std::uint32_t number : stale_elements_) {
+      const Element& element = elements_[number];
+      if (operation.invoke < element.known || std::ranges::binary_search(read.elements, number)) continue;
+      const OperationRow& present = reads_[element.last_present].operation;
+      const std::string why = fmt::format("{} still lacked {} in its last final read, {}", last.reader,
+                                          text(number), history_.when(operation.invoke));
+      return accuse("diverged",
+                    {step_of(operation, why),
+                     step_of(present, fmt::format("{} read it", who_and_when(history_, present)))},
+                    why);
+    }
+  }
+
   /// The first of the reads from which on the element is gone. Requires: it is lost.
   [[nodiscard]] std::uint32_t first_without(const Element& element) const {
     const auto from = reads_.begin() + (element.last_present == kNowhere ? 0 : element.last_present + 1);
@@ -182,7 +206,7 @@ class SetFullRun {
     const Element& element = elements_[number];
     const OperationRow& reader = reads_[absent].operation;
     const std::int64_t latency = (history_.time(reader.invoke) - history_.time(element.known)).ns();
-    if (name == "stale" && stale_ == StaleReads::kAllowed) {
+    if (name == "stale" && stale_ != StaleReads::kForbidden) {
       ++stale_seen_;
       latencies_.push_back(latency);
       latest_ = std::max(latest_, latency);
@@ -235,7 +259,7 @@ class SetFull final : public Checker {
   explicit SetFull(StaleReads stale) : stale_(stale) {}
 
   [[nodiscard]] std::string_view name() const override {
-    return stale_ == StaleReads::kAllowed ? "set-full" : "set-full-linearizable";
+    return stale_ != StaleReads::kForbidden ? "set-full" : "set-full-linearizable";
   }
   [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
     FindingBuilder builder(name());
@@ -243,10 +267,12 @@ class SetFull final : public Checker {
          {"lost", "stale", "unexpected", "duplicated", "attempted", "stable", "never-read"})
       builder.count(figure, 0);
     std::vector<std::int64_t> latencies;
+    FinalReads finals = stale_ == StaleReads::kAllowedUntilFinal ? find_final_reads(history) : FinalReads();
     judge_keys(history, budget, {"add", "write", "read", "broadcast"}, builder, [&](const auto& operations) {
-      SetFullRun(history, stale_, builder, latencies).judge(operations);
+      SetFullRun(history, stale_, builder, latencies)
+          .judge(operations, finals[history.key(operations.front().invoke)]);
     });
-    if (stale_ == StaleReads::kAllowed && !latencies.empty())
+    if (stale_ != StaleReads::kForbidden && !latencies.empty())
       builder.note("stable-latencies", stable_quantiles(std::move(latencies)));
     if (builder.figure("stable") + builder.figure("stale") == 0)
       builder.give_up("no element was read after it was there for certain: nothing was checked");

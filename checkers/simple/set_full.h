@@ -17,7 +17,13 @@
 
 namespace ordeal {
 
-enum class StaleReads : std::uint8_t { kAllowed, kForbidden };
+enum class StaleReads : std::uint8_t {
+  kAllowed,
+  kForbidden,
+  /// Allowed except in each node's last read that is marked final, which is then "diverged". This is for a
+  /// run that has repeated those reads until the replicas had their time.
+  kAllowedUntilFinal,
+};
 
 /// Named "set-full", and "set-full-linearizable" when stale reads are forbidden. O(n log n) in the elements
 /// of all reads. Valid only if some read came after an addition. Latencies, in ns, are in `details`: how long
