@@ -116,6 +116,7 @@ void RunLoop::State::start_final(Slot slot, Op op, bool early) {
   if (early) {
     early_reads.insert(slot);
   } else {
+    op.process = clients.process(slot);
     answers.invoked(op, repeated_reads.contains(slot), now.monotonic);
     // A client program may read more strictly then, and checkers of convergence compare the marked reads.
     if (system_kind(plan).has_client_programs || powers.merges || workload->allows_stale_reads())
@@ -198,6 +199,7 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended> ended) {
 
 void RunLoop::State::record(Op op) {
   recorder.append(std::move(op), now.monotonic, *output);
+  answers.recorded(output->history.back());
   const std::vector<Value> retired = workload->take_retired();
   if (!live) return;
   live->take(output->history.back());

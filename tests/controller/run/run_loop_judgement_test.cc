@@ -1,8 +1,10 @@
 // What a run says of the system and of itself: recovery, crashes, and why it proves nothing.
 
+#include "controller/run/final_answers.h"
 #include "controller/run/parts.h"
 #include "controller/run/run_loop.h"
 #include "tests/controller/run/fake_cluster.h"
+#include "workloads/bank.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -106,6 +108,27 @@ TEST(RunLoop, AsksForWritesAfterTheLastFaultUntilTheyHaveHadTheirTime) {
   EXPECT_EQ(late.recovery.verdict, Verdict::kValid) << late.recovery.why;
   EXPECT_THAT(late.summary.vacuous, IsEmpty());
   EXPECT_THAT(run(seconds(99)).recovery.why, HasSubstr("no cas was served in 4.001s"));
+}
+
+TEST(FinalAnswers, ANodesLatestAnswerIsThatOfTheReadThatWasInvokedLast) {
+  BankWorkload workload({.accounts = 2});
+  FinalAnswers answers(short_plan(), workload);
+  const auto read = [](std::int64_t process, std::int64_t balance) {
+    Op op = make_op(ProcessId(process), "read", "bank", Value::List{balance, 200 - balance});
+    op.type = OpType::kOk;
+    op.node = NodeId(1);
+    return op;
+  };
+  const Op right = read(0, 100);
+  const Op behind = read(1, 95);
+  answers.invoked(right, false, MonotonicTime());
+  answers.invoked(behind, false, MonotonicTime());
+  answers.completed(behind, behind, false);
+  answers.completed(right, right, false);
+  EXPECT_FALSE(answers.settled());
+  answers.invoked(right, true, MonotonicTime());
+  answers.completed(right, right, true);
+  EXPECT_TRUE(answers.settled());
 }
 
 TEST(RunLoop, ASimulatedRunHasNoProbes) {
