@@ -59,7 +59,8 @@ void RecoveryProbes::client_completed(const Op& invoke, const Op& completion) {
   if (is_answered(completion.type, completion.error)) {
     kind = {heals_, 0};
   } else {
-    ++kind.refusals;
+    // Requests that hang take so long that there are never many of them.
+    kind.refusals += completion.type == OpType::kInfo ? kRefusalsInDoubt : 1;
   }
 }
 
