@@ -202,14 +202,17 @@ Status ProgramFaults::check_servers(const shim::Readers& readers, Before& before
   if (before.served) return {};
   const auto replica = replica_.find_replica();
   if (!replica) return replica.error();
-  const std::vector<ProcessRef> servers = serving_processes(family_of(*replica));
+  const std::vector<ProcessRef> family = family_of(*replica);
+  const std::vector<ProcessRef> servers = serving_processes(family);
+  std::vector<ProcessRef> involved = back_end_processes(family);
+  involved.insert(involved.end(), servers.begin(), servers.end());
   const std::optional<ProcessRef> traced = find_traced(replica_);
   const auto name_of = [](const ProcessRef& process) {
     const auto name = read_small_file(fmt::format("/proc/{}/comm", process.pid));
     return name ? name->substr(0, name->find('\n')) : "?";
   };
   bool read = servers.empty();  // A lock client, say, listens on nothing. Then any process counts.
-  for (const ProcessRef& server : servers) {
+  for (const ProcessRef& server : involved) {
     if (readers.has_read(server.pid, before.at.ns())) {
       read = true;
       continue;

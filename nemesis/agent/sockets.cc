@@ -35,12 +35,16 @@ std::string address_in(std::string_view endpoint) {
   return text.data();
 }
 
+std::uint16_t port_in(std::string_view endpoint) {
+  return static_cast<std::uint16_t>(hex_number(endpoint.substr(endpoint.find(':') + 1)));
+}
+
 std::vector<ProcessRef> owners_of_ports(std::vector<ProcessRef> family,
                                         const std::vector<SocketEntry>& sockets,
-                                        const std::set<std::uint16_t>& ports) {
+                                        const std::set<std::uint16_t>& ports, bool also_loopback = false) {
   std::set<std::string> links;
   for (const SocketEntry& socket : sockets) {
-    if (!socket.loopback && ports.contains(socket.port))
+    if ((also_loopback || !socket.loopback) && ports.contains(socket.port))
       links.insert(fmt::format("socket:[{}]", socket.inode));
   }
   std::erase_if(family, [&](const ProcessRef& process) {
@@ -78,8 +82,8 @@ std::vector<SocketEntry> parse_sockets(std::string_view table, bool udp) {
     if (local.empty()) continue;
     socket.listens = static_cast<int>(hex_number(word[3])) == (udp ? TCP_CLOSE : TCP_LISTEN);
     socket.loopback = local == "::1" || local.starts_with("127.");
-    socket.port =
-        static_cast<std::uint16_t>(hex_number(std::string_view(word[1]).substr(word[1].find(':') + 1)));
+    socket.port = port_in(word[1]);
+    socket.remote_port = port_in(word[2]);
     socket.remote = address_in(word[2]);
     sockets.push_back(std::move(socket));
   }
@@ -123,6 +127,17 @@ std::vector<ProcessRef> serving_processes(const std::vector<ProcessRef>& family)
 std::vector<ProcessRef> listening_processes(const std::vector<ProcessRef>& family) {
   const std::vector<SocketEntry> sockets = read_sockets();
   return owners_of_ports(family, sockets, listening_ports(sockets));
+}
+
+std::vector<ProcessRef> back_end_processes(const std::vector<ProcessRef>& family) {
+  std::vector<SocketEntry> sockets = read_sockets();
+  std::set<std::uint16_t> used;
+  for (const SocketEntry& socket : sockets) {
+    // Of a closed connection only one end remains.
+    if (!socket.listens && socket.loopback) used.insert({socket.port, socket.remote_port});
+  }
+  std::erase_if(sockets, [](const SocketEntry& socket) { return !socket.listens; });
+  return owners_of_ports(family, sockets, used, /*also_loopback=*/true);
 }
 
 }  // namespace ordeal::agent

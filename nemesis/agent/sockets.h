@@ -18,6 +18,7 @@ struct SocketEntry {
   std::uint16_t port = 0;
   std::string remote;       ///< in canonical text; an IPv4-mapped address is given as IPv4
   std::uint64_t inode = 0;  ///< 0: no process has it any more, as in TIME_WAIT
+  std::uint16_t remote_port = 0;
 };
 
 /// Reads /proc/net/tcp, tcp6, udp or udp6. Lines of another form are skipped.
@@ -33,5 +34,7 @@ struct SocketEntry {
 [[nodiscard]] std::vector<ProcessRef> serving_processes(const std::vector<ProcessRef>& family);
 /// The same for all listening ports, which does not change with the load.
 [[nodiscard]] std::vector<ProcessRef> listening_processes(const std::vector<ProcessRef>& family);
+/// Those of `family` whose port is in use by the loopback address, as a server behind a proxy is.
+[[nodiscard]] std::vector<ProcessRef> back_end_processes(const std::vector<ProcessRef>& family);
 
 }  // namespace ordeal::agent
