@@ -239,6 +239,18 @@ TEST(SystemCommands, AValueStaysTextInEveryKindOfQuotes) {
   }
 }
 
+TEST(SystemCommands, AValueStaysTextInAHereDocument) {
+  for (const std::string value : {"a b!", "$(echo x)", "it's", R"(a"b\)", "a\nEOF\necho x"}) {
+    const auto check = [&](const char* script, const std::string& before, const std::string& after) {
+      EXPECT_EQ(shell_output(script, value), before + value + after) << script;
+    };
+    check("cat <<EOF\nSET '{{value}}' #\"{{data}}\"\nEOF\nprintf .", "SET '", "' #\"/my  data\"\n.");
+    check("cat <<'EOF' | cat\n$a `b` \\ {{value}} \\\nEOF\nprintf .", "$a `b` \\ ", " \\\n.");
+    check("cat <<-\"A\"; cat << B\n\t$x\n\tA\n$(printf %s '{{value}}').\nB\nprintf .", "$x\n", ".\n.");
+    check("cat <<\\EOF\nit's\nEOF\nprintf %s $((1<<3)) \"{{value}}\" '<<B'\nB() { :; }\nB", "it's\n8", "<<B");
+  }
+}
+
 TEST(SystemCommands, ScriptsOfEarlierReleasesKeepTheirMeaning) {
   EXPECT_EQ(shell_output("printf '<%s>' {{value}} {{data}}", "--a  b"), "<--a><b></my  data>");
   EXPECT_EQ(shell_output("printf %s {{value}}", "/dev/nul[l]"), "/dev/null");
