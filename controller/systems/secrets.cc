@@ -16,6 +16,7 @@
 namespace ordeal::env {
 namespace {
 
+/// A shorter line, or the base64 of a shorter value, could occur by chance.
 constexpr std::size_t kSecretLineMin = 8;
 constexpr std::size_t kSecretPartMax = 1024;
 /// A text of this length may have been cut without a mark.
@@ -70,6 +71,25 @@ std::string ascii_json(std::string_view json) {
   return ascii;
 }
 
+std::string with_replacement(std::string_view text, char c, std::string_view replacement) {
+  std::string out;
+  for (const char& one : text) out += one == c ? replacement : std::string_view(&one, 1);
+  return out;
+}
+
+/// As Go prints JSON, which is safe to embed in HTML.
+std::string html_safe_json(std::string json) {
+  for (const char c : {'<', '>', '&'}) json = with_replacement(json, c, fmt::format("\\u{:04x}", int{c}));
+  return json;
+}
+
+/// The characters that the value alone decides when it starts `offset` bytes into a group of three, as a
+/// password does in the header of HTTP's basic authentication.
+std::string inner_base64(const std::string& value, std::size_t offset) {
+  const std::size_t begin = (offset * 8 + 5) / 6;
+  return to_base64(std::string(offset, ' ') + value).substr(begin, (offset + value.size()) * 8 / 6 - begin);
+}
+
 bool is_protocol_word(std::string_view text) {
   return std::find(kProtocolWords.begin(), kProtocolWords.end(), text) != kProtocolWords.end();
 }
@@ -87,6 +107,12 @@ void Secrets::add(std::string option, const std::string& value) {
   spellings_.insert(spellings_.end(), {value, json, ascii_json(json), os::percent_encode(value),
                                        os::percent_encode(value, os::Slash::kKeep), printable(value),
                                        terminal_text(value, kBytesMax), base64.substr(0, base64.find('='))});
+  spellings_.push_back(html_safe_json(json));
+  // Within single quotes: as Ordeal hands it to a shell, and as `set -x`, Python and SQL print it.
+  for (const char* apostrophe : {R"('\'')", R"('"'"')", R"(\')", "''"})
+    spellings_.push_back(with_replacement(value, '\'', apostrophe));
+  for (std::size_t offset = 0; offset < 3 && value.size() >= kSecretLineMin; ++offset)
+    spellings_.push_back(inner_base64(value, offset));
   std::istringstream lines(value);
   for (std::string line; std::getline(lines, line);) {
     if (line.ends_with('\r')) line.pop_back();

@@ -1,6 +1,7 @@
 // What the store keeps of a system's folder, and of its secrets.
 
 #include "controller/systems/external/system_folder.h"
+#include "common/byte_text.h"
 
 #include "tests/support/program.h"
 
@@ -28,6 +29,17 @@ TEST(Secrets, AreMaskedInTheirUsualSpellings) {
   EXPECT_EQ(secret_of("first line\nsecond line").mask("    first line\n    second line"), "    ***\n    ***");
   EXPECT_EQ(secret_of("k\xc3\xa4se\xf0\x9f\xa7\x80").mask("k\\u00e4se\\ud83e\\uddc0"), "***");
   EXPECT_EQ(secret_of("abab").mask("ababab ab"), "*** ab");
+}
+
+TEST(Secrets, AreMaskedAsShellsAndServersPrintThem) {
+  const Secrets secrets = secret_of("salt'n&pepper");
+  for (const char* spelling : {R"(salt'\''n&pepper)", R"(salt'"'"'n&pepper)", R"(salt\'n&pepper)",
+                               "salt''n&pepper", R"(salt'n\u0026pepper)"})
+    EXPECT_EQ(secrets.mask(spelling), "***");
+  for (const std::string user : {"admin:", "reader:", "root:"}) {
+    const std::string masked = secrets.mask(to_base64(user + "salt'n&pepper\n"));
+    EXPECT_NE(masked.find("***"), std::string::npos) << user;
+  }
 }
 
 TEST(Secrets, AreMaskedWhereATextWasCutThroughThem) {
