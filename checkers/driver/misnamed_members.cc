@@ -66,7 +66,9 @@ class MemberSearch {
         "value", [&](std::size_t i) { return answered(i) && history_.value(i).is_nil(); },
         [&](const std::string& member, const Value& content) {
           const bool sounds = sounds_like_value(member);
-          return (none && sounds) || ((none || sounds) && !is_on_invocations(member) && was_written(content));
+          if (none && sounds) return true;
+          return (sounds || (none && !is_on_writes(member))) && !is_on_invocations(member) &&
+                 was_written(content);
         });
   }
 
@@ -87,6 +89,15 @@ class MemberSearch {
   [[nodiscard]] bool is_on_invocations(const std::string& member) const {
     for (std::size_t i = 0; i < std::min(history_.size(), kEventsUnpackedMax); ++i) {
       if (is(i, OpType::kInvoke)) return !history_.extra(i, member).value_or(Cell()).is_nil();
+    }
+    return false;
+  }
+
+  /// Then it describes every completion, as a latency does, and equals a written value only by chance.
+  [[nodiscard]] bool is_on_writes(const std::string& member) const {
+    for (std::size_t i = 0; i < std::min(history_.size(), kEventsUnpackedMax); ++i) {
+      if (!is(i, OpType::kOk) || history_.value(i).is_nil()) continue;
+      return !history_.extra(i, member).value_or(Cell()).is_nil();
     }
     return false;
   }

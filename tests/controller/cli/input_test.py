@@ -233,6 +233,10 @@ class Files(Case):
         del events[5]["value"]
         self.ordeal("check", self.write("h", lines(events)), code=1)
 
+    def test_a_latency_that_equals_a_written_value_is_no_answer(self):
+        events = [{**event, "latency": 4} if event["type"] == "ok" else event for event in history(None)]
+        self.ordeal("check", self.write("h", lines(events)), code=1)
+
     def test_a_history_without_a_success_says_so(self):
         events = [{**e, "type": "info"} if e["type"] == "ok" else e for e in history(None)]
         self.ordeal("check", self.write("h", lines(events)), says="none of the 3 operations succeeded")
