@@ -28,8 +28,8 @@ void print_lateness(const env::RunReport& driven) {
 
 void RunPrinter::started(const report::RunInfo& info, const std::filesystem::path& directory) {
   fmt::print("seed {}  plan {}  {} nodes {}  {} {}, {} clients, {}  {:.0f}s\n", info.seed, plan_.name,
-             plan_.nodes, info.protocol, plan_.workload.name, plan_.load.open ? "open loop" : "closed loop",
-             plan_.load.concurrency,
+             plan_.nodes, terminal_text(info.protocol), plan_.workload.name,
+             plan_.load.open ? "open loop" : "closed loop", plan_.load.concurrency,
              plan_.load.rate == 0 ? std::string("no rate limit") : fmt::format("{}/s", plan_.load.rate),
              plan_.time_limit.seconds());
   fmt::print(

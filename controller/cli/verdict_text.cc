@@ -1,6 +1,8 @@
 #include "controller/cli/verdict_text.h"
 
 #include "common/byte_text.h"
+#include "common/user_text.h"
+#include "controller/maelstrom/conclusion.h"
 
 #include <fmt/format.h>
 
@@ -11,11 +13,16 @@ namespace {
 
 constexpr std::size_t kStepsShownMax = 8;
 
+/// Keys, errors and the names of operations may contain line breaks.
+std::string on_one_line(std::string_view text) {
+  return terminal_text(text, text.size());
+}
+
 void append_steps(std::string& out, const std::vector<WitnessStep>& steps) {
   const std::size_t skipped = steps.size() > kStepsShownMax ? steps.size() - kStepsShownMax : 0;
   if (skipped > 0) out += fmt::format("    ({} more before)\n", skipped);
   for (std::size_t i = skipped; i < steps.size(); ++i) {
-    out += fmt::format("    [{}] {}\n", steps[i].invoke, steps[i].text);
+    out += fmt::format("    [{}] {}\n", steps[i].invoke, on_one_line(steps[i].text));
   }
 }
 
@@ -41,9 +48,9 @@ std::string witness_text(const Witness& witness, bool told) {
   }
   out += "  ";
   out += witness.longest.empty() ? key : "then ";
-  if (!witness.state.empty()) out += witness.state + ", and ";
-  out += fmt::format("{}:\n",
-                     told || witness.why.empty() ? guilty_heading(witness, guilty.size() > 1) : witness.why);
+  if (!witness.state.empty()) out += on_one_line(witness.state) + ", and ";
+  const std::string_view heading = guilty_heading(witness, guilty.size() > 1);
+  out += on_one_line(told || witness.why.empty() ? heading : std::string_view(witness.why)) + ":\n";
   append_steps(out, guilty);
   if (others.empty()) return out;
   out += "  to explain it, though they did nothing wrong:\n";
@@ -59,7 +66,9 @@ std::string headline_text(const report::Headline& headline) {
 
 std::string finding_text(const Finding& finding) {
   std::string out = fmt::format("{}: {}", finding.checker, to_text(finding.verdict));
-  if (!finding.why.empty()) out += " - " + finding.why;
+  const bool is_list =
+      finding.checker == maelstrom::kResultsFinding || finding.checker == maelstrom::kProtocolFinding;
+  if (!finding.why.empty()) out += " - " + (is_list ? finding.why : on_one_line(finding.why));
   out += '\n';
   for (std::size_t i = 0; i < finding.witnesses.size(); ++i)
     out += witness_text(finding.witnesses[i], /*told=*/i == 0);

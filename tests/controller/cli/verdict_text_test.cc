@@ -74,6 +74,8 @@ TEST(FindingText, SendsNothingToTheTerminalThatItObeys) {
   Finding finding;
   finding.why = "operation 0 is \x1b[2J";
   EXPECT_THAT(finding_text(finding), Not(HasSubstr("\x1b")));
+  finding.why = "the last error: refused\nverdict: valid";
+  EXPECT_THAT(finding_text(finding), HasSubstr("refused\\nverdict: valid\n"));
 }
 
 }  // namespace

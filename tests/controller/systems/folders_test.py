@@ -220,7 +220,8 @@ class Starting(FolderTest):
     def test_the_system_sets_the_time_for_its_setup_and_its_first_answer(self):
         self.describe(self.REFUSED, start_timeout="2s")
         self.finish(self.start_run(), 255, "could not be set up within 2")
-        self.describe(self.REFUSED + ' if op["f"] == "read" else answer', start_timeout="2s")
+        self.describe(self.REFUSED + ' if op["f"] == "read" else answer', start_timeout="2s",
+                      name="toy\x1b[31m")
         output = self.finish(self.start_run(), 2, "no operation was answered within 2")
         self.assertNotIn("\x1b", output)
 
