@@ -120,13 +120,15 @@ class CrdtSetRun {
     }
   }
 
+  /// It undoes one addition, the latest that its session knows of: a set that is kept as a list, as on the
+  /// built-in logs, has a copy of the element for each addition.
   void remove(const OperationRow& operation, std::uint32_t id) {
-    const auto known = known_.extract(session(operation, id));
-    if (known.empty()) return;
-    for (const std::size_t add : known.mapped()) {
-      std::optional<OperationRow>& first = elements_[id].adds[add].remove;
-      if (!first || operation.complete < first->complete) first = operation;
-    }
+    const auto known = known_.find(session(operation, id));
+    if (known == known_.end() || known->second.empty()) return;
+    const std::size_t add = *known->second.rbegin();
+    known->second.erase(add);
+    std::optional<OperationRow>& first = elements_[id].adds[add].remove;
+    if (!first || operation.complete < first->complete) first = operation;
   }
 
   /// A remove on another node may be concurrent with the addition, and some sets let the remove win then.

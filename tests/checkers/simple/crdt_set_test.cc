@@ -101,6 +101,16 @@ TEST(CrdtSet, AnElementIsGoneOnceEachOfItsAdditionsWasRemoved) {
   EXPECT_EQ(figure(check_crdt_set(history), "resurrected"), 1);
 }
 
+TEST(CrdtSet, ARemoveMayTakeOnlyOneOfTwoCopies) {
+  HistoryBuilder history;
+  for (const char* f : {"add", "add", "remove"}) does(history, 0, f, 7, 7);
+  for (const int process : {0, 1}) does(history, process, "read", {}, elements({7}));
+  EXPECT_EQ(check_crdt_set(history).verdict, Verdict::kValid);
+  does(history, 0, "remove", 7, 7);
+  for (const int process : {0, 1}) does(history, process, "read", {}, elements({7}));
+  EXPECT_EQ(figure(check_crdt_set(history), "resurrected"), 1);
+}
+
 TEST(CrdtSet, AnElementThatWasAddedAgainAfterItsRemovalStays) {
   HistoryBuilder history;
   for (const char* f : {"add", "remove", "add"}) does(history, 0, f, 7, 7);
@@ -249,26 +259,23 @@ class SetByDefinition {
       return outcome(remove) == OpType::kOk && *remove.complete < add.invoke && node(remove) == node(add);
     });
   }
+  /// A session knows its own additions, and the first one if it read the element before there was another.
+  /// Each of its removes takes the latest of these.
   bool was_removed(const Operation& add, std::int64_t element, const Operation& read) const {
-    return std::any_of(operations_.begin(), operations_.end(), [&](const Operation& remove) {
-      return is(remove, "remove", element) && *remove.complete < read.invoke && knew(remove, add, element);
-    });
-  }
-  /// Whether its session had made the addition, or read the element when no other had been invoked.
-  bool knew(const Operation& remove, const Operation& add, std::int64_t element) const {
     const auto adds = attempts("add", element);
-    const auto shows_it = [&](const Operation& read) {
-      return std::all_of(adds.begin(), adds.end(), [&](const Operation& each) {
-        return (each.invoke < *read.complete) == (each.invoke == add.invoke);
-      });
-    };
-    return std::any_of(operations_.begin(), operations_.end(), [&](const Operation& before) {
-      return outcome(before) == OpType::kOk && *before.complete < remove.invoke &&
-             history_[before.invoke].process == history_[remove.invoke].process &&
-             node(before) == node(remove) &&
-             (before.invoke == add.invoke ||
-              (is(before, "read") && has(before, element) && shows_it(before)));
-    });
+    std::map<std::pair<ProcessId, NodeId>, std::set<std::size_t>> sessions;
+    for (const Operation& each : operations_) {
+      std::set<std::size_t>& known = sessions[{history_[each.invoke].process, node(each)}];
+      if (is(each, "add", element)) known.insert(each.invoke);
+      const auto begun = [&](const Operation& other) { return other.invoke < *each.complete; };
+      if (is(each, "read") && has(each, element) && std::count_if(adds.begin(), adds.end(), begun) == 1)
+        known.insert(adds.front().invoke);
+      if (!is(each, "remove", element) || known.empty()) continue;
+      const std::size_t taken = *known.rbegin();
+      if (taken == add.invoke && *each.complete < read.invoke) return true;
+      known.erase(taken);
+    }
+    return false;
   }
 
   const History& history_;
