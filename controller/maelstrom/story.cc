@@ -391,16 +391,6 @@ Story tell_finding(const std::filesystem::path& run, const HistoryTable& history
     const std::string name = witness.why.substr(witness.why.rfind(" (") + 2);
     story.headline = headline_of("anomaly " + name.substr(0, name.size() - 1), own_words());
   }
-  if (witness.why.ends_with("(unseen)") && !operations.empty()) {
-    const Value steps_of_send = argument_of(history, operations[0]);
-    const Value::List& send = *steps_of_send.as_list()->front().as_list();
-    story.headline = headline_of(
-        "lost message",
-        fmt::format("{} acknowledged message {} of key {} at {}, but no poll returned it, not even the "
-                    "final polls from offset 0.",
-                    node_asked(history, operations[0], plan), to_text(send.back()), to_text(witness.key),
-                    seconds_text(history.time(operations[0].complete))));
-  }
   if (finding.checker == "unique-ids" && operations.size() == 2) {
     story.headline =
         headline_of("duplicate id", fmt::format("{} returned {} at {}, and {} returned it again at {}.",

@@ -240,9 +240,6 @@ class Faults(Case):
 
 
 class Mistakes(Case):
-    def test_acknowledged_and_never_polled(self):
-        self.check("plain", "-w kafka", 1, r'Lost message: n\d acknowledged message 1 of key "\d" at')
-
     def test_crash(self):
         self.check("crash", "-w echo --time-limit 600", 1, r"Crash: n\d exited with code 1 at",
                    "AssertionError: the node's last words")

@@ -112,8 +112,6 @@ def answer(body):
                          for key, start in body["offsets"].items()}}
     if kind == "list_committed_offsets":
         return {"offsets": {}}
-    if kind in ("send", "poll", "list_committed_offsets"):
-        return {"send": {"offset": body.get("msg")}, "poll": {"msgs": {}}}.get(kind, {"offsets": {}})
     if kind == "txn":
         return {"txn": [[f, key, 12345 if f == "r" else value] for f, key, value in body["txn"]]}
     return {}
