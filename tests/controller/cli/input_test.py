@@ -117,6 +117,9 @@ class Flags(Case):
                       ["sim", "--workload"], ["sim", "--time-limit"], ["check", "h", "--model"]):
             self.ordeal(*words, "", code=REFUSED, says=f"{words[-1]}: is empty")
 
+    def test_an_empty_format_is_detected(self):
+        self.ordeal("check", self.write("h", lines(history())), "--format", "", code=0, says="valid")
+
     def test_the_simulator_refuses_an_external_system(self):
         self.ordeal("sim", "--system", "etcd", "--seeds", "1..2", code=REFUSED, says="only Ordeal's built-in")
 

@@ -58,6 +58,14 @@ std::vector<NodeWords> three_nodes() {
           {"n3", 3, "h3", "10.0.0.3", "/d3", "/f"}};
 }
 
+TEST(SystemDescription, KeepsTheOnlyWordOfAListWhole) {
+  const SystemDescription system = read(
+      "version: 1\nname: toy\nnode: {processes: {toy: ['./my server']}}\nclient: ['./my client']\n"
+      "workloads: [register]\n");
+  EXPECT_THAT(system.client, ElementsAre("./my client"));
+  EXPECT_THAT(system.processes.at(0).command, ElementsAre("./my server"));
+}
+
 TEST(SystemDescription, SmallOneHasTheDefaults) {
   const SystemDescription system = read(kSmall);
   EXPECT_EQ(system.name, "toy");
@@ -129,7 +137,7 @@ TEST(SystemDescription, ACommandMayBeOneText) {
     return read(replaced(kSmall, "[python3, client.py]", text)).client;
   };
   EXPECT_THAT(client("python3  client.py {{ id }}"), ElementsAre("python3", "client.py", "{{ id }}"));
-  EXPECT_THAT(client("[/usr/bin/java -jar lib/a.jar]"), ElementsAre("/usr/bin/java", "-jar", "lib/a.jar"));
+  EXPECT_THAT(client("/usr/bin/java -jar lib/a.jar"), ElementsAre("/usr/bin/java", "-jar", "lib/a.jar"));
   EXPECT_THAT(client("A=1 client | cat"), ElementsAre("sh", "-c", "A=1 client | cat"));
   EXPECT_THAT(client("/opt/my db/client"), ElementsAre("/opt/my db/client"));
 }
