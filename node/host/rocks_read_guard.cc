@@ -62,10 +62,12 @@ class GuardedWritableFile : public rocksdb::FSWritableFileOwnerWrapper {
 
 }  // namespace
 
+// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): the returned status owns its message
 IOStatus ReadGuard::status() const {
   return failed_ ? IOStatus::IOError("the disk failed a read; check it, and start the node again")
                  : IOStatus::OK();
 }
+// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 IOStatus ReadGuard::NewSequentialFile(const std::string& path, const rocksdb::FileOptions& options,
                                       std::unique_ptr<rocksdb::FSSequentialFile>* file,

@@ -5,8 +5,13 @@
 #include <cstddef>
 #include <cstdint>
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {  // NOLINT: libFuzzer's name
+// For tools that compile this file without the build's definitions.
+#ifndef ORDEAL_FUZZ_CHECK
+#define ORDEAL_FUZZ_CHECK check_yaml
+#endif
+
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   ordeal::fuzz::ORDEAL_FUZZ_CHECK(std::string_view(reinterpret_cast<const char*>(data), size));
   return 0;
 }
