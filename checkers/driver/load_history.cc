@@ -111,10 +111,11 @@ class HistoryLoader {
     if (!known_) {
       const bool waits = !at_end && is_blank(head_);
       const std::optional<HistoryFormat> format = waits ? std::nullopt : detect_format(head_);
-      if (waits || (!at_end && !format && head_.size() < kHeadSizeMax)) {
+      if (!at_end && !format && head_.size() < kHeadSizeMax) {
         head_enough_ = 2 * head_.size();
         return {};
       }
+      if (waits) return invalid_argument("begins with 16 MiB of white space, so it is not a history");
       if (!format) return unknown_format(head_);
       loaded_.format = *format;
       known_ = true;

@@ -283,6 +283,10 @@ class Limits(Case):
         with subprocess.Popen(["yes", "{:process 0 :type :invoke :f :read}"], stdout=subprocess.PIPE) as edn:
             self.ordeal("check", "-", stdin=edn.stdout, code=REFUSED, says=says, preexec_fn=cap_memory)
 
+    def test_endless_white_space_is_refused_early(self):
+        with subprocess.Popen(["yes", " " * 100], stdout=subprocess.PIPE) as blanks:
+            self.ordeal("check", "-", stdin=blanks.stdout, code=REFUSED, says="16 MiB of white space")
+
     def test_a_simulation_that_cannot_fit_is_refused(self):
         for rate in ("500", "0"):
             self.ordeal("sim", "plan.yaml", "--time-limit", "24h", "--rate", rate, code=REFUSED,
