@@ -1,6 +1,7 @@
 #include "workloads/maelstrom.h"
 
 #include "checkers/consistency/consistency.h"
+#include "checkers/final_reads.h"
 #include "checkers/linearizability/linearizable.h"
 #include "checkers/simple/availability.h"
 #include "checkers/simple/crdt.h"
@@ -95,6 +96,8 @@ Check check_of(std::shared_ptr<const Checker> checker) {
 /// Without a final read, data that is still on its way would be called lost.
 std::unique_ptr<Checker> after_final_reads(std::string_view name, Check check) {
   auto guarded = [name, check = std::move(check)](const HistoryTable& history, const Budget& budget) {
+    if (history.find_name(kFinalReadsInterrupted))
+      return Finding{std::string(name), Verdict::kUnknown, "the final reads were interrupted", {}, {}};
     for (const OperationRow& operation : history.operations()) {
       if (history.extra(operation.invoke, "final") && outcome_of(history, operation) == OpType::kOk)
         return check(history, budget);

@@ -1,5 +1,6 @@
 #include "checkers/simple/maelstrom.h"
 
+#include "checkers/final_reads.h"
 #include "checkers/simple/finding_builder.h"
 
 #include <fmt/format.h>
@@ -35,7 +36,8 @@ class EchoChecker final : public Checker {
 
   [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
     FindingBuilder builder(name());
-    const bool excused = history.find_name("start-kill") || history.find_name("start-pause");
+    const bool excused = history.find_name("start-kill") || history.find_name("start-pause") ||
+                         history.find_name(kFinalReadsInterrupted);
     judge_keys(history, budget, {"echo"}, builder, [&](const std::vector<OperationRow>& operations) {
       for (const OperationRow& operation : operations) judge(history, operation, excused, builder);
     });

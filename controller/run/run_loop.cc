@@ -103,7 +103,9 @@ void RunLoop::State::on(const Interrupt&) {
   hurried = interrupted;
   if (!interrupted) tally.blame(fmt::format("interrupted in phase {}", to_text(phase)));
   interrupted = true;
-  if (hurried && in_final_reads() && !final_reads_over && answers.waits_for_replicas()) {
+  // Maelstrom's checks count a missing answer against the node, so they must know that nobody waited.
+  const bool cuts_a_wait = plan.maelstrom || (in_final_reads() && answers.waits_for_replicas());
+  if (hurried && cuts_a_wait && !final_reads_over && phase != RunPhase::kDone) {
     Op op = make_op(kNemesisProcess, kFinalReadsInterrupted, {});
     recorder.append(std::move(op), now.monotonic, *output);
   }

@@ -362,6 +362,12 @@ class StoredHistories(Case):
         for text, code in (("a", 0), ("b", 1)):
             self.judge("echo", code, [("echo", '"a"', "ok", f'{{:type "echo_ok", :echo "{text}"}}')])
 
+    def test_an_unanswered_echo_is_excused_when_the_run_did_not_wait(self):
+        self.judge("echo", 1, [("echo", '"a"', "ok", '"a"'), ("echo", '"b"', "info", '"b"')], "unanswered")
+        with (self.folder / "history.edn").open("a") as file:
+            file.write("{:type :info, :f :final-reads-interrupted, :process :nemesis, :time 9000}\n")
+        self.ordeal("check history.edn --model echo", 0)
+
     def test_other_workloads(self):
         for code, number in ((0, 1), (1, 2)):
             self.judge("unique-ids", code, [("generate", "nil", "ok", f'["n0" {n}]') for n in (2, number)])
