@@ -238,14 +238,24 @@ Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected,
       probed.wrong.push_back(status.error().message);
   }
   std::uint64_t sent = 0;
+  std::map<Cut, std::uint64_t> sent_on;
   const bool measured = probed.wrong.empty();
   for (const auto& [link, weather] : expected) {
     const Families families = pairs.at(link);
     sent = std::uint64_t{burst.count} * ((families.ipv4 ? 1U : 0U) + (families.ipv6 ? 1U : 0U));
+    sent_on[link] = sent;
     std::string problem = measured ? difference(link, matrix[link], weather, sent) : "";
     if (!problem.empty()) probed.wrong.push_back(std::move(problem));
   }
   probed.measured = to_value(matrix, expected, sent);
+  // A burst that is large enough to show a share queues behind itself on many links. A small one times them.
+  const std::uint32_t few = timing_burst_count(expected.size());
+  const bool crowded = count == 0 && burst.padding == 0 && burst.count > few;
+  if (crowded && measured && !probed.wrong.empty() && only_too_late(matrix, expected, sent_on)) {
+    for (auto& link : expected) link.second.overtaking = false;
+    Probed timed = co_await look_at_links(std::move(expected), few);
+    probed.wrong = std::move(timed.wrong);
+  }
   co_return probed;
 }
 

@@ -95,15 +95,27 @@ LinkBurst burst_for(const std::map<Cut, PacketFault>& expected) {
     const PacketFault& weather = link.second;
     return weather.delay > Duration() && weather.loss == 0 && weather.duplicates == 0 && !weather.overtaking;
   });
-  if (only_delayed && !expected.empty())
-    burst.count = static_cast<std::uint32_t>(
-        std::clamp<std::size_t>(kDelayedBurstMax / expected.size(), 3, kBurstCount));
+  if (only_delayed && !expected.empty()) burst.count = timing_burst_count(expected.size());
   if (narrowest == 0) return burst;
   // Two families, a third of a second each.
   burst.padding = kPadding;
   burst.count = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(narrowest / 3 / kPacket, 3, 200));
   burst.wait = burst.wait + seconds(1);
   return burst;
+}
+
+std::uint32_t timing_burst_count(std::size_t links) {
+  return static_cast<std::uint32_t>(
+      std::clamp<std::size_t>(kDelayedBurstMax / std::max<std::size_t>(links, 1), 3, kBurstCount));
+}
+
+bool only_too_late(const LinkMatrix& matrix, const std::map<Cut, PacketFault>& expected,
+                   const std::map<Cut, std::uint64_t>& sent) {
+  return std::all_of(expected.begin(), expected.end(), [&](const auto& link) {
+    LinkSeen prompt = matrix.at(link.first);
+    prompt.late_mean = link.second.delay;
+    return difference(link.first, prompt, link.second, sent.at(link.first)).empty();
+  });
 }
 
 Status parse_timings(const HttpAnswer& answer, NodeId to, LinkMatrix& matrix) {

@@ -35,6 +35,11 @@ struct LinkBurst {
 [[nodiscard]] PacketFault weather_of(const Cut& link, const std::vector<PacketFault>& faults);
 /// Enough datagrams to see it, and few enough to get through.
 [[nodiscard]] LinkBurst burst_for(const std::map<Cut, PacketFault>& expected);
+/// Few enough datagrams for each of that many links that they do not queue behind each other.
+[[nodiscard]] std::uint32_t timing_burst_count(std::size_t links);
+/// Whether each link is as expected, apart from a mean delay that the burst itself may have caused.
+[[nodiscard]] bool only_too_late(const LinkMatrix& matrix, const std::map<Cut, PacketFault>& expected,
+                                 const std::map<Cut, std::uint64_t>& sent);
 
 /// Adds what came to `to`, of a `collect` that its agent answered.
 [[nodiscard]] Status parse_timings(const HttpAnswer& answer, NodeId to, LinkMatrix& matrix);

@@ -97,6 +97,14 @@ TEST(LinkProbe, AddsUpTheFaultsOfOneLinkAlone) {
   EXPECT_FALSE(all.clogged);
 }
 
+TEST(LinkProbe, OnlyLatenessIsLeftToASmallerBurst) {
+  LinkSeen seen = calm();
+  seen.late_mean = milliseconds(30);
+  EXPECT_TRUE(only_too_late({{kLink, seen}}, {{kLink, PacketFault()}}, {{kLink, 100}}));
+  seen.arrived = 80;
+  EXPECT_FALSE(only_too_late({{kLink, seen}}, {{kLink, PacketFault()}}, {{kLink, 100}}));
+}
+
 TEST(LinkProbe, BurstOverManyDelayedLinksIsSmallUnlessItMeasuresAShare) {
   PacketFault late;
   late.delay = milliseconds(10);
