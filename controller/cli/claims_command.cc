@@ -15,6 +15,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
 
 namespace ordeal::cli {
@@ -74,6 +75,31 @@ Result<ClaimFolder> read_claims(const ClaimsOptions& options) {
 void read_all_results(ClaimFolder& folder, const std::string& store) {
   for (MeasuredClaim& claim : folder.claims)
     claim.results = experiments::ResultFolder(store, claim.experiment).read_results();
+}
+
+/// Takes the newest results that another build measured with the same plans. Returns whether it did.
+bool adopt_other_build(MeasuredClaim& claim, const std::string& store) {
+  std::multimap<std::filesystem::file_time_type, std::string, std::greater<>> newest_first;
+  const std::filesystem::path versions =
+      experiments::ResultFolder(store, claim.experiment).path().parent_path();
+  for (const std::string& hash : claim.results.other_versions) {
+    const std::filesystem::path copy = versions / hash / "experiment.yaml";
+    // Hashed by this build, so that only Ordeal's version and the texts may differ.
+    const Result<experiments::Experiment> measured = load_experiment({copy});
+    std::error_code error;  // Ignored: the file then counts as the oldest.
+    if (measured.ok() && measured->hash == claim.experiment.hash)
+      newest_first.emplace(std::filesystem::last_write_time(copy, error), hash);
+  }
+  const std::string own = claim.experiment.hash;
+  for (const auto& version : newest_first) {
+    claim.experiment.hash = version.second;
+    experiments::Results results = experiments::ResultFolder(store, claim.experiment).read_results();
+    if (results.leading() == nullptr) continue;
+    claim.results = std::move(results);
+    return true;
+  }
+  claim.experiment.hash = own;
+  return false;
 }
 
 std::string claim_command(const ClaimsOptions& options, const MeasuredClaim& claim) {
@@ -182,6 +208,10 @@ int report_claims_command(const ClaimsOptions& claims, const ExperimentOptions& 
   Result<ClaimFolder> folder = read_claims(claims);
   if (!folder.ok()) return experiment_failed(folder.error());
   read_all_results(*folder, options.store);
+  for (MeasuredClaim& claim : folder->claims) {
+    if (claims.other_builds && claim.results.leading() == nullptr && adopt_other_build(claim, options.store))
+      fmt::print("{}: measured by another build of Ordeal\n", claim.experiment.name);
+  }
   const auto measured = [](const MeasuredClaim& claim) { return claim.results.leading() != nullptr; };
   // A mistyped --store must not replace a page of results with an empty one.
   if (std::none_of(folder->claims.begin(), folder->claims.end(), measured)) {

@@ -13,6 +13,7 @@ struct ClaimsOptions {
   std::vector<std::string> names;
   std::string episode;
   bool all = false;
+  bool other_builds = false;
   std::string markdown;  ///< empty: none is written
 };
 

@@ -90,6 +90,9 @@ void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& 
   episode->check(not_empty());
   run->add_flag("--all", flags->claims.all, "Test all claims")->excludes(names, episode);
   add_running_flags(*run, flags->run);
+  report->add_flag(
+      "--other-builds", flags->claims.other_builds,
+      "Use the results of another build of Ordeal for each claim that this build has not measured");
   report
       ->add_option("--markdown", flags->claims.markdown,
                    "Also write the index to FILE.md, and its plots to the folder FILE")

@@ -181,6 +181,25 @@ TEST_F(ExperimentProgram, AcceptsTheExamplesOfTheManual) {
   }
 }
 
+TEST_F(ExperimentProgram, ReportsResultsOfAnotherBuildOnlyWhenAskedAndForTheSameFile) {
+  ASSERT_EQ(run_program({"ordeal", "claims", "run", "pick-two", "--env", "sim", "--runs", "10", "--store",
+                         path("store")})
+                .exit_code,
+            0);
+  const std::filesystem::path versions = path("store/experiments/pick-two");
+  const std::filesystem::path measured = std::filesystem::directory_iterator(versions)->path();
+  std::filesystem::rename(measured, versions / "0123456789ab");
+  EXPECT_EQ(run_program({"ordeal", "claims", "report", "--store", path("store")}).exit_code, 254);
+
+  const auto report = [&] {
+    return run_program({"ordeal", "claims", "report", "--other-builds", "--store", path("store")});
+  };
+  EXPECT_THAT(report().out, HasSubstr("pick-two: measured by another build"));
+  EXPECT_THAT(read_file(path("store/experiments/index.html")), HasSubstr("pick-two/0123456789ab/"));
+  std::ofstream(versions / "0123456789ab/experiment.yaml", std::ios::app) << "runs: 7\n";
+  EXPECT_EQ(report().exit_code, 254);
+}
+
 TEST_F(ExperimentProgram, GivesEachClaimItsExpectedVerdictInTheSimulator) {
   const Finished finished = run_program(
       {"ordeal", "claims", "run", "--all", "--env", "sim", "--runs", "10", "--store", path("store")},
