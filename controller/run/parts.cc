@@ -25,7 +25,10 @@ constexpr double kLongerThanAnyRunSeconds = 1e7;
 bool leader_has_clients(const Plan& plan) {
   const auto flag = plan.node_flags.find("on-follower");
   const bool redirects = flag != plan.node_flags.end() && flag->second == "redirect";
-  return !redirects || plan.client.retry || !plan.client.sticky || plan.load.concurrency >= plan.nodes;
+  if (!redirects || plan.client.retry || !plan.client.sticky) return true;
+  // Where each key has its own node, a client may never ask for a key of the node that it keeps to.
+  const ProtocolPowers powers = powers_of(plan);
+  return (powers.leader || powers.merges || powers.locks) && plan.load.concurrency >= plan.nodes;
 }
 
 /// Whether the clients' own policy can keep them from a system that serves.

@@ -198,6 +198,26 @@ TEST(SimulatedPhases, TellFinalReadsFromTheLoad) {
   }
 }
 
+TEST(SimulatedPolicies, ClientsThatIgnoreRedirectsDoNotMakeASingleCopyInvalid) {
+  // n2 holds the key, and the client of n1 is only ever sent there.
+  const RunResult result = simulated(plan_of(R"(protocol: single-copy
+time_limit: 5s
+node: {on-follower: redirect}
+load: {concurrency: 3}
+client: {sticky: true, retry: false}
+expect: {recovery: 1s, operations: 0}
+workload:
+  name: script
+  operations:
+    - {at: 100ms, client: 0, f: write, key: a, value: x}
+    - {at: 800ms, client: 0, f: write, key: a, value: y}
+    - {at: 1500ms, client: 0, f: write, key: a, value: z}
+    - {at: 2200ms, client: 0, f: read, key: a}
+    - {at: 2900ms, client: 0, f: read, key: a}
+)"));
+  EXPECT_NE(result.verdict.verdict, RunVerdict::kInvalid);
+}
+
 TEST(SimulatedCounts, CoverTheLoadAndNothingElse) {
   const RunResult result = simulated(plan_of(R"(protocol: single-copy
 time_limit: 1s
