@@ -37,8 +37,8 @@ ErrorCode code_of(int error_number) {
 
 std::string_view advice(std::string_view action, ErrorCode code) {
   if (action == "read") return "";
-  if (code == ErrorCode::kResourceExhausted) return "; free some space, or write to another place";
-  if (code == ErrorCode::kPermissionDenied) return "; choose a place that you may write to";
+  if (code == ErrorCode::kResourceExhausted) return ". Free some space, or choose another location";
+  if (code == ErrorCode::kPermissionDenied) return ". Choose a location that you can write to";
   return "";
 }
 
@@ -138,9 +138,8 @@ Status replace_file(const fs::path& path, std::string_view content, Durable dura
 Status replace_link(const fs::path& link, const fs::path& target) {
   struct stat status {};
   if (::lstat(link.c_str(), &status) == 0 && !S_ISLNK(status.st_mode)) {
-    return Error{
-        ErrorCode::kInvalidArgument,
-        fmt::format("{} is in the way: it should be a symbolic link; move it elsewhere", link.string())};
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("{} should be a symbolic link, but is not. Move it elsewhere", link.string())};
   }
   const fs::path draft = beside(link);
   ::unlink(draft.c_str());  // Ignored: usually absent; what matters is whether symlink succeeds.

@@ -50,7 +50,7 @@ struct OwnDevice {
 Result<OwnDevice> open_own_device(const LoopDisk& disk) {
   const Error foreign{
       ErrorCode::kPermissionDenied,
-      fmt::format("{} is not the loop device of {}, so it is left alone", disk.device, disk.image)};
+      fmt::format("{} is not the loop device of {}, so Ordeal did not touch it", disk.device, disk.image)};
   struct stat device {};
   if (::stat(disk.device.c_str(), &device) != 0 || !S_ISBLK(device.st_mode) ||
       major(device.st_rdev) != LOOP_MAJOR)
@@ -81,8 +81,9 @@ Result<Fd> open_own_root(const LoopDisk& disk) {
   Fd root(::open(disk.folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   struct stat folder {};
   if (root.open() && ::fstat(root.get(), &folder) == 0 && is_root_of(folder, *device)) return root;
-  return Error{ErrorCode::kPermissionDenied,
-               fmt::format("{} is not the file system in {}, so it is left alone", disk.folder, disk.image)};
+  return Error{
+      ErrorCode::kPermissionDenied,
+      fmt::format("{} is not the file system in {}, so Ordeal did not touch it", disk.folder, disk.image)};
 }
 
 Result<HeldLoopDisk> attach_image(const Fd& image, LoopDisk disk) {

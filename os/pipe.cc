@@ -16,7 +16,7 @@ Result<Pipe> make_pipe() {
   if (::pipe2(ends.data(), O_CLOEXEC) != 0)
     return Error{
         ErrorCode::kResourceExhausted,
-        fmt::format("cannot make a pipe: {}; close some files or raise `ulimit -n`", std::strerror(errno))};
+        fmt::format("cannot create a pipe: {}. Close some files or raise `ulimit -n`", std::strerror(errno))};
   return Pipe{Fd(ends[0]), Fd(ends[1])};
 }
 

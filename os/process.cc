@@ -59,13 +59,14 @@ bool is_mapped(const char* map, std::uint64_t id) {
 Result<Identity> find_identity(const std::string& name) {
   const passwd* entry = ::getpwnam(name.c_str());  // NOLINT(concurrency-mt-unsafe): there is one thread
   if (entry == nullptr)
-    return Error{ErrorCode::kNotFound, fmt::format("there is no user {} on this machine", name)};
+    return Error{ErrorCode::kNotFound, fmt::format("the user {} does not exist on this machine", name)};
   Identity identity{entry->pw_uid, entry->pw_gid, {}};
   if (::geteuid() == identity.user) return identity;
   if (::geteuid() != 0 || !is_mapped("/proc/self/uid_map", identity.user) ||
       !is_mapped("/proc/self/gid_map", identity.group))
-    return Error{ErrorCode::kUnsupported,
-                 fmt::format("only root can start programs as {}: run as root, or without that user", name)};
+    return Error{
+        ErrorCode::kUnsupported,
+        fmt::format("only root can start programs as {}. Run as root, or remove the user setting", name)};
   int count = 64;
   identity.groups.resize(static_cast<std::size_t>(count));
   if (::getgrouplist(name.c_str(), identity.group, identity.groups.data(), &count) < 0) count = 0;
@@ -108,7 +109,7 @@ std::string end_text(int status) {
 }
 
 Error no_program(std::string_view name) {
-  return {ErrorCode::kNotFound, fmt::format("there is no program {}", name)};
+  return {ErrorCode::kNotFound, fmt::format("the program {} was not found", name)};
 }
 
 }  // namespace
@@ -122,17 +123,18 @@ Result<Process> Process::start(Options options) {
   }
   if (::access(options.command[0].c_str(), X_OK) != 0)
     return Error{ErrorCode::kNotFound,
-                 fmt::format("cannot run {}: {}; build it (target {}) or name the folder of the programs",
+                 fmt::format("cannot run {}: {}. Build the target {}, or specify the directory that contains "
+                             "Ordeal's programs",
                              options.command[0], std::strerror(errno),
                              options.command[0].substr(options.command[0].rfind('/') + 1))};
   const Fd in(::open("/dev/null", O_RDONLY | O_CLOEXEC));
   const Fd out(::open(options.log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
   if (!out.open() && errno == EMFILE)
     return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("cannot start {}: too many files are open; raise `ulimit -n`", options.name)};
+                 fmt::format("cannot start {}: too many open files. Raise `ulimit -n`", options.name)};
   if (!in.open() || !out.open())
     return Error{ErrorCode::kPermissionDenied,
-                 fmt::format("cannot write {}: {}; choose another directory for the run", options.log,
+                 fmt::format("cannot write {}: {}. Choose another directory for the run", options.log,
                              std::strerror(errno))};
   SpawnOptions child = tied_child(options.name, options.command, options.network_namespace);
   child.environment = full_environment(options.environment);
@@ -198,13 +200,13 @@ Status give_to(const std::string& user, const std::string& folder) {
   const auto identity = find_identity(user);
   if (!identity.ok()) return identity.error();
   if (const std::string closed = closed_to(*identity, folder); !closed.empty())
-    return Error{
-        ErrorCode::kPermissionDenied,
-        fmt::format("{} cannot enter {}, which is above {}; choose a --store that everybody can reach", user,
-                    closed, folder)};
+    return Error{ErrorCode::kPermissionDenied,
+                 fmt::format("the user {} cannot enter {}, a parent directory of {}. Choose a --store that "
+                             "all users can access",
+                             user, closed, folder)};
   if (::chown(folder.c_str(), identity->user, identity->group) == 0) return {};
   return Error{ErrorCode::kPermissionDenied,
-               fmt::format("cannot give {} to {}: {}", folder, user, std::strerror(errno))};
+               fmt::format("cannot change the owner of {} to {}: {}", folder, user, std::strerror(errno))};
 }
 
 int wait_for_child(pid_t pid) {

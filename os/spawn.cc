@@ -123,7 +123,7 @@ Result<pid_t> spawn(const SpawnOptions& options) {
   const int not_forked = errno;
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
   if (pid < 0)
-    return Error{ErrorCode::kResourceExhausted, fmt::format("cannot start {}: {}; raise `ulimit -u`",
+    return Error{ErrorCode::kResourceExhausted, fmt::format("cannot start {}: {}. Raise `ulimit -u`",
                                                             options.name, std::strerror(not_forked))};
 
   const int error = options.wait_for_exec ? reported_error(std::move(*report)) : 0;

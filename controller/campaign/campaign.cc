@@ -72,7 +72,7 @@ Status load_system(CampaignOptions& options) {
   options.system = *std::move(system);
   if (!options.attach.empty() && !options.system->can_attach())
     return invalid_argument(
-        "--attach needs --system FOLDER, whose client program speaks to the nodes that run there");
+        "--attach needs --system FOLDER, which provides the client program for the running nodes");
   if (Status guarded = guard_secrets(options); !guarded.ok()) return guarded;
   if (runs_local_programs(options)) {
     const std::vector<std::string> missing = options.system->missing_needs(options.plan);

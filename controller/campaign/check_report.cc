@@ -60,8 +60,8 @@ void spread_events(report::ReportInput& input) {
   });
   input.timed = false;
   input.time_note =
-      "This history has no times. Its events are drawn one millisecond apart: their order is that of the "
-      "history, lengths and distances say nothing.";
+      "This history has no timestamps. Its events are drawn in order, one millisecond apart, so lengths and "
+      "distances have no meaning.";
 }
 
 /// Other tools count from where they like, such as the time of day; pictures begin at zero. A clock that
@@ -76,9 +76,9 @@ Status fit_times(report::ReportInput& input) {
   }
   std::int64_t length = 0;
   if (__builtin_sub_overflow(last.ns(), first.ns(), &length)) {
-    return Error{ErrorCode::kInvalidArgument,
-                 "the first and the last time of this history lie more than 292 years apart, which cannot be "
-                 "drawn; times are in nanoseconds"};
+    return Error{
+        ErrorCode::kInvalidArgument,
+        "cannot draw this history, because it spans more than 292 years. Times must be in nanoseconds"};
   }
   if (first >= Duration() && first <= Duration(length)) return {};
   change_times(input.history, [first](Op& op) {
@@ -86,8 +86,8 @@ Status fit_times(report::ReportInput& input) {
     if (op.intended) op.intended = *op.intended - first;
   });
   input.time_note = fmt::format(
-      "Times on this page count from the first event. The clock of the history, which the sentences of the "
-      "checker keep, said {} then.",
+      "Times on this page count from the first event, which is at {} on the history's own clock. The "
+      "checker's messages use the history's clock.",
       to_text(first));
   return {};
 }

@@ -42,8 +42,8 @@ void blame_hung_clients(const Plan& plan, const std::vector<Finding>& findings,
   if (clients.empty()) return;
   std::string reason = fmt::format(
       "requests went unserved for longer than expect.recovery because the client programs client-{} gave no "
-      "usable answer. Their logs are in nodes/clients. A client program must answer info when timeout_ms is "
-      "over",
+      "usable answer. Their logs are in nodes/clients. A client program must answer info when timeout_ms has "
+      "passed",
       fmt::join(clients, ", client-"));
   if (std::ranges::find(vacuous, reason) == vacuous.end()) vacuous.insert(vacuous.begin(), std::move(reason));
 }

@@ -26,7 +26,7 @@ std::optional<Finding> live_finding(const RunSummary& summary, const std::vector
   }
   finding.verdict = Verdict::kInvalid;
   if (summary.stopped_at_violation) {
-    finding.why = fmt::format("the load was ended early, after {}, by a violation at {}",
+    finding.why = fmt::format("the load was stopped after {} because of a violation at {}",
                               to_text(summary.progress.elapsed), to_text(*violation));
     return finding;
   }
@@ -34,7 +34,7 @@ std::optional<Finding> live_finding(const RunSummary& summary, const std::vector
     return judges_answers(each) && each.verdict == Verdict::kInvalid;
   };
   if (std::any_of(findings.begin(), findings.end(), invalid)) return std::nullopt;
-  finding.why = fmt::format("during the load there was a violation at {}", to_text(*violation));
+  finding.why = fmt::format("the live checker found a violation at {}", to_text(*violation));
   return finding;
 }
 
@@ -44,11 +44,11 @@ Status check_agreement(const RunSummary& summary, const std::vector<Finding>& fi
     return !judges_answers(finding) || finding.verdict == Verdict::kValid;
   };
   if (!violation || findings.empty() || !std::all_of(findings.begin(), findings.end(), valid)) return {};
-  return Error{ErrorCode::kInternal,
-               fmt::format("the checkers disagree: during the load there was a violation at {} ({}), and {} "
-                           "finds the whole history valid; this is a bug of ordeal, please report it with "
-                           "history.jsonl",
-                           to_text(*violation), to_text(violation->answer), findings.front().checker)};
+  return Error{
+      ErrorCode::kInternal,
+      fmt::format("the checkers disagree. The live checker found a violation at {} ({}), but {} finds the "
+                  "whole history valid. This is a bug in Ordeal. Please report it with history.jsonl",
+                  to_text(*violation), to_text(violation->answer), findings.front().checker)};
 }
 
 }  // namespace ordeal::campaign

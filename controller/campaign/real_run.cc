@@ -136,7 +136,7 @@ class Campaign {
     std::filesystem::create_directories(folders_.logs(), error);
     if (error)
       return Error{ErrorCode::kPermissionDenied,
-                   fmt::format("cannot make {}: {}", folders_.logs().string(), error.message())};
+                   fmt::format("cannot create {}: {}", folders_.logs().string(), error.message())};
     const Plan& plan = options_.plan;
     env::ClusterOptions cluster_options;
     Plan seeded = plan;

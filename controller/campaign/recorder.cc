@@ -33,7 +33,7 @@ Result<HistoryTable> read_recorded_history(const std::filesystem::path& run, std
                   : loaded.error().message;
   return Error{
       ErrorCode::kCorruption,
-      fmt::format("the history cannot be read back: {}. Leave the store alone while a run writes to it",
+      fmt::format("the history cannot be read back: {}. Do not change the store while a run is writing to it",
                   problem)};
 }
 

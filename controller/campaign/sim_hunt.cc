@@ -67,7 +67,7 @@ class Hunt {
       return {};
     } catch (const std::system_error& error) {
       return Error{ErrorCode::kResourceExhausted,
-                   fmt::format("this machine gives {} threads and not one more: {}; give a smaller --jobs",
+                   fmt::format("this machine could start only {} threads: {}. Lower --jobs",
                                workers.size() + 1, error.what())};
     }
   }
@@ -116,8 +116,9 @@ class Hunt {
     if (again.ok() && again->trace_hash == result.trace_hash) return;
     result.outcome = sim::Outcome::kInvariant;
     result.kind = "determinism";
-    result.why = fmt::format("a second run took another course: trace {:016x}, and {:016x} before",
-                             again.ok() ? again->trace_hash : 0, result.trace_hash);
+    result.why = fmt::format(
+        "the seed is not deterministic: a second run had trace {:016x}, and the first had {:016x}",
+        again.ok() ? again->trace_hash : 0, result.trace_hash);
   }
 
   void take(const sim::SimResult& result) {

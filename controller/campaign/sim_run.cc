@@ -138,9 +138,8 @@ Result<Watched> watch(const Plan& plan, std::uint64_t seed, const sim::SimResult
   if (result->trace_hash != known.trace_hash) {
     return Error{
         ErrorCode::kInternal,
-        fmt::format(
-            "seed {} took another course when it ran again: it depends on more than its plan and seed",
-            seed)};
+        fmt::format("seed {} behaved differently when it ran again, so the simulation is not deterministic",
+                    seed)};
   }
   Watched watched;
   watched.diagram = board.draw();

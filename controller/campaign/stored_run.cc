@@ -68,7 +68,8 @@ std::vector<std::string> vacuous_reasons(const fs::path& run) {
     std::error_code ignored;  // Ignored: what cannot be asked about is no run.
     if (!fs::exists(run / report::file_names::kRunInfo, ignored)) return {};
     return {
-        "the run has no verdict, for it goes on, or its controller was killed; what it recorded is judged"};
+        "the run has no verdict, because it is still running or its controller was killed. Checking the "
+        "history recorded so far"};
   }
   if (!text.ok()) return {text.error().message};
   const Result<report::VerdictRecord> record = report::parse_verdict(*text);

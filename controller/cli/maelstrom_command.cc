@@ -78,7 +78,7 @@ class Printer final : public campaign::Observer {
 
  private:
   static constexpr std::array<std::pair<std::string_view, std::string_view>, 2> kShown = {
-      {{"in force: ", "Injected: "}, {"gone: ", "Healed: "}}};
+      {{"injected: ", "Injected: "}, {"healed: ", "Healed: "}}};
 
   static void show(const std::string& line) {
     fmt::print("{}\n", printable(line));

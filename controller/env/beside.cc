@@ -42,10 +42,10 @@ Status not_in_time(const HealthCheck& sick, Duration limit) {
   const std::string& name = sick.wanted->name;
   if (sick.last.answered && sick.last.status == 401)
     return Error{ErrorCode::kPermissionDenied,
-                 fmt::format("{} does not take the token of this run: {}", name, sick.last.body)};
+                 fmt::format("{} rejected this run's token: {}", name, sick.last.body)};
   const std::string why =
       sick.last.answered ? fmt::format("{} {}", sick.last.status, sick.last.body) : sick.last.reason;
-  return Error{ErrorCode::kUnavailable, fmt::format("{} is not healthy after {}: {}; {}", name,
+  return Error{ErrorCode::kUnavailable, fmt::format("{} did not become healthy within {}: {}; {}", name,
                                                     to_text(limit), why, sick.wanted->log_end())};
 }
 
@@ -72,7 +72,7 @@ std::vector<HttpAnswer> ask_each_agent(const Cluster& cluster, const std::string
 Result<std::string> make_token(const std::string& file) {
   std::array<unsigned char, 24> bytes{};
   if (::getrandom(bytes.data(), bytes.size(), 0) != static_cast<ssize_t>(bytes.size()))
-    return Error{ErrorCode::kInternal, "getrandom gave too few bytes"};
+    return Error{ErrorCode::kInternal, "getrandom returned too few bytes"};
   std::string token;
   for (const unsigned char byte : bytes) token += fmt::format("{:02x}", byte);
   const os::Fd written(::open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
@@ -80,7 +80,7 @@ Result<std::string> make_token(const std::string& file) {
       ::write(written.get(), token.data(), token.size()) == static_cast<ssize_t>(token.size()))
     return token;
   return Error{ErrorCode::kPermissionDenied,
-               fmt::format("cannot write {}: {}; choose another data directory, or free space", file,
+               fmt::format("cannot write {}: {}. Choose another data directory, or free some space", file,
                            std::strerror(errno))};
 }
 

@@ -42,7 +42,7 @@ DoctorCheck check_namespaces() {
   const char* how = ::geteuid() == 0 ? "as root" : "with a user namespace";
   return make_check("private namespaces", Need::kRequired, status.ok(),
                     status.ok() ? how : status.error().message,
-                    "see the reason; `--env sim` needs no namespaces");
+                    "fix the problem above, or use `ordeal sim`, which needs no namespaces");
 }
 
 DoctorCheck check_program(const std::string& name, const std::string& package, Need need) {
@@ -133,8 +133,9 @@ void add_agent_capabilities(const std::string& programs, std::vector<DoctorCheck
   const auto faults = output.ok() ? parse_fault_support(output->text) : output.error();
   if (!capabilities.ok() || !faults.ok()) {
     const Error& error = capabilities.ok() ? faults.error() : capabilities.error();
-    checks.push_back(make_check("faults", Need::kRequired, false, error.message,
-                                agent + " --capabilities must print what it can do; build it anew"));
+    checks.push_back(
+        make_check("faults", Need::kRequired, false, error.message,
+                   agent + " --capabilities did not print a valid list of capabilities. Rebuild it"));
     return;
   }
   for (Capability& capability : *capabilities) {
@@ -144,7 +145,7 @@ void add_agent_capabilities(const std::string& programs, std::vector<DoctorCheck
   }
   for (const auto& [name, kind] : faults->kinds)
     checks.push_back(make_check("fault " + name, Need::kRequired, kind.available,
-                                kind.available ? "the agent has a mechanism" : kind.detail,
+                                kind.available ? "supported by the agent" : kind.detail,
                                 "see the capabilities above"));
 }
 
@@ -162,11 +163,11 @@ DoctorCheck check_space(const std::string& directory) {
 DoctorCheck check_sync_rate(const std::string& directory) {
   const auto rate = measure_sync_rate(directory);
   if (!rate.ok())
-    return make_check("disk speed", Need::kRequired, false, rate.error().message, "see the reason");
-  return make_check(
-      "disk speed", Need::kOptional, *rate >= kSyncRateMin,
-      fmt::format("{:.0f} synced appends of 256 bytes a second", *rate),
-      "choose a directory on a faster disk: below 50/s elections are disturbed by slow writes alone");
+    return make_check("disk speed", Need::kRequired, false, rate.error().message, "fix the problem above");
+  return make_check("disk speed", Need::kOptional, *rate >= kSyncRateMin,
+                    fmt::format("{:.0f} synced 256-byte appends per second", *rate),
+                    "choose a directory on a faster disk. Below 50 syncs per second, slow writes alone can "
+                    "trigger elections");
 }
 
 DoctorCheck check_own_disks() {
@@ -174,8 +175,7 @@ DoctorCheck check_own_disks() {
   return make_check(
       "loop devices", Need::kOptional, possible.ok(),
       possible.ok() ? "a power loss shuts down the node's own file system" : possible.error().message,
-      "run as root with e2fsprogs installed. Until then a power loss is emulated, and takes only appended "
-      "data");
+      "run as root with e2fsprogs installed. Otherwise power loss is emulated, and only drops appended data");
 }
 
 DoctorCheck check_memory() {
@@ -189,7 +189,7 @@ DoctorCheck check_memory() {
   const std::uint64_t bytes = key == "MemAvailable:" ? kib * 1024 : 0;
   return make_check("memory", Need::kOptional, bytes >= kMemoryMin,
                     fmt::format("{} MiB available", bytes / kMiB),
-                    "five nodes use about 500 MiB: close other programs");
+                    "close other programs. Five nodes use about 500 MiB");
 }
 
 DoctorCheck check_cores() {
@@ -197,7 +197,7 @@ DoctorCheck check_cores() {
   CPU_ZERO(&set);
   const int cores = ::sched_getaffinity(0, sizeof set, &set) == 0 ? CPU_COUNT(&set) : 0;
   return make_check("cores", Need::kOptional, cores >= kCoresMin, fmt::format("{}", cores),
-                    "with one core lower the rate, or operations will be late");
+                    "on a single core, lower --rate, or operations will start late");
 }
 
 }  // namespace
@@ -206,7 +206,7 @@ Result<double> measure_sync_rate(const std::string& directory, Duration length) 
   const std::string path = fmt::format("{}/ordeal-sync-rate-{}", directory, ::getpid());
   const os::Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0600));
   if (!file.open())
-    return Error{ErrorCode::kPermissionDenied, fmt::format("cannot write in {}: {}; choose another directory",
+    return Error{ErrorCode::kPermissionDenied, fmt::format("cannot write in {}: {}. Choose another directory",
                                                            directory, std::strerror(errno))};
   ::unlink(path.c_str());  // gone with the descriptor, however this ends
   const std::array<char, 256> bytes{};
@@ -215,8 +215,8 @@ Result<double> measure_sync_rate(const std::string& directory, Duration length) 
   while (os::monotonic_now() - start < length) {
     if (::write(file.get(), bytes.data(), bytes.size()) != static_cast<ssize_t>(bytes.size()) ||
         ::fdatasync(file.get()) != 0)
-      return Error{ErrorCode::kResourceExhausted,
-                   fmt::format("cannot write in {}: {}; free space there", directory, std::strerror(errno))};
+      return Error{ErrorCode::kResourceExhausted, fmt::format("cannot write in {}: {}. Free some space there",
+                                                              directory, std::strerror(errno))};
     ++count;
   }
   return static_cast<double>(count) / (os::monotonic_now() - start).seconds();

@@ -80,9 +80,9 @@ void FaultSupport::limit_to_traced(std::string_view program) {
     if (limited.available && limited.shapes == kind.shapes) continue;
     kind = limited;
     kind.detail = limited.available
-                      ? fmt::format("{} is static or written in Go, which leaves only {}", program,
-                                    fmt::join(limited.shapes, ", "))
-                      : fmt::format("{} is static or written in Go: {}", program, limited.detail);
+                      ? fmt::format("{} is statically linked or written in Go, so it supports only {}",
+                                    program, fmt::join(limited.shapes, ", "))
+                      : fmt::format("{} is statically linked or written in Go: {}", program, limited.detail);
   }
 }
 
@@ -114,7 +114,7 @@ Status FaultSupport::check(std::string_view fault, std::string_view shape) const
   const std::string_view carried_out_as = spec ? agents_kind(*spec) : fault;
   const auto kind = kinds.find(carried_out_as);
   if (kind == kinds.end() || !is_for_real_nodes(fault, shape))
-    return unsupported("real nodes cannot be struck with it yet");
+    return unsupported("it is not supported on real nodes");
   if (!kind->second.available) return unsupported(kind->second.detail);
   const std::vector<std::string>& shapes = kind->second.shapes;
   if (shape.empty() || shapes.empty() || fault != carried_out_as ||
@@ -122,7 +122,7 @@ Status FaultSupport::check(std::string_view fault, std::string_view shape) const
     return {};
   if (!kind->second.detail.empty()) return unsupported(kind->second.detail);
   return unsupported(
-      fmt::format("the agents do not know the shape {}, only {}", shape, fmt::join(shapes, ", ")));
+      fmt::format("the agents do not support the shape {}. They support {}", shape, fmt::join(shapes, ", ")));
 }
 
 std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
@@ -139,7 +139,8 @@ Result<FaultSupport> parse_fault_support(std::string_view body) {
   boost::system::error_code error;
   const boost::json::value root = boost::json::parse({body.data(), body.size()}, error);
   if (error || !root.is_object() || !root.get_object().contains("capabilities"))
-    return Error{ErrorCode::kInvalidArgument, "no capabilities as in docs/formats/agent-api.md"};
+    return Error{ErrorCode::kInvalidArgument,
+                 "the agent's capabilities do not match docs/formats/agent-api.md"};
   const auto* faults = root.get_object().if_contains("faults");
   if (faults == nullptr || !faults->is_object()) return support_of_old_agents();
   FaultSupport support;
@@ -157,10 +158,9 @@ Result<FaultSupport> ask_agent_program(const std::string& programs) {
   if (Status possible = try_private_namespaces(); !possible.ok()) return possible.error();
   const std::string agent = programs + "/ordeal-agent";
   if (::access(agent.c_str(), X_OK) != 0)
-    return Error{
-        ErrorCode::kNotFound,
-        fmt::format("cannot run {}: {}; build it (target ordeal-agent) or name the folder of the programs",
-                    agent, std::strerror(errno))};
+    return Error{ErrorCode::kNotFound, fmt::format("cannot run {}: {}. Build the target ordeal-agent, or "
+                                                   "specify the directory that contains Ordeal's programs",
+                                                   agent, std::strerror(errno))};
   const auto output = os::run_command({agent, "--capabilities"});
   if (!output.ok()) return output.error();
   if (output->exit_code != 0)

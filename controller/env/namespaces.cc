@@ -66,20 +66,19 @@ std::string read_setting(const std::string& path) {
 /// Which setting of this machine forbids user namespaces, and what to do.
 std::string why_forbidden() {
   if (read_setting("/proc/sys/kernel/unprivileged_userns_clone") == "0")
-    return "kernel.unprivileged_userns_clone is 0: run as root, or `sysctl "
+    return "kernel.unprivileged_userns_clone is 0. Run as root, or run `sysctl "
            "kernel.unprivileged_userns_clone=1`";
   for (const char* kind : {"user", "pid", "net", "mnt"}) {
     const std::string name = fmt::format("max_{}_namespaces", kind);
     if (read_setting("/proc/sys/user/" + name) == "0")
-      return fmt::format("user.{0} is 0: `sysctl user.{0}=10000`", name);
+      return fmt::format("user.{0} is 0. Run `sysctl user.{0}=10000`", name);
   }
   if (read_setting("/proc/sys/kernel/apparmor_restrict_unprivileged_userns") == "1")
-    return "kernel.apparmor_restrict_unprivileged_userns is 1: run as root, or "
-           "`sysctl kernel.apparmor_restrict_unprivileged_userns=0`";
-  return "a container, a chroot or a security policy forbids namespaces here: run as root with CAP_SYS_ADMIN "
-         "and "
-         "CAP_NET_ADMIN (Docker: --cap-add SYS_ADMIN --cap-add NET_ADMIN --security-opt seccomp=unconfined), "
-         "or use another environment";
+    return "kernel.apparmor_restrict_unprivileged_userns is 1. Run as root, or run `sysctl "
+           "kernel.apparmor_restrict_unprivileged_userns=0`";
+  return "a container, a chroot or a security policy forbids namespaces here. Run as root with CAP_SYS_ADMIN "
+         "and CAP_NET_ADMIN (Docker: --cap-add SYS_ADMIN --cap-add NET_ADMIN --security-opt "
+         "seccomp=unconfined), or use another environment";
 }
 
 Error forbidden(std::string_view what, int error) {
@@ -100,7 +99,7 @@ Status enter_outer_namespaces() {
   const gid_t gid = ::getegid();
   const bool root = uid == 0;
   if (::unshare(CLONE_NEWPID | (root ? 0 : CLONE_NEWUSER)) != 0)
-    return forbidden(root ? "cannot make a PID namespace" : "cannot make a user namespace", errno);
+    return forbidden(root ? "cannot create a PID namespace" : "cannot create a user namespace", errno);
   if (root) return {};
   // user_namespaces(7): a process without CAP_SETGID must give setgroups up before it may map its group.
   if (Status status = write_text("/proc/self/setgroups", "deny"); !status.ok()) return status;
@@ -112,7 +111,7 @@ Status enter_outer_namespaces() {
 /// In init: the rest, and a /proc that shows only this PID namespace.
 Status enter_inner_namespaces() {
   if (::unshare(CLONE_NEWNET | CLONE_NEWNS) != 0)
-    return forbidden("cannot make a network and a mount namespace", errno);
+    return forbidden("cannot create the network and mount namespaces", errno);
   // In a chroot "/" need not be a mount; then it is enough that the one which is covered next is private.
   const bool whole = ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0;
   if (!whole && (errno != EINVAL || ::mount("none", "/proc", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0))
@@ -267,8 +266,9 @@ Result<int> run_in_private_namespaces(const std::function<int()>& inside) {
   ::sigprocmask(SIG_SETMASK, &before, nullptr);
   if (!problem.empty()) return Error{ErrorCode::kUnsupported, problem};
   if (WIFSIGNALED(status))
-    return Error{ErrorCode::kInternal,
-                 fmt::format("the run was killed by signal {}; everything in it is gone", WTERMSIG(status))};
+    return Error{
+        ErrorCode::kInternal,
+        fmt::format("the run was killed by signal {}. All of its processes have ended", WTERMSIG(status))};
   return WEXITSTATUS(status);
 }
 
@@ -277,7 +277,7 @@ Status try_private_namespaces() {
   auto report = os::make_pipe();
   if (!report.ok()) return report.error();
   const pid_t child = ::fork();
-  if (child < 0) return Error{ErrorCode::kResourceExhausted, "cannot fork: raise `ulimit -u`"};
+  if (child < 0) return Error{ErrorCode::kResourceExhausted, "cannot fork. Raise `ulimit -u`"};
   if (child == 0) {
     const auto result = run_in_private_namespaces([] { return 0; });
     if (!result.ok()) {

@@ -31,10 +31,11 @@ const Place* find_in(const std::vector<Place>& all, std::string_view name) {
 
 const std::vector<Place>& places() {
   static const std::vector<Place> all = {
-      {"local", "namespaces of this machine", ask_agent_program, run_in_private_namespaces, start_local},
-      {"docker", "containers of this machine's Docker engine", docker::ask_agent_container,
+      {"local", "Linux namespaces on this machine", ask_agent_program, run_in_private_namespaces,
+       start_local},
+      {"docker", "containers in the local Docker engine", docker::ask_agent_container,
        run_in_these_namespaces, docker::DockerCluster::start, docker::clean},
-      {"k8s", "pods of the Kubernetes cluster that kubectl uses", nullptr, run_in_these_namespaces, nullptr,
+      {"k8s", "pods in the Kubernetes cluster that kubectl uses", nullptr, run_in_these_namespaces, nullptr,
        nullptr, nullptr, k8s::configure_place},
       pipes::make_place(),
   };
@@ -47,9 +48,9 @@ const Place* find_place(std::string_view name) {
 
 const std::vector<Place>& attachments() {
   static const std::vector<Place> all = {
-      {"compose", "PROJECT[:SERVICE,...] of Docker compose", docker::ask_attached_faults,
+      {"compose", "PROJECT[:SERVICE,...] for Docker Compose", docker::ask_attached_faults,
        run_in_these_namespaces, docker::AttachedCluster::start, docker::clean, docker::name_targets},
-      {"statefulset", "NAME[:CONTAINER] of Kubernetes", nullptr, run_in_these_namespaces, nullptr, nullptr,
+      {"statefulset", "NAME[:CONTAINER] for Kubernetes", nullptr, run_in_these_namespaces, nullptr, nullptr,
        nullptr, k8s::configure_place, '/'},
   };
   return all;
@@ -63,7 +64,7 @@ Result<Attachment> find_attachment(std::string_view text) {
   std::string known;
   for (const Place& other : attachments())
     known += fmt::format("{} {}{}{}", known.empty() ? "" : ", or", other.name, other.separator, other.text);
-  return Error{ErrorCode::kInvalidArgument, fmt::format("--attach {}: write{}", text, known)};
+  return Error{ErrorCode::kInvalidArgument, fmt::format("invalid --attach {}. Write{}", text, known)};
 }
 
 }  // namespace ordeal::env

@@ -54,7 +54,7 @@ std::vector<EnvironmentResult> ClientFaults::take_results(MonotonicTime now) {
     if (now < each.second.give_up) return false;
     results_.push_back({each.second.request,
                         EnvironmentOutcome::kDeclined,
-                        "no client got that far with a lock",
+                        "no client reached the targeted lock state",
                         now,
                         now,
                         {}});

@@ -95,17 +95,17 @@ void FaultRunner::result(const EnvironmentResult& result, MonotonicTime now, Run
 void FaultRunner::stop(MonotonicTime now, RunOutput& output) {
   if (schedule_ && !stopped_) {
     for (const FaultEvent& event : schedule_->waiting()) {
-      missed_.push_back(
-          fmt::format("{}, for which {} waited, never came", describe(*event.trigger), event.request.fault));
-      output.notes.push_back(
-          fmt::format("never came: {}, for which {} waited", describe(*event.trigger), event.request.fault));
+      missed_.push_back(fmt::format("the trigger {} never fired, so the {} fault was not injected",
+                                    describe(*event.trigger), event.request.fault));
+      output.notes.push_back(fmt::format("never came: {}, the trigger of the {} fault",
+                                         describe(*event.trigger), event.request.fault));
     }
   }
   stopped_ = true;
   clients_.stop_waiting(now);
   for (const Waiting& waiting : std::exchange(waiting_, {})) {
     if (!waiting.due.random)
-      record_skipped(waiting.due, "the load was over before it could strike", now, output);
+      record_skipped(waiting.due, "the load ended before the fault could be injected", now, output);
   }
   for (auto& [id, fault] : active_) {
     if (fault.stage == Stage::kInForce) remove(id, fault, now, output);
@@ -234,7 +234,7 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
   }
   ++counts_.verified;
   fault.verified = true;
-  output.notes.push_back("in force: " + fault.text);
+  output.notes.push_back("injected: " + fault.text);
   if (stopped_) {
     remove(id, fault, now, output);
     return;
@@ -248,13 +248,13 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
   record_result(verb("stop", fault.due), fault.value, result, now, output);
   if (result.outcome == EnvironmentOutcome::kVerified) {
     if (fault.verified) ++counts_.healed;
-    output.notes.push_back("gone: " + fault.text);
+    output.notes.push_back("healed: " + fault.text);
     // A rolling event ends at a node that does not come back: going on would take down two at once.
     if (fault.due.then) schedule_->follow(*fault.due.then, now - load_start_);
     end(id, now);
     return;
   }
-  output.notes.push_back(fmt::format("not seen gone: {}: {}", fault.text, result.reason));
+  output.notes.push_back(fmt::format("could not verify the heal of {}: {}", fault.text, result.reason));
   if (fault.removals >= kRemovalsMax) {
     for (const NodeId node : nodes_down(fault.spec)) left_down_.insert(node);
     end(id, now);  // left to the final heal

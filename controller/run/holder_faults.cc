@@ -50,7 +50,7 @@ void HolderFaults::settle(EnvironmentResult& result) {
   if (const auto* partition = std::get_if<PartitionFault>(&fault->second.spec);
       partition != nullptr && partition->cuts.empty()) {
     result.outcome = EnvironmentOutcome::kDeclined;
-    result.reason = "it cuts nothing, since a majority is all nodes; use at least 3";
+    result.reason = "the partition cuts no link, because a majority needs all nodes. Use at least 3 nodes";
   }
   applying_.erase(fault);
 }

@@ -180,7 +180,7 @@ void RecoveryProbes::ended(const ClientPool::Ended& ended, MonotonicTime now, Ru
     return end(OpType::kOk, now, output);
   }
   --probe_->open;
-  probe_->error = answered ? fmt::format("{} answered in its place", node_name(outcome.node)) : outcome.error;
+  probe_->error = answered ? fmt::format("{} answered instead", node_name(outcome.node)) : outcome.error;
   probe_->next_try = std::min(probe_->next_try, now + kTryAfterRefusal);
 }
 

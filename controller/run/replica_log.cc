@@ -53,16 +53,15 @@ class ReplicaChecker final : public Checker {
         // A calm that is shorter decides nothing.
         const bool late = std::min(nodes[node].value_or(calm), calm) > *log_->allowed;
         if (!late && (nodes[node] || !heal.last)) continue;
-        return invalid(heal.healed,
-                       fmt::format("{} lacked updates from before a heal for more than {} after it",
-                                   replica_name(node), to_text(*log_->allowed)));
+        return invalid(heal.healed, fmt::format("{} still lacked earlier updates more than {} after a heal",
+                                                replica_name(node), to_text(*log_->allowed)));
       }
       if (const auto time = log_->converged(heal)) times.push_back(*time);
     }
     if (const auto other = log_->dissenter())
-      return invalid(log_->heals.back().calm_until,
-                     fmt::format("n1 and {} had received all updates in the end, and their states differ",
-                                 replica_name(*other)));
+      return invalid(
+          log_->heals.back().calm_until,
+          fmt::format("n1 and {} received all updates, but their final states differ", replica_name(*other)));
     return valid(std::move(times));
   }
 
@@ -82,16 +81,18 @@ class ReplicaChecker final : public Checker {
       }
     }
     const std::int64_t median = times[times.size() / 2].ms();
-    return {std::string(name()),
-            Verdict::kValid,
-            fmt::format("converged after {} of {} heals (median {} ms, longest {} ms), and equal in the end",
-                        times.size(), log_->heals.size(), median, times.back().ms()),
-            {},
-            Value::Map{{"heals", static_cast<std::int64_t>(times.size())},
-                       {"median-ms", median},
-                       {"longest-ms", times.back().ms()},
-                       {"live-entries-max", live},
-                       {"held-entries-max", held}}};
+    return {
+        std::string(name()),
+        Verdict::kValid,
+        fmt::format(
+            "converged after {} of {} heals (median {} ms, longest {} ms), and the final states are equal",
+            times.size(), log_->heals.size(), median, times.back().ms()),
+        {},
+        Value::Map{{"heals", static_cast<std::int64_t>(times.size())},
+                   {"median-ms", median},
+                   {"longest-ms", times.back().ms()},
+                   {"live-entries-max", live},
+                   {"held-entries-max", held}}};
   }
 
   std::shared_ptr<const ReplicaLog> log_;

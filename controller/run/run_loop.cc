@@ -153,13 +153,14 @@ bool RunLoop::State::run_starting() {
     return true;
   }
   if (now.monotonic < phase_start + start_limit(plan)) return false;
-  const std::string leads =
-      cluster.leader() == kNoNode ? "" : fmt::format(", though {} leads", node_name(cluster.leader()));
-  tally.blame(may_serve()
-                  ? fmt::format("no operation was answered within {}{}{}", to_text(plan.system.start_timeout),
-                                leads,
-                                readiness.refusal().empty() ? "" : "; the last one: " + readiness.refusal())
-                  : fmt::format("no leader within {}", to_text(plan.system.start_timeout)));
+  const std::string leads = cluster.leader() == kNoNode
+                                ? ""
+                                : fmt::format(", although {} is the leader", node_name(cluster.leader()));
+  tally.blame(
+      may_serve()
+          ? fmt::format("no operation was answered within {}{}{}", to_text(plan.system.start_timeout), leads,
+                        readiness.refusal().empty() ? "" : ". The last error was: " + readiness.refusal())
+          : fmt::format("no leader within {}", to_text(plan.system.start_timeout)));
   begin_done();
   return true;
 }
@@ -175,11 +176,11 @@ void RunLoop::State::begin_load() {
   output->notes.push_back("load begins");
   auto checker = workload->live_checker();
   if (plan.system.promises_other()) {
-    output->notes.push_back("not watched live: the system promises " + plan.system.level);
+    output->notes.push_back("no live checking, because the system only guarantees " + plan.system.level);
   } else if (checker.ok()) {
     live = *std::move(checker);
   } else {
-    output->notes.push_back("not watched live: " + checker.error().message);
+    output->notes.push_back("no live checking: " + checker.error().message);
   }
 }
 

@@ -78,25 +78,25 @@ std::vector<std::string> Tally::vacuous(const Plan& plan, const FaultRunner& run
     return count - std::min<std::uint64_t>(count, plan.standing_faults.size());
   };
   if (asked && without_standing(faults.verified) < plan.expect_faults) {
-    reasons.push_back(fmt::format("{} of {} faults were verified in force; the plan expects at least {}",
+    reasons.push_back(fmt::format("only {} of {} faults took effect, but the plan expects at least {}",
                                   without_standing(faults.verified), without_standing(faults.asked),
                                   plan.expect_faults));
   } else if (faults.verified + faults.skipped < faults.asked) {
-    reasons.push_back(fmt::format("{} of {} faults were applied and not seen in force",
+    reasons.push_back(fmt::format("{} of {} faults were injected but did not take effect",
                                   faults.asked - faults.skipped - faults.verified, faults.asked));
   }
   const auto rolls = [](const FaultEvent& event) { return event.rolling.has_value(); };
   if (faults.asked < plan.expect_faults &&
       std::any_of(plan.fault_events.begin(), plan.fault_events.end(), rolls))
     reasons.emplace_back(
-        "each step of a rolling event waits until the node before is back; if all came back, raise "
+        "each step of a rolling fault waits until the previous node is back. If all nodes came back, raise "
         "time_limit");
   if (all_listed) {
     for (const std::string& missed : runner.missed())
-      reasons.push_back("a fault that the plan lists did not come: " + missed);
+      reasons.push_back("a fault in the plan did not occur: " + missed);
   }
   if (faults.healed < faults.verified) {
-    reasons.push_back(fmt::format("{} of {} faults in force were not seen gone by their own probe",
+    reasons.push_back(fmt::format("{} of {} active faults were not verified as healed",
                                   faults.verified - faults.healed, faults.verified));
   }
   if (!healed) reasons.push_back("the final heal was not verified" + runner.heal_problem());
@@ -109,7 +109,8 @@ std::vector<std::string> Tally::vacuous(const Plan& plan, const FaultRunner& run
 void Tally::judge_operations(const Plan& plan, std::vector<std::string>& reasons) const {
   if (disk_full_ > 0 && !strikes_disks(plan)) {
     reasons.push_back(fmt::format(
-        "nodes refused {} operations because their disk is full; free space where the store is", disk_full_));
+        "nodes refused {} operations because their disk is full. Free some space on the store's file system",
+        disk_full_));
   }
   std::uint64_t ok = 0;
   for (const auto& [f, count] : load_) {
@@ -119,8 +120,8 @@ void Tally::judge_operations(const Plan& plan, std::vector<std::string>& reasons
       reasons.push_back(fmt::format("none of {} {} operations succeeded", count.invoked, f));
   }
   if (ok < plan.expect_operations) {
-    reasons.push_back(
-        fmt::format("{} operations succeeded; the plan expects at least {}", ok, plan.expect_operations));
+    reasons.push_back(fmt::format("only {} operations succeeded, but the plan expects at least {}", ok,
+                                  plan.expect_operations));
   }
 }
 

@@ -113,7 +113,7 @@ std::string to_text(const std::vector<SweptRun>& swept) {
     if (i < kNamed) names += (i == 0 ? "" : ", ") + swept[i].id;
   }
   if (swept.size() > kNamed) names += fmt::format(" and {} more", swept.size() - kNamed);
-  return fmt::format("removed {} MB of node databases that {} had left: {}", (bytes + 999'999) / 1'000'000,
+  return fmt::format("removed {} MB of node databases left by {}: {}", (bytes + 999'999) / 1'000'000,
                      swept.size() == 1 ? "a killed run" : fmt::format("{} killed runs", swept.size()), names);
 }
 

@@ -39,7 +39,8 @@ Result<Value::Map> parse_document(std::string_view text, std::string_view what) 
   const std::int64_t format = int_member(*parsed->as_map(), "format");
   if (format == kFormatVersion) return *parsed->as_map();
   return Error{ErrorCode::kCorruption,
-               fmt::format("{} has format {}, this build reads format {}", what, format, kFormatVersion)};
+               fmt::format("{} has format {}, but this version of Ordeal reads format {}", what, format,
+                           kFormatVersion)};
 }
 
 std::string text_member(const Value::Map& map, std::string_view name) {

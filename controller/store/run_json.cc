@@ -232,7 +232,7 @@ Result<RunInfo> parse_run_info(std::string_view text) {
   const std::optional<WallTime> started = parse_iso_text(text_member(document, "started"));
   if (!started) {
     return Error{ErrorCode::kCorruption,
-                 "run.json: 'started' is missing or no time of the form 2026-01-31T12:00:00Z"};
+                 "run.json: 'started' is missing or is not a time of the form 2026-01-31T12:00:00Z"};
   }
   const Result<std::uint64_t> seed = read_seed(document);
   if (!seed.ok()) return seed.error();

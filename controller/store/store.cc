@@ -29,7 +29,7 @@ std::string directory_time(WallTime started) {
 Status make_directories(const fs::path& path) {
   std::error_code error;
   fs::create_directories(path, error);
-  if (error) return os::path_error("make the directory", path, error.value());
+  if (error) return os::path_error("create the directory", path, error.value());
   return {};
 }
 
@@ -179,7 +179,7 @@ Status HistoryWriter::failed(std::string_view written, int error_number) {
         ::ftruncate(descriptor_, status.st_size - static_cast<off_t>(written.size() - whole));
   }
   failure_ = os::path_error("append to", path_, error_number);
-  failure_->message += "; what was recorded before is kept, the run cannot go on";
+  failure_->message += ". The run cannot continue, but the history recorded so far is kept";
   return *failure_;
 }
 
@@ -222,7 +222,7 @@ Result<RunDirectory> Store::create(std::string_view name, WallTime started) cons
     const std::string leaf = attempt == 1 ? time : fmt::format("{}-{:03}", time, attempt);
     if (::mkdir((parent / leaf).c_str(), 0755) != 0) {
       if (errno == EEXIST) continue;
-      return os::path_error("make the directory", parent / leaf, errno);
+      return os::path_error("create the directory", parent / leaf, errno);
     }
     if (const Status status = os::replace_link(parent / file_names::kLatest, leaf); !status.ok())
       return status.error();
@@ -230,15 +230,16 @@ Result<RunDirectory> Store::create(std::string_view name, WallTime started) cons
     if (!status.ok()) return status.error();
     return RunDirectory(parent / leaf, directory + "/" + leaf, RunLock::take(parent / leaf));
   }
-  return Error{ErrorCode::kUnavailable, fmt::format("{} holds {} runs that started in this second; try again",
-                                                    parent.string(), kSameSecondMax)};
+  return Error{ErrorCode::kUnavailable,
+               fmt::format("{} already holds {} runs that started in this second. Try again", parent.string(),
+                           kSameSecondMax)};
 }
 
 Result<std::vector<RunEntry>> Store::list(WallTime now) const {
   std::error_code error;
   if (!fs::exists(root_, error)) return std::vector<RunEntry>{};
   if (!fs::is_directory(root_, error)) {
-    return Error{ErrorCode::kInvalidArgument, fmt::format("the store {} is no directory", root_.string())};
+    return Error{ErrorCode::kInvalidArgument, fmt::format("the store {} is not a directory", root_.string())};
   }
   std::vector<RunEntry> entries;
   for (const std::string& name : subdirectories(root_)) {
@@ -266,9 +267,9 @@ Result<RunEntry> Store::find(std::string_view id, WallTime now) const {
   const bool there = safe && is_safe_part(time) && is_plain_directory(root_ / name) &&
                      is_plain_directory(root_ / name / time);
   if (!there) {
-    return Error{
-        ErrorCode::kNotFound,
-        fmt::format("no run '{}' in the store {}; `ordeal serve` shows what is there", id, root_.string())};
+    return Error{ErrorCode::kNotFound,
+                 fmt::format("no run '{}' in the store {}. Use `ordeal serve` to browse the stored runs", id,
+                             root_.string())};
   }
   return read_entry(root_, name + "/" + time, now);
 }

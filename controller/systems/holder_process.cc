@@ -40,7 +40,7 @@ Result<HolderSetup> parse_holder_setup(const std::string& line) {
     setup.programs.environment = value_to<std::vector<std::string>>(told.at("environment"));
     return setup;
   } catch (const std::exception& error) {
-    return invalid_argument(fmt::format("the first line is no setup: {}", error.what()));
+    return invalid_argument(fmt::format("the first line is not a valid setup message: {}", error.what()));
   }
 }
 
@@ -195,7 +195,8 @@ Status run_holder(int socket) {
   struct stat status {};
   if (::fstat(socket, &status) != 0 || !S_ISSOCK(status.st_mode))
     return invalid_argument(
-        "only a run starts this, for each lock client; try `ordeal run --protocol redlock`");
+        "this is an internal command that a run starts for each lock client. Try `ordeal run --protocol "
+        "redlock`");
   return Holder(socket).run();
 }
 

@@ -63,10 +63,11 @@ Result<ClientHosting> start_holders(const Plan& plan, const ClientPrograms::Opti
     if (const auto deaths = cluster.deaths(); !deaths.empty())
       return Error{ErrorCode::kUnavailable,
                    fmt::format("{}: {}", node_name(deaths.front().node), deaths.front().reason)};
-    if (interrupts() > 0) return Error{ErrorCode::kUnavailable, "interrupted while the lock clients started"};
+    if (interrupts() > 0)
+      return Error{ErrorCode::kUnavailable, "interrupted while starting the lock clients"};
     if (os::monotonic_now() >= end)
       return Error{ErrorCode::kUnavailable,
-                   fmt::format("only {} of {} lock clients were ready after {}; lower load.concurrency",
+                   fmt::format("only {} of {} lock clients were ready after {}. Lower load.concurrency",
                                ready, channels.size(), to_text(kHolderStartLimit))};
     transport.wait(os::monotonic_now() + kHolderLookAgain);
   }
@@ -76,11 +77,11 @@ Result<ClientHosting> start_holders(const Plan& plan, const ClientPrograms::Opti
 std::string describe_holders(const Plan& plan, ClientHosting hosting) {
   if (!uses_locks(plan)) return "";
   if (hosting == ClientHosting::kOwnPlaces)
-    return fmt::format("lock clients: a process each, with network and agent of its own, named from n{} on",
+    return fmt::format("lock clients: each is a process with its own network and agent, numbered from n{}",
                        plan.nodes + 1);
   return fmt::format(
-      "lock clients: inside the controller, which emulates their faults; places of their own need --env "
-      "local and at most {} nodes and clients together",
+      "lock clients: inside the controller, which emulates their faults. Separate processes need --env local "
+      "and at most {} nodes and clients in total",
       kNodesAndHoldersMax);
 }
 

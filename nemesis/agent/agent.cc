@@ -42,9 +42,9 @@ Result<std::string> read_token(const std::string& path) {
   while (!text->empty() && (text->back() == '\n' || text->back() == '\r')) text->pop_back();
   const bool printable = text->find_first_of(" \t\r\n") == std::string::npos;
   if (text->empty() || !printable)
-    return Error{
-        ErrorCode::kInvalidArgument,
-        fmt::format("{} must hold one word", path.empty() ? kTokenVariable : "--token-file: " + path)};
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("{} must contain exactly one word",
+                             path.empty() ? kTokenVariable : "--token-file: " + path)};
   return *text;
 }
 
@@ -56,7 +56,7 @@ Result<os::Fd> lock_state(const std::string& directory) {
   if (!lock.open())
     return Error{ErrorCode::kInvalidArgument, fmt::format("--state {}: {}", directory, std::strerror(errno))};
   if (flock(lock.get(), LOCK_EX | LOCK_NB) != 0)
-    return Error{ErrorCode::kUnavailable, fmt::format("another agent runs with --state {}", directory)};
+    return Error{ErrorCode::kUnavailable, fmt::format("another agent is running with --state {}", directory)};
   return lock;
 }
 
@@ -64,12 +64,10 @@ Result<os::Fd> lock_state(const std::string& directory) {
 Status check_privilege(Family family) {
   const auto chain = read_chain(family);
   if (chain || chain.error().code == ErrorCode::kUnsupported) return {};
-  return Error{
-      ErrorCode::kPermissionDenied,
-      fmt::format(
-          "cannot use the packet filter of this network namespace: run as root with CAP_NET_ADMIN in it, "
-          "or as an ordinary user inside `unshare -Urnm` ({})",
-          chain.error().message)};
+  return Error{ErrorCode::kPermissionDenied,
+               fmt::format("cannot use the packet filter of this network namespace. Run as root with "
+                           "CAP_NET_ADMIN, or as an ordinary user inside `unshare -Urnm` ({})",
+                           chain.error().message)};
 }
 
 /// Lack of privilege is an error, lack of anything else is not: then the mechanisms say so.
@@ -77,11 +75,13 @@ Status check_place(const Capabilities& capabilities, const Mechanisms& mechanism
   if (Status allowed = check_privilege(Family::kIpv4); !allowed) return allowed;
   for (const auto& mechanism : mechanisms) {
     for (const FaultKind& kind : mechanism->kinds()) {
-      if (!kind.possible) spdlog::warn("no faults of kind {}: {}", kind.name, kind.possible.error().message);
+      if (!kind.possible)
+        spdlog::warn("{} faults are not available: {}", kind.name, kind.possible.error().message);
     }
   }
   if (capabilities.has(kFilterIpv4) && !capabilities.has(kKernelExpiry))
-    spdlog::warn("rules do not expire by themselves here: {}", capabilities.at(kKernelExpiry).detail);
+    spdlog::warn("firewall rules cannot expire automatically here: {}",
+                 capabilities.at(kKernelExpiry).detail);
   return {};
 }
 
@@ -155,14 +155,14 @@ class Running {
     alone_.async_wait([this](const boost::system::error_code& error) {
       if (error) return;
       if (os::monotonic_now() < heard_ + alone_max_) return watch_controller();
-      spdlog::warn("nobody has asked for anything for {}", to_text(alone_max_));
+      spdlog::warn("received no request for {}", to_text(alone_max_));
       asio::post(worker_, [this] { shut_down(); });
     });
   }
 
   /// On the worker thread, after the requests that came before.
   void shut_down() {
-    spdlog::info("told to end: removing every fault");
+    spdlog::info("shutting down and removing all faults");
     if (const auto gone = service_.remove_all(); !gone) {
       // The guardian still has its list and goes on when we are gone.
       result_ = Error{ErrorCode::kInternal, "could not remove every fault: " + gone.error().message};

@@ -80,7 +80,7 @@ Result<BitPlace> choose_bit(const std::string& folder, const std::string& spared
   }
   std::string flipped = bytes_up_to(place);
   if (flipped.empty())
-    return Error{ErrorCode::kUnavailable, fmt::format("no file below {} holds binary data", folder)};
+    return Error{ErrorCode::kUnavailable, fmt::format("no file under {} contains binary data", folder)};
   flipped.back() ^= 1;
   place.fingerprint = fingerprint_of(flipped);
   return place;
@@ -108,8 +108,9 @@ Result<boost::json::object> BitFlip::read(std::string_view, JsonObject&) const {
 
 Status BitFlip::check(const WantedFault&, const std::vector<WantedFault>& others) const {
   if (others.empty()) return {};
-  return Error{ErrorCode::kUnavailable,
-               fmt::format("fault {} has flipped a bit here; remove that first", others.front().id)};
+  return Error{
+      ErrorCode::kUnavailable,
+      fmt::format("fault {} has already flipped a bit here. Remove that fault first", others.front().id)};
 }
 
 Status BitFlip::set(const std::vector<WantedFault>& faults, const Guard& guard) {
@@ -171,7 +172,8 @@ Status BitFlip::undo(std::string_view what) const {
   const auto offset = object->integer("offset", 0, kSearchedBytes);
   const auto fingerprint = object->integer("fingerprint", 0, INT64_MAX);
   const auto down = object->flag_or("down", false);
-  if (!file || !offset || !fingerprint || !down) return invalid_argument("this is no note of a flipped bit");
+  if (!file || !offset || !fingerprint || !down)
+    return invalid_argument("invalid undo record for a bit flip");
   const BitPlace place{*file, *offset, *fingerprint};
   const auto replica = replica_.find_replica();
   if (replica && is_flipped(place)) {

@@ -63,11 +63,11 @@ Capability try_filter(Family family) {
 Capability try_match(std::string_view name, std::string_view rule, std::string_view option, bool ipv6) {
   Status status = try_rule(Family::kIpv4, rule);
   if (status && ipv6) status = try_rule(Family::kIpv6, rule);
-  return of_status(name, status, "the kernel takes the rule", kernel_option(option));
+  return of_status(name, status, "the kernel accepts the rule", kernel_option(option));
 }
 
 Capability try_netem(bool scratch) {
-  if (!scratch) return {"netem", false, "not tried: no scratch network namespace can be made here", ""};
+  if (!scratch) return {"netem", false, "not tried: cannot create a temporary network namespace", ""};
   const auto added = run_command({"tc", "qdisc", "add", "dev", "lo", "root", "netem", "delay", "1ms"});
   if (added) return {"netem", true, "tc qdisc netem", ""};
   const bool missing = added.error().code == ErrorCode::kUnsupported;
@@ -77,7 +77,7 @@ Capability try_netem(bool scratch) {
 
 Capability find_ipv6() {
   if (access("/proc/net/if_inet6", F_OK) == 0) return {std::string(kIpv6), true, "the kernel has IPv6", ""};
-  return {std::string(kIpv6), false, "the kernel has no IPv6, so peers cannot be reached by it either", ""};
+  return {std::string(kIpv6), false, "the kernel has no IPv6, so partitions only need to block IPv4", ""};
 }
 
 Capability find_freezer() {
@@ -88,7 +88,7 @@ Capability find_freezer() {
   }
   const bool writable = access("/sys/fs/cgroup/freezer/cgroup.procs", W_OK) == 0;
   return {"freezer", writable, writable ? "cgroup v1" : "no cgroup freezer is writable here",
-          writable ? "" : "a delegated cgroup; pauses use SIGSTOP and do not need it"};
+          writable ? "" : "a delegated cgroup (optional, because pauses use SIGSTOP)"};
 }
 
 /// Signals to processes of another user.
@@ -111,7 +111,7 @@ Capabilities try_all(bool scratch, const std::string& why_no_scratch, bool filte
        scratch ? "" : "root, or kernel.unprivileged_userns_clone=1 and user.max_net_namespaces above 0"});
   all.push_back(find_ipv6());
   const std::string not_tried =
-      "not tried: no scratch network namespace can be made here (" + why_no_scratch + ")";
+      "not tried: cannot create a temporary network namespace (" + why_no_scratch + ")";
   for (const Family family : kFamilies) {
     if (filter_allowed)
       all.push_back(try_filter(family));
@@ -133,7 +133,8 @@ Capabilities try_all(bool scratch, const std::string& why_no_scratch, bool filte
   if (Capability& queue = all.back(); queue.available) {
     const auto opened = PacketQueue::open();
     queue = of_status(kPacketQueue, opened ? Status() : Status(opened.error()),
-                      "the kernel takes rule and queue", kernel_option("CONFIG_NETFILTER_NETLINK_QUEUE"));
+                      "the kernel accepts the rule and the queue",
+                      kernel_option("CONFIG_NETFILTER_NETLINK_QUEUE"));
   }
   all.push_back(try_netem(scratch));
   all.push_back(find_signals());

@@ -214,17 +214,19 @@ Result<ChainState> parse_save(std::string_view text) {
   // A table that nobody has used yet is not printed at all.
   if (seen && !committed)
     return Error{ErrorCode::kInternal,
-                 "the listing of the filter table ends before COMMIT; its state is not known"};
+                 "the state of the filter table is unknown, because its listing ends before COMMIT"};
   return state;
 }
 
 Status check_written(Family family, const ChainState& state, const std::vector<ChainRule>& rules) {
   const auto differs = [](std::string what) { return Status(Error{ErrorCode::kInternal, std::move(what)}); };
-  if (!state.present) return differs(fmt::format("the chain {} is not there after writing it", kChainName));
+  if (!state.present) return differs(fmt::format("the chain {} is missing after it was written", kChainName));
   if (state.jumps != 1 || !state.jump_first)
-    return differs(fmt::format("INPUT has {} jumps to {}, {} of them first; wanted is one, first",
-                               state.jumps, kChainName, state.jump_first ? 1 : 0));
-  if (!state.strange.empty()) return differs("a rule in our chain is not ours: " + state.strange.front());
+    return differs(fmt::format(
+        "INPUT has {} jumps to {}, and {} of them in first position. Expected exactly one, in first position",
+        state.jumps, kChainName, state.jump_first ? 1 : 0));
+  if (!state.strange.empty())
+    return differs("Ordeal's chain contains a rule that Ordeal did not write: " + state.strange.front());
   const bool equal = std::equal(state.rules.begin(), state.rules.end(), rules.begin(), rules.end(),
                                 [](const CountedRule& a, const ChainRule& b) { return a.rule == b; });
   if (!equal || state.exemptions != exemptions_of(family))

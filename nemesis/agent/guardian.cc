@@ -84,14 +84,14 @@ void guard(const Mechanisms& mechanisms, int socket) {
       if (size > 0) list = decode_undo({received.data(), static_cast<std::size_t>(size)});
     }
     if (const auto due = next_due(list); due && *due <= os::monotonic_now()) {
-      say("the agent let a deadline pass; undoing it");
+      say("the agent missed a deadline. Undoing the fault");
       const UndoList before = list;
       undo(mechanisms, list, os::monotonic_now(), say);
       if (list == before) sleep(seconds(1));
     }
   }
   if (list.empty()) return;
-  say("the agent is gone; undoing its faults");
+  say("the agent has exited. Undoing its faults");
   undo_all(mechanisms, list);
 }
 
@@ -152,13 +152,13 @@ Result<Guardian> Guardian::start(const Mechanisms& mechanisms) {
   // Packets, not bytes: a list arrives whole or not at all.
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
     return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("cannot make a socket pair: {}", std::strerror(errno))};
+                 fmt::format("cannot create a socket pair: {}", std::strerror(errno))};
   os::Fd ours(ends[0]);
   os::Fd theirs(ends[1]);
   const pid_t pid = fork();
   if (pid < 0)
     return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("cannot fork the guardian: {}", std::strerror(errno))};
+                 fmt::format("cannot fork the watchdog: {}", std::strerror(errno))};
   if (pid == 0) {
     ours.close();
     run_guardian(mechanisms, std::move(theirs));
@@ -173,7 +173,7 @@ Status Guardian::arm(const UndoList& list) {
           static_cast<ssize_t>(text.size());
   if (!gone_) return {};
   return Error{ErrorCode::kInternal,
-               fmt::format("the guardian process {} does not listen ({}); restart the agent", pid_,
+               fmt::format("the watchdog process {} does not respond ({}). Restart the agent", pid_,
                            std::strerror(errno))};
 }
 

@@ -125,7 +125,7 @@ class Session : public std::enable_shared_from_this<Session> {
     if (error) return refuse(error);
     // RFC 9112 6.3: where such a body ends nobody can know. Beast takes it for empty.
     if (parser_->get().count(http::field::transfer_encoding) > 0 && !parser_->chunked())
-      return close_with(refusal(400, "bad_request", "chunked is the only Transfer-Encoding here"));
+      return close_with(refusal(400, "bad_request", "the only supported Transfer-Encoding is chunked"));
     if (!names_one_host(parser_->get()))
       return close_with(refusal(400, "bad_request", "send one Host header"));
     stream_.expires_after(to_chrono(shared_->limits.read_max));
@@ -162,16 +162,16 @@ class Session : public std::enable_shared_from_this<Session> {
   /// Answers what is no request, where an answer can help, and closes.
   void refuse(error_code error) {
     if (error == http::error::body_limit)
-      return close_with(refusal(413, "too_large",
-                                fmt::format("a body has at most {} bytes", shared_->limits.body_size_max)));
+      return close_with(refusal(
+          413, "too_large", fmt::format("the body must be at most {} bytes", shared_->limits.body_size_max)));
     if (error == http::error::header_limit)
       return close_with(
           refusal(431, "header_too_large",
-                  fmt::format("a header has at most {} bytes", shared_->limits.header_size_max)));
+                  fmt::format("the header must be at most {} bytes", shared_->limits.header_size_max)));
     if (error == beast::error::timeout || error == http::error::end_of_stream ||
         error.category() != make_error_code(http::error::bad_method).category())
       return;
-    close_with(refusal(400, "bad_request", "speak HTTP/1.1 without TLS: " + error.message()));
+    close_with(refusal(400, "bad_request", "use HTTP/1.1 without TLS: " + error.message()));
   }
 
   void close_with(HttpResponse response) {
@@ -260,9 +260,9 @@ class HttpServer::Impl : public std::enable_shared_from_this<Impl> {
     if (!error) acceptor_.bind(*endpoint, error);
     if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
     if (error)
-      return Error{
-          ErrorCode::kResourceExhausted,
-          fmt::format("cannot listen on {}: {}; free it or give another --listen", address, error.message())};
+      return Error{ErrorCode::kResourceExhausted,
+                   fmt::format("cannot listen on {}: {}. Free the port, or choose another with --listen",
+                               address, error.message())};
     return {};
   }
 

@@ -18,8 +18,8 @@ std::string names_of(const std::set<NodeId>& nodes) {
 Result<JsonObject> JsonObject::parse(std::string_view text) {
   boost::system::error_code error;
   boost::json::value value = boost::json::parse({text.data(), text.size()}, error);
-  if (error) return invalid_argument(fmt::format("this is not JSON: {}", error.message()));
-  if (!value.is_object()) return invalid_argument("this must be a JSON object");
+  if (error) return invalid_argument(fmt::format("invalid JSON: {}", error.message()));
+  if (!value.is_object()) return invalid_argument("expected a JSON object");
   return JsonObject(std::move(value.get_object()));
 }
 
@@ -89,8 +89,8 @@ Result<std::set<NodeId>> read_nodes(JsonObject& object, std::string_view member,
   for (const std::string& name : *names) {
     const NodeId node = member_id(name);
     if (allowed.count(node) == 0)
-      return invalid_argument(fmt::format("{} names {}, which is no other member; the others are {}", member,
-                                          name, names_of(allowed)));
+      return invalid_argument(fmt::format("{} names {}, which is not a peer of this node. Its peers are {}",
+                                          member, name, names_of(allowed)));
     if (!nodes.insert(node).second) return invalid_argument(fmt::format("{} names {} twice", member, name));
   }
   return nodes;

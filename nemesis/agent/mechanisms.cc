@@ -75,7 +75,8 @@ std::unique_ptr<Mechanism> make_links(const Options& options, const Capabilities
 std::unique_ptr<Mechanism> make_request_resets(const Options& options, const Capabilities& capabilities) {
   Status possible;
   if (const Capability& expiry = capabilities.at(kKernelExpiry); !expiry.available)
-    possible = Error{ErrorCode::kUnsupported, "its rule would not expire by itself: " + expiry.detail};
+    possible =
+        Error{ErrorCode::kUnsupported, "its firewall rule could not expire automatically: " + expiry.detail};
   return std::make_unique<RequestResets>(options.peers, options.clients,
                                          options.listen.substr(options.listen.rfind(':') + 1),
                                          needed_families(options, capabilities), std::move(possible));
@@ -86,7 +87,7 @@ Status find_shim(const Options& options) {
   std::error_code error;
   const auto program = std::filesystem::read_symlink("/proc/self/exe", error);
   if (shim::find_library(program.parent_path()).empty())
-    return Error{ErrorCode::kUnsupported, "libordeal_shim.so is not beside ordeal-agent"};
+    return Error{ErrorCode::kUnsupported, "libordeal_shim.so is not in the same directory as ordeal-agent"};
   // Without a node, as when only the machine is looked at, nothing can be said of it.
   if (!options.peers.empty() && options.shim_record.empty())
     return Error{ErrorCode::kUnsupported, "the node's program was started without libordeal_shim.so"};

@@ -37,11 +37,9 @@ Status set_data_limit(pid_t process, rlim_t bytes) {
     if (prlimit(process, RLIMIT_DATA, &limit, nullptr) == 0) return {};
   }
   if (errno == ESRCH) return {};
-  return Error{
-      ErrorCode::kUnsupported,
-      fmt::format(
-          "cannot limit the node's memory: {}; for another user's process the agent needs CAP_SYS_RESOURCE",
-          std::strerror(errno))};
+  return Error{ErrorCode::kUnsupported, fmt::format("cannot limit the node's memory: {}. To limit another "
+                                                    "user's process, the agent needs CAP_SYS_RESOURCE",
+                                                    std::strerror(errno))};
 }
 
 }  // namespace
@@ -95,7 +93,7 @@ Result<std::map<std::string, FaultSeen>> MemoryLimit::observe() {
       allocated += allocated_bytes(process.pid);
       allowed += bytes;
     } else if (is_alive(process)) {
-      in_force = Error{ErrorCode::kInternal, fmt::format("process {} has no limit", process.pid)};
+      in_force = Error{ErrorCode::kInternal, fmt::format("process {} has no memory limit", process.pid)};
     }
   }
   for (const WantedFault& fault : wanted_)

@@ -30,14 +30,14 @@ auto& gauge_family(prometheus::Registry& registry, const std::string& name, cons
 
 struct Metrics::Series {
   explicit Series(const std::string& node)
-      : applied(counter_family(registry, "ordeal_agent_faults_applied_total", "Faults put in force", node)),
+      : applied(counter_family(registry, "ordeal_agent_faults_applied_total", "Faults injected", node)),
         failed(counter_family(registry, "ordeal_agent_faults_failed_total",
-                              "Faults that could not be put in force", node)),
-        expired(counter_family(registry, "ordeal_agent_faults_expired_total", "Faults whose lease ran out",
+                              "Faults that could not be injected", node)),
+        expired(counter_family(registry, "ordeal_agent_faults_expired_total", "Faults whose lease expired",
                                node)),
-        in_force(gauge_family(registry, "ordeal_agent_faults_in_force", "Faults in force now", node)),
-        dropped(gauge_family(registry, "ordeal_agent_dropped_packets",
-                             "Packets dropped on account of faults in force now", node)),
+        in_force(gauge_family(registry, "ordeal_agent_faults_in_force", "Faults that are active now", node)),
+        dropped(gauge_family(registry, "ordeal_agent_dropped_packets", "Packets dropped by the active faults",
+                             node)),
         requests(
             counter_family(registry, "ordeal_agent_http_requests_total", "HTTP requests by status", node)),
         probes_sent(counter_family(registry, "ordeal_agent_probes_sent_total", "Probe datagrams sent", node)),

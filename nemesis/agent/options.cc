@@ -19,21 +19,34 @@ Status complete(Options& options, const std::string& node, const std::vector<std
   }
   for (const std::string& client : clients) {
     if (!options.peers.contains(member_id(client)))
-      return invalid_argument(fmt::format("--client {}: name it with --peer too", client));
+      return invalid_argument(fmt::format("--client {} must also be listed with --peer", client));
     options.clients.insert(member_id(client));
   }
   for (const auto& [flag, value] :
        {std::pair{"--node", node}, {"--listen", options.listen}, {"--state", options.state}}) {
-    if (value.empty()) return invalid_argument(fmt::format("{} is missing; see --help", flag));
+    if (value.empty()) return invalid_argument(fmt::format("{} is missing. See --help", flag));
   }
   if (options.token_file.empty() && std::getenv(kTokenVariable) == nullptr)
-    return invalid_argument(fmt::format("--token-file is missing, and so is {}; see --help", kTokenVariable));
+    return invalid_argument(fmt::format("no token was given. Use --token-file or set {}", kTokenVariable));
   options.node = member_id(node);
   if (options.node == kNoNode)
-    return invalid_argument(fmt::format("--node {}: a node's name is 1 to 253 of A-Z a-z 0-9 . _ -", node));
+    return invalid_argument(
+        fmt::format("--node {}: a node name must be 1 to 253 characters from A-Z a-z 0-9 . _ -", node));
   if (options.peers.count(options.node) == 0)
-    return invalid_argument(fmt::format("--peer names every member, this node too: {} is missing", node));
+    return invalid_argument(
+        fmt::format("--peer must list every member, including this node. {} is missing", node));
   return {};
+}
+
+void add_clock_and_disk_options(CLI::App& app, Options& options) {
+  app.add_option("--shim-record", options.shim_record,
+                 "Write clock and disk faults to this file, which libordeal_shim.so reads inside the node.");
+  app.add_option("--data", options.data,
+                 "Inject disk faults into this directory, which holds the node's data.");
+  auto* image = app.add_option("--disk-image", options.disk_image,
+                               "Shut down this ext4 image on a power loss. It must be mounted at --data.")
+                    ->needs("--data");
+  image->needs(app.add_option("--disk-device", options.disk_device, "Name the loop device of --disk-image."));
 }
 
 }  // namespace
@@ -44,45 +57,48 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
   std::string node;
   std::vector<std::string> peers;
   std::vector<std::string> clients;
-  CLI::App app("ordeal-agent carries out faults on the node beside it.", "ordeal-agent");
+  CLI::App app("ordeal-agent injects faults into the node that it runs next to.", "ordeal-agent");
   app.set_version_flag("--version", std::string("ordeal-agent ") + ORDEAL_VERSION);
-  app.add_option("--node", node, "this node's name, such as n1 or etcd-0");
-  app.add_option("--listen", options.listen, "IP:PORT of the API");
+  app.add_option("--node", node, "Set the name of this node, such as n1 or etcd-0.");
+  app.add_option("--listen", options.listen, "Serve the API on IP:PORT.");
   app.add_option("--token-file", options.token_file,
-                 "file with the bearer token; else it is in ORDEAL_AGENT_TOKEN");
-  app.add_option("--pid-file", options.pid_file, "pid file of ordeal-node --supervised");
+                 "Read the bearer token from this file. The default is the variable ORDEAL_AGENT_TOKEN.");
+  app.add_option("--pid-file", options.pid_file,
+                 "Find the node through this pid file, which ordeal-node --supervised writes.");
   pid_t target = 0;
   app.add_option("--target-pid", target,
-                 "a program without our supervisor, to be paused and killed by ptrace")
+                 "Pause and kill this process directly, using ptrace. For programs that run without Ordeal's "
+                 "supervisor.")
       ->check(CLI::Range(1, INT32_MAX))
       ->excludes("--pid-file");
-  app.add_flag("--open-metrics", options.open_metrics, "GET /metrics needs no token");
+  app.add_flag("--open-metrics", options.open_metrics, "Allow GET /metrics without a token.");
   app.add_option("--ready-file", options.ready_file,
-                 "file that POST /ready makes, for a node that waits for it");
+                 "Create this file on POST /ready, for a node that waits for it before starting.");
   app.add_option("--peer", peers,
-                 "n1=IPV4,IPV6: a member with its addresses, if known; once per member, itself included");
-  app.add_option("--client", clients, "a peer that is a client of the system: its requests can be reset");
-  app.add_option("--probe-port", options.probe_port, "UDP port of the probes, the same on every node")
+                 "Declare a cluster member and its known addresses, as n1=IPV4,IPV6. Repeat for every "
+                 "member, including this node.");
+  app.add_option("--client", clients,
+                 "Mark a peer as a client of the system, so that its requests can be reset.");
+  app.add_option("--probe-port", options.probe_port,
+                 "Use this UDP port for probes. It must be the same on every node.")
       ->check(CLI::Range(1, 65535))
       ->capture_default_str();
-  app.add_option("--state", options.state,
-                 "directory for what the next agent must undo if this one is killed");
-  app.add_option("--shim-record", options.shim_record,
-                 "file that libordeal_shim.so in the node's program reads, for clocks and disks");
-  app.add_option("--data", options.data, "folder of the node's data, on the disk that disk faults strike");
-  auto* image = app.add_option("--disk-image", options.disk_image,
-                               "ext4 image that is mounted at --data, and that a power loss shuts down")
-                    ->needs("--data");
-  image->needs(app.add_option("--disk-device", options.disk_device, "loop device of --disk-image"));
-  app.add_flag("--capabilities", options.capabilities, "print what this machine can do, as JSON, and exit");
-  app.add_flag(
-      "--in-place", options.in_place,
-      "with --capabilities: in a container of its own, where no other network can be made to try them in");
+  app.add_option(
+      "--state", options.state,
+      "Record active faults in this directory, so that the next agent can undo them if this one is killed.");
+  add_clock_and_disk_options(app, options);
+  app.add_flag("--capabilities", options.capabilities,
+               "Print the capabilities of this machine as JSON, and exit.");
+  app.add_flag("--in-place", options.in_place,
+               "With --capabilities, test in the current network namespace. Use this only in a dedicated "
+               "container that cannot create a temporary one.");
   std::int64_t alone_seconds = 0;
   app.add_option("--alone-max", alone_seconds,
-                 "seconds without a request after which the agent ends; 0: never")
+                 "Exit after this many seconds without a request. 0 means never.")
       ->check(CLI::Range(0, 86'400));
-  app.footer("Exit codes: 0 ended cleanly, with every fault removed; 254 bad arguments; 255 anything else.");
+  app.footer(
+      "Exit codes: 0 after a clean exit with all faults removed, 254 for bad arguments, 255 for any other "
+      "error.");
   try {
     app.parse(argc, argv);
   } catch (const CLI::Success& success) {

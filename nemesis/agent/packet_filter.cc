@@ -42,7 +42,7 @@ Status remove_chain(Family family) {
   if (!after) return after.error();
   if (after->present || after->jumps > 0)
     return Error{ErrorCode::kInternal,
-                 fmt::format("the chain {} is still there after removing it", kChainName)};
+                 fmt::format("the chain {} still exists after it was removed", kChainName)};
   return {};
 }
 
@@ -76,7 +76,7 @@ Status PacketFilter::write_family(Family family, const std::vector<ChainRule>& r
   if (!rules.empty()) return check_written(family, *after, rules);
   if (after->present || after->jumps > 0)
     return Error{ErrorCode::kInternal,
-                 fmt::format("the chain {} is still there after removing it", kChainName)};
+                 fmt::format("the chain {} still exists after it was removed", kChainName)};
   return {};
 }
 

@@ -45,7 +45,7 @@ Result<PeerAddresses> read_addresses(const std::vector<std::string>& texts, cons
   for (const std::string& text : texts) {
     boost::system::error_code error;
     const auto address = boost::asio::ip::make_address(text, error);
-    if (error) return invalid_argument(fmt::format("'{}' is no IPv4 or IPv6 address", text));
+    if (error) return invalid_argument(fmt::format("'{}' is not an IPv4 or IPv6 address", text));
     if (address.is_loopback() || address.is_unspecified() || address.is_multicast())
       return invalid_argument(fmt::format("{} cannot be a peer's address", address.to_string()));
     if (is_taken(others, address.to_string()))
@@ -82,8 +82,8 @@ Status add_peer(Peers& peers, std::string_view text) {
   if (equals == text.size() && !no_address)
     return wrong(text, "write NAME=ADDRESS[,ADDRESS], such as n2=10.0.0.2,fd00::2");
   const NodeId node = member_id(name);
-  if (node == kNoNode) return wrong(text, "a node's name is 1 to 253 of A-Z a-z 0-9 . _ -");
-  if (peers.count(node) > 0) return wrong(text, fmt::format("{} is there already", member_name(node)));
+  if (node == kNoNode) return wrong(text, "a node name must be 1 to 253 characters from A-Z a-z 0-9 . _ -");
+  if (peers.count(node) > 0) return wrong(text, fmt::format("{} is listed twice", member_name(node)));
   std::vector<std::string> texts;
   for (std::size_t at = equals; at < text.size();) {
     const std::size_t end = std::min(text.find(',', at + 1), text.size());
@@ -115,7 +115,8 @@ Result<Peers> parse_peers(std::string_view body, const Peers& at_start) {
     for (const Family family : kFamilies) {
       if (!addresses->of(family).empty() && !may_use(at_start, family))
         return Error{ErrorCode::kUnsupported,
-                     fmt::format("no --peer had an address in {}: start the agent anew", to_text(family))};
+                     fmt::format("no --peer had an {} address when the agent started. Restart the agent",
+                                 to_text(family))};
     }
     peers.emplace(node, *std::move(addresses));
   }

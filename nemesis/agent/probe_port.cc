@@ -129,7 +129,7 @@ Status ProbePort::Impl::open_family(Family family) {
   receiver.socket.open(address.is_v4() ? udp::v4() : udp::v6(), error);
   if (error && family == Family::kIpv6) {
     // The kernel has no IPv6: nothing can arrive that way, and the probes will show just that.
-    spdlog::warn("no IPv6 here ({}); probing IPv4 alone", error.message());
+    spdlog::warn("IPv6 is not available ({}). Probing IPv4 only", error.message());
     receivers_.pop_back();
     return {};
   }

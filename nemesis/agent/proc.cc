@@ -142,11 +142,12 @@ Status send_signal(const ProcessRef& process, int signal) {
   if (syscall(SYS_pidfd_send_signal, handle.get(), signal, nullptr, 0) == 0) return {};
   if (errno == ESRCH) return gone;
   if (errno == EPERM)
-    return Error{ErrorCode::kPermissionDenied,
-                 fmt::format("may not signal process {}: run the agent as the same user or with CAP_KILL",
-                             process.pid)};
+    return Error{
+        ErrorCode::kPermissionDenied,
+        fmt::format("not permitted to signal process {}. Run the agent as the same user or with CAP_KILL",
+                    process.pid)};
   return Error{ErrorCode::kInternal,
-               fmt::format("signal to process {}: {}", process.pid, std::strerror(errno))};
+               fmt::format("cannot signal process {}: {}", process.pid, std::strerror(errno))};
 }
 
 Result<std::string> read_small_file(const std::string& path) {

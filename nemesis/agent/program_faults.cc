@@ -59,7 +59,7 @@ Result<boost::json::object> read_clock(JsonObject& body) {
   if (read) read = read_number(body, "rate_ppm", -1'000'000, 1'000'000, members);
   if (read) read = read_number(body, "strobe_us", 1, kMinuteUs, members);
   if (read && members.contains("strobe_us") && !members.contains("wall_jump_us"))
-    return invalid_argument("strobe_us needs wall_jump_us: the jump that comes and goes");
+    return invalid_argument("strobe_us needs wall_jump_us, the size of the repeated jump");
   return finish_members(std::move(members), read, "wall_jump_us, rate_ppm");
 }
 
@@ -169,9 +169,9 @@ std::vector<FaultKind> traced_kinds(bool own_disk) {
   if (kCanFailCalls) disk.shapes.insert(disk.shapes.end(), {"full", "sync-error"});
   FaultKind power{"power"};
   if (!own_disk)
-    power.possible = Error{
-        ErrorCode::kUnsupported,
-        "static and Go programs can lose power only on a loop device, which needs --env local and root"};
+    power.possible =
+        Error{ErrorCode::kUnsupported,
+              "power loss for static and Go programs needs a loop device. Use --env local as root"};
   return {{"clock", {"jump-forward", "jump-back", "strobe"}, VdsoClock::possible()}, disk, power};
 }
 
@@ -184,12 +184,12 @@ Status ProgramFaults::trace(const std::vector<WantedFault>& faults) {
   if (!program) return {};
   if (wanted_clocks(faults).rate_ppm != 0)
     return Error{ErrorCode::kUnsupported,
-                 "the node's program is static or in Go: its wall clock can jump and strobe, but not run at "
-                 "another rate"};
+                 "the node's program is statically linked or written in Go. Its wall clock can jump and "
+                 "strobe, but cannot run at another rate"};
   if (const shim::Disk disk = wanted_disk(faults); !kCanFailCalls && (disk.full != 0 || disk.sync_fails != 0))
-    return Error{
-        ErrorCode::kUnsupported,
-        "the node's program is static or in Go, and its system calls can be made to fail only on x86-64"};
+    return Error{ErrorCode::kUnsupported,
+                 "the node's program is statically linked or written in Go, so its system calls can be made "
+                 "to fail only on x86-64"};
   return tracer_.start(*program, path_);
 }
 
@@ -220,14 +220,14 @@ Status ProgramFaults::check_servers(const shim::Readers& readers, Before& before
     const auto maps = os::read_file(fmt::format("/proc/{}/maps", server.pid));
     if (server == traced || !maps || maps->empty() || maps->find("libordeal_shim.so") != std::string::npos)
       continue;
-    return not_met(fmt::format(
-        "the serving process {} has the true time, because libordeal_shim.so is not loaded in it. Keep "
-        "LD_PRELOAD and {} in its environment",
-        name_of(server), shim::kRecordVariable));
+    return not_met(
+        fmt::format("the serving process {} still sees the real time, because libordeal_shim.so is not "
+                    "loaded in it. Keep LD_PRELOAD and {} in its environment",
+                    name_of(server), shim::kRecordVariable));
   }
   if (!read)
     return not_met(
-        fmt::format("the serving process {} has not read the false clock", name_of(servers.front())));
+        fmt::format("the serving process {} has not read the skewed clock", name_of(servers.front())));
   before.served = true;
   return {};
 }
@@ -240,13 +240,15 @@ FaultSeen ProgramFaults::look(const WantedFault& fault, const shim::Record& reco
   if (evidence.programs == 0)
     return {not_met("the node's program was started without libordeal_shim.so"), {}};
   const auto seen = [&](std::uint64_t times, const char* what) {
-    return times > 0 ? Status() : Status(not_met(fmt::format("the node's program has not {} since", what)));
+    return times > 0 ? Status()
+                     : Status(not_met(
+                           fmt::format("the node's program has not {} since the fault was injected", what)));
   };
   if (fault.body.kind == kClock) {
     const bool rate = number_of(fault, "rate_ppm") != 0;
     const std::uint64_t reads = rate ? grew(&Before::steady_reads) : grew(&Before::wall_reads);
     const std::int64_t error = rate ? evidence.steady_error : evidence.wall_error;
-    return {reads == 0 ? seen(reads, "looked at its clock")
+    return {reads == 0 ? seen(reads, "read its clock")
                        : check_servers(rate ? record.steady_readers : record.wall_readers, before),
             {{"reads", reads},
              {"error_ns", error},
@@ -254,7 +256,7 @@ FaultSeen ProgramFaults::look(const WantedFault& fault, const shim::Record& reco
   }
   if (has_flag(fault, "full")) {
     const std::uint64_t refusals = grew(&Before::refusals);
-    return {seen(refusals, "asked its disk for room"), {{"refused", refusals}}};
+    return {seen(refusals, "tried to use more disk space"), {{"refused", refusals}}};
   }
   const std::uint64_t syncs = grew(&Before::syncs);
   const std::uint64_t mean = syncs == 0 ? 0 : grew(&Before::sync_delay_ns) / syncs;

@@ -26,9 +26,9 @@ Error not_now(std::string why) {
 
 Result<PidFile> Replica::read_pid_file() const {
   const auto text = read_small_file(pid_file_);
-  if (!text) return not_now(fmt::format("no supervised node here: {}", text.error().message));
+  if (!text) return not_now(fmt::format("no supervised node was found: {}", text.error().message));
   const auto file = parse_pid_file(*text);
-  if (!file) return not_now(fmt::format("the pid file {} is wrong: {}", pid_file_, file.error().message));
+  if (!file) return not_now(fmt::format("the pid file {} is invalid: {}", pid_file_, file.error().message));
   return *file;
 }
 
@@ -45,7 +45,7 @@ Result<ProcessRef> Replica::find_replica() const {
   if (is_alive(target_)) return target_;
   const auto file = read_pid_file();
   if (!file) return file.error();
-  if (file->replica == 0) return not_now("the replica does not run");
+  if (file->replica == 0) return not_now("the replica is not running");
   const auto stat = read_stat(file->replica);
   if (!stat || !stat->alive()) return not_now(fmt::format("the replica, process {}, is gone", file->replica));
   if (stat->parent != file->supervisor)
@@ -58,7 +58,7 @@ Status Replica::kill(const ProcessRef& replica) const {
   if (Status sent = send_signal(replica, SIGKILL); !sent && sent.error().code != ErrorCode::kNotFound)
     return sent;
   if (!wait_until([&] { return !is_alive(replica); }, kDeathLimit))
-    return Error{ErrorCode::kInternal, fmt::format("process {} lives on after SIGKILL", replica.pid)};
+    return Error{ErrorCode::kInternal, fmt::format("process {} is still alive after SIGKILL", replica.pid)};
   const auto noticed = [&] {
     const auto file = read_pid_file();
     return file.ok() && file->replica != replica.pid;

@@ -71,7 +71,7 @@ Error not_seen(std::string why) {
 Status check_seen(bool kill, const ReplicaObservation& replica, ReplicaTarget in_force) {
   if (kill) {
     if (!replica.alive) return {};
-    return not_seen(fmt::format("the replica runs again, as process {}", replica.replica));
+    return not_seen(fmt::format("the replica is running again, as process {}", replica.replica));
   }
   if (replica.threads_stopped || in_force == ReplicaTarget::kDead) return {};
   return not_seen(replica.alive ? "the replica is not stopped" : "the replica is gone");
@@ -131,7 +131,7 @@ Status ReplicaFaults::check(const WantedFault& fault, const std::vector<WantedFa
   const auto killer = std::find_if(others.begin(), others.end(), is_kill);
   if (killer == others.end()) return {};
   return Error{ErrorCode::kUnavailable,
-               fmt::format("the replica is dead on account of fault {}; remove that first", killer->id)};
+               fmt::format("the replica was killed by fault {}. Remove that fault first", killer->id)};
 }
 
 Status ReplicaFaults::set(const std::vector<WantedFault>& faults, const Guard& guard) {
@@ -215,7 +215,8 @@ Status ReplicaFaults::kill(const Guard& guard) {
   if (std::any_of(wanted_.begin(), wanted_.end(), is_power)) {
     if (!power_.has_own_disk() && find_traced(replica_))
       return Error{ErrorCode::kUnsupported,
-                   "the node's program is static or in Go, so what it has synced is not known"};
+                   "the node's program is statically linked or written in Go, so the agent cannot tell which "
+                   "writes it has synced"};
     if (Status prepared = power_.prepare(); !prepared) return prepared;
   }
   undo_.supervisor = *supervisor;
@@ -242,7 +243,7 @@ Result<std::map<std::string, FaultSeen>> ReplicaFaults::observe() {
     if (fault.body.kind == kCpu) {
       const CpuLimiter::Seen limited = limiter_.seen();
       seen[fault.id] = {
-          limited.periods > 0 ? Status() : Status(not_seen("the replica was not looked at yet")),
+          limited.periods > 0 ? Status() : Status(not_seen("the replica has not been throttled yet")),
           {{"periods", limited.periods},
            {"held", limited.held},
            {"used_percent", limited.used_permille / 10},

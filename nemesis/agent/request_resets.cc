@@ -130,7 +130,8 @@ Result<std::map<std::string, FaultSeen>> RequestResets::observe() {
   }
   Status in_force;
   if (all.reset == 0)
-    in_force = Error{ErrorCode::kInternal, "no request has been reset yet; does a client use this node?"};
+    in_force =
+        Error{ErrorCode::kInternal, "no request has been reset yet. Check that a client uses this node"};
   if (!all.jumped_to) in_force = Error{ErrorCode::kInternal, "the rule that resets requests is gone"};
   for (const WantedFault& fault : wanted_)
     seen[fault.id] = {in_force, {{"requests", all.passed + all.reset}, {"reset", all.reset}}};

@@ -49,7 +49,7 @@ std::string shown(std::string target) {
 HttpResponse not_allowed(const HttpRequest& request, const std::string& allow) {
   return {405,
           error_body("method_not_allowed",
-                     fmt::format("{} takes {}, not {}", shown(request.target), allow, request.method)),
+                     fmt::format("{} accepts {}, not {}", shown(request.target), allow, request.method)),
           "application/json", allow};
 }
 
@@ -133,7 +133,7 @@ void Routes::dispatch(const HttpRequest& request, const HttpServer::Reply& reply
         reply);
   }
   reply(failure(
-      {ErrorCode::kNotFound, fmt::format("there is no {}; see docs/formats/agent-api.md", shown(target))}));
+      {ErrorCode::kNotFound, fmt::format("unknown path {}. See docs/formats/agent-api.md", shown(target))}));
 }
 
 void Routes::faults(const HttpRequest& request, const HttpServer::Reply& reply) {
@@ -158,7 +158,8 @@ void Routes::faults(const HttpRequest& request, const HttpServer::Reply& reply) 
 
 void Routes::fault(const HttpRequest& request, const std::string& id, const HttpServer::Reply& reply) {
   if (!is_fault_id(id))
-    return reply(failure({ErrorCode::kInvalidArgument, "a fault's id is 1 to 64 of A-Z a-z 0-9 . _ -"}));
+    return reply(failure(
+        {ErrorCode::kInvalidArgument, "a fault id must be 1 to 64 characters from A-Z a-z 0-9 . _ -"}));
   if (request.method == "DELETE") {
     return answer(
         [this, id] {

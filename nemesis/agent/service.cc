@@ -36,13 +36,13 @@ Service::Service(Mechanisms& mechanisms, Guardian guardian, UndoFile undo_file, 
 Status Service::recover() {
   auto left = undo_file_.load();
   if (!left) return left.error();
-  if (!left->empty()) spdlog::warn("an agent before this one left faults in force; undoing them");
+  if (!left->empty()) spdlog::warn("a previous agent left active faults. Undoing them");
   for (const auto& mechanism : mechanisms_) {
     const auto note = left->find(std::string(mechanism->name()));
     const std::string what = note == left->end() ? "" : note->second.what;
     if (Status undone = mechanism->undo(what); !undone)
       return Error{undone.error().code,
-                   "could not undo what an agent before this one left: " + undone.error().message};
+                   "could not undo the faults of a previous agent: " + undone.error().message};
   }
   return arm();
 }
@@ -61,14 +61,15 @@ Result<FaultAnswer> Service::put(const std::string& fault, const FaultBody& body
   if (Status done = reconcile(); !done) {
     reconciler_ = before;
     Error error = done.error();
-    if (Status undone = reconcile(); !undone) error.message += "; and undoing it: " + undone.error().message;
+    if (Status undone = reconcile(); !undone)
+      error.message += ". Undoing the fault also failed: " + undone.error().message;
     metrics_.count_failure(body.kind);
     return error;
   }
   if (change != Reconciler::Change::kRenewed) {
     answers_[fault] = {fault, body.kind, FaultState::kInForce, asked, os::monotonic_now()};
     metrics_.count_applied(body.kind);
-    spdlog::info("fault {}: {} in force", fault, body.kind);
+    spdlog::info("fault {}: {} is active", fault, body.kind);
   }
   FaultAnswer answer = answers_.at(fault);
   answer.asked = asked;
@@ -105,7 +106,7 @@ Status Service::renew(Duration lease) {
   reconciler_.renew(os::monotonic_now() + lease);
   Status done = reconcile();
   if (done || !guardian_.is_gone()) return done;
-  spdlog::error("without its guardian no fault stays in force: all are withdrawn");
+  spdlog::error("the watchdog is gone. Removing all faults, because they are unsafe without it");
   if (const auto gone = remove_all(); !gone) return gone.error();
   return done;
 }
@@ -150,7 +151,7 @@ Status Service::arm() {
 void Service::tick() {
   const std::vector<std::string> expired = reconciler_.expire(os::monotonic_now());
   for (const std::string& fault : expired) {
-    spdlog::warn("fault {}: its lease has run out", fault);
+    spdlog::warn("fault {}: its lease has expired", fault);
     metrics_.count_expired();
     answers_.erase(fault);
   }

@@ -18,13 +18,12 @@ constexpr Duration kTargetDeathLimit = seconds(3);
 
 Result<ProcessRef> find_target(pid_t pid) {
   const auto stat = read_stat(pid);
-  if (!stat || !stat->alive())
-    return invalid_argument(fmt::format("--target-pid {}: there is no such process", pid));
+  if (!stat || !stat->alive()) return invalid_argument(fmt::format("--target-pid {}: no such process", pid));
   const ProcessRef target{pid, stat->start_ticks};
   for (const ProcessRef& process : family_of(target)) {
     if (process.pid == getpid())
       return invalid_argument(
-          fmt::format("--target-pid {}: that is the agent, or has started it; let the agent join the process "
+          fmt::format("--target-pid {} is the agent or one of its ancestors. Run the agent in the process "
                       "namespace of the target's container",
                       pid));
   }
@@ -58,7 +57,7 @@ Status TargetFaults::set(const std::vector<WantedFault>& faults, const Guard& gu
   if (wanted == ReplicaTarget::kStopped) return {};
   holder_.release();
   if (wait_until([this] { return !is_alive(target_); }, kTargetDeathLimit)) return guard({});
-  return Error{ErrorCode::kInternal, fmt::format("process {} lives on after SIGKILL", target_.pid)};
+  return Error{ErrorCode::kInternal, fmt::format("process {} is still alive after SIGKILL", target_.pid)};
 }
 
 Result<std::map<std::string, FaultSeen>> TargetFaults::observe() {
@@ -67,7 +66,7 @@ Result<std::map<std::string, FaultSeen>> TargetFaults::observe() {
   const bool alive = is_alive(target_);
   Status in_force;
   if (in_force_ == ReplicaTarget::kDead ? alive : !family_stopped(target_))
-    in_force = Error{ErrorCode::kInternal, alive ? "the target runs" : "the target is gone"};
+    in_force = Error{ErrorCode::kInternal, alive ? "the target is running" : "the target is gone"};
   for (const WantedFault& fault : wanted_) seen[fault.id] = {in_force, {}};
   return seen;
 }

@@ -36,11 +36,11 @@ std::string undo_file_text(const UndoList& list) {
 Result<UndoList> parse_undo_file(std::string_view text) {
   boost::system::error_code error;
   const boost::json::value value = boost::json::parse({text.data(), text.size()}, error);
-  if (error || !value.is_object()) return invalid_argument("this is no JSON object");
+  if (error || !value.is_object()) return invalid_argument("expected a JSON object");
   if (value.get_object().contains("paused_pid")) return UndoList{{"replica", {std::string(text), {}, true}}};
   UndoList list;
   for (const auto& note : value.get_object()) {
-    if (!note.value().is_string()) return invalid_argument("a note must be a string");
+    if (!note.value().is_string()) return invalid_argument("an undo record must be a string");
     list[std::string(note.key())] = {std::string(note.value().get_string()), {}, true};
   }
   return list;
@@ -67,8 +67,8 @@ Result<UndoList> UndoFile::load() const {
   if (!text) return text.error();
   auto list = parse_undo_file(*text);
   if (list) return list;
-  spdlog::warn("{} was not written to its end ({}): the machine lost power, and nothing is left to undo",
-               path_, list.error().message);
+  spdlog::warn("{} is incomplete ({}). The machine must have lost power, so there is nothing to undo", path_,
+               list.error().message);
   return UndoList{};
 }
 

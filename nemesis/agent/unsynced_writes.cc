@@ -95,7 +95,8 @@ Status UnsyncedWrites::watch() const {
   if (!record) return record.error();
   if (record->look().evidence.programs == 0)
     return Error{ErrorCode::kUnsupported,
-                 "libordeal_shim.so is not in the node's program, so that nobody knows what it has synced"};
+                 "libordeal_shim.so is not loaded in the node's program, so the agent cannot tell which "
+                 "writes it has synced"};
   if (record->watch_losses()) std::this_thread::sleep_for(to_chrono(kWatched));
   return {};
 }
@@ -124,7 +125,7 @@ Result<Loss> UnsyncedWrites::lose() const {
     if (!cuts) continue;
     if (truncate(path.c_str(), static_cast<off_t>(durable)) != 0)
       return Error{ErrorCode::kInternal,
-                   fmt::format("cannot cut off what was not synced in {}: {}", path, std::strerror(errno))};
+                   fmt::format("cannot truncate the unsynced data of {}: {}", path, std::strerror(errno))};
     fdatasync(
         opened.get());  // Ignored when it fails. Otherwise the next loss would find the last page dirty.
     loss.lost_bytes += file.size - durable;

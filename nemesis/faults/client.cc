@@ -26,7 +26,7 @@ Result<ClientFault> cut_client_off(ClientFault fault, std::string_view shape, st
     fault.deaf = true;
   } else {
     return invalid_argument(fmt::format(
-        "a partition of clients has no shape '{}'; allowed: isolate-one, halves, bare-majority, one-way",
+        "unknown shape '{}' for a client partition; allowed: isolate-one, halves, bare-majority, one-way",
         shape));
   }
   return fault;
@@ -42,7 +42,7 @@ Result<ClientFault> skew_client(ClientFault fault, FaultRequest request) {
   if (!spec.ok()) return spec.error();
   const auto& clock = std::get<ClockFault>(*spec);
   if (clock.strobe > Duration())
-    return invalid_argument("the clock of a client does not strobe; let it jump");
+    return invalid_argument("a client's clock cannot strobe. Use a clock jump instead");
   fault.wall_jump = clock.wall_jump;
   fault.rate_ppm = clock.rate_ppm;
   return fault;
@@ -61,10 +61,10 @@ Result<ClientFault> make_client_fault(const FaultRequest& request, std::uint32_t
   if (kind == FaultKind::kPartition) return cut_client_off(fault, request.shape, nodes);
   if (kind != FaultKind::kPause && kind != FaultKind::kClock)
     return invalid_argument(
-        fmt::format("{} does not strike clients; pause, clock and partition do", request.fault));
+        fmt::format("{} cannot target clients. Only pause, clock and partition can", request.fault));
   if (!fault.stage)
     return invalid_argument(fmt::format(
-        "{} strikes one client at a time; allowed: client, client-holding, client-acquiring", request.fault));
+        "{} targets one client at a time; allowed: client, client-holding, client-acquiring", request.fault));
   if (kind == FaultKind::kClock) return skew_client(fault, request);
   if (!request.shape.empty()) return invalid_argument("pause takes no shape");
   fault.paused = true;

@@ -71,14 +71,14 @@ struct Describe {
   }
   std::string operator()(const PacketFault& fault) const {
     std::string what;
-    if (fault.delay > Duration()) what += " late";
+    if (fault.delay > Duration()) what += " delayed";
     if (fault.loss > 0) what += fmt::format(" {}% lost", fault.loss);
-    if (fault.duplicates > 0) what += fmt::format(" {}% twice", fault.duplicates);
+    if (fault.duplicates > 0) what += fmt::format(" {}% duplicated", fault.duplicates);
     if (fault.corrupt > 0) what += fmt::format(" {}% corrupt", fault.corrupt);
-    if (fault.overtaking) what += " overtaking";
+    if (fault.overtaking) what += " reordered";
     if (fault.bytes_per_second > 0) what += fmt::format(" at {} bytes/s", fault.bytes_per_second);
     if (fault.size_max > 0) what += fmt::format(" above {} bytes lost", fault.size_max);
-    if (fault.clogged) what += " stuck";
+    if (fault.clogged) what += " clogged";
     return fmt::format("packets on {} links:{}", fault.links.size(), what);
   }
   std::string operator()(const DiskFault& fault) const {

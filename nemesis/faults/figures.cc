@@ -40,9 +40,9 @@ Status check_figures(const Figures& figures, const std::vector<Figure>& known, s
         if (takes(one)) allowed.push_back(one.key);
       }
       const std::string what = shape.empty() ? std::string(fault) : fmt::format("{} {}", fault, shape);
-      return invalid_argument(allowed.empty() ? fmt::format("{} takes no '{}'", what, key)
-                                              : fmt::format("{} takes no '{}'; allowed: {}", what, key,
-                                                            fmt::join(allowed, ", ")));
+      return invalid_argument(allowed.empty() ? fmt::format("{} has no parameter '{}'", what, key)
+                                              : fmt::format("{} has no parameter '{}'; allowed: {}", what,
+                                                            key, fmt::join(allowed, ", ")));
     }
     if (value < figure->low || value > figure->high)
       return invalid_argument(fmt::format("{} is {}; allowed: {} to {}", key, print(*figure, value),

@@ -19,7 +19,7 @@ Status Members::check(const FaultRequest& request, std::uint32_t nodes) const {
   const auto size = target_size(request.target.empty() ? "one" : request.target, nodes);
   if (*size < nodes) return {};
   return Error{ErrorCode::kInvalidArgument,
-               "members needs a voter that stays; leave a node out of the target"};
+               "a members fault must leave at least one voter. Remove a node from the target"};
 }
 
 Result<FaultSpec> Members::choose(const FaultRequest& request, const ClusterView& cluster, Rng& rng) const {

@@ -24,10 +24,10 @@ Result<std::vector<Cut>> parse_links(std::string_view target, std::uint32_t node
                    parse_node_name(pair.substr(std::min(arrow + 1, pair.size())))};
     if (link.from == kNoNode || link.to == kNoNode || link.from == link.to)
       return invalid_argument(
-          fmt::format("target '{}' has '{}', which is no link such as n1>n2", target, pair));
+          fmt::format("target '{}' contains '{}', which is not a link such as n1>n2", target, pair));
     if (std::max(link.from, link.to).value() > nodes)
       return invalid_argument(
-          fmt::format("target '{}' has {}, but the nodes are n1 to n{}", target, pair, nodes));
+          fmt::format("target '{}' contains {}, but the nodes are n1 to n{}", target, pair, nodes));
     links.push_back(link);
     begin = end + 1;
   }

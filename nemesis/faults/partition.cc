@@ -137,8 +137,9 @@ Status check_target(const Shape& shape, std::string_view target, std::uint32_t n
                                         shape.several ? "nodes such as n1,n3" : "one node such as n1"));
   }
   if (*size == nodes)
-    return invalid_argument(
-        fmt::format("target '{}' is the whole cluster; leave a node to cut it from", target));
+    return invalid_argument(fmt::format(
+        "target '{}' is the whole cluster. Leave at least one node on the other side of the partition",
+        target));
   return {};
 }
 

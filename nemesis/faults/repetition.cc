@@ -26,25 +26,27 @@ std::int64_t count_steps(const FaultEvent& event, std::uint32_t nodes) {
 
 Status check_every(const FaultEvent& event, Duration time_limit) {
   if (*event.every <= event.length)
-    return invalid_argument(fmt::format("every is {}, but the fault lasts {}; make it longer than that",
-                                        print_duration(*event.every), print_duration(event.length)));
+    return invalid_argument(
+        fmt::format("every is {}, but the fault lasts {}. Make `every` longer than the fault",
+                    print_duration(*event.every), print_duration(event.length)));
   const std::int64_t times = count_occurrences(event, time_limit);
   if (times <= kOccurrencesMax) return {};
-  return invalid_argument(fmt::format("it would come {} times; allowed: up to {}", times, kOccurrencesMax));
+  return invalid_argument(
+      fmt::format("the fault would occur {} times; allowed: up to {}", times, kOccurrencesMax));
 }
 
 Status check_rolling(const FaultEvent& event, Duration time_limit, std::uint32_t nodes) {
   const std::string& target = event.request.target;
   if (target != "all" && (target.empty() || !names_nodes(target)))
-    return invalid_argument("rolling needs the target all, or nodes in their order such as n3,n1");
+    return invalid_argument("rolling needs the target all, or an ordered list of nodes such as n3,n1");
   if (*event.rolling < Duration() || *event.rolling > time_limit)
     return invalid_argument(
         fmt::format("rolling is {}; allowed: 0s to time_limit", print_duration(*event.rolling)));
   const std::int64_t steps = count_steps(event, nodes);
   const Duration end = event.at + event.length * steps + *event.rolling * (steps - 1);
   if (end <= time_limit) return check_fault(first_step(event, nodes).request, nodes);
-  return invalid_argument(fmt::format("its {} steps last until {} at least, beyond time_limit {}", steps,
-                                      print_duration(end), print_duration(time_limit)));
+  return invalid_argument(fmt::format("its {} steps last until at least {}, which is beyond time_limit {}",
+                                      steps, print_duration(end), print_duration(time_limit)));
 }
 
 }  // namespace

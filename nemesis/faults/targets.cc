@@ -43,7 +43,7 @@ Result<std::vector<NodeId>> candidates(std::string_view target, const ClusterVie
   }
   if (target != "leader" && target != "follower") return up;
   if (std::find(up.begin(), up.end(), cluster.leader) == up.end())
-    return Error{ErrorCode::kUnavailable, "no leader is known that is up"};
+    return Error{ErrorCode::kUnavailable, "no running leader is known"};
   if (target == "leader") return std::vector<NodeId>{cluster.leader};
   return without(up, {cluster.leader});
 }
@@ -91,7 +91,7 @@ Result<std::vector<NodeId>> choose_targets(std::string_view target, const Cluste
   auto from = candidates(target, cluster);
   if (!from.ok()) return from;
   if (from->empty())
-    return Error{ErrorCode::kUnavailable, fmt::format("all of target '{}' is down already", target)};
+    return Error{ErrorCode::kUnavailable, fmt::format("all nodes of target '{}' are already down", target)};
   const auto size = target_size(target, static_cast<std::uint32_t>(cluster.nodes.size()));
   ORDEAL_CHECK(size.ok());
   std::vector<NodeId> chosen = std::move(from).value();

@@ -30,32 +30,32 @@ constexpr std::array kPowerShapes{
     ShapeTraits{"", kEverywhere, kRandom, kStops, "without power"},
 };
 constexpr std::array kClockShapes{
-    ShapeTraits{"jump-forward", kEverywhere, kRandom, kKeepsRunning, "on a wrong clock"},
-    ShapeTraits{"jump-back", kEverywhere, kRandom, kKeepsRunning, "on a wrong clock"},
-    ShapeTraits{"fast", kEverywhere, kRandom, kKeepsRunning, "on a wrong clock"},
-    ShapeTraits{"slow", kEverywhere, kRandom, kKeepsRunning, "on a wrong clock"},
-    ShapeTraits{"freeze", kEverywhere, kRandom, kKeepsRunning, "on a wrong clock"},
-    ShapeTraits{"strobe", kOnRealNodes, kOnRequest, kKeepsRunning, "on a wrong clock"},
+    ShapeTraits{"jump-forward", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
+    ShapeTraits{"jump-back", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
+    ShapeTraits{"fast", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
+    ShapeTraits{"slow", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
+    ShapeTraits{"freeze", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
+    ShapeTraits{"strobe", kOnRealNodes, kOnRequest, kKeepsRunning, "on a skewed clock"},
 };
 constexpr std::array kPacketsShapes{
-    ShapeTraits{"delay", kEverywhere, kRandom, kKeepsRunning, "on a bad network"},
-    ShapeTraits{"loss", kEverywhere, kRandom, kKeepsRunning, "on a bad network"},
-    ShapeTraits{"duplicate", kEverywhere, kRandom, kKeepsRunning, "on a bad network"},
-    ShapeTraits{"reorder", kEverywhere, kRandom, kKeepsRunning, "on a bad network"},
-    ShapeTraits{"throttle", kEverywhere, kRandom, kKeepsRunning, "on a bad network"},
-    ShapeTraits{"clog", kEverywhere, kRandom, kKeepsRunning, "on a bad network"},
-    ShapeTraits{"corrupt", kEverywhere, kOnRequest, kKeepsRunning, "on a bad network"},
+    ShapeTraits{"delay", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{"loss", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{"duplicate", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{"reorder", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{"throttle", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{"clog", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{"corrupt", kEverywhere, kOnRequest, kKeepsRunning, "on an impaired network"},
 };
 constexpr std::array kDiskShapes{
-    ShapeTraits{"slow", kEverywhere, kRandom, kKeepsRunning, "on a bad disk"},
-    ShapeTraits{"full", kEverywhere, kRandom, kMayCrash, "on a bad disk"},
-    ShapeTraits{"sync-error", kEverywhere, kRandom, kMayCrash, "on a bad disk"},
-    ShapeTraits{"lie", kInSimulator, kRandom, kMayCrash, "on a bad disk"},
-    ShapeTraits{"unreadable", kInSimulator, kRandom, kMayCrash, "on a bad disk"},
-    ShapeTraits{"flip-bit", kOnRealNodes, kOnRequest, kStops, "on a bad disk"},
+    ShapeTraits{"slow", kEverywhere, kRandom, kKeepsRunning, "on a faulty disk"},
+    ShapeTraits{"full", kEverywhere, kRandom, kMayCrash, "on a faulty disk"},
+    ShapeTraits{"sync-error", kEverywhere, kRandom, kMayCrash, "on a faulty disk"},
+    ShapeTraits{"lie", kInSimulator, kRandom, kMayCrash, "on a faulty disk"},
+    ShapeTraits{"unreadable", kInSimulator, kRandom, kMayCrash, "on a faulty disk"},
+    ShapeTraits{"flip-bit", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
 };
 constexpr std::array kCpuShapes{
-    ShapeTraits{"", kOnRealNodes, kRandom, kKeepsRunning, "short of processor time"},
+    ShapeTraits{"", kOnRealNodes, kRandom, kKeepsRunning, "CPU-throttled"},
 };
 constexpr std::array kGrayShapes{
     ShapeTraits{"slow-peers", kEverywhere, kRandom, kKeepsRunning, ""},
@@ -69,8 +69,8 @@ constexpr std::array kTransferShapes{
     ShapeTraits{"", kEverywhere, kRandom, kKeepsRunning, ""},
 };
 constexpr std::array kMembersShapes{
-    ShapeTraits{"remove", kEverywhere, kRandom, kKeepsRunning, "no member"},
-    ShapeTraits{"demote", kEverywhere, kRandom, kKeepsRunning, "no voter"},
+    ShapeTraits{"remove", kEverywhere, kRandom, kKeepsRunning, "not a member"},
+    ShapeTraits{"demote", kEverywhere, kRandom, kKeepsRunning, "not a voter"},
 };
 constexpr std::array kShutdownShapes{
     ShapeTraits{"", kEverywhere, kRandom, kStops, "down"},

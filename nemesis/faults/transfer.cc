@@ -17,12 +17,13 @@ bool names_one(std::string_view target, std::uint32_t nodes) {
 
 Status Transfer::check(const FaultRequest& request, std::uint32_t nodes) const {
   if (Status status = check_node_fault(request, nodes, {}); !status.ok()) return status;
-  if (nodes < 2) return invalid_argument("transfer needs at least 2 nodes: there is nobody to hand over to");
+  if (nodes < 2)
+    return invalid_argument("transfer needs at least 2 nodes, so that another node can become the leader");
   if (names_one(request.target, nodes)) return {};
-  return invalid_argument(fmt::format(
-      "target {} is no single node that may take over; transfer takes follower, one, that-node after a when, "
-      "or the name of one node",
-      request.target));
+  return invalid_argument(
+      fmt::format("target {} is not a single node that can become the leader. Use follower, one, a node's "
+                  "name, or that-node together with `when`",
+                  request.target));
 }
 
 Result<FaultSpec> Transfer::choose(const FaultRequest& request, const ClusterView& cluster, Rng& rng) const {

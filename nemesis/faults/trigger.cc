@@ -53,7 +53,7 @@ Status check_trigger_node(const FaultTrigger& trigger, std::uint32_t nodes) {
 std::string describe(const FaultTrigger& trigger) {
   std::string text(traits(trigger.kind).name);
   if (!trigger.node.empty()) text += " at " + trigger.node;
-  if (trigger.count > 1) text += fmt::format(", time {}", trigger.count);
+  if (trigger.count > 1) text += fmt::format(", occurrence {}", trigger.count);
   return text;
 }
 

@@ -99,11 +99,11 @@ TEST(Campaign, EndsAtTheFirstStaleRead) {
                                    seconds(300));
   EXPECT_EQ(run.exit_code, 1) << run.out << run.err;
   EXPECT_THAT(run.err, HasSubstr("violation at "));
-  EXPECT_THAT(run.out, HasSubstr("the load was ended early"));
+  EXPECT_THAT(run.out, HasSubstr("the load was stopped after"));
   EXPECT_THAT(run.out, Not(HasSubstr("vacuous: ")));
   const std::string latest = store.path() + "/latest";
   EXPECT_THAT(read_file(latest + "/run.json"), HasSubstr("load, ended by a violation"));
-  EXPECT_THAT(read_file(latest + "/report.html"), HasSubstr("the load was ended early"));
+  EXPECT_THAT(read_file(latest + "/report.html"), HasSubstr("the load was stopped after"));
   EXPECT_EQ(run_program({"ordeal", "check", latest}).exit_code, 1);
 }
 

@@ -43,7 +43,7 @@ class RunInPartition {
         std::vector<std::string>{"ordeal", "run", "--plan", plan_, "--store", store_.path()});
   }
 
-  [[nodiscard]] bool partitioned() { return run_->wait_for_text("in force: partition", seconds(90)); }
+  [[nodiscard]] bool partitioned() { return run_->wait_for_text("injected: partition", seconds(90)); }
   Program& run() { return *run_; }
   [[nodiscard]] const std::string& store() const { return store_.path(); }
   /// Those of this run alone: other runs on the machine are nobody's business. Without their guardians, which

@@ -61,7 +61,7 @@ TEST(HostilePlan, IsRefusedWithFileAndLine) {
        "workload.name is 'haystack'; allowed: "},
       {"no operation has weight", "version: 1\nworkload: {mix: {read: 0}}\n", "has no weight above 0"},
       {"unknown load", "version: 1\nload: {mode: ajar}\n", "load.mode is 'ajar'; allowed: open, closed"},
-      {"unknown bug", "version: 1\nplants: [R99]\n", "there is no planted bug 'R99' in raft; allowed: R1"},
+      {"unknown bug", "version: 1\nplants: [R99]\n", "unknown planted bug 'R99' for raft; allowed: R1"},
       {"unknown node flag", "version: 1\nnode: {warp-speed: 9}\n",
        "p.yaml:2: node.warp-speed is no flag of ordeal-node; allowed: on-follower"},
       {"not YAML", "{[ not yaml", "p.yaml:1: not YAML: "},
@@ -101,7 +101,7 @@ TEST(HostileFlag, OfOrdealIsRefused) {
       {"unknown bug",
        {"ordeal", "run", "--plant", "R99"},
        kArguments,
-       "no planted bug 'R99' in raft; allowed: R1"},
+       "unknown planted bug 'R99' for raft; allowed: R1"},
       {"bad duration", {"ordeal", "run", "--time-limit", "banana"}, kArguments, "--time-limit: 'banana'"},
       {"seeds the wrong way round", {"ordeal", "sim", "--seeds", "5..1"}, kArguments, "--seeds is '5..1'"},
       {"unknown bug in the simulator", {"ordeal", "sim", "--plant", "R99"}, kArguments, "R99"},
@@ -208,9 +208,9 @@ TEST(HostileFlag, OfAgentIsRefused) {
                  peer,           "--state",  state};
   };
   expect_refusals({
-      {"no flags", {"ordeal-agent"}, kArguments, "is missing; see --help"},
+      {"no flags", {"ordeal-agent"}, kArguments, "is missing. See --help"},
       {"unknown flag", {"ordeal-agent", "--bogus"}, kArguments, "--bogus"},
-      {"bad peer", agent("n1=banana", empty), kArguments, "'banana' is no IPv4 or IPv6 address"},
+      {"bad peer", agent("n1=banana", empty), kArguments, "'banana' is not an IPv4 or IPv6 address"},
       {"peer on loopback", agent("n1=127.0.0.1", empty), kArguments, "127.0.0.1 cannot be a peer's address"},
       {"not among its peers", agent("n2=10.77.0.2", empty), kArguments, "n1 is missing"},
   });

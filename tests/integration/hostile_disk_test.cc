@@ -59,7 +59,8 @@ TEST_F(HostileStart, OnABusyPortIsRefusedBeforeThereIsData) {
                    directory_.write("token", "open-sesame\n"), "--pid-file", directory_.path() + "/nobody",
                    "--state", directory_.path() + "/state", "--peer", "n1=10.77.0.1"},
                   kUnavailable,
-                  "cannot listen on " + taken + ": Address already in use; free it or give another --listen");
+                  "cannot listen on " + taken +
+                      ": Address already in use. Free the port, or choose another with --listen");
 }
 
 TEST_F(HostileStart, WithBadSettingsIsRefusedBeforeThereIsData) {

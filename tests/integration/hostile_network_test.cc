@@ -357,7 +357,7 @@ std::string probe(const std::string& body) {
 
 Rows bad_commands() {
   const std::string ttl = "ttl_ms must be an integer from 1000 to 600000";
-  const std::string id = "a fault's id is 1 to 64 of A-Z a-z 0-9 . _ -";
+  const std::string id = "a fault id must be 1 to 64 characters from A-Z a-z 0-9 . _ -";
   const std::string kill = R"("kind":"kill","ttl_ms":9000)";
   const std::string cut = R"("kind":"partition","ttl_ms":9000)";
   return {
@@ -387,39 +387,39 @@ Rows bad_commands() {
       {"unknown member", fault(kill + R"(,"force":true)"), 400, "unknown member force"},
       {"member of another fault", fault(kill + R"(,"drop_from":["n2"])"), 400, "unknown member drop_from"},
       {"partition by address", fault(cut + R"(,"drop_from":["10.0.0.1; iptables -F"])"), 400,
-       "drop_from names 10.0.0.1; iptables -F, which is no other member; the others are n2"},
-      {"partition from itself", fault(cut + R"(,"drop_from":["n1"])"), 400, "the others are n2"},
+       "drop_from names 10.0.0.1; iptables -F, which is not a peer of this node. Its peers are n2"},
+      {"partition from itself", fault(cut + R"(,"drop_from":["n1"])"), 400, "Its peers are n2"},
       {"partition from nobody", fault(cut + R"(,"drop_from":[])"), 400,
        "drop_from must name at least one member"},
-      {"kill where no replica is", fault(kill), 409, "no supervised node here"},
+      {"kill where no replica is", fault(kill), 409, "no supervised node was found"},
       {"removal of what is not there", ask("DELETE", "/faults/nobody"), 200, R"("state":"absent")"},
-      {"probe of rubbish", probe("rubbish"), 400, "this is not JSON"},
+      {"probe of rubbish", probe("rubbish"), 400, "invalid JSON"},
       {"unknown probe", probe(R"({"kind":"telepathy"})"), 400,
        "kind must be reach, emit, collect or process"},
       {"probe of strangers", probe(R"({"kind":"collect","nonce":1,"expect_from":["n9"]})"), 400,
-       "expect_from names n9, which is no other member"},
+       "expect_from names n9, which is not a peer"},
       {"probe by the thousand", probe(R"({"kind":"reach","count":100000})"), 400,
        "count must be an integer from 1 to 100"},
-      {"probe that is no UTF-8", probe("{\"kind\":\"\xff\"}"), 400, "this is not JSON"},
+      {"probe that is no UTF-8", probe("{\"kind\":\"\xff\"}"), 400, "invalid JSON"},
       {"deep probe", probe(times(60'000, "[")), 400, "too deep"},
-      {"unknown path", ask("GET", "/etc/passwd"), 404, "see docs/formats/agent-api.md"},
-      {"path that is no UTF-8", ask("GET", "/\xff\xfe"), 404, "there is no /\?\?; see docs"},
-      {"wrong method", ask("PATCH", "/faults"), 405, "/faults takes GET, DELETE, not PATCH"},
+      {"unknown path", ask("GET", "/etc/passwd"), 404, "See docs/formats/agent-api.md"},
+      {"path that is no UTF-8", ask("GET", "/\xff\xfe"), 404, "unknown path /\?\?. See docs"},
+      {"wrong method", ask("PATCH", "/faults"), 405, "/faults accepts GET, DELETE, not PATCH"},
       {"body over the limit, announced", ask("PUT", "/faults/f1", "", "Content-Length: 65537\r\n"), 413,
-       "a body has at most 65536 bytes"},
+       "the body must be at most 65536 bytes"},
       {"body over the limit, chunked",
        ask("PUT", "/faults/f1", times(5, "4000\r\n" + std::string(0x4000, 'x') + "\r\n"),
            "Transfer-Encoding: chunked\r\n"),
-       413, "a body has at most 65536 bytes"},
+       413, "the body must be at most 65536 bytes"},
       {"coding that is not spoken", ask("DELETE", "/faults", "x", "Transfer-Encoding: gzip\r\n"), 400,
-       "chunked is the only Transfer-Encoding here"},
+       "the only supported Transfer-Encoding is chunked"},
       {"length and chunked",
        ask("DELETE", "/faults", "0\r\n\r\n", "Content-Length: 5\r\nTransfer-Encoding: chunked\r\n"), 400,
        "bad Transfer-Encoding"},
       {"header too large", ask("GET", "/faults", "", "X: " + std::string(9000, 'x') + "\r\n"), 431,
-       "a header has at most 8192 bytes"},
-      {"TLS", tls_hello(), 400, "speak HTTP/1.1 without TLS"},
-      {"garbage", rubbish(5000), 400, "speak HTTP/1.1 without TLS"},
+       "the header must be at most 8192 bytes"},
+      {"TLS", tls_hello(), 400, "use HTTP/1.1 without TLS"},
+      {"garbage", rubbish(5000), 400, "use HTTP/1.1 without TLS"},
       {"half a header, then gone", "GET /fau", 400, "partial message", "", true},
   };
 }

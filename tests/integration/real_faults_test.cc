@@ -43,7 +43,7 @@ TEST_F(RealFaults, BriefStopsInTurnAreNotTakenForCrashes) {
       "version: 1\nnodes: 3\ntime_limit: 8s\nload: {rate: 100}\nfaults:\n  events:\n"
       "    - {at: 1s, for: 100ms, fault: shutdown, target: 'n2,n1', rolling: 0s}\n"
       "    - {at: 6s, for: 100ms, fault: power, target: all}\n");
-  EXPECT_THAT(run.err, testing::ContainsRegex("gone: shutdown n2.*in force: shutdown n1"));
+  EXPECT_THAT(run.err, testing::ContainsRegex("healed: shutdown n2.*injected: shutdown n1"));
 }
 
 }  // namespace

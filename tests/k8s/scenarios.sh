@@ -62,7 +62,7 @@ start_etcd() {
 started() {
   plan 10m "at: 1s, for: 9m, $cut, target: n1"
   begin --env k8s --plan plan.yaml
-  awaits 'in force: partition'
+  awaits 'injected: partition'
   k delete pod "$(first_pod)" --wait=false
   awaits 'n1 is back at'
   eventually drops_packets "$(first_pod)"
@@ -127,9 +127,9 @@ refusals() {
   run 254 "${etcd[@]}"
   says 'has no StatefulSet etcd'
   run 254 --env k8s --statefulset ../x
-  says 'is no name in Kubernetes'
+  says 'is not a valid Kubernetes name'
   image=k8s-lab.local/none:1 run 254 --env k8s
-  says 'must be able to pull the image'
+  says 'Check that the cluster can pull the image'
   start_etcd
   run 254 --env k8s --statefulset etcd
   says 'use --attach statefulset/etcd'
@@ -137,11 +137,11 @@ refusals() {
   says 'leave --nodes out'
   plan 2m 'at: 1s, for: 1m, fault: pause, target: one'
   run 254 "${etcd[@]}" --plan plan.yaml
-  says 'restarts etcd-0 after about 51.000s of silence'
+  says 'restarts etcd-0 when it does not respond for about 51.000s'
 
   kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=baseline
   run 254 "${etcd[@]}"
-  says 'allows no container with NET_ADMIN \(Pod Security: baseline\)'
+  says 'does not allow containers with NET_ADMIN \(Pod Security: baseline\)'
   run 254 --env k8s
   says 'Pod Security: baseline'
   kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce-
@@ -174,13 +174,13 @@ attached() {
   says 'pods replaced after a kill: etcd-1'
   plan 10m "at: 1s, for: 9m, $cut, target: n1"
   begin "${etcd[@]}" --plan plan.yaml
-  awaits 'in force: partition'
+  awaits 'injected: partition'
   k delete pod etcd-0 --wait=false
   awaits 'n1 is back at .*\(was '
   kill -TERM "$controller"
   ends 2
   all_verified 1
-  [[ $(grep -c 'partition in force' store/latest/nodes/agent-n1.log) == 2 ]]
+  [[ $(grep -c 'partition is active' store/latest/nodes/agent-n1.log) == 2 ]]
 }
 
 stale_read() {
@@ -192,7 +192,7 @@ stale_read() {
 power_failure() {
   plan 50s "at: 1s, for: 1s, $cut, target: n1"
   begin --env k8s --plan plan.yaml --workload set
-  awaits 'gone: partition'
+  awaits 'healed: partition'
   power_off "$(k get pods --no-headers -o custom-columns=:spec.nodeName | sort | uniq -u)" # the one with a minority
   "$tests/lab/up"
   ends 0
@@ -204,7 +204,7 @@ power_failure() {
 blackout() {
   plan 60s "at: 1s, for: 1s, $cut, target: n1"
   begin --env k8s --plan plan.yaml --workload set
-  awaits 'gone: partition'
+  awaits 'healed: partition'
   power_off node1
   power_off node2
   awaits '^load [2-5][0-9]s'
@@ -218,7 +218,7 @@ crash() {
   local machine
   plan 8s "at: 1s, for: 1s, $cut, target: n1"
   begin --env k8s --plan plan.yaml
-  awaits 'gone: partition'
+  awaits 'healed: partition'
   machine=$(k get pod "$(first_pod)" -o jsonpath='{.spec.nodeName}')
   inside "$machine" kill -ABRT "$(inside "$machine" pgrep --newest --full -- '--id n1 ')"
   ends 1
@@ -239,7 +239,7 @@ controller_killed() {
 }
 kill_in_partition() {
   begin --plan plan.yaml "$@"
-  awaits 'in force: partition'
+  awaits 'injected: partition'
   kill -KILL "$controller"
   SECONDS=0
 }
@@ -284,7 +284,7 @@ job_interrupted() {
   local from=office
   plan 10m "at: 1s, for: 9m, $cut, target: n1"
   begin --env k8s --controller job --plan plan.yaml
-  awaits 'in force: partition'
+  awaits 'injected: partition'
   kill -INT "$controller"
   ends 2
   all_verified 1
@@ -300,7 +300,7 @@ job_interrupted() {
 wrong_image() {
   start_etcd
   image=k8s-lab.local/none:1 run 254 "${etcd[@]}"
-  says 'must be able to pull the image'
+  says 'Check that the cluster can pull the image'
   [[ ! $(k get pods -o jsonpath='{..ephemeralContainers}') ]]
   eventually nothing_left
 }
@@ -352,8 +352,8 @@ cleaned() {
   local clean=("$ordeal" doctor --clean --namespace "$namespace") campaign
   plan 10m "at: 1s, for: 9m, $cut, target: n1"
   begin --env k8s --plan plan.yaml
-  awaits 'in force: partition'
-  "${clean[@]}" | grep 'k8s: kept ordeal-.*its controller runs'
+  awaits 'injected: partition'
+  "${clean[@]}" | grep 'k8s: kept ordeal-.*its controller is still running'
   campaign=$(pgrep --parent "$controller")
   kill -KILL "$(pgrep --parent "$campaign" ordeal-care)" "$campaign"
   ends 255

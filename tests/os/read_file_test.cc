@@ -40,7 +40,7 @@ TEST(ReadFile, WaitsForTheWriterOfAPipeOnlyWhenAsked) {
 TEST(ReadFile, GivesNoAdviceOnWriting) {
   EXPECT_EQ(path_error("read", "/a", EACCES).message, "cannot read /a: Permission denied");
   EXPECT_EQ(path_error("write", "/a", EACCES).message,
-            "cannot write /a: Permission denied; choose a place that you may write to");
+            "cannot write /a: Permission denied. Choose a location that you can write to");
 }
 
 TEST(ReadToEnd, ReadsAPipeUntilItIsClosed) {

@@ -26,7 +26,8 @@ constexpr std::array kFilterTools = {"iptables",  "iptables-save",  "iptables-re
                                      "ip6tables", "ip6tables-save", "ip6tables-restore"};
 
 Error lacks(const std::string& program, std::string_view remedy) {
-  return {ErrorCode::kNotFound, fmt::format("{} is not on this machine: {}", program, remedy)};
+  return {ErrorCode::kNotFound,
+          fmt::format("{} is missing on this machine. To fix this: {}", program, remedy)};
 }
 
 /// The programs of the portable archive look for their libraries relative to their own folder.
@@ -95,15 +96,14 @@ Status pack_others(Packed& packed, const std::vector<std::string>& programs) {
     const auto found = program.find('/') == std::string::npos ? os::find_program(program)
                        : fs::exists(program)                  ? std::optional(program)
                                                               : std::nullopt;
-    if (!found) return lacks(program, "install it, or name an image that has it (`node.image`)");
+    if (!found) return lacks(program, "install it, or set `node.image` to an image that contains it");
     std::error_code error;
     const std::string file = fs::canonical(*found, error);
     if (is_script(file))
-      return Error{
-          ErrorCode::kUnsupported,
-          fmt::format("{} is a script, and needs more than can be taken from this machine: name an image "
-                      "that has all of it (`node.image` in system.yaml)",
-                      *found)};
+      return Error{ErrorCode::kUnsupported,
+                   fmt::format("{} is a script, so Ordeal cannot copy its dependencies from this machine. "
+                               "Set `node.image` in system.yaml to an image that contains them",
+                               *found)};
     if (Status done = pack(packed, file, file); !done.ok()) return done;
     if (file != *found) packed.links[*found] = file;
   }

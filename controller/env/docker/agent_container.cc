@@ -47,7 +47,7 @@ Result<std::string> run_to_its_end(const Engine& engine, const ContainerSpec& sp
   if (!code.ok()) return code.error();
   auto output = read_output(engine, *id);
   if (output.ok() && *code != 0)
-    return Error{ErrorCode::kInternal, fmt::format("an agent cannot run in a container: {}", *output)};
+    return Error{ErrorCode::kInternal, fmt::format("ordeal-agent failed to run in a container: {}", *output)};
   return output;
 }
 

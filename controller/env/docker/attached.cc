@@ -30,14 +30,13 @@ Result<FaultSupport> ask_attached_faults(const std::string& programs) {
   if (!support.ok()) return support;
   for (auto& [name, kind] : support->kinds) {
     if (name == "partition" || name == "packets") continue;
-    kind = {false, "it needs nodes that Ordeal has started itself, as with --env docker", {}};
+    kind = {false, "it only works on nodes that Ordeal started, for example with --env docker", {}};
   }
   for (const char* kind : {"kill", "pause", "cpu"})
-    support->kinds[kind] = {
-        true,
-        "by the engine; it does not expire: when the whole run is killed, the next run or `ordeal "
-        "doctor --clean` takes it back",
-        {}};
+    support->kinds[kind] = {true,
+                            "injected by the Docker engine, and does not expire. If the run is killed, the "
+                            "next run or `ordeal doctor --clean` heals it",
+                            {}};
   return support;
 }
 

@@ -40,7 +40,8 @@ std::string in_image(const std::string& program, const std::string& programs) {
 
 Error cannot_make(const std::string& folder, const std::error_code& error) {
   return {ErrorCode::kPermissionDenied,
-          fmt::format("cannot make {}: {}; choose another place, or free space", folder, error.message())};
+          fmt::format("cannot create {}: {}. Choose another directory, or free some space", folder,
+                      error.message())};
 }
 
 }  // namespace
@@ -65,7 +66,7 @@ DockerCluster::~DockerCluster() {
 Result<std::unique_ptr<Cluster>> DockerCluster::start(ClusterOptions options) {
   if (options.nodes < 1 || options.nodes > kNodesMax)
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("a cluster has 1 to {} nodes, not {}", kNodesMax, options.nodes)};
+                 fmt::format("a cluster must have 1 to {} nodes, not {}", kNodesMax, options.nodes)};
   auto engine = Engine::find();
   if (!engine.ok()) return engine.error();
   std::unique_ptr<DockerCluster> cluster(new DockerCluster(std::move(options), *std::move(engine)));
@@ -79,8 +80,8 @@ Status DockerCluster::set_up() {
   const System& system = options_.system;
   if (!system.image.empty() &&
       !engine_.ask("GET", "/images/" + os::percent_encode(system.image) + "/json").ok())
-    return invalid_argument(
-        fmt::format("the engine has no image {0} (`node.image`): `docker pull {0}`", system.image));
+    return invalid_argument(fmt::format(
+        "Docker does not have the image {0} (`node.image`). Run `docker pull {0}`", system.image));
   const auto image = provide_image(engine_, {options_.programs, programs_to_pack(system), system.user});
   if (!image.ok()) return image.error();
   image_ = *image;
@@ -222,7 +223,7 @@ Status DockerCluster::check_alive() {
     if (!part->agent && exit_code == options_.system.bad_settings_exit_code) {
       static_cast<void>(log_end(*part));
       return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("{} refuses its settings (see `node` in the plan):\n{}", part->name,
+                   fmt::format("{} rejected its settings (see `node` in the plan):\n{}", part->name,
                                os::tail(part->log))};
     }
     return Error{ErrorCode::kUnavailable,
@@ -261,8 +262,8 @@ std::vector<Cluster::Death> DockerCluster::deaths() {
     if (!end) continue;
     member.replica_dead = end->incarnation;
     std::string reason =
-        fmt::format("the replica {} with {}; {}", end->death.outside ? "was ended" : "ended by itself",
-                    end->death.how, log);
+        fmt::format("the replica {} with {}; {}",
+                    end->death.outside ? "was terminated" : "exited unexpectedly", end->death.how, log);
     found.push_back({node, std::move(reason), std::move(end->death)});
   }
   return found;

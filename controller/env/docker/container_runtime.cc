@@ -88,10 +88,9 @@ Async<Result<ContainerState>> ContainerRuntime::state_of(Transport& transport, N
   const auto body = co_await ask_engine(transport, std::move(request));
   if (body.ok()) co_return parse_container(*body);
   if (body.error().code != ErrorCode::kNotFound) co_return body.error();
-  co_return Error{ErrorCode::kNotFound,
-                  fmt::format("{} was removed or recreated during the run: leave the project alone until the "
-                              "run has ended",
-                              target.name)};
+  co_return Error{ErrorCode::kNotFound, fmt::format("{} was removed or recreated during the run. Do not "
+                                                    "change the Compose project until the run has ended",
+                                                    target.name)};
 }
 
 Async<Status> ContainerRuntime::tell(Transport& transport, std::string container, std::string verb,
@@ -112,10 +111,9 @@ Async<Status> ContainerRuntime::bring(Transport& transport, NodeId node, Conditi
   const auto state = co_await state_of(transport, node);
   if (!state.ok()) co_return state.error();
   if (!state->running && !member.ended)
-    co_return Error{
-        ErrorCode::kUnavailable,
-        fmt::format("{0} has ended with exit code {1}, which no fault asked for: see `docker logs {0}`",
-                    state->name, state->exit_code)};
+    co_return Error{ErrorCode::kUnavailable,
+                    fmt::format("{0} exited with code {1}, and no fault caused this. See `docker logs {0}`",
+                                state->name, state->exit_code)};
   if (!state->running) done = co_await tell(transport, state->id, "start", "");
   if (!done.ok()) co_return done;
   member.ended = false;
@@ -165,7 +163,7 @@ Async<Result<Endpoint>> ContainerRuntime::locate(Transport& transport, Endpoint 
   if (!state.ok()) co_return state.error();
   if (!state->running || state->addresses.empty())
     co_return Error{ErrorCode::kUnavailable,
-                    fmt::format("{0} does not run, or has no address: see `docker logs {0}`", state->name)};
+                    fmt::format("{0} is not running or has no address. See `docker logs {0}`", state->name)};
   // A container gets a new network with every start, and an agent joins it only when it starts itself.
   Member& member = member_of(last.node);
   const std::string verb = state->started == member.joined ? "start" : "restart?t=0";
@@ -184,9 +182,9 @@ Async<Status> ContainerRuntime::limit_cpu(Transport& transport, NodeId node, std
   const auto state = co_await state_of(transport, node);
   if (!state.ok()) co_return state.error();
   if (update_body(state->cpu, 0) == wanted) co_return Status();
-  co_return Error{ErrorCode::kUnsupported,
-                  fmt::format("the engine did not apply {} to {}: see the warnings of `docker info`", wanted,
-                              target.name)};
+  co_return Error{
+      ErrorCode::kUnsupported,
+      fmt::format("Docker did not apply {} to {}. See the warnings of `docker info`", wanted, target.name)};
 }
 
 Async<Result<CpuPeriods>> ContainerRuntime::count_periods(Transport& transport, NodeId node) {

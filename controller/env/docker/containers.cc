@@ -43,7 +43,7 @@ std::string without_slash(std::string name) {
 }
 
 Error strange_answer(std::string_view what) {
-  return {ErrorCode::kInternal, fmt::format("the Docker engine's answer about {} cannot be read", what)};
+  return {ErrorCode::kInternal, fmt::format("cannot parse the Docker engine's response about {}", what)};
 }
 
 Result<json::value> parse_answer(std::string_view body, std::string_view what) {
@@ -117,10 +117,10 @@ std::string update_body(const CpuLimit& limit, std::uint32_t share) {
 }
 
 Result<CpuPeriods> parse_periods(std::string_view body) {
-  const auto root = parse_answer(body, "processor time");
+  const auto root = parse_answer(body, "CPU time");
   if (!root.ok()) return root.error();
   const json::value& counts = os::part_at(*root, "/cpu_stats/throttling_data");
-  if (counts.is_null()) return strange_answer("processor time");
+  if (counts.is_null()) return strange_answer("CPU time");
   return CpuPeriods{os::number_at(counts, "/periods"), os::number_at(counts, "/throttled_periods")};
 }
 
@@ -249,7 +249,7 @@ Status keep_output(const Engine& engine, const std::string& id, const std::strin
 Result<int> wait_for_container(const Engine& engine, const std::string& id, Duration limit) {
   const auto answer = engine.ask("POST", "/containers/" + id + "/wait", {}, limit);
   if (!answer.ok()) return answer.error();
-  const auto root = parse_answer(*answer, "the end of a container");
+  const auto root = parse_answer(*answer, "a container's exit");
   if (!root.ok()) return root.error();
   return static_cast<int>(os::number_at(*root, "/StatusCode"));
 }
@@ -300,10 +300,10 @@ Result<std::vector<std::string>> addresses_in(std::string_view subnet, std::size
     return strange_answer(fmt::format("the subnet {}", subnet));
   constexpr std::uint64_t kTaken = 3;  // the subnet itself, its gateway, broadcast
   if ((std::uint64_t{1} << (32 - bits)) < count + kTaken)
-    return Error{
-        ErrorCode::kUnsupported,
-        fmt::format("the engine's subnet {} has no room for {} nodes: make its default-address-pools larger",
-                    subnet, count)};
+    return Error{ErrorCode::kUnsupported,
+                 fmt::format("the Docker subnet {} is too small for {} nodes. Enlarge default-address-pools "
+                             "in Docker's configuration",
+                             subnet, count)};
   std::vector<std::string> addresses;
   for (std::size_t i = 0; i < count; ++i) {
     const in_addr address{htonl(ntohl(base.s_addr) + static_cast<std::uint32_t>(i) + 2)};

@@ -51,11 +51,12 @@ std::string words_of(std::string_view body) {
 std::string why_silent(const std::string& socket, const char* reason) {
   if (::access(socket.c_str(), F_OK) != 0)
     return fmt::format(
-        "there is no Docker engine at {}: install and start one (apt-get install docker.io), or "
-        "name its socket, such as DOCKER_HOST=unix:///srv/docker.sock",
+        "no Docker engine was found at {}. Install and start one (apt-get install docker.io), or set "
+        "DOCKER_HOST to its socket, such as unix:///srv/docker.sock",
         socket);
   if (::access(socket.c_str(), R_OK | W_OK) != 0)
-    return fmt::format("{}: {}; run as root, or join the group of that file", socket, std::strerror(errno));
+    return fmt::format("cannot access {}: {}. Run as root, or join the group that owns this socket", socket,
+                       std::strerror(errno));
   return fmt::format("the Docker engine at {} does not answer: {}", socket, reason);
 }
 
@@ -68,8 +69,8 @@ Result<std::string> socket_of(std::string_view docker_host) {
     return std::string(docker_host.substr(kUnix.size()));
   return Error{
       ErrorCode::kUnsupported,
-      fmt::format("DOCKER_HOST is {}: a run needs the engine of this machine, whose containers it reaches "
-                  "and whose files it shares; run `ordeal` there, or unset DOCKER_HOST",
+      fmt::format("DOCKER_HOST is {}, but Ordeal needs a local Docker engine, because it connects to the "
+                  "containers and shares files with them. Run `ordeal` on that host, or unset DOCKER_HOST",
                   docker_host)};
 }
 

@@ -26,7 +26,7 @@ Result<std::string> provide_image(const Engine& engine, const ImageContent& cont
   const auto made = engine.ask("GET", "/images/" + name + "/json");
   if (!made.ok())
     return Error{ErrorCode::kInternal,
-                 fmt::format("the engine did not take the image of our programs: {}", *sent)};
+                 fmt::format("Docker failed to import the image of Ordeal's programs: {}", *sent)};
   return name;
 }
 

@@ -190,7 +190,7 @@ Result<std::vector<std::string>> clean() {
   if (!swept.ok()) return Error{ErrorCode::kInternal, swept.error().message};
   std::vector<std::string> removed;
   for (const std::string& run : swept->runs)
-    removed.push_back(fmt::format("the containers of {}, whose controller is dead", run));
+    removed.push_back(fmt::format("the containers of {}, whose controller is no longer running", run));
   for (const std::string& image : swept->images)
     removed.push_back(fmt::format("the image {} of an older build", image));
   return removed;

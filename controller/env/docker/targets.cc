@@ -46,11 +46,9 @@ auto order_of(const ContainerEntry& entry) {
 Status check_untested(const std::vector<ContainerEntry>& agents, const ContainerEntry& target) {
   for (const ContainerEntry& agent : agents) {
     if (label_of(agent.labels, kTargetLabel) != target.id) continue;
-    return Error{
-        ErrorCode::kUnsupported,
-        fmt::format(
-            "{} is under test by the run {}: wait for its end, or if it is dead, run `ordeal doctor --clean`",
-            target.name, label_of(agent.labels, kRunLabel))};
+    return Error{ErrorCode::kUnsupported, fmt::format("{} is being tested by the run {}. Wait for that run "
+                                                      "to end. If it was killed, run `ordeal doctor --clean`",
+                                                      target.name, label_of(agent.labels, kRunLabel))};
   }
   return {};
 }
@@ -62,8 +60,8 @@ Error no_project(const Engine& engine, const std::string& project) {
     for (const ContainerEntry& entry : *all) projects.insert(label_of(entry.labels, kProject));
   }
   return {ErrorCode::kNotFound,
-          projects.empty() ? fmt::format("no compose project runs here: `docker compose up -d` first")
-                           : fmt::format("there is no compose project '{}' here, only {}", project,
+          projects.empty() ? fmt::format("no Compose project is running. Run `docker compose up -d` first")
+                           : fmt::format("unknown Compose project '{}'. These projects exist: {}", project,
                                          fmt::join(projects, ", "))};
 }
 
@@ -72,20 +70,22 @@ Error no_project(const Engine& engine, const std::string& project) {
 std::string problem_of_target(const ContainerState& container) {
   if (!container.running)
     return fmt::format(
-        "{} does not run: `docker start {}`, or name the services that are nodes "
+        "{} is not running. Run `docker start {}`, or list the services to test "
         "(compose:PROJECT:SERVICE,...)",
         container.name, container.name);
   if (container.paused)
-    return fmt::format("{} is paused: `docker unpause {}`", container.name, container.name);
+    return fmt::format("{} is paused. Run `docker unpause {}`", container.name, container.name);
   if (container.network_mode == "host")
     return fmt::format(
-        "{} shares its machine's network: a cut would hit the whole machine. Give it a network of its own",
+        "{} uses the host's network, so a partition would affect the whole machine. Give it its own network",
         container.name);
   if (container.network_mode.starts_with("container:"))
-    return fmt::format("{} shares the network of another container: a cut would hit both. Give it its own",
-                       container.name);
+    return fmt::format(
+        "{} shares the network of another container, so a partition would affect both. Give it its own "
+        "network",
+        container.name);
   if (container.addresses.empty())
-    return fmt::format("{} has no address: put it in a network", container.name);
+    return fmt::format("{} has no IP address. Connect it to a network", container.name);
   return {};
 }
 

@@ -156,7 +156,7 @@ Async<EnvironmentResult> Agents::probe(FaultId fault) {
   result.latest = result.earliest;
   if (!faults_.contains(fault)) {
     result.outcome = EnvironmentOutcome::kUnverified;
-    result.reason = "this fault was never applied, or was removed";
+    result.reason = "this fault was never injected, or has been healed";
     co_return result;
   }
   Probed probed = co_await probe_in_force(fault);
@@ -256,14 +256,14 @@ void Agents::tell_lapsed(NodeId node, const std::vector<FaultId>& faults, const 
     if (!states.ok()) {
       why = states.error().message;
     } else if (const auto state = states->find(fault_name(fault)); state == states->end()) {
-      why = "its lease ran out";
+      why = "its lease expired";
     } else if (state->second.state != "in-force") {
       why = fmt::format("{}: {}", state->second.state, state->second.reason);
     } else {
       continue;
     }
     it->second.lapsed.insert(node);
-    events_.trouble({node, fmt::format("fault {} ({}) let go before its time: {}", fault_name(fault),
+    events_.trouble({node, fmt::format("fault {} ({}) ended early: {}", fault_name(fault),
                                        fault_kind(it->second.spec), why)});
   }
 }

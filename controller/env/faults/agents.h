@@ -47,7 +47,7 @@ class Agents final : public FaultInjector {
   static constexpr Duration kServingLimit = seconds(10);
   static constexpr Duration kProbeAgain = milliseconds(100);
   static constexpr Duration kTurnAgain = milliseconds(5);  ///< when one flow waits for another
-  static constexpr const char* kHealedMeanwhile = "everything was healed meanwhile";
+  static constexpr const char* kHealedMeanwhile = "all faults were healed before the check finished";
 
   enum class Stage { kApplying, kInForce, kRemoving };
   struct Known {

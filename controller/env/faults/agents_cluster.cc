@@ -56,7 +56,7 @@ Async<EnvironmentResult> Agents::ask_cluster(FaultId fault, FaultSpec spec) {
 /// requests, and once it has handed over the target refuses them.
 Async<Agents::Probed> Agents::hand_over(FaultId fault, NodeId target) {
   const MonotonicTime deadline = os::monotonic_now() + kInForceLimit;
-  Status asked = Error{ErrorCode::kUnavailable, "nobody was asked"};
+  Status asked = Error{ErrorCode::kUnavailable, "no node was asked"};
   for (;;) {
     Probed probed;
     const std::vector<NodeStatus> statuses = co_await ask_statuses();
@@ -85,7 +85,7 @@ Async<Agents::Probed> Agents::settle_members(std::optional<FaultId> fault, Monot
     if (fault && !faults_.contains(*fault)) co_return Probed{{kHealedMeanwhile}, {}};
     const Membership wanted = wanted_members();
     if (wanted.voters.empty())
-      co_return Probed{{"with the other members faults in force no voter would be left"}, {}};
+      co_return Probed{{"together with the other active membership faults, it would leave no voter"}, {}};
     probed.measured = leader_to_value(statuses);
     std::string problem = members_problem(statuses, wanted);
     if (!problem.empty()) probed.wrong.push_back(std::move(problem));
@@ -98,7 +98,8 @@ Async<Agents::Probed> Agents::settle_members(std::optional<FaultId> fault, Monot
       if (probed.unsupported) co_return probed;
     }
     if (fault && !faults_.contains(*fault)) co_return Probed{{kHealedMeanwhile}, {}};
-    if (wanted != wanted_members()) probed.wrong.emplace_back("other members were wanted meanwhile");
+    if (wanted != wanted_members())
+      probed.wrong.emplace_back("the requested membership changed before the check finished");
     if (probed.wrong.empty() || os::monotonic_now() >= deadline) co_return probed;
     co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }

@@ -186,7 +186,8 @@ Async<Agents::Probed> Agents::probe_links(FaultId fault, bool expected_in_force)
       }
     } else if (expected_in_force) {
       probed.wrong.emplace_back(
-          "all of its links are cut or lead to a node that is away, so that nothing shows it");
+          "its effect cannot be measured, because all of its links are partitioned or lead to a node that is "
+          "down");
     }
     if (probed.wrong.empty() || os::monotonic_now() >= deadline) co_return probed;
     co_await alarms_.at(os::monotonic_now() + kProbeAgain);
@@ -339,11 +340,11 @@ std::string Agents::process_problem(NodeId node, const Known& known, const Proce
                ? ""
                : fmt::format("not all threads of {} are stopped (state {})", node_name(node), state.state);
   }
-  if (!state.alive) return fmt::format("{} does not run", node_name(node));
+  if (!state.alive) return fmt::format("{} is not running", node_name(node));
   if (state.threads_stopped) return fmt::format("{} is still stopped", node_name(node));
   const auto before = known.incarnations.find(node);
   if (kill && before != known.incarnations.end() && state.incarnation <= before->second)
-    return fmt::format("{} has not been started again (incarnation {})", node_name(node), state.incarnation);
+    return fmt::format("{} has not restarted (incarnation {})", node_name(node), state.incarnation);
   return {};
 }
 

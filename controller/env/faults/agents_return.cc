@@ -41,7 +41,9 @@ void Agents::lose(NodeId node, MonotonicTime last_seen) {
   presence.absent = true;
   presence.lost = true;
   presence.left = last_seen;
-  if (events_.note) events_.note(fmt::format("{} and its agent are gone: waiting for them", node_name(node)));
+  if (events_.note)
+    events_.note(
+        fmt::format("{} and its agent are unreachable. Waiting for them to return", node_name(node)));
 }
 
 Async<Nothing> Agents::watch_runtime() {
@@ -176,8 +178,9 @@ Async<Status> Agents::catch_up(NodeId node, MonotonicTime deadline) {
   for (const auto& other : presence_) {
     while (!other.second.absent && other.second.moves_told < moves) {
       if (os::monotonic_now() >= deadline)
-        co_return Error{ErrorCode::kUnavailable, fmt::format("{}'s agent has not taken the new address of {}",
-                                                             node_name(other.first), node_name(node))};
+        co_return Error{ErrorCode::kUnavailable,
+                        fmt::format("{}'s agent has not accepted the new address of {}",
+                                    node_name(other.first), node_name(node))};
       co_await alarms_.at(os::monotonic_now() + kTurnAgain);
     }
   }

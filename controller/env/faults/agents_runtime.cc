@@ -92,7 +92,7 @@ Async<Agents::Probed> Agents::probe_cpu(std::vector<NodeId> nodes) {
       }
       const CpuPeriods& before = first.try_emplace(node, *seen).first->second;
       if (seen->periods <= before.periods)
-        probed.wrong.push_back(fmt::format("the kernel has not held {} to a limit", node_name(node)));
+        probed.wrong.push_back(fmt::format("the kernel has not throttled {}", node_name(node)));
       measured.emplace(node_name(node), Value::Map{{"periods", seen->periods - before.periods},
                                                    {"held", seen->held - before.held}});
     }

@@ -6,7 +6,7 @@
 namespace ordeal::env {
 namespace {
 
-constexpr const char* kNobodyLeads = "no node says that it leads";
+constexpr const char* kNobodyLeads = "no node reports that it is the leader";
 
 std::vector<std::string> node_names(const std::vector<NodeId>& nodes) {
   std::vector<std::string> list;
@@ -40,7 +40,7 @@ std::string leader_problem(const std::vector<NodeStatus>& statuses, NodeId wante
   const NodeStatus* leader = find_leader(statuses);
   if (leader == nullptr) return kNobodyLeads;
   if (leader->observation.node == wanted) return {};
-  return fmt::format("{} leads in term {}, not {}", node_name(leader->observation.node),
+  return fmt::format("{} is the leader in term {}, not {}", node_name(leader->observation.node),
                      leader->observation.term, node_name(wanted));
 }
 

@@ -125,8 +125,9 @@ Status parse_timings(const HttpAnswer& answer, NodeId to, LinkMatrix& matrix) {
   const json::value* timings =
       error || !root.is_object() ? nullptr : root.get_object().if_contains("timings");
   if (timings == nullptr || !timings->is_object())
-    return Error{ErrorCode::kInternal,
-                 fmt::format("{}'s agent does not say when datagrams came", node_name(to))};
+    return Error{
+        ErrorCode::kInternal,
+        fmt::format("{}'s agent did not report the arrival times of the probe datagrams", node_name(to))};
   for (const auto& peer : timings->get_object()) {
     const NodeId from = parse_node_name({peer.key().data(), peer.key().size()});
     if (from == kNoNode || !peer.value().is_object()) continue;
@@ -142,23 +143,25 @@ std::string difference(const Cut& link, const LinkSeen& seen, const PacketFault&
                        std::uint64_t sent) {
   const std::string name = fmt::format("{}->{}", node_name(link.from), node_name(link.to));
   if (weather.clogged)
-    return seen.arrived == 0 ? ""
-                             : fmt::format("{} should be stuck, but {} datagrams came", name, seen.arrived);
+    return seen.arrived == 0
+               ? ""
+               : fmt::format("{} should be clogged, but {} datagrams arrived", name, seen.arrived);
   // The datagrams are larger than any such limit.
   if (weather.size_max > 0)
-    return seen.arrived == 0 ? ""
-                             : fmt::format("{} should lose large packets, but {} came", name, seen.arrived);
+    return seen.arrived == 0
+               ? ""
+               : fmt::format("{} should drop large packets, but {} arrived", name, seen.arrived);
   const bool narrow = weather.bytes_per_second > 0;
   const std::uint64_t lost = sent - std::min(sent, seen.arrived);
   // What shares a narrow line with the load may find no room on it: more may be lost there, but not less.
   const bool crowded_out = narrow && lost * 100 >= sent * weather.loss;
   if (!crowded_out && !fits_share(lost, sent, weather.loss))
-    return fmt::format("{} should lose {} %, but {} of {} datagrams came", name, weather.loss, seen.arrived,
-                       sent);
+    return fmt::format("{} should drop {} % of packets, but {} of {} datagrams arrived", name, weather.loss,
+                       seen.arrived, sent);
   if (!fits_share(seen.twice, seen.arrived, weather.duplicates))
-    return fmt::format("{} should double {} %, but {} of {} came twice", name, weather.duplicates, seen.twice,
-                       seen.arrived);
-  if (seen.arrived == 0) return narrow ? fmt::format("nothing came over {}", name) : "";
+    return fmt::format("{} should duplicate {} % of packets, but {} of {} arrived twice", name,
+                       weather.duplicates, seen.twice, seen.arrived);
+  if (seen.arrived == 0) return narrow ? fmt::format("no datagram arrived over {}", name) : "";
   if (narrow && seen.late_min >= weather.delay) {
     if (static_cast<double>(seen.bytes_per_second) <=
         static_cast<double>(weather.bytes_per_second) * kRateSlack)
@@ -167,10 +170,10 @@ std::string difference(const Cut& link, const LinkSeen& seen, const PacketFault&
                        seen.bytes_per_second);
   }
   if (seen.late_min < weather.delay || seen.late_mean > weather.delay + weather.jitter + kSlack)
-    return fmt::format("{} should be {} to {} late, not {}", name, to_text(weather.delay),
+    return fmt::format("{} should have a delay of {} to {}, not {}", name, to_text(weather.delay),
                        to_text(weather.delay + weather.jitter), to_text(seen.late_mean));
   if (weather.overtaking && seen.overtaken == 0)
-    return fmt::format("on {} datagrams should overtake each other", name);
+    return fmt::format("{} should reorder packets, but all datagrams arrived in order", name);
   return {};
 }
 

@@ -3,15 +3,16 @@
 namespace ordeal::env {
 
 Async<Status> NodeRuntime::shut_down(Transport&, NodeId) {
-  co_return Error{ErrorCode::kUnsupported, "nodes can be killed here, but not asked to end"};
+  co_return Error{ErrorCode::kUnsupported,
+                  "this environment can kill nodes, but cannot shut them down gracefully"};
 }
 
 Async<Status> NodeRuntime::limit_cpu(Transport&, NodeId, std::uint32_t) {
-  co_return Error{ErrorCode::kUnsupported, "processor time cannot be limited here"};
+  co_return Error{ErrorCode::kUnsupported, "this environment cannot limit CPU time"};
 }
 
 Async<Result<CpuPeriods>> NodeRuntime::count_periods(Transport&, NodeId) {
-  co_return Error{ErrorCode::kUnsupported, "processor time is not counted here"};
+  co_return Error{ErrorCode::kUnsupported, "this environment does not measure CPU time"};
 }
 
 }  // namespace ordeal::env

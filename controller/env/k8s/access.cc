@@ -48,9 +48,10 @@ struct ConfigEntry {
   [[nodiscard]] Result<std::string> pem(const std::string& name) const {
     if (const std::string data = text(name + "-data"); data == "DATA+OMITTED" || data == "REDACTED")
       return invalid_argument(fmt::format(
-          "{}-data of the kubeconfig is {}: save it with `kubectl config view --raw`", name, data));
+          "{}-data in the kubeconfig is {}. Export the kubeconfig with `kubectl config view --raw`", name,
+          data));
     const auto bytes = decode_base64(text(name + "-data"));
-    if (!bytes) return invalid_argument(fmt::format("{}-data of the kubeconfig is not base64", name));
+    if (!bytes) return invalid_argument(fmt::format("{}-data in the kubeconfig is not base64", name));
     if (!bytes->empty() || text(name).empty()) return std::string(*bytes);
     return read_bytes(folder / text(name));
   }
@@ -78,8 +79,8 @@ void read_plugin(const ConfigEntry& user, Access& access) {
 Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& context) {
   for (const std::string kind : {"cluster", "user"}) {
     if (!entries.contains(kind + " " + context.text(kind)))
-      return invalid_argument(
-          fmt::format("the kubeconfig has no {} '{}', which its context names", kind, context.text(kind)));
+      return invalid_argument(fmt::format("the kubeconfig has no {} '{}', but its context refers to it", kind,
+                                          context.text(kind)));
   }
   const ConfigEntry& cluster = entries.at("cluster " + context.text("cluster"));
   const ConfigEntry& user = entries.at("user " + context.text("user"));
@@ -87,7 +88,7 @@ Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& contex
   for (const char* field : {"as", "auth-provider", "username"}) {
     if (user.fields.find(field) != nullptr)
       return invalid_argument(
-          fmt::format("`{}` of the kubeconfig is not supported: use a context with a certificate, a token or "
+          fmt::format("`{}` in the kubeconfig is not supported. Use a context with a certificate, a token or "
                       "an exec plugin",
                       field));
   }
@@ -96,7 +97,7 @@ Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& contex
   while (access.server.ends_with('/')) access.server.pop_back();
   if (!access.server.starts_with("https://") && !access.server.starts_with("http://"))
     return invalid_argument(
-        fmt::format("server '{}' of the kubeconfig: write https://HOST:PORT", access.server));
+        fmt::format("invalid server '{}' in the kubeconfig. Write it as https://HOST:PORT", access.server));
   access.server_name = cluster.text("tls-server-name");
   access.proxy = cluster.text("proxy-url");
   const Result<bool> insecure = parse_boolean(cluster.text("insecure-skip-tls-verify"));
@@ -150,7 +151,8 @@ Status run_plugin(Access& access) {
     access.certificate = text_at(credential, "/status/clientCertificateData");
   } else if (access.token.empty()) {
     return Error{ErrorCode::kPermissionDenied,
-                 fmt::format("{} gave no credentials; log in, so that `kubectl get pods` works. It said:\n{}",
+                 fmt::format("{} returned no credentials. Log in, and check that `kubectl get pods` works. "
+                             "The plugin printed:\n{}",
                              access.plugin[0], os::tail(path(errors)))};
   }
   return {};
@@ -165,7 +167,8 @@ Result<Access> read_kubeconfig(const std::vector<std::string>& files, std::strin
   for (const std::string& file : files) {
     const auto refuse = [&](const std::string& why) {
       // Only its first line, because the next one quotes the file, which holds credentials.
-      return invalid_argument(fmt::format("{} is no kubeconfig: {}", file, why.substr(0, why.find('\n'))));
+      return invalid_argument(
+          fmt::format("{} is not a valid kubeconfig: {}", file, why.substr(0, why.find('\n'))));
     };
     const auto text = os::read_file(file, kLimits.bytes, os::Pipes::kWait);
     if (!text.ok()) return invalid_argument(text.error().message);
@@ -185,7 +188,7 @@ Result<Access> read_kubeconfig(const std::vector<std::string>& files, std::strin
   const auto chosen = entries.find("context " + context);
   if (chosen != entries.end()) return access_of(entries, chosen->second);
   return invalid_argument(
-      fmt::format("{} has no context '{}': give --context one of `kubectl config get-contexts`",
+      fmt::format("{} has no context '{}'. Set --context to a name from `kubectl config get-contexts`",
                   fmt::join(files, ":"), context));
 }
 
@@ -199,9 +202,9 @@ Result<Access> find_access(const Settings& settings) {
   // Who names a cluster that cannot be found must not get the one that this pod happens to be in.
   const bool chosen = !named.empty() || !settings.context.empty();
   if (files.empty() && (chosen || variable("KUBERNETES_SERVICE_HOST").empty()))
-    return invalid_argument(
-        fmt::format("there is no kubeconfig at {}: name that of your cluster by KUBECONFIG or --kubeconfig",
-                    paths.str()));
+    return invalid_argument(fmt::format(
+        "no kubeconfig was found at {}. Set KUBECONFIG or --kubeconfig to the file for your cluster",
+        paths.str()));
   auto access = files.empty() ? read_service_account() : read_kubeconfig(files, settings.context);
   if (!access.ok()) return access;
   if (!settings.name_space.empty()) access->name_space = settings.name_space;
@@ -224,9 +227,9 @@ Status check_name(std::string_view what, std::string_view name) {
   if (!name.empty() && name.size() <= kSizeMax && name.front() != '-' && name.back() != '-' &&
       name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string_view::npos)
     return {};
-  return invalid_argument(
-      fmt::format("{}: '{}' is no name in Kubernetes, which has 1 to {} of a-z, 0-9 and inner dashes", what,
-                  printable(name), kSizeMax));
+  return invalid_argument(fmt::format(
+      "{}: '{}' is not a valid Kubernetes name. Use 1 to {} characters from a-z, 0-9 and inner dashes", what,
+      printable(name), kSizeMax));
 }
 
 Result<std::string> read_bytes(const std::string& file) {

@@ -65,7 +65,7 @@ Error refusal_of(const Question& question, long status, const std::string& body)
   switch (status) {
     case 401:
       return {ErrorCode::kPermissionDenied,
-              message + "; the credentials are wrong or have expired: log in again"};
+              message + ". The credentials are wrong or have expired. Log in again"};
     case 403:
       return {ErrorCode::kPermissionDenied, message};
     case 404:
@@ -154,7 +154,7 @@ std::optional<Result<std::string>> Request::poll() {
   if (!transfer_->end) return std::nullopt;
   if (*transfer_->end != CURLE_OK)
     return Error{ErrorCode::kInternal,
-                 fmt::format("no answer from Kubernetes at {}: {}; does `kubectl get pods` work?",
+                 fmt::format("no answer from Kubernetes at {}: {}. Check that `kubectl get pods` works",
                              api_.access_.server, curl_easy_strerror(*transfer_->end))};
   if (transfer_->status() / 100 == 2) return transfer_->received;
   if (!plan_retry()) return refusal_of(question_, transfer_->status(), transfer_->received);

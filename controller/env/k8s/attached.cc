@@ -56,7 +56,7 @@ Status send_agents_away(Api& api, PodWatch& watch, const std::string& run, const
       for (const auto& [called, container] : pod.containers) {
         if (!called.starts_with(run) || !(container.running || container.starting())) continue;
         if (container.running) requests.push_back(to_pod_agent(pod.ipv4, token, "POST", "/quit"));
-        status = not_yet(fmt::format("the agent in {} still runs; it ends by itself within 2 minutes", name));
+        status = not_yet(fmt::format("the agent in {} is still running. It exits within 2 minutes", name));
       }
     }
     static_cast<void>(fetch_now(std::move(requests)));  // Ignored: the watch shows whether they have ended.
@@ -80,7 +80,7 @@ class AttachedSet final : public PodCluster {
     if (!target.ok()) return target.error();
     target_ = *std::move(target);
     if (target_.pods.size() != options_.nodes)
-      return not_yet("the StatefulSet was scaled meanwhile; run again");
+      return not_yet("the StatefulSet was scaled while the run was starting. Try again");
     traces_ =
         target_.why_no_process.empty() && (options_.plan == nullptr || strikes_processes(*options_.plan));
     if (Status watched = watch(target_.selector, target_.pods, target_.container); !watched.ok())
@@ -116,7 +116,7 @@ class AttachedSet final : public PodCluster {
       left.push_back(fmt::format("pods replaced after a kill: {}", fmt::join(replaced_, ", ")));
     if (!marked.empty())
       left.push_back(fmt::format(
-          "containers {}-* stay listed in {}; they go when a pod is replaced (`kubectl rollout restart`)",
+          "the containers {}-* stay listed in {} until the pods are replaced (`kubectl rollout restart`)",
           run_, fmt::join(marked, ", ")));
     return left;
   }
@@ -148,8 +148,8 @@ class AttachedSet final : public PodCluster {
       co_await Moment(transport);
     }
     member.known_end = before.container(target_.container).ended_id;
-    co_return not_yet(
-        fmt::format("{} still runs after the kill; {}", member.pod, answer_error(answers[0], node).message));
+    co_return not_yet(fmt::format("{} is still running after the kill: {}", member.pod,
+                                  answer_error(answers[0], node).message));
   }
 
   /// During a kill this tells of the process that was killed, though the kubelet may have started the next.

@@ -67,8 +67,8 @@ Result<std::string> Bundle::data() const {
   }
   if (size <= kKiB * kKiB) return json::serialize(encoded);
   return invalid_argument(
-      fmt::format("the system's folder and the nodes' commands are {} KiB, and a Secret takes {} to the "
-                  "pods: put large files into the image",
+      fmt::format("the system's folder and the nodes' commands total {} KiB, but the Secret that carries "
+                  "them to the pods is limited to {} KiB. Put large files into the image",
                   size / kKiB, kKiB));
 }
 

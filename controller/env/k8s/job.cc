@@ -69,7 +69,7 @@ Status follow_job(Api& api, PodWatch& watch, Pod& pod, const Owner& owner, const
     for (const std::string& line : log.take(pod, kControllerContainer)) options.on_line(printable(line));
     if (!pod.runs(kStoreContainer))
       return Error{ErrorCode::kInternal, "the controller's Job was lost: " + pod.hindrance(kStoreContainer)};
-    return log.complete() ? Status() : not_yet("the controller's Job still runs");
+    return log.complete() ? Status() : not_yet("the controller's Job is still running");
   };
   if (!abandoned && interrupts() == 0) {
     Status ended = watch.wait_until(options.limit, has_ended);
@@ -78,7 +78,8 @@ Status follow_job(Api& api, PodWatch& watch, Pod& pod, const Owner& owner, const
   const auto told = api.ask({"POST", api.path("configmaps"), empty_manifest(owner)});
   if (!told.ok() && told.error().code != ErrorCode::kUnavailable)
     return told.error();  // 409: it was told before
-  options.on_line("the Job heals and gives its verdict; interrupt again to take its store as it is");
+  options.on_line(
+      "the Job is healing its faults and will report a verdict. Interrupt again to copy its store now");
   return watch.wait_until(options.limit, has_ended);
 }
 
@@ -96,7 +97,7 @@ Status fetch_store(Api& api, const Pod& pod, const JobOptions& options) {
   std::istringstream lines(*list);
   for (std::string line; std::getline(lines, line);) {
     if (decode_percent(line).value_or("../").find("../") != std::string::npos)
-      return Error{ErrorCode::kInternal, "the Job's store lists " + printable(line)};
+      return Error{ErrorCode::kInternal, "the Job's store lists an unexpected entry: " + printable(line)};
     const auto content = get("files/" + line);
     if (!content.ok()) return content.error();
     if (Status kept = options.on_file(line, *content); !kept.ok()) return kept;
@@ -106,8 +107,9 @@ Status fetch_store(Api& api, const Pod& pod, const JobOptions& options) {
 
 void clear_job(Api& api, const std::string& name, const JobOptions& options) {
   if (const Status removed = remove_job(api, name); !removed.ok())
-    options.on_line(fmt::format("note: {}; what is left goes with `kubectl -n {} delete secret {}`",
-                                removed.error().message, api.access().name_space, name));
+    options.on_line(
+        fmt::format("note: {}. To remove the remaining objects, run `kubectl -n {} delete secret {}`",
+                    removed.error().message, api.access().name_space, name));
 }
 
 /// Follows the Job, fetches its store and removes it. Gives the controller's exit code.
@@ -118,8 +120,8 @@ Result<int> finish_job(Api& api, const Owner& owner, const JobOptions& options, 
   const Status fetched = pod.ok() && pod->runs(kStoreContainer) ? fetch_store(api, *pod, options) : Status();
   if (!fetched.ok() && ended.ok())
     return Error{ErrorCode::kInternal,
-                 fmt::format("{0}\nThe Job stays, with its store: `{1} port-forward {2} {3}` shows it, `{1} "
-                             "delete secret {4}` removes it",
+                 fmt::format("{0}\nThe Job and its store were kept. To browse the store, run `{1} "
+                             "port-forward {2} {3}`. To remove both, run `{1} delete secret {4}`",
                              fetched.error().message, "kubectl -n " + api.access().name_space, pod->name,
                              kStorePort, owner.name)};
   if (!fetched.ok()) options.on_line("note: the store is not complete: " + fetched.error().message);

@@ -24,12 +24,12 @@ Result<std::vector<std::string>> remove_dead_runs(Api& api) {
         lines.push_back("removed " + run);
         break;
       case docker::Life::kAlive:
-        lines.push_back(fmt::format("kept {}: its controller runs", run));
+        lines.push_back(fmt::format("kept {}: its controller is still running", run));
         break;
       case docker::Life::kUnknown:
         lines.push_back(
-            fmt::format("kept {0} of {1}: its controller is a Job, or cannot be seen from here; "
-                        "`kubectl -n {2} delete secret {0}` removes the run",
+            fmt::format("kept {0}, created {1}: its controller is a Job or runs on another machine. To "
+                        "remove the run, use `kubectl -n {2} delete secret {0}`",
                         run, text_at(secret, "/metadata/creationTimestamp"), api.access().name_space));
         break;
     }

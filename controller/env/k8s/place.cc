@@ -29,8 +29,8 @@ Status try_dry(Api& api, Question question) {
 Status check_image_given(const Settings& settings) {
   if (!settings.image.empty()) return {};
   return invalid_argument(
-      "--image is missing: an image with Ordeal's programs that the cluster can pull. `ordeal image --help` "
-      "says how to make one");
+      "--image is missing. Give an image that contains Ordeal's programs and that the cluster can pull. See "
+      "`ordeal image --help` to build one");
 }
 
 Result<FaultSupport> examine_namespace(const Settings& settings, const Result<Access>& access) {
@@ -47,7 +47,8 @@ Result<FaultSupport> examine_namespace(const Settings& settings, const Result<Ac
   }
   FaultSupport support;
   for (const char* kind : {"partition", "packets", "kill", "pause", "clock", "cpu", "disk", "flip", "power"})
-    support.kinds[kind] = {true, "if the machines allow it; the agents are asked before the load starts", {}};
+    support.kinds[kind] = {
+        true, "if the Kubernetes nodes support it. Ordeal asks the agents before the load starts", {}};
   return support;
 }
 

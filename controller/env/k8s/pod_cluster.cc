@@ -84,9 +84,10 @@ Status PodCluster::meet_agents() {
       if (found.ok()) continue;
       if (found.error().code != ErrorCode::kUnavailable) return found;
       if (!pod_of(member).container(member.agent).ended_id.empty())
-        return Error{ErrorCode::kInternal,
-                     fmt::format("the agent in {} has ended; is --image of this version of Ordeal? {}",
-                                 member.pod, log_end(member, "agent"))};
+        return Error{
+            ErrorCode::kInternal,
+            fmt::format("the agent in {} has exited. Check that --image contains this version of Ordeal. {}",
+                        member.pod, log_end(member, "agent"))};
       all = std::move(found);
     }
     return all;
@@ -120,8 +121,8 @@ Status PodCluster::tell_agents(const std::string& method, const std::string& pat
     request.body = body;
     wanted.push_back({"the agent in " + member.pod, std::move(request), [this, &member] {
                         return fmt::format(
-                            "a NetworkPolicy must admit TCP {} and UDP {}, and where pods cannot be reached "
-                            "use --controller job; {}",
+                            "check that NetworkPolicies allow TCP {} and UDP {}. If this machine cannot "
+                            "reach the pods, use --controller job; {}",
                             kAgentPort, kProbePort, log_end(member, "agent"));
                       }});
   }
@@ -155,7 +156,7 @@ void PodCluster::note_end(Member& member, const Pod& pod) {
   // end that was told later could miss the history.
   std::string stopped = options_.attach.empty() ? "" : printable(why_stopped(api_, pod, container_));
   if (!outside && stopped.empty() && !options_.attach.empty() && may_be_stopped_unseen(api_, pod, container_))
-    stopped = "a crash or its liveness probe; the pod's events are incomplete and do not tell which";
+    stopped = "a crash or the liveness probe (the pod's events are incomplete and do not say which)";
   outside = outside || !stopped.empty() || node.end_reason == "StartError";
   const std::string code =
       node.end_reason == kEndNotKept ? "an unknown exit code" : fmt::format("exit code {}", node.exit_code);

@@ -128,14 +128,14 @@ bool Pod::runs(const std::string& called) const {
 }
 
 std::string Pod::hindrance(const std::string& called) const {
-  if (uid.empty()) return fmt::format("there is no pod {}; `kubectl get events` may say why", name);
+  if (uid.empty()) return fmt::format("pod {} does not exist. `kubectl get events` may say why", name);
   if (deleted) return fmt::format("pod {} is being deleted", name);
-  if (!unscheduled.empty()) return fmt::format("pod {} finds no machine: {}", name, unscheduled);
+  if (!unscheduled.empty()) return fmt::format("pod {} cannot be scheduled: {}", name, unscheduled);
   const Container& wanted = container(called);
   if (wanted.running) return fmt::format("pod {} has no IPv4 address", name);
   if (wanted.waiting.empty() && !wanted.ended_id.empty())
     return fmt::format("container {} of pod {} ended with exit code {}", called, name, wanted.exit_code);
-  return fmt::format("container {} of pod {} does not run ({})", called, name,
+  return fmt::format("container {} of pod {} is not running ({})", called, name,
                      wanted.waiting.empty() ? "pending" : wanted.waiting);
 }
 
@@ -143,8 +143,8 @@ Status Pod::check_image(const std::string& called) const {
   for (const char* reason : {"ErrImage", "ImagePullBackOff", "InvalidImageName", "StartError"}) {
     if (container(called).waiting.starts_with(reason))
       return invalid_argument(hindrance(called) +
-                              "\nThe cluster must be able to pull the image, and that of --image must have "
-                              "Ordeal's programs: `ordeal image` makes one.");
+                              "\nCheck that the cluster can pull the image, and that --image contains "
+                              "Ordeal's programs. `ordeal image` builds such an image.");
   }
   return {};
 }
@@ -181,7 +181,7 @@ void PodWatch::take_list(const std::string& body) {
   version_ = text_at(list, "/metadata/resourceVersion");
   if (version_.empty()) {
     failure_ = Error{ErrorCode::kInternal,
-                     fmt::format("{} answers, but not as Kubernetes does", api_.access().server)};
+                     fmt::format("{} answers, but is not a Kubernetes API server", api_.access().server)};
     return;
   }
   listed_ = true;
@@ -219,7 +219,7 @@ Status PodWatch::wait_until(Duration limit, const std::function<Status()>& reach
 
 Status PodWatch::wait_until_gone(Duration limit) {
   return wait_until(limit, [this] {
-    return pods_.empty() ? Status() : not_yet(fmt::format("pod {} is still there", pods_.begin()->first));
+    return pods_.empty() ? Status() : not_yet(fmt::format("pod {} still exists", pods_.begin()->first));
   });
 }
 

@@ -65,7 +65,7 @@ Status check_rights(Api& api, const Rights& rights, const std::string& role) {
   std::string rules;
   for (const Right& right : rights) rules += "\n- " + rule_of(right);
   return Error{ErrorCode::kPermissionDenied,
-               fmt::format(R"({0} may not {1} in namespace {2}. Have this applied:
+               fmt::format(R"({0} may not {1} in namespace {2}. Ask an administrator to apply this:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -92,12 +92,11 @@ Error explain_policy(const Error& refusal, const std::string& name_space) {
   const std::size_t at = refusal.message.find(kMark);
   if (at == std::string::npos) return refusal;
   const std::string level = refusal.message.substr(at + kMark.size());
-  return {
-      ErrorCode::kPermissionDenied,
-      fmt::format("namespace {0} allows no container with NET_ADMIN (Pod Security: {1}), which an agent "
-                  "needs. Nothing was changed. Use another namespace, or ask its owner for\n"
-                  "  kubectl label --overwrite namespace {0} pod-security.kubernetes.io/enforce=privileged",
-                  name_space, level.substr(0, level.find(':')))};
+  return {ErrorCode::kPermissionDenied,
+          fmt::format("namespace {0} does not allow containers with NET_ADMIN (Pod Security: {1}), which the "
+                      "agents need. Nothing was changed. Use another namespace, or ask its owner to run\n  "
+                      "kubectl label --overwrite namespace {0} pod-security.kubernetes.io/enforce=privileged",
+                      name_space, level.substr(0, level.find(':')))};
 }
 
 }  // namespace ordeal::env::k8s

@@ -62,8 +62,8 @@ class StartedCluster final : public PodCluster {
     poll();
     caretaker_.dismiss();
     if (gone.ok()) return {};
-    return {fmt::format("{}; what is left goes with `kubectl -n {} {} {}`", gone.error().message,
-                        api_.access().name_space,
+    return {fmt::format("{}. To remove the remaining objects, run `kubectl -n {} {} {}`",
+                        gone.error().message, api_.access().name_space,
                         borrowed_ ? "scale --replicas=0 statefulset" : "delete secret", name_)};
   }
 
@@ -73,7 +73,7 @@ class StartedCluster final : public PodCluster {
     co_return Status();
   }
   Async<Result<ProcessState>> look(Transport& /*transport*/, NodeId /*node*/) override {
-    co_return Error{ErrorCode::kUnsupported, "only its agent sees the node's process"};
+    co_return Error{ErrorCode::kUnsupported, "only the agent can see the node's process"};
   }
 
  private:
@@ -195,7 +195,7 @@ class StartedCluster final : public PodCluster {
                                                  "exit code {}", options_.system.bad_settings_exit_code));
       return Error{settings ? ErrorCode::kInvalidArgument : ErrorCode::kUnavailable,
                    fmt::format("{} {}; {}", node_name(death.node),
-                               settings ? "refuses its settings (see `node` in the plan)" : "has ended",
+                               settings ? "rejected its settings (see `node` in the plan)" : "has exited",
                                log_end(member_of(death.node), "node"))};
     });
   }
@@ -207,7 +207,7 @@ class StartedCluster final : public PodCluster {
     if (!keeps_data_ && !member.pod_uid.empty() && member.pod_uid != pod.uid)
       return Error{
           ErrorCode::kUnsupported,
-          fmt::format("pod {} was deleted, and its data with it: give the nodes volumes", member.pod)};
+          fmt::format("pod {} was deleted and lost its data. Give the nodes persistent volumes", member.pod)};
     return pod.check_image(kInstallContainer);
   }
 

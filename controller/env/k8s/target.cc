@@ -18,11 +18,9 @@ Result<StatefulSet> find_stateful_set(Api& api, const std::string& name) {
   if (Status good = check_name("StatefulSet", name); !good.ok()) return good.error();
   const auto answer = api.ask({"GET", api.path("statefulsets/" + name)});
   if (!answer.ok() && answer.error().code == ErrorCode::kNotFound)
-    return Error{
-        ErrorCode::kNotFound,
-        fmt::format(
-            "namespace {} has no StatefulSet {}: see `kubectl get statefulsets -A`, and give --namespace",
-            api.access().name_space, name)};
+    return Error{ErrorCode::kNotFound, fmt::format("namespace {} has no StatefulSet {}. Find it with "
+                                                   "`kubectl get statefulsets -A`, and set --namespace",
+                                                   api.access().name_space, name)};
   if (!answer.ok()) return answer.error();
   const json::value object = read_json(*answer);
   StatefulSet set;
@@ -67,9 +65,9 @@ void add_limits(Target& target, const json::value& pod, const json::value& conta
   for (const json::value& volume : list_at(pod, "/spec/volumes")) {
     for (const std::string kind : {"emptyDir", "ephemeral", "hostPath"}) {
       if (part_at(volume, "/" + kind).is_object())
-        target.why_no_deletion =
-            fmt::format("{} keeps data in the pod or its machine ({} {}), which deletion would lose", name,
-                        kind, text_at(volume, "/name"));
+        target.why_no_deletion = fmt::format(
+            "{} keeps data in the pod or on its host ({} {}), and deleting the pod would lose that data",
+            name, kind, text_at(volume, "/name"));
     }
   }
   const json::array& mounts = list_at(container, "/volumeMounts");
@@ -92,13 +90,14 @@ Result<StatefulSet> find_idle_stateful_set(Api& api, const std::string& name) {
   if (!set.ok()) return set;
   if (!set->ours)
     return invalid_argument(
-        fmt::format("--statefulset {0} is not from Ordeal's manifests; to test what runs in it, use --attach "
-                    "statefulset/{0}",
+        fmt::format("--statefulset {0} was not created from Ordeal's manifests. To test the system that runs "
+                    "in it, use --attach statefulset/{0}",
                     name));
   if (set->replicas == 0) return set;
-  return invalid_argument(fmt::format(
-      "another run uses StatefulSet {0}; if that is dead: kubectl -n {1} scale --replicas=0 statefulset {0}",
-      name, api.access().name_space));
+  return invalid_argument(
+      fmt::format("another run is using StatefulSet {0}. If that run was killed, run `kubectl -n {1} scale "
+                  "--replicas=0 statefulset {0}`",
+                  name, api.access().name_space));
 }
 
 std::vector<std::string> pod_names(const std::string& set, std::uint32_t first, std::uint32_t count) {
@@ -112,8 +111,8 @@ Status add_pod(Target& target, std::string_view pod_json) {
   const std::string name = text_at(pod, "/metadata/name");
   if (flag_at(pod, "/spec/hostNetwork"))
     return invalid_argument(
-        fmt::format("{} shares its machine's network (hostNetwork): a cut would hit the whole machine. Give "
-                    "it a network of its own",
+        fmt::format("{} uses the host's network (hostNetwork), so a partition would affect the whole "
+                    "machine. Give it its own network",
                     name));
   if (target.container.empty())
     target.container = text_at(pod, "/metadata/annotations/kubectl.kubernetes.io~1default-container");
@@ -123,18 +122,18 @@ Status add_pod(Target& target, std::string_view pod_json) {
     std::vector<std::string> names;
     for (const json::value& other : list_at(pod, "/spec/containers"))
       names.push_back(text_at(other, "/name"));
-    return invalid_argument(
-        fmt::format("{} has no container '{}'; it has {}", name, target.container, fmt::join(names, ", ")));
+    return invalid_argument(fmt::format("{} has no container '{}'. Its containers are {}", name,
+                                        target.container, fmt::join(names, ", ")));
   }
   const Pod state = parse_pod(pod_json);
   if (!state.runs(target.container))
-    return invalid_argument(state.hindrance(target.container) + "; a campaign begins with all nodes up");
+    return invalid_argument(state.hindrance(target.container) + ". All nodes must be up before a run starts");
   for (const json::value& added : list_at(pod, "/spec/ephemeralContainers")) {
     const std::string agent = text_at(added, "/name");
     if (agent.starts_with("ordeal-") && (state.container(agent).running || state.container(agent).starting()))
       return invalid_argument(fmt::format(
-          "{} has the agent of another run, {}; if that run is dead, the agent ends within 2 minutes", name,
-          agent));
+          "{} has the agent of another run, {}. If that run was killed, the agent exits within 2 minutes",
+          name, agent));
   }
   target.pods.push_back(name);
   target.addresses.push_back(state.ipv4);
@@ -147,16 +146,16 @@ Result<Target> find_target(Api& api, const std::string& what) {
   const auto set = find_stateful_set(api, name);
   if (!set.ok()) return set.error();
   if (set->replicas < 1 || set->replicas > kNodesMax)
-    return invalid_argument(fmt::format("StatefulSet {} has {} replicas; a campaign needs 1 to {}", name,
+    return invalid_argument(fmt::format("StatefulSet {} has {} replicas, but a run needs 1 to {}", name,
                                         set->replicas, kNodesMax));
   Target target;
   target.selector = set->selector;
   target.container = what.substr(std::min(name.size() + 1, what.size()));
   const auto missing = missing_rights(api, {{"pods", {"delete"}}});
   if (!missing.ok()) return missing.error();
-  if (!missing->empty()) target.why_no_deletion = "you may not delete pods";
+  if (!missing->empty()) target.why_no_deletion = "you lack the RBAC permission to delete pods";
   if (set->ordered) target.why_no_deletion = "with podManagementPolicy OrderedReady they might not come back";
-  if (set->updating) target.why_no_deletion = "they would come back updated";
+  if (set->updating) target.why_no_deletion = "they would come back with a pending update";
   for (const std::string& pod : pod_names(name, set->first, set->replicas)) {
     const auto answer = api.ask({"GET", api.path("pods/" + pod)});
     if (!answer.ok()) return answer.error();
@@ -169,23 +168,24 @@ FaultSupport support_of(const Target& target) {
   FaultSupport support;
   for (const char* kind : {"partition", "packets"}) support.kinds[kind].available = true;
   for (const char* kind : {"clock", "cpu", "disk", "flip", "power"})
-    support.kinds[kind].detail = "only for nodes that the run has started (--env k8s)";
+    support.kinds[kind].detail = "it only works on nodes that Ordeal started (--env k8s)";
   const std::string back_off =
       target.why_no_deletion.empty()
-          ? "if that has restarted before, and so would be held back, its pod is DELETED and returns with "
-            "its volumes"
-          : "the next time after 10 s, then 20 s, then too late for a verdict. Pods are not replaced "
-            "instead, since " +
+          ? "If the container has restarted before, Kubernetes would delay it, so its pod is DELETED and "
+            "recreated with the same volumes"
+          : "The second restart takes 10 s, the third 20 s, and later ones take too long for a verdict. "
+            "Ordeal does not replace the pods instead, because " +
                 target.why_no_deletion;
-  support.kinds["kill"] = {true, "Kubernetes starts the container again at once; " + back_off, {}};
+  support.kinds["kill"] = {true, "Kubernetes restarts the container immediately. " + back_off, {}};
   if (target.forgets)
     support.kinds["kill"].detail +=
         ". The container has no volume to write to, so a kill ERASES THE NODE'S DATA";
-  support.kinds["pause"] = {true,
-                            target.silence_max ? fmt::format("shorter than {}, for the liveness probe",
-                                                             to_text(*target.silence_max))
-                                               : "",
-                            {}};
+  support.kinds["pause"] = {
+      true,
+      target.silence_max
+          ? fmt::format("must be shorter than {} because of the liveness probe", to_text(*target.silence_max))
+          : "",
+      {}};
   if (!target.why_no_process.empty())
     support.kinds["kill"] = support.kinds["pause"] = {false, target.why_no_process, {}};
   return support;
@@ -204,8 +204,8 @@ Status check_pauses(const Target& target, const Plan& plan) {
   }
   if (!target.silence_max || longest < *target.silence_max) return {};
   return invalid_argument(
-      fmt::format("Kubernetes restarts {} after about {} of silence (livenessProbe), and the plan pauses it "
-                  "for {}: pause for less, or leave pauses out (--nemesis partition,kill)",
+      fmt::format("Kubernetes restarts {} when it does not respond for about {} (livenessProbe), but the "
+                  "plan pauses it for {}. Use shorter pauses, or leave them out (--nemesis partition,kill)",
                   target.pods.front(), to_text(*target.silence_max), to_text(longest)));
 }
 

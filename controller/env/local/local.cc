@@ -39,7 +39,8 @@ constexpr std::uint64_t kDiskBytesMax = std::uint64_t{16} << 30U;
 
 Error no_directory(const std::string& path, const std::error_code& error) {
   return {ErrorCode::kPermissionDenied,
-          fmt::format("cannot make {}: {}; choose another place, or free space", path, error.message())};
+          fmt::format("cannot create {}: {}. Choose another directory, or free some space", path,
+                      error.message())};
 }
 
 /// A new network namespace, held by a descriptor alone; this process stays where it is.
@@ -48,25 +49,26 @@ Result<os::Fd> make_network_namespace() {
   if (!home.open() || ::unshare(CLONE_NEWNET) != 0)
     return Error{
         ErrorCode::kUnsupported,
-        fmt::format("cannot make a network namespace: {}; see `ordeal doctor`", std::strerror(errno))};
+        fmt::format("cannot create a network namespace: {}. Run `ordeal doctor`", std::strerror(errno))};
   os::Fd made(::open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC));
   ORDEAL_CHECK(::setns(home.get(), CLONE_NEWNET) == 0);
   if (!made.open())
     return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("cannot hold a network namespace: {}; raise `ulimit -n`", std::strerror(errno))};
+                 fmt::format("cannot open a network namespace: {}. Raise `ulimit -n`", std::strerror(errno))};
   return made;
 }
 
 Status run_ip(const std::string& commands, int network_namespace) {
   auto output = os::run_command({"ip", "-batch", "-"}, commands, network_namespace);
   if (!output.ok())
-    return Error{ErrorCode::kUnsupported, output.error().code == ErrorCode::kNotFound
-                                              ? "there is no program `ip`: apt-get install iproute2"
-                                              : fmt::format("cannot run `ip`: {}", output.error().message)};
+    return Error{ErrorCode::kUnsupported,
+                 output.error().code == ErrorCode::kNotFound
+                     ? "the program `ip` was not found. Install it with apt-get install iproute2"
+                     : fmt::format("cannot run `ip`: {}", output.error().message)};
   if (output->exit_code == 0) return {};
   return Error{
       ErrorCode::kUnsupported,
-      fmt::format("`ip` could not build the network: {}; the commands were:\n{}", output->text, commands)};
+      fmt::format("`ip` could not set up the network: {}. The commands were:\n{}", output->text, commands)};
 }
 
 /// Whether addresses can be given in this network namespace: a kernel may lack IPv6, or have it switched off.
@@ -117,7 +119,7 @@ LocalCluster::~LocalCluster() {
 Result<std::unique_ptr<LocalCluster>> LocalCluster::start(ClusterOptions options) {
   if (options.nodes < 1 || options.nodes > kNodesMax)
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("a local cluster has 1 to {} nodes, not {}", kNodesMax, options.nodes)};
+                 fmt::format("a local cluster must have 1 to {} nodes, not {}", kNodesMax, options.nodes)};
   std::unique_ptr<LocalCluster> cluster(new LocalCluster(std::move(options)));
   if (Status status = cluster->set_up(); !status.ok()) return status.error();
   return cluster;
@@ -228,7 +230,7 @@ Status LocalCluster::start_client(Member& member) {
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
     return Error{
         ErrorCode::kResourceExhausted,
-        fmt::format("cannot make a socket for a client: {}; raise `ulimit -n`", std::strerror(errno))};
+        fmt::format("cannot create a socket for a client: {}. Raise `ulimit -n`", std::strerror(errno))};
   member.channel = os::Fd(ends[0]);
   const os::Fd its_end(ends[1]);
   return start_child(member, options_.client_process(member.site), false, its_end.get());
@@ -272,7 +274,7 @@ Status LocalCluster::find_dead() {
       if (!how) continue;
       if (!child.agent && *how == refusal)
         return Error{ErrorCode::kInvalidArgument,
-                     fmt::format("{} refuses its settings (see `node` in the plan):\n{}",
+                     fmt::format("{} rejected its settings (see `node` in the plan):\n{}",
                                  child.process.name(), os::tail(child.process.log()))};
       return Error{ErrorCode::kUnavailable,
                    fmt::format("{} ended with {}; {}", child.process.name(), *how, log_end(child.process))};
@@ -323,9 +325,9 @@ std::vector<Cluster::Death> LocalCluster::deaths() {
       found.push_back({node, fmt::format("the client ended with {}; {}", end->death.how, log_end(runner))});
       continue;
     }
-    std::string reason =
-        fmt::format("the replica {} with {}; {}", end->death.outside ? "was ended" : "ended by itself",
-                    end->death.how, log_end(runner));
+    std::string reason = fmt::format("the replica {} with {}; {}",
+                                     end->death.outside ? "was terminated" : "exited unexpectedly",
+                                     end->death.how, log_end(runner));
     found.push_back({node, std::move(reason), std::move(end->death)});
   }
   return found;

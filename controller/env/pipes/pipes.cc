@@ -134,8 +134,8 @@ Result<FaultSupport> supported_faults(const std::string& /*programs*/) {
   FaultSupport support;
   for (const std::string_view name : fault_names()) {
     support.kinds[std::string(name)].detail =
-        "Maelstrom nodes take only partition, kill, pause, and packets that are delayed, lost, duplicated or "
-        "reordered";
+        "Maelstrom nodes support only partition, kill, pause, and packet delay, loss, duplication and "
+        "reordering";
   }
   for (const char* name : {"partition", "kill", "pause"}) support.kinds[name] = {true, "", {}};
   support.kinds["packets"] = {true, "", {"delay", "loss", "duplicate", "reorder"}};

@@ -25,7 +25,7 @@ bool is_general(json::string_view member) {
 
 Error not_understood(const HttpAnswer& answer, NodeId node) {
   return {ErrorCode::kInternal,
-          fmt::format("{}'s agent gave an answer that is not in docs/formats/agent-api.md: {}",
+          fmt::format("the response of {}'s agent does not match docs/formats/agent-api.md: {}",
                       node_name(node), answer.body.substr(0, 200))};
 }
 
@@ -133,7 +133,7 @@ struct BodiesOf {
     return bodies;
   }
   static Error no_mechanism(std::string_view kind) {
-    return {ErrorCode::kUnsupported, fmt::format("no agent has a mechanism for faults of kind {}", kind)};
+    return {ErrorCode::kUnsupported, fmt::format("the agents do not support faults of kind {}", kind)};
   }
 };
 
@@ -207,7 +207,7 @@ Status judge_fault_answer(const HttpAnswer& answer, NodeId node, std::string_vie
   if (!root.is_object()) return not_understood(answer, node);
   const std::string state = os::text_at(root, "/state");
   if (state == expected_state) return {};
-  return Error{ErrorCode::kInternal, fmt::format("{}'s agent says {} instead of {}: {}", node_name(node),
+  return Error{ErrorCode::kInternal, fmt::format("{}'s agent reports {} instead of {}: {}", node_name(node),
                                                  state, expected_state, os::text_at(root, "/reason"))};
 }
 
@@ -218,7 +218,7 @@ Status judge_node_answer(const HttpAnswer& answer, NodeId node) {
   const std::string name = os::text_at(root, "/node");
   if (name == node_name(node)) return {};
   return Error{ErrorCode::kUnavailable,
-               fmt::format("the agent at {}'s address is that of {}", node_name(node), name)};
+               fmt::format("the agent at {}'s address belongs to {}", node_name(node), name)};
 }
 
 Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& answer, NodeId node) {
@@ -279,8 +279,9 @@ Status judge_emitted(const HttpAnswer& answer, NodeId node, const std::map<Cut, 
     if (ipv4 != (families.ipv4 ? count : 0) || ipv6 != (families.ipv6 ? count : 0))
       return Error{
           ErrorCode::kInternal,
-          fmt::format("{} sent {} IPv4 and {} IPv6 datagrams to {} instead of {}: nothing was measured",
-                      node_name(node), ipv4, ipv6, node_name(pair.to), count)};
+          fmt::format(
+              "{} sent {} IPv4 and {} IPv6 datagrams to {} instead of {}, so the link was not measured",
+              node_name(node), ipv4, ipv6, node_name(pair.to), count)};
   }
   return {};
 }
@@ -301,7 +302,8 @@ Status parse_collected(const HttpAnswer& answer, NodeId node, ReachMatrix& matri
 Result<std::vector<Capability>> parse_capabilities(std::string_view body) {
   const json::value root = os::read_json(body);
   const json::object* all = os::part_at(root, "/capabilities").if_object();
-  const Error wrong{ErrorCode::kInvalidArgument, "no capabilities as in docs/formats/agent-api.md"};
+  const Error wrong{ErrorCode::kInvalidArgument,
+                    "the agent's capabilities do not match docs/formats/agent-api.md"};
   if (all == nullptr) return wrong;
   std::vector<Capability> found;
   for (const auto& entry : *all) {

@@ -63,10 +63,10 @@ Result<NodeStatus> parse_node_status(std::string_view body, NodeId asked) {
   const json::value root = os::read_json(body);
   if (!root.is_object())
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("the status of {} is no JSON object", node_name(asked))};
+                 fmt::format("the status of {} is not a JSON object", node_name(asked))};
   if (parse_node_name(os::text_at(root, "/node")) != asked)
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("{} calls itself {}", node_name(asked), os::text_at(root, "/node"))};
+                 fmt::format("{} reports its name as {}", node_name(asked), os::text_at(root, "/node"))};
   NodeStatus status;
   NodeObservation& observation = status.observation;
   observation.node = asked;
@@ -120,11 +120,10 @@ Status judge_control_answer(const HttpAnswer& answer, NodeId node) {
   const json::value root = os::read_json(answer.body);
   const json::value& fault = os::part_at(root, "/error");
   if (!fault.is_object())
-    return Error{ErrorCode::kIndeterminate,
-                 fmt::format("{} answers what is no answer: {} {}", node_name(node), answer.status,
-                             answer.body.substr(0, 120))};
+    return Error{ErrorCode::kIndeterminate, fmt::format("{} sent an invalid response: {} {}", node_name(node),
+                                                        answer.status, answer.body.substr(0, 120))};
   return Error{refusal_code(answer.status, fault),
-               fmt::format("{} refuses: {} {}: {}", node_name(node), answer.status,
+               fmt::format("{} refused the request: {} {}: {}", node_name(node), answer.status,
                            os::text_at(fault, "/code"), os::text_at(fault, "/message"))};
 }
 

@@ -9,14 +9,14 @@ std::string difference(const Cut& pair, Families families, const Arrived& arrive
   const std::string name = fmt::format("{}->{}", node_name(pair.from), node_name(pair.to));
   if (should_be_cut) {
     if (arrived == Arrived{}) return {};
-    return fmt::format("{} should be cut, but {} datagrams came over IPv4 and {} over IPv6", name,
+    return fmt::format("{} should be cut, but {} datagrams arrived over IPv4 and {} over IPv6", name,
                        arrived.ipv4, arrived.ipv6);
   }
   const bool ipv4_missing = families.ipv4 && arrived.ipv4 == 0;
   const bool ipv6_missing = families.ipv6 && arrived.ipv6 == 0;
   if (!ipv4_missing && !ipv6_missing) return {};
   const char* family = !ipv4_missing ? "IPv6" : !ipv6_missing ? "IPv4" : "IPv4 or IPv6";
-  return fmt::format("{} should be open, but nothing came over {}", name, family);
+  return fmt::format("{} should be open, but nothing arrived over {}", name, family);
 }
 
 }  // namespace

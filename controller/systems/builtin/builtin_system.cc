@@ -27,7 +27,7 @@ Status check_plants(const Plan& plan) {
   }
   for (const std::string& plant : plan.plants) {
     if (std::find(known.begin(), known.end(), plant) != known.end()) continue;
-    return Error{ErrorCode::kInvalidArgument, fmt::format("there is no planted bug '{}' in {}; allowed: {}",
+    return Error{ErrorCode::kInvalidArgument, fmt::format("unknown planted bug '{}' for {}; allowed: {}",
                                                           plant, plan.protocol, fmt::join(known, ", "))};
   }
   return {};

@@ -31,7 +31,7 @@ Status EngineProcess::start() {
   std::array<int, 2> ends{};
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
     return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("cannot make a socket pair for the packet engine: {}", std::strerror(errno))};
+                 fmt::format("cannot create a socket pair for the packet engine: {}", std::strerror(errno))};
   os::Fd ours(ends[0]);
   const os::Fd theirs(ends[1]);
   const auto pid = os::spawn({.name = "the packet engine",
@@ -71,7 +71,7 @@ Result<boost::json::object> EngineProcess::ask(const std::string& message) {
   if (size <= 0) return gone("has ended");
   boost::system::error_code error;
   const auto value = boost::json::parse({text.data(), static_cast<std::size_t>(size)}, error);
-  if (error || !value.is_object()) return gone("gives no JSON");
+  if (error || !value.is_object()) return gone("sent invalid JSON");
   const auto* refusal = value.get_object().if_contains("error");
   if (refusal == nullptr) return value.get_object();
   return Error{ErrorCode::kUnsupported,

@@ -45,7 +45,8 @@ std::string print_links(const std::vector<LinkFault>& links) {
 Result<std::optional<std::vector<LinkFault>>> parse_links(std::string_view text) {
   boost::system::error_code error;
   const boost::json::value root = boost::json::parse({text.data(), text.size()}, error);
-  if (error || !root.is_object()) return invalid_argument("a message to the packet engine is no JSON object");
+  if (error || !root.is_object())
+    return invalid_argument("a message to the packet engine is not a JSON object");
   const auto* links = root.get_object().if_contains("links");
   if (links == nullptr) return std::optional<std::vector<LinkFault>>();
   if (!links->is_array()) return invalid_argument("links must be an array");

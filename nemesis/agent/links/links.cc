@@ -149,8 +149,7 @@ Result<std::map<std::string, FaultSeen>> Links::observe() {
   Status in_force = check_rules();
   boost::json::object report;
   if (!engine_.runs()) {
-    in_force =
-        Error{ErrorCode::kInternal, "the packet engine has ended: packets pass as if there were no fault"};
+    in_force = Error{ErrorCode::kInternal, "the packet engine has exited, so packets pass unchanged"};
   } else if (auto answer = engine_.ask("{}"); answer) {
     report = *std::move(answer);
   } else {

@@ -201,10 +201,9 @@ void PacketQueue::drop(std::uint32_t id) {
 Status PacketQueue::allow_copies() {
   if (!raw_ipv4_.open()) raw_ipv4_ = open_raw(AF_INET);
   if (!raw_ipv4_.open())
-    return Error{ErrorCode::kUnsupported,
-                 fmt::format("packets cannot be doubled here, for lack of a raw socket ({}): the agent needs "
-                             "CAP_NET_RAW and CAP_NET_ADMIN",
-                             std::strerror(errno))};
+    return Error{ErrorCode::kUnsupported, fmt::format("cannot open the raw socket that duplicates packets "
+                                                      "({}). The agent needs CAP_NET_RAW and CAP_NET_ADMIN",
+                                                      std::strerror(errno))};
   // A kernel without IPv6 has no packets to double in it either.
   if (!raw_ipv6_.open()) raw_ipv6_ = open_raw(AF_INET6);
   return {};

@@ -84,8 +84,8 @@ Status write_queue_rules(Family family, const std::vector<std::string>& addresse
   if (!after) return after.error();
   const bool wanted = !addresses.empty();
   if (*after == QueueRules{wanted, wanted ? 1U : 0U, addresses}) return {};
-  return Error{ErrorCode::kInternal,
-               fmt::format("the chain {} ({}) is not as it was written", kQueueChain, to_text(family))};
+  return Error{ErrorCode::kInternal, fmt::format("the chain {} ({}) differs from the rules that were written",
+                                                 kQueueChain, to_text(family))};
 }
 
 }  // namespace ordeal::agent

@@ -83,9 +83,10 @@ Result<Weather> read_weather(JsonObject& body) {
         "packets needs at least one of delay_us, jitter_us, loss_ppm, duplicates_ppm, corrupt_ppm, "
         "bytes_per_second, size_max, clogged");
   if (weather.early > 0 && weather.delay == Duration())
-    return invalid_argument("early_ppm needs delay_us: the time by which a packet overtakes the others");
+    return invalid_argument("early_ppm needs delay_us, the time by which a packet overtakes the others");
   if (weather.overtaking && weather.jitter == Duration())
-    return invalid_argument("overtaking needs jitter_us: packets that are equally late keep their order");
+    return invalid_argument(
+        "overtaking needs jitter_us, because packets with the same delay keep their order");
   return weather;
 }
 

@@ -85,11 +85,12 @@ Result<ProcessRef> Holder::start() {
   if (process_.pid != 0) return process_;
   std::array<int, 2> ends{};
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
-    return Error{ErrorCode::kInternal, fmt::format("cannot start the holder: {}", std::strerror(errno))};
+    return Error{ErrorCode::kInternal,
+                 fmt::format("cannot start the pause helper: {}", std::strerror(errno))};
   socket_ = os::Fd(ends[0]);
   const os::Fd theirs(ends[1]);
   setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &kHolderAnswerLimit, sizeof kHolderAnswerLimit);
-  const auto pid = os::spawn({.name = "the holder",
+  const auto pid = os::spawn({.name = "the pause helper",
                               .program = "/proc/self/exe",
                               .command = {"ordeal-agent", kHolderArgument},
                               .channel = theirs.get(),
@@ -105,7 +106,7 @@ Status Holder::hold(const ProcessRef& program, bool fatal) {
   int error = 0;
   if (send(socket_.get(), &order, sizeof order, MSG_NOSIGNAL) < 0 ||
       TEMP_FAILURE_RETRY(recv(socket_.get(), &error, sizeof error, 0)) != sizeof error)
-    return Error{ErrorCode::kInternal, "the holder does not answer"};
+    return Error{ErrorCode::kInternal, "the pause helper does not answer"};
   switch (error) {
     case 0:
       return {};
@@ -116,8 +117,8 @@ Status Holder::hold(const ProcessRef& program, bool fatal) {
                                                      program.pid, to_text(kStandStillLimit))};
     default:
       return Error{ErrorCode::kUnsupported,
-                   fmt::format("may not trace process {}: {}; the agent needs CAP_SYS_PTRACE, and no "
-                               "debugger may be there already",
+                   fmt::format("not permitted to trace process {}: {}. The agent needs CAP_SYS_PTRACE, and "
+                               "no debugger may be attached",
                                program.pid, std::strerror(error))};
   }
 }

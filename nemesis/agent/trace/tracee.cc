@@ -79,8 +79,8 @@ Status Tracee::seize_new_threads(bool& found) {
     if (call_ptrace(PTRACE_SEIZE, thread, 0, kTraceOptions) != 0) {
       if (errno == ESRCH || !threads_.empty()) continue;
       return Error{ErrorCode::kUnsupported,
-                   fmt::format("may not trace the node's program: {}; the agent needs CAP_SYS_PTRACE, and no "
-                               "debugger may be there already",
+                   fmt::format("not permitted to trace the node's program: {}. The agent needs "
+                               "CAP_SYS_PTRACE, and no debugger may be attached",
                                std::strerror(errno))};
     }
     // It stops once, and goes on with its calls looked at.
@@ -223,7 +223,8 @@ Status Tracee::while_still(const std::function<bool(std::uint64_t address)>& for
     return size > 0 && forbidden(info.instruction_pointer);
   };
   const Judge let_through = [](const SystemCall&) { return CallVerdict(); };
-  Status done = Error{ErrorCode::kUnavailable, "the program always looked at its clock just then"};
+  Status done =
+      Error{ErrorCode::kUnavailable, "the program was reading its clock at every attempt to patch it"};
   for (int attempt = 0; attempt < kStillAttemptsMax && !threads_.empty(); ++attempt) {
     std::map<pid_t, int> stopped;
     const bool still = stop_all(stopped);

@@ -161,8 +161,7 @@ std::array<std::uint64_t, 2> find_vdso(pid_t process) {
 
 Status write_at(const os::Fd& memory, std::uint64_t address, const void* bytes, std::size_t size) {
   if (pwrite(memory.get(), bytes, size, static_cast<off_t>(address)) == static_cast<ssize_t>(size)) return {};
-  return no_false_clock(
-      fmt::format("cannot change the code of the program's clock: {}", std::strerror(errno)));
+  return no_false_clock(fmt::format("cannot patch the program's clock functions: {}", std::strerror(errno)));
 }
 
 }  // namespace
@@ -181,10 +180,10 @@ Status VdsoClock::possible() {
 Result<VdsoClock> VdsoClock::find(pid_t process) {
   if (Status usable = possible(); !usable) return usable.error();
   const auto [begin, end] = find_vdso(process);
-  if (begin == 0) return no_false_clock("the program has no vDSO, so that its clock cannot be struck");
+  if (begin == 0) return no_false_clock("cannot inject a clock fault, because the program has no vDSO");
   os::Fd memory(open(fmt::format("/proc/{}/mem", process).c_str(), O_RDWR | O_CLOEXEC));
   if (!memory.open())
-    return no_false_clock(fmt::format("cannot open the program's memory: {}; the agent needs CAP_SYS_PTRACE",
+    return no_false_clock(fmt::format("cannot open the program's memory: {}. The agent needs CAP_SYS_PTRACE",
                                       std::strerror(errno)));
   for (const VdsoFunction& function : vdso_functions()) {
     std::string there(function.ours.size(), '\0');
@@ -195,7 +194,7 @@ Result<VdsoClock> VdsoClock::find(pid_t process) {
                        there.compare(0, function.error, function.replacement, 0, function.error) == 0;
     if (size != static_cast<ssize_t>(there.size()) || !known)
       return no_false_clock(
-          "the program's vDSO is not that of this agent, so that its clock cannot be struck");
+          "cannot inject a clock fault, because the program's vDSO differs from the agent's");
   }
   return VdsoClock(std::move(memory), begin, end);
 }

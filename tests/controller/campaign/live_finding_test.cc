@@ -34,7 +34,7 @@ TEST(LiveFinding, SaysWhenAndByWhat) {
   ASSERT_TRUE(finding);
   EXPECT_EQ(finding->verdict, Verdict::kInvalid);
   EXPECT_EQ(finding->why,
-            "the load was ended early, after 11.000s, by a violation at 12.300s: stale read of key r4");
+            "the load was stopped after 11.000s because of a violation at 12.300s: stale read of key r4");
   EXPECT_FALSE(live_finding(RunSummary(), {found(Verdict::kValid)}));
 }
 
@@ -45,7 +45,7 @@ TEST(LiveFinding, WhatWasSeenCountsWhenNoCheckerGotSoFar) {
   const auto finding = live_finding(summary, {found(Verdict::kUnknown)});
   ASSERT_TRUE(finding);
   EXPECT_EQ(finding->verdict, Verdict::kInvalid);
-  EXPECT_EQ(finding->why, "during the load there was a violation at 12.300s: stale read of key r4");
+  EXPECT_EQ(finding->why, "the live checker found a violation at 12.300s: stale read of key r4");
 }
 
 TEST(LiveFinding, WhatAllCheckersDenyIsNoVerdict) {

@@ -112,7 +112,7 @@ TEST_F(CheckOfARun, WhoseReplicasDidNotConvergeStaysInvalid) {
   record.findings = {{"linearizable", Verdict::kInvalid, "this is judged anew", {}, {}}};
   static_cast<void>(directory_.write("verdict.json", report::print_verdict(record)));
   EXPECT_EQ(check(), kExitValid);
-  record.findings = {{"replicas", Verdict::kInvalid, "their states differ", {}, {}}};
+  record.findings = {{"replicas", Verdict::kInvalid, "their final states differ", {}, {}}};
   static_cast<void>(directory_.write("verdict.json", report::print_verdict(record)));
   EXPECT_EQ(check(), kExitInvalid);
 }
@@ -224,7 +224,7 @@ TEST_F(CheckOfARun, DrawsAHistoryWithoutTimesByItsOrder) {
   static_cast<void>(directory_.write("order.jsonl", history_at({0, 0, 0, 0})));
   EXPECT_EQ(check("order.jsonl", "report.html"), kExitValid);
   const std::string html = os::read_file(path("report.html")).value();
-  EXPECT_THAT(html, HasSubstr("data-testid=\"time-note\">This history has no times."));
+  EXPECT_THAT(html, HasSubstr("data-testid=\"time-note\">This history has no timestamps."));
   for (const std::string absent :
        {"data-testid=\"duration\"", "a second</small>", "id=\"latency\"", "#latency"})
     EXPECT_THAT(html, Not(HasSubstr(absent)));

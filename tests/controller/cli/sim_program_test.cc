@@ -148,7 +148,7 @@ TEST(SimProgram, EndsARunAtItsFirstViolation) {
   EXPECT_EQ(stopped.exit_code, kInvalid) << stopped.out << stopped.err;
   EXPECT_THAT(stopped.out, HasSubstr("; the load was ended there"));
   EXPECT_THAT(read(store + "/latest/run.json"), HasSubstr("load, ended by a violation"));
-  EXPECT_THAT(read(store + "/latest/report.html"), HasSubstr("the load was ended early"));
+  EXPECT_THAT(read(store + "/latest/report.html"), HasSubstr("the load was stopped after"));
 
   const Finished hunted =
       run_sim({"--plant", "R5", "--seeds", "1..100", "--stop-at-violation", "--no-store"});
@@ -174,7 +174,7 @@ TEST(SimProgram, SaysWhichThreadsItCannotHave) {
                                          "ulimit -S -s 1048576 && ulimit -v 3500000 && exec '" + ordeal +
                                              "' sim --seeds 1..100 --jobs 8 --no-store"});
   EXPECT_EQ(finished.exit_code, kInternal) << finished.signal << finished.out << finished.err;
-  EXPECT_THAT(finished.err, HasSubstr("give a smaller --jobs"));
+  EXPECT_THAT(finished.err, HasSubstr("Lower --jobs"));
   EXPECT_THAT(finished.out, Not(HasSubstr("seed ")));
 }
 

@@ -24,7 +24,7 @@ TEST(FaultSupport, IsWhatTheAgentsSay) {
   EXPECT_EQ(why_not(*support, "partition", "halves"), "no iptables");
   EXPECT_EQ(why_not(*support, "kill"), "");
   EXPECT_EQ(why_not(*support, "pause"), "");
-  EXPECT_EQ(why_not(*support, "disk", "lie"), "real nodes cannot be struck with it yet");
+  EXPECT_EQ(why_not(*support, "disk", "lie"), "it is not supported on real nodes");
 }
 
 TEST(FaultSupport, OfAGrayFailureIsThatOfWhatItComesDownTo) {
@@ -60,10 +60,11 @@ TEST(FaultSupport, RandomFaultsDrawOnlyWhatATracedProgramCanGet) {
       "disk unreadable, which cannot be injected here");
   for (const FaultRequest& request : fitting_requests(*plan.random_faults, "disk", plan.nodes))
     EXPECT_EQ(request.shape, "slow");
-  EXPECT_EQ(why_not(*support, "disk", "full"), "db is static or written in Go, which leaves only slow");
+  EXPECT_EQ(why_not(*support, "disk", "full"),
+            "db is statically linked or written in Go, so it supports only slow");
   plan.random_faults->kinds = {"power"};
   EXPECT_THAT(support->find_problem(plan).value().message,
-              HasSubstr("db is static or written in Go: no disk"));
+              HasSubstr("db is statically linked or written in Go: no disk"));
 }
 
 TEST(FaultSupport, NeedsNoAgentForWhatIsAskedOfTheCluster) {

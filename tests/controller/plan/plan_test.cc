@@ -375,11 +375,11 @@ INSTANTIATE_TEST_SUITE_P(
                 "plan.yaml:4: faults.random.kinds has partition, but none of its shapes and targets fit each "
                 "other and 3 nodes"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, for: 1s, fault: transfer, target: minority}]}",
-                "plan.yaml:2: faults.events[0] cannot be: target minority is no single node that may take "
-                "over; transfer takes follower, one, that-node after a when, or the name of one node"},
+                "plan.yaml:2: faults.events[0] cannot be: target minority is not a single node that can "
+                "become the leader. Use follower, one, a node's name, or that-node together with `when`"},
         Refused{"version: 1\nnodes: 1\nfaults: {events: [{at: 1s, for: 1s, fault: transfer}]}",
-                "plan.yaml:3: faults.events[0] cannot be: transfer needs at least 2 nodes: there is nobody "
-                "to hand over to"},
+                "plan.yaml:3: faults.events[0] cannot be: transfer needs at least 2 nodes, so that another "
+                "node can become the leader"},
         Refused{"version: 1\nexpect: {faults: 1}",
                 "plan.yaml:2: expect.faults is 1, but the plan has no faults; set it to 0"}));
 

@@ -24,13 +24,14 @@ TEST(RunLoop, AListedFaultThatDoesNotComeMakesTheRunVacuousUnlessThePlanSaysOthe
                        event(seconds(2), seconds(1), {"pause", "", "n1"})};
   plan.expect_faults = 2;
   EXPECT_THAT(drive(plan, 1).summary.vacuous,
-              Contains(HasSubstr("a fault that the plan lists did not come: pause n1: ")));
+              Contains(HasSubstr("a fault in the plan did not occur: pause n1: ")));
   plan.expect_faults = 1;
   EXPECT_THAT(drive(plan, 1).summary.vacuous, IsEmpty());
   plan.fault_events[1].trigger = FaultTrigger{NodeEventKind::kLeaderElected};
   plan.fault_events[1].request.target = "that-node";
   plan.expect_faults = 2;
-  EXPECT_THAT(drive(plan, 1).summary.vacuous, Contains(HasSubstr("for which pause waited, never came")));
+  EXPECT_THAT(drive(plan, 1).summary.vacuous,
+              Contains(HasSubstr("never fired, so the pause fault was not injected")));
 }
 
 TEST(RunLoop, AListedFaultThatWaitsForATargetUntilTheEndIsMissed) {
@@ -42,7 +43,7 @@ TEST(RunLoop, AListedFaultThatWaitsForATargetUntilTheEndIsMissed) {
   const Ran ran = drive(plan, 1);
   expect_well_formed(ran.history);
   EXPECT_EQ(count(ran.history, "start-pause", OpType::kInfo), 1U);
-  EXPECT_THAT(ran.summary.vacuous, Contains(HasSubstr("did not come: pause n1: the load was over")));
+  EXPECT_THAT(ran.summary.vacuous, Contains(HasSubstr("did not occur: pause n1: the load ended before")));
 }
 
 TEST(RunLoop, ARunBelowItsPlansExpectationIsVacuous) {
@@ -225,7 +226,7 @@ TEST(RunLoop, WithALeaderThatAnswersNobodyItGivesUp) {
   script.silent_from = Duration();
   const Ran ran = drive(short_plan(), 1, script);
   EXPECT_THAT(ran.summary.vacuous,
-              ElementsAre(HasSubstr("no operation was answered within 30.000s, though n1 leads")));
+              ElementsAre(HasSubstr("no operation was answered within 30.000s, although n1 is the leader")));
 }
 
 }  // namespace

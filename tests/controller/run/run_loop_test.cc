@@ -266,7 +266,7 @@ TEST(RunLoop, AFaultThatIsNotVerifiedIsTakenAwayAndNotCounted) {
   EXPECT_EQ(ran.summary.progress.faults_verified, 0U);
   EXPECT_EQ(ran.summary.progress.faults_healed, 0U);
   EXPECT_THAT(ran.summary.vacuous,
-              ElementsAre("0 of 1 faults were verified in force; the plan expects at least 1",
+              ElementsAre("only 0 of 1 faults took effect, but the plan expects at least 1",
                           HasSubstr("the script says no")));
 }
 
@@ -289,8 +289,8 @@ TEST(RunLoop, AFaultThatTheClusterDeclinesIsTakenAwayAndHeldAgainstNobody) {
   EXPECT_THAT(ran.summary.vacuous, IsEmpty());
   plan.expect_faults = 2;
   EXPECT_THAT(drive(plan, 1, script).summary.vacuous,
-              ElementsAre("1 of 2 faults were verified in force; the plan expects at least 2",
-                          HasSubstr("a fault that the plan lists did not come: transfer to ")));
+              ElementsAre("only 1 of 2 faults took effect, but the plan expects at least 2",
+                          HasSubstr("a fault in the plan did not occur: transfer to ")));
 }
 
 TEST(RunLoop, AFaultThatIsUnsupportedNeedsNoRemoval) {
@@ -426,7 +426,7 @@ TEST(RunLoop, WhatHappensBeforeTheLoadOrAfterItDoesNotCount) {
   plan.expect_faults = 0;
   const Ran ran = drive(plan, 1, script);
   EXPECT_THAT(strikes(ran), IsEmpty());
-  EXPECT_THAT(ran.notes, Contains("never came: leader-elected, for which kill waited"));
+  EXPECT_THAT(ran.notes, Contains("never came: leader-elected, the trigger of the kill fault"));
 }
 
 TEST(RunLoop, AnEventThatCannotBeIsRecordedAndSkipped) {

@@ -86,7 +86,7 @@ TEST(StopAtViolation, SaysOnceWhatCannotBeWatched) {
   plan.workload.unique_values = false;
   const Ran ran = drive(plan, 1, script);
   EXPECT_EQ(std::count_if(ran.notes.begin(), ran.notes.end(),
-                          [](const std::string& note) { return note.starts_with("not watched live: "); }),
+                          [](const std::string& note) { return note.starts_with("no live checking: "); }),
             1);
   EXPECT_FALSE(ran.summary.progress.violation);
   EXPECT_EQ(ran.finding.verdict, Verdict::kInvalid);
@@ -94,7 +94,7 @@ TEST(StopAtViolation, SaysOnceWhatCannotBeWatched) {
   plan = scripted_plan();
   plan.workload.operations[1].value = "x";
   EXPECT_THAT(drive(plan, 1).notes,
-              Contains(HasSubstr(R"(not watched live: key "a" gets the value "x" more than once)")));
+              Contains(HasSubstr(R"(no live checking: key "a" gets the value "x" more than once)")));
 }
 
 /// The first event from which on the checker finds the history invalid.

@@ -125,7 +125,7 @@ TEST(CrdtReport, ShowsEachHealAndTwoReplicasFromOppositeSides) {
 
 TEST(CrdtReport, ShowsReplicasThatStayedApartAndEscapesTheirKeys) {
   SimResult result = from_outside(shipped("plants/C10"));
-  EXPECT_THAT(finding_of(result, "replicas").why, HasSubstr("their states differ"));
+  EXPECT_THAT(finding_of(result, "replicas").why, HasSubstr("their final states differ"));
   for (Op& op : result.history) {
     if (const std::string* key = op.key.as_string()) op.key = "<i>" + *key;
   }

@@ -149,8 +149,7 @@ TEST(LockPlans, RefuseWhatMakesNoSense) {
   EXPECT_THAT(refusal_of(redlock + "workload: {name: bank}"), HasSubstr("lock, register, script"));
   EXPECT_THAT(refusal_of(redlock + "lock: {ttl: 1ms}"), HasSubstr("plan.yaml:3: lock.ttl is 1ms"));
   EXPECT_THAT(refusal_of(redlock + "lock: {fencing: yes}"), HasSubstr("none, naive, majority"));
-  EXPECT_THAT(refusal_of(redlock + fault("fault: kill, target: client")),
-              HasSubstr("does not strike clients"));
+  EXPECT_THAT(refusal_of(redlock + fault("fault: kill, target: client")), HasSubstr("cannot target clients"));
   EXPECT_THAT(refusal_of(redlock + fault("fault: pause, target: clients")),
               HasSubstr("one client at a time"));
 }
@@ -173,7 +172,7 @@ TEST(ClientFaults, OneThatCatchesNobodyMakesTheRunVacuous) {
   plan.fault_events.push_back({Duration(), plan.time_limit, {"partition", "isolate-one", "clients"}});
   plan.expect_faults = 2;
   EXPECT_THAT(simulate(plan, 1, {})->summary.vacuous,
-              ::testing::Contains(HasSubstr("no client got that far")));
+              ::testing::Contains(HasSubstr("no client reached the targeted lock state")));
 }
 
 }  // namespace

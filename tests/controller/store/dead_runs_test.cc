@@ -63,7 +63,7 @@ TEST_F(DeadRuns, LoseTheirDatabasesAndNothingElse) {
   ASSERT_THAT(swept, SizeIs(1));
   EXPECT_EQ(swept[0].id, kId);
   EXPECT_GE(swept[0].bytes, 200'000U);
-  EXPECT_THAT(to_text(swept), HasSubstr("that a killed run had left: default/2026"));
+  EXPECT_THAT(to_text(swept), HasSubstr("left by a killed run: default/2026"));
   EXPECT_FALSE(fs::exists(run() / "data"));
   EXPECT_TRUE(fs::exists(run() / "history.jsonl"));
   EXPECT_THAT(sweep_dead_runs(temporary_.path(), kBegan), IsEmpty());

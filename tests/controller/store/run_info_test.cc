@@ -93,7 +93,7 @@ TEST(RunJson, VerdictGoesThereAndBack) {
 
 TEST(RunJson, RefusesOtherFormatsWithTheReason) {
   EXPECT_THAT(parse_run_info(R"({"format": 2})").error().message,
-              HasSubstr("format 2, this build reads format 1"));
+              HasSubstr("format 2, but this version of Ordeal reads format 1"));
   EXPECT_THAT(parse_run_info("[]").error().message, HasSubstr("not a JSON object"));
   EXPECT_THAT(parse_run_info("").error().message, HasSubstr("not a JSON object"));
   EXPECT_THAT(parse_run_info(R"({"format": 1})").error().message, HasSubstr("'started'"));

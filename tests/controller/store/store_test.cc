@@ -78,7 +78,7 @@ TEST(Store, RefusesToReplaceAFileThatIsInTheWayOfALink) {
   ASSERT_TRUE(os::replace_file(temporary.path() / "latest", "mine").ok());
   const Result<RunDirectory> run = Store(temporary.path()).create("a", kStarted);
   ASSERT_FALSE(run.ok());
-  EXPECT_THAT(run.error().message, HasSubstr("is in the way"));
+  EXPECT_THAT(run.error().message, HasSubstr("should be a symbolic link"));
   EXPECT_EQ(os::read_file(temporary.path() / "latest").value(), "mine");
 }
 
@@ -149,7 +149,8 @@ TEST(Store, AnAbsentRootIsEmptyAndAFileIsAnError) {
   const TemporaryDirectory temporary;
   EXPECT_THAT(Store(temporary.path() / "none").list(kStarted).value(), IsEmpty());
   ASSERT_TRUE(os::replace_file(temporary.path() / "file", "").ok());
-  EXPECT_THAT(Store(temporary.path() / "file").list(kStarted).error().message, HasSubstr("no directory"));
+  EXPECT_THAT(Store(temporary.path() / "file").list(kStarted).error().message,
+              HasSubstr("is not a directory"));
 }
 
 TEST(Store, TellsARunningRunFromAKilledOne) {
@@ -249,7 +250,7 @@ TEST(HistoryWriter, AFullDiskKeepsWholeLinesAndStopsTheRun) {
     ASSERT_FALSE(status.ok());
     EXPECT_EQ(status.error().code, ErrorCode::kResourceExhausted);
     EXPECT_THAT(status.error().message, HasSubstr("history.jsonl"));
-    EXPECT_THAT(status.error().message, HasSubstr("free some space"));
+    EXPECT_THAT(status.error().message, HasSubstr("Free some space"));
   }
   EXPECT_EQ(os::read_file(path).value(), "0123456789\nabcdefghij\n");
   EXPECT_FALSE(writer.append("after a gap\n").ok()) << "space came back, but lines are missing in between";

@@ -102,14 +102,14 @@ TEST_F(ClientProgram, ThatAnswersAnotherIdIsNotBelieved) {
   const ClientPrograms::Answer answer = ask();
   EXPECT_FALSE(answer.answered);
   EXPECT_TRUE(answer.sent);
-  EXPECT_THAT(answer.reason, HasSubstr("answered 77"));
+  EXPECT_THAT(answer.reason, HasSubstr("answered request 77"));
 }
 
 TEST_F(ClientProgram, ThatAnswersTwiceIsNotBelievedAgain) {
   run("while read -r line; do " + kId + R"(echo "{\"id\":$id}"; echo "{\"id\":$id}"; done)");
   EXPECT_TRUE(ask().answered);
   wait_until([&] { return !failures_.empty(); });
-  EXPECT_THAT(failures_[0], HasSubstr("which is not open"));
+  EXPECT_THAT(failures_[0], HasSubstr("already answered or never sent"));
   EXPECT_TRUE(ask().answered);  // by a new program
 }
 
@@ -136,7 +136,8 @@ TEST_F(ClientProgram, ThatHangsIsReplaced) {
   wait_until([&] { return std::filesystem::exists(folder_.path() + "/again"); });
   programs_->cancel(id);
   wait_until([&] { return !failures_.empty(); });
-  EXPECT_THAT(failures_[0], AllOf(HasSubstr("did not answer in time"), HasSubstr("must be flushed")));
+  EXPECT_THAT(failures_[0],
+              AllOf(HasSubstr("did not answer in time"), HasSubstr("must flush standard output")));
   EXPECT_TRUE(ask().answered);
 }
 

@@ -97,7 +97,7 @@ TEST(SystemDescription, FirstValueOfAnOptionIsTheDefault) {
   EXPECT_TRUE(check_options(system, {{"reads", "stale"}, {"port", "81"}}).ok());
   EXPECT_THAT(check_options(system, {{"reads", "odd"}}).error().message, HasSubstr("allowed: strict, stale"));
   EXPECT_THAT(check_options(system, {{"raeds", "stale"}}).error().message,
-              HasSubstr("no option 'raeds'; there are port, reads"));
+              HasSubstr("no option 'raeds'. Its options are port, reads"));
 }
 
 TEST(SystemDescription, ErrorsSayTheLineAndWhatIsAllowed) {
@@ -122,9 +122,10 @@ TEST(SystemDescription, ErrorsSayTheLineAndWhatIsAllowed) {
 }
 
 TEST(SystemDescription, WordsHaveOneMeaning) {
-  EXPECT_THAT(error_of(with("options: {host: [a, b]}")), HasSubstr("has the name of another word"));
+  EXPECT_THAT(error_of(with("options: {host: [a, b]}")),
+              HasSubstr("has the same name as another placeholder"));
   EXPECT_THAT(error_of(with("options: {a: 1}\nlists: {a: {each: b}}")),
-              HasSubstr("has the name of another word"));
+              HasSubstr("has the same name as another placeholder"));
 }
 
 TEST(SystemDescription, FourBracesStandForTwo) {

@@ -123,7 +123,7 @@ class Secrets(FolderTest):
     def test_the_message_of_a_failed_start_has_no_secret(self):
         self.describe_talkative("exit 3", plan={"time_limit": "60s"})
         self.write("client.py", CLIENT % 'change = lambda op, answer: {"type": "fail", "error": sys.argv[1]}')
-        self.assert_nowhere(self.finish(self.start_run(), 254, "does not run on n1", "*** ***"))
+        self.assert_nowhere(self.finish(self.start_run(), 254, "failed to start on n1", "*** ***"))
 
     def test_a_killed_run_leaves_no_secret(self):
         self.describe_talkative("exec sleep infinity", plan={"time_limit": "60s"})

@@ -55,7 +55,7 @@ std::string refusal_of(const std::string& workload, const ScriptedClient& client
 TEST(KnownAnswers, RefusesAnythingButNullForAnAbsentRegister) {
   for (const char* value : {R"("")", "0", "-1", "false", R"("None")", "[]", "{}"}) {
     EXPECT_THAT(refusal_of("register", {.absent = ok_with(value)}),
-                testing::AllOf(testing::HasSubstr("toy.py"), testing::HasSubstr("a key that holds nothing"),
+                testing::AllOf(testing::HasSubstr("toy.py"), testing::HasSubstr("an unwritten key"),
                                testing::HasSubstr(value), testing::HasSubstr("null if")));
   }
   EXPECT_THAT(refusal_of("register", {.absent = R"({"type":"ok"})"}), testing::HasSubstr(R"(in "value")"));

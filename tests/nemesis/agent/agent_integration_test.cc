@@ -212,7 +212,7 @@ TEST_F(Agents, WithoutGuardianNoFaultStays) {
   ASSERT_TRUE(wait_until([&] { return !is_alive(guardian); }, seconds(5)));
   const HttpAnswer renewed = cluster().call(1, "POST", "/lease", R"({"ttl_ms":60000})");
   EXPECT_EQ(renewed.status, 500);
-  EXPECT_THAT(renewed.body, HasSubstr("guardian"));
+  EXPECT_THAT(renewed.body, HasSubstr("watchdog"));
   EXPECT_EQ(cluster().matrix({}), cluster().expected({}));
   EXPECT_EQ(cluster().call(1, "PUT", "/faults/b", partition(R"("n3")")).status, 500);
   EXPECT_EQ(cluster().matrix({}), cluster().expected({}));
@@ -318,7 +318,7 @@ TEST_F(Agents, AnswerHostileRequestsWithADocumentedStatus) {
 TEST_F(Agents, RefuseToStartTwiceOrOnABusyPortAndSayWhy) {
   auto second = ordeal::test::run_program(cluster().agent_command(1));
   EXPECT_EQ(second.exit_code, 255);
-  EXPECT_THAT(second.err, HasSubstr("another agent runs with --state"));
+  EXPECT_THAT(second.err, HasSubstr("another agent is running with --state"));
   auto command = cluster().agent_command(1);
   *(std::find(command.begin(), command.end(), "--state") + 1) = "/run/agent-test/other";
   second = ordeal::test::run_program(command);

@@ -60,9 +60,10 @@ TEST_P(HostilePut, IsRefusedWithAReason) {
 INSTANTIATE_TEST_SUITE_P(
     AgentApi, HostilePut,
     ::testing::Values(
-        Hostile{"", "not JSON"}, Hostile{"{", "not JSON"}, Hostile{"[]", "object"}, Hostile{"null", "object"},
-        Hostile{std::string(5000, '['), "not JSON"}, Hostile{std::string("{\"kind\0\":1}", 11), "not JSON"},
-        Hostile{"{}", "kind is missing"}, Hostile{R"({"kind": 1})", "kind must be a string"},
+        Hostile{"", "invalid JSON"}, Hostile{"{", "invalid JSON"}, Hostile{"[]", "object"},
+        Hostile{"null", "object"}, Hostile{std::string(5000, '['), "invalid JSON"},
+        Hostile{std::string("{\"kind\0\":1}", 11), "invalid JSON"}, Hostile{"{}", "kind is missing"},
+        Hostile{R"({"kind": 1})", "kind must be a string"},
         Hostile{R"({"kind": "melt", "ttl_ms": 1000})",
                 "pause, cpu, clock, disk, flip, memory or requests, not melt"},
         Hostile{R"({"kind": "kill"})", "ttl_ms is missing"},
@@ -78,9 +79,9 @@ INSTANTIATE_TEST_SUITE_P(
         Hostile{R"({"kind": "partition", "ttl_ms": 1000, "drop_from": "n2"})", "array of strings"},
         Hostile{R"({"kind": "partition", "ttl_ms": 1000, "drop_from": [2]})", "array of strings"},
         Hostile{R"({"kind": "partition", "ttl_ms": 1000, "drop_from": []})", "at least one"},
-        Hostile{R"({"kind": "partition", "ttl_ms": 1000, "drop_from": ["n1"]})", "the others are n2, n3"},
+        Hostile{R"({"kind": "partition", "ttl_ms": 1000, "drop_from": ["n1"]})", "Its peers are n2, n3"},
         Hostile{R"({"kind": "partition", "ttl_ms": 1000, "drop_from": ["n9"]})", "n9"},
-        Hostile{R"({"kind": "partition", "ttl_ms": 1000, "drop_from": ["-j ACCEPT"]})", "no other member"},
+        Hostile{R"({"kind": "partition", "ttl_ms": 1000, "drop_from": ["-j ACCEPT"]})", "not a peer"},
         Hostile{R"({"kind": "partition", "ttl_ms": 1000, "drop_from": ["n2", "n2"]})", "n2 twice"}));
 
 TEST(AgentApi, FaultIdsAreWordsThatNoToolMisreads) {

@@ -130,7 +130,7 @@ TEST(Chain, NoTableYetMeansNothingOfOurs) {
 TEST(Chain, CutOffListingIsAnErrorNotAbsence) {
   const auto state = parse_save("*filter\n:INPUT ACCEPT [0:0]\n");
   ASSERT_FALSE(state.ok());
-  EXPECT_THAT(state.error().message, HasSubstr("not known"));
+  EXPECT_THAT(state.error().message, HasSubstr("is unknown"));
 }
 
 TEST(Chain, OtherTablesAreNotLookedAt) {
@@ -145,15 +145,15 @@ TEST(Chain, SeesEveryWayInWhichReadingBackDiffers) {
     ASSERT_FALSE(status.ok()) << listing;
     EXPECT_THAT(status.error().message, HasSubstr(why));
   };
-  refused(changed(":ORDEAL_IN - [0:0]\n", ""), "not there");
+  refused(changed(":ORDEAL_IN - [0:0]\n", ""), "is missing");
   refused(changed("[187:10185] -A INPUT -j ORDEAL_IN\n", ""), "0 jumps");
   refused(changed("[187:10185] -A INPUT", "[1:1] -A INPUT -j ACCEPT\n[187:10185] -A INPUT"), "first");
   refused(changed("10.0.0.3/32", "10.0.0.4/32"), "differ");
   refused(changed("T00:00:01", "T00:00:02"), "differ");
   refused(changed("-s 10.0.0.3/32", "-s 10.0.0.0/24"), "differ");
-  refused(changed("\"ordeal:f.2_x\" -j DROP", "\"ordeal:f.2_x\" -j ACCEPT"), "not ours");
-  refused(changed("-s 10.0.0.3/32", "! -s 10.0.0.3/32"), "not ours");
-  refused(changed("\"ordeal:f1\"", "\"someone\""), "not ours");
+  refused(changed("\"ordeal:f.2_x\" -j DROP", "\"ordeal:f.2_x\" -j ACCEPT"), "Ordeal did not write");
+  refused(changed("-s 10.0.0.3/32", "! -s 10.0.0.3/32"), "Ordeal did not write");
+  refused(changed("\"ordeal:f1\"", "\"someone\""), "Ordeal did not write");
 }
 
 TEST(Chain, ExpiryIsNeverEarlyAndAtMostOneSecondLate) {

@@ -178,7 +178,7 @@ TEST(Options, NamesTheFlagThatIsWrong) {
   const std::string self = std::to_string(getpid());
   flags[7] = "--target-pid";
   flags[8] = self.c_str();
-  refused(flags, "that is the agent");
+  refused(flags, "is the agent or one of its ancestors");
   flags[8] = "2147483647";
   refused(flags, "no such process");
   flags = good_flags();

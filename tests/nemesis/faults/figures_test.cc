@@ -44,8 +44,8 @@ TEST(Figures, ReplaceTheUsualMagnitude) {
 
 TEST(Figures, AreRefusedWhereTheyMeanNothing) {
   EXPECT_EQ(refusal_of({"packets", "loss", "n1", {{"delay", 1'000'000}}}),
-            "packets loss takes no 'delay'; allowed: share, sample");
-  EXPECT_EQ(refusal_of({"kill", "", "n1", {{"share", 5}}}), "kill takes no 'share'");
+            "packets loss has no parameter 'delay'; allowed: share, sample");
+  EXPECT_EQ(refusal_of({"kill", "", "n1", {{"share", 5}}}), "kill has no parameter 'share'");
   EXPECT_EQ(refusal_of({"packets", "loss", "n1", {{"share", 101}}}), "share is 101; allowed: 1 to 100");
   EXPECT_THAT(refusal_of({"packets", "delay", "n1", {{"delay", seconds(61).ns()}}}),
               HasSubstr("allowed: 1us to 1m"));
@@ -55,8 +55,8 @@ TEST(Packets, StrikeOneDirectionOfALink) {
   const auto fault = std::get<PacketFault>(choose_with({"packets", "delay", "n3>n1,n1>n2"}));
   EXPECT_THAT(fault.links, ElementsAre(Cut{NodeId(1), NodeId(2)}, Cut{NodeId(3), NodeId(1)}));
   EXPECT_THAT(refusal_of({"packets", "delay", "n1>n1"}),
-              HasSubstr("'n1>n1', which is no link such as n1>n2"));
-  EXPECT_THAT(refusal_of({"packets", "delay", "n1>"}), HasSubstr("no link"));
+              HasSubstr("'n1>n1', which is not a link such as n1>n2"));
+  EXPECT_THAT(refusal_of({"packets", "delay", "n1>"}), HasSubstr("not a link"));
   EXPECT_THAT(refusal_of({"packets", "delay", "n1>n4"}), HasSubstr("the nodes are n1 to n3"));
   EXPECT_THAT(refusal_of({"packets", "melt", "n1>n2"}), HasSubstr("unknown shape 'melt'"));
 }

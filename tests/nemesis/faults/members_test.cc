@@ -37,7 +37,7 @@ TEST(Transfer, TakesOnlyATargetThatIsOneNodeAndMayTakeOver) {
     const Status status = Transfer().check({"transfer", "", target}, 3);
     ASSERT_FALSE(status.ok()) << target;
     EXPECT_THAT(status.error().message,
-                HasSubstr("takes follower, one, that-node after a when, or the name of one node"));
+                HasSubstr("Use follower, one, a node's name, or that-node together with `when`"));
   }
 }
 
@@ -79,7 +79,7 @@ TEST(Members, SaysWhomItStrikesInTheHistoryAndInWords) {
 
 TEST(Members, KeepsAVoter) {
   EXPECT_THAT(Members().check({"members", "remove", "all"}, 3).error().message,
-              HasSubstr("a voter that stays"));
+              HasSubstr("at least one voter"));
 }
 
 TEST(CombineMembers, WithoutFaultsEverybodyVotes) {

@@ -36,9 +36,9 @@ TEST(Repetition, RefusesWhatCannotBe) {
   };
   using testing::HasSubstr;
   EXPECT_EQ(refusal(shutdown_of("all", {}, seconds(2))), "");
-  EXPECT_THAT(refusal(shutdown_of("all", {}, seconds(3))), HasSubstr("3 steps last until 11s"));
+  EXPECT_THAT(refusal(shutdown_of("all", {}, seconds(3))), HasSubstr("3 steps last until at least 11s"));
   EXPECT_THAT(refusal(shutdown_of("leader", {}, seconds(1))), HasSubstr("needs the target all"));
-  EXPECT_THAT(refusal(shutdown_of("one", Duration(), {})), HasSubstr("make it longer"));
+  EXPECT_THAT(refusal(shutdown_of("one", Duration(), {})), HasSubstr("longer than the fault"));
   EXPECT_THAT(refusal(shutdown_of("all", seconds(5), seconds(1))), HasSubstr("only one of"));
 }
 

@@ -55,7 +55,7 @@ TEST(Packets, StrikeEveryLinkOfTheTarget) {
 TEST(Packets, AreStuckOrSqueezedThrough) {
   EXPECT_TRUE(std::get<PacketFault>(choose({"packets", "clog", "one"})).clogged);
   EXPECT_GT(std::get<PacketFault>(choose({"packets", "throttle", "one"})).bytes_per_second, 0U);
-  EXPECT_EQ(describe(choose({"packets", "clog", "leader"})), "packets on 4 links: stuck");
+  EXPECT_EQ(describe(choose({"packets", "clog", "leader"})), "packets on 4 links: clogged");
 }
 
 TEST(Disk, IsFullOrSlowOrFails) {

@@ -1,6 +1,6 @@
 # The store is correct, but its client reports an absent key as an empty text.
 # expect: refused
-# says: absent_is_empty.py.* a key that holds nothing
+# says: absent_is_empty.py.* an unwritten key
 # sample: yes
 version: 1
 seed: 1

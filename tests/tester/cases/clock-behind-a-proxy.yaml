@@ -1,6 +1,6 @@
-# The proxy owns the port and reads the false time. The back end, which makes the ids, has the true time.
+# The proxy owns the port and reads the false time. The back end, which makes the ids, still sees the real time.
 # expect: vacuous
-# says: has the true time
+# says: still sees the real time
 version: 1
 seed: 1
 system: {folder: ../toy, server: behind_a_proxy}

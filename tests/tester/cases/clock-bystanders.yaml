@@ -1,6 +1,6 @@
 # Only processes beside the server have the false time.
 # expect: vacuous
-# says: has the true time
+# says: still sees the real time
 # sample: yes
 version: 1
 seed: 1

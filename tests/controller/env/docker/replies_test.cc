@@ -158,9 +158,9 @@ TEST_F(DockerReplies, AProjectThatCannotBeTestedSaysWhy) {
   reply(os::percent_encode("project\""), 200, shop);
   reply(os::percent_encode("project=ship"), 200, "[]");
   reply("ordeal.target", 200, kOneAgent);
-  EXPECT_THAT(refusal("ship"), HasSubstr("only shop"));
+  EXPECT_THAT(refusal("ship"), HasSubstr("These projects exist: shop"));
   EXPECT_THAT(refusal("shop:etcd9"), HasSubstr("no service etcd9"));
-  EXPECT_THAT(refusal("shop"), HasSubstr("under test by the run ordeal-0badcafe"));
+  EXPECT_THAT(refusal("shop"), HasSubstr("being tested by the run ordeal-0badcafe"));
 }
 
 TEST(DockerLimits, AreLoweredAndRestoredInTheFormThatTheContainerHas) {

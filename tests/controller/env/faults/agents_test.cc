@@ -128,7 +128,7 @@ TEST(Agents, DoNotAskForATransferAgainThatTheClusterRefuses) {
   });
   const auto results = apply(cluster, {TransferFault{kN2}});
   EXPECT_EQ(results[0].outcome, EnvironmentOutcome::kDeclined);
-  EXPECT_THAT(results[0].reason, HasSubstr("n1 refuses: 400 bad_request: no voter"));
+  EXPECT_THAT(results[0].reason, HasSubstr("n1 refused the request: 400 bad_request: no voter"));
   EXPECT_THAT(cluster.asked(), ElementsAre(R"({"target":"n2"})"));
 }
 
@@ -139,7 +139,7 @@ TEST(Agents, CallWhatTheProtocolDoesNotKnowUnsupported) {
     });
     const auto results = apply(cluster, {spec});
     EXPECT_EQ(results[0].outcome, EnvironmentOutcome::kUnsupported);
-    EXPECT_THAT(results[0].reason, HasSubstr("n1 refuses: 400 unsupported: fixed"));
+    EXPECT_THAT(results[0].reason, HasSubstr("n1 refused the request: 400 unsupported: fixed"));
     EXPECT_EQ(cluster.asked().size(), 1U);
   }
 }

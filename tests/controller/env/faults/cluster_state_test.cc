@@ -25,7 +25,7 @@ TEST(ClusterState, TheLeaderOfTheHighestTermLeads) {
   ASSERT_NE(find_leader(statuses), nullptr);
   EXPECT_EQ(find_leader(statuses)->observation.node, kTwo);
   EXPECT_EQ(leader_problem(statuses, kTwo), "");
-  EXPECT_EQ(leader_problem(statuses, kOne), "n2 leads in term 4, not n1");
+  EXPECT_EQ(leader_problem(statuses, kOne), "n2 is the leader in term 4, not n1");
   EXPECT_EQ(to_text(leader_to_value(statuses)),
             R"({leader: "n2", learners: [], term: 4, voters: ["n1" "n2" "n3"]})");
 }
@@ -33,8 +33,8 @@ TEST(ClusterState, TheLeaderOfTheHighestTermLeads) {
 TEST(ClusterState, WithoutALeaderNothingIsAsItShouldBe) {
   const std::vector<NodeStatus> statuses{status(kOne, "follower", 3)};
   EXPECT_EQ(find_leader(statuses), nullptr);
-  EXPECT_EQ(leader_problem(statuses, kOne), "no node says that it leads");
-  EXPECT_EQ(members_problem(statuses, {{kOne, kTwo, kThree}, {}}), "no node says that it leads");
+  EXPECT_EQ(leader_problem(statuses, kOne), "no node reports that it is the leader");
+  EXPECT_EQ(members_problem(statuses, {{kOne, kTwo, kThree}, {}}), "no node reports that it is the leader");
   EXPECT_TRUE(leader_to_value({}).is_nil());
 }
 

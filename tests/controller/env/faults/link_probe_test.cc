@@ -55,16 +55,17 @@ TEST(LinkProbe, ACalmLinkShowsNoFault) {
   EXPECT_EQ(difference(kLink, calm(), {}, 100), "");
   PacketFault late;
   late.delay = milliseconds(50);
-  EXPECT_THAT(difference(kLink, calm(), late, 100), HasSubstr("n1->n2 should be 50.0ms"));
+  EXPECT_THAT(difference(kLink, calm(), late, 100), HasSubstr("n1->n2 should have a delay of 50.0ms"));
   PacketFault lossy;
   lossy.loss = 30;
-  EXPECT_THAT(difference(kLink, calm(), lossy, 100), HasSubstr("should lose 30 %, but 100 of 100"));
+  EXPECT_THAT(difference(kLink, calm(), lossy, 100),
+              HasSubstr("should drop 30 % of packets, but 100 of 100"));
   PacketFault stuck;
   stuck.clogged = true;
-  EXPECT_THAT(difference(kLink, calm(), stuck, 100), HasSubstr("should be stuck"));
+  EXPECT_THAT(difference(kLink, calm(), stuck, 100), HasSubstr("should be clogged"));
   PacketFault doubled;
   doubled.duplicates = 30;
-  EXPECT_THAT(difference(kLink, calm(), doubled, 100), HasSubstr("should double 30 %"));
+  EXPECT_THAT(difference(kLink, calm(), doubled, 100), HasSubstr("should duplicate 30 %"));
 }
 
 TEST(LinkProbe, ABadLinkShowsWhatWasAskedAndNotThatItIsHealed) {
@@ -73,14 +74,14 @@ TEST(LinkProbe, ABadLinkShowsWhatWasAskedAndNotThatItIsHealed) {
   PacketFault lossy;
   lossy.loss = 30;
   EXPECT_EQ(difference(kLink, seen, lossy, 100), "");
-  EXPECT_THAT(difference(kLink, seen, {}, 100), HasSubstr("should lose 0 %"));
+  EXPECT_THAT(difference(kLink, seen, {}, 100), HasSubstr("should drop 0 %"));
   seen = calm();
   seen.late_min = milliseconds(50);
   seen.late_mean = milliseconds(51);
   PacketFault late;
   late.delay = milliseconds(50);
   EXPECT_EQ(difference(kLink, seen, late, 100), "");
-  EXPECT_THAT(difference(kLink, seen, {}, 100), HasSubstr("late"));
+  EXPECT_THAT(difference(kLink, seen, {}, 100), HasSubstr("should have a delay of"));
 }
 
 TEST(LinkProbe, AddsUpTheFaultsOfOneLinkAlone) {

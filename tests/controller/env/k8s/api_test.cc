@@ -67,7 +67,7 @@ Error refusal(const std::string& name) {
 
 TEST(KubernetesApi, ARefusalHasItsCodeAndTheServersWords) {
   for (const auto& [name, code, words] :
-       {std::tuple("401", ErrorCode::kPermissionDenied, "log in again"),
+       {std::tuple("401", ErrorCode::kPermissionDenied, "Log in again"),
         {"403", ErrorCode::kPermissionDenied, "cannot list resource \"pods\""},
         {"404", ErrorCode::kNotFound, "\"db-1\" not found"},
         {"409", ErrorCode::kUnavailable, "does not match the UID"},

@@ -70,7 +70,7 @@ TEST(KubernetesTarget, APauseMustEndBeforeTheLivenessProbeGivesUp) {
   plan.random_faults->duration_max = seconds(4);
   EXPECT_TRUE(check_pauses(target, plan).ok());
   plan.random_faults->duration_max = seconds(5);
-  EXPECT_THAT(complaint(check_pauses(target, plan)), HasSubstr("about 5.000s of silence"));
+  EXPECT_THAT(complaint(check_pauses(target, plan)), HasSubstr("does not respond for about 5.000s"));
 }
 
 TEST(KubernetesTarget, OnlyKillsAndPausesNeedTheRightToTrace) {
@@ -116,13 +116,14 @@ TEST(Kubeconfig, SaysWhatIsWrong) {
   const test::TemporaryDirectory folder;
   const std::string file = folder.write("config", kKubeconfig);
   EXPECT_THAT(complaint(read_kubeconfig({file}, "a")), HasSubstr("ca.pem: No such file"));
-  EXPECT_THAT(complaint(read_kubeconfig({file}, "b")), HasSubstr("`as` of the kubeconfig is not supported"));
+  EXPECT_THAT(complaint(read_kubeconfig({file}, "b")), HasSubstr("`as` in the kubeconfig is not supported"));
   EXPECT_THAT(complaint(read_kubeconfig({file}, "c")), HasSubstr("no context 'c'"));
   std::string viewed = kKubeconfig;
   viewed.insert(viewed.find("certificate-authority"), "certificate-authority-data: DATA+OMITTED, ");
   EXPECT_THAT(complaint(read_kubeconfig({folder.write("viewed", viewed)}, "")), HasSubstr("view --raw"));
   for (const char* text : {"{", "word", "users: [1]"})
-    EXPECT_THAT(complaint(read_kubeconfig({folder.write("bad", text)}, "")), HasSubstr("is no kubeconfig"))
+    EXPECT_THAT(complaint(read_kubeconfig({folder.write("bad", text)}, "")),
+                HasSubstr("is not a valid kubeconfig"))
         << text;
   for (const char* name : {"", "../x", "a?b", "Shop", "-a"})
     EXPECT_FALSE(check_name("--namespace", name).ok()) << name;
@@ -136,7 +137,7 @@ TEST(KubernetesBundle, HoldsAFileOnceAndNoMoreThanASecretDoes) {
   EXPECT_EQ(complaint(bundle.data()), "");
   orders.files["/a"][0] = 'b';
   bundle.add_orders("three", orders);
-  EXPECT_THAT(complaint(bundle.data()), HasSubstr("put large files into the image"));
+  EXPECT_THAT(complaint(bundle.data()), HasSubstr("Put large files into the image"));
 }
 
 TEST(KubernetesLog, TellsACrashFromAKillAndFromWhatASystemPrints) {

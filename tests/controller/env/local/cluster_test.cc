@@ -236,7 +236,7 @@ TEST_F(Cluster3, ChangesMembersAsAllFaultsTogetherWantThem) {
     EXPECT_EQ(text_of(both, "learners"), to_text(Value(Value::List{"n1"})));
     const EnvironmentResult nobody = op.ask(ApplyFault{FaultId(3), MembersFault{{kN1, kN3}, {kN2}}});
     EXPECT_EQ(nobody.outcome, EnvironmentOutcome::kDeclined);
-    EXPECT_THAT(nobody.reason, HasSubstr("no voter would be left"));
+    EXPECT_THAT(nobody.reason, HasSubstr("it would leave no voter"));
     expect_verified(op.ask(RemoveFault{FaultId(3)}));
     const EnvironmentResult one_left = op.ask(RemoveFault{FaultId(1)});
     expect_verified(one_left);
@@ -300,7 +300,7 @@ TEST_F(Cluster3, NoticesAFaultThatLetGoByItself) {
     op.run_until([&] { return op.trouble().has_value(); });
     ASSERT_TRUE(op.trouble().has_value());
     EXPECT_EQ(op.trouble()->node, kN2);
-    EXPECT_THAT(op.trouble()->what, HasSubstr("fault f1 (pause) let go before its time: failed"));
+    EXPECT_THAT(op.trouble()->what, HasSubstr("fault f1 (pause) ended early: failed"));
   });
 }
 
@@ -317,7 +317,7 @@ TEST_F(Cluster3, NoticesAReplicaThatEndedByItself) {
     op.run_until([&] { return !(deaths = cluster.deaths()).empty(); });
     ASSERT_EQ(deaths.size(), 1u);
     EXPECT_EQ(deaths[0].node, kN2);
-    EXPECT_THAT(deaths[0].reason, HasSubstr("the replica ended by itself with signal 11"));
+    EXPECT_THAT(deaths[0].reason, HasSubstr("the replica exited unexpectedly with signal 11"));
     ASSERT_TRUE(deaths[0].replica.has_value());
     EXPECT_FALSE(deaths[0].replica->outside);
     EXPECT_THAT(cluster.deaths(), IsEmpty());
@@ -379,7 +379,7 @@ TEST_F(Cluster3, ShowsTheLogOfANodeThatDiesAtStart) {
     const auto cluster = LocalCluster::start(std::move(bad));
     ASSERT_FALSE(cluster.ok());
     EXPECT_EQ(cluster.error().code, ErrorCode::kInvalidArgument);
-    EXPECT_THAT(cluster.error().message, HasSubstr("ordeal-node of n1 refuses its settings"));
+    EXPECT_THAT(cluster.error().message, HasSubstr("ordeal-node of n1 rejected its settings"));
     EXPECT_THAT(cluster.error().message, HasSubstr("--election-timeout: 'soon' is no duration"));
   });
 }
@@ -432,7 +432,7 @@ TEST_F(Cluster3, SaysWhichUserIsMissing) {
     };
     const auto cluster = LocalCluster::start(std::move(bad));
     ASSERT_FALSE(cluster.ok());
-    EXPECT_THAT(cluster.error().message, HasSubstr("there is no user nobody-of-that-name"));
+    EXPECT_THAT(cluster.error().message, HasSubstr("the user nobody-of-that-name does not exist"));
   });
 }
 

@@ -45,22 +45,22 @@ TEST(Reach, TellsTheDirectionsOfAPairApart) {
   ReachMatrix matrix = full_matrix();
   matrix[{kB, kA}] = {};
   EXPECT_THAT(differences(matrix, expect_cut({{kA, kB}})),
-              ElementsAre("n1->n2 should be cut, but 20 datagrams came over IPv4 and 20 over IPv6",
-                          "n2->n1 should be open, but nothing came over IPv4 or IPv6"));
+              ElementsAre("n1->n2 should be cut, but 20 datagrams arrived over IPv4 and 20 over IPv6",
+                          "n2->n1 should be open, but nothing arrived over IPv4 or IPv6"));
 }
 
 TEST(Reach, SeesALeakInOneFamily) {
   ReachMatrix matrix = full_matrix();
   matrix[{kA, kB}] = {0, 1};
   EXPECT_THAT(differences(matrix, expect_cut({{kA, kB}})),
-              ElementsAre("n1->n2 should be cut, but 0 datagrams came over IPv4 and 1 over IPv6"));
+              ElementsAre("n1->n2 should be cut, but 0 datagrams arrived over IPv4 and 1 over IPv6"));
 }
 
 TEST(Reach, SeesARuleLeftInOneFamily) {
   ReachMatrix matrix = full_matrix();
   matrix[{kC, kB}] = {20, 0};
   EXPECT_THAT(differences(matrix, expect_cut({})),
-              ElementsAre("n3->n2 should be open, but nothing came over IPv6"));
+              ElementsAre("n3->n2 should be open, but nothing arrived over IPv6"));
 }
 
 TEST(Reach, ExpectsNothingInAFamilyWithoutAddresses) {
@@ -70,7 +70,7 @@ TEST(Reach, ExpectsNothingInAFamilyWithoutAddresses) {
   EXPECT_THAT(differences(matrix, expectation), IsEmpty());
   matrix[{kC, kB}] = {};
   EXPECT_THAT(differences(matrix, expectation),
-              ElementsAre("n3->n2 should be open, but nothing came over IPv4"));
+              ElementsAre("n3->n2 should be open, but nothing arrived over IPv4"));
 }
 
 TEST(Reach, DoesNotTakeAMissingMeasurementForACut) {

@@ -190,7 +190,7 @@ TEST(NodeWire, TellsNeverFromNotNow) {
           R"({"error":{"code":"membership_busy","message":"a change is under way","outcome":"definite"}})"),
       kN1);
   EXPECT_EQ(busy.error().code, ErrorCode::kUnavailable);
-  EXPECT_EQ(busy.error().message, "n1 refuses: 409 membership_busy: a change is under way");
+  EXPECT_EQ(busy.error().message, "n1 refused the request: 409 membership_busy: a change is under way");
   const auto never = judge_control_answer(
       answer(400, R"({"error":{"code":"bad_request","message":"no voter","outcome":"definite"}})"), kN1);
   EXPECT_EQ(never.error().code, ErrorCode::kInvalidArgument);
@@ -220,7 +220,7 @@ TEST(NodeWire, TakesAnAbsentLeaderForNone) {
 TEST(NodeWire, RefusesTheStatusOfAnotherNode) {
   const auto status = parse_node_status(R"({"node":"n2"})", kN1);
   ASSERT_FALSE(status.ok());
-  EXPECT_THAT(status.error().message, HasSubstr("n1 calls itself n2"));
+  EXPECT_THAT(status.error().message, HasSubstr("n1 reports its name as n2"));
   EXPECT_FALSE(parse_node_status("<html>", kN1).ok());
 }
 
