@@ -44,10 +44,11 @@ Status check_completion(const HistoryTable& history, const OperationRow& operati
   const Value::List* told = said.as_list();
   const bool only_reads = asked_for != nullptr && told != nullptr && !asked_for->empty() &&
                           as_micro_op(asked_for->front()) && writes_of(*asked_for) == writes_of(*told);
-  return invalid_argument(fmt::format(
-      "operation {} is {} {}, but its completion says {}: {}", history.number(operation.invoke),
-      history.f_text(operation.invoke), to_text(question), to_text(said),
-      only_reads ? "it does not answer the reads that were asked for, one by one" : "what was written?"));
+  return invalid_argument(fmt::format("operation {} is {} {}, but its completion says {}: {}",
+                                      history.number(operation.invoke), history.f_text(operation.invoke),
+                                      to_text(question), to_text(said),
+                                      only_reads ? "the completion must list the same reads in the same order"
+                                                 : "the completion must repeat the written value"));
 }
 
 bool is_answer_to(const Value& question, const Value& answer) {

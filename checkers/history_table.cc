@@ -102,7 +102,9 @@ Result<OpName> HistoryTable::name(std::string_view f) {
   constexpr std::size_t kNamesMax = std::numeric_limits<OpName>::max();
   if (op_names_.texts.size() >= kNamesMax && !find_name(f)) {
     return invalid_argument(
-        fmt::format("more than {} different names of operations; expected a handful", kNamesMax));
+        fmt::format("the history has more than {} distinct operation names. Check that f holds only the "
+                    "name, such as read or write",
+                    kNamesMax));
   }
   return static_cast<OpName>(op_names_.number(f));
 }
@@ -241,25 +243,26 @@ Status HistoryTable::check_well_formed() const {
   std::map<OpName, std::size_t> nemesis_open;
   for (std::size_t i = 0; i < size(); ++i) {
     if (i > 0 && times_[i] < times_[i - 1])
-      return broken(i, "its time is before that of the operation ahead of it");
+      return broken(i, "its time is earlier than that of the previous operation");
     if (numbers[i] == kNemesis) {
       std::size_t& open = nemesis_open[names_[i]];
       if (types_[i] == OpType::kInvoke) {
         ++open;
       } else if (open-- == 0) {
-        return broken(i, fmt::format("nemesis completes {} which it never invoked", f_text(i)));
+        return broken(i, fmt::format("the nemesis completes {}, which it never invoked", f_text(i)));
       }
       continue;
     }
     Client& client = clients[numbers[i]];
     if (types_[i] == OpType::kInvoke) {
       if (client.open != kNothing) {
-        return broken(
-            i, fmt::format("process {} invokes while its operation {} is open", processes_[i], client.open));
+        return broken(i, fmt::format("process {} invokes an operation while its operation {} is still open",
+                                     processes_[i], client.open));
       }
       if (client.ended != kNothing) {
-        return broken(i, fmt::format("process {} invokes although it ended with info at {}", processes_[i],
-                                     client.ended));
+        return broken(i, fmt::format("process {} invokes an operation after its info at {}. After an info, a "
+                                     "client must use a new process number",
+                                     processes_[i], client.ended));
       }
       client.open = static_cast<std::uint32_t>(i);
       continue;

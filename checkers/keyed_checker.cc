@@ -58,8 +58,8 @@ std::string explain(const Tally& tally, std::size_t keys) {
   };
   if (tally.invalid > 0) return tally.first_invalid + others(tally.invalid, "invalid");
   if (tally.unknown > 0) return tally.first_unknown + others(tally.unknown, "unknown");
-  if (keys == 0) return "the history has no operations of clients, so there is nothing to violate";
-  return fmt::format("{} operations on {} {}: each key has an order that explains every answer",
+  if (keys == 0) return "the history has no client operations, so there is nothing to check";
+  return fmt::format("{} operations on {} {}: each key has an order that explains every response",
                      tally.operations, keys, keys == 1 ? "key" : "keys");
 }
 
@@ -102,7 +102,8 @@ std::vector<KeySlice> split_by_key(const HistoryTable& history) {
 
 Result<KeyProof> KeyedChecker::prove_key(const HistoryTable& /*history*/, const KeySlice& /*slice*/,
                                          const Budget& /*budget*/) const {
-  return Error{ErrorCode::kUnsupported, fmt::format("the checker \"{}\" gives no proofs", name())};
+  return Error{ErrorCode::kUnsupported,
+               fmt::format("the checker \"{}\" cannot produce certificates", name())};
 }
 
 Finding KeyedChecker::check(const HistoryTable& history, const Budget& budget) const {
@@ -136,7 +137,8 @@ Finding KeyedChecker::combine(const std::vector<KeySlice>& slices,
   if (const std::string* why = undecided_without_key(slices, findings)) {
     finding.verdict = Verdict::kUnknown;
     finding.witnesses.clear();
-    finding.why = fmt::format("operations without a key may concern any key, and of them: {}", *why);
+    finding.why = fmt::format(
+        "operations without a key may affect any key, and their check was inconclusive: {}", *why);
   }
   return finding;
 }

@@ -27,8 +27,9 @@ constexpr std::array<Unit, 6> kUnits = {{{"h", 3'600'000'000'000},
 Error not_a_duration(std::string_view text) {
   return {
       ErrorCode::kInvalidArgument,
-      fmt::format("'{}' is not a duration; write a number and h, m, s, ms, us or ns, such as 500ms or 1.5s",
-                  terminal_text(text))};
+      fmt::format(
+          "'{}' is not a duration. Write a number and a unit (h, m, s, ms, us or ns), such as 500ms or 1.5s",
+          terminal_text(text))};
 }
 
 // A hundred years: sums of a few stay far from overflow.

@@ -24,7 +24,8 @@ Status follow_nemesis(const Op& op, std::size_t position, Processes& processes) 
     ++open;
     return {};
   }
-  if (open == 0) return broken(position, fmt::format("nemesis completes {} which it never invoked", op.f));
+  if (open == 0)
+    return broken(position, fmt::format("the nemesis completes {}, which it never invoked", op.f));
   --open;
   return {};
 }
@@ -35,10 +36,12 @@ Status follow_client(const History& history, std::size_t position, Processes& pr
   if (op.type == OpType::kInvoke) {
     if (open)
       return broken(position,
-                    fmt::format("process {} invokes while its operation {} is open", op.process, *open));
+                    fmt::format("process {} invokes an operation while its operation {} is still open",
+                                op.process, *open));
     if (const auto it = processes.ended.find(op.process); it != processes.ended.end()) {
-      return broken(position, fmt::format("process {} invokes although it ended with info at {}", op.process,
-                                          it->second));
+      return broken(position, fmt::format("process {} invokes an operation after its info at {}. After an "
+                                          "info, a client must use a new process number",
+                                          op.process, it->second));
     }
     open = position;
     return {};
@@ -69,7 +72,7 @@ Status check_well_formed(const History& history) {
     if (op.index != static_cast<std::int64_t>(i))
       return broken(i, fmt::format("its index is {}, expected {}", op.index, i));
     if (i > 0 && op.time < history[i - 1].time)
-      return broken(i, "its time is before that of the operation ahead of it");
+      return broken(i, "its time is earlier than that of the previous operation");
     Status status = op.process == kNemesisProcess ? follow_nemesis(op, i, processes)
                                                   : follow_client(history, i, processes);
     if (!status.ok()) return status;

@@ -19,7 +19,7 @@ bool has_ttl(StepKind kind) {
 
 std::optional<std::string> find_fault_of_locking(const Step& step) {
   if ((step.kind == StepKind::kRaise || step.kind == StepKind::kAdvance) && !read_number(step.value))
-    return fmt::format("{} takes a whole number of 64 bits", to_text(step.kind));
+    return fmt::format("{} takes a 64-bit integer", to_text(step.kind));
   if (!has_ttl(step.kind)) return std::nullopt;
   const std::int64_t ttl_ms = read_number(step.expected.value_or("")).value_or(0);
   if (ttl_ms >= 1 && ttl_ms <= kTtlMsMax && !step.value.empty()) return std::nullopt;
@@ -111,7 +111,7 @@ std::optional<std::string> find_fault(const Command& command) {
     if (auto fault = find_fault_of_locking(step)) return fault;
     if (step.kind != StepKind::kAdd) continue;
     if (!read_number(step.value) || (step.expected && !read_number(*step.expected)))
-      return "an add is of whole numbers of 64 bits";
+      return "add takes 64-bit integers";
   }
   return std::nullopt;
 }

@@ -84,7 +84,7 @@ Result<std::uint64_t> parse_whole_number(std::string_view text) {
   const char* end = digits.data() + digits.size();
   const auto [stop, error] = std::from_chars(digits.data(), end, number, hexadecimal ? 16 : 10);
   if (error == std::errc::invalid_argument || stop != end)
-    return refuse_quantity(text, "is not a whole number from 0");
+    return refuse_quantity(text, "is not a non-negative integer");
   if (error != std::errc()) return refuse_quantity(text, fmt::format("is larger than {}", UINT64_MAX));
   return number;
 }
@@ -109,9 +109,9 @@ Result<std::uint64_t> parse_share(std::string_view text, std::uint32_t whole) {
                                               : "is not a percentage in steps of 0.1%, such as 0.5%");
   }
   if (Result<std::uint64_t> parts = parse_whole_number(rest); parts.ok()) return parts;
-  return refuse_quantity(text, fmt::format("is not a share. Write a percentage such as 10%, or a whole "
-                                           "number of parts in {}",
-                                           whole));
+  return refuse_quantity(
+      text, fmt::format("is not a fraction. Write a percentage such as 10%, or a whole number of parts in {}",
+                        whole));
 }
 
 Result<bool> parse_boolean(std::string_view text) {

@@ -10,9 +10,9 @@ namespace {
 
 constexpr int kUnreadable = 3;
 constexpr const char* kUsage =
-    "usage: ordeal-verify HISTORY CERTIFICATE\n"
-    "Tries what `ordeal check HISTORY --certificate CERTIFICATE` claims. HISTORY is in JSON lines.\n"
-    "Exit codes: 0 accepted, 1 refused, 2 nothing claimed or too large to try, 3 bad arguments or files.\n";
+    "usage: ordeal-verify HISTORY CERTIFICATE\nVerify a certificate written by `ordeal check HISTORY "
+    "--certificate CERTIFICATE`. HISTORY must be in JSON lines.\nExit codes: 0 accepted, 1 refused, 2 no "
+    "verdict claimed or too large to verify, 3 bad arguments or files.\n";
 
 /// Whether it may be JSON lines. Maps of EDN begin with a brace too, and go on with a keyword.
 bool is_jsonl(std::istream& history) {
@@ -39,9 +39,8 @@ int main(int argc, char** argv) {
     return kUnreadable;
   }
   if (!is_jsonl(history)) {
-    std::cerr << "ordeal-verify: " << first
-              << " is not in JSON lines; convert it first, and check what comes "
-              << "out: ordeal convert " << first << " --to jsonl --output history.jsonl\n";
+    std::cerr << "ordeal-verify: " << first << " is not in JSON lines. Convert it first, then check the "
+              << "result: ordeal convert " << first << " --to jsonl --output history.jsonl\n";
     return kUnreadable;
   }
   return verify(history, certificate, std::cout, std::cerr);

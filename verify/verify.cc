@@ -51,7 +51,7 @@ json::value member(const json::object& object, std::string_view name) {
 json::object parse_object(const std::string& line, const std::string& where) {
   boost::system::error_code error;
   const json::value value = json::parse(line, error);
-  if (error || !value.is_object()) throw Unreadable(where + " is no JSON object");
+  if (error || !value.is_object()) throw Unreadable(where + " is not a JSON object");
   return value.get_object();
 }
 
@@ -136,7 +136,7 @@ struct Operation {
 
   std::string name() const { return "operation " + std::to_string(invoke); }
   bool looks() const { return std::ranges::all_of(steps, &Step::looks); }
-  [[noreturn]] void refuse() const { throw Refused(name() + " is " + f + ", which the model has not so"); }
+  [[noreturn]] void refuse() const { throw Refused(name() + " is " + f + ", which the model rejects"); }
 };
 using Operations = std::map<std::int64_t, Operation>;  // by invocation
 
@@ -163,7 +163,7 @@ std::int64_t read_history(std::istream& file, Operations& operations) {
       throw Unreadable(where + " has no process or f");
     Operation*& mine = open[process.get_int64()];
     if ((type == "invoke") != (mine == nullptr) || mine == &unknown)
-      throw Unreadable(where + " does not follow from what its process did before");
+      throw Unreadable(where + " does not match the previous event of its process");
     if (type == "invoke") {
       mine = &operations[events];
       mine->invoke = events;
@@ -178,7 +178,7 @@ std::int64_t read_history(std::istream& file, Operations& operations) {
       mine->answer = member(event, "value");
       mine = nullptr;
     } else {
-      if (type != "info") throw Unreadable(where + " has a type that there is not");
+      if (type != "info") throw Unreadable(where + " has an unknown type");
       mine = &unknown;
     }
   }
@@ -352,7 +352,7 @@ State initial_state(const std::string& name, const std::string& given) {
   const json::value value = in_order(json::parse(given.substr(1)));
   if (name == "mutex" && value == "free") return {};
   if (name == "mutex" ? value != "held" : !name.ends_with("register"))
-    throw Unreadable("the model " + name + " does not begin with " + text(value));
+    throw Unreadable("the model " + name + " cannot have the initial value " + text(value));
   return name == "multi-register" ? json::value_to<State>(value) : State{{"", value}};
 }
 
@@ -403,12 +403,13 @@ class Order {
   void verify(State state, const json::array& order) {
     for (const json::value& position : order) {
       const auto found = operations_.find(position.as_int64());
-      if (found == operations_.end()) throw Refused(text(position) + " is no operation of this key");
+      if (found == operations_.end()) throw Refused(text(position) + " is not an operation of this key");
       Operation& o = found->second;
-      if (o.turns == 0) throw Refused(o.name() + " is there too often");
+      if (o.turns == 0) throw Refused(o.name() + " appears too often");
       if (const Operation* earlier = first_due(o))
-        throw Refused(o.name() + " comes before " + earlier->name() + ", which was over when it began");
-      if (!take(o, state)) throw Refused(o.name() + " cannot come there: the state is " + text(state));
+        throw Refused(o.name() + " comes before " + earlier->name() + ", which completed before it began");
+      if (!take(o, state))
+        throw Refused(o.name() + " is not legal at this position: the state is " + text(state));
       if (--o.turns == 0) due_.erase({o.line, o.complete});
     }
     if (!due_.empty()) throw Refused(due_.begin()->second->name() + " is missing");
@@ -420,7 +421,7 @@ class Order {
     std::string configuration = text(state);
     for (const auto& [invoke, o] : operations_) configuration += static_cast<char>('0' + o.turns);
     if (operations_.size() > kOperationsMax || (tried_ += configuration.size()) > kTriedMax)
-      throw TooLarge("the part is too large to try all its orders");
+      throw TooLarge("the counterexample is too large to try all its orders");
     if (!visited_.insert(configuration).second) return false;
     for (auto& [invoke, o] : operations_) {
       if (o.turns == 0 || first_due(o) != nullptr) continue;
@@ -463,13 +464,13 @@ void leave_out_others(Operations& operations) {
     for (const Step& step : o.steps) {
       if (o.in_part || !step.looks()) verbs.insert(step.verb);
       if (!o.in_part && !step.looks()) theirs.insert(step.key + " " + text(step.value));
-      if (!o.in_part && step.verb == "pop any") throw Refused(o.name() + " may take what others need");
+      if (!o.in_part && step.verb == "pop any") throw Refused(o.name() + " may dequeue a needed element");
     }
   std::erase_if(operations, [](const auto& entry) { return !entry.second.in_part; });
   if (theirs.empty()) return;
   const bool lists = std::ranges::includes(kOfLists, verbs);
   if (!lists && !std::ranges::includes(kOfRegisters, verbs))
-    throw Refused("what was left out may be what the others need");
+    throw Refused("the counterexample may depend on operations that were left out");
   for (auto& entry : operations) {
     Operation& o = entry.second;
     std::erase_if(o.steps, [&](Step& step) {
@@ -504,14 +505,14 @@ void verify_violation(Operations& operations, const Model& model, const State& i
   std::vector<State> initials = {initial};
   if (claim.contains("from")) {
     if (model.steps != of_register && model.steps != of_mutex)
-      throw Refused("only a register may begin with any value");
+      throw Refused("only a register may start from an arbitrary value");
     initials = {{{"", json::object{{"any other value", true}}}}};
     for (const auto& [invoke, o] : operations)
       for (const Step& step : o.steps) initials.push_back({{"", step.value}});
   }
   Order order(operations);  // tries no state twice
   if (std::ranges::any_of(initials, [&](const State& state) { return order.exists(state); }))
-    throw Refused("the part has an order, so it shows nothing");
+    throw Refused("the counterexample has a legal order, so it proves nothing");
 }
 
 // --- All keys ---
@@ -522,18 +523,18 @@ std::string verify_key(const std::string& model, const State& initial, Operation
   const std::string verdict(claim.at("verdict").as_string());
   if (verdict == "unknown") return verdict;
   try {
-    if (verdict != "valid" && verdict != "invalid") throw Refused("it is no verdict");
+    if (verdict != "valid" && verdict != "invalid") throw Refused("unknown verdict");
     translate(model, operations);
     if (verdict == "valid") Order(operations).verify(initial, claim.at("order").as_array());
     if (verdict == "invalid") verify_violation(operations, kModels.at(model), initial, claim);
     return verdict;
   } catch (const Refused& refused) {
-    throw Refused("key " + text(member(claim, "key")) + ", said to be " + verdict + ": " + refused.what());
+    throw Refused("key " + text(member(claim, "key")) + ", claimed to be " + verdict + ": " + refused.what());
   } catch (const TooLarge&) {
     throw;
   } catch (const std::logic_error& error) {  // what Boost.JSON says of members
     throw Unreadable("key " + text(member(claim, "key")) +
-                     " lacks a member, or it is of another kind: " + error.what());
+                     " has a missing member or one of the wrong type: " + error.what());
   }
 }
 
@@ -543,13 +544,13 @@ int verify_keys(std::istream& history, std::istream& certificate, std::ostream& 
   std::string line;
   std::getline(certificate, line);
   const json::object head = parse_object(line, "line 1 of the certificate");
-  if (member(head, "certificate") != 1) throw Unreadable("the certificate is none of version 1");
+  if (member(head, "certificate") != 1) throw Unreadable("the certificate is not of version 1");
   if (member(head, "events") != events)
-    throw Refused("it is of a history of " + text(member(head, "events")) + " events, this one has " +
-                  std::to_string(events));
+    throw Refused("the certificate is for a history of " + text(member(head, "events")) +
+                  " events, but this history has " + std::to_string(events));
   const std::string title(head.at("model").as_string());
   const std::string model = title.substr(0, title.find(':'));
-  if (!kModels.contains(model)) throw Unreadable("the model \"" + model + "\" is none that can be verified");
+  if (!kModels.contains(model)) throw Unreadable("the model \"" + model + "\" cannot be verified");
   const State initial = initial_state(model, title.substr(model.size()));
 
   std::map<std::string, Operations> keys;  // Transactions use them all.
@@ -563,7 +564,7 @@ int verify_keys(std::istream& history, std::istream& certificate, std::ostream& 
     const json::object claim = parse_object(line, "line " + std::to_string(number) + " of the certificate");
     const std::string key = text(member(claim, "key"));
     auto found = keys.extract(key);
-    if (!found) throw Refused("key " + key + " is not in the history, or was judged before");
+    if (!found) throw Refused("key " + key + " is not in the history, or appears twice in the certificate");
     const std::string verdict = verify_key(model, initial, found.mapped(), claim);
     if (verdict == "invalid") out << "key " << key << " is invalid\n";
     invalid = invalid || verdict == "invalid";
@@ -572,7 +573,7 @@ int verify_keys(std::istream& history, std::istream& certificate, std::ostream& 
   }
   if (!keys.empty()) throw Unreadable("the certificate ends before key " + keys.begin()->first);
   if (operations.empty() || !decided || (!invalid && proven < all)) {
-    out << "nothing is claimed of " << all - proven << " keys\n";
+    out << "no verdict is claimed for " << all - proven << " keys\n";
     return 2;
   }
   out << "accepted: " << (invalid ? "invalid" : "valid") << " as " << title << ", " << proven << " of " << all

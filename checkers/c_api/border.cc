@@ -57,7 +57,7 @@ ordeal_code hand_over_exception(char** message) noexcept {
     set_text("out of memory", message);
     return ORDEAL_RESOURCE_EXHAUSTED;
   } catch (const std::length_error&) {
-    set_text("longer than memory can hold", message);
+    set_text("the input is too large to fit in memory", message);
     return ORDEAL_RESOURCE_EXHAUSTED;
   } catch (const std::exception& exception) {
     set_text(exception.what(), message);

@@ -35,12 +35,12 @@ Result<CheckLimits> limits_of(const ordeal_budget* budget) {
   CheckLimits limits;
   if (budget == nullptr) return limits;
   if (budget->struct_size != sizeof(ordeal_budget)) {
-    return invalid_argument(fmt::format("the budget's struct_size is {}, this library's version {} has {}",
-                                        budget->struct_size, ordeal_checkers_version(),
-                                        sizeof(ordeal_budget)));
+    return invalid_argument(
+        fmt::format("the budget's struct_size is {}, but version {} of this library expects {}",
+                    budget->struct_size, ordeal_checkers_version(), sizeof(ordeal_budget)));
   }
   if (!(budget->seconds >= 0)) {  // also not-a-number
-    return invalid_argument(fmt::format("the budget's seconds are {}, expected from 0", budget->seconds));
+    return invalid_argument(fmt::format("the budget's seconds are {}, expected 0 or more", budget->seconds));
   }
   if (budget->steps_max > 0) limits.steps_max = budget->steps_max;
   limits.memory_bytes = budget->memory_bytes > 0 ? budget->memory_bytes : UINT64_MAX;
@@ -54,8 +54,9 @@ Result<CheckLimits> limits_of(const ordeal_budget* budget) {
 
 Status check_whole(const ordeal_history& history) {
   if (!history.whole) {
-    return Error{ErrorCode::kResourceExhausted,
-                 "memory ran out while an event was added: the history is not whole; free it"};
+    return Error{
+        ErrorCode::kResourceExhausted,
+        "the history is incomplete because memory ran out while an event was added. Free the history"};
   }
   if (history.well_formed) return {};
   const Status status = history.loaded.history.check_well_formed();

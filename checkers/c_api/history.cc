@@ -61,7 +61,8 @@ Result<Value> json_argument(std::string_view name, const char* text) {
 Result<Duration> event_time(std::int64_t time, const HistoryTable& history) {
   if (time >= 0) return Duration(time);
   if (time != ORDEAL_NO_TIME) {
-    return invalid_argument(fmt::format("time is {}, expected ns from 0, or ORDEAL_NO_TIME", time));
+    return invalid_argument(
+        fmt::format("time is {}, expected 0 or more nanoseconds, or ORDEAL_NO_TIME", time));
   }
   return history.empty() ? Duration(0) : history.time(history.size() - 1);
 }
@@ -70,12 +71,12 @@ Result<Duration> event_time(std::int64_t time, const HistoryTable& history) {
 Status check_growable(const ordeal_history* history) {
   if (history == nullptr) return null_argument("history");
   if (!history->whole) {
-    return Error{ErrorCode::kResourceExhausted,
-                 "memory ran out while an event was added: the history is not whole; free it"};
+    return Error{
+        ErrorCode::kResourceExhausted,
+        "the history is incomplete because memory ran out while an event was added. Free the history"};
   }
   if (history->loaded.transactions) {
-    return invalid_argument(
-        fmt::format("a history of the format {} has no events to add to", history->format));
+    return invalid_argument(fmt::format("cannot add events to a history in the format {}", history->format));
   }
   return {};
 }
@@ -137,11 +138,12 @@ ordeal_code ordeal_history_add(ordeal_history* history, int32_t type, int64_t pr
     const Result<OpType> op_type = event_type(type);
     if (!op_type.ok()) return op_type.error();
     if (process < 0 && process != ORDEAL_NEMESIS) {
-      return invalid_argument(fmt::format("process is {}, expected from 0, or ORDEAL_NEMESIS", process));
+      return invalid_argument(fmt::format("process is {}, expected 0 or more, or ORDEAL_NEMESIS", process));
     }
     const Result<Duration> op_time = event_time(time, history->loaded.history);
     if (!op_time.ok()) return op_time.error();
-    if (f == nullptr || *f == '\0') return invalid_argument("f is empty, expected read, write or the like");
+    if (f == nullptr || *f == '\0')
+      return invalid_argument("f is empty, expected an operation name such as read or write");
     Result<Value> op_key = json_argument("key", key);
     if (!op_key.ok()) return op_key.error();
     Result<Value> op_value = json_argument("value", value);
@@ -164,7 +166,7 @@ ordeal_code ordeal_history_add_line(ordeal_history* history, const char* line, s
     if (line == nullptr) return null_argument("line");
     if (size > kJsonlLineSizeMax) {
       return invalid_argument(
-          fmt::format("size is {}, a line has at most {} bytes", size, kJsonlLineSizeMax));
+          fmt::format("size is {}, but a line may have at most {} bytes", size, kJsonlLineSizeMax));
     }
     const Result<Op> op = parse_jsonl_op(std::string_view(line, size));
     if (!op.ok()) return op.error();

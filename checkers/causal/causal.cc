@@ -41,7 +41,7 @@ class CausalCheck {
     if (findings.convergence.verdict != Verdict::kValid) findings.causal = check_each_transaction();
     findings.memory = findings.causal;
     if (findings.causal.verdict == Verdict::kValid && scope == CausalScope::kWithoutMemory) {
-      findings.memory = level_unknown("not asked for");
+      findings.memory = level_unknown("this level was not requested");
     } else if (findings.causal.verdict == Verdict::kValid) {
       findings.memory = check_causal_memory(table_, reads_, writers(), clocks_, budget_);
     }

@@ -77,7 +77,7 @@ class ReaderOrder {
       if (seen == Look::kViolation) return level_violated(std::move(*violation_));
       if (seen == Look::kNothingNew) return {};
       if (steps > budget.steps_max || budget.stopped()) {
-        return level_unknown(fmt::format("gave up on what session {} saw after {} steps",
+        return level_unknown(fmt::format("gave up checking the reads of session {} after {} steps",
                                          to_text(table_.session_name(reader_)), steps));
       }
     }

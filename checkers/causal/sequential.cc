@@ -44,7 +44,7 @@ class Saturation {
       steps += place;
       if (steps > budget.steps_max || budget.stopped()) {
         return {.level = level_unknown(
-                    fmt::format("no verdict: gave up after {} steps, before anything was searched", steps)),
+                    fmt::format("no verdict: gave up after {} steps, before the search began", steps)),
                 .order = {}};
       }
     }

@@ -164,10 +164,9 @@ class SerialSearch {
   [[nodiscard]] SerialSearchResult give_up() const {
     return {.verdict = Verdict::kUnknown,
             .order = {},
-            .why = fmt::format(
-                "no verdict: the search for an order was given up after {} steps and {} bytes, with {} of "
-                "{} transactions in order",
-                steps_, met_.bytes(), placed_.size(), table_.transaction_count())};
+            .why = fmt::format("no verdict: gave up the search for a serial order after {} steps and {} "
+                               "bytes, with {} of {} transactions ordered",
+                               steps_, met_.bytes(), placed_.size(), table_.transaction_count())};
   }
 
   const TransactionTable& table_;

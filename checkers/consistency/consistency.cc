@@ -69,14 +69,46 @@ LevelFinding read_atomic(const TransactionTable& table, const ReadsFrom& reads, 
   return check_read_atomic(table, reads, versions);
 }
 
-std::vector<Level> make_levels() {
+/// The levels that need an order of all transactions.
+std::vector<Level> make_ordered_levels() {
   using I = IsolationLevel;
   using S = SessionOrder;
   return {
-      {{"read-uncommitted", "no circle of writes (Adya's PL-1)"}, {}, {{I::kReadUncommitted, S::kNone}}},
+      {{"sequential", "one total order explains every read and respects each session's order (Lamport)"},
+       {},
+       {{I::kSerializable, S::kProcess}}},
+      {{"snapshot-isolation",
+        "each transaction reads from one snapshot, and concurrent transactions never write the same key"},
+       {},
+       {{I::kSnapshotIsolation, S::kNone}}},
+      {{"strong-session-snapshot-isolation", "snapshot isolation that respects each session's order"},
+       {},
+       {{I::kSnapshotIsolation, S::kProcess}}},
+      {{"strong-snapshot-isolation", "snapshot isolation that respects real-time order"},
+       {},
+       {{I::kSnapshotIsolation, S::kRealtime}}},
+      {{"serializable", "transactions appear to run one at a time, in some order"},
+       {},
+       {{I::kSerializable, S::kNone}}},
+      {{"strong-session-serializable", "serializable in an order that respects each session's order"},
+       {},
+       {{I::kSerializable, S::kProcess}}},
+      {{"strict-serializable", "serializable in an order that respects real time"},
+       {},
+       {{I::kSerializable, S::kRealtime}}},
+  };
+}
+
+std::vector<Level> make_levels() {
+  using I = IsolationLevel;
+  using S = SessionOrder;
+  std::vector<Level> all = {
+      {{"read-uncommitted", "no cycle of write dependencies (G0); Adya's PL-1"},
+       {},
+       {{I::kReadUncommitted, S::kNone}}},
       {{"read-committed",
-        "no aborted or intermediate read, no circle of writes and reads (PL-2); registers: nor a read that "
-        "goes back"},
+        "no aborted read, intermediate read or cycle of write and read dependencies (Adya's PL-2). On "
+        "registers, a transaction's reads must also be monotonic"},
        read_committed,
        {{I::kReadCommitted, S::kNone}}},
       {{"read-your-writes", "session guarantee: a session sees its own writes"},
@@ -84,59 +116,49 @@ std::vector<Level> make_levels() {
        {},
        ClaimsOf::kLastWrites,
        ListLevel::kReadYourWrites},
-      {{"monotonic-reads", "session guarantee: what a session sees does not go back"},
+      {{"monotonic-reads",
+        "session guarantee: a session never reads an older state than it has already seen"},
        guarantee(SessionGuarantee::kMonotonicReads),
        {},
        ClaimsOf::kLastWrites,
        ListLevel::kMonotonicReads},
-      {{"monotonic-writes", "session guarantee: all see a session's writes in their order"},
+      {{"monotonic-writes",
+        "session guarantee: every session sees another session's writes in the order they were made"},
        guarantee(SessionGuarantee::kMonotonicWrites),
        {},
        ClaimsOf::kLastWrites,
        ListLevel::kMonotonicWrites},
-      {{"writes-follow-reads", "session guarantee: all see a write after what its session had read"},
+      {{"writes-follow-reads",
+        "session guarantee: a write is visible only after the writes that its session had read"},
        guarantee(SessionGuarantee::kWritesFollowReads),
        {},
        ClaimsOf::kLastWrites,
        ListLevel::kWritesFollowReads},
-      {{"read-atomic", "a transaction is seen whole or not at all"},
+      {{"read-atomic", "either all of a transaction's writes are visible or none are"},
        read_atomic,
        {},
        ClaimsOf::kEveryWrite,
        ListLevel::kReadAtomic},
-      {{"pram", "each session sees the writes of every other in their order"}, pram, {}, {}},
-      {{"causal", "CC: what a session sees contains all that led to it (POPL 2017)"},
+      {{"pram", "each session sees every other session's writes in the order they were made"}, pram, {}, {}},
+      {{"causal",
+        "causal consistency (CC, POPL 2017): a session that sees a write also sees its causal past"},
        causal(&CausalFindings::causal),
        {},
        {},
        ListLevel::kCausal},
-      {{"causal-convergence", "CCv: CC, and all order conflicting writes alike"},
+      {{"causal-convergence",
+        "causal convergence (CCv): causal, and all sessions order conflicting writes the same way"},
        causal(&CausalFindings::convergence),
        {},
        ClaimsOf::kEveryWrite,
        ListLevel::kCausalConvergence},
-      {{"causal-memory", "CM: CC, and each session sees one order that goes on"},
+      {{"causal-memory", "causal memory (CM): causal, and each session's reads fit one order of the writes"},
        causal(&CausalFindings::memory),
        {},
        {}},
-      {{"sequential", "one order that agrees with each session's explains every read (Lamport)"},
-       {},
-       {{I::kSerializable, S::kProcess}}},
-      {{"snapshot-isolation", "a transaction reads one moment, and no other wrote the same meanwhile"},
-       {},
-       {{I::kSnapshotIsolation, S::kNone}}},
-      {{"strong-session-snapshot-isolation", "the same, and each session goes forward"},
-       {},
-       {{I::kSnapshotIsolation, S::kProcess}}},
-      {{"strong-snapshot-isolation", "the same in real time"}, {}, {{I::kSnapshotIsolation, S::kRealtime}}},
-      {{"serializable", "one after the other, in some order"}, {}, {{I::kSerializable, S::kNone}}},
-      {{"strong-session-serializable", "in an order that agrees with each session's"},
-       {},
-       {{I::kSerializable, S::kProcess}}},
-      {{"strict-serializable", "in an order that agrees with real time"},
-       {},
-       {{I::kSerializable, S::kRealtime}}},
   };
+  for (Level& level : make_ordered_levels()) all.push_back(std::move(level));
+  return all;
 }
 
 const std::vector<Level>& levels() {
@@ -246,11 +268,11 @@ void tell_isolation(std::pair<IsolationLevel, SessionOrder> level, const Isolati
     if (finding.why.empty()) finding.why = finding.witnesses.back().why;
   }
   if (finding.verdict == Verdict::kValid)
-    finding.why = fmt::format("{} transactions, and nothing that the level forbids", transactions);
+    finding.why = fmt::format("{} transactions, with no anomaly that this level forbids", transactions);
   if (finding.verdict == Verdict::kUnknown)
     finding.why =
-        "nothing that the level forbids was found, but there are too many orders in which appends "
-        "that nobody read may have come; read all keys at the end";
+        "found no anomaly that this level forbids, but the appends that were never read have too many "
+        "possible orders. Read all keys at the end of the test";
 }
 
 /// The name that people know a pattern by, beside the one of the papers on causal consistency.
@@ -276,7 +298,7 @@ void tell_level(const TransactionTable& table, const LevelFinding& found, std::s
   finding.details = Value::Map{{"transactions", static_cast<std::int64_t>(table.transaction_count())},
                                {"sessions", static_cast<std::int64_t>(table.session_count())}};
   if (found.verdict == Verdict::kValid) {
-    finding.why = fmt::format("{} transactions of {} sessions, and nothing that the level forbids",
+    finding.why = fmt::format("{} transactions in {} sessions, with no anomaly that this level forbids",
                               table.transaction_count(), table.session_count());
   }
   if (!found.violation) return;
@@ -285,7 +307,7 @@ void tell_level(const TransactionTable& table, const LevelFinding& found, std::s
       name.empty() ? name_of(*found.violation) : fmt::format("{} ({})", name, found.violation->pattern);
   const std::vector<WitnessStep>& steps = finding.witnesses.front().stuck;
   finding.why +=
-      ": " + (steps.empty() ? "no order of all transactions explains what they read" : steps.front().text);
+      ": " + (steps.empty() ? "no order of the transactions explains their reads" : steps.front().text);
   for (WitnessStep& step : finding.witnesses.front().stuck) {
     if (const std::string time = recorded.time(step.invoke); !time.empty())
       step.text += fmt::format(" ({}: {})", recorded.name(step.invoke), time);
@@ -308,8 +330,8 @@ void check_isolation(const Level& level, const TransactionTable& table,
                      const Budget& budget, const Recorded& recorded, Finding& finding) {
   if (level.isolation->first < IsolationLevel::kSnapshotIsolation) {
     finding.why =
-        "registers do not tell in which order aborted and unseen values were written; for this level record "
-        "appends to lists";
+        "a register history does not show the order of aborted and unread writes. To check this level, "
+        "record a list-append history";
     return;
   }
   const Result<RegisterIsolationFinding> found = check_register_isolation(table, versions, completes);
@@ -330,7 +352,7 @@ void check_isolation(const Level& level, const TransactionTable& table,
     finding.why = finding.witnesses.front().why;
   }
   if (searched.verdict != Verdict::kUnknown) return;
-  finding.why += fmt::format("; {}: record the server's versions, or read a key before it is written",
+  finding.why += fmt::format("; {}. Record the server's versions, or read each key before writing it",
                              *found->unordered);
 }
 
@@ -348,7 +370,8 @@ void check_without_times(const Level& level, const TransactionTable& table, cons
     finding.why = fmt::format("{} is violated, which is weaker: {}", weaker, finding.why);
   if (finding.verdict != Verdict::kValid) return;
   finding.verdict = Verdict::kUnknown;
-  finding.why = fmt::format("the format has no times, so nothing can be said of real time; {} holds", weaker);
+  finding.why =
+      fmt::format("the format has no timestamps, so real-time order cannot be checked; {} holds", weaker);
 }
 
 /// Judges registers by a check of their own. The names of Adya's circles are for levels of isolation.
@@ -477,8 +500,8 @@ class ConsistencyChecker final : public HistoryProver {
                    Finding& finding) const {
     if (!level_.isolation && !level_.lists) {
       finding.why =
-          "of lists of appended elements nobody knows how to judge this level; causal-convergence and "
-          "sequential are judged, or record registers";
+          "this level cannot be checked on a list-append history. Check causal-convergence or sequential "
+          "instead, or record a register history";
       return;
     }
     const Result<ListHistory> lists = read_list_history(history, operations);

@@ -41,11 +41,11 @@ Result<std::vector<KeySlice>> split_by_database(const HistoryTable& history) {
   const auto other = std::ranges::find_if_not(operations, has_database);
   if (other == operations.end()) return split_by_key(history);
   const auto one = std::ranges::find_if(operations, has_database);
-  return invalid_argument(fmt::format(
-      "operation {} is a transaction of database {}, for it has that key, and operation {} is of no "
-      "database: give every transaction a key, or none",
-      history.number(one->invoke), to_text(history.pool().value(history.key(one->invoke))),
-      history.number(other->invoke)));
+  return invalid_argument(
+      fmt::format("operation {} has a key, which assigns it to database {}, but operation {} has no key. "
+                  "Give a key to every transaction or to none",
+                  history.number(one->invoke), to_text(history.pool().value(history.key(one->invoke))),
+                  history.number(other->invoke)));
 }
 
 Finding combine_databases(std::span<const KeySlice> databases, std::span<const Finding> findings) {
@@ -72,8 +72,8 @@ Finding combine_databases(std::span<const KeySlice> databases, std::span<const F
   }
   const std::int64_t alike = count(findings, all.verdict);
   if (all.verdict == Verdict::kValid) {
-    all.why =
-        fmt::format("{} transactions of {} databases, and nothing that the level forbids", operations, alike);
+    all.why = fmt::format("{} transactions in {} databases, with no anomaly that this level forbids",
+                          operations, alike);
   } else if (alike > 1) {
     all.why +=
         fmt::format(" ({} more {} {})", alike - 1, alike == 2 ? "key is" : "keys are", to_text(all.verdict));

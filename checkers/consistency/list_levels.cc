@@ -323,8 +323,8 @@ ListLevelFinding check_list_level(const ListHistory& history, const IsolationFin
   } else if (!one_order) {
     out.verdict = Verdict::kUnknown;
     out.why =
-        "no order of all transactions explains the lists, so causal-convergence and read-atomic are "
-        "violated; whether this level is, which does not ask for one, was not looked for";
+        "no order of the transactions explains the lists, so causal-convergence and read-atomic are "
+        "violated. This level does not require such an order, and was not checked";
   }
   if (!one_order) return out;
   const ListVersions versions = read_versions(history)->versions;

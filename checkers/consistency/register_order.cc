@@ -52,8 +52,9 @@ class Recast {
 
   SequentialFinding search() && {
     if (is_over())
-      return {.level = level_unknown("no verdict: time or memory was used up before anything was searched"),
-              .order = {}};
+      return {
+          .level = level_unknown("no verdict: the time or memory limit was reached before the search began"),
+          .order = {}};
     const Result<TransactionTable> recast = std::move(builder_).finish();
     if (!recast.ok()) return {.level = level_unknown(recast.error().message), .order = {}};
     const ReadsFrom reads = *resolve_reads(*recast);
@@ -63,7 +64,7 @@ class Recast {
       found = check_sequential(*recast, reads, budget_, precedences_);
     } else if (found.level = check_read_atomic(*recast, reads); found.level.verdict == Verdict::kValid) {
       found.level = level_unknown(
-          fmt::format("no verdict: {} transactions of {} sessions are too many to search for an order",
+          fmt::format("no verdict: {} transactions in {} sessions are too many to search for an order",
                       recast->transaction_count(), recast->session_count()));
     }
     if (found.level.violation) translate(*found.level.violation);

@@ -95,8 +95,8 @@ class Story {
     const std::string reader = name(*violation.reader);
     if (violation.steps.empty()) {
       const std::string source =
-          violation.source == kInitialWriter ? "" : fmt::format(", by {}", name(violation.source));
-      return fmt::format("{} read of {} what it cannot have read{}", reader, key(violation.key), source);
+          violation.source == kInitialWriter ? "" : fmt::format(", written by {}", name(violation.source));
+      return fmt::format("{} read an impossible value of {}{}", reader, key(violation.key), source);
     }
     if (violation.source == kInitialWriter) {
       return fmt::format("{} read the initial value of {}, though it saw a write of it", reader,
@@ -117,25 +117,26 @@ class Story {
           return fmt::format("{} comes before {}", name(step.from), name(step.to));
         }
         if (step.reader == step.from) {
-          return fmt::format("{} did not read in {} what {} wrote", name(step.from), key(step.key),
+          return fmt::format("{} missed the write to {} by {}", name(step.from), key(step.key),
                              name(step.to));
         }
-        return fmt::format("{} comes after {}, for {} comes after both and read {} from the former",
+        return fmt::format("{} comes after {}, because {} comes after both and read {} from the former",
                            name(step.to), name(step.from), name(step.reader), key(step.key));
       case Relation::kOverwrites:
         return fmt::format("{} wrote {} after {}", name(step.to), key(step.key), name(step.from));
       case Relation::kFollows:
         return follows_text(step);
       case Relation::kRealtime:
-        return fmt::format("{} began when {} was over", name(step.to), name(step.from));
+        return fmt::format("{} began after {} completed", name(step.to), name(step.from));
     }
     return "";
   }
 
   [[nodiscard]] std::string follows_text(const OrderStep& step) const {
-    const std::string value = step.from == step.to ? "that value" : "what " + name(step.from) + " wrote";
+    const std::string value =
+        step.from == step.to ? "that value" : "the value that " + name(step.from) + " wrote";
     if (step.reader == step.to)
-      return fmt::format("{} read in {} {}, and then wrote it", name(step.to), key(step.key), value);
+      return fmt::format("{} wrote {} after reading {}", name(step.to), key(step.key), value);
     return fmt::format("{} wrote {} after {} had read {}", name(step.to), key(step.key), name(step.reader),
                        value);
   }

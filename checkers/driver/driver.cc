@@ -82,8 +82,8 @@ bool has_proofs(const Checker& checker) {
 
 Error no_proofs(std::string_view model) {
   return {ErrorCode::kUnsupported,
-          fmt::format("nothing shows what a verdict of \"{}\" rests on yet; the linearizable models, such as "
-                      "registers and sets, and levels from snapshot-isolation on have certificates",
+          fmt::format("certificates are not available for the model \"{}\". They exist for the linearizable "
+                      "models, such as registers and sets, and for snapshot-isolation and stronger levels",
                       model)};
 }
 
@@ -98,8 +98,8 @@ Status check_extras(const Checker& checker, const CheckOptions& options) {
   if (options.prove && !has_proofs(checker)) return no_proofs(checker.name());
   if (!options.minimise || can_minimise(checker)) return {};
   return Error{ErrorCode::kUnsupported,
-               fmt::format("histories cannot be minimised for \"{}\", which judges them as a whole: a part "
-                           "may be bad where the whole is good",
+               fmt::format("histories cannot be minimised for the model \"{}\", because part of a history "
+                           "can be invalid even if the whole history is valid",
                            checker.name())};
 }
 
@@ -123,14 +123,15 @@ Finding check_keys(const KeyedChecker& checker, const HistoryTable& history, Bud
 /// long.
 Status check_fitness(const CheckReport& report, const CheckOptions& options) {
   if (options.needs_times && report.transactions) {
-    return Error{
-        ErrorCode::kUnsupported,
-        fmt::format("histories of the format {} have no times, so there is nothing to draw; record one as "
-                    "JSON lines or EDN",
-                    to_text(report.format))};
+    return Error{ErrorCode::kUnsupported,
+                 fmt::format("cannot draw a timeline, because histories in the format {} have no timestamps. "
+                             "Record the history as JSON lines or EDN",
+                             to_text(report.format))};
   }
   if (options.prove && report.transactions)
-    return Error{ErrorCode::kUnsupported, "there are no certificates for transactions alone"};
+    return Error{ErrorCode::kUnsupported,
+                 "certificates are not available for formats that hold only transactions, without "
+                 "invocations and completions"};
   const Result<std::unique_ptr<Checker>> checker = make_model_checker(report.model);
   return checker.ok() ? check_extras(**checker, options) : checker.error();
 }
@@ -152,7 +153,7 @@ void add_model_note(CheckReport& report) {
     const std::string& f = history.f_text(i);
     if (history.process(i) == kNemesisProcess || f == "read" || f == "write" || f == "cas") continue;
     report.notes.push_back(
-        fmt::format("no model was named, so the history was judged as a {}, which has no {}; {}",
+        fmt::format("no model was given, so the history was checked as a {}, which has no {}. {}",
                     report.model, f, suggest_models(history)));
     return;
   }
@@ -207,11 +208,12 @@ void add_initial_note(CheckReport& report) {
     const auto read = find_initial_read(history, history.key(witness.stuck.front().invoke));
     if (!read) continue;
     const Value found = history.pool().value(history.value(*read));
-    const std::string how = level ? "the history has to have null instead, for levels know no other beginning"
-                                  : fmt::format("say so: --model '{}:{}'", report.model, print_json(found));
-    report.notes.push_back(
-        fmt::format("operation {} read {} before anybody wrote it; if that is how every key begins, {}",
-                    history.number(*read), to_text(found), how));
+    const std::string how =
+        level ? "record null instead, because consistency levels assume that every key starts as null"
+              : fmt::format("pass --model '{}:{}'", report.model, print_json(found));
+    report.notes.push_back(fmt::format(
+        "operation {} read {} before any operation wrote it. If this is the initial value of every key, {}",
+        history.number(*read), to_text(found), how));
     return;
   }
 }
@@ -330,7 +332,7 @@ Result<Finding> check_loaded(const LoadedHistory& loaded, const std::string& mod
   if (no_register) {
     return Finding{.checker = std::string((*checker)->name()),
                    .verdict = Verdict::kUnknown,
-                   .why = fmt::format("no {} was named, and these are no operations of a {}: {}; {}",
+                   .why = fmt::format("no {} was given, and the operations do not fit a {}: {}. {}",
                                       model.empty() ? "model" : "object", name, *no_register,
                                       suggest_models(loaded.history)),
                    .witnesses = {},
@@ -341,8 +343,8 @@ Result<Finding> check_loaded(const LoadedHistory& loaded, const std::string& mod
     std::optional<Finding> finding = check_register_level(name, *transactions, clock.budget());
     if (!finding) {
       return invalid_argument(
-          fmt::format("model \"{}\" needs a history with times; of transactions alone, as {} has "
-                      "them, give a level such as causal-convergence",
+          fmt::format("model \"{}\" needs a history with timestamps, but the format {} holds only "
+                      "transactions. Choose a consistency level such as causal-convergence",
                       name, to_text(loaded.format)));
     }
     clock.explain(*finding);

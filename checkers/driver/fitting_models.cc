@@ -46,9 +46,9 @@ class RegisterClues {
     }
     if (question_) return question_;
     if (many_read_ && !many_written_)
-      return told(*many_read_, single_written_ ? "only single values are written" : "nobody wrote");
+      return told(*many_read_, single_written_ ? "only single values are written" : "nothing was written");
     if (single_read_ && !single_written_)
-      return told(*single_read_, many_written_ ? "only lists or maps are written" : "nobody wrote");
+      return told(*single_read_, many_written_ ? "only lists or maps are written" : "nothing was written");
     return std::nullopt;
   }
 
@@ -63,8 +63,9 @@ class RegisterClues {
     const Cell asked = history_.value(operation.invoke);
     const Cell answer = ok ? history_.value(operation.complete) : Cell();
     if (!asked.is_nil() && asked != answer && !question_) {
-      question_ = fmt::format("operation {} is a read that asks for {}, and a register has one value",
-                              history_.number(operation.invoke), to_text(history_.pool().value(asked)));
+      question_ =
+          fmt::format("operation {} is a read with the argument {}, but a register read takes no argument",
+                      history_.number(operation.invoke), to_text(history_.pool().value(asked)));
     }
     const Shape shape = shape_of(history_, answer);
     if (shape == Shape::kSingle && !single_read_) single_read_ = operation.complete;
@@ -72,7 +73,7 @@ class RegisterClues {
   }
 
   [[nodiscard]] std::string told(std::uint32_t answer, std::string_view why) const {
-    return fmt::format("operation {} read {}, and {}", history_.number(answer),
+    return fmt::format("operation {} read {}, but {}", history_.number(answer),
                        to_text(history_.pool().value(history_.value(answer))), why);
   }
 
@@ -151,9 +152,9 @@ std::string suggest_models(const HistoryTable& history) {
     const bool known = std::ranges::all_of(has.words, [&](std::string_view word) {
       return std::ranges::find(each.words, word) != each.words.end();
     });
-    if (known && each.fits) return fmt::format("name what it is with --model, such as {}", each.models);
+    if (known && each.fits) return fmt::format("Choose a model with --model, such as {}", each.models);
   }
-  return "name what it is with --model; `ordeal list models` has them all";
+  return "Choose a model with --model. `ordeal list models` lists them";
 }
 
 }  // namespace ordeal

@@ -126,9 +126,8 @@ class MemberSearch {
       }
       if (found == nullptr) continue;
       return invalid_argument(
-          fmt::format("{0} {1}: this {2} has no \"{3}\", but it has \"{4}\". Ordeal would take its {3} for "
-                      "null. Call the "
-                      "member \"{3}\", or remove it if it means something else",
+          fmt::format("{0} {1}: this {2} has no \"{3}\", but it has \"{4}\". Ordeal would read its {3} as "
+                      "null. Rename the member to \"{3}\", or remove it if it means something else",
                       by_line_ ? "line" : "operation", by_line_ ? std::uint64_t{i} + 1 : history_.number(i),
                       terminal_text(op.f), wanted, terminal_text(*found)));
     }

@@ -92,10 +92,10 @@ std::string_view refuse_initial(std::string_view model, const Value& value) {
   if (model == "register" || model == "cas-register") return {};
   if (model == "mutex") {
     const bool known = value == Value("free") || value == Value("held");
-    return known ? "" : "a mutex is \"free\" or \"held\" at the beginning";
+    return known ? "" : "the initial state of a mutex must be \"free\" or \"held\"";
   }
   if (model != "multi-register") return "the model takes no initial value";
-  return value.as_map() == nullptr ? "the registers' values are no map" : "";
+  return value.as_map() == nullptr ? "the initial values of the registers must be a map" : "";
 }
 
 /// A model with options, or MODEL:OPTIONS.
@@ -113,66 +113,94 @@ Result<std::unique_ptr<Checker>> make_with_options(std::string_view name,
   return make(*options);
 }
 
+std::vector<ModelInfo> linearizable_model_infos() {
+  return {
+      {"register",
+       "linearizable read, write and compare-and-set. A nil read means that the key is absent, and a "
+       "failed compare-and-set means that the value differed. register:0 and cas-register:0 set the "
+       "initial value to 0"},
+      {"cas-register", "a register as in Knossos: nil reads and failed compare-and-sets are ignored"},
+      {"mutex", "linearizable acquire and release. Any process may release the mutex"},
+      {"owned-mutex", "a mutex that only its holder may release"},
+      {"reentrant-mutex", "an owned mutex that its holder may acquire again"},
+      {"fenced-mutex", "an owned mutex whose acquires return increasing fencing tokens"},
+      {"reentrant-fenced-mutex",
+       "a reentrant and fenced mutex. A holder that acquires it again gets the same token"},
+      {"append", "linearizable appends to a string or list, and reads and writes of the whole value"},
+      {"fifo-queue", "linearizable enqueue and dequeue. A dequeue returns nil if the queue is empty"},
+      {"linearizable-set", "linearizable add, remove, contains and read of the whole set"},
+      {"linearizable-counter", "linearizable add, increment, decrement and read"},
+      {"multi-register",
+       "linearizable transactions that read and write several registers. Nil reads are ignored"},
+  };
+}
+
+std::vector<ModelInfo> simple_model_infos() {
+  return {
+      {"unique-ids", "generate: all ids of a key are unique"},
+      {"monotonic-timestamps",
+       "generate or read: each number is larger than every number returned before the request began"},
+      {"counter",
+       "add, increment, decrement and read: each read lies within the bounds set by acknowledged and "
+       "indeterminate updates"},
+      {"set-full", "add and read of the whole set: no element is lost, and none appears without being added"},
+      {"set-full-linearizable", "like set-full, and stale reads are also violations"},
+      {"total-queue",
+       "enqueue, dequeue and drain: every enqueued element is dequeued at least once, in any order"},
+      {"emptied-queue",
+       "like total-queue, but an element counts as lost only if the queue was seen empty after its "
+       "enqueue"},
+      {"exactly-once-queue", "like total-queue, and no element is dequeued more often than it was enqueued"},
+      {"bank",
+       "read of all accounts, as a map or list: the total is constant and no balance is negative. Set the "
+       "rules with bank:{\"total\": 100, \"negative-balances\": true}"},
+      {"bank-transfers",
+       "each final balance matches the transfers. bank-transfers:100 sets the initial balance of each "
+       "account"},
+      {"availability",
+       "measures the fraction of successful operations and the longest outage. Set limits with "
+       "availability:{\"ok-fraction\": 0.99, \"gap-seconds\": 5, \"recovery-seconds\": 10}"},
+      {"convergence",
+       "read: the final reads of all nodes agree, and equal version vectors always have equal digests"},
+      {"crdt-set",
+       "convergence with add and remove: no element is lost, appears without being added, or returns after "
+       "its removal"},
+      {"crdt-counter",
+       "convergence with add, increment and decrement: reads stay within bounds, and the final value is a "
+       "possible sum"},
+      {"crdt-register",
+       "convergence with write: every value read was written. Covers last-writer-wins and multi-value "
+       "registers"},
+      {"kafka-log",
+       "send, poll and txn on logs with offsets, as in Jepsen's Kafka test: no message is lost, duplicated "
+       "or reordered"},
+      {"kafka-log-drained", "like kafka-log, and every acknowledged message must be polled by the end"},
+      {"lock-safety",
+       "acquire, release and the guarded operations: combines lock-overlap, lock-overrun, lock-fencing and "
+       "lock-harm"},
+      {"lock-overlap", "no two processes provably hold the same lock at the same time"},
+      {"lock-overrun",
+       "the resource accepts no operation from a former holder while another process holds the lock"},
+      {"lock-fencing",
+       "fencing tokens are unique and increasing, and the resource never accepts an older token after a "
+       "newer one"},
+      {"lock-harm",
+       "no update made under a lock is lost. Checks a counter's last read, or updates of the form [read, "
+       "written]"},
+      {"echo", "echo: every request returns its own text"},
+      {"maelstrom-counter", "add and read: each final read is a possible sum of the additions"},
+      {"maelstrom-read-uncommitted",
+       "txn on registers: no read of a value that was never written, and no G0"},
+      {"maelstrom-read-committed", "like maelstrom-read-uncommitted, and no G1a, G1b or G1c"},
+  };
+}
+
 }  // namespace
 
 const std::vector<ModelInfo>& list_models() {
   static const std::vector<ModelInfo> models = [] {
-    std::vector<ModelInfo> all = {
-        {"register",
-         "linearizable reads, writes and compare-and-sets; nil is absent, a mismatch is a fact; register:0 "
-         "begins with 0, as cas-register:0 does"},
-        {"cas-register", "the same as Knossos reads it: a nil read and a failed compare-and-set say nothing"},
-        {"mutex", "acquire and release, one after the other, whoever does them"},
-        {"owned-mutex", "the same, and only the process that acquired it can release it"},
-        {"reentrant-mutex", "the same, and the holder may acquire it again"},
-        {"fenced-mutex", "an owned mutex whose acquires answer with numbers that grow"},
-        {"reentrant-fenced-mutex", "both; the holder gets the same number again"},
-        {"append", "linearizable appends to a text or a list, reads and writes of all of it"},
-        {"fifo-queue", "linearizable enqueue and dequeue; a dequeue of nil found it empty"},
-        {"linearizable-set", "linearizable add, remove, contains and read of all"},
-        {"linearizable-counter", "linearizable add, increment, decrement and read"},
-        {"multi-register",
-         "linearizable transactions of reads and writes of several registers; a nil read says nothing"},
-    };
-    const std::vector<ModelInfo> simple = {
-        {"unique-ids", "generate: no id twice within a key"},
-        {"monotonic-timestamps", "generate or read: each number is larger than those that came before it"},
-        {"counter",
-         "add, increment, decrement, read: reads between what was added for certain and what may have been"},
-        {"set-full", "add and read of all: no element lost, none from nowhere"},
-        {"set-full-linearizable", "the same, and no read misses what was there for certain"},
-        {"total-queue", "enqueue, dequeue, drain: what goes in comes out at least once, in any order"},
-        {"emptied-queue",
-         "the same, but what is missing is only lost if the queue said after its enqueue that it was empty"},
-        {"exactly-once-queue", "as total-queue, and nothing comes out more often than it went in"},
-        {"bank",
-         "read of all accounts, by name or as a list: always the same total, no negative balance; "
-         "bank:{\"total\": 100, "
-         "\"negative-balances\": true} sets rules"},
-        {"bank-transfers",
-         "each final balance is what the transfers leave; bank-transfers:100 gives the accounts' first "
-         "balance"},
-        {"availability",
-         "how much was ok, for how long nothing was; availability:{\"ok-fraction\": 0.99, "
-         "\"gap-seconds\": 5, \"recovery-seconds\": 10} sets limits"},
-        {"convergence",
-         "read: in the end every node reads the same; equal vectors, equal digests at any time"},
-        {"crdt-set", "the same, with add and remove: nothing lost, from nowhere or raised from the dead"},
-        {"crdt-counter", "the same, with add, increment, decrement: reads in bounds, the end a possible sum"},
-        {"crdt-register", "the same, with write: what is read was written; one value, or all that stay"},
-        {"kafka-log",
-         "Jepsen's kafka: send, poll and txn over logs with offsets; nothing lost, twice or back"},
-        {"kafka-log-drained", "the same, and everything was polled in the end: nothing stays unseen"},
-        {"lock-safety", "acquire, release and what they guard: no overlap, overrun, fencing fault or harm"},
-        {"lock-overlap", "two processes never hold one lock at the same time for certain"},
-        {"lock-overrun", "nothing is accepted after its hold was over and while another has the lock"},
-        {"lock-fencing", "fencing tokens are unique, grow, and never go back at the resource"},
-        {"lock-harm", "no update under a lock is lost: a counter's last read, updates of [read, written]"},
-        {"echo", "echo: every request returns its own text"},
-        {"maelstrom-counter", "add and read: each final read is a possible sum of the additions"},
-        {"maelstrom-read-uncommitted", "txn on registers: no value that nobody wrote, no G0"},
-        {"maelstrom-read-committed", "the same, and no G1a, G1b or G1c"},
-    };
+    std::vector<ModelInfo> all = linearizable_model_infos();
+    const std::vector<ModelInfo> simple = simple_model_infos();
     all.insert(all.end(), simple.begin(), simple.end());
     for (const ConsistencyLevelInfo& level : list_consistency_levels())
       all.push_back({level.name, level.text});
@@ -193,8 +221,8 @@ Result<std::unique_ptr<Checker>> make_model_checker(std::string_view name) {
     std::vector<std::string_view> names;
     for (const ModelInfo& info : list_models()) names.push_back(info.name);
     return invalid_argument(
-        fmt::format("there is no model \"{}\"; give one of {}; :VALUE behind a register's says what "
-                    "it holds at the beginning{}",
+        fmt::format("unknown model \"{}\". Choose one of {}. To set a register's initial value, append "
+                    ":VALUE to its name{}",
                     terminal_text(model), fmt::join(names, ", "), did_you_mean(model, names)));
   }
   Value initial;

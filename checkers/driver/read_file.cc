@@ -32,10 +32,11 @@ using Sink = std::function<Status(std::string_view)>;
 Result<File> open_file(const std::string& path) {
   std::error_code ignored;  // Ignored: what cannot be asked about fails to open.
   if (std::filesystem::is_directory(path, ignored)) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("{}: a folder, expected a history file or a run's directory, which has a "
-                             "history.jsonl; of a folder of files say the format, cobra or etcd",
-                             path)};
+    return Error{
+        ErrorCode::kInvalidArgument,
+        fmt::format("{}: is a folder. Pass a history file, or a run's directory that has a history.jsonl. "
+                    "For a folder of Cobra or etcd files, specify the format (cobra or etcd)",
+                    path)};
   }
   File file(std::fopen(path.c_str(), "rb"), &std::fclose);
   // A socket, or the pipe of another user, cannot be opened by its name.
@@ -56,7 +57,7 @@ class Unpacker {
   }
 
   Status feed(std::string_view packed, const Sink& sink) {
-    if (!ready_) return Error{ErrorCode::kResourceExhausted, "no memory to unpack it"};
+    if (!ready_) return Error{ErrorCode::kResourceExhausted, "not enough memory to decompress it"};
     // zlib takes input as non-const for historical reasons and does not write to it.
     stream_.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(packed.data()));  // NOLINT
     stream_.avail_in = static_cast<uInt>(packed.size());

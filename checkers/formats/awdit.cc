@@ -48,7 +48,7 @@ Status append_awdit_lines(std::string& out, const TransactionTable& table, Trans
     if (!access.ok()) return access.error();
     // AWDIT takes every minus sign for a line of dashes.
     if (access->key < 0 || access->value < 0) {
-      return invalid_argument(fmt::format("{} has a negative key or value, and {} has not",
+      return invalid_argument(fmt::format("{} has a negative key or value, which {} does not support",
                                           describe_transaction(table, t), kAwditFormat));
     }
     out += fmt::format("{} {} {}\n", access->write ? 'w' : 'r', access->key, access->value);
@@ -76,7 +76,7 @@ Result<ParsedTransactions> parse_awdit(std::string_view text) {
       continue;
     }
     if (!parse_awdit_line(cursor, line))
-      return cursor.expected("r KEY VALUE, w KEY VALUE, a line of dashes or of equal signs");
+      return cursor.expected("r KEY VALUE, w KEY VALUE, or a line of dashes or equal signs");
     if (transaction == kNoTransaction)
       transaction = builder.begin(builder.session(session), TransactionOutcome::kCommitted, cursor.line());
     const bool initial = line.value == 0 && !zero_written.contains(line.key);

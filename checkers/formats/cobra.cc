@@ -79,10 +79,10 @@ class CobraReader {
       case 'C':
         return commit(cursor, before);
       case 'W':
-        if (!open_) return before.expected("S, the begin of a transaction");
+        if (!open_) return before.expected("S, which begins a transaction");
         return write(cursor);
       case 'R':
-        if (!open_) return before.expected("S, the begin of a transaction");
+        if (!open_) return before.expected("S, which begins a transaction");
         return read_one(cursor);
       default:
         return before.expected("S, W, R or C");
@@ -91,20 +91,20 @@ class CobraReader {
 
   std::optional<Error> begin(ByteCursor& cursor) {
     std::int64_t name = 0;
-    if (!cursor.take_big(name)) return cursor.expected("the transaction's number of eight bytes");
-    if (!skip_time(cursor)) return cursor.expected("the time of eight bytes, as behind the first begin");
+    if (!cursor.take_big(name)) return cursor.expected("an 8-byte transaction number");
+    if (!skip_time(cursor)) return cursor.expected("an 8-byte timestamp, as in the first begin record");
     open_ = name;
     transaction_ = values_.builder().begin(session_, TransactionOutcome::kCommitted, ++transactions_);
     return std::nullopt;
   }
 
   std::optional<Error> commit(ByteCursor& cursor, const ByteCursor& before) {
-    if (!open_) return before.expected("S, the begin of a transaction");
+    if (!open_) return before.expected("S, which begins a transaction");
     const ByteCursor at_name = cursor;
     std::int64_t name = 0;
     if (!cursor.take_big(name) || name != *open_)
-      return at_name.expected(fmt::format("the number of the transaction that is open, {}", *open_));
-    if (!skip_time(cursor)) return cursor.expected("the time of eight bytes, as behind the first begin");
+      return at_name.expected(fmt::format("the number of the open transaction, {}", *open_));
+    if (!skip_time(cursor)) return cursor.expected("an 8-byte timestamp, as in the first begin record");
     open_.reset();
     return std::nullopt;
   }
@@ -119,7 +119,7 @@ class CobraReader {
     std::int64_t key = 0;
     std::int64_t hash = 0;
     if (!cursor.take_big(number) || !cursor.take_big(key) || !cursor.take_big(hash))
-      return cursor.expected("three numbers of a write, eight bytes each");
+      return cursor.expected("the three 8-byte numbers of a write");
     add(true, key, number);
     return std::nullopt;
   }
@@ -131,7 +131,7 @@ class CobraReader {
     std::int64_t hash = 0;
     if (!cursor.take_big(writer) || !cursor.take_big(number) || !cursor.take_big(key) ||
         !cursor.take_big(hash))
-      return cursor.expected("four numbers of a read, eight bytes each");
+      return cursor.expected("the four 8-byte numbers of a read");
     if (contains(kOwnWrites, number)) {
       ++reads_left_out_;
     } else {
@@ -154,9 +154,9 @@ class CobraReader {
     const auto note = [&notes](std::uint64_t count, std::string_view text) {
       if (count > 0) notes.push_back(fmt::format("{} {}", count, text));
     };
-    note(files_left_out_, "files are no .log: left out");
-    note(reads_left_out_, "reads of what Cobra's deletes and garbage collection wrote: left out");
-    note(unfinished_, "transactions have no commit at the end of their logs: nobody knows their outcome");
+    note(files_left_out_, "files were skipped because their names do not end in .log");
+    note(reads_left_out_, "reads were left out because they saw Cobra's deletes or garbage collection");
+    note(unfinished_, "transactions have no commit at the end of their logs, so their outcome is unknown");
     return notes;
   }
 
@@ -207,10 +207,10 @@ class CobraPrinter {
         if (!access.write) continue;
         const Write write{.transaction = name_of(t), .number = kFirstNumber + i};
         if (writes_.try_emplace({access.key, access.value}, write).second) continue;
-        return invalid_argument(
-            fmt::format("{} writes {} to {}, as another write did, and {} has to say which of them was read",
-                        describe_transaction(table_, t), to_text(table_.value_name(access.value)),
-                        to_text(table_.key_name(access.key)), kCobraFormat));
+        return invalid_argument(fmt::format(
+            "{} writes {} to {}, as another write did, but {} must identify the write that each read saw",
+            describe_transaction(table_, t), to_text(table_.value_name(access.value)),
+            to_text(table_.key_name(access.key)), kCobraFormat));
       }
     }
     return {};

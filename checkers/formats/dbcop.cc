@@ -45,7 +45,8 @@ class DbcopReader {
 
   Result<ParsedTransactions> read() && {
     std::string_view start;
-    if (!take_head(cursor_, start)) return cursor_.expected("five numbers and the texts info, start and end");
+    if (!take_head(cursor_, start))
+      return cursor_.expected("five numbers and the strings info, start and end");
     std::uint64_t sessions = 0;
     if (!cursor_.take_count(sessions, kSessionSizeMin)) return no_room("sessions");
     for (std::uint64_t i = 0; i < sessions; ++i) {
@@ -59,7 +60,7 @@ class DbcopReader {
 
  private:
   [[nodiscard]] Error no_room(std::string_view what) const {
-    return cursor_.expected(fmt::format("a number of {} for which the rest of the file has room", what));
+    return cursor_.expected(fmt::format("a number of {} that fits in the rest of the file", what));
   }
 
   Status read_session(std::int64_t name) {
@@ -122,10 +123,9 @@ class DbcopReader {
     std::vector<std::string> notes;
     if (failed_writes_ > 0)
       notes.push_back(
-          fmt::format("{} writes of transactions that succeeded did not: read as aborted", failed_writes_));
+          fmt::format("{} failed writes in committed transactions were read as aborted", failed_writes_));
     if (failed_reads_ > 0)
-      notes.push_back(
-          fmt::format("{} reads of transactions that succeeded did not: left out", failed_reads_));
+      notes.push_back(fmt::format("{} failed reads in committed transactions were left out", failed_reads_));
     return notes;
   }
 
@@ -184,7 +184,7 @@ class DbcopPrinter {
     const std::int64_t* n = name.as_int();
     if (n != nullptr && *n >= 0) return static_cast<std::uint64_t>(*n);
     return invalid_argument(
-        fmt::format("{}: the {} {} is no integer from 0, and DBCop's format has those only",
+        fmt::format("{}: the {} {} is not a non-negative integer, which DBCop's format requires",
                     describe_transaction(table_, t), what, to_text(name)));
   }
 
@@ -192,7 +192,7 @@ class DbcopPrinter {
   [[nodiscard]] Status check_zeros() const {
     const auto ambiguous = [this](KeyIndex key, std::string_view what) {
       return invalid_argument(
-          fmt::format("of key {} {}, and DBCop's format has 0 for the initial value unless 0 is written",
+          fmt::format("key {}: {}, but DBCop's format uses 0 for the initial value unless 0 is written",
                       to_text(table_.key_name(key)), what));
     };
     for (const KeyIndex key : initial_read_) {

@@ -72,7 +72,7 @@ class DbcopJsonReader {
     const Value* data = root->as_map() != nullptr ? root->find("data") : &*root;
     const Value::List* sessions = data != nullptr ? data->as_list() : nullptr;
     if (sessions == nullptr)
-      return invalid_argument("expected an array of sessions, or an object with one as \"data\"");
+      return invalid_argument("expected an array of sessions, or an object with such an array in \"data\"");
     for (const Value& session : *sessions) {
       at_.transaction = 0;
       at_.event = 0;
@@ -129,7 +129,7 @@ class DbcopJsonReader {
   bool add(bool write, const Value& variable, const Value& version, const Value& whole) {
     const std::int64_t* number = version.as_int();
     if (number != nullptr ? *number < 0 : write || !version.is_nil())
-      return expected("a version that is an integer from 0, or null for a read", whole);
+      return expected("a version that is a non-negative integer, or null for a read", whole);
     if (variable.as_int() == nullptr && variable.as_string() == nullptr)
       return expected("a variable that is an integer or a string", whole);
     if (write) {

@@ -26,8 +26,8 @@ Result<ParsedHistory> parse_edn_history(std::string_view text, EdnValues values)
     Value::Map* members = find_members(form.value);
     if (members == nullptr) {
       return invalid_argument(
-          fmt::format("line {}: expected a map, such as {{:process 0, :type :invoke, :f "
-                      ":read, :value nil}}, but it is {}",
+          fmt::format("line {}: expected a map, such as {{:process 0, :type :invoke, :f :read, :value nil}}, "
+                      "but found {}",
                       form.line, quote_briefly(form.value)));
     }
     Result<JepsenOp> op = reader.read(std::move(*members));

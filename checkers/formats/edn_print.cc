@@ -64,7 +64,7 @@ Status append_string(std::string& out, std::string_view text) {
       fmt::format_to(std::back_inserter(out), "\\u{:04x}", half);
       size = 3;
     } else if (size == 0) {
-      return invalid_argument("EDN has no text that is not UTF-8");
+      return invalid_argument("EDN cannot represent a string that is not UTF-8");
     } else if (c == '"' || c == '\\') {
       out += '\\';
       out += c;

@@ -75,9 +75,9 @@ class Reader {
   }
   [[nodiscard]] bool at_end() const { return at_ == text_.size(); }
   void expect_no_more() {
-    if (skip_blank() && !at_end()) fail("more text after the end of the history");
+    if (skip_blank() && !at_end()) fail("unexpected text after the end of the history");
   }
-  void expect(char close) { fail(fmt::format("the text ends, expected '{}'", close)); }
+  void expect(char close) { fail(fmt::format("unexpected end of input, expected '{}'", close)); }
 
   [[nodiscard]] bool failed() const { return problem_.has_value(); }
   [[nodiscard]] Error error() const { return *problem_; }
@@ -124,7 +124,7 @@ class Reader {
   /// A form that has to be there.
   std::optional<Value> read_nested(std::string_view what) {
     if (!skip_blank()) return std::nullopt;
-    if (at_end()) return fail(fmt::format("the text ends, expected {}", what));
+    if (at_end()) return fail(fmt::format("unexpected end of input, expected {}", what));
     return read();
   }
 
@@ -154,11 +154,11 @@ class Reader {
       case '^':
         take();
         if (!read_nested("metadata")) return std::nullopt;
-        return read_nested("the form that the metadata is for");
+        return read_nested("a form after the metadata");
       case ']':
       case ')':
       case '}':
-        return fail(fmt::format("'{}' without its opening", c));
+        return fail(fmt::format("unmatched '{}'", c));
       default:
         return read_token();
     }
@@ -184,8 +184,7 @@ class Reader {
       std::optional<Value> value = read_nested("the value of a key");
       if (!value) return std::nullopt;
       const std::string name = edn_key_name(*key);
-      if (!map.emplace(name, std::move(*value)).second)
-        return fail(fmt::format("the key {} is there twice", name));
+      if (!map.emplace(name, std::move(*value)).second) return fail(fmt::format("duplicate key {}", name));
     }
     return map;
   }
@@ -202,7 +201,7 @@ class Reader {
         return std::nullopt;
       }
     }
-    return fail("the text ends, expected '\"'");
+    return fail("unexpected end of input, expected '\"'");
   }
 
   bool read_escape(std::string& out) {
@@ -253,7 +252,7 @@ class Reader {
     std::string name;
     if (!at_end()) name += take();  // Also a delimiter: \( is a character.
     while (!at_end() && !is_delimiter(peek())) name += take();
-    if (name.empty()) return fail("the text ends, expected a character");
+    if (name.empty()) return fail("unexpected end of input, expected a character");
     if (name == "newline") return "\n";
     if (name == "return") return "\r";
     if (name == "space") return " ";
@@ -271,7 +270,7 @@ class Reader {
 
   std::optional<Value> read_tagged() {
     take();
-    if (at_end()) return fail("the text ends, expected a tag");
+    if (at_end()) return fail("unexpected end of input, expected a tag");
     if (peek() == '{') {
       std::optional<Value> items = read_set();
       if (!items) return std::nullopt;
@@ -283,11 +282,11 @@ class Reader {
       if (name == "##Inf") return std::numeric_limits<double>::infinity();
       if (name == "##-Inf") return -std::numeric_limits<double>::infinity();
       if (name == "##NaN") return std::numeric_limits<double>::quiet_NaN();
-      return fail(fmt::format("{} is none of ##Inf, ##-Inf and ##NaN", name));
+      return fail(fmt::format("{} is not ##Inf, ##-Inf or ##NaN", name));
     }
     const std::string tag = read_word();
     if (tag.empty()) return fail("expected a tag after #");
-    std::optional<Value> value = read_nested("the form that the tag is for");
+    std::optional<Value> value = read_nested("a form after the tag");
     if (!value) return std::nullopt;
     return Value::Map{{"#" + tag, std::move(*value)}};
   }
@@ -298,7 +297,7 @@ class Reader {
     Value::List& list = *items->as_list();
     std::ranges::sort(list);
     const auto twice = std::ranges::adjacent_find(list);
-    if (twice != list.end()) return fail(fmt::format("{} is twice in one set", to_text(*twice)));
+    if (twice != list.end()) return fail(fmt::format("duplicate element {} in a set", to_text(*twice)));
     return items;
   }
 
@@ -331,7 +330,7 @@ class Reader {
     const auto [stop, failure] = std::from_chars(digits.data(), end, integer, 16);
     if (failure == std::errc::result_out_of_range && stop == end) return std::string(word);
     if (failure != std::errc() || stop != end || digits[0] == '-')
-      return fail(fmt::format("{} is no number of 64 bits", word));
+      return fail(fmt::format("{} is not a 64-bit number", word));
     return negative ? -integer : integer;
   }
 
@@ -350,7 +349,7 @@ class Reader {
                               parse_exact_decimal(word) ? "does not fit into 64 bits" : "is not a number"));
     }
     if (digits.size() > 1 && digits[0] == '0' && is_digit(digits[1]))
-      return fail(fmt::format("{} begins with a zero: is it octal?", whole));
+      return fail(fmt::format("{} begins with a zero, but octal numbers are not supported", whole));
     std::int64_t integer = 0;
     const char* end = word.data() + word.size();
     const auto [stop, failure] = std::from_chars(word.data(), end, integer);

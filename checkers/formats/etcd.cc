@@ -100,13 +100,15 @@ class Translator {
     std::vector<std::string> notes;
     if (unknown_revisions_ > 0) {
       notes.push_back(
-          fmt::format("{} compare-and-puts are txn: no answer tells the value of the revision that they "
-                      "expect, or it was put twice",
+          fmt::format("{} compare-and-puts were read as txn, because no response shows the value at the "
+                      "expected revision, or that value was put twice",
                       unknown_revisions_));
     }
     if (deletes_ > 0) {
-      notes.push_back(fmt::format(
-          "{} deletes that found their key are writes of nil; that they found it is not judged", deletes_));
+      notes.push_back(
+          fmt::format("{} deletes that found their key were read as writes of nil. Whether the key existed "
+                      "is not checked",
+                      deletes_));
     }
     return notes;
   }
@@ -138,7 +140,7 @@ class Translator {
     const std::vector<EtcdKeyValue>& found = record.results.front().found;
     if (found.empty()) return meaning;
     if (found.size() > 1 || found.front().key != key)
-      return invalid_argument(fmt::format("a get of \"{}\" is answered with another key", key));
+      return invalid_argument(fmt::format("a get of \"{}\" returned a different key", key));
     meaning.answer = found.front().value;
     if (found.front().revision > 0) meaning.version = static_cast<std::uint64_t>(found.front().revision);
     if (found.front().version > 0) meaning.learned.emplace("key-version", found.front().version);
@@ -339,9 +341,10 @@ class EtcdReader {
       const EtcdRecord& before = records_[i - 1];
       const EtcdRecord& record = records_[i];
       if (record.client != before.client || record.call > before.completed) continue;
-      return invalid_argument(fmt::format(
-          "{}: client {} calls at {}, but its call before ({}) returns at {}; expected one at a time",
-          record.place, record.client, record.call, before.place, before.completed));
+      return invalid_argument(
+          fmt::format("{}: client {} calls at {}, but its previous call ({}) returns at {}. A client must "
+                      "make one call at a time",
+                      record.place, record.client, record.call, before.place, before.completed));
     }
     return {};
   }
@@ -373,17 +376,19 @@ class EtcdReader {
   }
 
   void add_notes(const std::vector<std::string>& more, std::vector<std::string>& notes) const {
-    if (skipped_ > 0) notes.push_back(fmt::format("{} files are no operations.json: left out", skipped_));
+    if (skipped_ > 0)
+      notes.push_back(
+          fmt::format("{} files were skipped because they are not named operations.json", skipped_));
     if (!left_out_.empty()) {
       std::vector<std::string> counts;
       for (const auto& [request, count] : left_out_) counts.push_back(fmt::format("{} {}", count, request));
-      notes.push_back(
-          fmt::format("left out, since they change no key of other operations: {}", fmt::join(counts, ", ")));
+      notes.push_back(fmt::format("left out because they change no key that other operations use: {}",
+                                  fmt::join(counts, ", ")));
     }
     notes.insert(notes.end(), more.begin(), more.end());
     if (spread_ > 0) {
       notes.push_back(fmt::format(
-          "{} txn may change several keys and stand once for each, under processes of their own", spread_));
+          "{} txn may change several keys, so each appears once per key, under a separate process", spread_));
     }
   }
 

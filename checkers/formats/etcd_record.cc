@@ -37,7 +37,8 @@ class RecordReader {
       fail(client, Value(record.client), "an integer from 0 to 2^62");
     record.call = required_integer(whole, "Call");
     record.completed = required_integer(whole, "Return");
-    if (record.completed < record.call) fail("Return", Value(record.completed), "no time before the call");
+    if (record.completed < record.call)
+      fail("Return", Value(record.completed), "a time at or after the call");
     read_request(object(whole, "Input"), record);
     if (!problem_) read_response(object(whole, "Output"), record);
     if (problem_) return *problem_;
@@ -194,7 +195,8 @@ class RecordReader {
   void check_results(const EtcdRecord& record) {
     const std::size_t steps = record.taken().size();
     if (record.results.size() != steps)
-      fail("Results", member(record.answer, "Results"), fmt::format("one of each of {} operations", steps));
+      fail("Results", member(record.answer, "Results"),
+           fmt::format("one result for each of the {} operations", steps));
   }
 
   const Value::Map& members_;

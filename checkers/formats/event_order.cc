@@ -24,11 +24,11 @@ Status follow_processes(History& history) {
     if (op.process == kUnknownProcess || op.process == kNemesisProcess) continue;
     const auto [at, first] = last.try_emplace(op.process, op.time);
     if (op.type == OpType::kInvoke && op.time < at->second) {
-      return invalid_argument(fmt::format(
-          "the times go back, and process {0} begins something at {1} ns that comes behind its answer of {2} "
-          "ns; if these are logs of several clients, give each its own process; else give every operation "
-          "an index, which says the order",
-          op.process, op.time.ns(), at->second.ns()));
+      return invalid_argument(
+          fmt::format("the timestamps are out of order, and process {0} invokes an operation at {1} ns that "
+                      "is listed after its completion at {2} ns. If the file joins the logs of several "
+                      "clients, give each client its own process. Otherwise give every operation an index",
+                      op.process, op.time.ns(), at->second.ns()));
     }
     at->second = op.time = std::max(op.time, at->second);
   }
@@ -61,9 +61,9 @@ class Moment {
       const bool behind = process != kUnknownProcess && process != kNemesisProcess && answers.size() > 1;
       if (behind && goes_on) {
         return invalid_argument(
-            fmt::format("the times go back, so they have to say the order, but processes {} and {} both end "
-                        "one operation "
-                        "and begin another at {} ns; give finer times, or every operation an index",
+            fmt::format("the timestamps are out of order, and sorting by them is ambiguous: processes {} and "
+                        "{} both complete one operation and invoke another at {} ns. Use finer timestamps, "
+                        "or give every operation an index",
                         *goes_on, process, history_[answers.front()].time.ns()));
       }
       if (behind) goes_on = process;
@@ -88,13 +88,15 @@ Result<std::size_t> find_question(const History& history, const Positions& open,
                       (asked.value.is_nil() || said.value.is_nil() || is_answer_to(asked.value, said.value));
     if (!fits) continue;
     if (found) {
-      return invalid_argument(fmt::format(
-          "operation {}: nothing has a process, and it may answer operation {} or {}; say who did what",
-          answer, *found, question));
+      return invalid_argument(
+          fmt::format("operation {}: it could complete operation {} or {}, because no operation has a "
+                      "process. Give every operation a process",
+                      answer, *found, question));
     }
     found = question;
   }
-  if (!found) return invalid_argument(fmt::format("operation {}: answers what nobody asked for", answer));
+  if (!found)
+    return invalid_argument(fmt::format("operation {}: this completion has no matching invocation", answer));
   return *found;
 }
 

@@ -188,19 +188,20 @@ Status ForeignOps::settle_order() {
   if (indexed_) {
     raise_times();
     parsed_.notes.push_back(
-        fmt::format("{} times go back; the order of the index is kept and they are raised to the one before",
+        fmt::format("{} timestamps are out of order. The order of the index was kept, and each was raised to "
+                    "the previous timestamp",
                     times_back_));
     return {};
   }
   if (!timed_) {
     return invalid_argument(
-        "the times go back, and some operations have none, so nothing says the order; give every operation "
-        "its time, or an index");
+        "the timestamps are out of order and some operations have none, so the order is unknown. Give every "
+        "operation a time or an index");
   }
   if (Status ordered = order_by_time(parsed_.history); !ordered.ok()) return ordered;
   parsed_.notes.push_back(
-      fmt::format("{} times go back, as in logs of several clients that were put one behind the other: all "
-                  "operations are put in the order of their times",
+      fmt::format("{} timestamps are out of order, as when the logs of several clients are concatenated. All "
+                  "operations were sorted by time",
                   times_back_));
   return {};
 }
@@ -231,7 +232,7 @@ Result<ParsedHistory> ForeignOps::settle() && {
   if (Status settled = settle_order(); !settled.ok()) return settled.error();
   if (!processes_) {
     if (Status given = give_processes(history); !given.ok()) return given.error();
-    notes.emplace_back("operations have no process: each is taken for one of its own");
+    notes.emplace_back("the operations have no process, so each was given its own");
   }
   for (std::size_t i = 0; i < history.size(); ++i) history[i].index = static_cast<std::int64_t>(i);
   follow_nemesis();
@@ -239,17 +240,17 @@ Result<ParsedHistory> ForeignOps::settle() && {
     split_values(history);
   } else if (has_independent_keys(history)) {
     split_values(history);
-    notes.emplace_back("values are taken for [key value], as jepsen.independent writes them");
+    notes.emplace_back("values were read as [key value], as jepsen.independent writes them");
   }
   if (has_no_invocations(history)) {
     history = with_invocations(std::move(history));
     notes.emplace_back(
-        "there are no invocations: each transaction is taken to begin when the one before it in its "
-        "process was over");
+        "the history has no invocations, so each transaction is assumed to begin when the previous one in "
+        "its process completed");
   }
   if (name_transactions(history))
-    notes.emplace_back("all values are transactions, so all operations are taken for txn");
-  if (write_deletes(history)) notes.emplace_back("deletes are taken for writes of nil");
+    notes.emplace_back("all values are transactions, so all operations were read as txn");
+  if (write_deletes(history)) notes.emplace_back("deletes were read as writes of nil");
   return std::move(parsed_);
 }
 

@@ -100,23 +100,26 @@ std::string_view after_slashes(std::string_view text) {
 
 const std::vector<FormatInfo>& list_formats() {
   static const std::vector<FormatInfo> formats = {
-      {HistoryFormat::kJsonl, "jsonl", "JSON lines, this project's own (docs/formats/history.md)"},
-      {HistoryFormat::kEdn, "edn", "Jepsen's and Knossos's EDN, Porcupine's key-value lines"},
+      {HistoryFormat::kJsonl, "jsonl", "JSON lines, Ordeal's native format (docs/formats/history.md)"},
+      {HistoryFormat::kEdn, "edn", "EDN as written by Jepsen and Knossos, and Porcupine's key-value lines"},
       {HistoryFormat::kEdnIndependent, "edn-independent",
-       "EDN whose values are [key value], of jepsen.independent"},
+       "EDN with [key value] values, as written by jepsen.independent"},
       {HistoryFormat::kJepsenJson, "jepsen-json",
-       "Jepsen's operations in JSON, in an array, as elle-cli reads them, or one after the other"},
+       "Jepsen's operations as JSON objects, either in an array (as elle-cli reads them) or concatenated"},
       {HistoryFormat::kJepsenLog, "jepsen-log",
-       "Jepsen's console log, jepsen.log, and the history.txt of a run"},
+       "Jepsen's console log (jepsen.log), or the history.txt of a Jepsen run"},
       {HistoryFormat::kPlume, "plume",
-       "transactions over registers, r(key,value,session,transaction) a line"},
-      {HistoryFormat::kAwdit, "awdit", "transactions over registers, r KEY VALUE a line, rules between them"},
+       "Plume's register transactions, with one r(key,value,session,transaction) per line"},
+      {HistoryFormat::kAwdit, "awdit",
+       "AWDIT's register transactions, with one r KEY VALUE per line and separator lines between "
+       "transactions"},
       {HistoryFormat::kDbcop, "dbcop",
        "DBCop's history.bincode, which PolySI, VeriStrong and AWDIT read too"},
-      {HistoryFormat::kDbcopJson, "dbcop-json", "DBCop's newer sessions in JSON"},
-      {HistoryFormat::kDbcopText, "dbcop-text", "DBCop's newer text, [x:=1 y==2] a transaction"},
+      {HistoryFormat::kDbcopJson, "dbcop-json", "DBCop's newer JSON format"},
+      {HistoryFormat::kDbcopText, "dbcop-text",
+       "DBCop's newer text format, with transactions such as [x:=1 y==2]"},
       {HistoryFormat::kCobra, "cobra", "a folder of Cobra's logs, one for each client"},
-      {HistoryFormat::kEtcd, "etcd", "a report of etcd's robustness tests, client-N/operations.json"},
+      {HistoryFormat::kEtcd, "etcd", "a report from etcd's robustness tests (client-N/operations.json)"},
   };
   return formats;
 }
@@ -128,7 +131,7 @@ Result<HistoryFormat> parse_format_name(std::string_view name) {
     names.push_back(info.name);
   }
   return Error{ErrorCode::kInvalidArgument,
-               fmt::format("there is no format \"{}\"; give one of {}{}", terminal_text(name),
+               fmt::format("unknown format \"{}\". Choose one of {}{}", terminal_text(name),
                            fmt::join(names, ", "), did_you_mean(name, names))};
 }
 

@@ -20,7 +20,7 @@ namespace {
 /// Whether the value is read back from its JSON; the error says why not.
 Status check_has_json(const Value& value, std::size_t depth = 1) {
   if (const double* number = value.as_double(); number != nullptr && !std::isfinite(*number))
-    return invalid_argument(fmt::format("JSON has no number {}", *number));
+    return invalid_argument(fmt::format("JSON cannot represent the number {}", *number));
   const Value::List* list = value.as_list();
   const Value::Map* map = value.as_map();
   if (list == nullptr && map == nullptr) return {};
@@ -32,9 +32,9 @@ Status check_has_json(const Value& value, std::size_t depth = 1) {
     return {};
   }
   if (map->size() == 1 && map->begin()->first == "base64")
-    return invalid_argument("a map of base64 alone would be read as text");
+    return invalid_argument("a map whose only key is base64 would be read back as a string");
   for (const auto& [name, item] : *map) {
-    if (!is_utf8(name)) return invalid_argument("JSON has no names that are not UTF-8");
+    if (!is_utf8(name)) return invalid_argument("JSON cannot represent a member name that is not UTF-8");
     if (Status status = check_has_json(item, depth + 1); !status.ok()) return status;
   }
   return {};
@@ -78,7 +78,8 @@ class JsonMembers {
     number("ordeal/attempt", op.attempt);
     for (const auto& [name, value] : op.extra) {
       if (is_jepsen_member(name))
-        keep(invalid_argument(fmt::format("the extra member \"{}\" has the name of another", name)));
+        keep(invalid_argument(
+            fmt::format("the extra member \"{}\" has the same name as a standard member", name)));
       add(json_word(name), value);
     }
     Value all(std::move(members_));

@@ -74,7 +74,7 @@ class LogReader {
     Op op;
     const auto& [process, type, f, value] = *fields;
     if (!parse_process(process, op.process))
-      return wrong(process, "a process, an integer from 0 or :nemesis");
+      return wrong(process, "a process: a non-negative integer or :nemesis");
     const std::optional<OpType> parsed = type.starts_with(':') ? parse_op_type(type.substr(1)) : std::nullopt;
     if (!parsed) return wrong(type, ":invoke, :ok, :fail or :info");
     if (f.size() < 2 || !f.starts_with(':')) return wrong(f, "an operation, such as :read");
@@ -89,18 +89,20 @@ class LogReader {
     if (ops_.empty() && skipped_ > 0) {
       return Error{
           ErrorCode::kInvalidArgument,
-          fmt::format("none of {} lines is an operation; expected \"{}: PROCESS \\t :TYPE \\t :F \\t VALUE\"",
-                      skipped_, kMarks[0])};
+          fmt::format(
+              "none of the {} lines is an operation. Expected \"{}: PROCESS \\t :TYPE \\t :F \\t VALUE\"",
+              skipped_, kMarks[0])};
     }
     Result<ParsedHistory> finished = std::move(ops_).settle();
     if (!finished.ok()) return finished;
     ParsedHistory& parsed = *finished;
-    if (skipped_ > 0) parsed.notes.push_back(fmt::format("{} lines are no operations: skipped", skipped_));
+    if (skipped_ > 0)
+      parsed.notes.push_back(fmt::format("skipped {} lines that are not operations", skipped_));
     if (mismatches_ > 0) {
-      parsed.notes.push_back(fmt::format(
-          "{} compare-and-sets failed without a reason: taken to have met another value; the model "
-          "cas-register does not mind what they met",
-          mismatches_));
+      parsed.notes.push_back(
+          fmt::format("{} compare-and-sets failed without a reason, and are assumed to have seen a different "
+                      "value. The model cas-register ignores such failures",
+                      mismatches_));
     }
     return finished;
   }
@@ -150,8 +152,8 @@ class LogReader {
 /// As Porcupine matches it. It skips all other lines without a word.
 Result<std::string> log_number(const Value& value) {
   if (const std::int64_t* n = value.as_int(); n != nullptr && *n >= 0) return fmt::format("{}", *n);
-  return invalid_argument(
-      fmt::format("{} is no integer from 0, and Porcupine reads no other value from a log", to_text(value)));
+  return invalid_argument(fmt::format(
+      "{} is not a non-negative integer, and Porcupine reads no other values from a log", to_text(value)));
 }
 
 /// What an operation is invoked with.
@@ -161,7 +163,7 @@ Result<std::string> log_argument(const Op& call) {
   const Value::List* pair = call.value.as_list();
   if (call.f != "cas" || pair == nullptr || pair->size() != 2)
     return invalid_argument(
-        fmt::format("{} of {} is no read, write or cas of a register", call.f, to_text(call.value)));
+        fmt::format("{} of {} is not a read, write or cas of a register", call.f, to_text(call.value)));
   const Result<std::string> expected = log_number(pair->front());
   const Result<std::string> fresh = log_number(pair->back());
   if (!expected.ok() || !fresh.ok()) return expected.ok() ? fresh : expected;
@@ -182,9 +184,9 @@ class LogPrinter {
     PrintedHistory printed;
     for (const std::string& line : lines_) printed.text += line;
     const auto nemesis = std::ranges::count(history_, kNemesisProcess, &Op::process);
-    note_left_out(static_cast<std::size_t>(nemesis), "events of the nemesis were", printed.notes);
-    note_left_out(failed_, "operations that failed were", printed.notes);
-    note_left_out(met_, "compare-and-sets say which value they met: that was", printed.notes);
+    note_left_out(static_cast<std::size_t>(nemesis), "nemesis events were", printed.notes);
+    note_left_out(failed_, "failed operations were", printed.notes);
+    note_left_out(met_, "values seen by failed compare-and-sets were", printed.notes);
     if (key_ && !key_->is_nil())
       printed.notes.push_back(fmt::format("the key of all operations, {}, was left out", to_text(*key_)));
     return printed;
@@ -195,8 +197,8 @@ class LogPrinter {
     const Op& call = history_[operation.invoke];
     if (key_.value_or(call.key) != call.key) {
       return invalid_argument(
-          fmt::format("its key is {}, that of others {}, and the log has no keys; write edn-independent, or "
-                      "convert the operations of one key alone",
+          fmt::format("its key is {} and other operations have the key {}, but this format has no keys. "
+                      "Convert to edn-independent, or convert one key at a time",
                       to_text(call.key), to_text(*key_)));
     }
     key_ = call.key;

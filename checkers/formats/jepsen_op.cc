@@ -73,7 +73,7 @@ class JepsenMembers {
     if (value == Value(colon_ + "nemesis")) return kNemesisProcess;
     const std::int64_t* n = value ? value->as_int() : nullptr;
     if (n != nullptr && *n >= 0) return ProcessId(*n);
-    fail("process", value, fmt::format("an integer from 0, or {}nemesis", colon_));
+    fail("process", value, fmt::format("a non-negative integer or {}nemesis", colon_));
     return ProcessId(0);
   }
 
@@ -84,7 +84,7 @@ class JepsenMembers {
     if (const std::optional<Value> node = take("ordeal/node")) {
       const std::string* name = node->as_string();
       op.node = name != nullptr ? parse_node_name(*name) : kNoNode;
-      if (op.node == kNoNode) fail("ordeal/node", node, "n and a number from 1");
+      if (op.node == kNoNode) fail("ordeal/node", node, "a node name such as n1");
     }
     if (const std::optional<Value> intended = take("ordeal/intended")) {
       if (intended->as_int() == nullptr) fail("ordeal/intended", intended, "an integer");
@@ -99,7 +99,7 @@ class JepsenMembers {
     if (!value) return std::nullopt;
     const std::int64_t* n = value->as_int();
     if (n != nullptr && *n >= 0) return static_cast<std::uint64_t>(*n);
-    fail(name, value, "an integer from 0");
+    fail(name, value, "a non-negative integer");
     return std::nullopt;
   }
 
@@ -117,14 +117,14 @@ class JepsenMembers {
     const std::string* text = value ? value->as_string() : nullptr;
     if (text != nullptr && !without_colon(*text).empty()) return without_colon(*text);
     if ((!value || value->is_nil()) && value_of_op.as_list() != nullptr) return "txn";
-    fail("f", value, colon_.empty() ? "a string that is not empty" : "a keyword");
+    fail("f", value, colon_.empty() ? "a non-empty string" : "a keyword");
     return {};
   }
 
   void expect_pair(const Op& op) {
     const Value::List* pair = op.value.as_list();
     if (op.type == OpType::kInvoke && !op.value.is_nil() && (pair == nullptr || pair->size() != 2))
-      fail("value", op.value, "[key value], as the format edn-independent has it");
+      fail("value", op.value, "[key value], as the format edn-independent requires");
   }
 
   std::optional<Duration> time() {
@@ -163,11 +163,11 @@ Status JepsenOps::follow_index(std::int64_t index, ProcessId process) {
   const ProcessId other = std::exchange(last_process_, process);
   if (!last || index > *last || (index == *last && process == other)) return {};
   constexpr std::string_view kLogs =
-      "if these are several logs, each counted for itself, leave the index out: then their times order them";
-  if (index == *last)
-    return invalid_argument(fmt::format("the index {} is there twice, so it is no order; {}", index, kLogs));
-  return invalid_argument(fmt::format("the index goes back from {} to {}; sort the operations by it, or, {}",
-                                      *last, index, kLogs));
+      "if the file joins several logs with separate indexes, remove the index so that operations are ordered "
+      "by time";
+  if (index == *last) return invalid_argument(fmt::format("the index {} appears twice; {}", index, kLogs));
+  return invalid_argument(fmt::format(
+      "the index decreases from {} to {}. Sort the operations by index or, {}", *last, index, kLogs));
 }
 
 Result<JepsenOp> JepsenOps::read(Value::Map members) {
@@ -179,7 +179,8 @@ Result<JepsenOp> JepsenOps::read(Value::Map members) {
   const ProcessId process = read->op.process;
   if (!processes_ && process != kNemesisProcess) processes_ = has_process;
   if (process != kNemesisProcess && has_process != *processes_)
-    return invalid_argument(fmt::format("it has process {}, and those before have none", process));
+    return invalid_argument(
+        fmt::format("it has process {}, but earlier operations have no process", process));
   if (!index) return read;
   if (Status follows = follow_index(*index, process); !follows.ok()) return follows.error();
   return read;

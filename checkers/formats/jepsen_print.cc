@@ -32,7 +32,8 @@ class OpPrinter {
     out_ += fmt::format(", :type :{}, :f ", to_text(nemesis ? OpType::kInfo : op_.type));
     keep(append_edn_word(out_, op_.f));
     if (values_ == EdnValues::kIndependent && !nemesis) {
-      if (op_.key.is_nil()) keep(invalid_argument("it has no key, and values are to be [key value]"));
+      if (op_.key.is_nil())
+        keep(invalid_argument("it has no key, but this format needs values of the form [key value]"));
       member("value", Value::List{op_.key, op_.value});
     } else {
       if (!op_.key.is_nil()) member("key", op_.key);
@@ -64,7 +65,8 @@ class OpPrinter {
   }
   void extra(std::string_view name, const Value& value) {
     if (is_jepsen_member(name))
-      keep(invalid_argument(fmt::format("the extra member \"{}\" has the name of another", name)));
+      keep(invalid_argument(
+          fmt::format("the extra member \"{}\" has the same name as a standard member", name)));
     out_ += ", ";
     keep(append_edn_word(out_, name));
     out_ += ' ';
@@ -131,9 +133,12 @@ class EllePrinter {
     }
     Result<PrintedHistory> printed = print_ops(transactions_);
     if (!printed.ok()) return printed;
-    note_left_out(nemesis_, "events of the nemesis were", printed->notes);
-    note_left_out(mismatches_, "compare-and-sets failed: that they met another value was", printed->notes);
-    note_left_out(unknown_, "compare-and-sets may have been: what they then met was", printed->notes);
+    note_left_out(nemesis_, "nemesis events were", printed->notes);
+    note_left_out(mismatches_, "failed compare-and-sets saw a different value, and this fact was",
+                  printed->notes);
+    note_left_out(unknown_,
+                  "compare-and-sets have an unknown outcome, and the values that they may have seen were",
+                  printed->notes);
     return printed;
   }
 
@@ -169,8 +174,8 @@ class EllePrinter {
     if (!value) value = op.key.is_nil() ? micro_ops(op.value) : std::nullopt;
     if (!value)
       return about_op(
-          op, fmt::format("{} of {} is no list of [F KEY VALUE], and no read, write or cas of a key", op.f,
-                          to_text(op.value)));
+          op, fmt::format("{} of {} is neither a list of [F KEY VALUE] nor a read, write or cas of a key",
+                          op.f, to_text(op.value)));
     copy.f = "txn";
     copy.key = {};
     copy.value = *std::move(value);
@@ -195,18 +200,18 @@ class KvText {
     const std::int64_t* integer = value.as_int();
     const std::string* text = value.as_string();
     if (integer == nullptr && text == nullptr)
-      return invalid_argument(fmt::format("the {} {} is no string and no integer", what, to_text(value)));
+      return invalid_argument(fmt::format("the {} {} is not a string or an integer", what, to_text(value)));
     const bool integers = integer != nullptr;
     if (integers_.value_or(integers) != integers)
-      return invalid_argument(fmt::format("the {} {} is {}, but others before were not", what, to_text(value),
+      return invalid_argument(fmt::format("the {} {} is {}, but earlier ones were not", what, to_text(value),
                                           integers ? "an integer" : "a string"));
     integers_ = integers;
     if (integers) return fmt::format("{}", *integer);
     if (text->empty() && !absent)
-      return invalid_argument(fmt::format("the {} is empty, which means absent", what));
+      return invalid_argument(fmt::format("the {} is empty, which this format reads as absent", what));
     if (!is_utf8(*text) || text->find_first_of("\"\\\n\r") != std::string::npos)
-      return invalid_argument(
-          fmt::format("the {} {} has a quote, backslash, line break or no UTF-8", what, to_text(value)));
+      return invalid_argument(fmt::format(
+          "the {} {} contains a quote, a backslash, a line break or invalid UTF-8", what, to_text(value)));
     return *text;
   }
 
@@ -233,10 +238,10 @@ class KvPrinter {
       if (left_out_.contains(op.index)) continue;
       if (Status line = append(op); !line.ok()) return about_op(op, line.error().message);
     }
-    note_left_out(nemesis_, "events of the nemesis were", printed_.notes);
-    note_left_out(failed_, "operations that failed were", printed_.notes);
-    note_left_out(reads_, "reads whose answer nobody knows were", printed_.notes);
-    note_left_out(unknown_, "completions that nobody knows were", printed_.notes);
+    note_left_out(nemesis_, "nemesis events were", printed_.notes);
+    note_left_out(failed_, "failed operations were", printed_.notes);
+    note_left_out(reads_, "reads with an unknown outcome were", printed_.notes);
+    note_left_out(unknown_, "completions with an unknown outcome were", printed_.notes);
     return std::move(printed_);
   }
 
@@ -263,10 +268,10 @@ class KvPrinter {
     const std::string_view word = kv_word(op.f);
     if (word.empty())
       return invalid_argument(fmt::format(
-          "{} is no read, write or append, and Porcupine's lines have get, put and append", op.f));
+          "{} is not a read, write or append, and Porcupine's format has only get, put and append", op.f));
     if (word == "append" && op.value.as_string() == nullptr)
       return invalid_argument(
-          fmt::format("{} is appended, and Porcupine appends texts alone", to_text(op.value)));
+          fmt::format("{} is appended, but Porcupine can append only strings", to_text(op.value)));
     const Result<std::string> key = keys_.text_of(op.key, "key");
     if (!key.ok()) return key.error();
     std::string value = "nil";

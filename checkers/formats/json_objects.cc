@@ -70,13 +70,13 @@ Result<std::optional<JsonObject>> JsonObjects::next() {
   const std::size_t size = size_of_object();
   if (size == 0) {
     return invalid_argument(
-        fmt::format("line {}: the JSON object that begins there does not end, expected '}}'", line_));
+        fmt::format("line {}: the JSON object that starts on this line is not closed, expected '}}'", line_));
   }
   const std::string_view text = text_.substr(0, size);
   Result<Value> value = parse_json(text);
   if (!value.ok()) {
-    return Error{value.error().code, fmt::format("line {}: in the JSON object that begins there, {}", line_,
-                                                 value.error().message)};
+    return Error{value.error().code, fmt::format("line {}: in the JSON object that starts on this line, {}",
+                                                 line_, value.error().message)};
   }
   Value::Map* members = value->as_map();
   // {"base64": "..."} alone is a string.

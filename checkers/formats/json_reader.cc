@@ -47,7 +47,7 @@ class Builder {
     collect(part);
     open_.back().key = std::exchange(text_, {});
     if (open_.back().container.find(open_.back().key) == nullptr) return true;
-    return refuse(error, fmt::format("the key \"{}\" is there twice", open_.back().key));
+    return refuse(error, fmt::format("duplicate key \"{}\"", open_.back().key));
   }
   bool on_string_part(json::string_view part, std::size_t, ErrorCodeRef) { return collect(part); }
   bool on_string(json::string_view part, std::size_t, ErrorCodeRef) {
@@ -147,7 +147,7 @@ Result<JsonDocument> read_json(std::string_view text) {
   return Error{ErrorCode::kInvalidArgument, fmt::format("byte {}: {}", used + 1,
                                                         !problem.empty() ? problem
                                                         : error          ? error.message()
-                                                                         : "more text after the JSON value")};
+                                                                : "unexpected text after the JSON value")};
 }
 
 Result<Value> parse_json(std::string_view text) {

@@ -88,7 +88,7 @@ class OpReader {
     if (!value || value->is_nil()) return std::nullopt;
     const std::int64_t* n = value->as_int();
     if (n != nullptr && *n >= 0) return static_cast<std::uint64_t>(*n);
-    fail(expected(key, *value, "an integer from 0"));
+    fail(expected(key, *value, "a non-negative integer"));
     return std::nullopt;
   }
 
@@ -97,13 +97,12 @@ class OpReader {
     const Value value = required ? take_required(key, kWhat) : take(key).value_or(Value());
     if (const std::string* text = value.as_string(); text != nullptr && (!required || !text->empty()))
       return *text;
-    if (required || !value.is_nil())
-      fail(expected(key, value, required ? "a string that is not empty" : kWhat));
+    if (required || !value.is_nil()) fail(expected(key, value, required ? "a non-empty string" : kWhat));
     return {};
   }
 
   ProcessId process() {
-    constexpr std::string_view kWhat = "an integer from 0, or \"nemesis\"";
+    constexpr std::string_view kWhat = "a non-negative integer or \"nemesis\"";
     const Value value = take_required("process", kWhat);
     if (value == Value("nemesis")) return kNemesisProcess;
     if (const std::int64_t* n = value.as_int(); n != nullptr && *n >= 0) return ProcessId(*n);
@@ -124,7 +123,7 @@ class OpReader {
     const Value value = take("node").value_or(Value());
     if (value.is_nil()) return kNoNode;
     const NodeId node = value.as_string() != nullptr ? parse_node_name(*value.as_string()) : kNoNode;
-    if (node == kNoNode) fail(expected("node", value, "n and a number from 1"));
+    if (node == kNoNode) fail(expected("node", value, "a node name such as n1"));
     return node;
   }
 

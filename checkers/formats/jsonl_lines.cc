@@ -65,8 +65,8 @@ Status JsonlLines::finish(const std::function<Status(std::string_view)>& take,
                           std::vector<std::string>& notes) {
   if (partial_.empty() || failed_) return {};
   if (!is_cut_off(partial_)) return take_line(partial_, take);
-  notes.push_back(
-      fmt::format("line {} has no newline at its end, as when the writer was killed: dropped", count_ + 1));
+  notes.push_back(fmt::format(
+      "dropped line {} because it does not end with a newline. The writer may have been killed", count_ + 1));
   return {};
 }
 

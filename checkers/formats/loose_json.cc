@@ -165,15 +165,16 @@ Status LooseMembers::rewrite_time(Value& time) {
     return invalid_argument(fmt::format("\"time\" is {}, expected {}", to_text(time), expected));
   };
   if (*dated_) {
-    if (!date) return refuse("a date such as 2024-03-01T12:00:00.25Z, like the times before it");
+    if (!date) return refuse("a date such as 2024-03-01T12:00:00.25Z, like the earlier timestamps");
     time = Value(*date);
   } else if (const std::int64_t* whole = time.as_int()) {
     std::int64_t ns = 0;
-    if (__builtin_mul_overflow(*whole, time_unit_ns_, &ns)) return refuse("the unit of the other times");
+    if (__builtin_mul_overflow(*whole, time_unit_ns_, &ns))
+      return refuse("a time in the same unit as the others");
     time = Value(ns);
   } else if (const double* number = time.as_double(); number != nullptr && time_unit_ns_ > 1) {
     if (std::abs(*number) * static_cast<double>(time_unit_ns_) >= 9e18)
-      return refuse("the unit of the other times");
+      return refuse("a time in the same unit as the others");
     // In two parts, because the product would be rounded, and could overtake a whole time.
     const double units = std::floor(*number);
     const auto rest =
@@ -185,8 +186,9 @@ Status LooseMembers::rewrite_time(Value& time) {
 
 void LooseMembers::add_notes(std::vector<std::string>& notes) const {
   if (named_.value_or(false)) {
-    notes.push_back(fmt::format("processes are numbered in order of appearance, and anew after an info: {}{}",
-                                first_names_, next_process_ > kNamesNotedMax ? ", ..." : ""));
+    notes.push_back(
+        fmt::format("processes were numbered in order of appearance, with a new number after each info: {}{}",
+                    first_names_, next_process_ > kNamesNotedMax ? ", ..." : ""));
   }
   if (dated_.value_or(false))
     notes.emplace_back("times are read as ISO 8601, in UTC unless they have an offset");
@@ -249,9 +251,10 @@ Result<ParsedHistory> parse_loose_jsonl(std::string_view text) {
   }
   loose.add_notes(parsed.notes);
   if (first_index != 0) parsed.notes.emplace_back("the index counts from 1");
-  if (!nodes.empty()) parsed.notes.emplace_back("nodes are called n1, n2, ... in order of appearance");
+  if (!nodes.empty()) parsed.notes.emplace_back("nodes were renamed n1, n2, ... in order of appearance");
   if (parsed.notes.empty())
-    parsed.notes.emplace_back("the operations are not one to a line, so each JSON object is read as one");
+    parsed.notes.emplace_back(
+        "the file does not have one operation per line, so each JSON object was read as one operation");
   return parsed;
 }
 

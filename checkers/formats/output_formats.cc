@@ -28,8 +28,8 @@ Status check_one_database(const History& history) {
     const bool single = op.f == "read" || op.f == "write" || op.f == "cas";
     if (single || op.key.is_nil() || op.process == kNemesisProcess) continue;
     return invalid_argument(
-        fmt::format("operation {}: it is a transaction of database {}, and the format has one database; "
-                    "convert each alone",
+        fmt::format("operation {}: it belongs to database {}, but this format holds only one database. "
+                    "Convert each database separately",
                     op.index, to_text(op.key)));
   }
   return {};
@@ -48,22 +48,22 @@ Result<PrintedHistory> print_plain(const TransactionTable& table, OutputFormat f
 
 const std::vector<OutputFormatInfo>& list_output_formats() {
   static const std::vector<OutputFormatInfo> formats = {
-      {OutputFormat::kJsonl, "jsonl", "JSON lines, this project's own (docs/formats/history.md)"},
-      {OutputFormat::kEdn, "edn", "Jepsen's EDN, an operation a line"},
+      {OutputFormat::kJsonl, "jsonl", "JSON lines, Ordeal's native format (docs/formats/history.md)"},
+      {OutputFormat::kEdn, "edn", "Jepsen's EDN, with one operation per line"},
       {OutputFormat::kEdnIndependent, "edn-independent",
-       "the same with values [key value], as Jepsen and Knossos tell several registers apart"},
-      {OutputFormat::kElleEdn, "elle-edn", "EDN of transactions alone, as Elle wants them"},
+       "Jepsen's EDN with [key value] values, which Jepsen and Knossos use for independent registers"},
+      {OutputFormat::kElleEdn, "elle-edn", "EDN with only transactions, as Elle expects"},
       {OutputFormat::kJepsenJson, "jepsen-json",
        "Jepsen's operations in a JSON array, as elle-cli reads them"},
       {OutputFormat::kJepsenLog, "jepsen-log",
        "Jepsen's console log of one register, as Porcupine's etcd test reads it"},
       {OutputFormat::kPorcupineKv, "porcupine-kv",
        "gets, puts and appends, as Porcupine's key-value test reads them"},
-      {OutputFormat::kPlume, "plume", "Plume's transactions over registers"},
-      {OutputFormat::kAwdit, "awdit", "AWDIT's own text, for its tests"},
+      {OutputFormat::kPlume, "plume", "Plume's register transactions"},
+      {OutputFormat::kAwdit, "awdit", "the text format of AWDIT's tests"},
       {OutputFormat::kDbcop, "dbcop", "DBCop's history.bincode, which PolySI, VeriStrong and AWDIT read too"},
       {OutputFormat::kCobra, "cobra",
-       "Cobra's logs, a folder of them, which PolySI, VeriStrong and AWDIT read too"},
+       "a folder of Cobra's logs, which PolySI, VeriStrong and AWDIT read too"},
   };
   return formats;
 }
@@ -75,7 +75,7 @@ Result<OutputFormat> parse_output_format_name(std::string_view name) {
     names.push_back(info.name);
   }
   return invalid_argument(
-      fmt::format("there is no format \"{}\" to write; give one of {}", name, fmt::join(names, ", ")));
+      fmt::format("unknown output format \"{}\". Choose one of {}", name, fmt::join(names, ", ")));
 }
 
 bool is_written_as_folder(OutputFormat format) {
@@ -113,7 +113,8 @@ Result<PrintedHistory> print_history(const History& history, OutputFormat format
 Result<PrintedHistory> print_transactions(const TransactionTable& table, OutputFormat format) {
   if (!takes_bare_transactions(format))
     return invalid_argument(
-        "these transactions have no times, so only plume, awdit, dbcop and cobra can have them");
+        "these transactions have no timestamps, so they can be converted only to plume, awdit, dbcop or "
+        "cobra");
   Result<PlainTransactions> plain = make_plain(table);
   if (!plain.ok()) return plain.error();
   Result<PrintedHistory> printed = print_plain(plain->table, format);

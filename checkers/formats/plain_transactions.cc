@@ -20,7 +20,7 @@ bool is_integer_from(std::int64_t least, const Value& name) {
 Result<std::int64_t> plain_integer(const Value& name, std::string_view what, std::string_view format) {
   if (const std::int64_t* number = name.as_int()) return *number;
   return invalid_argument(
-      fmt::format("{} {} is no integer, and {} has integers only", what, to_text(name), format));
+      fmt::format("{} {} is not an integer, and {} supports only integers", what, to_text(name), format));
 }
 
 class PlainMaker {
@@ -107,8 +107,8 @@ class PlainMaker {
     std::vector<std::string> notes;
     if (unknown_ > 0) {
       notes.push_back(
-          fmt::format("of {} transactions of unknown outcome {} were read from and are committed; the rest, "
-                      "which nobody saw, are aborted",
+          fmt::format("of {} transactions with an unknown outcome, {} were read from and count as committed. "
+                      "The rest count as aborted",
                       unknown_, seen_));
     }
     if (number_keys_) notes.push_back(fmt::format("{} keys are numbered from 1", table_.key_count()));
@@ -145,7 +145,7 @@ class CommittedMaker {
     Result<TransactionTable> table = std::move(builder_).finish();
     if (!table.ok()) return table.error();
     PlainTransactions committed{.table = std::move(table).value(), .notes = {}};
-    note_left_out(aborted_, "transactions that aborted and were not read from were", committed.notes);
+    note_left_out(aborted_, "aborted transactions that were never read from were", committed.notes);
     note_left_out(empty_, "transactions without a read or write were", committed.notes);
     return committed;
   }
@@ -168,8 +168,9 @@ class CommittedMaker {
     for (std::uint32_t i = table_.access_begin(t); i < table_.access_begin(t + 1); ++i) {
       const Access access = table_.access(i);
       if (!access.write && aborted_writes_.contains({access.key, access.value})) {
-        return invalid_argument(fmt::format("{} reads what an aborted transaction wrote, and {} has none",
-                                            describe_transaction(table_, t), format_));
+        return invalid_argument(fmt::format(
+            "{} reads a value from an aborted transaction, but {} cannot represent aborted transactions",
+            describe_transaction(table_, t), format_));
       }
       builder_.add(fresh, {.write = access.write,
                            .key = builder_.key(table_.key_name(access.key)),
@@ -207,14 +208,14 @@ Result<PlainAccess> plain_access(const TransactionTable& table, TransactionIndex
   if (!value.ok()) return value.error();
   if (*value == 0 && (access.write || !initial)) {
     return invalid_argument(fmt::format(
-        "{} {} {}, and {} keeps 0 for what nobody wrote", describe_transaction(table, transaction),
+        "{} {} {}, but {} reserves 0 for the initial value", describe_transaction(table, transaction),
         access.write ? "writes" : "reads", to_text(table.value_name(access.value)), format));
   }
   return PlainAccess{.write = access.write, .key = *key, .value = *value};
 }
 
 Error unknown_outcome(const TransactionTable& table, TransactionIndex transaction, std::string_view format) {
-  return invalid_argument(fmt::format("nobody knows whether {} took effect, and {} cannot say that",
+  return invalid_argument(fmt::format("the outcome of {} is unknown, which {} cannot represent",
                                       describe_transaction(table, transaction), format));
 }
 

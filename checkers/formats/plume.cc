@@ -24,8 +24,8 @@ Status append_lines(std::string& out, const TransactionTable& table, Transaction
                     std::int64_t committed) {
   const Value session = table.session_name(table.session_of(t));
   if (session.as_int() == nullptr) {
-    return invalid_argument(
-        fmt::format("session {} is no integer, and {} has integers only", to_text(session), kPlumeFormat));
+    return invalid_argument(fmt::format("session {} is not an integer, and {} supports only integers",
+                                        to_text(session), kPlumeFormat));
   }
   const std::int64_t number = table.outcome(t) == TransactionOutcome::kCommitted ? committed : kAborted;
   for (std::uint32_t i = table.access_begin(t); i < table.access_begin(t + 1); ++i) {
@@ -115,8 +115,8 @@ Status PlumeReader::find(const Line& line, SessionIndex session, std::uint64_t n
                                                            static_cast<std::uint64_t>(line.transaction))});
   } else if (transactions_[name].session != session) {
     return invalid_argument(
-        fmt::format("line {}: transaction {} was in another session before; expected numbers "
-                    "that are unique in the whole file",
+        fmt::format("line {}: transaction {} already appeared in another session. Transaction numbers must "
+                    "be unique in the whole file",
                     number, line.transaction));
   }
   transaction = transactions_[name].transaction;
@@ -133,7 +133,7 @@ Result<ParsedTransactions> PlumeReader::finish() && {
   ParsedTransactions parsed{.table = std::move(table).value(), .notes = {}};
   if (initial_writes_ > 0) {
     parsed.notes.push_back(
-        fmt::format("the first {} writes, of 0, were left out: 0 is what every key holds at the beginning",
+        fmt::format("the first {} writes were left out because they write 0, the initial value of every key",
                     initial_writes_));
   }
   return parsed;

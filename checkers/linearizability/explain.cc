@@ -47,7 +47,7 @@ class Explainer {
     witness.key = slice_.key;
     if (contradicts_itself()) {
       constexpr std::string_view kText =
-          "{} cannot be right: it reports a mismatch, yet saw {}, the value that it expected";
+          "{} cannot be right: it reports a mismatch, but it saw the expected value {}";
       witness.stuck.push_back(step(answer_, fmt::format(kText, describe(history_, answer_), wanted_text())));
       return witness;
     }
@@ -139,8 +139,8 @@ class Explainer {
     const std::string start = describe(history_, answer_) + " cannot come next: ";
     if (action_.kind != ActionKind::kDeny) return fmt::format("{}{}, but {}", start, claim(), state_text_);
     constexpr std::string_view kText =
-        "{}its mismatch says that the register did not hold {} at some time while it was open, but {}, and "
-        "nothing else could change it then";
+        "{}its mismatch implies that the register did not hold {} at some point during the operation, but "
+        "{}, and no other operation could have changed it";
     return fmt::format(kText, start, wanted_text(), state_text_);
   }
 
@@ -188,7 +188,7 @@ class Explainer {
   void add_impossible(Witness& witness, const Origin& origin) const {
     const std::string value = wanted_text();
     const std::string why = origin.aborted != nullptr
-                                ? fmt::format("only an operation that failed ever wrote {}", value)
+                                ? fmt::format("only a failed operation ever wrote {}", value)
                             : origin.late != nullptr ? fmt::format("{} was first written later", value)
                                                      : fmt::format("no operation ever wrote {}", value);
     witness.stuck.push_back(step(
@@ -198,7 +198,7 @@ class Explainer {
           step(*origin.aborted, describe(history_, *origin.aborted) + " failed, so it did not happen"));
     } else if (origin.late != nullptr) {
       add_bystander(witness, *origin.late,
-                    describe(history_, *origin.late) + " was invoked after that answer");
+                    describe(history_, *origin.late) + " was invoked after that response");
     }
   }
 
@@ -208,23 +208,23 @@ class Explainer {
     if (std::any_of(witness.stuck.begin(), witness.stuck.end(), is_writer)) return;  // It has its sentence.
     const std::string name_of_writer = describe(history_, writer);
     std::string& why = witness.stuck.front().text;
-    why += fmt::format("; {} is from {}", wanted_text(), name_of_writer);
+    why += fmt::format("; {} was written by {}", wanted_text(), name_of_writer);
     if (std::any_of(witness.longest.begin(), witness.longest.end(), is_writer)) {
-      why += ", which is overwritten";
+      why += ", and then overwritten";
       return;
     }
     const bool over = furthest_.last_change && writer.completed() &&
                       writer.complete < operation(*furthest_.last_change).invoke;
     add_bystander(
         witness, writer,
-        over ? fmt::format("{} was over before {} began", name_of_writer, name(*furthest_.last_change))
-             : name_of_writer + " has its place before these operations");
+        over ? fmt::format("{} completed before {} began", name_of_writer, name(*furthest_.last_change))
+             : name_of_writer + " is ordered before these operations");
   }
 
   /// The answer is the value of the beginning: says who had written over it by then.
   void add_beginning(Witness& witness) const {
     std::string& why = witness.stuck.front().text;
-    why += fmt::format("; {} was there only at the beginning", wanted_text());
+    why += fmt::format("; {} was only the initial value", wanted_text());
     const OperationRow* first = nullptr;
     for (const OperationRow& other : slice_.operations) {
       if (other.invoke > answer_.invoke) break;
@@ -234,8 +234,8 @@ class Explainer {
     }
     const auto is_first = [&](const WitnessStep& step) { return step.invoke == first->invoke; };
     if (first == nullptr || std::any_of(witness.longest.begin(), witness.longest.end(), is_first)) return;
-    why += ", before " + describe(history_, *first);
-    add_bystander(witness, *first, describe(history_, *first) + " wrote over the value of the beginning");
+    why += ", and was overwritten by " + describe(history_, *first);
+    add_bystander(witness, *first, describe(history_, *first) + " overwrote the initial value");
   }
 
   /// The values that would lead to the one that the stuck operation looks for, by operations of the core.
@@ -274,7 +274,7 @@ class Explainer {
       return fmt::format("{} cannot come next: it expects {}, but {}{}", name(i), value_text(action.expects),
                          subject(), value_text(state()));
     }
-    return fmt::format("{} may come next, but no order that goes on from there explains the answer above",
+    return fmt::format("{} may come next, but no order that continues from there explains the response above",
                        name(i));
   }
 

@@ -32,10 +32,10 @@ std::string explain_unknown(const HistoryTable& history, const KeySlice& slice, 
   std::string why;
   switch (result.end) {
     case SearchEnd::kSteps:
-      why = fmt::format("the limit of {} states is used up", budget.steps_max);
+      why = fmt::format("the limit of {} states was reached", budget.steps_max);
       break;
     case SearchEnd::kBytes:
-      why = fmt::format("the limit of {} bytes of memory is used up", budget.bytes_max);
+      why = fmt::format("the limit of {} bytes of memory was reached", budget.bytes_max);
       break;
     default:
       why = "the check was stopped";
@@ -45,10 +45,10 @@ std::string explain_unknown(const HistoryTable& history, const KeySlice& slice, 
                     result.bytes, slice.operations.size());
   if (!result.furthest) return why;
   const auto& last = ops[result.furthest->returning];
-  why += fmt::format("; the search came to {}, {} other operations were open",
+  why += fmt::format(". The search reached {}, with {} other operations open",
                      describe(history, slice.operations[last.operation]), result.furthest->waiting.size());
   if (result.steps - result.furthest->steps < kStuckStepsMin) return why;  // It still came further.
-  return why + fmt::format("; it is stuck in the segment from operation {} to operation {}",
+  return why + fmt::format(". It is stuck between operation {} and operation {}",
                            history.number(ops[result.furthest->back_to].invoke), history.number(last.invoke));
 }
 
@@ -189,7 +189,8 @@ class RegisterJudge {
     if (result.end == SearchEnd::kNone) {
       decision.core = shrink(part, *result.furthest, rest);
     } else {
-      decision.why = "no order explains every answer; the search for a short story of it was given up";
+      decision.why =
+          "no order explains every response. The search for a minimal counterexample was abandoned";
     }
     return decision;
   }

@@ -67,7 +67,7 @@ std::string_view name_of(MonitorViolation::Kind kind, const Op& answer) {
     case Kind::kOrder:
       return updates ? "lost update" : "stale read";
     case Kind::kUnwritten:  // What is over for certain is forgotten.
-      return updates ? "update of a stale or made-up value" : "read of a stale or made-up value";
+      return updates ? "update of a stale or never-written value" : "read of a stale or never-written value";
     case Kind::kLostUpdate:
     case Kind::kCasCircle:
     case Kind::kAbortedRead:

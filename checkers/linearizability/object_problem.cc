@@ -295,13 +295,14 @@ Witness explain(SequentialObject& object, const HistoryTable& history, const Key
     const bool tells = whole && !object.looks(core.problem[i].action);
     witness.longest.push_back(step(i, tells ? ": " + object.state_text(state) : std::string()));
   }
-  witness.state = state == kForgotten ? "a state that no answer shows" : object.state_text(state);
+  witness.state = state == kForgotten ? "a state that no response reveals" : object.state_text(state);
   const auto accuse = [&](std::size_t i) {
     const bool fits = state == kForgotten || object.apply(core.problem[i].action, state);
     if (!fits) return " cannot come next: " + object.refusal(core.problem[i].action, state);
-    return std::string(state == kForgotten
-                           ? " cannot come next: no order of what was open leads to its answer"
-                           : " may come next, but no order that goes on from there explains every answer");
+    return std::string(
+        state == kForgotten
+            ? " cannot come next: no order of the concurrent operations produces its response"
+            : " may come next, but no order that continues from there explains every response");
   };
   witness.stuck.push_back(step(furthest.returning, accuse(furthest.returning)));
   for (std::size_t i = 0; i < furthest.waiting.size() && i < kWaitingMax; ++i) {

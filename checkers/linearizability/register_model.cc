@@ -52,7 +52,7 @@ class Translator {
     if (semantics_.kind == RegisterKind::kMutex) {
       if (f == names_.acquire) return lock(kMutexFree, kMutexHeld, outcome);
       if (f == names_.release) return lock(kMutexHeld, kMutexFree, outcome);
-      return unsupported(operation, "a mutex has acquire and release");
+      return unsupported(operation, "a mutex supports only acquire and release");
     }
     if (f == names_.read) return read(operation, outcome);
     if (f == names_.write || f == names_.cas) {
@@ -60,11 +60,12 @@ class Translator {
     }
     if (f == names_.write) return write(operation, outcome);
     if (f == names_.cas) return cas(operation, outcome);
-    return unsupported(operation, "a register has read, write and cas");
+    return unsupported(operation, "a register supports only read, write and cas");
   }
   [[nodiscard]] Error unsupported(const OperationRow& operation, std::string_view known) const {
-    return {ErrorCode::kUnsupported, fmt::format("operation {} is {}; {}", history_.number(operation.invoke),
-                                                 history_.f_text(operation.invoke), known)};
+    return {ErrorCode::kUnsupported,
+            fmt::format("operation {} is {}, but {}", history_.number(operation.invoke),
+                        history_.f_text(operation.invoke), known)};
   }
 
   ValueId number(Cell value) { return values_.number(value); }
@@ -92,7 +93,7 @@ class Translator {
     const auto pair = history_.pool().as_pair(history_.value(operation.invoke));
     if (!pair) {
       return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("operation {}: the value of a cas is [expected new], not {}",
+                   fmt::format("operation {}: the value of a cas must be [expected new], not {}",
                                history_.number(operation.invoke),
                                to_text(history_.pool().value(history_.value(operation.invoke))))};
     }

@@ -17,17 +17,17 @@ bool is_read(const MonitoredAction& action) {
 std::string_view to_text(MonitorViolation::Kind kind) {
   switch (kind) {
     case Kind::kUnwritten:
-      return "a value that was not there";
+      return "a value that the register did not hold";
     case Kind::kStale:
-      return "stale value of a chain of compare-and-sets";
+      return "stale value in a chain of compare-and-sets";
     case Kind::kLostUpdate:
       return "lost update";
     case Kind::kCasCircle:
-      return "circle of compare-and-sets";
+      return "cycle of compare-and-sets";
     case Kind::kAbortedRead:
       return "aborted read";
     case Kind::kOrder:
-      return "values that have to precede each other";
+      return "cycle in the order of values";
   }
   return "";
 }

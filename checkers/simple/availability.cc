@@ -122,7 +122,7 @@ class AvailabilityRun {
     if (!history_.has_times())
       return std::move(builder_).finish(fmt::format("{} of {} operations were ok", all_.ok, all_.all()));
     return std::move(builder_).finish(
-        fmt::format("{} of {} operations were ok; the longest time without one was {:.6f}s{}", all_.ok,
+        fmt::format("{} of {} operations were ok; the longest gap between successes was {:.6f}s{}", all_.ok,
                     all_.all(), gap_.length.seconds(), silent_nodes_));
   }
 
@@ -221,11 +221,11 @@ class AvailabilityRun {
     if (!limits_.ok_fraction || all_.ok_fraction() >= *limits_.ok_fraction) return;
     std::vector<WitnessStep> steps;
     for (const OperationRow& operation : not_ok_)
-      steps.push_back(
-          step(operation, outcome_of(history_, operation) == OpType::kFail ? "failed" : "ended unknown"));
+      steps.push_back(step(
+          operation, outcome_of(history_, operation) == OpType::kFail ? "failed" : "had an unknown outcome"));
     accuse("too-few-ok", std::move(steps),
-           fmt::format("{} of {} operations were ok, a fraction of {:.6f}; {} was asked for", all_.ok,
-                       all_.all(), all_.ok_fraction(), *limits_.ok_fraction));
+           fmt::format("{} of {} operations were ok, a fraction of {:.6f}; the required fraction is {}",
+                       all_.ok, all_.all(), all_.ok_fraction(), *limits_.ok_fraction));
   }
 
   void judge_gap() {
@@ -233,11 +233,11 @@ class AvailabilityRun {
     if (!history_.has_times()) return builder_.give_up(kNoTimes);
     if (gap_.length.seconds() <= *limits_.gap_seconds) return;
     std::vector<WitnessStep> steps;
-    if (gap_.before) steps.push_back(step(*gap_.before, "was the last to be ok"));
-    if (gap_.after) steps.push_back(step(*gap_.after, "was the next to be ok"));
+    if (gap_.before) steps.push_back(step(*gap_.before, "was the last success before the gap"));
+    if (gap_.after) steps.push_back(step(*gap_.after, "was the first success after the gap"));
     accuse("gap-too-long", std::move(steps),
-           fmt::format("nothing was ok for {:.6f}s from {:.6f}s on; {}s were allowed", gap_.length.seconds(),
-                       gap_.from.seconds(), *limits_.gap_seconds));
+           fmt::format("no operation succeeded for {:.6f}s, starting at {:.6f}s; the limit is {}s",
+                       gap_.length.seconds(), gap_.from.seconds(), *limits_.gap_seconds));
   }
 
   void judge_recovery() {
@@ -266,7 +266,7 @@ class AvailabilityRun {
         note_silent_nodes(periods.back());
       }
       if (!limits_.nothing_is_valid && !heal_)
-        builder_.give_up("no fault was healed: nothing can be said of the recovery");
+        builder_.give_up("no fault was healed, so recovery could not be checked");
       if (!limits_.nothing_is_valid && !recovery_)
         builder_.give_up("the history ends too soon after the last fault was healed");
     }
@@ -311,7 +311,7 @@ class AvailabilityRun {
       if (fault.start < crash && (last == nullptr || fault.end.value_or(crash) >= last->end.value_or(crash)))
         last = &fault;
     }
-    if (last == nullptr) return "and no fault had struck it";
+    if (last == nullptr) return "before any fault was injected";
     if (last->end.value_or(crash) >= crash) return fmt::format("during a fault ({})", last->kind);
     return fmt::format("{:.3f}s after the last fault ({})",
                        (history_.time(crash) - history_.time(*last->end)).seconds(), last->kind);
@@ -336,13 +336,14 @@ class AvailabilityRun {
       if (calm.healed) {
         steps.push_back({.invoke = *calm.healed, .complete = std::nullopt, .text = {}});
         steps.back().text =
-            fmt::format("the last fault was over at {:.6f}s", history_.time(*calm.healed).seconds());
+            fmt::format("the last fault was healed at {:.6f}s", history_.time(*calm.healed).seconds());
       }
       steps.push_back({.invoke = time.first, .complete = std::nullopt, .text = {}});
-      steps.back().text = fmt::format("{} was the first to ask in vain", history_.when(time.first));
+      steps.back().text =
+          fmt::format("{} was the first request that was not served", history_.when(time.first));
       accuse("recovery-too-long", std::move(steps),
-             fmt::format("nobody was served for {:.3f}s, from {:.3f}s until {}, though no fault was in "
-                         "force{}; {}s were allowed",
+             fmt::format("no request was served for {:.3f}s, from {:.3f}s until {}, though no fault was "
+                         "active{}; the limit is {}s",
                          time.length().seconds(), time.from.seconds(), end_text(calm, time),
                          told_text(outage.told), *limits_.recovery_seconds));
     }
@@ -423,8 +424,7 @@ class AvailabilityRun {
     if (refusals < kRefusalsMin || told == kDiskFull || blames_clients(asked, time)) return;
     const std::string why = fmt::format(
         "no {} was served for {:.3f}s from {:.3f}s on, though no fault was active and this kind of operation "
-        "had "
-        "worked before{}; {}s were allowed",
+        "had worked before{}; the limit is {}s",
         kind, time.length().seconds(), time.from.seconds(), told_text(told), *limits_.recovery_seconds);
     accuse("kind-not-recovered", {{.invoke = time.first, .complete = std::nullopt, .text = why}}, why);
   }
@@ -450,7 +450,7 @@ class AvailabilityRun {
   }
 
   [[nodiscard]] static std::string told_text(const std::string& told) {
-    return told.empty() ? "" : fmt::format(" (clients were told: {})", told);
+    return told.empty() ? "" : fmt::format(" (client errors: {})", told);
   }
 
   /// The others may hide a node that never rejoins.
@@ -496,8 +496,8 @@ class AvailabilityRun {
   static constexpr std::string_view kRunEnded = "the run ended";
   /// What a node answers when the machine gives it no room: none of its own failures.
   static constexpr std::string_view kDiskFull = "disk_full";
-  static constexpr const char* kNobodyAsked = "no client did anything";
-  static constexpr const char* kNoTimes = "the history has no times, so nobody knows how long anything took";
+  static constexpr const char* kNobodyAsked = "the history has no client operations";
+  static constexpr const char* kNoTimes = "the history has no timestamps, so durations cannot be checked";
 
   const HistoryTable& history_;
   const AvailabilityLimits limits_;
@@ -536,7 +536,7 @@ Result<AvailabilityLimits> AvailabilityLimits::parse(const Value& value) {
   if (limits.ok_fraction || value.is_nil()) return limits;
   const Value::Map* map = value.as_map();
   if (map == nullptr)
-    return Error{ErrorCode::kInvalidArgument, "the limits of availability are no map and no number"};
+    return Error{ErrorCode::kInvalidArgument, "the availability limits must be a map or a number"};
   for (const auto& [name, limit] : *map) {
     std::optional<double>* const member = name == "ok-fraction"        ? &limits.ok_fraction
                                           : name == "gap-seconds"      ? &limits.gap_seconds
@@ -545,13 +545,14 @@ Result<AvailabilityLimits> AvailabilityLimits::parse(const Value& value) {
     if (member == nullptr) {
       return Error{
           ErrorCode::kInvalidArgument,
-          fmt::format("availability has no limit \"{}\"; give ok-fraction, gap-seconds, recovery-seconds",
-                      name)};
+          fmt::format(
+              "unknown availability limit \"{}\". Choose from ok-fraction, gap-seconds and recovery-seconds",
+              name)};
     }
     *member = as_number(limit);
     if (!*member)
       return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("the limit {} is {}, which is no number", name, to_text(limit))};
+                   fmt::format("the limit {} is {}, which is not a number", name, to_text(limit))};
   }
   return limits;
 }

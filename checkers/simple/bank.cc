@@ -85,7 +85,7 @@ class BankRun {
     const auto balances = balances_in(result);
     if (!balances) {
       return builder_.give_up(fmt::format(
-          "operation {} read {}, which is no map from accounts to balances and no list of balances",
+          "operation {} read {}, which is neither a map from accounts to balances nor a list of balances",
           history_.number(operation.invoke), to_text(result)));
     }
     builder_.add("reads", 1);
@@ -95,8 +95,9 @@ class BankRun {
       read.accounts.push_back(name);
       const std::int64_t* amount = balance.as_int();
       if (amount == nullptr && !balance.is_nil()) {
-        return builder_.give_up(fmt::format("operation {} read {} for account {}; balances are integers",
-                                            operation.invoke, to_text(balance), account));
+        return builder_.give_up(
+            fmt::format("operation {} read {} for account {}, but balances must be integers",
+                        operation.invoke, to_text(balance), account));
       }
       if (amount == nullptr) {
         accuse("missing-balance", operation,
@@ -116,7 +117,7 @@ class BankRun {
 
   void accuse_accounts(const Read& read, const Value::List& accounts) {
     accuse("other-accounts", read.operation,
-           fmt::format("{} read the accounts {}, and other reads have {}",
+           fmt::format("{} read the accounts {}, but other reads have {}",
                        who_and_when(history_, read.operation), to_text(read.accounts), to_text(accounts)));
   }
 
@@ -159,7 +160,7 @@ Result<BankRules> BankRules::parse(const Value& value) {
   BankRules rules;
   if (value.as_int() != nullptr) rules.total = *value.as_int();
   if (rules.total || value.is_nil()) return rules;
-  if (value.as_map() == nullptr) return invalid_argument("the rules of a bank are no map and no integer");
+  if (value.as_map() == nullptr) return invalid_argument("the bank rules must be a map or an integer");
   for (const auto& [name, rule] : *value.as_map()) {
     if (name == "total" && rule.as_int() != nullptr) {
       rules.total = *rule.as_int();
@@ -167,8 +168,8 @@ Result<BankRules> BankRules::parse(const Value& value) {
       rules.negative_balances = *rule.as_bool();
     } else {
       return invalid_argument(fmt::format(
-          "a bank has no rule {}: {}; give total, an integer, and negative-balances, true or false", name,
-          to_text(rule)));
+          "invalid bank rule {}: {}. The rules are total (an integer) and negative-balances (true or false)",
+          name, to_text(rule)));
     }
   }
   return rules;

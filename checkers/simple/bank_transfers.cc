@@ -101,7 +101,7 @@ class BankTransfersRun {
       const auto found = balances.find(account);
       const std::int64_t* balance = found == balances.end() ? nullptr : found->second.as_int();
       if (balance == nullptr) {
-        return builder_.give_up(fmt::format("operation {} read no integer balance of account {}",
+        return builder_.give_up(fmt::format("operation {} did not read an integer balance for account {}",
                                             history_.number(read.invoke), to_text(account)));
       }
       const std::int64_t low = first_balance_ + change.low;
@@ -154,7 +154,7 @@ Result<BankStart> BankStart::parse(const Value& value) {
   const std::int64_t* balance = value.as_int();
   if (balance != nullptr && *balance >= 0 && *balance <= kAmountMax) return BankStart{*balance};
   return invalid_argument(fmt::format(
-      "the first balance of an account is {}. Give an integer from 0 to {}, as in bank-transfers:100",
+      "the initial balance of an account is {}. Give an integer from 0 to {}, as in bank-transfers:100",
       to_text(value), kAmountMax));
 }
 

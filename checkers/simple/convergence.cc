@@ -64,9 +64,9 @@ class ConvergenceJudge {
       if (state == *first) continue;
       const FinalRead& other = reads.front();
       const std::string why = fmt::format(
-          "the nodes did not converge: of {} in the end {} said {} and {} said {}",
+          "the nodes did not converge: in the final reads of {}, {} returned {} and {} returned {}",
           to_text(history_.pool().value(key)), other.reader, to_text(*first), read.reader, to_text(state));
-      accuse("diverged", key, {step(other.operation, "read"), step(read.operation, "read something else")},
+      accuse("diverged", key, {step(other.operation, "read"), step(read.operation, "read a different value")},
              why);
       return;
     }
@@ -87,7 +87,7 @@ class ConvergenceJudge {
       accuse("digests-differ", key,
              {step(first->second.second, "got the digest " + text(first->second.first)),
               step(operation, "got the digest " + text(*digest))},
-             fmt::format("{}: the digests {} and {} for the same version vector {}", text(key),
+             fmt::format("{}: the digests {} and {} differ for the same version vector {}", text(key),
                          text(first->second.first), text(*digest), text(*vector)));
     }
   }
@@ -122,9 +122,9 @@ class Convergence final : public Checker {
     const FinalReads reads = find_final_reads(history);
     const std::int64_t compared = judge_convergence(history, reads, sorted_edn_set, builder);
     builder.count("keys", static_cast<std::int64_t>(reads.size()));
-    if (compared == 0) builder.give_up("no two final reads of one key: nothing was compared");
+    if (compared == 0) builder.give_up("no key has two final reads, so nothing was compared");
     return std::move(builder).finish(
-        fmt::format("{} keys; every node read the same in the end", reads.size()));
+        fmt::format("{} keys; the final reads of all nodes agree", reads.size()));
   }
 };
 

@@ -92,12 +92,12 @@ class CounterRun {
     const Value result = result_of(history_, operation);
     const std::int64_t* seen = result.as_int();
     if (seen == nullptr)
-      return give_up(fmt::format("operation {} read {}, which is no integer",
+      return give_up(fmt::format("operation {} read {}, which is not an integer",
                                  history_.number(operation.invoke), to_text(result)));
     // It may have read at any moment while it was open, so the widest bounds count.
     const Bounds allowed = {.low = lowest_.find(operation.invoke), .high = highest_.find(operation.invoke)};
     if (*seen >= allowed.low && *seen <= allowed.high) return;
-    const std::string text = fmt::format("{} read {}, but the counter was between {} and {} then",
+    const std::string text = fmt::format("{} read {}, but the counter was between {} and {} at that time",
                                          who_and_when(history_, operation), *seen, allowed.low, allowed.high);
     Witness witness;
     witness.stuck = {step_of(operation, text)};
@@ -132,7 +132,7 @@ class Counter final : public Checker {
     const std::int64_t reads = builder.figure("reads");
     if (reads == 0) builder.give_up("no read succeeded: nothing was checked");
     return std::move(builder).finish(
-        fmt::format("{} reads, each between what was added for certain and what may have been", reads));
+        fmt::format("{} reads, each within the bounds set by acknowledged and indeterminate updates", reads));
   }
 };
 

@@ -89,9 +89,9 @@ class CrdtCounterRun {
     builder_.count("reads", reads_);
     builder_.count("keys", static_cast<std::int64_t>(finals.size()));
     if (problem_) builder_.give_up(*problem_);
-    if (compared == 0 && !problem_) builder_.give_up("no two final reads of one key: nothing was compared");
+    if (compared == 0 && !problem_) builder_.give_up("no key has two final reads, so nothing was compared");
     return std::move(builder_).finish(
-        fmt::format("{} reads in bounds, and every node had the same sum in the end", reads_));
+        fmt::format("{} reads were within bounds, and all nodes converged on the same sum", reads_));
   }
 
  private:
@@ -138,7 +138,7 @@ class CrdtCounterRun {
       if (problem_) return;
       // A final read may take milliseconds.
       if ((position % kEventsPerLook == 0 || finals_.contains(position)) && budget_.stopped())
-        return give_up("the check was stopped before every read was judged");
+        return give_up("the check was stopped before it reached every read");
       event(position, *operation);
     }
   }
@@ -183,7 +183,7 @@ class CrdtCounterRun {
   void read(const OperationRow& operation, const CounterKey& key) {
     const Value result = result_of(history_, operation);
     if (result.as_int() == nullptr && !result.is_nil()) {
-      return give_up(fmt::format("operation {} read {}, which is no integer",
+      return give_up(fmt::format("operation {} read {}, which is not an integer",
                                  history_.number(operation.invoke), to_text(result)));
     }
     ++reads_;
@@ -224,10 +224,12 @@ class CrdtCounterRun {
 
   void accuse_bounds(const OperationRow& operation, const CounterKey& key, std::int64_t value,
                      std::int64_t low, std::int64_t high, bool final) {
-    const std::string why = fmt::format(
-        "{} read {}{}, but {} makes {}", who_and_when(history_, operation), value, final ? " in the end" : "",
-        final ? "what happened or may have" : "its own session and what was invoked",
-        low == high ? fmt::format("{}", low) : fmt::format("{} to {}", low, high));
+    const std::string why =
+        fmt::format("{} read {}{}, but {} allow only {}", who_and_when(history_, operation), value,
+                    final ? " in a final read" : "",
+                    final ? "the acknowledged and indeterminate updates"
+                          : "its session's updates and the other invoked updates",
+                    low == high ? fmt::format("{}", low) : fmt::format("{} to {}", low, high));
     std::vector<WitnessStep> steps = {step_of(operation, why)};
     const Change* last = nullptr;
     for (const Change& change : key.changes) {
@@ -238,7 +240,7 @@ class CrdtCounterRun {
     }
     if (last != nullptr) {
       steps.push_back(
-          step_of(last->operation, fmt::format("{} was the last that it had to know: {:+}",
+          step_of(last->operation, fmt::format("{} was the last update that the read had to include: {:+}",
                                                who_and_when(history_, last->operation), last->delta)));
     }
     accuse("out-of-bounds", operation, std::move(steps), why);
@@ -248,7 +250,7 @@ class CrdtCounterRun {
     const auto [last, fresh] = last_read_.try_emplace(session(operation), value, operation);
     if (!fresh && key.grows && value < last->second.first) {
       const OperationRow& before = last->second.second;
-      const std::string why = fmt::format("{} read {}, and had read {} before; nobody subtracts",
+      const std::string why = fmt::format("{} read {} after reading {}, but the counter is never decremented",
                                           who_and_when(history_, operation), value, last->second.first);
       accuse("decreased", operation,
              {step_of(before, fmt::format("{} read {}", who_and_when(history_, before), last->second.first)),

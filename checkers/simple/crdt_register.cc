@@ -57,9 +57,9 @@ class CrdtRegisterRun {
     builder_.count("reads", reads_);
     builder_.count("keys", static_cast<std::int64_t>(finals.size()));
     builder_.count("lww-inversions", inversions_);
-    if (compared == 0) builder_.give_up("no two final reads of one key: nothing was compared");
+    if (compared == 0) builder_.give_up("no key has two final reads, so nothing was compared");
     return std::move(builder_).finish(
-        fmt::format("{} reads of what was written, and every node had the same in the end", reads_));
+        fmt::format("{} reads returned only written values, and all nodes converged", reads_));
   }
 
  private:
@@ -109,7 +109,7 @@ class CrdtRegisterRun {
     const bool failed = found != written_.end() && found->second.failed;
     const std::string why =
         fmt::format("{} read {}, {}", who_and_when(history_, read), to_text(value),
-                    failed ? "whose write had failed" : "which nobody had asked to write");
+                    failed ? "whose write had failed" : "which no operation had tried to write");
     std::vector<WitnessStep> steps = {step_of(read, why)};
     if (failed) {
       const OperationRow& write = *found->second.failed;
@@ -126,7 +126,7 @@ class CrdtRegisterRun {
     if (!nothing || first == first_.end() || first->second.complete > read.invoke) return;
     if (was_written(key, result, read)) return;
     const OperationRow& write = first->second;
-    const std::string why = fmt::format("{} read nothing in the end, and {} had been written",
+    const std::string why = fmt::format("{} read nothing in a final read, but {} had been written",
                                         who_and_when(history_, read), to_text(argument_of(history_, write)));
     accuse("lost", key,
            {step_of(read, why), step_of(write, fmt::format("{} wrote it", who_and_when(history_, write)))},

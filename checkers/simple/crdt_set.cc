@@ -67,9 +67,9 @@ class CrdtSetRun {
     builder_.count("elements", static_cast<std::int64_t>(elements_.size()));
     builder_.count("keys", static_cast<std::int64_t>(finals.size()));
     if (problem_) builder_.give_up(*problem_);
-    if (compared == 0 && !problem_) builder_.give_up("no two final reads of one key: nothing was compared");
+    if (compared == 0 && !problem_) builder_.give_up("no key has two final reads, so nothing was compared");
     return std::move(builder_).finish(
-        fmt::format("{} elements, and every node had the same in the end", elements_.size()));
+        fmt::format("{} elements, and all nodes converged on the same set", elements_.size()));
   }
 
  private:
@@ -176,7 +176,7 @@ class CrdtSetRun {
     const Value::List* list = elements_of(result);
     if (list == nullptr) {
       if (!problem_)
-        problem_ = fmt::format("operation {} read {}, which is no list", history_.number(operation.invoke),
+        problem_ = fmt::format("operation {} read {}, which is not a list", history_.number(operation.invoke),
                                to_text(result));
       return;
     }
@@ -197,7 +197,7 @@ class CrdtSetRun {
       for (const FinalRead& read : reads) {
         // Each looks at every element of its key.
         if (budget_.stopped()) {
-          problem_ = "the check was stopped before every final read was judged";
+          problem_ = "the check was stopped before it reached every final read";
           return;
         }
         judge(key, read.operation);
@@ -219,17 +219,17 @@ class CrdtSetRun {
       if (!there && element.kept && element.kept->complete < read.invoke &&
           !std::exchange(element.lost, true)) {
         const std::string why =
-            fmt::format("{} did not read {} in the end, which was added {}", who_and_when(history_, read),
-                        to_text(element.value),
+            fmt::format("{} did not see {} in a final read, though it was added {}",
+                        who_and_when(history_, read), to_text(element.value),
                         element.removes.empty() ? "and never removed" : "again after its last removal");
         accuse("lost", key, {step_of(read, why), step(*element.kept, "added it")}, why);
       }
       if (there && element.removed && element.removed->complete < read.invoke &&
           !std::exchange(element.resurrected, true)) {
-        const std::string why = fmt::format("{} read {} in the end, which had been removed for certain",
+        const std::string why = fmt::format("{} saw {} in a final read, though it had been removed",
                                             who_and_when(history_, read), to_text(element.value));
         accuse("resurrected", key,
-               {step_of(read, why), step(*element.removed, "removed it, and had known of it before")}, why);
+               {step_of(read, why), step(*element.removed, "removed it after observing it")}, why);
       }
     }
   }
@@ -240,8 +240,8 @@ class CrdtSetRun {
   void accuse_phantom(const OperationRow& read, Cell key, const CrdtElement& element) {
     const std::string why =
         fmt::format("{} read {}, {}", who_and_when(history_, read), to_text(element.value),
-                    element.failed && element.adds.empty() ? "whose addition had failed"
-                                                           : "which nobody had asked to add");
+                    element.failed && element.adds.empty() ? "whose add had failed"
+                                                           : "which no operation had tried to add");
     std::vector<WitnessStep> steps = {step_of(read, why)};
     if (element.failed) steps.push_back(step(*element.failed, "failed to add it"));
     accuse("phantom", key, std::move(steps), why);

@@ -56,7 +56,7 @@ bool knows_all(const HistoryTable& history, const std::vector<OperationRow>& ope
     const std::string& f = history.f_text(operation.invoke);
     if (std::find(names.begin(), names.end(), f) != names.end()) continue;
     if (outcome_of(history, operation) == OpType::kFail) continue;
-    builder.give_up(fmt::format("operation {} is \"{}\", and the model knows only {}",
+    builder.give_up(fmt::format("operation {} is \"{}\", but the model supports only {}",
                                 history.number(operation.invoke), f, fmt::join(names, ", ")));
     return false;
   }
@@ -70,7 +70,7 @@ void judge_keys(const HistoryTable& history, const Budget& budget, KnownNames na
   for (const KeySlice& slice : slices) {  // nil comes first
     if (budget.stopped()) {
       builder.about({});
-      return builder.give_up("the check was stopped before every key was judged");
+      return builder.give_up("the check was stopped before it reached every key");
     }
     builder.about(slice.key);
     if (knows_all(history, slice.operations, names, builder)) {
@@ -106,7 +106,7 @@ Result<std::int64_t> delta_of(const HistoryTable& history, const OperationRow& o
   const std::int64_t sign = f == "decrement" ? -1 : 1;
   if (f != "add" && argument.is_nil()) return sign;
   if (argument.as_int() == nullptr || *argument.as_int() == INT64_MIN) {
-    return invalid_argument(fmt::format("operation {} adds {}, which is no integer",
+    return invalid_argument(fmt::format("operation {} adds {}, which is not an integer",
                                         history.number(operation.invoke), to_text(argument)));
   }
   return sign * *argument.as_int();

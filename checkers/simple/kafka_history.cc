@@ -89,13 +89,13 @@ class KafkaReader {
                        .assigned = {}};
     const Value value = value_of(operation);
     if (value.as_list() == nullptr)
-      return malformed(operation, fmt::format("the value {}, which is no list", to_text(value)));
+      return malformed(operation, fmt::format("the value {}, which is not a list", to_text(value)));
     for (const Value& step : *value.as_list()) {
       if (!take(step, out))
-        return malformed(operation,
-                         fmt::format("{}, which is no [:send KEY VALUE] and no [:poll {{KEY [[OFFSET "
-                                     "VALUE] ...]}}]",
-                                     to_text(step)));
+        return malformed(
+            operation,
+            fmt::format("{}, which is neither [:send KEY VALUE] nor [:poll {{KEY [[OFFSET VALUE] ...]}}]",
+                        to_text(step)));
     }
     if (operation.completed()) {
       if (const std::optional<Cell> log = history_.extra(operation.complete, "rebalance-log"))
@@ -159,7 +159,7 @@ class KafkaReader {
     if (outcome == OpType::kFail) return;
     const Value value = value_of(operation);
     if (value.as_list() == nullptr)
-      return malformed(operation, fmt::format("the value {}, which is no list of keys", to_text(value)));
+      return malformed(operation, fmt::format("the value {}, which is not a list of keys", to_text(value)));
     const std::optional<Cell> seeks = history_.extra(operation.invoke, "seek-to-beginning?");
     out_.operations.push_back({.operation = operation,
                                .outcome = outcome,

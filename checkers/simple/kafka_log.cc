@@ -152,7 +152,7 @@ class KafkaRun {
         accuse("inconsistent-offsets", entry.key,
                {step(place->operation, fmt::format("saw {} there", text(place->message))),
                 step(entry.operation, fmt::format("saw {} there", text(entry.message)))},
-               fmt::format("offset {} of key {} has {} and {}", entry.offset, kafka_.keys[entry.key],
+               fmt::format("offset {} of key {} holds both {} and {}", entry.offset, kafka_.keys[entry.key],
                            text(place->message), text(entry.message)));
       }
       const MessageStory& story = stories_[entry.message];
@@ -201,11 +201,11 @@ class KafkaRun {
     if (story.failed == kNoOne) {
       if (std::exchange(story.named, true)) return;
       const std::string why =
-          fmt::format("{} polled {} of key {}, which nobody {}", who(number), text(record.message),
-                      kafka_.keys[record.key], sent ? "had begun to send" : "sent");
+          fmt::format("{} polled {} from key {}, which no client {}", who(number), text(record.message),
+                      kafka_.keys[record.key], sent ? "had sent yet" : "sent");
       accuse("unexpected", record.key, {step_of(at(number).operation, why)}, why);
     } else if (at(number).outcome == OpType::kOk) {
-      const std::string why = fmt::format("{} polled {} of key {}, which had failed to be sent", who(number),
+      const std::string why = fmt::format("{} polled {} from key {}, whose send had failed", who(number),
                                           text(record.message), kafka_.keys[record.key]);
       accuse("G1a", record.key, {step(story.failed, "failed to send it"), step_of(at(number).operation, why)},
              why);
@@ -219,7 +219,7 @@ class KafkaRun {
     for (const KafkaRecord& record : operation.sends) own.insert(record.message);
     for (const KafkaRecord& record : operation.polls) {
       if (!own.contains(record.message)) continue;
-      const std::string why = fmt::format("{} polled {} of key {}, which its own transaction sends",
+      const std::string why = fmt::format("{} polled {} from key {}, which its own transaction sends",
                                           who(number), text(record.message), kafka_.keys[record.key]);
       return accuse("precommitted-read", record.key, {step_of(operation.operation, why)}, why);
     }
@@ -298,16 +298,16 @@ class KafkaRun {
       if (story.reader != kNoOne) continue;
       const std::uint32_t key = kafka_.messages[i].key;
       if (story.acknowledged) {
-        accuse("unseen", key, {step(story.sender, "sent it, and was told that it is there")},
+        accuse("unseen", key, {step(story.sender, "sent it, and the send was acknowledged")},
                fmt::format("{} was sent to key {} and never polled", text(i), kafka_.keys[key]));
       }
       if (!story.sent || !story.first || farthest[key] == kNoOne) continue;
       const MessageStory& seen = stories_[farthest[key]];
       if (story.last > *seen.first) continue;
       accuse("lost-write", key,
-             {step(story.sender, fmt::format("sent it: offset {}", story.last)),
+             {step(story.sender, fmt::format("sent it at offset {}", story.last)),
               step(seen.reader, fmt::format("polled offset {}", *seen.first))},
-             fmt::format("{} was sent to key {} at offset {}, and never polled, though offset {} was",
+             fmt::format("{} was sent to key {} at offset {} and never polled, though offset {} was polled",
                          text(i), kafka_.keys[key], story.last, *seen.first));
     }
   }
@@ -348,7 +348,7 @@ class KafkaRun {
     } else if (!any_polled_) {
       builder_.give_up("no poll returned anything: nothing was checked");
     }
-    return std::move(builder_).finish(fmt::format("{} messages of {} keys, each log as it was promised",
+    return std::move(builder_).finish(fmt::format("{} messages on {} keys, with no anomaly in any log",
                                                   kafka_.messages.size(), kafka_.keys.size()));
   }
 

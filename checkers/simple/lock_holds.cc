@@ -95,7 +95,7 @@ class LockReader {
   void malformed(const OperationRow& operation, std::string_view what, const Value& value,
                  std::string_view expected) {
     if (locks_.problem) return;
-    locks_.problem = fmt::format("operation {}, {} of {}, has the {} {}, which is no {}",
+    locks_.problem = fmt::format("operation {}, {} of {}, has the {} {}, which is not a valid {}",
                                  history_.number(operation.invoke), history_.f_text(operation.invoke),
                                  who_and_when(history_, operation), what, to_text(value), expected);
   }
@@ -117,7 +117,8 @@ class LockReader {
       if (validity.as_int() == nullptr || *validity.as_int() < 0)
         return malformed(operation, "validity", validity, "number of nanoseconds");
       if (!history_.has_times()) {
-        locks_.problem = "locks are held for a time, and the history has no times";
+        locks_.problem =
+            "the history has no timestamps, which are needed to check how long each lock was held";
         return;
       }
       hold.until.ns = end_of(history_.time(operation.invoke), *validity.as_int());

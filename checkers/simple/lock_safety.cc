@@ -156,7 +156,7 @@ class LockSafetyRun {
                                   ? "and did not release it"
                                   : fmt::format("until {:.6f}s", static_cast<double>(hold.until.ns) * 1e-9);
     return step_of(hold.acquire,
-                   fmt::format("{} asked for the lock and held it{} from {:.6f}s {}", who(hold.acquire),
+                   fmt::format("{} requested the lock and held it{} from {:.6f}s {}", who(hold.acquire),
                                token, static_cast<double>(hold.from.ns) * 1e-9, until));
   }
 
@@ -171,7 +171,7 @@ class LockSafetyRun {
       const LockHold* const earlier = longest.of_others(hold.process);
       if (earlier != nullptr && hold.from < earlier->until) {
         accuse(LockPart::kOverlap, overlaps_, key, {hold_step(*earlier), hold_step(hold)},
-               fmt::format("p{} got {} {}, while p{} held it", hold.process, the_lock(key),
+               fmt::format("p{} acquired {} {}, while p{} held it", hold.process, the_lock(key),
                            history_.when(hold.acquire.complete), earlier->process));
       }
       longest.add(hold);
@@ -191,14 +191,14 @@ class LockSafetyRun {
       const auto [other, fresh] = first.emplace(*token, i);
       if (fresh || hold.renewal) continue;
       accuse(LockPart::kFencing, tokens_twice_, key, {hold_step(lock.holds[other->second]), hold_step(hold)},
-             fmt::format("{} gave out the token {} twice", the_lock(key), *token));
+             fmt::format("{} issued the token {} twice", the_lock(key), *token));
     }
     for (const auto& [later, earlier] : find_steps_back(tokens, tokens)) {
       const LockHold& before = lock.holds[earlier];
       const LockHold& after = lock.holds[later];
       accuse(LockPart::kFencing, tokens_out_of_order_, key, {hold_step(before), hold_step(after)},
-             fmt::format("{} asked for {} when the token {} had been given out, and got {}",
-                         who(after.acquire), the_lock(key), to_text(before.token), to_text(after.token)));
+             fmt::format("{} requested {} after the token {} had been issued, and got {}", who(after.acquire),
+                         the_lock(key), to_text(before.token), to_text(after.token)));
     }
   }
 
@@ -274,8 +274,7 @@ class LockSafetyRun {
 
   void accuse_overrun(Cell key, const GuardedOperation& used, const LockHold& own, const LockHold& other) {
     const std::string why = fmt::format(
-        "{} did {} on {}, and the resource accepted it, though the hold of p{} was over {} and p{} "
-        "had the lock",
+        "{} did {} on {}, and the resource accepted it, though p{} had lost the lock {} and p{} held it",
         who(used.operation), history_.f_text(used.operation.invoke), key_text(key), own.process,
         history_.has_times() ? fmt::format("at {:.6f}s", static_cast<double>(own.over.ns) * 1e-9)
                              : history_.when(own.over.position),
@@ -351,9 +350,9 @@ class LockSafetyRun {
       applies(LockPart::kHarm);
       const auto [first, fresh] = readers.emplace(pair->front(), &used);
       if (fresh) continue;
-      const std::string why =
-          fmt::format("{} read {} on {} and wrote {}, and so did another: one is lost", who(used.operation),
-                      to_text(pair->front()), key_text(key), to_text(pair->back()));
+      const std::string why = fmt::format(
+          "{} read {} on {} and wrote {}, but another update read the same value, so one of them is lost",
+          who(used.operation), to_text(pair->front()), key_text(key), to_text(pair->back()));
       const OperationRow& other = first->second->operation;
       accuse(LockPart::kHarm, updates_lost_, key,
              {step_of(other, fmt::format("{} read it and wrote {}", who(other),
@@ -369,7 +368,7 @@ class LockSafetyRun {
     if (f != "increment" && f != "add" && f != "decrement") return std::nullopt;
     const Result<std::int64_t> delta = delta_of(history_, used.operation);
     if (delta.ok()) return *delta;
-    malformed(used.operation, "adds what is no integer");
+    malformed(used.operation, "adds a value that is not an integer");
     return std::nullopt;
   }
 
@@ -410,19 +409,19 @@ class LockSafetyRun {
     }
     if (last == nullptr) return;
     if (stranger != nullptr && !stranger->named)
-      return malformed(stranger->operation, "names no lock, so what it did may be lost");
+      return malformed(stranger->operation, "names no lock, so its update may be lost");
     if (stranger != nullptr)
-      return malformed(stranger->operation, fmt::format("is \"{}\", which a counter does not have",
+      return malformed(stranger->operation, fmt::format("is \"{}\", which a counter does not support",
                                                         history_.f_text(stranger->operation.invoke)));
     const Value result = result_of(history_, read->operation);
     if (!fits) return malformed(read->operation, "reads a sum that does not fit into 64 bits");
     if (result.as_int() == nullptr && !result.is_nil())
-      return malformed(read->operation, fmt::format("read {}, which is no integer", to_text(result)));
+      return malformed(read->operation, fmt::format("read {}, which is not an integer", to_text(result)));
     applies(LockPart::kHarm);
     const std::int64_t value = result.is_nil() ? 0 : *result.as_int();
     if (low <= value && value <= high) return;
     const std::string why =
-        fmt::format("{} read {} on {}, but what was accepted makes {}", who(read->operation), value,
+        fmt::format("{} read {} on {}, but the accepted updates allow only {}", who(read->operation), value,
                     key_text(key), low == high ? fmt::format("{}", low) : fmt::format("{} to {}", low, high));
     accuse(LockPart::kHarm, updates_lost_, key,
            {step_of(read->operation, why),
@@ -447,11 +446,11 @@ class LockSafetyRun {
     builder_.count("tokens-gone-back", tokens_gone_back_);
     builder_.count("updates-lost", updates_lost_);
     if (judged.empty() && !locks_.problem)
-      builder_.give_up("nothing in the history that this is about: nothing was checked");
+      builder_.give_up("the history has no operations that this model applies to: nothing was checked");
     const std::int64_t explained = builder_.figure("explained");
-    return std::move(builder_).finish(
-        fmt::format("{} holds; no violation of {}{}", holds_, fmt::join(judged, ", "),
-                    explained == 0 ? std::string() : fmt::format(" but {} that faults explain", explained)));
+    return std::move(builder_).finish(fmt::format(
+        "{} lock acquisitions; no violation of {}{}", holds_, fmt::join(judged, ", "),
+        explained == 0 ? std::string() : fmt::format(" except {} that faults explain", explained)));
   }
 
   struct Part {

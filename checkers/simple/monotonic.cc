@@ -52,7 +52,7 @@ class Monotonic final : public Checker {
     judge_keys(history, budget, {"generate", "read"}, builder,
                [&](const auto& operations) { judge(history, operations, builder); });
     if (builder.figure("compared") == 0)
-      builder.give_up("no timestamp was asked for after another had come: nothing was checked");
+      builder.give_up("no timestamp was requested after another had been returned: nothing was checked");
     return std::move(builder).finish(
         fmt::format("{} timestamps, each larger than all before it", builder.figure("timestamps")));
   }
@@ -65,7 +65,7 @@ class Monotonic final : public Checker {
       if (outcome_of(history, operation) != OpType::kOk) continue;
       std::optional<Timestamp> timestamp = as_timestamp(result_of(history, operation));
       if (!timestamp) {
-        return builder.give_up(fmt::format("operation {} got {}, which is no number from 0",
+        return builder.give_up(fmt::format("operation {} got {}, which is not a non-negative number",
                                            history.number(operation.invoke),
                                            to_text(result_of(history, operation))));
       }
@@ -94,9 +94,9 @@ class Monotonic final : public Checker {
     };
     Witness witness;
     witness.stuck = {step_of(before.operation, told(before)),
-                     step_of(after.operation, told(after) + ", though it asked later")};
+                     step_of(after.operation, told(after) + ", though it was invoked later")};
     builder.accuse("backwards", std::move(witness),
-                   fmt::format("{}, and {} had come before it was asked for", told(after),
+                   fmt::format("{}, but {} had been returned before it was invoked", told(after),
                                to_text(result_of(history, before.operation))));
   }
 };

@@ -64,14 +64,14 @@ class TotalQueueRun {
       for (const std::uint32_t i : missing) accuse_lost(i);
     } else if (!missing.empty()) {
       builder_.give_up(
-          fmt::format("{} was enqueued and never dequeued, but operation {} may have taken it: a dequeue "
-                      "whose outcome nobody knows",
+          fmt::format("{} was enqueued and never dequeued, but operation {}, a dequeue with an unknown "
+                      "outcome, may have taken it",
                       text(missing.front()), history_.number(takers_.front().invoke)));
     }
     if (waiting) {
-      builder_.give_up(
-          fmt::format("{} was enqueued, and the queue was not seen empty after that: it may still be there",
-                      text(*waiting)));
+      builder_.give_up(fmt::format(
+          "{} was enqueued, and the queue was never seen empty afterwards, so it may still be there",
+          text(*waiting)));
     }
   }
 
@@ -104,8 +104,9 @@ class TotalQueueRun {
   void enqueue(const OperationRow& operation, OpType outcome) {
     const Value value = argument_of(history_, operation);
     if (value.is_nil())
-      return give_up(fmt::format("operation {} enqueues nil, which a dequeue from an empty queue answers",
-                                 history_.number(operation.invoke)));
+      return give_up(
+          fmt::format("operation {} enqueues nil, but nil is reserved for a dequeue from an empty queue",
+                      history_.number(operation.invoke)));
     QueueItem& added = item(value);
     if (outcome == OpType::kFail) {
       if (!added.enqueue) added.enqueue = operation;
@@ -133,7 +134,7 @@ class TotalQueueRun {
     const Value::List* list = elements_of(result);
     if (list == nullptr) {
       return give_up(fmt::format(
-          "operation {} drained the queue and nobody knows what it got: what is missing may be there",
+          "operation {} drained the queue with an unknown outcome, so it may have taken the missing elements",
           history_.number(operation.invoke)));
     }
     empty_ = std::max(empty_, operation.invoke);
@@ -144,15 +145,15 @@ class TotalQueueRun {
     const QueueItem& item = items_[number];
     if (!item.dequeue || item.dequeue->complete > item.invoked) return;
     accuse("unexpected", number,
-           fmt::format("{} was dequeued, and {}", text(number),
-                       item.attempts > 0 ? "nobody had begun to enqueue it"
+           fmt::format("{} was dequeued, but {}", text(number),
+                       item.attempts > 0 ? "its enqueue had not been invoked yet"
                        : item.enqueue    ? "its enqueue had failed"
-                                         : "nobody enqueued it"));
+                                         : "it was never enqueued"));
   }
 
   void judge_duplicate(std::uint32_t number) {
     const QueueItem& item = items_[number];
-    const std::string why = fmt::format("{} was dequeued {} times, and enqueued {}", text(number),
+    const std::string why = fmt::format("{} was dequeued {} times, but enqueued {}", text(number),
                                         item.dequeues, item.attempts == 1 ? "once" : "less often");
     if (deliveries_ == Deliveries::kOnce) return accuse("duplicated", number, why);
     builder_.add("duplicated", 1);
@@ -163,8 +164,9 @@ class TotalQueueRun {
     const std::string others =
         takers_.empty()
             ? std::string()
-            : fmt::format(", and more is missing than {} dequeues of unknown outcome can have taken",
-                          takers_.size());
+            : fmt::format(
+                  ", and more elements are missing than {} dequeues with an unknown outcome could have taken",
+                  takers_.size());
     accuse("lost", number, fmt::format("{} was enqueued and never dequeued{}", text(number), others));
   }
 
@@ -223,16 +225,15 @@ class TotalQueue final : public Checker {
     });
     const std::int64_t enqueued = builder.figure("enqueued");
     const std::int64_t dequeued = builder.figure("dequeued");
-    if (enqueued + dequeued == 0) builder.give_up("nothing came in or out for certain: nothing was checked");
+    if (enqueued + dequeued == 0) builder.give_up("no enqueue or dequeue succeeded: nothing was checked");
     const std::int64_t duplicated = builder.figure("duplicated");
-    const std::string twice =
-        duplicated == 0 ? std::string()
-                        : fmt::format(
-                              "; {} came out more than once, which at-least-once delivery allows and "
-                              "exactly-once-queue does not: {}",
-                              duplicated, duplicate);
+    const std::string twice = duplicated == 0 ? std::string()
+                                              : fmt::format(
+                                                    "; {} were dequeued more than once, which at-least-once "
+                                                    "delivery allows and exactly-once-queue does not: {}",
+                                                    duplicated, duplicate);
     return std::move(builder).finish(
-        fmt::format("{} enqueued for certain, {} dequeued, none lost{}", enqueued, dequeued, twice));
+        fmt::format("{} definitely enqueued, {} dequeued, none lost{}", enqueued, dequeued, twice));
   }
 
  private:

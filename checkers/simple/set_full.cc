@@ -95,7 +95,7 @@ class SetFullRun {
     const Value result = result_of(history_, operation);
     const Value::List* list = elements_of(result);
     if (list == nullptr && !result.is_nil()) {
-      problem_ = fmt::format("operation {} read {}, which is no list", history_.number(operation.invoke),
+      problem_ = fmt::format("operation {} read {}, which is not a list", history_.number(operation.invoke),
                              to_text(result));
       return;
     }
@@ -190,9 +190,9 @@ class SetFullRun {
     const Element& element = elements_[number];
     const OperationRow& reader = reads_[element.first_present].operation;
     const std::string why = fmt::format("{} read {}, {}", who_and_when(history_, reader), text(number),
-                                        element.add      ? "which nobody had begun to add"
-                                        : element.failed ? "whose addition had failed"
-                                                         : "which nobody added");
+                                        element.add      ? "whose add had not been invoked yet"
+                                        : element.failed ? "whose add had failed"
+                                                         : "which was never added");
     std::vector<WitnessStep> steps = {step_of(reader, why)};
     const std::optional<OperationRow>& add = element.add ? element.add : element.failed;
     if (add) {
@@ -215,8 +215,8 @@ class SetFullRun {
     const std::string since =
         history_.has_times() ? fmt::format(" for {:.6f}s", static_cast<double>(latency) * 1e-9) : "";
     const std::string why = fmt::format(
-        "{} did not read {}, which had been there for certain{}{}", who_and_when(history_, reader),
-        text(number), since, name == "lost" ? ", and no read after it had it" : "; a later read had it");
+        "{} did not read {}, which had been in the set{}{}", who_and_when(history_, reader), text(number),
+        since, name == "lost" ? ", and no later read returned it" : "; a later read returned it");
     std::vector<WitnessStep> steps = {
         step_of(reader, why),
         step_of(*element.add, fmt::format("{} added it", who_and_when(history_, *element.add)))};
@@ -275,7 +275,7 @@ class SetFull final : public Checker {
     if (stale_ != StaleReads::kForbidden && !latencies.empty())
       builder.note("stable-latencies", stable_quantiles(std::move(latencies)));
     if (builder.figure("stable") + builder.figure("stale") == 0)
-      builder.give_up("no element was read after it was there for certain: nothing was checked");
+      builder.give_up("no read began after an element was known to be in the set: nothing was checked");
     return std::move(builder).finish(fmt::format("{} elements, none lost", builder.figure("attempted")));
   }
 

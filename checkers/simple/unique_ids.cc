@@ -43,7 +43,7 @@ class UniqueIds final : public Checker {
       witness.stuck = {
           step_of(first[id], fmt::format("{} got {}", who_and_when(history, first[id]), text)),
           step_of(operation, fmt::format("{} got {} too", who_and_when(history, operation), text))};
-      builder.accuse("duplicated", std::move(witness), fmt::format("the id {} was given out twice", text));
+      builder.accuse("duplicated", std::move(witness), fmt::format("the id {} was issued twice", text));
     }
     builder.add("generated", generated);
   }

@@ -19,8 +19,7 @@ Clocks::Clocks(const TransactionTable& table, std::uint64_t bytes_max)
 
 std::string Clocks::why_too_large() const {
   return fmt::format(
-      "no verdict: what each of {} sessions knows of the others takes more than {} bytes; raise the memory "
-      "limit",
+      "no verdict: the vector clocks of {} sessions need more than {} bytes. Raise the memory limit",
       table_.session_count(), bytes_max_);
 }
 

@@ -150,10 +150,10 @@ class Reporter {
     }
     return filled(
         anomaly, "write-conflict", IsolationLevel::kSnapshotIsolation,
-        fmt::format("{} and {} both appended to {}, and neither can have been over before the other "
-                    "began: {}",
-                    name(found.conflict.from), name(found.conflict.to),
-                    to_text(history_.keys.value(found.conflict.key)), fmt::join(anomaly.steps, "; ")));
+        fmt::format(
+            "{} and {} both appended to {}, but neither can have committed before the other began: {}",
+            name(found.conflict.from), name(found.conflict.to),
+            to_text(history_.keys.value(found.conflict.key)), fmt::join(anomaly.steps, "; ")));
   }
 
   [[nodiscard]] std::optional<TransactionAnomaly> describe(const ListFault& fault) const {
@@ -174,18 +174,18 @@ class Reporter {
     switch (fault.kind) {
       case ListFault::Kind::kThinAir:
         return filled(anomaly, "thin-air-read", IsolationLevel::kReadUncommitted,
-                      fmt::format("{} read {} in {}, which nobody appended", reader, element, key));
+                      fmt::format("{} read {} in {}, which no transaction appended", reader, element, key));
       case ListFault::Kind::kAborted:
         return filled(
             anomaly, "G1a", IsolationLevel::kReadCommitted,
             fmt::format("{} read {} in {} from {}, which was aborted", reader, element, key, other));
       case ListFault::Kind::kIntermediate:
         return filled(anomaly, "G1b", IsolationLevel::kReadCommitted,
-                      fmt::format("{} read {} up to {}, in the midst of what {} appended", reader, key,
-                                  element, other));
+                      fmt::format("{} read {} up to {}, an intermediate state of the appends by {}", reader,
+                                  key, element, other));
       case ListFault::Kind::kDirtyUpdate:
         return filled(anomaly, "dirty-update", IsolationLevel::kReadCommitted,
-                      fmt::format("{} appended {} to {} behind an element of {}, which was aborted", reader,
+                      fmt::format("{} appended {} to {} after an element from {}, which was aborted", reader,
                                   element, key, other));
       case ListFault::Kind::kDuplicate:
         return filled(anomaly, "duplicate-elements", IsolationLevel::kReadUncommitted,
@@ -201,14 +201,14 @@ class Reporter {
                                   element, key, other_element, other));
       case ListFault::Kind::kReordered:
         return filled(anomaly, "incompatible-order", IsolationLevel::kReadUncommitted,
-                      fmt::format("{} read {} before {} in {}, though {} appended them the other way round",
+                      fmt::format("{} read {} before {} in {}, though {} appended them in the opposite order",
                                   reader, element, other_element, key, other));
       case ListFault::Kind::kFuture:
         return filled(anomaly, "future-read", IsolationLevel::kReadCommitted,
                       fmt::format("{} read {} in {} before it appended it itself", reader, element, key));
       case ListFault::Kind::kInternal:
         return filled(anomaly, "internal", IsolationLevel::kSnapshotIsolation,
-                      fmt::format("{} read of {} what does not follow from its own reads and appends before",
+                      fmt::format("{} read a value of {} that contradicts its own earlier reads and appends",
                                   reader, key));
     }
     return std::nullopt;
@@ -288,13 +288,13 @@ std::string describe_step(const ListHistory& history, const DependencyEdge& edge
     case Dependency::kWw:
       return fmt::format("{} appended to {} before {}", from, key, to);
     case Dependency::kWr:
-      return fmt::format("{} appended to {} what {} read", from, key, to);
+      return fmt::format("{} appended an element to {} that {} read", from, key, to);
     case Dependency::kRw:
-      return fmt::format("{} did not read in {} what {} appended", from, key, to);
+      return fmt::format("{} missed the append to {} by {}", from, key, to);
     case Dependency::kProcess:
       return fmt::format("{} came before {} in process {}", from, to, history.transactions[edge.to].process);
     case Dependency::kRealtime:
-      return fmt::format("{} was over when {} began", from, to);
+      return fmt::format("{} completed before {} began", from, to);
   }
   return "";
 }

@@ -153,7 +153,7 @@ class RegisterReader {
       if (micro->version == nullptr || micro->version->is_nil()) continue;
       const std::int64_t* version = micro->version->as_int();
       if (version == nullptr || *version < 0)
-        return wrong(told, *micro->version, "a version, which is a whole number");
+        return wrong(told, *micro->version, "a version that is a non-negative integer");
       claim(*micro->key, *micro->value, static_cast<std::uint64_t>(*version));
     }
     return {};

@@ -130,9 +130,8 @@ class RegisterIsolation {
         graph, [this](const DependencyEdge& edge) { return step(edge); }, finding_);
     finding_.sort();
     if (const auto pair = order_.find_unordered()) {
-      finding_.unordered =
-          fmt::format("nobody knows which of the values of {} that {} and {} wrote came first",
-                      key(pair->key), name(pair->one), name(pair->other));
+      finding_.unordered = fmt::format("the order of the writes to {} by {} and {} is unknown",
+                                       key(pair->key), name(pair->one), name(pair->other));
       finding_.versions = order_.claimed().versions;
     }
     return std::move(finding_);
@@ -180,20 +179,21 @@ class RegisterIsolation {
     };
     switch (fault.fault) {
       case ReadFault::kThinAir:
-        return filled("thin-air-read", IsolationLevel::kReadUncommitted, read + ", which nobody wrote");
+        return filled("thin-air-read", IsolationLevel::kReadUncommitted,
+                      read + ", which no transaction wrote");
       case ReadFault::kAborted:
         return filled("G1a", IsolationLevel::kReadCommitted,
                       fmt::format("{} from {}, which was aborted", read, name(fault.writer)));
       case ReadFault::kIntermediate:
         return filled("G1b", IsolationLevel::kReadCommitted,
-                      fmt::format("{} from {}, which wrote another value later", read, name(fault.writer)));
+                      fmt::format("{} from {}, which later overwrote it", read, name(fault.writer)));
       case ReadFault::kFuture:
         return filled("future-read", IsolationLevel::kReadCommitted,
                       read + ", which it wrote itself only later");
       case ReadFault::kNotOwnWrite:
       case ReadFault::kNotLastOwnWrite:
         return filled("internal", IsolationLevel::kSnapshotIsolation,
-                      read + ", which is not what it had written itself last");
+                      read + ", which differs from its own last write");
     }
     return anomaly;
   }
@@ -207,7 +207,7 @@ class RegisterIsolation {
         const auto [reader, writer] = std::exchange(last[read.key], {t, read.writer});
         if (reader != t || writer == read.writer) continue;
         const auto source = [this](TransactionIndex from) {
-          return from == kInitialWriter ? "the beginning" : name(from);
+          return from == kInitialWriter ? "the initial state" : name(from);
         };
         TransactionAnomaly anomaly{.name = "non-repeatable-read",
                                    .text = fmt::format("{} read {} from {} and then from {}", name(t),
@@ -237,17 +237,18 @@ class RegisterIsolation {
         if (!writers_.wrote(read.key, t)) continue;
         const auto [place, fresh] = updater.try_emplace({read.key, read.writer}, t);
         if (fresh || place->second == t) continue;
-        finding_.add({.name = "lost-update",
-                      .text = fmt::format(
-                          "{} and {} both read {} from {} and wrote it", name(place->second), name(t),
-                          key(read.key), read.writer == kInitialWriter ? "the beginning" : name(read.writer)),
-                      .transactions = {place->second, t},
-                      .steps = {},
-                      .edges = {{place->second, t, Dependency::kRw, read.key},
-                                {t, place->second, Dependency::kRw, read.key}},
-                      .key = {},
-                      .weakest = IsolationLevel::kSnapshotIsolation,
-                      .order = SessionOrder::kNone});
+        finding_.add(
+            {.name = "lost-update",
+             .text = fmt::format("{} and {} both read {} from {} and wrote it", name(place->second), name(t),
+                                 key(read.key),
+                                 read.writer == kInitialWriter ? "the initial state" : name(read.writer)),
+             .transactions = {place->second, t},
+             .steps = {},
+             .edges = {{place->second, t, Dependency::kRw, read.key},
+                       {t, place->second, Dependency::kRw, read.key}},
+             .key = {},
+             .weakest = IsolationLevel::kSnapshotIsolation,
+             .order = SessionOrder::kNone});
       }
     }
   }
@@ -302,14 +303,14 @@ class RegisterIsolation {
       case Dependency::kWw:
         return fmt::format("{} wrote {} after {}", to, key(edge.key), from);
       case Dependency::kWr:
-        return fmt::format("{} read in {} what {} wrote", to, key(edge.key), from);
+        return fmt::format("{} read the write to {} by {}", to, key(edge.key), from);
       case Dependency::kRw:
-        return fmt::format("{} did not read in {} what {} wrote", from, key(edge.key), to);
+        return fmt::format("{} missed the write to {} by {}", from, key(edge.key), to);
       case Dependency::kProcess:
         return fmt::format("{} came after {} in session {}", to, from,
                            to_text(table_.session_name(table_.session_of(edge.to))));
       case Dependency::kRealtime:
-        return fmt::format("{} began when {} was over", to, from);
+        return fmt::format("{} began after {} completed", to, from);
     }
     return "";
   }

@@ -184,18 +184,17 @@ class SourceSearch {
 
   [[nodiscard]] Error writes_nil(TransactionIndex t, const Access& access) const {
     return invalid_argument(
-        fmt::format("{} writes nil to {}, which every key holds at the beginning: reads of it cannot be told "
-                    "apart; check histories without deletes",
+        fmt::format("{} writes nil to {}, but nil is also the initial value of every key, so reads of it are "
+                    "ambiguous. This level needs a history without deletes",
                     describe_transaction(table_, t), to_text(table_.key_name(access.key))));
   }
 
   [[nodiscard]] Error written_twice(KeyIndex key, const KeyAccess<Code>& one,
                                     const KeyAccess<Code>& other) const {
-    return invalid_argument(
-        fmt::format("{} and {} both write {} to {}: reads of it cannot be told apart; check histories "
-                    "whose written values are all different",
-                    describe_transaction(table_, one.id), describe_transaction(table_, other.id),
-                    to_text(table_.value_name(one.value)), to_text(table_.key_name(key))));
+    return invalid_argument(fmt::format(
+        "{} and {} both write {} to {}, so reads of it are ambiguous. This level needs unique written values",
+        describe_transaction(table_, one.id), describe_transaction(table_, other.id),
+        to_text(table_.value_name(one.value)), to_text(table_.key_name(key))));
   }
 
   static constexpr std::uint32_t kFree = UINT32_MAX;

@@ -69,9 +69,10 @@ class ClaimReader {
   void two_for_one(const VersionClaim& one, const VersionClaim& other, TransactionIndex writer) {
     out_.conflicts.push_back(
         {.name = "incompatible-order",
-         .text = fmt::format("{} wrote {} to {} once, and the server calls it version {} and version {}",
-                             table_.name(writer), to_text(table_.value_name(one.value)),
-                             to_text(table_.key_name(one.key)), one.version, other.version),
+         .text = fmt::format(
+             "{} wrote {} to {} once, but the server reports it as both version {} and version {}",
+             table_.name(writer), to_text(table_.value_name(one.value)), to_text(table_.key_name(one.key)),
+             one.version, other.version),
          .transactions = {writer},
          .steps = {},
          .edges = {},

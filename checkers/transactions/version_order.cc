@@ -96,8 +96,8 @@ class VersionReader {
 
   [[nodiscard]] Error appended_twice(const ListAccess& append, std::uint32_t one, std::uint32_t other) const {
     return invalid_argument(fmt::format(
-        "operations {} and {} both append {} to {}: reads of it cannot be told apart; check histories whose "
-        "elements are all different",
+        "operations {} and {} both append {} to {}, so reads of it are ambiguous. This level needs unique "
+        "elements",
         history_.transactions[one].invoke, history_.transactions[other].invoke,
         to_text(history_.element_names.value(append.element)), to_text(history_.keys.value(append.key))));
   }

@@ -199,7 +199,7 @@ class Builder final : public YAML::EventHandler {
       return;
     }
     if (const auto [first, is_new] = map.seen.emplace(value.key, value.line); !is_new) {
-      throw YamlRefusal{value.line, fmt::format("key '{}' stands twice, first in line {}",
+      throw YamlRefusal{value.line, fmt::format("duplicate key '{}', first used in line {}",
                                                 terminal_text(value.key), first->second)};
     }
     if (merges) return merge(map, std::move(value));

@@ -42,14 +42,14 @@ TEST(Completion, AReadThatIsNotAnsweredIsNamed) {
        {Value(Value::List{append}), Value(Value::List{append, step("r", 4, Value::List{})}),
         Value(Value::List{append, step("r", 3), step("r", 3)}), Value(Value::List{step("r", 3), append})}) {
     EXPECT_THAT(problem_of(question, answer), HasSubstr("operation 0 is txn")) << to_text(answer);
-    EXPECT_THAT(problem_of(question, answer), HasSubstr("does not answer the reads")) << to_text(answer);
+    EXPECT_THAT(problem_of(question, answer), HasSubstr("must list the same reads")) << to_text(answer);
   }
-  EXPECT_THAT(problem_of(Value::List{step("r", 3)}, Value::List{}), HasSubstr("does not answer the reads"));
+  EXPECT_THAT(problem_of(Value::List{step("r", 3)}, Value::List{}), HasSubstr("must list the same reads"));
 }
 
 TEST(Completion, AnotherWriteIsNamed) {
   EXPECT_THAT(problem_of(Value::List{step("w", 1, 2)}, Value::List{step("w", 1, 3)}),
-              HasSubstr("what was written?"));
+              HasSubstr("the completion must repeat the written value"));
 }
 
 }  // namespace

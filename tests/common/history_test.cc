@@ -47,17 +47,18 @@ TEST(WellFormed, IndicesAreDense) {
 TEST(WellFormed, TimesDoNotGoBack) {
   History history = {op(0, 1, kInvoke), op(1, 1, kOk)};
   history[1].time = nanoseconds(-1);
-  EXPECT_EQ(fault_of(history), "operation 1: its time is before that of the operation ahead of it");
+  EXPECT_EQ(fault_of(history), "operation 1: its time is earlier than that of the previous operation");
 }
 
 TEST(WellFormed, AProcessHasOneOperationOpen) {
   EXPECT_EQ(fault_of({op(0, 1, kInvoke), op(1, 1, kInvoke)}),
-            "operation 1: process 1 invokes while its operation 0 is open");
+            "operation 1: process 1 invokes an operation while its operation 0 is still open");
 }
 
 TEST(WellFormed, AProcessThatEndedWithInfoIsNotUsedAgain) {
   EXPECT_EQ(fault_of({op(0, 1, kInvoke), op(1, 1, kInfo), op(2, 1, kInvoke)}),
-            "operation 2: process 1 invokes although it ended with info at 1");
+            "operation 2: process 1 invokes an operation after its info at 1. After an info, a client must "
+            "use a new process number");
 }
 
 TEST(WellFormed, ACompletionHasAnInvocation) {
@@ -87,7 +88,7 @@ TEST(WellFormed, TheNemesisMayHaveSeveralOpen) {
 
 TEST(WellFormed, TheNemesisCompletesWhatItInvoked) {
   EXPECT_EQ(fault_of({op(0, -1, kInvoke, "heal"), op(1, -1, kOk, "start-kill")}),
-            "operation 1: nemesis completes start-kill which it never invoked");
+            "operation 1: the nemesis completes start-kill, which it never invoked");
 }
 
 TEST(PairOperations, GivesPairsInOrderOfInvocationWithoutTheNemesis) {

@@ -126,7 +126,7 @@ TEST(YamlLoader, NamesTheLineAndTheCause) {
            {"a: 1\nb: x\0y"sv, "f:2: not YAML: the line has the byte \\x00"},
            {"a: 1\nb: [{{id}}]", "f:2: a key must be a single value, not a map. Put quotes around"},
            {"a: 1\nb: &x {c: [*x]}", "f:2: this alias is inside its own anchor"},
-           {"a: 1\n\"\\e\": 1\n\"\\e\": 2", "f:3: key '\\x1b' stands twice, first in line 2"}})
+           {"a: 1\n\"\\e\": 1\n\"\\e\": 2", "f:3: duplicate key '\\x1b', first used in line 2"}})
     EXPECT_THAT(loaded(text), HasSubstr(message));
 }
 

@@ -140,7 +140,7 @@ TEST(KvCommand, FaultsAreNamed) {
   step.expected = std::string(kv::kValueSizeMax + 1, 'v');
   EXPECT_EQ(fault_of(step), "a value has 1048577 bytes, at most 1048576 are allowed");
   step = {kv::StepKind::kAdd, "x", "5", "least"};
-  EXPECT_EQ(fault_of(step), "an add is of whole numbers of 64 bits");
+  EXPECT_EQ(fault_of(step), "add takes 64-bit integers");
   EXPECT_EQ(kv::find_fault({}), "the command has no steps");
   EXPECT_EQ(kv::find_fault({.session = {}, .steps = std::vector<kv::Step>(kv::kStepsMax + 1, good)}),
             "129 steps, at most 128 are allowed");

@@ -44,7 +44,7 @@ TEST(HostilePlan, IsRefusedWithFileAndLine) {
       {"unknown target", "version: 1\nfaults: {events: [{at: 1s, for: 1s, fault: kill, target: moon}]}\n",
        "p.yaml:2: "},
       {"duplicate key", "version: 1\nnodes: 3\nnodes: 5\n",
-       "p.yaml:3: key 'nodes' stands twice, first in line 2"},
+       "p.yaml:3: duplicate key 'nodes', first used in line 2"},
       {"event beyond the end",
        "version: 1\ntime_limit: 10s\nfaults:\n  events:\n    - {at: 9s, for: 5s, fault: kill, target: one}\n",
        "p.yaml:5: faults.events[0] lasts until 14s, beyond time_limit 10s"},
@@ -248,11 +248,11 @@ TEST(HostileHistory, IsRefusedWithThePlace) {
   const std::vector<Row> rows = {
       {"malformed JSON", std::string(kInvoke) + "{\"index\":1,\n", "line 2: expected one JSON object"},
       {"missing member", "{\"index\":0,\"time\":1}\n",
-       "line 1: \"process\" is missing, expected an integer from 0"},
+       "line 1: \"process\" is missing, expected a non-negative integer"},
       {"negative process",
        R"({"index":0,"time":1,"process":-3,"type":"invoke","f":"read","key":"x"})"
        "\n",
-       "line 1: \"process\" is -3, expected an integer from 0"},
+       "line 1: \"process\" is -3, expected a non-negative integer"},
       {"unknown type", second(R"("process":0,"type":"maybe","f":"write")"),
        "line 2: \"type\" is \"maybe\", expected invoke, ok, fail or info"},
       {"gap in the index",
@@ -262,9 +262,9 @@ TEST(HostileHistory, IsRefusedWithThePlace) {
       {"time goes back",
        std::string(kInvoke) + R"({"index":1,"time":2,"process":0,"type":"ok","f":"write"})"
                               "\n",
-       "operation 1: its time is before that of the operation ahead of it"},
+       "operation 1: its time is earlier than that of the previous operation"},
       {"process invokes twice", second(R"("process":0,"type":"invoke","f":"write")"),
-       "operation 1: process 0 invokes while its operation 0 is open"},
+       "operation 1: process 0 invokes an operation while its operation 0 is still open"},
       {"completion of another f", second(R"("process":0,"type":"ok","f":"read")"),
        "operation 1: process 0 completes read but had invoked write at 0"},
       {"completion of nothing", second(R"("process":7,"type":"ok","f":"write")"),
@@ -275,7 +275,7 @@ TEST(HostileHistory, IsRefusedWithThePlace) {
        "\"base64\" is not padded base64"},
       {"deep JSON", R"({"index":0,"value":)" + std::string(100'000, '[') + "\n", "too deep"},
       {"deep EDN", std::string(100'000, '(') + "\n", "nested deeper than 64"},
-      {"random bytes", random_bytes(4096), "say which it is: "},
+      {"random bytes", random_bytes(4096), "Choose one with --format: "},
       {"truncated gzip", std::string("\x1f\x8b\x08\0\0\0\0\0\0\x03", 10), "the gzip data ends early"},
   };
   const TemporaryDirectory directory;
@@ -294,19 +294,19 @@ TEST(HostileHistory, FlagOrFileIsRefused) {
       {"run without a history",
        {"ordeal", "check", directory.path()},
        kArguments,
-       "a run's directory, which has a history.jsonl"},
+       "a run's directory that has a history.jsonl"},
       {"unknown model",
        {"ordeal", "check", good, "--model", "abacus"},
        kArguments,
-       "there is no model \"abacus\"; give one of register"},
+       "unknown model \"abacus\". Choose one of register"},
       {"unknown format",
        {"ordeal", "check", good, "--format", "xml"},
        kArguments,
-       "there is no format \"xml\"; give one of jsonl"},
+       "unknown format \"xml\". Choose one of jsonl"},
       {"another format",
        {"ordeal", "check", good, "--format", "jepsen-log"},
        kArguments,
-       "none of 2 lines is an operation"},
+       "none of the 2 lines is an operation"},
       {"no memory",
        {"ordeal", "check", good, "--memory", "0"},
        kArguments,
@@ -335,7 +335,7 @@ TEST(HostileHistory, TruncatedLastLineIsDroppedWithANote) {
   const TemporaryDirectory directory;
   const std::string file = directory.write("history", std::string(kInvoke) + kOk + "{\"index\":2,\"ti");
   expect_refusal({"ordeal", "check", file}, 0,
-                 "line 3 has no newline at its end, as when the writer was killed: dropped");
+                 "dropped line 3 because it does not end with a newline. The writer may have been killed");
 }
 
 }  // namespace

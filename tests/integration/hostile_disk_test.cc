@@ -158,7 +158,7 @@ TEST_F(HostileStart, WithDamagedDataIsRefused) {
   };
   const std::vector<Row> rows = {{"rubbish", "rubbish\n"},
                                  {"nothing", ""},
-                                 {"no newline", content},
+                                 {"does not end with a newline", content},
                                  {"zeros", std::string(16, '\0')},
                                  {"what is not there", "MANIFEST-999999\n"}};
   const std::string message = "is damaged: ";

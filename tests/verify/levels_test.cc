@@ -278,11 +278,11 @@ TEST(VerifyLevels, RefusesTheProofOfAWeakerLevel) {
   EXPECT_THAT(claim("snapshot-isolation", skew, R"("valid","order":[0,1,0,1,2])").text,
               HasSubstr("accepted: valid as snapshot-isolation"));
   EXPECT_THAT(claim("serializable", skew, R"("valid","order":[0,1,0,1,2])").text,
-              HasSubstr("operation 1 cannot come there"));
+              HasSubstr("operation 1 is not legal at this position"));
   EXPECT_THAT(claim("serializable", skew, R"("invalid","until":6,"operations":[0,1],"writes":[])").text,
               HasSubstr("accepted: invalid as serializable"));
   EXPECT_THAT(claim("snapshot-isolation", skew, R"("invalid","until":6,"operations":[0,1],"writes":[])").text,
-              HasSubstr("the part has an order, so it shows nothing"));
+              HasSubstr("the counterexample has a legal order, so it proves nothing"));
 }
 
 TEST(VerifyLevels, RefusesOrdersThatAreNearlyRight) {
@@ -291,13 +291,15 @@ TEST(VerifyLevels, RefusesOrdersThatAreNearlyRight) {
     return claim(level, history, R"("valid","order":)" + order).text;
   };
   EXPECT_THAT(refusal("strict-serializable", "[0,2,4]"), HasSubstr("accepted"));
-  EXPECT_THAT(refusal("serializable", "[2,0,4]"), HasSubstr("operation 4 cannot come there"));
-  EXPECT_THAT(refusal("serializable", "[0,4]"), HasSubstr("operation 4 cannot come there"));
+  EXPECT_THAT(refusal("serializable", "[2,0,4]"), HasSubstr("operation 4 is not legal at this position"));
+  EXPECT_THAT(refusal("serializable", "[0,4]"), HasSubstr("operation 4 is not legal at this position"));
   EXPECT_THAT(refusal("serializable", "[0,2]"), HasSubstr("operation 4 is missing"));
-  EXPECT_THAT(refusal("snapshot-isolation", "[0,2,4]"), HasSubstr("operation 2 cannot come there"));
+  EXPECT_THAT(refusal("snapshot-isolation", "[0,2,4]"),
+              HasSubstr("operation 2 is not legal at this position"));
   EXPECT_THAT(refusal("snapshot-isolation", "[0,0,2,2,4]"), HasSubstr("accepted"));
   // Two that write the same key may not be open at once.
-  EXPECT_THAT(refusal("snapshot-isolation", "[0,2,0,2,4]"), HasSubstr("operation 2 cannot come there"));
+  EXPECT_THAT(refusal("snapshot-isolation", "[0,2,0,2,4]"),
+              HasSubstr("operation 2 is not legal at this position"));
 }
 
 TEST(VerifyLevels, RealTimeAndSessionsCountWhereTheLevelSaysSo) {
@@ -306,7 +308,7 @@ TEST(VerifyLevels, RealTimeAndSessionsCountWhereTheLevelSaysSo) {
   EXPECT_THAT(claim("serializable", stale, stale_first).text, HasSubstr("accepted"));
   EXPECT_THAT(claim("strong-session-serializable", stale, stale_first).text, HasSubstr("accepted"));
   EXPECT_THAT(claim("strict-serializable", stale, stale_first).text,
-              HasSubstr("operation 2 comes before operation 0, which was over when it began"));
+              HasSubstr("operation 2 comes before operation 0, which completed before it began"));
   for (Op& op : stale) op.process = ProcessId(7);
   EXPECT_THAT(claim("strong-session-serializable", stale, stale_first).text,
               HasSubstr("comes before operation 0"));

@@ -195,12 +195,12 @@ TEST(Verify, RefusesAnOrderThatIsNearlyRight) {
   };
   EXPECT_EQ(outcome({first, second, read, late}).code, 0);
   EXPECT_THAT(outcome({first, second, read}).text, HasSubstr("operation 5 is missing"));
-  EXPECT_THAT(outcome({first, first, second, read}).text, HasSubstr("operation 0 is there too often"));
+  EXPECT_THAT(outcome({first, first, second, read}).text, HasSubstr("operation 0 appears too often"));
   EXPECT_THAT(outcome({second, first, read}).text,
-              HasSubstr("operation 2 comes before operation 0, which was over when it began"));
+              HasSubstr("operation 2 comes before operation 0, which completed before it began"));
   EXPECT_THAT(outcome({first, second, late, read}).text,
-              HasSubstr("operation 4 cannot come there: the state is 3"));
-  EXPECT_THAT(outcome({first, second, read, 1}).text, HasSubstr("1 is no operation of this key"));
+              HasSubstr("operation 4 is not legal at this position: the state is 3"));
+  EXPECT_THAT(outcome({first, second, read, 1}).text, HasSubstr("1 is not an operation of this key"));
 }
 
 std::string lines(const std::vector<std::string>& events) {
@@ -435,7 +435,7 @@ TEST(Verify, SaysWhatIsTooLargeToTry) {
                                  R"({"key":"x","verdict":"invalid","writes":[],"until":8001,"operations":[)" +
                                      operations + "]}\n");
   EXPECT_EQ(outcome.code, 2);
-  EXPECT_THAT(outcome.text, HasSubstr("not decided: the part is too large to try all its orders"));
+  EXPECT_THAT(outcome.text, HasSubstr("not decided: the counterexample is too large to try all its orders"));
 }
 
 // Twenty clients at a time that add to a counter: nobody can try all subsets of them.
@@ -454,7 +454,7 @@ TEST(Verify, SaysWhatHasTooManyOrders) {
   const Case c{"linearizable-counter", history.history(), nullptr};
   const Outcome outcome = verify_text(print_jsonl(c.history), certificate(c, proof));
   EXPECT_EQ(outcome.code, 2);
-  EXPECT_THAT(outcome.text, HasSubstr("not decided: the part is too large to try all its orders"));
+  EXPECT_THAT(outcome.text, HasSubstr("not decided: the counterexample is too large to try all its orders"));
 }
 
 TEST(Verify, KnowsWhatAModelMayBeginWith) {
@@ -533,27 +533,28 @@ TEST(Verify, SaysWhatItCannotRead) {
     EXPECT_THAT(outcome.text, HasSubstr(text));
   };
   expect(verify_text("{}\n", head + order), 3, "line 1 of the history has no process or f");
-  expect(verify_text(good + good, head + order), 1, "a history of 2 events, this one has 4");
-  expect(verify_text(good, ""), 3, "line 1 of the certificate is no JSON object");
+  expect(verify_text(good + good, head + order), 1, "a history of 2 events, but this history has 4");
+  expect(verify_text(good, ""), 3, "line 1 of the certificate is not a JSON object");
   expect(verify_text(good, head), 3, "the certificate ends before key \"x\"");
-  expect(verify_text(good, head + order + order), 1, "key \"x\" is not in the history, or was judged before");
+  expect(verify_text(good, head + order + order), 1,
+         "key \"x\" is not in the history, or appears twice in the certificate");
   expect(verify_text(good, head + order + "{}"), 1, "key null is not in the history");
-  expect(verify_text(good, head + "[]\n"), 3, "line 2 of the certificate is no JSON object");
+  expect(verify_text(good, head + "[]\n"), 3, "line 2 of the certificate is not a JSON object");
   expect(verify_text(good, R"({"certificate":2})"
                            "\n"),
-         3, "none of version 1");
+         3, "not of version 1");
   expect(verify_text(good, R"({"certificate":1,"model":"stack","events":2})"
                            "\n"),
-         3, "\"stack\" is none that can be verified");
+         3, "\"stack\" cannot be verified");
   expect(verify_text(good, head + R"({"key":"y","verdict":"valid","order":[]})"
                                   "\n"),
          1, "key \"y\" is not in the history");
   expect(verify_text(good, head + R"({"key":"x","verdict":"valid","order":7})"
                                   "\n"),
-         3, "key \"x\" lacks a member, or it is of another kind: ");
+         3, "key \"x\" has a missing member or one of the wrong type: ");
   expect(verify_text(good, head + R"({"key":"x","verdict":"unknown"})"
                                   "\n"),
-         2, "nothing is claimed of 1 keys");
+         2, "no verdict is claimed for 1 keys");
 }
 
 }  // namespace

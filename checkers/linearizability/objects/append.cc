@@ -37,12 +37,12 @@ class Append final : public SequentialObject {
     if (f == "write" || f == "put") return whole(Kind::kPut, f, operation.invoke);
     if (f != "append")
       return Error{ErrorCode::kUnsupported,
-                   fmt::format("{}; here are append, read (get) and write (put)", f)};
+                   fmt::format("{}, but this model supports only append, read (get) and write (put)", f)};
     const Cell value = history_.value(operation.invoke);
     if (lists_) return number(Kind::kAppend, child(kRoot, element(history_.pool().value(value))));
     if (const auto text = history_.pool().as_string(value)) return number(Kind::kAppend, written(*text));
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("append {}; where reads answer with texts, texts are appended",
+                 fmt::format("append {}, but reads return strings, so only strings can be appended",
                              to_text(history_.pool().value(value)))};
   }
 
@@ -172,7 +172,7 @@ class Append final : public SequentialObject {
     const Value value = history_.pool().value(cell);
     const Value::List* list = value.as_list();
     if (list == nullptr || !lists_) {
-      return Error{ErrorCode::kInvalidArgument, fmt::format("{} {}; other reads answer with a {}", f,
+      return Error{ErrorCode::kInvalidArgument, fmt::format("{} {}, but other reads return a {}", f,
                                                             to_text(value), lists_ ? "list" : "text")};
     }
     StateId node = kRoot;

@@ -29,7 +29,7 @@ class Counter final : public SequentialObject {
     if (f == "increment") return action(false, operation.invoke, 1, 1);
     if (f == "decrement") return action(false, operation.invoke, 1, -1);
     return Error{ErrorCode::kUnsupported,
-                 fmt::format("{}; a counter has add, increment, decrement and read", f)};
+                 fmt::format("{}, but a counter supports only add, increment, decrement and read", f)};
   }
 
   StateId initial() override { return number(0); }
@@ -62,11 +62,11 @@ class Counter final : public SequentialObject {
       return std::optional<ActionId>(actions_.number({.read = read, .number = sign * *otherwise}));
     const std::int64_t* number = value.as_int();
     if (number == nullptr || *number == std::numeric_limits<std::int64_t>::min()) {
-      return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("{} {}; a counter has integers", history_.f_text(event), to_text(value))};
+      return Error{ErrorCode::kInvalidArgument, fmt::format("{} {}, but a counter holds only integers",
+                                                            history_.f_text(event), to_text(value))};
     }
     if (!read && __builtin_add_overflow(added_, *number < 0 ? -*number : *number, &added_))
-      return Error{ErrorCode::kUnsupported, "an add with which the sum may not fit into 64 bits"};
+      return Error{ErrorCode::kUnsupported, "an add that may overflow the 64-bit sum"};
     return std::optional<ActionId>(actions_.number({.read = read, .number = sign * *number}));
   }
 

@@ -30,11 +30,12 @@ class FifoQueue final : public SequentialObject {
     };
     if (f == "enqueue" && history_.value(operation.invoke).is_nil()) {
       return Error{ErrorCode::kInvalidArgument,
-                   "an enqueue of nil, which a dequeue from an empty queue answers"};
+                   "an enqueue of nil, but nil is reserved for a dequeue from an empty queue"};
     }
     if (f == "enqueue") return action(Kind::kEnqueue, history_.value(operation.invoke));
     if (f != "dequeue")
-      return Error{ErrorCode::kUnsupported, fmt::format("{}; a queue has enqueue and dequeue", f)};
+      return Error{ErrorCode::kUnsupported,
+                   fmt::format("{}, but a queue supports only enqueue and dequeue", f)};
     if (outcome != OpType::kOk) return action(Kind::kDequeueAny, Cell());
     const Cell element = history_.value(operation.complete);
     return action(element.is_nil() ? Kind::kDequeueNothing : Kind::kDequeue, element);

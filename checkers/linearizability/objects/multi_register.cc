@@ -35,8 +35,8 @@ class MultiRegister final : public SequentialObject {
     const Cell cell = history_.value(ok ? operation.complete : operation.invoke);
     const Value value = history_.pool().value(cell);
     if (history_.f_text(operation.invoke) != "txn") {
-      return Error{ErrorCode::kUnsupported,
-                   fmt::format("{}; several registers have txn", history_.f_text(operation.invoke))};
+      return Error{ErrorCode::kUnsupported, fmt::format("{}, but multi-register supports only txn",
+                                                        history_.f_text(operation.invoke))};
     }
     if (value.as_list() == nullptr) return malformed(value);
     std::vector<Access> accesses;
@@ -115,7 +115,7 @@ class MultiRegister final : public SequentialObject {
   [[nodiscard]] static Error malformed(const Value& value) {
     return {
         ErrorCode::kInvalidArgument,
-        fmt::format("{}; a transaction over registers is a list of [read KEY VALUE] and [write KEY VALUE]",
+        fmt::format("{}, but a register transaction must be a list of [read KEY VALUE] and [write KEY VALUE]",
                     to_text(value))};
   }
   /// EDN's keywords are texts with a colon; in the initial values they may be written without.

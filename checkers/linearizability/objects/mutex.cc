@@ -31,16 +31,17 @@ class Mutex final : public SequentialObject {
                        .fence = {},
                        .hold = {}};
     if (!action.acquire && f != "release") {
-      return Error{ErrorCode::kUnsupported, fmt::format("{}; a mutex has acquire and release", f)};
+      return Error{ErrorCode::kUnsupported,
+                   fmt::format("{}, but a mutex supports only acquire and release", f)};
     }
     if (semantics_.fenced && action.acquire && outcome == OpType::kOk) {
       const Value value = fence_of(operation.complete);
       if (value.as_int() == nullptr) {
         return Error{
             ErrorCode::kInvalidArgument,
-            fmt::format("an acquire that was answered with {}; a fenced mutex answers with the fence, an "
-                        "integer",
-                        to_text(value))};
+            fmt::format(
+                "an acquire that returned {}, but a fenced mutex must return an integer fencing token",
+                to_text(value))};
       }
       action.fence = *value.as_int();
     }
@@ -94,7 +95,7 @@ class Mutex final : public SequentialObject {
     if (held.holds > 0)
       return fmt::format("it acquired the mutex again with fence {}, but holds it with {}", *action.fence,
                          held.fence);
-    return fmt::format("it got fence {}, but {} was given before", *action.fence, held.fence);
+    return fmt::format("it got fence {}, but fence {} had already been issued", *action.fence, held.fence);
   }
 
  private:

@@ -30,13 +30,14 @@ class Set final : public SequentialObject {
       action.answer = boolean(operation);
       if (!action.answer) {
         return Error{ErrorCode::kInvalidArgument,
-                     fmt::format("contains -> {}; the answer is true or false",
+                     fmt::format("contains -> {}, but contains must return true or false",
                                  to_text(history_.pool().value(history_.value(operation.complete))))};
       }
       return std::optional<ActionId>(actions_.number(action));
     }
     if (f != "add" && f != "remove")
-      return Error{ErrorCode::kUnsupported, fmt::format("{}; a set has add, remove, contains and read", f)};
+      return Error{ErrorCode::kUnsupported,
+                   fmt::format("{}, but a set supports only add, remove, contains and read", f)};
     action.kind = f == "add" ? SetAction::Kind::kAdd : SetAction::Kind::kRemove;
     // A set of booleans would answer with its elements: those say nothing.
     const bool of_booleans = history_.pool().value(history_.value(operation.invoke)).as_bool() != nullptr;
@@ -122,7 +123,7 @@ class Set final : public SequentialObject {
     const Value::List* list = elements_of(value);
     if (list == nullptr) {
       return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("read -> {}; a read of a set answers with a list", to_text(value))};
+                   fmt::format("read -> {}, but a read of a set must return a list", to_text(value))};
     }
     SetAction action;
     for (const Value& element : *list) action.all.push_back(cell_of(element));
@@ -162,7 +163,7 @@ class Set final : public SequentialObject {
     std::ranges::set_difference(read, held, std::back_inserter(extra));
     if (missing.empty()) return fmt::format("it returned {}, which is not in the set", list(extra));
     if (extra.empty()) return fmt::format("it did not return {}, which is in the set", list(missing));
-    return fmt::format("it returned {}, which is not in the set, and not {}, which is", list(extra),
+    return fmt::format("it returned {}, which is not in the set, and omitted {}, which is", list(extra),
                        list(missing));
   }
 

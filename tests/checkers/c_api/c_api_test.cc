@@ -189,12 +189,12 @@ TEST(CApi, ChecksTransactionsWithoutTimes) {
   EXPECT_EQ(check(opened.history, "read-committed").verdict(), ORDEAL_VALID);
   EXPECT_THAT(check(opened.history, "register").outcome.message, HasSubstr("needs a history with times"));
   EXPECT_EQ(add(opened.history, ORDEAL_INVOKE, 0, "read", nullptr).message,
-            "a history of the format plume has no events to add to");
+            "cannot add events to a history in the format plume");
 }
 
 TEST(CApi, SaysHowTheHistoryWasRead) {
   const Opened opened = open(write_then_read("1") + "{\"ind");
-  EXPECT_THAT(ordeal_history_notes(opened.history.get()), HasSubstr("no newline at its end"));
+  EXPECT_THAT(ordeal_history_notes(opened.history.get()), HasSubstr("does not end with a newline"));
 }
 
 TEST(CApi, ReadsFiles) {
@@ -263,11 +263,11 @@ TEST(CApi, RefusesUnknownNames) {
   const Checked checked = check(new_history(), "queue");
   EXPECT_EQ(checked.outcome.code, ORDEAL_INVALID_ARGUMENT);
   EXPECT_EQ(checked.finding, nullptr);
-  EXPECT_THAT(checked.outcome.message, StartsWith("there is no model \"queue\"; give one of register, "));
+  EXPECT_THAT(checked.outcome.message, StartsWith("unknown model \"queue\". Choose one of register, "));
   const Opened opened = open("", "xml");
   EXPECT_EQ(opened.history, nullptr);
-  EXPECT_THAT(opened.outcome.message, StartsWith("there is no format \"xml\"; give one of jsonl, "));
-  EXPECT_THAT(open("<html>").outcome.message, HasSubstr("looks like no history format"));
+  EXPECT_THAT(opened.outcome.message, StartsWith("unknown format \"xml\". Choose one of jsonl, "));
+  EXPECT_THAT(open("<html>").outcome.message, HasSubstr("is not in a known history format"));
 }
 
 TEST(CApi, RefusesArgumentsOfEvents) {
@@ -279,7 +279,7 @@ TEST(CApi, RefusesArgumentsOfEvents) {
   EXPECT_THAT(add(history, ORDEAL_INVOKE, 0, "read", "[1").message, StartsWith("value is not JSON: "));
   EXPECT_THAT(add(history, ORDEAL_INVOKE, 0, "read", nullptr, "x").message, StartsWith("key is not JSON: "));
   EXPECT_THAT(add(history, ORDEAL_INVOKE, 0, "read", nullptr, nullptr, -7).message,
-              StartsWith("time is -7, expected ns from 0"));
+              StartsWith("time is -7, expected 0 or more nanoseconds"));
   EXPECT_EQ(ordeal_history_size(history.get()), 0U);
 }
 
@@ -305,7 +305,7 @@ TEST(CApi, RefusesTimesThatGoBack) {
   const HistoryHandle history = new_history();
   add(history, ORDEAL_INVOKE, 0, "read", nullptr, "1", 5);
   add(history, ORDEAL_COMPLETE_OK, 0, "read", nullptr, "1", 4);
-  EXPECT_THAT(check(history).outcome.message, StartsWith("operation 1: its time is before"));
+  EXPECT_THAT(check(history).outcome.message, StartsWith("operation 1: its time is earlier than"));
 }
 
 TEST(CApi, RefusesSizesBeyondMemory) {
@@ -314,7 +314,7 @@ TEST(CApi, RefusesSizesBeyondMemory) {
   EXPECT_EQ(ordeal_history_add_line(new_history().get(), "{}", SIZE_MAX, nullptr), ORDEAL_INVALID_ARGUMENT);
   const Opened limited = open(std::string(100'000, '['), "edn", 1000);
   EXPECT_EQ(limited.outcome.code, ORDEAL_RESOURCE_EXHAUSTED);
-  EXPECT_THAT(limited.outcome.message, StartsWith("takes more than 1000 bytes"));
+  EXPECT_THAT(limited.outcome.message, StartsWith("needs more than 1000 bytes"));
   const std::string deep(1'000'000, '[');
   EXPECT_THAT(add(new_history(), ORDEAL_INVOKE, 0, "write", deep.c_str()).message, HasSubstr("deep"));
 }
@@ -326,7 +326,7 @@ TEST(CApi, ABudgetThatEndsIsUnknown) {
   const Checked checked = check(history, "register", &few);
   EXPECT_EQ(checked.outcome.code, ORDEAL_OK) << checked.outcome.message;
   EXPECT_EQ(checked.verdict(), ORDEAL_UNKNOWN);
-  EXPECT_THAT(checked.why(), HasSubstr("the limit of 1000 states is used up"));
+  EXPECT_THAT(checked.why(), HasSubstr("the limit of 1000 states was reached"));
   EXPECT_EQ(check(history, "register", &few).why(), checked.why());
   ordeal_budget small = budget();
   small.memory_bytes = 10'000;
@@ -356,7 +356,7 @@ TEST(CApi, RefusesWrongBudgets) {
   for (const double seconds : {-1.0, std::nan("")}) {
     ordeal_budget wrong = budget();
     wrong.seconds = seconds;
-    EXPECT_THAT(check(history.history, nullptr, &wrong).outcome.message, HasSubstr("expected from 0"));
+    EXPECT_THAT(check(history.history, nullptr, &wrong).outcome.message, HasSubstr("expected 0 or more"));
   }
 }
 

@@ -76,7 +76,7 @@ TEST(Databases, AViolationIsToldWithItsKey) {
 TEST(Databases, OfSomeTransactionsNobodyKnowsWhichTheyMean) {
   const Finding finding = check("serializable", serial({{0, 1, {kWrite}}, {1, {}, {kReadNothing}}}));
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("give every transaction a key, or none"));
+  EXPECT_THAT(finding.why, HasSubstr("Give a key to every transaction or to none"));
 }
 
 TEST(Databases, ListsDoNotMakeDatabasesOfRegisters) {
@@ -97,7 +97,7 @@ TEST(Databases, ListsDoNotMakeDatabasesOfRegisters) {
   add(0, "write", "b", 1);
   add(1, "read", "b", 1);
   add(1, "read", "a", {});
-  EXPECT_THAT(check("causal", history).why, HasSubstr("give every transaction a key, or none"));
+  EXPECT_THAT(check("causal", history).why, HasSubstr("Give a key to every transaction or to none"));
 }
 
 TEST(Databases, HaveNoCertificates) {

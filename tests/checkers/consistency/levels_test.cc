@@ -297,7 +297,7 @@ TEST(RegisterLevels, BlameWhoReadTooLateAndNotWhoReadTheSameInTime) {
   add(history, 0, {Value::List{"w", "x", 2}});
   add(history, 1, {Value::List{"r", "x", 1}});
   EXPECT_EQ(make_consistency_checker("strict-serializable")->check(history, {}).why,
-            "G-single-realtime: T6 began when T4 was over; T6 did not read in \"x\" what T4 wrote");
+            "G-single-realtime: T6 began after T4 completed; T6 missed the write to \"x\" by T4");
 }
 
 TEST(RegisterLevels, SayWhatWasSpentWhenTheSearchIsGivenUp) {
@@ -306,8 +306,8 @@ TEST(RegisterLevels, SayWhatWasSpentWhenTheSearchIsGivenUp) {
   none.steps_max = 0;
   const Finding finding = *check_register_level("serializable", table, none);
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("given up after"));
-  EXPECT_THAT(finding.why, HasSubstr("record the server's versions"));
+  EXPECT_THAT(finding.why, HasSubstr("gave up the search for a serial order after"));
+  EXPECT_THAT(finding.why, HasSubstr("Record the server's versions"));
 }
 
 }  // namespace

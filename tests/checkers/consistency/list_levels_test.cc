@@ -395,7 +395,8 @@ TEST(ListLevels, WhoReadsAListSeesAllWhoAppendedToIt) {
                                  {.process = 2, .steps = {r(1, {1, 2}), r(2, {})}}};
   const Finding finding = check("read-atomic", txns);
   EXPECT_EQ(finding.verdict, Verdict::kInvalid);
-  EXPECT_EQ(finding.why, "G-single: T4 did not read in 2 what T0 appended; T0 appended to 1 what T4 read");
+  EXPECT_EQ(finding.why,
+            "G-single: T4 missed the append to 2 by T0; T0 appended an element to 1 that T4 read");
 }
 
 TEST(ListLevels, CausalityGoesOverOthers) {
@@ -405,7 +406,7 @@ TEST(ListLevels, CausalityGoesOverOthers) {
   EXPECT_EQ(check("read-atomic", txns).verdict, Verdict::kValid);
   for (const char* const level : {"causal", "causal-convergence"}) {
     EXPECT_EQ(check(level, txns).verdict, Verdict::kInvalid);
-    EXPECT_THAT(check(level, txns).why, HasSubstr("T4 did not read in 1 what T0 appended"));
+    EXPECT_THAT(check(level, txns).why, HasSubstr("T4 missed the append to 1 by T0"));
   }
 }
 
@@ -413,10 +414,9 @@ TEST(ListLevels, WhoSeesAnAnswerSeesTheQuestion) {
   const std::vector<Txn> txns = {{.process = 0, .steps = {a(1, 1)}},
                                  {.process = 1, .steps = {r(1, {1}), a(2, 1)}},
                                  {.process = 2, .steps = {r(2, {1}), r(1, {})}}};
-  EXPECT_EQ(
-      check("writes-follow-reads", txns).why,
-      "G-single: T4 did not read in 1 what T0 appended; T0 appended to 1 what T2 read; T2 appended to 2 "
-      "what T4 read");
+  EXPECT_EQ(check("writes-follow-reads", txns).why,
+            "G-single: T4 missed the append to 1 by T0; T0 appended an element to 1 that T2 read; T2 "
+            "appended an element to 2 that T4 read");
 }
 
 TEST(ListLevels, SessionGuaranteesBlameWhatTheyForbid) {
@@ -424,17 +424,17 @@ TEST(ListLevels, SessionGuaranteesBlameWhatTheyForbid) {
   const std::vector<Txn> back = {{.process = 0, .steps = {a(1, 1), a(2, 1)}},
                                  {.process = 1, .steps = {r(1, {1})}},
                                  {.process = 1, .steps = {r(1, {}), r(2, {1})}}};
-  EXPECT_THAT(check("monotonic-reads", back).why, HasSubstr("T0 appended to 1 what T2 read; T2 "));
+  EXPECT_THAT(check("monotonic-reads", back).why, HasSubstr("T0 appended an element to 1 that T2 read; T2 "));
   const std::vector<Txn> before = {{.process = 0, .steps = {a(1, 1)}},
                                    {.process = 0, .steps = {a(2, 1), a(1, 2)}},
                                    {.process = 1, .steps = {r(2, {1}), r(1, {})}}};
-  EXPECT_THAT(check("monotonic-writes", before).why, HasSubstr("T4 did not read in 1 what T0 appended"));
+  EXPECT_THAT(check("monotonic-writes", before).why, HasSubstr("T4 missed the append to 1 by T0"));
   const std::vector<Txn> own = {{.process = 0, .steps = {a(1, 9)}},
                                 {.process = 1, .steps = {a(1, 1), a(2, 1)}},
                                 {.process = 2, .steps = {a(1, 2)}},
                                 {.process = 2, .steps = {r(1, {9}), r(2, {1})}},
                                 {.process = 3, .steps = {r(1, {9, 1, 2})}}};
-  EXPECT_THAT(check("read-your-writes", own).why, HasSubstr("T6 did not read in 1 what T4 appended"));
+  EXPECT_THAT(check("read-your-writes", own).why, HasSubstr("T6 missed the append to 1 by T4"));
 }
 
 TEST(ListLevels, NobodySeesTheSecondAppendWithoutTheFirst) {

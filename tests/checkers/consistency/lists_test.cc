@@ -43,7 +43,8 @@ TEST(ConsistencyOfLists, NothingWasAppendedAndNothingRead) {
   const History history = serial({{read("x", {})}, {read("x", {})}});
   EXPECT_EQ(check("read-committed", history).verdict, Verdict::kValid);
   EXPECT_EQ(check("strict-serializable", history).verdict, Verdict::kValid);
-  EXPECT_THAT(check("serializable", serial({{read("x", {1})}})).why, HasSubstr("which nobody appended"));
+  EXPECT_THAT(check("serializable", serial({{read("x", {1})}})).why,
+              HasSubstr("which no transaction appended"));
 }
 
 Value append(const char* key, int element) {

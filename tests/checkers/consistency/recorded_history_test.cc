@@ -120,7 +120,7 @@ TEST(Contradictions, AnAnswerMayLeaveOutWhatWasWritten) {
 TEST(Contradictions, LongNamesOfStepsAreNone) {
   Recorder recorder;
   recorder.add({"write", "x", 1}, {"write", "x", 1}).add({"read", "x", {}}, {"read", "x", 2});
-  EXPECT_THAT(judge("serializable", recorder).why, HasSubstr("which nobody wrote"));
+  EXPECT_THAT(judge("serializable", recorder).why, HasSubstr("which no transaction wrote"));
 }
 
 TEST(Versions, AValueThatIsWrittenOnceHasOne) {
@@ -128,7 +128,8 @@ TEST(Versions, AValueThatIsWrittenOnceHasOne) {
   const Finding finding = judge("serializable", history);
   EXPECT_EQ(finding.verdict, Verdict::kInvalid);
   EXPECT_EQ(finding.why,
-            "incompatible-order: T0 wrote 1 to \"x\" once, and the server calls it version 7 and version 8");
+            "incompatible-order: T0 wrote 1 to \"x\" once, but the server reports it as both version 7 and "
+            "version 8");
 }
 
 // Two transactions wrote a key in turns. Levels of isolation forbid that; but nobody saw it in a session.

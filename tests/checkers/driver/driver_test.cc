@@ -115,7 +115,7 @@ TEST(LoadHistory, ReadsBytesAsItReadsFiles) {
   ASSERT_TRUE(loaded.ok()) << loaded.error().message;
   EXPECT_EQ(loaded->history.to_history(), bad_history().history());
   EXPECT_EQ(load_history("w 1 2\n", {})->format, HistoryFormat::kAwdit);
-  EXPECT_EQ(load_history("<html>", {}).error().message.substr(0, 26), "looks like no history form");
+  EXPECT_EQ(load_history("<html>", {}).error().message.substr(0, 32), "is not in a known history format");
   EXPECT_EQ(load_history("{}\n", {.format = "xml", .memory_bytes = 1000}).error().code,
             ErrorCode::kInvalidArgument);
   EXPECT_EQ(load_history(text, {.format = {}, .memory_bytes = 10}).error().code,
@@ -137,7 +137,7 @@ TEST_F(CheckFile, BoundsWhatAFileUnpacksTo) {
   options.limits.memory_bytes = 1 << 20;
   for (const std::string& much : {std::string(8 << 20, ' '), std::string(8 << 20, '[')}) {
     EXPECT_THAT(error_of(write_gzip("bomb" + much.substr(0, 1) + ".gz", much), options),
-                HasSubstr("takes more than 1048576 bytes; raise the memory limit"));
+                HasSubstr("needs more than 1048576 bytes of memory. Raise the memory limit"));
   }
 }
 
@@ -153,14 +153,15 @@ TEST_F(CheckFile, ReservesNoMoreThanTheLimitForAVastFile) {
   for (const std::string& text : {print_jsonl(history.history()), accesses}) {
     const std::string path = write("vast", text);
     std::filesystem::resize_file(path, std::uintmax_t{1} << 40);  // a hole: no disk is used
-    EXPECT_THAT(error_of(path, options), HasSubstr("takes more than 1048576 bytes; raise the memory limit"));
+    EXPECT_THAT(error_of(path, options),
+                HasSubstr("needs more than 1048576 bytes of memory. Raise the memory limit"));
   }
 }
 
 TEST_F(CheckFile, SaysWhatIsWrongWithAFile) {
   EXPECT_THAT(error_of((folder_ / "none").string()), HasSubstr("none: No such file or directory"));
-  EXPECT_THAT(error_of(folder_.string()), HasSubstr("a folder, expected a history file"));
-  EXPECT_THAT(error_of(write("html", "<html>")), HasSubstr("say which it is: "));
+  EXPECT_THAT(error_of(folder_.string()), HasSubstr("is a folder. Pass a history file"));
+  EXPECT_THAT(error_of(write("html", "<html>")), HasSubstr("Choose one with --format: "));
   EXPECT_THAT(error_of(write("line", "{\"index\":0}\n")), HasSubstr("line: line 1: \"time\" is missing"));
   History history = good_history().history();
   history[3].index = 7;
@@ -188,12 +189,12 @@ TEST_F(CheckFile, ReadsTheFilesOfAFolder) {
   EXPECT_EQ(report->verdict(), Verdict::kValid);
   EXPECT_EQ(check_file((folder_ / "report").string(), {})->operations, 2U) << "the folder shows its format";
   EXPECT_THAT(error_of((folder_ / "report/client-1/operations.json").string()),
-              HasSubstr("this is what one of 2 clients did; give the folder with all of them"));
+              HasSubstr("this file holds only one of 2 clients. Pass the folder that holds all of them"));
   write("report/client-2/operations.json", "{");
   EXPECT_THAT(error_of((folder_ / "report").string(), options),
               HasSubstr("report: client-2/operations.json: line 1: the JSON object"));
   options.limits.memory_bytes = 10;
-  EXPECT_THAT(error_of((folder_ / "report").string(), options), HasSubstr("takes more than 10 bytes"));
+  EXPECT_THAT(error_of((folder_ / "report").string(), options), HasSubstr("needs more than 10 bytes"));
 }
 
 TEST_F(CheckFile, FindsTheHistoryInWhatJepsenStores) {
@@ -215,7 +216,7 @@ TEST_F(CheckFile, SaysHowToNameWhatRegistersHoldAtTheBeginning) {
   options.model = "register:0";
   EXPECT_EQ(check_file(path, options)->verdict(), Verdict::kValid);
   options.model = "sequential";
-  EXPECT_THAT(check_file(path, options)->notes, ::testing::Contains(HasSubstr("has to have null instead")));
+  EXPECT_THAT(check_file(path, options)->notes, ::testing::Contains(HasSubstr("record null instead")));
   HistoryBuilder written;
   written.write(0, 1);
   written.read(0, 1);
@@ -228,10 +229,10 @@ TEST_F(CheckFile, SaysWhatIsWrongWithAFolder) {
   write("other", "");
   CheckOptions options;
   options.format = "cobra";
-  EXPECT_THAT(error_of(folder_.string(), options), HasSubstr("the folder has no file of the format cobra"));
+  EXPECT_THAT(error_of(folder_.string(), options), HasSubstr("the folder has no file in the format cobra"));
   options.format = "edn";
   EXPECT_THAT(error_of(folder_.string(), options),
-              HasSubstr("of a folder of files say the format, cobra or etcd"));
+              HasSubstr("For a folder of Cobra or etcd files, specify the format (cobra or etcd)"));
 }
 
 TEST_F(CheckFile, SaysWhatIsWrongWithAnOption) {
@@ -240,12 +241,12 @@ TEST_F(CheckFile, SaysWhatIsWrongWithAnOption) {
   options.model = "queue";
   EXPECT_THAT(
       error_of(path, options),
-      HasSubstr("there is no model \"queue\"; give one of register, cas-register, mutex, owned-mutex, "));
+      HasSubstr("unknown model \"queue\". Choose one of register, cas-register, mutex, owned-mutex, "));
   options.model = "register:[";
   EXPECT_THAT(error_of(path, options), HasSubstr("the initial value in \"register:[\" is not JSON"));
   options.model.clear();
   options.format = "xml";
-  EXPECT_THAT(error_of(path, options), HasSubstr("there is no format \"xml\""));
+  EXPECT_THAT(error_of(path, options), HasSubstr("unknown format \"xml\""));
 }
 
 TEST_F(CheckFile, TakesTheInitialValueFromTheModel) {
@@ -263,7 +264,8 @@ TEST_F(CheckFile, SaysAtOnceThatThereAreNoProofs) {
   CheckOptions options;
   options.model = "convergence";
   options.prove = true;
-  EXPECT_THAT(error_of("/no/such/file", options), HasSubstr("what a verdict of \"convergence\" rests on"));
+  EXPECT_THAT(error_of("/no/such/file", options),
+              HasSubstr("certificates are not available for the model \"convergence\". They exist"));
 }
 
 // What is unpacked fills whole pieces, and the last one ends with the data.
@@ -289,7 +291,7 @@ TEST_F(CheckFile, TakesTheRegistersValuesFromTheModel) {
   EXPECT_THAT(check_file(path, options)->findings.at(0).why,
               HasSubstr("it read 2 from \"7\", which holds 3"));
   options.model = "multi-register:[1]";
-  EXPECT_THAT(error_of(path, options), HasSubstr("the registers' values are no map"));
+  EXPECT_THAT(error_of(path, options), HasSubstr("the initial values of the registers must be a map"));
   options.model = "append:1";
   EXPECT_THAT(error_of(path, options), HasSubstr("the model takes no initial value"));
 }
@@ -311,7 +313,7 @@ TEST_F(CheckFile, ChecksBareTransactionsForLevels) {
   EXPECT_THAT(check_file(path, options)->findings.at(0).why,
               HasSubstr("strong-session-serializable is violated"));
   options.model = "register";
-  EXPECT_THAT(error_of(path, options), HasSubstr("model \"register\" needs a history with times"));
+  EXPECT_THAT(error_of(path, options), HasSubstr("model \"register\" needs a history with timestamps"));
   EXPECT_EQ(check_file(write("awdit", "w 1 2\n=====\nr 1 2\nr 1 2\n"), {})->verdict(), Verdict::kValid);
 }
 
@@ -355,7 +357,7 @@ TEST_F(CheckFile, KeepsTheNotesOfTheReader) {
   const Result<CheckReport> report =
       check_file(write("h", print_jsonl(good_history().history()) + "{\"ind"), {});
   ASSERT_TRUE(report.ok());
-  EXPECT_THAT(report->notes, ::testing::ElementsAre(HasSubstr("no newline at its end")));
+  EXPECT_THAT(report->notes, ::testing::ElementsAre(HasSubstr("does not end with a newline")));
 }
 
 TEST_F(CheckFile, AFileWithoutOperationsIsUnknown) {
@@ -510,7 +512,7 @@ TEST_F(CheckFile, DoesNotBelieveALineThatMayBeCut) {
   const Result<CheckReport> report = check_file(write("cut", log), {});
   ASSERT_TRUE(report.ok()) << report.error().message;
   EXPECT_EQ(report->verdict(), Verdict::kValid);
-  EXPECT_THAT(report->notes, ::testing::Contains(HasSubstr("no newline at its end")));
+  EXPECT_THAT(report->notes, ::testing::Contains(HasSubstr("does not end with a newline")));
   // AWDIT's own files end so, and what is read may be on the last line.
   EXPECT_EQ(check_file(write("whole", "r 1 5\n=====\nw 1 5"), {})->verdict(), Verdict::kValid);
 }
@@ -519,7 +521,7 @@ TEST_F(CheckFile, RefusesOperationsOutOfOrder) {
   const std::string late = "{:process 1 :type :invoke :f :read :value nil :index 2}\n";
   const std::string first = "{:process 0 :type :invoke :f :write :value 1 :index 0}\n";
   EXPECT_THAT(error_of(write("h.edn", late + first)),
-              HasSubstr("line 2: the index goes back from 2 to 0; sort the operations by it"));
+              HasSubstr("line 2: the index decreases from 2 to 0. Sort the operations by index"));
   EXPECT_EQ(error_of(write("h.edn", first + late)), "no error");
 }
 
@@ -537,12 +539,12 @@ TEST_F(CheckFile, CountsWhatReadingTakes) {
   for (int i = 0; i < 20'000; ++i) edn += "{:process 0, :type :invoke, :f :read, :value nil}\n";
   CheckOptions options;
   options.limits.memory_bytes = 2 * edn.size();
-  EXPECT_THAT(error_of(write("h.edn", edn), options), HasSubstr("raise the memory limit"));
+  EXPECT_THAT(error_of(write("h.edn", edn), options), HasSubstr("Raise the memory limit"));
 }
 
 TEST_F(CheckFile, SaysWhichFormatItTookTheTextFor) {
   const std::string path = write("h", "{\"index\":0}\n");
-  EXPECT_THAT(error_of(path), HasSubstr("(read as jsonl; --format names another)"));
+  EXPECT_THAT(error_of(path), HasSubstr("(read as jsonl; use --format to choose another format)"));
   CheckOptions options;
   options.format = "jsonl";
   EXPECT_THAT(error_of(path, options), ::testing::Not(HasSubstr("read as")));

@@ -33,7 +33,7 @@ TEST(FittingModels, RowsThatAreReadTogetherAreNoRegister) {
   history.read(2, set_of({3, 4}));
   const Finding finding = judge_as_usual(history);
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("read {#set: [3 4]}, and only single values are written"));
+  EXPECT_THAT(finding.why, HasSubstr("read {#set: [3 4]}, but only single values are written"));
   EXPECT_THAT(finding.why, HasSubstr("--model, such as set-full"));
   EXPECT_EQ(judge_as_usual(history, "register").verdict, Verdict::kInvalid) << "it was named";
   EXPECT_EQ(judge_as_usual(history, "set-full").verdict, Verdict::kValid);
@@ -46,7 +46,7 @@ TEST(FittingModels, RowsThatAreAllTheSameAreNoRegister) {
   history.write(0, 4);
   history.read(2, Value::List{4, 4, 4});
   EXPECT_EQ(judge_as_usual(history).verdict, Verdict::kUnknown);
-  EXPECT_THAT(judge_as_usual(history).why, HasSubstr("`ordeal list models` has them all"));
+  EXPECT_THAT(judge_as_usual(history).why, HasSubstr("`ordeal list models` lists them"));
 }
 
 TEST(FittingModels, BalancesAreNoRegister) {
@@ -55,7 +55,7 @@ TEST(FittingModels, BalancesAreNoRegister) {
     history.read(0, balances);
     const Finding finding = judge_as_usual(history);
     EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-    EXPECT_THAT(finding.why, HasSubstr("and nobody wrote; name what it is with --model, such as bank"));
+    EXPECT_THAT(finding.why, HasSubstr("but nothing was written. Choose a model with --model, such as bank"));
     EXPECT_EQ(judge_as_usual(history, "bank").verdict, Verdict::kValid);
   }
 }
@@ -77,7 +77,7 @@ TEST(FittingModels, AReadThatAsksForARowIsNoRegister) {
   history.ok(1, 4);
   const Finding finding = judge_as_usual(history);
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("is a read that asks for 5"));
+  EXPECT_THAT(finding.why, HasSubstr("is a read with the argument 5"));
 }
 
 TEST(FittingModels, ARegisterMayHoldAnything) {

@@ -60,7 +60,8 @@ TEST(Models, SayWhatTheyMayBeginWith) {
   for (const char* name : {"mutex:5", "mutex:null", "mutex:\"taken\""}) {
     const auto checker = make_model_checker(name);
     ASSERT_FALSE(checker.ok()) << name;
-    EXPECT_THAT(checker.error().message, HasSubstr("a mutex is \"free\" or \"held\" at the beginning"));
+    EXPECT_THAT(checker.error().message,
+                HasSubstr("the initial state of a mutex must be \"free\" or \"held\""));
   }
   for (const char* name : {"fifo-queue:[]", "counter:5", "serializable:1"}) {
     const auto checker = make_model_checker(name);

@@ -42,7 +42,7 @@ TEST(Awdit, NamesTheLineAndWhatWasExpected) {
     ASSERT_FALSE(parsed.ok()) << bad;
     EXPECT_EQ(parsed.error().message,
               std::string(
-                  "line 3: expected r KEY VALUE, w KEY VALUE, a line of dashes or of equal signs, found '") +
+                  "line 3: expected r KEY VALUE, w KEY VALUE, or a line of dashes or equal signs, found '") +
                   bad + "'");
   }
 }
@@ -101,13 +101,13 @@ std::string print_error(TransactionOutcome outcome, const Value& key, const Valu
 TEST(Awdit, RefusesToPrintWhatItCannotSay) {
   EXPECT_EQ(print_error(TransactionOutcome::kCommitted, 1, 5), "none");
   EXPECT_THAT(print_error(TransactionOutcome::kAborted, 1, 5),
-              HasSubstr("what an aborted transaction wrote"));
-  EXPECT_THAT(print_error(TransactionOutcome::kUnknown, 1, 5), HasSubstr("nobody knows whether T0"));
-  EXPECT_THAT(print_error(TransactionOutcome::kCommitted, "x", 5), HasSubstr("key \"x\" is no integer"));
+              HasSubstr("a value from an aborted transaction"));
+  EXPECT_THAT(print_error(TransactionOutcome::kUnknown, 1, 5), HasSubstr("the outcome of T0"));
+  EXPECT_THAT(print_error(TransactionOutcome::kCommitted, "x", 5), HasSubstr("key \"x\" is not an integer"));
   EXPECT_THAT(print_error(TransactionOutcome::kCommitted, 1, -5), HasSubstr("a negative key or value"));
   for (const Value& nothing : {Value(), Value(0)})
     EXPECT_THAT(print_error(TransactionOutcome::kCommitted, 1, nothing),
-                HasSubstr("keeps 0 for what nobody"));
+                HasSubstr("reserves 0 for the initial value"));
 }
 
 }  // namespace

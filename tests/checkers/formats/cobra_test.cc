@@ -48,7 +48,7 @@ TEST(Cobra, ReadsALogForEachSession) {
             "0 committed: r -1 nil\n"
             "1 committed: r 5 100\n");
   EXPECT_EQ(parsed->table.session_name(1), Value("T1.log"));
-  EXPECT_THAT(parsed->notes, ElementsAre("1 files are no .log: left out"));
+  EXPECT_THAT(parsed->notes, ElementsAre("1 files were skipped because their names do not end in .log"));
 }
 
 TEST(Cobra, BeginsAndCommitsMayHaveTimes) {
@@ -63,7 +63,7 @@ TEST(Cobra, BeginsAndCommitsMayHaveTimes) {
             "0 committed: w 5 100\n"
             "0 committed: r 5 100\n");
   const std::string cut = bytes.bytes().substr(0, bytes.bytes().size() - 3);
-  EXPECT_THAT(cobra_error(cut), ::testing::HasSubstr("the time of eight bytes"));
+  EXPECT_THAT(cobra_error(cut), ::testing::HasSubstr("an 8-byte timestamp"));
 }
 
 TEST(Cobra, ANumberThatIsWrittenIsNoInitialValue) {
@@ -88,14 +88,14 @@ TEST(Cobra, SaysWhatItLeavesOutAndWhatIsOpen) {
   EXPECT_EQ(table_text(parsed->table), "0 unknown: w 5 100\n");
   EXPECT_THAT(
       parsed->notes,
-      ElementsAre("1 reads of what Cobra's deletes and garbage collection wrote: left out",
-                  "1 transactions have no commit at the end of their logs: nobody knows their outcome"));
+      ElementsAre("1 reads were left out because they saw Cobra's deletes or garbage collection",
+                  "1 transactions have no commit at the end of their logs, so their outcome is unknown"));
 }
 
 TEST(Cobra, NamesTheFileTheByteAndWhatWasExpected) {
   EXPECT_EQ(cobra_error("X"), "byte 0: expected S, W, R or C, found 58");
-  EXPECT_EQ(cobra_error("W"), "byte 0: expected S, the begin of a transaction, found 57");
-  EXPECT_EQ(cobra_error("S123"), "byte 1: expected the transaction's number of eight bytes, found 31 32 33");
+  EXPECT_EQ(cobra_error("W"), "byte 0: expected S, which begins a transaction, found 57");
+  EXPECT_EQ(cobra_error("S123"), "byte 1: expected an 8-byte transaction number, found 31 32 33");
   BytesBuilder twice;
   twice.byte('S').big(1).byte('S').big(2);
   EXPECT_EQ(cobra_error(twice.bytes()),
@@ -103,11 +103,11 @@ TEST(Cobra, NamesTheFileTheByteAndWhatWasExpected) {
   BytesBuilder other;
   other.byte('S').big(1).byte('C').big(2);
   EXPECT_EQ(cobra_error(other.bytes()),
-            "byte 10: expected the number of the transaction that is open, 1, found 00 00 00 00 00 00 00 02");
+            "byte 10: expected the number of the open transaction, 1, found 00 00 00 00 00 00 00 02");
   BytesBuilder cut;
   cut.byte('S').big(1).byte('R').big(1).big(2).big(3);
   EXPECT_EQ(cobra_error(cut.bytes()),
-            "byte 34: expected four numbers of a read, eight bytes each, found the end of the file");
+            "byte 34: expected the four 8-byte numbers of a read, found the end of the file");
   const std::vector<NamedBytes> files = {{.name = "T0.log", .bytes = ""}, {.name = "T1.log", .bytes = "X"}};
   EXPECT_EQ(parse_cobra(files).error().message, "T1.log: byte 0: expected S, W, R or C, found 58");
 }

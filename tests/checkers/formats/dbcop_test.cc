@@ -65,8 +65,8 @@ TEST(Dbcop, WhatDidNotSucceedIsAborted) {
             "0 aborted: w 5 1\n"
             "0 committed: w 5 2\n"
             "0 aborted: w 5 3\n");
-  EXPECT_THAT(parsed->notes, ElementsAre("1 writes of transactions that succeeded did not: read as aborted",
-                                         "1 reads of transactions that succeeded did not: left out"));
+  EXPECT_THAT(parsed->notes, ElementsAre("1 failed writes in committed transactions were read as aborted",
+                                         "1 failed reads in committed transactions were left out"));
 }
 
 TEST(Dbcop, ZeroIsAValueOfTheVariablesWhereItIsWritten) {
@@ -85,11 +85,10 @@ TEST(Dbcop, ZeroIsAValueOfTheVariablesWhereItIsWritten) {
 
 TEST(Dbcop, NamesTheByteAndWhatWasExpected) {
   EXPECT_EQ(dbcop_error(dbcop_head().bytes().substr(0, 39)),
-            "byte 32: expected five numbers and the texts info, start and end, found 04 00 00 00 00 00 00");
+            "byte 32: expected five numbers and the strings info, start and end, found 04 00 00 00 00 00 00");
   EXPECT_EQ(
       dbcop_error(dbcop_head().bytes()),
-      "byte 106: expected a number of sessions for which the rest of the file has room, found the end of "
-      "the file");
+      "byte 106: expected a number of sessions that fits in the rest of the file, found the end of the file");
   BytesBuilder more = dbcop_head();
   more.little(0).byte(9);
   EXPECT_EQ(dbcop_error(more.bytes()),
@@ -168,7 +167,7 @@ TEST(Dbcop, PrintsWhatItReads) {
     const TransactionTable table = printable(testing::random_transactions(rng, shape));
     const auto printed = print_dbcop(table);
     if (!printed.ok()) {
-      ASSERT_THAT(printed.error().message, HasSubstr("nobody knows whether")) << "seed " << kSeed;
+      ASSERT_THAT(printed.error().message, HasSubstr("the outcome of ")) << "seed " << kSeed;
       continue;
     }
     ++printed_ones;
@@ -194,11 +193,11 @@ std::string print_error(const Value& key, const Value& value, TransactionOutcome
 TEST(Dbcop, RefusesToPrintWhatItCannotSay) {
   const TransactionOutcome committed = TransactionOutcome::kCommitted;
   EXPECT_THAT(print_error("x", 1, committed, false),
-              HasSubstr("T0 of session 0 (w \"x\" 1): the key \"x\" is no integer from 0"));
-  EXPECT_THAT(print_error(1, -1, committed, false), HasSubstr("the value -1 is no integer from 0"));
-  EXPECT_THAT(print_error(1, 2, TransactionOutcome::kUnknown, false), HasSubstr("nobody knows whether T0"));
+              HasSubstr("T0 of session 0 (w \"x\" 1): the key \"x\" is not a non-negative integer"));
+  EXPECT_THAT(print_error(1, -1, committed, false), HasSubstr("the value -1 is not a non-negative integer"));
+  EXPECT_THAT(print_error(1, 2, TransactionOutcome::kUnknown, false), HasSubstr("the outcome of T0"));
   EXPECT_THAT(print_error(1, 0, committed, true),
-              HasSubstr("of key 1 0 is written and the initial value is read"));
+              HasSubstr("key 1: 0 is written and the initial value is read"));
   EXPECT_EQ(print_error(1, 0, committed, false), "no error");
 }
 

@@ -34,7 +34,7 @@ TEST(DbcopJson, ReadsBothFormsOfEvents) {
 
 TEST(DbcopJson, NamesTheEventAndWhatWasExpected) {
   EXPECT_EQ(text_of(parse_dbcop_json("{}")),
-            "expected an array of sessions, or an object with one as \"data\"");
+            "expected an array of sessions, or an object with such an array in \"data\"");
   EXPECT_THAT(text_of(parse_dbcop_json("[[}")), HasSubstr("byte 3: "));
   EXPECT_EQ(text_of(parse_dbcop_json("[[],7]")), "session 2: expected an array of transactions, found 7");
   EXPECT_EQ(
@@ -44,7 +44,7 @@ TEST(DbcopJson, NamesTheEventAndWhatWasExpected) {
   EXPECT_THAT(text_of(parse_dbcop_json(R"([[{"events":[["r",0,null],["x",0,1]],"committed":true}]])")),
               HasSubstr("session 1, transaction 1, event 2: expected {\"Read\":"));
   EXPECT_THAT(text_of(parse_dbcop_json(R"([[{"events":[["w",0,null]],"committed":true}]])")),
-              HasSubstr("event 1: expected a version that is an integer from 0, or null for a read"));
+              HasSubstr("event 1: expected a version that is a non-negative integer, or null for a read"));
   EXPECT_THAT(text_of(parse_dbcop_json(R"([[{"events":[["w",[],1]],"committed":true}]])")),
               HasSubstr("event 1: expected a variable that is an integer or a string"));
   EXPECT_THAT(text_of(parse_dbcop_json(R"([[{"events":[["w",1,18446744073709551616]],"committed":true}]])")),

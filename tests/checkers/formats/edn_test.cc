@@ -60,7 +60,7 @@ TEST(EdnText, SkipsCommentsAndDiscards) {
 TEST(EdnText, MetadataSaysNothing) {
   EXPECT_EQ(one("^{:line 3} [1]"), one("[1]"));
   EXPECT_EQ(one("[^:private x ^String ^int y]"), one("[x y]"));
-  EXPECT_EQ(edn_error("^{:line 3}"), "line 1: the text ends, expected the form that the metadata is for");
+  EXPECT_EQ(edn_error("^{:line 3}"), "line 1: unexpected end of input, expected a form after the metadata");
 }
 
 TEST(EdnText, IntegersBeyond64BitsStayAsText) {
@@ -115,27 +115,27 @@ TEST(EdnText, KindsOfKeysAreKept) {
   EXPECT_EQ(one(again), map) << again;
   EXPECT_THAT(again, HasSubstr("1 :a"));
   EXPECT_THAT(again, HasSubstr("\"1\" :b"));
-  EXPECT_EQ(edn_error("{1 2, 1.0 3}"), "line 1: the key 1 is there twice");
+  EXPECT_EQ(edn_error("{1 2, 1.0 3}"), "line 1: duplicate key 1");
 }
 
 TEST(EdnText, NamesTheLineOfWhatIsWrong) {
-  EXPECT_EQ(edn_error("[1\n2"), "line 2: the text ends, expected ']'");
-  EXPECT_EQ(edn_error("\n)"), "line 2: ')' without its opening");
-  EXPECT_EQ(edn_error("{:a}"), "line 1: '}' without its opening");
-  EXPECT_EQ(edn_error("{:a 1 :a 2}"), "line 1: the key :a is there twice");
-  EXPECT_EQ(edn_error("\"abc"), "line 1: the text ends, expected '\"'");
+  EXPECT_EQ(edn_error("[1\n2"), "line 2: unexpected end of input, expected ']'");
+  EXPECT_EQ(edn_error("\n)"), "line 2: unmatched ')'");
+  EXPECT_EQ(edn_error("{:a}"), "line 1: unmatched '}'");
+  EXPECT_EQ(edn_error("{:a 1 :a 2}"), "line 1: duplicate key :a");
+  EXPECT_EQ(edn_error("\"abc"), "line 1: unexpected end of input, expected '\"'");
   EXPECT_EQ(edn_error("\"\\q\""), "line 1: unknown escape in a string");
   EXPECT_EQ(edn_error("\"\\u00g0\""), "line 1: expected four hexadecimal digits after \\u");
   EXPECT_EQ(edn_error("12x"), "line 1: 12x is not a number");
-  EXPECT_EQ(edn_error("0x"), "line 1: 0x is no number of 64 bits");
-  EXPECT_EQ(edn_error("0x-1"), "line 1: 0x-1 is no number of 64 bits");
-  EXPECT_EQ(edn_error("-017"), "line 1: -017 begins with a zero: is it octal?");
-  EXPECT_EQ(edn_error("#{1 2 1}"), "line 1: 1 is twice in one set");
+  EXPECT_EQ(edn_error("0x"), "line 1: 0x is not a 64-bit number");
+  EXPECT_EQ(edn_error("0x-1"), "line 1: 0x-1 is not a 64-bit number");
+  EXPECT_EQ(edn_error("-017"), "line 1: -017 begins with a zero, but octal numbers are not supported");
+  EXPECT_EQ(edn_error("#{1 2 1}"), "line 1: duplicate element 1 in a set");
   EXPECT_EQ(edn_error("1e999"), "line 1: 1e999 does not fit into 64 bits");
   EXPECT_EQ(edn_error(":"), "line 1: expected a name after ':'");
-  EXPECT_EQ(edn_error("#"), "line 1: the text ends, expected a tag");
-  EXPECT_EQ(edn_error("##Nothing"), "line 1: ##Nothing is none of ##Inf, ##-Inf and ##NaN");
-  EXPECT_EQ(edn_error("\\"), "line 1: the text ends, expected a character");
+  EXPECT_EQ(edn_error("#"), "line 1: unexpected end of input, expected a tag");
+  EXPECT_EQ(edn_error("##Nothing"), "line 1: ##Nothing is not ##Inf, ##-Inf or ##NaN");
+  EXPECT_EQ(edn_error("\\"), "line 1: unexpected end of input, expected a character");
   EXPECT_EQ(edn_error("\xff"), "line 1: the text is not UTF-8");
   EXPECT_EQ(edn_error(std::string_view("a\0b", 3)), "line 1: a control character outside of a string");
 }
@@ -211,7 +211,7 @@ TEST(Edn, RaisesTimesThatGoBack) {
       "{:process 0, :type :invoke, :f :read, :value nil, :time 9}"
       "{:process 0, :type :ok, :f :read, :value nil, :time 7}");
   EXPECT_EQ(parsed.history[1].time, nanoseconds(9));
-  EXPECT_THAT(parsed.notes, ::testing::ElementsAre(HasSubstr("1 times go back")));
+  EXPECT_THAT(parsed.notes, ::testing::ElementsAre(HasSubstr("1 timestamps are out of order")));
   EXPECT_TRUE(check_well_formed(parsed.history).ok());
 }
 
@@ -232,7 +232,7 @@ TEST(Edn, LogsOneBehindTheOtherAreOrderedByTime) {
   EXPECT_EQ(parsed.history[2].index, 2);
   EXPECT_EQ(parsed.history[2].extra, (Value::Map{{"source-index", 0}})) << "where it stands in the file";
   EXPECT_TRUE(check_well_formed(parsed.history).ok());
-  EXPECT_THAT(parsed.notes, ::testing::ElementsAre(HasSubstr("in the order of their times")));
+  EXPECT_THAT(parsed.notes, ::testing::ElementsAre(HasSubstr("sorted by time")));
 }
 
 // Nothing says that one was over before the other began.
@@ -253,9 +253,10 @@ TEST(Edn, RefusesTimesThatAreNoOrder) {
     return timed(from, process, ":type :invoke, :f :write, :value 5") +
            timed(to, process, ":type :ok, :f :write, :value 5");
   };
-  EXPECT_THAT(history_error(write(30, 40, 0) + write(10, 20, 0)), HasSubstr("give each its own process"));
+  EXPECT_THAT(history_error(write(30, 40, 0) + write(10, 20, 0)),
+              HasSubstr("give each client its own process"));
   EXPECT_THAT(history_error(write(10, 20, 1) + write(20, 30, 1) + write(10, 20, 2) + write(20, 30, 2)),
-              HasSubstr("processes 1 and 2 both end one operation and begin another at 20 ns"));
+              HasSubstr("processes 1 and 2 both complete one operation and invoke another at 20 ns"));
   EXPECT_THAT(history_error(write(30, 40, 1) + write(10, 20, 2) + "{:process 3, :type :invoke, :f :read}"),
               HasSubstr("some operations have none"));
 }
@@ -265,11 +266,12 @@ TEST(Edn, AnIndexIsAnOrderWhateverTheTimesSay) {
   const ParsedHistory parsed = history_of(timed(9, 1, rest + "0") + timed(7, 2, rest + "1"));
   EXPECT_EQ(parsed.history[0].process, ProcessId(1));
   EXPECT_EQ(parsed.history[1].time, nanoseconds(9));
-  EXPECT_THAT(parsed.notes, ::testing::ElementsAre(HasSubstr("1 times go back; the order of the index")));
+  EXPECT_THAT(parsed.notes,
+              ::testing::ElementsAre(HasSubstr("1 timestamps are out of order. The order of the index")));
   EXPECT_THAT(history_error(timed(9, 1, rest + "3") + timed(7, 2, rest + "1")),
-              HasSubstr("the index goes back from 3 to 1; sort the operations by it"));
+              HasSubstr("the index decreases from 3 to 1. Sort the operations by index"));
   EXPECT_THAT(history_error(timed(9, 1, rest + "3") + timed(7, 2, rest + "3")),
-              HasSubstr("the index 3 is there twice"));
+              HasSubstr("the index 3 appears twice"));
 }
 
 // As in Elle's examples.
@@ -286,11 +288,12 @@ TEST(Edn, OperationsWithoutAProcessAreOfOneEach) {
   EXPECT_THAT(processes, ::testing::ElementsAre(0, 1, 2, 2, 1, 0, 3));
   EXPECT_THAT(parsed.notes, ::testing::ElementsAre(HasSubstr("have no process")));
   EXPECT_THAT(history_error(read + read + "{:type :ok, :f :read, :value 7}"),
-              HasSubstr("it may answer operation 0 or 1; say who did what"));
+              HasSubstr("it could complete operation 0 or 1, because no operation has a process. Give every "
+                        "operation a process"));
   EXPECT_THAT(history_error("{:type :ok, :f :read, :value 7}" + read),
-              HasSubstr("answers what nobody asked"));
+              HasSubstr("this completion has no matching invocation"));
   EXPECT_THAT(history_error(read + "{:process 1, :type :ok, :f :read, :value 7}"),
-              HasSubstr("it has process 1, and those before have none"));
+              HasSubstr("it has process 1, but earlier operations have no process"));
 }
 
 TEST(Edn, GivesTheNemesisInvocations) {
@@ -386,7 +389,7 @@ TEST(Edn, AnswersAloneGetInvocations) {
   for (const Op& op : parsed.history) types += op.type == OpType::kInvoke ? 'i' : 'o';
   EXPECT_EQ(types, "iioioo") << "whoever could have been at work was";
   EXPECT_EQ(to_text(parsed.history[0].value), R"([[":append" ":x" 1] [":r" ":y" nil]])");
-  EXPECT_THAT(parsed.notes, ::testing::ElementsAre(HasSubstr("there are no invocations")));
+  EXPECT_THAT(parsed.notes, ::testing::ElementsAre(HasSubstr("the history has no invocations")));
 }
 
 TEST(Edn, AProcessWithoutInvocationsGoesOnUnderAnotherNumber) {
@@ -414,18 +417,19 @@ TEST(Edn, TransactionsAndDeletesHaveOtherNames) {
 
 TEST(Edn, NamesTheLineAndWhatWasExpected) {
   EXPECT_EQ(history_error("\n[1]"),
-            "line 2: expected a map, such as {:process 0, :type :invoke, :f :read, :value nil}, but it is 1");
+            "line 2: expected a map, such as {:process 0, :type :invoke, :f :read, :value nil}, but found 1");
   EXPECT_EQ(history_error("{:process 1 :type :ok :f :read} {:type :ok :f :read}"),
-            "line 1: :process is missing, expected an integer from 0, or :nemesis");
+            "line 1: :process is missing, expected a non-negative integer or :nemesis");
   EXPECT_EQ(history_error("[{:process -1 :type :ok :f :read}]"),
-            "line 1: :process is -1, expected an integer from 0, or :nemesis");
+            "line 1: :process is -1, expected a non-negative integer or :nemesis");
   EXPECT_EQ(history_error("[{:process 1 :type :done :f :read}]"),
             "line 1: :type is \":done\", expected :invoke, :ok, :fail or :info");
   EXPECT_EQ(history_error("{:process 1 :type :invoke :f :read :time 0.5}"),
             "line 1: :time is 0.5, expected a whole number of nanoseconds");
   EXPECT_EQ(history_error("[{:process 1 :type :ok}]"), "line 1: :f is missing, expected a keyword");
-  EXPECT_EQ(history_error("[{:process 1 :type :ok :f :read}"), "line 1: the text ends, expected ']'");
-  EXPECT_EQ(history_error("[] []"), "line 1: more text after the end of the history");
+  EXPECT_EQ(history_error("[{:process 1 :type :ok :f :read}"),
+            "line 1: unexpected end of input, expected ']'");
+  EXPECT_EQ(history_error("[] []"), "line 1: unexpected text after the end of the history");
 }
 
 }  // namespace

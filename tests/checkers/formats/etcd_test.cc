@@ -104,7 +104,8 @@ TEST(Etcd, GetsPutsAndDeletesAreReadsAndWrites) {
             "95 p1 ok read \"a\" nil\n");
   EXPECT_EQ(parsed.history[1].extra, (Value::Map{{"revision", 2}, {"member", "8e9e05c52164694d"}}));
   EXPECT_EQ(parsed.history[3].extra, (Value::Map{{"revision", 2}, {"key-version", 1}}));
-  EXPECT_THAT(parsed.notes, ElementsAre(HasSubstr("1 deletes that found their key are writes of nil")));
+  EXPECT_THAT(parsed.notes,
+              ElementsAre(HasSubstr("1 deletes that found their key were read as writes of nil")));
 }
 
 TEST(Etcd, ARevisionWhoseValueIsKnownIsACas) {
@@ -142,7 +143,9 @@ TEST(Etcd, ARevisionWhoseValueIsNotKnownIsATxn) {
       record(1, 50, 60, txn(revision_is("a", 9), put_step("a", "3")), done(true, "", 3)));
   EXPECT_THAT(told(parsed), HasSubstr("30 p1 invoke txn \"a\" {"));
   EXPECT_THAT(told(parsed), HasSubstr("50 p1 invoke txn \"a\" {"));
-  EXPECT_THAT(parsed.notes, ElementsAre(HasSubstr("2 compare-and-puts are txn: no answer tells the value")));
+  EXPECT_THAT(
+      parsed.notes,
+      ElementsAre(HasSubstr("2 compare-and-puts were read as txn, because no response shows the value")));
 }
 
 TEST(Etcd, WhatNoRegisterHasKeepsItsName) {
@@ -162,9 +165,10 @@ TEST(Etcd, WhatNoRegisterHasKeepsItsName) {
   }
   EXPECT_EQ(fs,
             "p1 put-with-lease \"a\"; p1 range nil; p1 read-at-revision \"a\"; p7 txn \"a\"; p8 txn \"b\"; ");
-  EXPECT_THAT(parsed.notes,
-              ElementsAre("left out, since they change no key of other operations: 1 compact, 1 leaseGrant",
-                          HasSubstr("1 txn may change several keys and stand once for each")));
+  EXPECT_THAT(
+      parsed.notes,
+      ElementsAre("left out because they change no key that other operations use: 1 compact, 1 leaseGrant",
+                  HasSubstr("1 txn may change several keys, so each appears once per key")));
 }
 
 TEST(Etcd, AnUnknownReadFailedAndAnUnknownChangeIsInfo) {
@@ -194,7 +198,7 @@ TEST(Etcd, AtEqualTimesCallsComeBeforeReturns) {
             "20 p2 invoke read \"b\" nil\n"
             "20 p1 ok read \"a\" nil\n"
             "30 p2 ok read \"b\" nil\n");
-  EXPECT_THAT(parsed->notes, ElementsAre("1 files are no operations.json: left out"));
+  EXPECT_THAT(parsed->notes, ElementsAre("1 files were skipped because they are not named operations.json"));
 }
 
 TEST(Etcd, LongValuesAreKnownByTheirHash) {
@@ -208,25 +212,26 @@ TEST(Etcd, NamesTheLineAndWhatWasExpected) {
   EXPECT_EQ(report_error(good + "7"), "line 8: expected a JSON object, found '7'");
   EXPECT_EQ(report_error("{}"), "line 1: \"ClientID\" is missing, expected an integer");
   EXPECT_EQ(report_error(record(1, 20, 10, get("a"), "{}")),
-            "line 1: \"Return\" is 10, expected no time before the call");
-  EXPECT_EQ(
-      report_error(good + record(1, 15, 30, get("a"), got(found("a", "1", 2), 2))),
-      "line 8: client 1 calls at 15, but its call before (line 1) returns at 20; expected one at a time");
+            "line 1: \"Return\" is 10, expected a time at or after the call");
+  EXPECT_EQ(report_error(good + record(1, 15, 30, get("a"), got(found("a", "1", 2), 2))),
+            "line 8: client 1 calls at 15, but its previous call (line 1) returns at 20. A client must make "
+            "one call at a time");
   EXPECT_EQ(
       report_error(record(1, 10, 20, R"({"Type":"watch"})", "{}")),
       "line 1: \"Type\" is \"watch\", expected range, txn, leaseGrant, leaseRevoke, defragment or compact");
   EXPECT_EQ(report_error(record(1, 10, 20, get("a"), "{}")),
             "line 1: \"Range\" is missing, expected an object");
   EXPECT_EQ(report_error(record(1, 10, 20, get("a"), got(found("b", "1", 2), 2))),
-            "line 1: a get of \"a\" is answered with another key");
+            "line 1: a get of \"a\" returned a different key");
   EXPECT_EQ(report_error(record(1, 10, 20, txn("", put_step("a", "1")), done(false, "", 2))),
-            "line 1: \"Results\" is [], expected one of each of 1 operations");
+            "line 1: \"Results\" is [], expected one result for each of the 1 operations");
   EXPECT_EQ(report_error(record(1, 10, 20, txn("", R"({"Type":"x"})"), "{}")),
             "line 1: \"Type\" is \"x\", expected range-operation, put-operation or delete-operation");
   const std::vector<NamedBytes> files = {{.name = "client-1/operations.json", .bytes = good},
                                          {.name = "client-2/operations.json", .bytes = "{"}};
   EXPECT_EQ(parse_etcd(files).error().message,
-            "client-2/operations.json: line 1: the JSON object that begins there does not end, expected '}'");
+            "client-2/operations.json: line 1: the JSON object that starts on this line is not closed, "
+            "expected '}'");
 }
 
 }  // namespace

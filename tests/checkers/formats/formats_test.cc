@@ -58,9 +58,8 @@ TEST(Formats, AnUnknownNameListsTheKnown) {
   const Result<HistoryFormat> format = parse_format_name("xml");
   ASSERT_FALSE(format.ok());
   EXPECT_EQ(format.error().message,
-            "there is no format \"xml\"; give one of jsonl, edn, edn-independent, jepsen-json, "
-            "jepsen-log, plume, awdit, dbcop, dbcop-json, dbcop-text, cobra, "
-            "etcd");
+            "unknown format \"xml\". Choose one of jsonl, edn, edn-independent, jepsen-json, jepsen-log, "
+            "plume, awdit, dbcop, dbcop-json, dbcop-text, cobra, etcd");
 }
 
 ParsedHistory log(std::string_view text) {
@@ -100,7 +99,7 @@ TEST(JepsenLog, SkipsOtherLinesWithANote) {
   const ParsedHistory parsed = log("hello\nINFO  jepsen.util - :nemesis\t:info\t:start\tnil\n\n");
   EXPECT_EQ(parsed.history.size(), 1u);
   EXPECT_EQ(parsed.history[0].process, kNemesisProcess);
-  EXPECT_THAT(parsed.notes, ::testing::ElementsAre("2 lines are no operations: skipped"));
+  EXPECT_THAT(parsed.notes, ::testing::ElementsAre("skipped 2 lines that are not operations"));
 }
 
 TEST(JepsenLog, ColumnsMayBeApartBySpaces) {
@@ -111,7 +110,7 @@ TEST(JepsenLog, ColumnsMayBeApartBySpaces) {
   ASSERT_EQ(parsed.history.size(), 2u);
   EXPECT_EQ(parsed.history[1].type, OpType::kInfo);
   EXPECT_EQ(parsed.history[1].value, Value(Value::List{0, 3}));
-  EXPECT_THAT(parsed.notes, ::testing::ElementsAre("1 lines are no operations: skipped"));
+  EXPECT_THAT(parsed.notes, ::testing::ElementsAre("skipped 1 lines that are not operations"));
 }
 
 // The lines of Jepsen's tutorial, and of its newer versions.
@@ -146,13 +145,13 @@ TEST(JepsenLog, HistoryTxtHasTheLinesAlone) {
 
 TEST(JepsenLog, NamesTheLineAndWhatWasExpected) {
   EXPECT_EQ(log_error("x\njepsen.util - one\t:ok\t:read\t1"),
-            "line 2: \"one\", expected a process, an integer from 0 or :nemesis");
+            "line 2: \"one\", expected a process: a non-negative integer or :nemesis");
   EXPECT_EQ(log_error("jepsen.util - 1\tok\t:read\t1"),
             "line 1: \"ok\", expected :invoke, :ok, :fail or :info");
   EXPECT_EQ(log_error("jepsen.util - 1\t:ok\tread\t1"),
             "line 1: \"read\", expected an operation, such as :read");
   EXPECT_EQ(log_error("jepsen.util - 1\t:ok\t:read\t[1"), "line 1: \"[1\", expected one EDN value");
-  EXPECT_THAT(log_error("nothing\nof it\n"), HasSubstr("none of 2 lines is an operation"));
+  EXPECT_THAT(log_error("nothing\nof it\n"), HasSubstr("none of the 2 lines is an operation"));
 }
 
 }  // namespace

@@ -63,15 +63,15 @@ TEST(JepsenJson, NamesTheLineAndWhatWasExpected) {
             "line 2: expected no more text after the array, found '['");
   EXPECT_EQ(jepsen_json_error(op + "\n7"), "line 2: expected a JSON object, found '7'");
   EXPECT_EQ(jepsen_json_error("\n{\"process\":\"}"),
-            "line 2: the JSON object that begins there does not end, expected '}'");
+            "line 2: the JSON object that starts on this line is not closed, expected '}'");
   EXPECT_THAT(jepsen_json_error("\n{\"process\":]}"),
-              HasSubstr("line 2: in the JSON object that begins there, byte 12: "));
+              HasSubstr("line 2: in the JSON object that starts on this line, byte 12: "));
   EXPECT_EQ(jepsen_json_error(R"({"process":-1,"type":"ok","f":"read"})"),
-            "line 1: \"process\" is -1, expected an integer from 0, or nemesis");
+            "line 1: \"process\" is -1, expected a non-negative integer or nemesis");
   EXPECT_EQ(jepsen_json_error(R"({"process":1,"type":"done","f":"read"})"),
             "line 1: \"type\" is \"done\", expected invoke, ok, fail or info");
   EXPECT_EQ(jepsen_json_error(R"({"process":1,"type":"ok","value":3})"),
-            "line 1: \"f\" is missing, expected a string that is not empty");
+            "line 1: \"f\" is missing, expected a non-empty string");
   EXPECT_THAT(jepsen_json_error(R"({"process":18446744073709551615,"type":"ok","f":"read"})"),
               HasSubstr("does not fit into a signed 64-bit integer"));
 }

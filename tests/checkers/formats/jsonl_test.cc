@@ -81,7 +81,8 @@ TEST(Jsonl, DropsALastLineThatWasCutOffAndSaysSo) {
     EXPECT_EQ(parsed->history.size(), 1u);
     EXPECT_THAT(
         parsed->notes,
-        ::testing::ElementsAre("line 2 has no newline at its end, as when the writer was killed: dropped"));
+        ::testing::ElementsAre(
+            "dropped line 2 because it does not end with a newline. The writer may have been killed"));
   }
 }
 
@@ -124,7 +125,7 @@ TEST(Jsonl, NamesTheLineAndWhatWasExpected) {
             R"(line 2: "time" is "now", expected an integer)");
   EXPECT_EQ(jsonl_error(R"({"index":1,"time":1,"process":-4,"type":"ok","f":"read"})"
                         "\n"),
-            R"(line 1: "process" is -4, expected an integer from 0, or "nemesis")");
+            R"(line 1: "process" is -4, expected a non-negative integer or "nemesis")");
 }
 
 struct Wrong {
@@ -137,7 +138,7 @@ TEST(Jsonl, RefusesEveryKindOfWrongLine) {
       {"[]\n", "line 1: expected a JSON object, such as "},
       {"null\n", "line 1: expected a JSON object, such as "},
       {"{}\n", "line 1: \"index\" is missing, expected an integer"},
-      {"{} {}\n", "line 1: expected one JSON object, but byte 4: more text after the JSON value"},
+      {"{} {}\n", "line 1: expected one JSON object, but byte 4: unexpected text after the JSON value"},
       {"{\"index\":0,\n", "line 1: expected one JSON object, but byte 12: incomplete JSON"},
       {R"({"index":0,"time":1,"process":1,"f":"read"})"
        "\n",
@@ -150,17 +151,17 @@ TEST(Jsonl, RefusesEveryKindOfWrongLine) {
        "line 1: \"type\" is \"done\", expected invoke, ok, fail or info"},
       {R"({"index":0,"time":1,"process":1,"type":"ok","f":""})"
        "\n",
-       "line 1: \"f\" is \"\", expected a string that is not empty"},
-      {line_with(R"("node":"node-1")"), "line 1: \"node\" is \"node-1\", expected n and a number from 1"},
+       "line 1: \"f\" is \"\", expected a non-empty string"},
+      {line_with(R"("node":"node-1")"), "line 1: \"node\" is \"node-1\", expected a node name such as n1"},
       {line_with(R"("error":7)"), "line 1: \"error\" is 7, expected a string"},
-      {line_with(R"("version":-1)"), "line 1: \"version\" is -1, expected an integer from 0"},
+      {line_with(R"("version":-1)"), "line 1: \"version\" is -1, expected a non-negative integer"},
       {line_with(R"("value":18446744073709551615)"),
        "line 1: \"value\" is 18446744073709551615, which does not fit"},
       {line_with(R"("value":[9223372036854775808])"), "an integer does not fit into 64 bits"},
       {line_with(R"("value":99999999999999999999999999)"), "an integer does not fit into 64 bits"},
       {line_with(R"("value":1e999)"), "a number is too large or too small for 64-bit floating point"},
-      {line_with(R"("value":1,"value":2)"), "the key \"value\" is there twice"},
-      {line_with(R"("value":{"a":1,"a":1})"), "the key \"a\" is there twice"},
+      {line_with(R"("value":1,"value":2)"), "duplicate key \"value\""},
+      {line_with(R"("value":{"a":1,"a":1})"), "duplicate key \"a\""},
       {line_with(R"("value":{"base64":"!!"})"), "the member \"base64\" is not padded base64"},
       {line_with("\"value\":\"\xff\""), "line 1: expected one JSON object, but byte "},
       {line_with("\"value\":\"\xed\xa0\x80\""), "line 1: expected one JSON object, but byte "},

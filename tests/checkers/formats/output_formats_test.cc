@@ -119,7 +119,7 @@ TEST(EdnPrint, OnlyKeywordsThatEdnHasAreKeywords) {
 
 TEST(EdnPrint, RefusesWhatEdnCannotSay) {
   std::string text;
-  EXPECT_EQ(append_edn(text, "\xff").error().message, "EDN has no text that is not UTF-8");
+  EXPECT_EQ(append_edn(text, "\xff").error().message, "EDN cannot represent a string that is not UTF-8");
   Value deep;
   for (int i = 0; i < 70; ++i) deep = Value::List{deep};
   EXPECT_EQ(append_edn(text, deep).error().message, "nested deeper than 64");
@@ -221,7 +221,7 @@ TEST(JepsenEdn, NamesTheOperationAndWhatItCannotSay) {
   history.write(1, 5);
   history[1].value = "\xff";
   EXPECT_EQ(text_of(print_history(history.history(), OutputFormat::kEdn)),
-            "operation 1: EDN has no text that is not UTF-8");
+            "operation 1: EDN cannot represent a string that is not UTF-8");
   history[1].value = 5;
   history[1].version = UINT64_MAX;
   EXPECT_THAT(text_of(print_history(history.history(), OutputFormat::kEdn)),
@@ -229,7 +229,7 @@ TEST(JepsenEdn, NamesTheOperationAndWhatItCannotSay) {
   history[1].version.reset();
   history[0].extra.emplace("time", 5);
   EXPECT_EQ(text_of(print_history(history.history(), OutputFormat::kEdn)),
-            "operation 0: the extra member \"time\" has the name of another");
+            "operation 0: the extra member \"time\" has the same name as a standard member");
 }
 
 /// The same with 0 for the numbers that JSON has not.
@@ -284,10 +284,11 @@ TEST(JepsenJsonPrint, NamesTheOperationAndWhatItCannotSay) {
     return text_of(print_history(history.history(), OutputFormat::kJepsenJson));
   };
   EXPECT_EQ(error_with(Value::List{std::numeric_limits<double>::infinity()}),
-            "operation 1: JSON has no number inf");
-  EXPECT_EQ(error_with(Value::Map{{"\xff", 1}}), "operation 1: JSON has no names that are not UTF-8");
+            "operation 1: JSON cannot represent the number inf");
+  EXPECT_EQ(error_with(Value::Map{{"\xff", 1}}),
+            "operation 1: JSON cannot represent a member name that is not UTF-8");
   EXPECT_EQ(error_with(Value::Map{{"base64", 1}}),
-            "operation 1: a map of base64 alone would be read as text");
+            "operation 1: a map whose only key is base64 would be read back as a string");
   Value deep;
   for (int i = 0; i < 63; ++i) deep = Value::List{deep};
   EXPECT_TRUE(parse_jepsen_json(error_with(deep)).ok());
@@ -295,7 +296,7 @@ TEST(JepsenJsonPrint, NamesTheOperationAndWhatItCannotSay) {
   history[1].value = 5;
   history[1].extra.emplace("time", 5);
   EXPECT_EQ(text_of(print_history(history.history(), OutputFormat::kJepsenJson)),
-            "operation 1: the extra member \"time\" has the name of another");
+            "operation 1: the extra member \"time\" has the same name as a standard member");
   history[1].extra.clear();
   history[1].version = UINT64_MAX;
   EXPECT_THAT(text_of(print_history(history.history(), OutputFormat::kJepsenJson)),
@@ -342,15 +343,16 @@ TEST(ElleEdn, ACasThatFailedIsAReadOfWhatItMet) {
   history.info(2);
   history.invoke(3, "cas", Value::List{1, 2});
   EXPECT_THAT(print_history(history.history(), OutputFormat::kElleEdn)->notes,
-              ElementsAre("2 compare-and-sets failed: that they met another value was left out",
-                          "2 compare-and-sets may have been: what they then met was left out"));
+              ElementsAre("2 failed compare-and-sets saw a different value, and this fact was left out",
+                          "2 compare-and-sets have an unknown outcome, and the values that they may have "
+                          "seen were left out"));
 }
 
 TEST(ElleEdn, NamesTheOperationThatIsNoTransaction) {
   HistoryBuilder history{Value()};
   history.invoke(1, "enqueue", 5);
   EXPECT_EQ(text_of(print_history(history.history(), OutputFormat::kElleEdn)),
-            "operation 0: enqueue of 5 is no list of [F KEY VALUE], and no read, write or cas of a key");
+            "operation 0: enqueue of 5 is neither a list of [F KEY VALUE] nor a read, write or cas of a key");
 }
 
 /// A history of registers that Porcupine's lines can say.
@@ -431,7 +433,7 @@ TEST(PorcupineKv, LeavesOutReadsWithoutAnAnswer) {
   history.invoke(3, "read", {});
   const auto printed = print_history(history.history(), OutputFormat::kPorcupineKv);
   EXPECT_EQ(text_of(printed), text);
-  EXPECT_THAT(printed->notes, ElementsAre("2 reads whose answer nobody knows were left out"));
+  EXPECT_THAT(printed->notes, ElementsAre("2 reads with an unknown outcome were left out"));
 }
 
 TEST(PorcupineKv, PorcupinesOwnLinesStayAsTheyAre) {
@@ -451,18 +453,18 @@ TEST(PorcupineKv, NamesTheOperationAndWhatItCannotSay) {
     history.write(1, second);
     return text_of(print_history(history.history(), OutputFormat::kPorcupineKv));
   };
-  EXPECT_EQ(error_of("a", 5), "operation 2: the value 5 is an integer, but others before were not");
-  EXPECT_EQ(error_of("a", ""), "operation 2: the value is empty, which means absent");
-  EXPECT_THAT(error_of("a", "b\""), HasSubstr("operation 2: the value \"b\"\" has a quote"));
-  EXPECT_EQ(error_of(Value::List{}, "a"), "operation 0: the value [] is no string and no integer");
+  EXPECT_EQ(error_of("a", 5), "operation 2: the value 5 is an integer, but earlier ones were not");
+  EXPECT_EQ(error_of("a", ""), "operation 2: the value is empty, which this format reads as absent");
+  EXPECT_THAT(error_of("a", "b\""), HasSubstr("operation 2: the value \"b\"\" contains a quote"));
+  EXPECT_EQ(error_of(Value::List{}, "a"), "operation 0: the value [] is not a string or an integer");
   HistoryBuilder history;
   history.cas(1, 1, 2);
   EXPECT_THAT(text_of(print_history(history.history(), OutputFormat::kPorcupineKv)),
-              HasSubstr("operation 0: cas is no read, write or append"));
+              HasSubstr("operation 0: cas is not a read, write or append"));
   HistoryBuilder list;
   list.invoke(1, "append", 1);
   EXPECT_THAT(text_of(print_history(list.history(), OutputFormat::kPorcupineKv)),
-              HasSubstr("operation 0: 1 is appended, and Porcupine appends texts alone"));
+              HasSubstr("operation 0: 1 is appended, but Porcupine can append only strings"));
 }
 
 /// A history of one register that Porcupine's etcd test can read.
@@ -522,8 +524,8 @@ TEST(JepsenLogPrint, LeavesOutWhatItCannotSay) {
             "INFO  jepsen.util - 2\t:invoke\t:cas\t[1 2]\n"
             "INFO  jepsen.util - 2\t:fail\t:cas\t[1 2]\n"
             "INFO  jepsen.util - 2\t:invoke\t:read\tnil\n");
-  EXPECT_THAT(printed->notes, ElementsAre("1 operations that failed were left out",
-                                          "1 compare-and-sets say which value they met: that was left out",
+  EXPECT_THAT(printed->notes, ElementsAre("1 failed operations were left out",
+                                          "1 values seen by failed compare-and-sets were left out",
                                           "the key of all operations, \"x\", was left out"));
 }
 
@@ -536,19 +538,20 @@ TEST(JepsenLogPrint, NamesTheOperationAndWhatItCannotSay) {
     return text_of(print_history(history.history(), OutputFormat::kJepsenLog));
   };
   EXPECT_EQ(error_of("y", "read", {}),
-            "operation 2: its key is \"y\", that of others \"x\", and the log has no keys; write "
-            "edn-independent, or convert the operations of one key alone");
-  EXPECT_EQ(error_of("x", "enqueue", 5), "operation 2: enqueue of 5 is no read, write or cas of a register");
+            "operation 2: its key is \"y\" and other operations have the key \"x\", but this format has no "
+            "keys. Convert to edn-independent, or convert one key at a time");
+  EXPECT_EQ(error_of("x", "enqueue", 5),
+            "operation 2: enqueue of 5 is not a read, write or cas of a register");
   for (const Value& odd : {Value(), Value("a"), Value(-1)}) {
     EXPECT_THAT(error_of("x", "write", odd),
-                HasSubstr("operation 2: " + to_text(odd) + " is no integer from 0"));
-    EXPECT_THAT(error_of("x", "cas", Value::List{odd, 1}), HasSubstr("is no integer from 0"));
+                HasSubstr("operation 2: " + to_text(odd) + " is not a non-negative integer"));
+    EXPECT_THAT(error_of("x", "cas", Value::List{odd, 1}), HasSubstr("is not a non-negative integer"));
   }
 }
 
 TEST(OutputFormats, AnUnknownNameListsTheKnown) {
   EXPECT_EQ(parse_output_format_name("xml").error().message,
-            "there is no format \"xml\" to write; give one of jsonl, edn, edn-independent, elle-edn, "
+            "unknown output format \"xml\". Choose one of jsonl, edn, edn-independent, elle-edn, "
             "jepsen-json, jepsen-log, porcupine-kv, plume, awdit, dbcop, cobra");
   for (const OutputFormatInfo& info : list_output_formats())
     EXPECT_EQ(*parse_output_format_name(info.name), info.format);

@@ -34,11 +34,9 @@ TEST(PlainTransactions, WhatWasSeenOfTheUnknownCommitted) {
   const auto plume = print_history(history.history(), OutputFormat::kPlume);
   ASSERT_TRUE(plume.ok()) << plume.error().message;
   EXPECT_EQ(plume->text, "w(1,1,0,0)\nw(1,2,1,-1)\nr(1,1,2,1)\nr(1,0,3,2)\n");
-  EXPECT_THAT(
-      plume->notes,
-      ElementsAre("of 2 transactions of unknown outcome 1 were read from and are committed; the rest, "
-                  "which nobody saw, are aborted",
-                  "1 keys are numbered from 1", "2 values are numbered from 1"));
+  EXPECT_THAT(plume->notes, ElementsAre("of 2 transactions with an unknown outcome, 1 were read from and "
+                                        "count as committed. The rest count as aborted",
+                                        "1 keys are numbered from 1", "2 values are numbered from 1"));
   const auto dbcop = print_history(history.history(), OutputFormat::kDbcop);
   ASSERT_TRUE(dbcop.ok()) << dbcop.error().message;
   EXPECT_EQ(table_text(parse_dbcop(dbcop->text)->table), table_text(parse_plume(plume->text)->table));
@@ -63,9 +61,10 @@ TEST(PlainTransactions, AwditHasThoseThatCommitted) {
   const auto awdit = print_history(history.history(), OutputFormat::kAwdit);
   ASSERT_TRUE(awdit.ok()) << awdit.error().message;
   EXPECT_EQ(awdit->text, "w 1 1\n=====\nr 1 1\n");
-  EXPECT_THAT(awdit->notes, ElementsAre(HasSubstr("of 1 transactions of unknown outcome 0 were read from"),
-                                        "1 keys are numbered from 1", "2 values are numbered from 1",
-                                        "1 transactions that aborted and were not read from were left out"));
+  EXPECT_THAT(awdit->notes,
+              ElementsAre(HasSubstr("of 1 transactions with an unknown outcome, 0 were read from"),
+                          "1 keys are numbered from 1", "2 values are numbered from 1",
+                          "1 aborted transactions that were never read from were left out"));
 }
 
 TEST(PlainTransactions, SeveralDatabasesDoNotBecomeOne) {
@@ -74,15 +73,16 @@ TEST(PlainTransactions, SeveralDatabasesDoNotBecomeOne) {
   history.ok(1);
   for (const OutputFormat format : {OutputFormat::kPlume, OutputFormat::kDbcop})
     EXPECT_THAT(printed(print_history(history.history(), format)),
-                HasSubstr("and the format has one database"));
+                HasSubstr("but this format holds only one database"));
 }
 
 TEST(OutputFormats, TransactionsWithoutTimesStaySo) {
   const auto parsed = parse_plume("w(1,10,0,0)\nr(1,10,1,1)\n");
   ASSERT_TRUE(parsed.ok());
   EXPECT_EQ(printed(print_transactions(parsed->table, OutputFormat::kPlume)), "w(1,10,0,0)\nr(1,10,1,1)\n");
-  EXPECT_EQ(printed(print_transactions(parsed->table, OutputFormat::kEdn)),
-            "these transactions have no times, so only plume, awdit, dbcop and cobra can have them");
+  EXPECT_EQ(
+      printed(print_transactions(parsed->table, OutputFormat::kEdn)),
+      "these transactions have no timestamps, so they can be converted only to plume, awdit, dbcop or cobra");
 }
 
 }  // namespace

@@ -37,7 +37,8 @@ TEST(Plume, LeavesOutTheInitialValuesThatAFileBeginsWith) {
   ASSERT_TRUE(parsed.ok());
   EXPECT_EQ(parsed->table.access_count(), 1U);
   ASSERT_EQ(parsed->notes.size(), 1U);
-  EXPECT_NE(parsed->notes[0].find("the first 2 writes, of 0,"), std::string::npos);
+  EXPECT_NE(parsed->notes[0].find("the first 2 writes were left out because they write 0"),
+            std::string::npos);
 }
 
 // Whoever reads 0 afterwards may have read it, or what was there at the beginning.
@@ -47,7 +48,7 @@ TEST(Plume, ALaterWriteOf0IsAWriteOfNil) {
   EXPECT_EQ(parsed->notes.size(), 0U);
   EXPECT_TRUE(parsed->table.access(1).write);
   EXPECT_EQ(parsed->table.access(1).value, kInitialCode);
-  EXPECT_NE(print_plume(parsed->table).error().message.find("writes nil, and Plume's format"),
+  EXPECT_NE(print_plume(parsed->table).error().message.find("writes nil, but Plume's format"),
             std::string::npos);
 }
 
@@ -64,8 +65,9 @@ TEST(Plume, NamesTheLineAndWhatWasExpected) {
 }
 
 TEST(Plume, RefusesATransactionInTwoSessions) {
-  EXPECT_NE(error_of("w(1,2,0,1)\nw(1,3,1,1)\n").find("line 2: transaction 1 was in another session"),
-            std::string::npos);
+  EXPECT_NE(
+      error_of("w(1,2,0,1)\nw(1,3,1,1)\n").find("line 2: transaction 1 already appeared in another session"),
+      std::string::npos);
 }
 
 TEST(Plume, TransactionsKeepTheirNumbers) {
@@ -109,7 +111,7 @@ TEST(Plume, RefusesToPrintWhatItCannotSay) {
   const auto table = std::move(builder).finish();
   const auto printed = print_plume(*table);
   ASSERT_FALSE(printed.ok());
-  EXPECT_NE(printed.error().message.find("key \"x\" is no integer"), std::string::npos)
+  EXPECT_NE(printed.error().message.find("key \"x\" is not an integer"), std::string::npos)
       << printed.error().message;
 }
 

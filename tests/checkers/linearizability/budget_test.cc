@@ -54,7 +54,7 @@ History hard_history() {
 TEST(Budget, StepsEndInUnknownWithTheReason) {
   const Finding finding = make_linearizable_register_checker()->check(hard_history(), steps(20'000));
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("key \"x\": no verdict: the limit of 20000 states is used up"));
+  EXPECT_THAT(finding.why, HasSubstr("key \"x\": no verdict: the limit of 20000 states was reached"));
   EXPECT_THAT(finding.why, HasSubstr("1001 operations"));
   EXPECT_TRUE(finding.witnesses.empty());
   EXPECT_LE(*finding.details.find("states")->as_int(), 20'000);
@@ -82,7 +82,7 @@ TEST(Budget, FiftyContendedClientsAreUnknownWithKeySegmentAndCost) {
     const std::int64_t peak = *finding.details.find("bytes-peak")->as_int();
     EXPECT_THAT(finding.why, HasSubstr(fmt::format("({} states visited, {} bytes, ", states, peak)));
     EXPECT_LE(peak, 16 << 20);
-    const std::string segment = "in the segment from operation ";
+    const std::string segment = "between operation ";
     const std::size_t at = finding.why.find(segment);
     ASSERT_NE(at, std::string::npos) << finding.why;
     std::istringstream words(finding.why.substr(at + segment.size()));
@@ -102,7 +102,7 @@ TEST(Budget, ALongWayIsNotStuck) {
   for (int i = 0; i < 100; ++i) history.write(0, i % 2);
   const Finding finding = make_linearizable_register_checker()->check(history.history(), steps(50));
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("the search came to p0 write 1"));
+  EXPECT_THAT(finding.why, HasSubstr("The search reached p0 write 1"));
   EXPECT_THAT(finding.why, Not(HasSubstr("stuck")));
 }
 
@@ -118,7 +118,7 @@ TEST(Budget, TheSameStepsGiveTheSameFinding) {
 TEST(Budget, BytesEndInUnknownWithTheReason) {
   const Finding finding = make_linearizable_register_checker()->check(hard_history(), bytes(1 << 20));
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("the limit of 1048576 bytes of memory is used up"));
+  EXPECT_THAT(finding.why, HasSubstr("the limit of 1048576 bytes of memory was reached"));
   EXPECT_LE(*finding.details.find("bytes-peak")->as_int(), 4 << 20);  // A container may have doubled once.
 }
 

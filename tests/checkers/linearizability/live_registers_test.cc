@@ -161,7 +161,7 @@ TEST(LiveRegisters, SayWhatIsWrongWhereAndWhen) {
 
   Recording invented;
   invented.does("read", "a value of more than eight bytes");
-  EXPECT_EQ(invented.said(), "2.001s: read of a stale or made-up value of key r1");
+  EXPECT_EQ(invented.said(), "2.001s: read of a stale or never-written value of key r1");
 }
 
 TEST(LiveRegisters, TellEqualWordsOfDifferentKindsApart) {

@@ -98,13 +98,13 @@ TEST(Minimise, AValueKeepsTheWriterThatTellsWhyItIsWrong) {
   aborted.invoke(0, "write", 7);
   aborted.fail(0);
   aborted.read(1, 7);
-  EXPECT_THAT(left(aborted), HasSubstr("only an operation that failed ever wrote 7"));
+  EXPECT_THAT(left(aborted), HasSubstr("only a failed operation ever wrote 7"));
   HistoryBuilder undone;
   undone.write(0, 1);
   undone.invoke(0, "cas", Value::List{2, 7});
   undone.fail(0, "mismatch");
   undone.read(1, 7);
-  EXPECT_THAT(left(undone), HasSubstr("only an operation that failed ever wrote 7"));
+  EXPECT_THAT(left(undone), HasSubstr("only a failed operation ever wrote 7"));
   HistoryBuilder early;
   early.read(0, 7);
   early.write(1, 7);

@@ -137,7 +137,7 @@ TEST(Objects, FenceThatDoesNotGrow) {
     history.ok(0);
   }
   EXPECT_THAT(judge(make_mutex({.reentrant = false, .fenced = true}), history).why,
-              HasSubstr("it got fence 5, but 5 was given before"));
+              HasSubstr("it got fence 5, but fence 5 had already been issued"));
 }
 
 TEST(Objects, SetReadsTheSetsOfEdn) {
@@ -156,7 +156,7 @@ TEST(Objects, SetSaysWhatIsMissing) {
   history.invoke(1, "read");
   history.ok(1, Value::List{9});
   EXPECT_THAT(judge(make_set(), history).why,
-              HasSubstr("it returned [9], which is not in the set, and not [1], which is"));
+              HasSubstr("it returned [9], which is not in the set, and omitted [1], which is"));
 }
 
 TEST(Objects, WhatFailedDoesNotSayThatThereAreLists) {
@@ -326,7 +326,7 @@ TEST(Objects, CounterThatMayNotFitIsUnknown) {
     history.ok(0);
   }
   EXPECT_THAT(judge(make_counter(), history).why,
-              HasSubstr("operation 2 is an add with which the sum may not fit"));
+              HasSubstr("operation 2 is an add that may overflow the 64-bit sum"));
 }
 
 TEST(Objects, QueueOfNilIsUnknown) {
@@ -362,7 +362,7 @@ TEST(Objects, AnAnswerThatNamesAnotherWriteIsUnknown) {
     const Finding finding = judge(each.object, history);
     EXPECT_EQ(finding.verdict, Verdict::kUnknown) << each.f;
     EXPECT_THAT(finding.why, HasSubstr("operation 0 is " + each.f)) << finding.why;
-    EXPECT_THAT(finding.why, HasSubstr("what was written?"));
+    EXPECT_THAT(finding.why, HasSubstr("the completion must repeat the written value"));
   }
   HistoryBuilder changed;
   changed.invoke(0, "add", 1);
@@ -395,7 +395,7 @@ TEST(Objects, WhatTheObjectHasNotIsUnknown) {
   history.ok(0, 1);
   const Finding finding = judge(make_fifo_queue(), history);
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("operation 0 is peek; a queue has enqueue and dequeue"));
+  EXPECT_THAT(finding.why, HasSubstr("operation 0 is peek, but a queue supports only enqueue and dequeue"));
 }
 
 /// All at once, in whatever order their answers come.
@@ -440,7 +440,7 @@ TEST(Objects, SpentBudgetIsUnknown) {
   budget.steps_max = 1000;
   const Finding finding = make_linearizable_checker(make_fifo_queue())->check(history.history(), budget);
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("the limit of 1000 states is used up"));
+  EXPECT_THAT(finding.why, HasSubstr("the limit of 1000 states was reached"));
 }
 
 }  // namespace

@@ -99,7 +99,7 @@ TEST(WrongHistories, WhatTheStoryLeavesOutIsNotDenied) {
   history.ok(0);
   history.ok(1);
   const std::size_t guilty = history.read(2, 1);
-  expect_guilty(check(history), guilty, ", or a later value; 1 is from p0 write 1");
+  expect_guilty(check(history), guilty, ", or a later value; 1 was written by p0 write 1");
 }
 
 TEST(WrongHistories, WhatNobodyWroteNeedsNoSearchThroughContendedWrites) {
@@ -152,7 +152,7 @@ TEST(WrongHistories, AbortedRead) {
   history.fail(1);
   const std::size_t guilty = history.read(2, 7);
   const Finding finding = check(history);
-  expect_guilty(finding, guilty, "only an operation that failed ever wrote 7");
+  expect_guilty(finding, guilty, "only a failed operation ever wrote 7");
   EXPECT_TRUE(names(finding.witnesses[0].stuck, aborted)) << text_of(finding);
 }
 
@@ -199,7 +199,7 @@ TEST(WrongHistories, FailedCasThatLies) {
   history.read(2, 1);
   const Finding finding = check(history);
   expect_guilty(finding, guilty,
-                "its mismatch says that the register did not hold 1 at some time while it was open");
+                "its mismatch implies that the register did not hold 1 at some point during the operation");
   EXPECT_TRUE(names(finding.witnesses[0].longest, writer)) << text_of(finding);
 }
 
@@ -236,7 +236,7 @@ TEST(WrongHistories, FailedCasThatSawWhatItExpected) {
   history.write(0, 1);
   const std::size_t guilty = history.invoke(1, "cas", Value::List{1, 6});
   history[history.fail(1, "mismatch")].extra.emplace("seen", 1);
-  expect_guilty(check(history), guilty, "it reports a mismatch, yet saw 1, the value that it expected");
+  expect_guilty(check(history), guilty, "it reports a mismatch, but it saw the expected value 1");
 }
 
 TEST(WrongHistories, UnknownWriteThatComesBack) {
@@ -255,7 +255,7 @@ TEST(WrongHistories, NilAfterAWrite) {
   history.write(0, 1);
   const std::size_t guilty = history.read(1, Value());
   expect_guilty(check(history), guilty, "it returned nil, but the register holds 1");
-  expect_guilty(check(history), guilty, "; nil was there only at the beginning");
+  expect_guilty(check(history), guilty, "; nil was only the initial value");
   EXPECT_EQ(
       check(history, {.initial = {}, .failed_cas = FailedCas::kFact, .nil_read = NilRead::kNothing}).verdict,
       Verdict::kValid);
@@ -284,7 +284,7 @@ TEST(WrongHistories, ACompareAndSetThatChangesNothingGivesNoValue) {
   const std::size_t guilty = history.read(2, 1);
   const Finding finding = check(history, {.initial = 1});
   expect_guilty(finding, guilty, "it returned 1, but the register holds nil");
-  EXPECT_THAT(finding.why, Not(HasSubstr("1 is from")));
+  EXPECT_THAT(finding.why, Not(HasSubstr("1 was written by")));
 }
 
 TEST(WrongHistories, NilLongAfterTheFirstWrite) {
@@ -293,7 +293,8 @@ TEST(WrongHistories, NilLongAfterTheFirstWrite) {
   add_honest_part(history);
   const std::size_t guilty = history.read(1, Value());
   const Finding finding = check(history);
-  expect_guilty(finding, guilty, "; nil was there only at the beginning, before p0 write 1 (invoked at 0.00");
+  expect_guilty(finding, guilty,
+                "; nil was only the initial value, and was overwritten by p0 write 1 (invoked at 0.00");
   EXPECT_TRUE(names(finding.witnesses[0].stuck, first)) << text_of(finding);
   EXPECT_EQ(accused(finding), std::vector{guilty});
 }
@@ -352,7 +353,7 @@ TEST(WrongHistories, OperationsWithoutAKeyMayConcernAnyKey) {
   const Finding finding = make_linearizable_register_checker()->check(history.history(), {});
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
   EXPECT_THAT(finding.why, HasSubstr("operation 0 is txn"));
-  EXPECT_THAT(finding.why, HasSubstr("operations without a key may concern any key"));
+  EXPECT_THAT(finding.why, HasSubstr("operations without a key may affect any key"));
 }
 
 TEST(WrongHistories, WhatIsNoRegisterIsUnknownAndNamed) {
@@ -360,7 +361,8 @@ TEST(WrongHistories, WhatIsNoRegisterIsUnknownAndNamed) {
   history.invoke(0, "append", 1);
   const Finding finding = check(history);
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("operation 0 is append; a register has read, write and cas"));
+  EXPECT_THAT(finding.why,
+              HasSubstr("operation 0 is append, but a register supports only read, write and cas"));
 }
 
 // Unique values, one lie in a long honest history: it must be found wherever it is, and be named.

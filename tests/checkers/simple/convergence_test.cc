@@ -55,7 +55,7 @@ TEST(Convergence, NamesTwoNodesThatDiffer) {
   EXPECT_EQ(figure(finding, "diverged"), 1);
   EXPECT_EQ(finding.witnesses.at(0).stuck.at(0).invoke, first);
   EXPECT_EQ(finding.witnesses.at(0).stuck.at(1).invoke, second);
-  EXPECT_THAT(finding.why, HasSubstr("n1 said \"a\" and n3 said \"c\""));
+  EXPECT_THAT(finding.why, HasSubstr("n1 returned \"a\" and n3 returned \"c\""));
 }
 
 TEST(Convergence, ReadsBeforeTheLastWriteOrFaultAreNotFinal) {

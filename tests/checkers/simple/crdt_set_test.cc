@@ -178,7 +178,7 @@ TEST(CrdtSet, SaysWhenItCannotTell) {
   does(history, 1, "read", {}, 1);
   does(history, 0, "read", {}, 1);
   EXPECT_EQ(check_crdt_set(history).verdict, Verdict::kUnknown);
-  EXPECT_THAT(check_crdt_set(history).why, HasSubstr("operation 4 read 1, which is no list"));
+  EXPECT_THAT(check_crdt_set(history).why, HasSubstr("operation 4 read 1, which is not a list"));
 }
 
 /// The rules as they are said, element by element and operation by operation.

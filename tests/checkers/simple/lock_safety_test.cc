@@ -51,7 +51,7 @@ TEST(LockOverlap, NamesBothHolders) {
   EXPECT_EQ(figure(finding, "overlaps"), 1);
   EXPECT_EQ(finding.witnesses.at(0).stuck.at(0).invoke, first);
   EXPECT_EQ(finding.witnesses.at(0).stuck.at(1).invoke, second);
-  EXPECT_THAT(finding.why, HasSubstr("p2 got the lock \"x\" at 0.008000s, while p1 held it"));
+  EXPECT_THAT(finding.why, HasSubstr("p2 acquired the lock \"x\" at 0.008000s, while p1 held it"));
   EXPECT_EQ(check_locks(history, LockPart::kFencing).verdict, Verdict::kUnknown);
 }
 
@@ -290,7 +290,7 @@ TEST(LockHarm, ACounterHasWhatWasAccepted) {
     const Finding finding = check_locks(history, LockPart::kHarm);
     EXPECT_EQ(finding.verdict, Verdict::kInvalid) << value;
     EXPECT_EQ(finding.witnesses.at(0).stuck.at(0).invoke, guilty);
-    EXPECT_THAT(finding.why, HasSubstr("but what was accepted makes 3 to 4"));
+    EXPECT_THAT(finding.why, HasSubstr("but the accepted updates allow only 3 to 4"));
   }
 }
 

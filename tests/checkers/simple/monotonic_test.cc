@@ -28,7 +28,7 @@ TEST(MonotonicTimestamps, NamesTheOneThatWentBack) {
   const std::size_t late = ask(history, 0, 7);
   const Finding finding = check_timestamps(history);
   EXPECT_EQ(finding.verdict, Verdict::kInvalid);
-  EXPECT_THAT(finding.why, HasSubstr("got 7, and 9 had come before it was asked for"));
+  EXPECT_THAT(finding.why, HasSubstr("got 7, but 9 had been returned before it was invoked"));
   EXPECT_EQ(finding.witnesses.at(0).stuck.at(0).invoke, largest);
   EXPECT_EQ(finding.witnesses.at(0).stuck.at(1).invoke, late);
 }

@@ -66,7 +66,7 @@ TEST(EmptiedQueue, OnlyLosesWhatWasThereWhenItWasEmpty) {
   does(history, 0, "enqueue", 1, 1);
   const Finding unknown = check(history);
   EXPECT_EQ(unknown.verdict, Verdict::kUnknown);
-  EXPECT_THAT(unknown.why, HasSubstr("not seen empty"));
+  EXPECT_THAT(unknown.why, HasSubstr("never seen empty"));
   does(history, 1, "dequeue", {}, {});
   does(history, 0, "enqueue", 2, 2);
   const Finding lost = check(history);
@@ -93,7 +93,7 @@ TEST(TotalQueue, DuplicatesAreOnlyCountedAndTold) {
   const Finding allowed = check_queue(history);
   EXPECT_EQ(allowed.verdict, Verdict::kValid);
   EXPECT_EQ(figure(allowed, "duplicated"), 1);
-  EXPECT_THAT(allowed.why, ::testing::HasSubstr("1 was dequeued 2 times, and enqueued once"));
+  EXPECT_THAT(allowed.why, ::testing::HasSubstr("1 was dequeued 2 times, but enqueued once"));
 
   const Finding once = make_total_queue_checker(Deliveries::kOnce)->check(history.history(), {});
   EXPECT_EQ(once.verdict, Verdict::kInvalid);
@@ -145,7 +145,8 @@ TEST(TotalQueue, ADequeueOfUnknownOutcomeMayHaveTakenOne) {
   does(history, 0, "drain", {}, Value::List{});
   const Finding finding = check_queue(history);
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("1 was enqueued and never dequeued, but operation 2 may have taken it"));
+  EXPECT_THAT(finding.why, HasSubstr("1 was enqueued and never dequeued, but operation 2, a dequeue with an "
+                                     "unknown outcome, may have taken it"));
   does(history, 0, "enqueue", 2, 2);
   EXPECT_EQ(check_queue(history).verdict, Verdict::kInvalid);
 }

@@ -99,8 +99,8 @@ TEST(Recovery, AnOutageAfterAnyHealIsInvalidThoughTheLastOneWentWell) {
   told.asks(36'500, 45'000, kOk);
   const Finding finding = told.judge();
   EXPECT_EQ(finding.verdict, Verdict::kInvalid);
-  EXPECT_THAT(finding.why, HasSubstr("nobody was served for 29.000s, from 6.000s until the next fault at "
-                                     "35.000s, though no fault was in force"));
+  EXPECT_THAT(finding.why, HasSubstr("no request was served for 29.000s, from 6.000s until the next fault at "
+                                     "35.000s, though no fault was active"));
   EXPECT_THAT(finding.why, HasSubstr("no_leader"));
   const Outages outages = read_outages(finding.details);
   ASSERT_EQ(outages.outages.size(), 1U);
@@ -191,7 +191,7 @@ TEST(Recovery, ANodeThatCrashesIsNamed) {
       "check failed: term > 0";
   const Finding finding = told.judge();
   EXPECT_EQ(finding.verdict, Verdict::kInvalid);
-  EXPECT_THAT(finding.why, HasSubstr("n3 crashed at 4.000s with signal 11, and no fault had struck it: "));
+  EXPECT_THAT(finding.why, HasSubstr("n3 crashed at 4.000s with signal 11, before any fault was injected: "));
   EXPECT_THAT(finding.why, HasSubstr("check failed: term > 0"));
   EXPECT_EQ(read_outages(finding.details).crashes,
             (std::vector<Crash>{{NodeId(3), seconds(4), "signal 11"}}));
@@ -247,7 +247,7 @@ TEST(Recovery, AFreshRequestCountsWhileAllClientsWaitForOlderOnes) {
   told.ask(2'000, 20'000, kOk);
   EXPECT_EQ(told.judge().verdict, Verdict::kValid);
   told.probe(3'500, 20'001, Value::Map{}, kOk);
-  EXPECT_THAT(told.judge().why, HasSubstr("nobody was served for 17.000s"));
+  EXPECT_THAT(told.judge().why, HasSubstr("no request was served for 17.000s"));
 }
 
 TEST(Recovery, ClientProgramsThatHangAreNoOutageUnlessOthersWereRefused) {
@@ -274,7 +274,7 @@ TEST(Recovery, TheLongestGapLeavesOutTimeInWhichNobodyAsked) {
   told.ask(0, 10, kOk);
   told.ask(20, 30, kFail, "refused");
   told.ask(9'000, 9'300, kOk);
-  EXPECT_THAT(told.judge().why, HasSubstr("the longest time without one was 0.320000s"));
+  EXPECT_THAT(told.judge().why, HasSubstr("the longest gap between successes was 0.320000s"));
 }
 
 TEST(Recovery, WhomSomebodyOutsideHasKilledIsAFault) {

@@ -84,7 +84,7 @@ TEST(Counter, ReadsLieBetweenWhatWasAddedAndWhatMayHaveBeen) {
   EXPECT_EQ(finding.verdict, Verdict::kInvalid);
   EXPECT_EQ(figure(finding, "out-of-bounds"), 2);
   EXPECT_EQ(finding.witnesses.at(0).stuck.at(0).invoke, guilty);
-  EXPECT_THAT(finding.why, HasSubstr("read 2, but the counter was between 3 and 5 then"));
+  EXPECT_THAT(finding.why, HasSubstr("read 2, but the counter was between 3 and 5 at that time"));
 }
 
 TEST(Counter, AFailedAdditionCountsForNothing) {
@@ -326,7 +326,8 @@ TEST(SetFull, WhatItDoesNotKnowMakesItsKeyUnknown) {
   does(history, 0, "read", {}, list({}));
   const Finding finding = check_set(history);
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("operation 6 is \"remove\", and the model knows only add, write, read"));
+  EXPECT_THAT(finding.why,
+              HasSubstr("operation 6 is \"remove\", but the model supports only add, write, read"));
   history.key("b");
   does(history, 0, "read", {}, list({1}));
   EXPECT_EQ(check_set(history).verdict, Verdict::kInvalid);
@@ -437,7 +438,7 @@ TEST(Bank, DoesNotCallAFractionMissing) {
   does(history, 0, "read", {}, Value::Map{{"a", 0.5}, {"b", 0.5}});
   const Finding finding = make_bank_checker({})->check(history.history(), {});
   EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-  EXPECT_THAT(finding.why, HasSubstr("balances are integers"));
+  EXPECT_THAT(finding.why, HasSubstr("balances must be integers"));
 }
 
 TEST(Bank, NamesReadsOfNoMoment) {

@@ -171,7 +171,7 @@ TEST(ListAppend, ATransactionsOwnAppendsKeepTheirOrder) {
   const auto txns = serial({{a("x", 1), a("x", 2)}, {a("x", 3)}, {r("x", {2, 1, 3})}});
   EXPECT_EQ(names(txns), Names{"incompatible-order"});
   EXPECT_EQ(check(txns).anomalies[0].text,
-            "T4 read 2 before 1 in \"x\", though T0 appended them the other way round");
+            "T4 read 2 before 1 in \"x\", though T0 appended them in the opposite order");
 }
 
 TEST(ListAppend, NamesBothReadersOfListsThatDoNotGoTogether) {
@@ -234,7 +234,7 @@ TEST(ListAppend, TellsOfFewTransactions) {
   std::vector<ListTxn> one_process = serial(micros);
   for (ListTxn& txn : one_process) txn.process = 7;
   EXPECT_THAT(check(one_process).anomalies.at(0).steps,
-              ElementsAre("T0 came before T202 in process 7", "T202 did not read in \"x\" what T0 appended"));
+              ElementsAre("T0 came before T202 in process 7", "T202 missed the append to \"x\" by T0"));
 }
 
 TEST(ListAppend, TellsProcessesAndRealTimeApart) {
@@ -269,8 +269,8 @@ TEST(ListAppend, SnapshotsDoNotOverlapWhereNobodyReadWhatWasAppended) {
       {{r("x", {}), a("z", 1), a("y", 1)}, {r("z", {}), a("x", 1), a("y", 2)}, {r("x", {1}), r("z", {1})}});
   EXPECT_EQ(names(txns), (Names{"write-conflict", "G2-item"}));
   EXPECT_EQ(check(txns).anomalies[0].text,
-            "T0 and T1 both appended to \"y\", and neither can have been over before the other began: "
-            "T1 did not read in \"z\" what T0 appended; T0 did not read in \"x\" what T1 appended");
+            "T0 and T1 both appended to \"y\", but neither can have committed before the other began: T1 "
+            "missed the append to \"z\" by T0; T0 missed the append to \"x\" by T1");
 }
 
 // Between the two there is an anti-dependency each way.
@@ -343,8 +343,8 @@ TEST(ListAppend, SaysWhyInSentences) {
   const auto txns = concurrent({{a("x", 1), r("y", {1})}, {a("y", 1), r("x", {1})}});
   const std::vector<TransactionAnomaly> anomalies = check(txns).anomalies;
   ASSERT_EQ(anomalies.size(), 1U);
-  EXPECT_THAT(anomalies[0].text, HasSubstr("T0 appended to \"x\" what T1 read"));
-  EXPECT_THAT(anomalies[0].text, HasSubstr("T1 appended to \"y\" what T0 read"));
+  EXPECT_THAT(anomalies[0].text, HasSubstr("T0 appended an element to \"x\" that T1 read"));
+  EXPECT_THAT(anomalies[0].text, HasSubstr("T1 appended an element to \"y\" that T0 read"));
 }
 
 TEST(ListAppend, RefusesWhatIsNoneOfTheWorkload) {

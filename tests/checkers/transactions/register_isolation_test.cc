@@ -67,14 +67,14 @@ TEST(RegisterIsolation, NamesLostUpdates) {
   const RegisterIsolationFinding lost = check(transactions("[rx0 wx1] | [rx0 wx2]"));
   ASSERT_FALSE(lost.anomalies.empty());
   EXPECT_EQ(lost.anomalies.front().name, "lost-update");
-  EXPECT_THAT(lost.anomalies.front().text, HasSubstr("both read \"x\" from the beginning and wrote it"));
+  EXPECT_THAT(lost.anomalies.front().text, HasSubstr("both read \"x\" from the initial state and wrote it"));
   EXPECT_FALSE(lost.holds(IsolationLevel::kSnapshotIsolation, SessionOrder::kNone));
 }
 
 TEST(RegisterIsolation, SaysWhatIsNotKnown) {
   EXPECT_FALSE(check(transactions("wx1 rx1 [rx1 wx2] [rx2 wx3]")).unordered);
   EXPECT_THAT(check(transactions("wx1 | wx2")).unordered.value_or(""),
-              HasSubstr("which of the values of \"x\""));
+              HasSubstr("the order of the writes to \"x\""));
 }
 
 TEST(RegisterIsolation, RefusesWritesOfTheInitialValue) {
@@ -83,7 +83,7 @@ TEST(RegisterIsolation, RefusesWritesOfTheInitialValue) {
     return finding.ok() ? std::string() : finding.error().message;
   };
   EXPECT_THAT(error("wx1 wx0 | rx0"),
-              HasSubstr("writes nil to \"x\", which every key holds at the beginning"));
+              HasSubstr("writes nil to \"x\", but nil is also the initial value of every key"));
   EXPECT_EQ(error("wx1 | wx0! | rx0"), "");
 }
 

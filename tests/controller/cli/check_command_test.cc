@@ -153,7 +153,7 @@ TEST_F(CheckOfARun, ThatProvedSomethingIsValid) {
 }
 
 TEST_F(CheckOfARun, ThatWasVacuousStaysSo) {
-  write_verdict({"no fault was in force"});
+  write_verdict({"no fault was active"});
   EXPECT_EQ(check(), kExitUnknown);
 }
 
@@ -163,13 +163,13 @@ TEST_F(CheckOfARun, WhoseVerdictIsDamagedProvesNothing) {
 }
 
 TEST_F(CheckOfARun, ThatWasVacuousStaysSoWhenItsHistoryIsNamed) {
-  write_verdict({"no fault was in force"});
+  write_verdict({"no fault was active"});
   EXPECT_EQ(check("history.jsonl"), kExitUnknown);
 }
 
 TEST_F(CheckOfARun, SaysNothingOfAnotherHistoryBesideIt) {
   write_run_info();
-  write_verdict({"no fault was in force"});
+  write_verdict({"no fault was active"});
   static_cast<void>(directory_.write("other.jsonl", os::read_file(path("history.jsonl")).value()));
   EXPECT_EQ(check("other.jsonl", "report.html"), kExitValid);
   const std::string html = os::read_file(path("report.html")).value();
@@ -272,7 +272,7 @@ TEST_F(CheckOfARun, SaysThatAFormatHasNoTimesBeforeItChecks) {
   options.report = path("report.html");
   const Printed printed = print_check(options);
   EXPECT_EQ(printed.exit_code, kExitArguments);
-  EXPECT_THAT(printed.err, HasSubstr("have no times"));
+  EXPECT_THAT(printed.err, HasSubstr("have no timestamps"));
   EXPECT_EQ(printed.out, "");
   EXPECT_FALSE(os::read_file(options.report).ok());
 }

@@ -279,7 +279,7 @@ class Limits(Case):
             self.ordeal(command, "/dev/zero", code=REFUSED, preexec_fn=cap_memory)
 
     def test_an_endless_history_is_refused_within_a_gigabyte(self):
-        says = f"takes more than {10**9 // 3 >> 20 << 20} bytes"
+        says = f"needs more than {10**9 // 3 >> 20 << 20} bytes"
         with subprocess.Popen(["yes", "{:process 0 :type :invoke :f :read}"], stdout=subprocess.PIPE) as edn:
             self.ordeal("check", "-", stdin=edn.stdout, code=REFUSED, says=says, preexec_fn=cap_memory)
 

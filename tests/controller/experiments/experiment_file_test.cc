@@ -105,7 +105,7 @@ TEST(ExperimentFile, RefusesAMistakeWithItsLine) {
            {"to: 500ms", "to: 5s", 16, "beyond the load"},
            {"served, to: 500ms, least: 90%", "invalid, checker: lock-harm, most: 0", 16, "are: linearizable"},
            {"controls:", "runs: {real: 5}\ncontrols:", 15, "from 6"},
-           {"controls:", "name: again\ncontrols:", 15, "stands twice"},
+           {"controls:", "name: again\ncontrols:", 15, "duplicate key"},
            {"controls:", "setup: &a [*a]\ncontrols:", 15, "inside its own anchor"},
            {"controls:", "setup: a: b\ncontrols:", 15, "not YAML"},
        }) {

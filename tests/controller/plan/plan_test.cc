@@ -198,7 +198,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "target, every, rolling, by, ppm, period, delay, jitter, share, rate, sample, headroom. Did "
                 "you mean 'shape'?"},
         Refused{"version: 1\nnodes: 3\nload: {}\nnodes: 5",
-                "plan.yaml:4: key 'nodes' stands twice, first in line 2"},
+                "plan.yaml:4: duplicate key 'nodes', first used in line 2"},
         Refused{"nodes: 3", "plan.yaml:1: the plan lacks 'version: 1'"},
         Refused{"version: 2", "plan.yaml:1: version is '2'; this program reads version 1"},
         Refused{"", "plan.yaml:1: the plan is empty; write at least 'version: 1'"},
@@ -237,9 +237,8 @@ INSTANTIATE_TEST_SUITE_P(
                 "plan.yaml:2: sim.loss: '0.05%' is not a percentage in steps of 0.1%, such as 0.5%"},
         Refused{"version: 1\nplants: R5", "plan.yaml:2: plants must be a list, not a value"},
         Refused{"version: 1\nclient: {operation_timeout: 60}",
-                "plan.yaml:2: client.operation_timeout: '60' is not a duration; write a number and h, m, s, "
-                "ms, us or ns, "
-                "such as 500ms or 1.5s"},
+                "plan.yaml:2: client.operation_timeout: '60' is not a duration. Write a number and a unit "
+                "(h, m, s, ms, us or ns), such as 500ms or 1.5s"},
         Refused{"version: 1\nload: {mode: half}", "plan.yaml:2: load.mode is 'half'; allowed: open, closed"},
         Refused{"version: 1\nclient: {retry: maybe}",
                 "plan.yaml:2: client.retry is 'maybe'; allowed: true, false"},

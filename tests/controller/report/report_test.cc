@@ -275,7 +275,7 @@ TEST(Report, RefusesAHistoryThatIsNotWellFormed) {
   const Result<std::string> html = render_report(input);
   ASSERT_FALSE(html.ok());
   EXPECT_EQ(html.error().code, ErrorCode::kInvalidArgument);
-  EXPECT_THAT(html.error().message, HasSubstr("its time is before that of the operation ahead of it"));
+  EXPECT_THAT(html.error().message, HasSubstr("its time is earlier than that of the previous operation"));
 }
 
 TEST(Report, RefusesTimesBeforeTheRun) {

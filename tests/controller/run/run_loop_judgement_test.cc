@@ -62,7 +62,7 @@ TEST(RunLoop, AClusterThatDoesNotComeBackIsAskedUntilItHasHadItsTime) {
   const Ran ran = drive(plan, 1, script);
   expect_well_formed(ran.history);
   EXPECT_EQ(ran.recovery.verdict, Verdict::kInvalid);
-  EXPECT_THAT(ran.recovery.why, HasSubstr("nobody was served for 2"));
+  EXPECT_THAT(ran.recovery.why, HasSubstr("no request was served for 2"));
   EXPECT_LE(ran.took, seconds(32));
 }
 

@@ -184,7 +184,7 @@ TEST(Options, FileMistakesAreNamedWithTheirLine) {
   EXPECT_THAT(failure("heartbeat: 50ms\ncolour: red\n"), HasSubstr("F:2: unknown setting 'colour'"));
   EXPECT_THAT(failure("heartbeat: soon\n"), HasSubstr("F:1: heartbeat: 'soon'"));
   EXPECT_THAT(failure("\nheartbeat: [1s, 2s]\n"), HasSubstr("F:2: heartbeat takes one value"));
-  EXPECT_THAT(failure("heartbeat: 1s\nheartbeat: 2s\n"), HasSubstr("F:2: key 'heartbeat' stands twice"));
+  EXPECT_THAT(failure("heartbeat: 1s\nheartbeat: 2s\n"), HasSubstr("F:2: duplicate key 'heartbeat'"));
   EXPECT_THAT(failure("heartbeat: {a: 1}\n"), HasSubstr("F:1"));
   EXPECT_THAT(failure("- a\n"), HasSubstr("F:1: a configuration is a map"));
   EXPECT_THAT(failure("heartbeat: [1s\n"), HasSubstr("F:"));

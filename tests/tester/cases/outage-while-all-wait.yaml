@@ -1,6 +1,6 @@
 # Nobody is served for 6 s after the heal, while all clients wait for older requests.
 # expect: invalid
-# says: nobody was served
+# says: no request was served
 version: 1
 seed: 1
 system: {folder: ../toy, server: stuck_after_pause, mode: 6}

@@ -110,7 +110,7 @@ TEST(Routes, BadRequestsAreRefusedWithTheReason) {
       {Method::kPost, "/v1/txn", R"({"steps": [{"op": "add", "key": "x", "value": "1", "expected": "1"}]})",
        ApiError::kBadRequest, "unknown member 'expected'"},
       {Method::kPost, "/v1/txn", R"({"steps": [{"op": "add", "key": "x", "value": "one"}]})",
-       ApiError::kBadRequest, "whole numbers"},
+       ApiError::kBadRequest, "64-bit integers"},
       {Method::kPost, "/v1/txn", R"({"steps": [{"op": "get", "key": {"base64": "A"}}]})",
        ApiError::kBadRequest, "base64"},
       {Method::kPost, "/v1/txn", R"({"session": 1, "steps": [{"op": "get", "key": "x"}]})",
