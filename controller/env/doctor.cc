@@ -139,6 +139,7 @@ void add_agent_capabilities(const std::string& programs, std::vector<DoctorCheck
     return;
   }
   for (Capability& capability : *capabilities) {
+    if (capability.name == "netem") continue;  // The agent reports it, but no fault needs it.
     std::replace(capability.name.begin(), capability.name.end(), '_', ' ');
     checks.push_back(make_check(capability.name, Need::kOptional, capability.available, capability.detail,
                                 capability.install));
