@@ -29,7 +29,7 @@ ordeal_as_root() {
   elif command -v sudo >/dev/null; then
     sudo "$@"
   else
-    ordeal_say "installing packages needs root: run this once as root, or install sudo"
+    ordeal_say "installing packages needs root. Run this once as root, or install sudo"
     return 1
   fi
 }
@@ -95,7 +95,7 @@ ordeal_install() {
   if ! ordeal_apt_install "$@" >"$log" 2>&1 &&
     ! { ordeal_as_root apt-get update -q && ordeal_apt_install "$@"; } >"$log" 2>&1; then
     tail -n 20 "$log" >&2
-    ordeal_say "apt-get could not install $(ordeal_missing "$@" | xargs); the lines above say why"
+    ordeal_say "apt-get could not install $(ordeal_missing "$@" | xargs). See its output above"
     return 1
   fi
   rm -f "$log"
@@ -143,7 +143,7 @@ ordeal_build() {
   if ! { ordeal_configure "$preset" && cmake --build "build/$preset" -j "$(ordeal_jobs)" ${@:+--target "$@"} -- -k 0; } >"$log" 2>&1; then
     grep -E 'error|Error|FAILED' "$log" | head -n 40 >&2 || true
     tail -n 20 "$log" >&2
-    ordeal_say "the build failed; all of it is in $log"
+    ordeal_say "the build failed. The full log is $log"
     return 1
   fi
 }
