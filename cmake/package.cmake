@@ -6,6 +6,8 @@ file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/ordeal)
 foreach(folder claims lessons plans systems)
   file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${folder} ${CMAKE_BINARY_DIR}/share/ordeal/${folder} SYMBOLIC)
 endforeach()
+file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/doc/ordeal)
+file(CREATE_LINK ${PROJECT_SOURCE_DIR}/docs ${CMAKE_BINARY_DIR}/share/doc/ordeal/docs SYMBOLIC) # messages point to it
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
 install(FILES README.md CONTRIBUTING.md THIRD_PARTY.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
 install(DIRECTORY claims lessons plans systems DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal)

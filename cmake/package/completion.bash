@@ -20,7 +20,7 @@ _ordeal() {
     --model) words=$("$program" list models 2>/dev/null | sed -nE 's/^ *([a-z][a-z0-9-]*).*/\1/p') ;;
     --format) words=$("$program" list formats 2>/dev/null | sed -nE 's/^ *([a-z][a-z0-9-]*).*/\1/p') ;;
     --to) words=$("$program" list output-formats 2>/dev/null | sed -nE 's/^ *([a-z][a-z0-9-]*).*/\1/p') ;;
-    list) words=$("$program" list --help 2>/dev/null | sed -nE 's/.*\{([a-z,-]+)\}.*/\1/p' | tr ',' '\n') ;;
+    list) words=$("$program" list --help 2>/dev/null | sed -n 's/^Topics: //p' | tr -d ',') ;;
     *)
       if [ -z "$command" ]; then
         words=$(_ordeal_words "$program" "" commands)

@@ -97,34 +97,48 @@ std::string history_path(const std::string& path, const std::string& format) {
 void add_check_options(CLI::App& command, CheckCommandOptions& options) {
   command
       .add_option("path", options.path,
-                  "history file (plain or gzip), a run's directory, ours or Jepsen's, or a folder: a report "
-                  "of etcd's "
-                  "robustness tests, or logs with --format cobra")
+                  "Read the history from this path. It is a file (plain or gzip), the folder of an Ordeal or "
+                  "Jepsen run, an etcd robustness report, or a folder of logs with --format cobra. The path "
+                  "- is standard input.")
       ->required();
-  command.add_option("more", options.more_paths, "Check each of these too. The path - is standard input");
-  command.add_option("--model", options.model, "what the history should be; see `ordeal list models`");
-  command.add_option("--format", options.format,
-                     "how it is written; default: by its content; see `ordeal list formats`");
-  command.add_option("--seconds", options.seconds, "give up after so many seconds; 0: never")
+  command.add_option("more", options.more_paths, "Also check these histories, each by itself.");
+  command
+      .add_option("--model", options.model,
+                  "Check against this model. See `ordeal list models`. Default: the model of the stored run, "
+                  "or one chosen from the history.")
+      ->type_name("MODEL");
+  command
+      .add_option("--format", options.format,
+                  "Read this format. See `ordeal list formats`. Default: detected from the content.")
+      ->type_name("FORMAT");
+  command.add_option("--seconds", options.seconds, "Give up after this time. 0 means no limit. Default: 60.")
       ->capture_default_str()
       ->transform(seconds_from(0));
-  command.add_option("--memory", options.memory_mb, "give up at so many MiB")
+  command
+      .add_option("--memory", options.memory_mb,
+                  "Give up at N MiB of memory. Default: a quarter of the RAM, from 256 to 4096.")
       ->capture_default_str()
       ->transform(mebibytes())
       ->check(whole_number(1, 1 << 20));
-  command.add_option("--steps", options.steps, "give up after so many states of one key; 0: never")
+  command
+      .add_option("--steps", options.steps,
+                  "Give up after N search states for one key. Default: 0, which means no limit.")
       ->check(whole_number(0));
   command
-      .add_option("--certificate", options.certificate,
-                  "file for what the verdict rests on, for ordeal-verify; takes as long again; for "
-                  "linearizable models and levels from snapshot-isolation on")
+      .add_option(
+          "--certificate", options.certificate,
+          "Write a proof of the verdict to FILE, which ordeal-verify can check. This doubles the checking "
+          "time. It is available for linearizable models, and for snapshot-isolation and stronger levels.")
+      ->type_name("FILE")
       ->check(not_empty());
   command
       .add_option("--minimise,--minimize", options.minimise,
-                  "file for a bad history without what its violation does not need, which is invalid "
-                  "still; for all models but availability, convergence, crdt-* and kafka-*")
+                  "Reduce an invalid history to a minimal counterexample, and write it to FILE. This is not "
+                  "available for availability, convergence, crdt-* or kafka-*.")
+      ->type_name("FILE")
       ->check(not_empty());
-  command.add_option("--report", options.report, "file for the report: the verdict, drawn, as HTML")
+  command.add_option("--report", options.report, "Write an HTML report to FILE.")
+      ->type_name("FILE")
       ->check(not_empty());
 }
 
@@ -156,7 +170,7 @@ int check_one(const CheckCommandOptions& options) {
   for (const Finding& finding : verdict.findings)
     result.text += finding_text(with_numbers_of_file(*checked, finding));
   fmt::print("{}", result.text);
-  fmt::print("{} operations as {}, model {}, {:.3f} s of which {:.3f} s reading\n", file.operations,
+  fmt::print("{} operations as {}, model {}, {:.3f} s ({:.3f} s for reading)\n", file.operations,
              to_text(file.format), file.model, file.seconds, file.seconds_reading);
   for (const std::string& reason : verdict.vacuous) fmt::print("vacuous: {}\n", terminal_text(reason, 2000));
   fmt::print("verdict: {}\n", report::to_text(verdict.verdict));

@@ -36,8 +36,8 @@ Status write_certificate(const std::string& path, const campaign::CheckedRun& ch
   fmt::print("certificate: {}{}\n", path,
              proves || verdict == Verdict::kUnknown
                  ? ""
-                 : " (claims nothing: the verdict rests on what certificates leave out, such as the versions "
-                   "that a server gave, or a limit was reached)");
+                 : " (proves nothing: a limit was reached, or the verdict depends on data that certificates "
+                   "omit, such as a server's version numbers)");
   return {};
 }
 
@@ -45,28 +45,27 @@ Status write_certificate(const std::string& path, const campaign::CheckedRun& ch
 Status remove_older(const std::string& path) {
   std::error_code error;
   if (!is_stream(path) && fs::remove(place_of_output(path), error))
-    fmt::print("minimised: the older {} is removed\n", path);
+    fmt::print("minimised: removed {}, which an earlier check wrote\n", path);
   if (!error) return {};
   return Error{ErrorCode::kPermissionDenied,
-               fmt::format("{} is of an earlier check and cannot be removed: {}", path, error.message())};
+               fmt::format("cannot remove {}, which an earlier check wrote: {}", path, error.message())};
 }
 
 Status write_minimised(const std::string& path, const campaign::CheckedRun& checked) {
   const CheckReport& report = checked.file;
   const History& small = report.minimised;
   if (small.empty()) {
-    fmt::print(
-        "minimised: nothing is written, since {}\n",
-        report.verdict() == Verdict::kInvalid
-            ? "no part was found within the limits that is invalid by itself; see --seconds and --memory"
-            : "the history is not known to be invalid");
+    fmt::print("minimised: nothing was written, because {}\n",
+               report.verdict() == Verdict::kInvalid
+                   ? "no counterexample was found within the limits. Raise --seconds or --memory"
+                   : "the history is not known to be invalid");
     return remove_older(path);
   }
   if (Status written = write_output_file(path, print_jsonl(small)); !written.ok()) return written;
   const std::size_t events = report.transactions ? std::size_t{2} * report.transactions->transaction_count()
                                                  : checked.run.history.size();
   fmt::print("minimised: {} ({} of {} events{})\n", path, small.size(), events,
-             report.transactions ? "; their times are made up" : "");
+             report.transactions ? ", with synthetic times" : "");
   return {};
 }
 
@@ -80,8 +79,9 @@ Status check_outputs(const CheckCommandOptions& options, const std::string& hist
     if (output->empty()) continue;
     if (Status writable = check_output_file(option, *output, history); !writable.ok()) return writable;
     if (!outputs.insert(place_of_output(*output)).second) {
-      return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("{} {}: another output goes there too; name another file", option, *output)};
+      return Error{
+          ErrorCode::kInvalidArgument,
+          fmt::format("{} {}: another flag writes to the same file. Name another file", option, *output)};
     }
   }
   return {};

@@ -10,12 +10,69 @@
 
 #include <algorithm>
 #include <array>
+#include <memory>
+#include <sstream>
 
 namespace ordeal::cli {
 namespace {
 
 constexpr std::array<std::string_view, 6> kVerdictCommands = {"run",        "sim",    "check",
                                                               "experiment", "claims", "maelstrom"};
+
+/// Wraps long lines, and names a flag's value by one word. CLI11 would add its validators and exclusions.
+class HelpFormatter final : public CLI::Formatter {
+ public:
+  std::string make_description(const CLI::App* app) const override {
+    return wrapped("", app->get_description(), 0);
+  }
+
+  std::string make_subcommand(const CLI::App* command) const override {
+    const std::string text = command->get_description();
+    const std::size_t stop = text.find(". ");
+    return wrapped("  " + command->get_name(), stop == std::string::npos ? text : text.substr(0, stop + 1),
+                   kCommandColumn);
+  }
+
+  std::string make_option(const CLI::Option* option, bool is_positional) const override {
+    std::string label = "  " + make_option_name(option, is_positional);
+    if (!is_positional && option->get_items_expected_max() > 0) label += " " + value_name(*option);
+    return wrapped(std::move(label), option->get_description(), kFlagColumn);
+  }
+
+ private:
+  static constexpr std::size_t kCommandColumn = 14;
+  static constexpr std::size_t kFlagColumn = 30;
+  static constexpr std::size_t kWidth = 100;
+
+  static std::string value_name(const CLI::Option& option) {
+    const std::string type = option.get_type_name();
+    if (type.starts_with("UINT") || type.starts_with("INT")) return "N";
+    return type.starts_with("FLOAT") ? "SECONDS" : type.substr(0, type.find(':'));
+  }
+
+  /// The text starts at `column`: beside the label if two spaces fit between them, else on the next line.
+  /// It always ends with a period.
+  static std::string wrapped(std::string label, const std::string& text, std::size_t column) {
+    std::string out;
+    std::string line = std::move(label);
+    bool full = !line.empty() && line.size() + 2 > column;
+    std::istringstream words(text.empty() || text.ends_with('.') ? text : text + ".");
+    for (std::string word; words >> word; full = false) {
+      if (full || (line.size() > column && line.size() + 1 + word.size() > kWidth)) {
+        out += line + "\n";
+        line.clear();
+      }
+      line.resize(line.size() > column ? line.size() + 1 : column, ' ');
+      line += word;
+    }
+    return out + line + "\n";
+  }
+};
+
+void format_help(CLI::App& command) {
+  command.formatter(std::make_shared<HelpFormatter>());
+  command.get_help_ptr()->description("Print this help and exit.");
+}
 
 /// CLI11 would read 0042 as octal.
 std::string as_decimal(std::string text) {
@@ -24,6 +81,7 @@ std::string as_decimal(std::string text) {
 }
 
 void finish_command(CLI::App& command, bool gives_verdict, ResultOptions& results) {
+  format_help(command);
   for (CLI::Option* option : command.get_options()) {
     if (option->get_items_expected_max() == 0) continue;
     const std::string type = option->get_type_name();
@@ -38,8 +96,8 @@ void finish_command(CLI::App& command, bool gives_verdict, ResultOptions& result
   const std::string& name = command.get_name();
   if (!gives_verdict || !inner.empty() || name == "list" || name == "report") return;
   command.add_flag("--json", results.json,
-                   "Print the result as JSON, and all other output to standard error");
-  command.add_option("--junit", results.junit, "Write the result to FILE as JUnit XML")
+                   "Print the result as JSON, and send all other output to standard error.");
+  command.add_option("--junit", results.junit, "Write the result to FILE as JUnit XML.")
       ->type_name("FILE")
       ->check([](const std::string& text) { return text.empty() ? "is empty" : ""; });
 }
@@ -71,7 +129,7 @@ int refuse_command(const CLI::App& app) {
   const std::vector<std::string_view> names = command_names(app);
   fmt::print(
       stderr, "ordeal: {}; allowed: {}\n{}",
-      words.empty() ? "a command is missing" : fmt::format("'{}' is no command", terminal_text(words[0])),
+      words.empty() ? "a command is missing" : fmt::format("unknown command '{}'", terminal_text(words[0])),
       fmt::join(names, ", "), suggestions(app));
   return kExitArguments;
 }
@@ -79,6 +137,7 @@ int refuse_command(const CLI::App& app) {
 }  // namespace
 
 void finish_options(CLI::App& app, ResultOptions& results) {
+  format_help(app);
   for (CLI::App* command : app.get_subcommands([](CLI::App*) { return true; })) {
     const bool gives_verdict = std::find(kVerdictCommands.begin(), kVerdictCommands.end(),
                                          command->get_name()) != kVerdictCommands.end();
@@ -87,7 +146,7 @@ void finish_options(CLI::App& app, ResultOptions& results) {
 }
 
 void add_plan_word(CLI::App& command) {
-  command.add_option("PLAN")->description("Use this plan, as --plan does");
+  command.add_option("PLAN")->description("Use this plan, as --plan does.");
 }
 
 // Not a validator: the value of a misspelled flag lands here, and the flag is the mistake to report.
@@ -112,7 +171,12 @@ void parse_words(CLI::App& app, std::vector<std::string> words) {
 }
 
 int explain_parse_error(CLI::App& app, const CLI::ParseError& error) {
-  if (error.get_exit_code() == 0) return app.exit(error);
+  if (error.get_exit_code() == 0) {
+    std::ostringstream help;
+    const int code = app.exit(error, help);
+    fmt::print("{}", with_manual_paths(help.str()));
+    return code;
+  }
   if (app.get_subcommands().empty()) return refuse_command(app);
   fmt::print(stderr, "{}\n{}Run with --help for more information.\n", terminal_text(error.what(), 4000),
              suggestions(app));

@@ -13,7 +13,7 @@
 namespace ordeal::cli {
 
 /// Call it after all commands are added. Whole numbers are then read as parse_whole_number reads them.
-/// Commands that give a verdict get --json and --junit, and refuse empty values.
+/// Commands that give a verdict get --json and --junit, and refuse empty values. All get one layout of help.
 void finish_options(CLI::App& app, ResultOptions& results);
 
 /// Lets `ordeal run FILE` stand for `ordeal run --plan FILE`. Call take_plan_word in the command's callback.

@@ -42,8 +42,8 @@ Status convert(const ConvertCommandOptions& options) {
   const Result<PrintedHistory> printed = read->transactions ? print_transactions(*read->transactions, *to)
                                                             : print_history(read->history.to_history(), *to);
   if (!printed.ok()) {
-    return Error{printed.error().code,
-                 fmt::format("{} cannot be {}: {}", options.path, options.to, printed.error().message)};
+    return Error{printed.error().code, fmt::format("cannot convert {} to {}: {}", options.path, options.to,
+                                                   printed.error().message)};
   }
   for (const std::vector<std::string>* notes : {&read->notes, &printed->notes}) {
     for (const std::string& note : *notes) fmt::print(stderr, "note: {}\n", note);
@@ -62,20 +62,26 @@ Status convert(const ConvertCommandOptions& options) {
 void add_convert_options(CLI::App& command, ConvertCommandOptions& options) {
   command
       .add_option("path", options.path,
-                  "history file (plain or gzip), a run's directory, ours or Jepsen's, or a folder: a report "
-                  "of etcd's "
-                  "robustness tests, or logs with --format cobra")
+                  "Read the history from this path. It is a file (plain or gzip), the folder of an Ordeal or "
+                  "Jepsen run, an etcd robustness report, or a folder of logs with --format cobra. The path "
+                  "- is standard input.")
       ->required();
-  command.add_option("--format", options.format,
-                     "how it is written; default: by its content; see `ordeal list formats`");
-  command.add_option("--to", options.to, "how to write it; see `ordeal list output-formats`")->required();
+  command
+      .add_option("--format", options.format,
+                  "Read this format. See `ordeal list formats`. Default: detected from the content.")
+      ->type_name("FORMAT");
+  command.add_option("--to", options.to, "Write this format. See `ordeal list output-formats`. Required.")
+      ->type_name("FORMAT")
+      ->required();
   command
       .add_option("--output", options.output,
-                  "the file to write, never the history itself; one that is there is replaced; for cobra a "
-                  "folder that is not there yet")
+                  "Write this file, replacing it if it exists. It cannot be the input. For cobra, name a new "
+                  "folder. Required.")
+      ->type_name("FILE")
       ->required()
       ->check(not_empty());
-  command.add_option("--memory", options.memory_mb, "give up at so many MiB of file")
+  command
+      .add_option("--memory", options.memory_mb, "Give up if the input is larger than N MiB. Default: 4096.")
       ->check(whole_number(1, 1 << 20));
 }
 

@@ -1,12 +1,20 @@
 #include "controller/cli/doctor_command.h"
 
+#include "common/user_text.h"
 #include "controller/cli/exit_code.h"
+#include "controller/env/docker/engine.h"
 #include "controller/env/doctor.h"
 #include "controller/env/places.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
+#include <cstdlib>
 #include <filesystem>
+#include <sstream>
+#include <utility>
+#include <vector>
 
 namespace ordeal::cli {
 namespace {
@@ -19,20 +27,68 @@ std::string existing_folder(const std::string& store) {
   return path;
 }
 
+std::string environment_variable(const char* name) {
+  const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets it
+  return value == nullptr ? "" : value;
+}
+
+/// An empty remedy means that the check passed.
+env::DoctorCheck optional_check(std::string name, const std::string& found, std::string remedy = "") {
+  const bool ok = remedy.empty();
+  return {std::move(name), env::Need::kOptional, ok, terminal_text(found, 4096), std::move(remedy)};
+}
+
+env::DoctorCheck look_for_docker() {
+  const std::string host = environment_variable("DOCKER_HOST");
+  const Result<std::string> socket = env::docker::socket_of(host);
+  if (!socket.ok())
+    return optional_check("Docker", "DOCKER_HOST is not a local socket: " + host,
+                          "for --env docker, unset DOCKER_HOST, or run Ordeal on that machine");
+  if (std::error_code ignored; !std::filesystem::is_socket(*socket, ignored))
+    return optional_check(
+        "Docker", "no socket at " + *socket,
+        os::find_program("dockerd")
+            ? "for --env docker, start the Docker engine, or set DOCKER_HOST"
+            : "for --env docker, install Docker (apt-get install docker.io), or set DOCKER_HOST");
+  if (::access(socket->c_str(), R_OK | W_OK) != 0)
+    return optional_check("Docker", "no permission to use " + *socket,
+                          "for --env docker, run as root, or join the group of that file");
+  return optional_check("Docker", fmt::format("socket {} (not contacted)", *socket));
+}
+
+/// Searches as k8s::find_access does. That function cannot be used, because it runs credential plugins.
+env::DoctorCheck look_for_kubernetes() {
+  const std::string named = environment_variable("KUBECONFIG");
+  std::istringstream paths(named.empty() ? environment_variable("HOME") + "/.kube/config" : named);
+  for (std::string path; std::getline(paths, path, ':');) {
+    if (std::error_code ignored;
+        std::filesystem::is_regular_file(path, ignored) && ::access(path.c_str(), R_OK) == 0)
+      return optional_check("Kubernetes", fmt::format("kubeconfig {} (cluster not contacted)", path));
+  }
+  if (named.empty() && !environment_variable("KUBERNETES_SERVICE_HOST").empty())
+    return optional_check("Kubernetes", "running in a pod (cluster not contacted)");
+  return optional_check("Kubernetes", "no readable kubeconfig at " + paths.str(),
+                        "for --env k8s, set KUBECONFIG, or pass --kubeconfig to `ordeal run`");
+}
+
 }  // namespace
 
 int doctor_command(const std::string& store) {
   int code = kExitValid;
-  for (const env::DoctorCheck& check :
-       env::examine_machine({.programs = "", .data_directory = existing_folder(store)})) {
+  std::vector<env::DoctorCheck> checks =
+      env::examine_machine({.programs = "", .data_directory = existing_folder(store)});
+  checks.push_back(look_for_docker());
+  checks.push_back(look_for_kubernetes());
+  for (const env::DoctorCheck& check : checks) {
     const bool required = check.need == env::Need::kRequired;
     const char* mark = check.ok ? "ok" : required ? "MISSING" : "no";
     fmt::print("{:<8} {:<28} {}\n", mark, check.name, check.found);
     if (!check.remedy.empty()) fmt::print("{:<8} {:<28} -> {}\n", "", "", check.remedy);
     if (!check.ok && required) code = kExitUnknown;
   }
-  fmt::print("{}\n",
-             code == kExitValid ? "`ordeal run` can work here." : "`ordeal run` cannot work here yet.");
+  fmt::print("{}\n", code == kExitValid
+                         ? "`ordeal run` can work here."
+                         : "`ordeal run` cannot work here yet. Fix the lines that are marked MISSING.");
   return code;
 }
 

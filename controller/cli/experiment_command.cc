@@ -15,9 +15,9 @@ namespace ordeal::cli {
 namespace {
 
 constexpr const char* kExperimentExitCodes =
-    "Exit codes: 0 supported (or the verdict that a claim expects), 1 any other decided verdict, 2 "
-    "inconclusive, "
-    "void or incomplete, 254 bad arguments or file, 255 internal error or something missing on this machine.";
+    "Exit codes: 0 supported (or the verdict that a claim expects), 1 any other decided verdict,\n2 "
+    "inconclusive, void or incomplete, 254 bad arguments or file,\n255 internal error or something missing "
+    "on this machine.";
 
 struct ExperimentFlags {
   ExperimentOptions run;
@@ -40,6 +40,7 @@ experiments::Shard parse_shard(const std::string& text) {
 
 void add_store_flag(CLI::App& command, ExperimentOptions& options) {
   command.add_option("--store", options.store, "Keep runs and results in this folder. Default: store")
+      ->type_name("FOLDER")
       ->check(not_empty());
 }
 
@@ -48,19 +49,22 @@ void add_running_flags(CLI::App& command, ExperimentOptions& options) {
   for (const env::Place& place : env::places()) environments.emplace_back(place.name);
   command
       .add_option("--env", options.environment,
-                  "Use only this environment. Default: sim and then local, as the file allows")
+                  "Use only this environment: sim, or one that `ordeal run --env` accepts. Default: sim and "
+                  "then local, as far as the file allows")
+      ->type_name("ENV")
       ->check(one_of(environments));
-  CLI::Option* dry = command.add_flag("--dry-run", options.dry_run,
-                                      "Check every plan and print the runs and their time, without running");
+  CLI::Option* dry = command.add_flag(
+      "--dry-run", options.dry_run,
+      "Check every plan, and list the runs with an estimate of their time, without running them");
   command
       .add_option("--runs", options.runs,
                   "Run each plan at most N times. The report says that runs are missing")
       ->check(whole_number(kMedianSamplesMin, experiments::kSimulatedRunsMax));
   CLI::Option* shard = command.add_option_function<std::string>(
       "--shard", [&options](const std::string& text) { options.shard = parse_shard(text); },
-      "Run only the rounds whose number is I modulo N. Copy the stores together, then use --judge");
+      "Run only the rounds whose number is I modulo N. Afterwards, merge the stores and use --judge");
   shard->type_name("I/N");
-  command.add_flag("--judge", options.judge, "Decide from the runs in the store, without running")
+  command.add_flag("--judge", options.judge, "Decide from the runs in the store, without starting new ones")
       ->excludes(dry, shard);
   command.add_option("--jobs", options.jobs, "Simulate N runs at once. Default: one for each core")
       ->check(whole_number(1, 1024));
@@ -71,22 +75,26 @@ void add_running_flags(CLI::App& command, ExperimentOptions& options) {
 
 void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& flags,
                          std::function<int()>& chosen) {
-  CLI::App* claims = app.add_subcommand("claims", "List, run and report the claims of the series");
+  CLI::App* claims =
+      app.add_subcommand("claims", "List, test and report the included claims about distributed systems");
   claims->require_subcommand(0, 1);
+  claims->footer("See docs/guides/experiments.md.");
   CLI::App* list = claims->add_subcommand(
       "list", "List the claims by episode, with their verdicts in the store (the default)");
   CLI::App* run = claims->add_subcommand("run", "Test claims, and write a page for each");
-  CLI::App* report = claims->add_subcommand("report", "Write an index page over the results in the store");
+  CLI::App* report = claims->add_subcommand("report", "Write an index page of the results in the store");
   for (CLI::App* command : {claims, list, run, report}) {
     if (command != run) add_store_flag(*command, flags->run);
     command
         ->add_option("--folder", flags->claims.folder,
                      "Read the claims from this folder. Default: those that come with Ordeal")
+        ->type_name("FOLDER")
         ->check(CLI::ExistingDirectory);
   }
   CLI::Option* names = run->add_option("name", flags->claims.names, "Test these claims");
   CLI::Option* episode =
-      run->add_option("--episode", flags->claims.episode, "Test the claims of this episode, such as S1.E12");
+      run->add_option("--episode", flags->claims.episode, "Test the claims of this episode, such as S1.E12")
+          ->type_name("ID");
   episode->check(not_empty());
   run->add_flag("--all", flags->claims.all, "Test all claims")->excludes(names, episode);
   add_running_flags(*run, flags->run);
@@ -116,12 +124,16 @@ void add_experiment_commands(CLI::App& app, const std::vector<std::string>& argv
       "experiment", "Run a plan many times with some settings changed, and decide a question");
   command
       ->add_option("file", flags->file.path,
-                   "Read the experiment from this file (docs/formats/experiment.md)")
+                   "Read the experiment from this file. See docs/formats/experiment.md")
       ->required();
   command->add_option("--system", flags->file.system, "Test this external system in place of the plan's")
+      ->type_name("SYSTEM")
       ->check(not_empty())
       ->transform(find_system);
-  command->add_option("--set", flags->file.settings, "Set an option of the system: reads=serializable")
+  command
+      ->add_option("--set", flags->file.settings,
+                   "Set an option of the external system, such as reads=serializable. May be repeated")
+      ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
   add_running_flags(*command, flags->run);
   command->callback(

@@ -72,7 +72,8 @@ std::filesystem::path claim_run_folder(const std::filesystem::path& wanted) {
   for (int number = 2; !std::filesystem::create_directory(folder, error) && !error; ++number)
     folder = fmt::format("{}-{:03}", wanted.string(), number);
   if (folder != wanted)
-    show_job_line(fmt::format("note: {} is taken; this run is in {}", wanted.string(), folder.string()));
+    show_job_line(
+        fmt::format("note: {} already exists, so this run is saved in {}", wanted.string(), folder.string()));
   return folder;
 }
 
@@ -144,7 +145,7 @@ Status write_image(const ImageCommandOptions& options) {
   if (!archive.ok()) return archive.error();
   if (!(std::ofstream(options.output, std::ios::binary) << *archive << std::flush))
     return os::path_error("write", options.output, errno);
-  fmt::print(stderr, "{} is in {} ({} MB)\n", tag, options.output, archive->size() / 1'000'000);
+  fmt::print(stderr, "wrote the image {} to {} ({} MB)\n", tag, options.output, archive->size() / 1'000'000);
   return {};
 }
 
@@ -152,9 +153,18 @@ Status write_image(const ImageCommandOptions& options) {
 
 std::vector<CLI::Option*> add_namespace_options(CLI::App& command, env::k8s::Settings& settings) {
   std::vector<CLI::Option*> added = {
-      command.add_option("-n,--namespace", settings.name_space, "default: that of the context"),
-      command.add_option("--context", settings.context, "of the kubeconfig; default: the current one"),
-      command.add_option("--kubeconfig", settings.kubeconfig, "default: KUBECONFIG, else ~/.kube/config")};
+      command
+          .add_option("-n,--namespace", settings.name_space,
+                      "Use this namespace. Default: the context's namespace.")
+          ->type_name("NAME"),
+      command
+          .add_option("--context", settings.context,
+                      "Use this kubeconfig context. Default: the current context.")
+          ->type_name("NAME"),
+      command
+          .add_option("--kubeconfig", settings.kubeconfig,
+                      "Read this kubeconfig. Default: $KUBECONFIG, or ~/.kube/config.")
+          ->type_name("FILE")};
   for (CLI::Option* option : added) option->check(not_empty())->group("Kubernetes");
   return added;
 }
@@ -163,15 +173,26 @@ void add_kubernetes_options(CLI::App& command, env::k8s::Settings& settings) {
   const auto add = [&](const char* flag, std::string& value, const char* text) {
     return command.add_option(flag, value, text)->check(not_empty())->group("Kubernetes");
   };
-  add("--image", settings.image, "image with Ordeal's programs; see `ordeal image`");
+  add("--image", settings.image, "Use this image of Ordeal's programs, which `ordeal image` creates.")
+      ->type_name("IMAGE");
   add_namespace_options(command, settings);
-  add("--storage-class", settings.storage_class, "of the nodes' volumes; none: data stay in the pod");
-  add("--statefulset", settings.stateful_set, "use this one, applied from k8s/, instead of making one")
+  add("--storage-class", settings.storage_class,
+      "Use this storage class for the nodes' volumes. The value none keeps the data in the pods. Default: "
+      "the cluster's default class.")
+      ->type_name("NAME");
+  add("--statefulset", settings.stateful_set,
+      "Use a StatefulSet that you applied from k8s/, instead of creating one. Cannot be combined with "
+      "--storage-class.")
+      ->type_name("NAME")
       ->excludes("--storage-class");
   add("--controller", settings.controller,
-      "where it runs; auto: as a Job if pods cannot be reached from here")
-      ->check(CLI::IsMember({"auto", "here", "job"}));
-  add("--client-image", settings.client_image, "image in which a Job can run the system's client program");
+      "Run the controller on this machine (here) or as a Kubernetes Job (job). Default: auto, which uses a "
+      "Job if the pods cannot be reached.")
+      ->type_name("WHERE")
+      ->check(one_of({"auto", "here", "job"}));
+  add("--client-image", settings.client_image,
+      "Run the system's client program in this image when the controller is a Job.")
+      ->type_name("IMAGE");
 }
 
 Status check_kubernetes_options(const RunCommandOptions& options, bool on_kubernetes) {
@@ -182,7 +203,8 @@ Status check_kubernetes_options(const RunCommandOptions& options, bool on_kubern
         "statefulset/NAME");
   if (!options.attach.empty() && !(settings.storage_class + settings.stateful_set).empty())
     return invalid_argument(
-        "--storage-class and --statefulset are for nodes that the run starts, not for --attach");
+        "--storage-class and --statefulset apply only to nodes that Ordeal starts. Remove them, or remove "
+        "--attach");
   return {};
 }
 
@@ -210,8 +232,8 @@ Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const P
         "reached, with --controller here.");
   if (system_kind(plan).has_client_programs && settings.client_image.empty())
     return invalid_argument(
-        "--client-image is missing: an image in which the Job can run the system's client program, such as "
-        "python:3-slim");
+        "--client-image is missing. Name an image in which the Job can run the system's client program, such "
+        "as python:3-slim");
   if (Status allowed = env::k8s::check_job_rights(settings); !allowed.ok()) return allowed.error();
   if (options.dry_run) return ours;
   auto orders = job_orders(options, plan);
@@ -238,18 +260,29 @@ int clean_namespace_command(const env::k8s::Settings& settings) {
 }
 
 void add_image_options(CLI::App& command, ImageCommandOptions& options) {
-  command.add_option("--tag", options.tag, "its name")->capture_default_str();
-  command.add_option("--output", options.output, "file to write")->check(not_empty())->capture_default_str();
-  command.add_option("--with", options.with,
-                     "a program of this machine to pack too, with its libraries: etcd");
-  command.add_option("--user", options.user, "a user of this machine whom those programs need");
+  command.add_option("--tag", options.tag, "Name the image. Default: ordeal:local.")
+      ->type_name("TAG")
+      ->capture_default_str();
+  command.add_option("--output", options.output, "Write the image to this file. Default: ordeal-image.tar.")
+      ->type_name("FILE")
+      ->check(not_empty())
+      ->capture_default_str();
+  command
+      .add_option("--with", options.with,
+                  "Also pack this program and its libraries, such as etcd. May be repeated.")
+      ->type_name("PROGRAM");
+  command
+      .add_option("--user", options.user,
+                  "Add this user of your machine to the image, if a packed program needs it.")
+      ->type_name("USER");
   command
       .add_option("--copy-to", options.copy_to,
-                  "instead, copy the programs to this folder, as an init container does")
+                  "Copy the programs to this folder instead of packing them, as an init container does.")
+      ->type_name("FOLDER")
       ->check(CLI::ExistingDirectory);
   command.footer(
-      "Bring it to the cluster with `docker load` and `docker push`, `skopeo copy docker-archive:FILE ...` "
-      "or `kind load image-archive FILE`.");
+      "Load the image into the cluster with `docker load` and `docker push`,\n`skopeo copy "
+      "docker-archive:FILE ...` or `kind load image-archive FILE`.");
 }
 
 int image_command(const ImageCommandOptions& options) {

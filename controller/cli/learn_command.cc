@@ -4,9 +4,11 @@
 #include "controller/cli/learn_grade.h"
 #include "controller/cli/learn_student.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/shipped_files.h"
 #include "controller/learn/grade_formats.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
 namespace ordeal::cli {
@@ -16,7 +18,10 @@ CLI::App* add_learn_action(CLI::App& command, LearnCommandOptions& options, cons
                            const std::string& text) {
   CLI::App* action = command.add_subcommand(name, text);
   action->callback([&options, name] { options.action = name; });
-  action->add_option("--lessons", options.lessons, "Use the lessons in this folder instead of Ordeal's own.")
+  action
+      ->add_option("--lessons", options.lessons,
+                   "Use the lessons in this folder. Default: the included lessons.")
+      ->type_name("FOLDER")
       ->check(not_empty());
   return action;
 }
@@ -25,13 +30,14 @@ void add_course_option(CLI::App& command, LearnCommandOptions& options) {
   command
       .add_option("--course", options.course,
                   "Keep your work in this folder. Default: the course that you are in, or ./course.")
+      ->type_name("FOLDER")
       ->check(not_empty());
 }
 
 CLI::App* add_student_action(CLI::App& command, LearnCommandOptions& options, const std::string& name,
                              const std::string& text, const std::string& default_lesson) {
   CLI::App* action = add_learn_action(command, options, name, text);
-  action->add_option("lesson", options.lesson, "Number of the lesson. Default: " + default_lesson)
+  action->add_option("lesson", options.lesson, "Use the lesson with this number. Default: " + default_lesson)
       ->check(whole_number(1, 1'000'000));
   add_course_option(*action, options);
   return action;
@@ -42,21 +48,28 @@ void add_grade_action(CLI::App& command, LearnCommandOptions& options) {
       add_learn_action(command, options, "grade", "Run a student's or a class's work again and give points.");
   grade
       ->add_option("folder", options.submissions,
-                   "A course folder, or a folder with one folder for each student.")
+                   "Grade this course folder, or this folder with one course for each student.")
       ->required();
-  grade->add_option("--format", options.format, "Write the grades in this format. Default: text.")
-      ->check(CLI::IsMember(learn::grade_formats()));
+  grade
+      ->add_option("--format", options.format,
+                   fmt::format("Write the grades in this format: {}. Default: text.",
+                               fmt::join(learn::grade_formats(), ", ")))
+      ->type_name("FORMAT")
+      ->check(one_of(learn::grade_formats()));
   grade->add_option("--output", options.output, "Write the grades to this file. Default: standard output.")
+      ->type_name("FILE")
       ->check(not_empty());
-  grade->add_option("--only", options.only, "Grade only these lessons, such as 1,2,3.")
+  grade->add_option("--only", options.only, "Grade only these lessons, such as 1,2,3. Default: all.")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(whole_number(1, 1'000'000));
-  grade->add_option("--salt", options.salt,
-                    "Run plans and programs with other seeds, derived from this text.");
+  grade->add_option(
+      "--salt", options.salt,
+      "Run plans and programs with other seeds, derived from this text. Default: the students' own seeds.");
   grade
       ->add_option("--name", options.name,
-                   "Grade a single submission under this name, not the one in its student.yaml.")
+                   "Grade a single submission under this name. Default: the name in its student.yaml.")
+      ->type_name("NAME")
       ->check(not_empty());
 }
 
@@ -65,17 +78,20 @@ void add_grade_action(CLI::App& command, LearnCommandOptions& options) {
 void add_learn_options(CLI::App& command, LearnCommandOptions& options) {
   command.require_subcommand(0, 1);
   command.footer(
-      "Without a subcommand, lists the lessons and your progress.\n"
-      "Exit codes: 0 done, 1 check found an unfinished step, 2 a step cannot run on this machine, 254 bad "
-      "arguments.");
+      "Without a subcommand, `ordeal learn` lists the lessons and your progress.\nExit codes: 0 done, 1 a "
+      "step is unfinished, 2 a step cannot run on this machine, 254 bad arguments.");
   add_course_option(command, options);
-  command.add_option("--lessons", options.lessons, "Use the lessons in this folder instead of Ordeal's own.")
+  command
+      .add_option("--lessons", options.lessons,
+                  "Use the lessons in this folder. Default: the included lessons.")
+      ->type_name("FOLDER")
       ->check(not_empty());
   add_student_action(command, options, "start",
                      "Show a lesson and copy its files. Never overwrites your work.",
                      "the first that you have not passed.")
       ->add_option("--name", options.name,
                    "Set your name, which determines your seeds. Default: your login name.")
+      ->type_name("NAME")
       ->check(not_empty());
   const std::string current = "the one whose folder you are in, or the one that you started last.";
   add_student_action(command, options, "check", "Check your work and say what is missing.", current);
@@ -86,7 +102,9 @@ void add_learn_options(CLI::App& command, LearnCommandOptions& options) {
 int learn_command(const LearnCommandOptions& options) {
   const Result<int> code = options.action == "grade" ? learn_grade(options) : learn_as_student(options);
   if (code.ok()) return *code;
-  fmt::print(stderr, "ordeal learn: {}\n", learn::printable_text(code.error().message));
+  fmt::print(
+      stderr, "{}",
+      with_manual_paths(fmt::format("ordeal learn: {}\n", learn::printable_text(code.error().message))));
   const ErrorCode cause = code.error().code;
   return cause == ErrorCode::kInvalidArgument || cause == ErrorCode::kNotFound ? kExitArguments
                                                                                : kExitInternal;

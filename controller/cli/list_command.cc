@@ -29,7 +29,8 @@ std::string table(const std::vector<Info>& infos) {
 }
 
 std::string bugs() {
-  std::string text = "Planted bugs, off by default: --plant ID, or `plants` in a plan.\n\n";
+  std::string text =
+      "Planted bugs are off by default. Switch one on with --plant ID, or with `plants` in a plan.\n\n";
   std::vector<Plant> plants;
   for (const ProtocolRow* row : protocol_rows())
     plants.insert(plants.end(), row->plants.begin(), row->plants.end());
@@ -37,7 +38,7 @@ std::string bugs() {
   plants.insert(plants.end(), kv::plants().begin(), kv::plants().end());
   for (const Plant& plant : plants) {
     text += fmt::format("{:<4} {}: {}\n", plant.id, plant.protocol, plant.text);
-    text += fmt::format("       needs:     {}\n       caught by: {}\n       origin:    {}\n", plant.needs,
+    text += fmt::format("       trigger:   {}\n       caught by: {}\n       origin:    {}\n", plant.needs,
                         plant.caught_by, plant.origin);
   }
   return text;
@@ -57,11 +58,22 @@ std::string_view runs_words(FaultRuns runs) {
   return "nowhere";
 }
 
+/// A line with the shapes that run only `where`, unless that is true of the whole kind.
+std::string limited_shapes(const FaultTraits& fault, FaultRuns where) {
+  std::vector<std::string_view> names;
+  for (const ShapeTraits& shape : fault.shapes) {
+    if (shape.runs == where) names.push_back(shape.name);
+  }
+  if (names.empty() || names.size() == fault.shapes.size()) return "";
+  return fmt::format("{:<31} only {}: {}\n", "", runs_words(where), fmt::join(names, ", "));
+}
+
 std::string faults() {
-  std::string text = "What a plan may ask for, and its shapes: docs/formats/plan.md.\n\n";
+  std::string text = "Kinds of faults, where they run, and their shapes. See docs/reference/faults.md.\n\n";
   for (const FaultTraits& fault : fault_table()) {
     text += fmt::format("{:<12} {:<18} {}\n", fault.name, runs_words(fault.shapes.front().runs),
                         fmt::join(find_fault(fault.name)->shapes(), ", "));
+    text += limited_shapes(fault, FaultRuns::kOnRealNodes) + limited_shapes(fault, FaultRuns::kInSimulator);
   }
   return text;
 }
@@ -70,17 +82,18 @@ std::string protocols() {
   std::string text;
   for (const ProtocolRow* row : protocol_rows()) {
     text += fmt::format("{:<18} {}{}\n", row->name, row->example ? "an example: " : "", row->text);
-    text += fmt::format("{:<18} promises: {}\n", "", row->promise);
-    text += fmt::format("{:<18} without a plan: workload {}, judged by {}\n", "", row->workload, row->model);
+    text += fmt::format("{:<18} guarantee: {}\n", "", row->promise);
+    text += fmt::format("{:<18} default workload: {}, checked by {}\n", "", row->workload, row->model);
     for (const CoreSetting& setting : row->settings)
-      text += fmt::format("{:<20} --{} {}: {} ({})\n", "", setting.name, setting.usual, setting.help,
-                          allowed_values(setting));
+      text += fmt::format("{:<18} --{}: {}\n{:<22} default: {}; allowed: {}\n", "", setting.name,
+                          setting.help, "", setting.usual, allowed_values(setting));
   }
   return text;
 }
 
 std::string node_events() {
-  std::string text = "What a fault of a plan may wait for: `when`, in docs/formats/plan.md.\n\n";
+  std::string text =
+      "Events that can trigger a fault, and where they work. See `when` in docs/formats/plan.md.\n\n";
   for (const NodeEventTraits& kind : node_event_kinds())
     text += fmt::format("{:<20} {}\n", kind.name, kind.on_real_nodes ? "everywhere" : "in the simulator");
   return text;
@@ -90,7 +103,7 @@ std::string workloads() {
   std::string text;
   for (const WorkloadKind* kind : workload_kinds()) {
     text += fmt::format("{:<18} {}\n", kind->name, kind->text);
-    text += fmt::format("{:<18} asks for: {}\n", "", kind->asks);
+    text += fmt::format("{:<18} operations: {}\n", "", kind->asks);
   }
   return text;
 }
@@ -124,7 +137,7 @@ std::vector<std::string> list_topics() {
 std::string list_text(const std::string& topic) {
   const auto it = printers().find(topic);
   ORDEAL_CHECK(it != printers().end());
-  return it->second();
+  return with_manual_paths(it->second());
 }
 
 }  // namespace ordeal::cli

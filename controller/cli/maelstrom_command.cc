@@ -233,15 +233,17 @@ constexpr std::array<Flag, 28> kFlags = {{
     {"--challenge", "NAME",
      "Set the flags and pass marks of a Gossip Glomers challenge: 1, 2, 3a to 3e, 4, 5a to 5c, 6a to 6c"},
     {"--node-count", "N", "Run N nodes, named from n0. Default: five nodes, n1 to n5"},
-    {"--nodes", "NAMES", "Name the nodes, with commas"},
+    {"--nodes", "NAMES", "Name the nodes, separated by commas"},
     {"--nodes-file", "FILE", "Read the nodes' names from FILE"},
     {"--time-limit", "SECONDS", "Send requests for this long. Default: 60"},
-    {"--rate", "N", "Send N requests a second over all clients, or none if 0. Default: 5"},
-    {"--concurrency", "N", "Use N clients. 2n is twice the nodes. Default: 1n"},
-    {"--latency", "MS", "Delay messages between nodes and services by this much on average. Default: 0"},
+    {"--rate", "N", "Send N requests per second across all clients. 0 sends none. Default: 5"},
+    {"--concurrency", "N", "Use N clients. A value such as 2n means two for each node. Default: 1n"},
+    {"--latency", "MS",
+     "Delay messages between nodes and services by MS milliseconds on average. Default: 0"},
     {"--latency-dist", "NAME", "Make the latency constant (default), uniform or exponential"},
     {"--nemesis", "FAULTS",
-     "Inject these, with commas: partition, one-way, kill, pause, loss, duplicate, reorder, delay"},
+     "Inject these comma-separated faults: partition, one-way, kill, pause, loss, duplicate, reorder, delay. "
+     "Default: none"},
     {"--nemesis-interval", "SECONDS", "Inject or heal a fault this often on average. Default: 10"},
     {"--topology", "NAME",
      "Offer broadcast nodes a grid (default), line, total, tree, tree2, tree3 or tree4"},
@@ -253,9 +255,9 @@ constexpr std::array<Flag, 28> kFlags = {{
     {"--max-writes-per-key", "N", "Replace a key after N writes. Default: 16"},
     {"--strict", nullptr, "Fail also on protocol errors, and on violations that Maelstrom's checkers miss"},
     {"--max-msgs-per-op", "N", "Require fewer than N messages between servers per operation"},
-    {"--max-median-latency", "MS", "Require a median stable latency below this"},
-    {"--max-latency", "MS", "Require a maximum stable latency below this"},
-    {"--init-timeout", "SECONDS", "Wait this long for init_ok, up to 20. Default: 10"},
+    {"--max-median-latency", "MS", "Require a median stable latency below MS milliseconds"},
+    {"--max-latency", "MS", "Require a maximum stable latency below MS milliseconds"},
+    {"--init-timeout", "SECONDS", "Wait this long for init_ok, at most 20 seconds. Default: 10"},
     {"--final-wait", "SECONDS", "Wait this long before the final reads. Default: 10"},
     {"--log-stderr", nullptr, "Show the nodes' standard error"},
     {"--log-net-send", nullptr, "Show each message when it is sent"},
@@ -278,15 +280,18 @@ void add_flags(CLI::App& command, Options& options) {
   command.add_option("-n,--node", options.flags.nodes, "Add a node of this name")
       ->type_name("NAME")
       ->allow_extra_args(false);
-  command.add_option("--test-count", options.test_count, "Run N tests, each with the next seed")
+  command.add_option("--test-count", options.test_count, "Run N tests, with consecutive seeds. Default: 1")
       ->check(whole_number(1, 10'000));
-  command.add_option("--seed", options.seed, "Repeat the operations and faults of an earlier test")
+  command
+      .add_option("--seed", options.seed,
+                  "Seed the operations and faults, to repeat an earlier test. Default: a random seed")
       ->check(whole_number(0));
   command.add_option("--plan", options.plan_file, "Run a plan, such as plan.yaml of an earlier test")
       ->type_name("FILE");
-  command.add_option("--store", options.store, "Keep the runs in this folder. Default: store");
+  command.add_option("--store", options.store, "Keep the runs in this folder. Default: store")
+      ->type_name("FOLDER");
   command.add_option("args", options.flags.args,
-                     "Arguments for the node. Put -- before any that starts with a hyphen");
+                     "Pass these arguments to the node. Put -- before any that starts with a hyphen");
   // Jepsen's flags for real machines. Maelstrom accepts them and does nothing with them.
   for (const char* name : {"--username", "--password", "--ssh-private-key"})
     command.add_option(name)->expected(1)->group("");

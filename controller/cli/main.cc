@@ -32,9 +32,9 @@ namespace {
 
 int serve_command(const report::ServeOptions& options) {
   const Status status = report::serve(options, [&](const std::string& url) {
-    fmt::print("serving the store at {} (end with Ctrl-C)\n", url);
+    fmt::print("serving the store at {} (stop with Ctrl-C)\n", url);
     if (std::error_code ignored; !std::filesystem::exists(options.store, ignored))
-      fmt::print("there is no {} yet: `ordeal run --store {}` makes it\n", options.store.string(),
+      fmt::print("{} does not exist yet. `ordeal run --store {}` creates it.\n", options.store.string(),
                  options.store.string());
     std::fflush(stdout);
   });
@@ -66,8 +66,9 @@ struct Commands {
   std::function<int()> chosen;
 
   void add_run(CLI::App& app, int argc, char** argv) {
-    CLI::App* command =
-        app.add_subcommand("run", "run a plan on a cluster of real processes; without flags the default");
+    CLI::App* command = app.add_subcommand("run",
+                                           "Run a test on real processes. The default plan tests five Raft "
+                                           "nodes for 60 seconds, with partitions, kills and pauses.");
     add_run_options(*command, run);
     run.argv.assign(argv, argv + argc);
     add_plan_word(*command);
@@ -78,21 +79,22 @@ struct Commands {
   }
 
   void add_check(CLI::App& app) {
-    CLI::App* command = app.add_subcommand("check", "judge a history that is already there");
+    CLI::App* command = app.add_subcommand("check", "Check a recorded history against a consistency model.");
     add_check_options(*command, check);
     command->callback([this] { chosen = [this] { return check_command(check); }; });
   }
 
   void add_convert(CLI::App& app) {
-    CLI::App* command = app.add_subcommand("convert", "write a history in another tool's format");
+    CLI::App* command = app.add_subcommand("convert", "Convert a history to another tool's format.");
     add_convert_options(*command, convert);
+    command->footer("Exit codes: 0 converted, 254 bad arguments or input, 255 internal error.");
     command->callback([this] { chosen = [this] { return convert_command(convert); }; });
   }
 
   void add_sim(CLI::App& app) {
-    CLI::App* command = app.add_subcommand(
-        "sim",
-        "the same in virtual time: one seed, or a hunt over many; without --plan each seed draws its own");
+    CLI::App* command = app.add_subcommand("sim",
+                                           "Run a test in the deterministic simulator, for one seed or a "
+                                           "range. Without --plan, each seed generates a random plan.");
     add_sim_options(*command, sim);
     sim.argv = run.argv;
     add_plan_word(*command);
@@ -103,9 +105,12 @@ struct Commands {
   }
 
   void add_list(CLI::App& app) {
-    CLI::App* command =
-        app.add_subcommand("list", fmt::format("what there is: {}", fmt::join(list_topics(), ", ")));
-    command->add_option("what", topic, "the topic")->required()->check(one_of(list_topics()));
+    CLI::App* command = app.add_subcommand("list", "List the available faults, models, workloads and more.");
+    command->add_option("topic", topic, "List the entries of this topic.")
+        ->required()
+        ->check(one_of(list_topics()));
+    // The completion script for bash reads this line.
+    command->footer(fmt::format("Topics: {}", fmt::join(list_topics(), ", ")));
     command->callback([this] {
       chosen = [this] {
         fmt::print("{}", list_text(topic));
@@ -115,14 +120,19 @@ struct Commands {
   }
 
   void add_doctor(CLI::App& app) {
-    CLI::App* command =
-        app.add_subcommand("doctor", "what this machine can do, and what to install for the rest");
-    command->add_option("--store", store, "folder that will keep the runs; its disk is measured")
+    CLI::App* command = app.add_subcommand("doctor",
+                                           "Check this machine, and say what to install. It looks for "
+                                           "Docker's socket and a kubeconfig, but connects to neither.");
+    command->add_option("--store", store, "Measure the disk that holds this folder. Default: store.")
+        ->type_name("FOLDER")
         ->check(not_empty());
-    CLI::Option* cleans = command->add_flag(
-        "--clean", clean,
-        "remove what killed runs have left, and nothing else; on Kubernetes with --namespace");
+    CLI::Option* cleans = command->add_flag("--clean", clean,
+                                            "Skip the checks, and remove whatever killed runs left behind. "
+                                            "To clean up on Kubernetes, add --namespace.");
     for (CLI::Option* option : add_namespace_options(*command, to_clean)) option->needs(cleans);
+    command->footer(
+        "The Kubernetes flags need --clean.\nExit codes: 0 ready or cleaned up, 2 something is missing, 254 "
+        "bad arguments, 255 cleanup failed.");
     command->callback([this] {
       chosen = [this] {
         if (to_clean != env::k8s::Settings()) return clean_namespace_command(to_clean);
@@ -132,8 +142,8 @@ struct Commands {
   }
 
   void add_image(CLI::App& app) {
-    CLI::App* command =
-        app.add_subcommand("image", "pack Ordeal's programs into an image for Kubernetes, without Docker");
+    CLI::App* command = app.add_subcommand(
+        "image", "Pack Ordeal's programs into a container image for Kubernetes. It does not need Docker.");
     add_image_options(*command, image);
     command->callback([this] { chosen = [this] { return image_command(image); }; });
   }
@@ -147,13 +157,20 @@ struct Commands {
   }
 
   void add_serve(CLI::App& app) {
-    CLI::App* command = app.add_subcommand("serve", "browse the store");
+    CLI::App* command = app.add_subcommand("serve", "Browse stored runs and their reports in a web browser.");
+    command->footer("Exit codes: 0 stopped, 254 bad arguments, 255 cannot listen.");
     serve.store = "store";
-    command->add_option("--store", serve.store, "folder that keeps the runs")->check(not_empty());
-    command->add_option("--address", serve.address, "address to listen on");
-    command->add_option("--port", serve.port, "port to listen on; 0: any free one")
+    command->add_option("--store", serve.store, "Serve the runs in this folder. Default: store.")
+        ->type_name("FOLDER")
+        ->check(not_empty());
+    command->add_option("--address", serve.address, "Listen on this IP address. Default: 127.0.0.1.")
+        ->type_name("ADDRESS");
+    command
+        ->add_option("--port", serve.port, "Listen on port N, or on any free port if N is 0. Default: 8080.")
         ->check(whole_number(0, 65'535));
-    command->add_flag("--allow-remote", serve.allow_remote, "permit an address that is not loopback");
+    command->add_flag(
+        "--allow-remote", serve.allow_remote,
+        "Allow an address other than loopback. Anyone who reaches it can read the whole store.");
     command->callback([this] { chosen = [this] { return serve_command(serve); }; });
   }
 };
@@ -161,11 +178,15 @@ struct Commands {
 int run_program(int argc, char** argv) {
   // Only a run starts this, so the help does not list it.
   if (argc == 2 && std::string(argv[1]) == env::kHolderCommand) return holder_command();
-  CLI::App app("Ordeal finds out whether a replicated system keeps its promises.", "ordeal");
-  app.set_version_flag("--version", std::string("ordeal ") + ORDEAL_VERSION);
+  CLI::App app(
+      "Test a distributed system by injecting faults and checking its history for consistency violations.",
+      "ordeal");
+  app.set_version_flag("--version", std::string("ordeal ") + ORDEAL_VERSION)
+      ->description("Print the version and exit.");
   app.require_subcommand(1);
   app.footer(
-      "Exit codes: 0 valid, 1 invalid, 2 unknown or vacuous, 254 bad arguments or plan, 255 internal error.");
+      "Exit codes: 0 valid, 1 invalid, 2 unknown or vacuous, 254 bad arguments or input,\n255 internal error "
+      "or something missing on this machine.");
   Commands commands;
   commands.add_run(app, argc, argv);
   commands.add_sim(app);
@@ -178,6 +199,9 @@ int run_program(int argc, char** argv) {
   commands.add_serve(app);
   commands.add_image(app);
   commands.add_learn(app);
+  // The commands have inherited the exit codes by now. The rest is only for `ordeal --help`.
+  app.footer(app.get_footer() +
+             "\n\nRun `ordeal help COMMAND` for a command's flags. To begin, read docs/getting-started.md.");
   ResultOptions results;
   finish_options(app, results);
   try {
@@ -199,7 +223,7 @@ int main(int argc, char** argv) {
     if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return code;
     fmt::print(
         stderr,
-        "ordeal: standard output took not all of it; is the disk full? The exit code would have been {}\n",
+        "ordeal: could not write to standard output. Is the disk full? The exit code would have been {}.\n",
         code);
     return ordeal::cli::kExitInternal;
   } catch (const std::exception& error) {

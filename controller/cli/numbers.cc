@@ -57,12 +57,13 @@ CLI::Validator mebibytes() {
 }
 
 CLI::Validator one_of(const std::vector<std::string>& names) {
-  const std::string all = fmt::format("{{{}}}", fmt::join(names, ","));
+  const std::string all = fmt::format("{}", fmt::join(names, ", "));
   return {[names, all](std::string& text) -> std::string {
             if (std::find(names.begin(), names.end(), text) != names.end()) return {};
-            return fmt::format("{} not in {}{}", text, all, did_you_mean(text, {names.begin(), names.end()}));
+            return fmt::format("unknown value '{}'; allowed: {}{}", text, all,
+                               did_you_mean(text, {names.begin(), names.end()}));
           },
-          all};
+          ""};
 }
 
 CLI::Validator not_empty() {

@@ -63,17 +63,16 @@ Status check_output_file(std::string_view option, const fs::path& output, const 
   };
   std::error_code ignored;  // Ignored: what cannot be asked about is not there, or fails to be written.
   if (!fs::is_directory(output.has_parent_path() ? output.parent_path() : fs::path("."), ignored))
-    return refuse(ErrorCode::kNotFound, "there is no such folder; make it first");
+    return refuse(ErrorCode::kNotFound, "its folder does not exist. Create it first");
   if (is_stream(output) || (fs::exists(output, ignored) && !fs::is_regular_file(output, ignored)))
-    return refuse(ErrorCode::kInvalidArgument, "that is no file; name one to write");
+    return refuse(ErrorCode::kInvalidArgument, "this is not a regular file. Name a file to write");
   const fs::path folder = place_of_output(output).parent_path();
   if (fs::equivalent(output, history, ignored))
-    return refuse(ErrorCode::kInvalidArgument, "that would replace the history; name another file");
+    return refuse(ErrorCode::kInvalidArgument, "this would replace the history. Name another file");
   if (fs::is_directory(history, ignored) && is_below(folder, place_of_output(history)))
-    return refuse(ErrorCode::kInvalidArgument,
-                  "the history is all that is in that folder; name a file elsewhere");
+    return refuse(ErrorCode::kInvalidArgument, "that folder holds the history. Name a file outside it");
   if (::access(folder.c_str(), W_OK | X_OK) != 0)
-    return refuse(ErrorCode::kPermissionDenied, "its folder cannot be written to; name one that can");
+    return refuse(ErrorCode::kPermissionDenied, "its folder is not writable. Name a file in another folder");
   return {};
 }
 
@@ -81,8 +80,7 @@ Status check_output_folder(std::string_view option, const fs::path& output, cons
   std::error_code ignored;  // Ignored: what cannot be asked about fails to be made.
   if (fs::exists(fs::symlink_status(output, ignored))) {
     return invalid_argument(
-        fmt::format("{} {}: that is there already, and this format is a folder; name one "
-                    "that is not there yet",
+        fmt::format("{} {}: this path already exists. The format is written as a folder, so name a new one",
                     option, output.string()));
   }
   return check_output_file(option, without_slash(output), history);

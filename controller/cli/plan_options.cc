@@ -116,7 +116,8 @@ Status choose_system(const PlanOptions& options, Plan& plan) {
   for (const std::string& setting : options.settings) {
     const std::size_t sign = setting.find('=');
     if (!system_kind(plan).has_folder)
-      return Error{ErrorCode::kInvalidArgument, "--set is for a system that --system or the plan names"};
+      return Error{ErrorCode::kInvalidArgument,
+                   "--set changes an option of an external system. Add --system, or remove --set"};
     if (sign == std::string::npos || sign == 0)
       return Error{ErrorCode::kInvalidArgument, fmt::format("--set {}: write NAME=VALUE", setting)};
     plan.system.options[setting.substr(0, sign)] = setting.substr(sign + 1);
@@ -136,34 +137,73 @@ Status choose_system(const PlanOptions& options, Plan& plan) {
 void add_plan_options(CLI::App& command, PlanOptions& options) {
   command
       .add_option("--plan", options.plan_file,
-                  "plan file, or the name of one that comes with Ordeal: partition; flags outrank it")
+                  "Use this plan file, or an included plan such as partition or plants/R5. See `ordeal list "
+                  "plans`. Other flags override the plan.")
+      ->type_name("PLAN")
       ->transform(find_plan);
-  command.add_option("--name", options.name, "name of the run, its folder in the store");
-  command.add_option("--protocol", options.protocol, "replication protocol: " + protocol_names());
+  command
+      .add_option("--name", options.name,
+                  "Name the run and its folder in the store. Default: the plan's name.")
+      ->type_name("NAME");
+  command
+      .add_option("--protocol", options.protocol,
+                  fmt::format("Test this built-in protocol: {}. Default: raft.", protocol_names()))
+      ->type_name("NAME");
   command
       .add_option("--system", options.system,
-                  "a system of another maker: a folder with system.yaml, or the name of one that comes with "
-                  "Ordeal: etcd")
+                  "Test an external system with `ordeal run`. Give a folder with a system.yaml, or an "
+                  "included system such as etcd. See `ordeal list systems`.")
+      ->type_name("SYSTEM")
       ->transform(find_system);
-  command.add_option("--set", options.settings, "an option of that system: reads=serializable");
-  command.add_option("--nodes", options.nodes, "number of nodes")->check(whole_number(0, UINT32_MAX));
-  command.add_option("--concurrency", options.concurrency, "number of clients")
+  command
+      .add_option("--set", options.settings,
+                  "Set an option of the external system, such as reads=serializable. May be repeated.")
+      ->type_name("KEY=VALUE");
+  command
+      .add_option("--nodes", options.nodes,
+                  "Start N nodes, from 1 to 9. Default: 5, or the external system's own number.")
       ->check(whole_number(0, UINT32_MAX));
-  command.add_option("--rate", options.rate, "operations a second over all clients; 0: no limit")
+  command
+      .add_option("--concurrency", options.concurrency,
+                  "Run N clients. The number of keys grows to fit them, unless the plan sets workload.keys. "
+                  "Default: 20.")
+      ->check(whole_number(0, UINT32_MAX));
+  command
+      .add_option("--rate", options.rate,
+                  "Send N operations per second across all clients. 0 means no limit. Default: 500.")
       ->check(whole_number(0, UINT32_MAX));
   command.add_flag("--open-loop", options.open_loop,
-                   "Poisson arrivals at --rate, latency from the intended start");
-  command.add_option("--time-limit", options.time_limit, "length of the load: 60 (seconds), 90s, 5m");
-  command.add_flag("--stop-at-violation", options.stop_at_violation,
-                   "end the load at the first answer that nothing explains");
-  command.add_option("--seed", options.seed, "seed of everything that is drawn; default: drawn and printed")
+                   "Start operations as Poisson arrivals at --rate, without waiting for earlier ones. "
+                   "Latency counts from the intended start.");
+  command
+      .add_option("--time-limit", options.time_limit,
+                  "Run the load for this long, such as 90s or 5m. A bare number means seconds. Default: 60s.")
+      ->type_name("TIME");
+  command.add_flag("--stop-at-violation", options.stop_at_violation, "End the load at the first violation.");
+  command
+      .add_option("--seed", options.seed,
+                  "Seed all random choices. Default: a random seed, which is printed.")
       ->check(whole_number(0));
-  command.add_option("--workload", options.workload, "what to run; see `ordeal list workloads`");
-  command.add_option("--fencing", options.fencing,
-                     "tokens that a lock's resource checks: none, naive, majority");
-  command.add_option("--nemesis", options.nemesis, "kinds of random faults, with commas, or none");
-  command.add_option("--plant", options.plants,
-                     "planted bug to switch on, such as R5 (see `ordeal list bugs`), or none");
+  command
+      .add_option("--workload", options.workload,
+                  "Run this workload. See `ordeal list workloads`. Default: register, or the protocol's own "
+                  "workload.")
+      ->type_name("NAME");
+  command
+      .add_option(
+          "--fencing", options.fencing,
+          "Choose the fencing tokens of the lock workload: none, naive or majority. Default: majority.")
+      ->type_name("MODE");
+  command
+      .add_option("--nemesis", options.nemesis,
+                  "Replace the plan's faults with random faults of these comma-separated kinds, or with "
+                  "none. See `ordeal list faults`. Default: partition,kill,pause.")
+      ->type_name("KINDS");
+  command
+      .add_option("--plant", options.plants,
+                  "Switch on a planted bug, such as R5. See `ordeal list bugs`. May be repeated. The value "
+                  "none switches off the plan's bugs.")
+      ->type_name("ID");
 }
 
 Result<MadePlan> make_plan(const PlanOptions& options) {
@@ -193,7 +233,8 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
   if (options.nemesis) choose_nemesis(*options.nemesis, plan);
   const auto none = std::find(options.plants.begin(), options.plants.end(), "none");
   if (none != options.plants.end() && options.plants.size() > 1)
-    return Error{ErrorCode::kInvalidArgument, "--plant none stands alone"};
+    return Error{ErrorCode::kInvalidArgument,
+                 "--plant none cannot be combined with another --plant. Remove one of them"};
   if (none != options.plants.end()) {
     plan.plants.clear();
   } else if (!options.plants.empty()) {

@@ -4,6 +4,7 @@
 #include "common/user_text.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/output_file.h"
+#include "controller/cli/shipped_files.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/report/encode.h"
 #include "controller/store/run_json.h"
@@ -213,7 +214,8 @@ void record_result(CommandResult result) {
 void print_error(std::string_view command, std::string_view message) {
   const std::string& shown = result_record().errors.emplace_back(printable(message));
   // Not fmt::print, which throws when the terminal has gone.
-  std::fputs(fmt::format("ordeal{}{}: {}\n", command.empty() ? "" : " ", command, shown).c_str(), stderr);
+  const std::string line = fmt::format("ordeal{}{}: {}\n", command.empty() ? "" : " ", command, shown);
+  std::fputs(with_manual_paths(line).c_str(), stderr);
 }
 
 int run_with_results(std::string_view command, const ResultOptions& options,

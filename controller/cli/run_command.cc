@@ -15,6 +15,7 @@
 #include "os/process.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <random>
 
@@ -55,7 +56,7 @@ Result<Where> find_where(RunCommandOptions& options) {
   if (!nodes.ok()) return nodes.error();
   if (options.plan.nodes && *options.plan.nodes != nodes->size())
     return invalid_argument(
-        fmt::format("--nodes is {}, but {} has {}, and all of them are tested; leave --nodes out",
+        fmt::format("--nodes is {}, but {} has {}, and Ordeal tests all of them. Remove --nodes",
                     *options.plan.nodes, options.attach, nodes->size()));
   options.plan.nodes = static_cast<std::uint32_t>(nodes->size());
   return Where{place, attachment->what, *nodes};
@@ -153,25 +154,41 @@ int run_each_seed(campaign::CampaignOptions run, std::uint32_t count) {
 void add_run_options(CLI::App& command, RunCommandOptions& options) {
   add_plan_options(command, options.plan);
   std::vector<std::string> names;
-  std::string where = "where:";
+  std::vector<std::string> described;
   for (const env::Place& place : env::places()) {
     names.emplace_back(place.name);
-    where += fmt::format(" {} ({})", place.name, place.text);
+    described.push_back(fmt::format("{} ({})", place.name, place.text));
   }
-  command.add_option("--env", options.environment, where)->check(one_of(names));
-  std::string attached = "test a cluster that runs already, with --system:";
+  command
+      .add_option(
+          "--env", options.environment,
+          fmt::format("Run the nodes in this environment: {}. Default: local.", fmt::join(described, ", ")))
+      ->type_name("ENV")
+      ->check(one_of(names));
+  std::vector<std::string> targets;
   for (const env::Place& place : env::attachments())
-    attached += fmt::format(" {}{}{};", place.name, place.separator, place.text);
-  attached.pop_back();
-  command.add_option("--attach", options.attach, attached)->check(not_empty());
-  command.add_flag("--dry-run", options.dry_run,
-                   "say which faults can be had there, check the plan, and start nothing");
-  command.add_option("--store", options.store, "folder that keeps the runs")->check(not_empty());
-  command.add_option("--test-count", options.test_count, "how many runs, each with the next seed")
+    targets.push_back(fmt::format("{}{}{}", place.name, place.separator, place.text));
+  command
+      .add_option("--attach", options.attach,
+                  fmt::format("Test a running cluster, which --system describes. TARGET is {}.",
+                              fmt::join(targets, ", or ")))
+      ->type_name("TARGET")
+      ->check(not_empty());
+  command.add_flag(
+      "--dry-run", options.dry_run,
+      "Check the plan and list the faults that the environment supports, without starting a run.");
+  command.add_option("--store", options.store, "Save runs in this folder. Default: store.")
+      ->type_name("FOLDER")
+      ->check(not_empty());
+  command.add_option("--test-count", options.test_count, "Run N times, with consecutive seeds. Default: 1.")
       ->check(whole_number(1, 10'000));
-  command.add_option("--check-seconds", options.check_seconds, "seconds for the checkers of a run")
+  command
+      .add_option("--check-seconds", options.check_seconds,
+                  "Give the checkers this much time per run. Default: 120.")
       ->transform(seconds_from(0, true));
   add_kubernetes_options(command, options.kubernetes);
+  command.footer("A plan's settings replace the defaults above. See docs/formats/plan.md.\n" +
+                 command.get_footer());
 }
 
 int run_command(const RunCommandOptions& given) {
@@ -201,7 +218,7 @@ int run_command(const RunCommandOptions& given) {
   if (options.dry_run) return kExitValid;
   if (made->plan.sim != SimPlan())
     fmt::print(
-        "note: the plan's section sim is for the simulator; here network and disks are the machine's\n");
+        "note: the plan's section `sim` is ignored, because this run uses a real network and real disks\n");
   return run_each_seed(std::move(run), options.test_count);
 }
 

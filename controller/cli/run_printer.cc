@@ -20,8 +20,9 @@ void print_lateness(const env::RunReport& driven) {
     return fmt::format("p50 {:.1f}, p99 {:.1f}, max {:.1f} ms", late.p50.seconds() * 1e3,
                        late.p99.seconds() * 1e3, late.max.seconds() * 1e3);
   };
-  if (driven.wake.count > 0) fmt::print("controller's own lateness: {}\n", text(driven.wake));
-  if (driven.invoke.count > 0) fmt::print("invocations after their planned start: {}\n", text(driven.invoke));
+  if (driven.wake.count > 0) fmt::print("controller's scheduling delay: {}\n", text(driven.wake));
+  if (driven.invoke.count > 0)
+    fmt::print("delay of invocations after their planned start: {}\n", text(driven.invoke));
 }
 
 }  // namespace
@@ -78,9 +79,8 @@ void print_run_result(const campaign::RunResult& result) {
   const report::FaultCounts& faults = verdict.faults;
   const std::string declined =
       faults.declined == 0 ? "" : fmt::format(" {} declined by the cluster,", faults.declined);
-  fmt::print("faults: {} asked for, {} verified in force,{} {} verified healed; final heal {}\n",
-             faults.asked, faults.verified, declined, faults.healed,
-             verdict.healed ? "verified" : "NOT verified");
+  fmt::print("faults: {} attempted, {} took effect,{} {} healed; final heal {}\n", faults.asked,
+             faults.verified, declined, faults.healed, verdict.healed ? "verified" : "NOT verified");
   fmt::print("{}", report::effects_text(report::faults_of(result.history), result.info.nodes));
   fmt::print("{}", report::sides_text(report::count_sides(result.history, result.info.nodes)));
   if (result.driver) print_lateness(*result.driver);

@@ -10,6 +10,8 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <set>
+#include <string_view>
 
 namespace ordeal::cli {
 namespace {
@@ -18,10 +20,25 @@ namespace fs = std::filesystem;
 
 constexpr const char* kPlanEnding = ".yaml";
 
-fs::path shipped_folder(const char* name) {
+/// A path from the folder that holds bin/. Empty if the program's own path is unknown.
+fs::path installed(const fs::path& relative) {
   std::error_code error;
   const fs::path program = fs::read_symlink("/proc/self/exe", error);
-  return error ? fs::path() : program.parent_path().parent_path() / "share" / "ordeal" / name;
+  return error ? fs::path() : program.parent_path().parent_path() / relative;
+}
+
+fs::path shipped_folder(const char* name) {
+  return installed(fs::path("share/ordeal") / name);
+}
+
+/// Empty if the manual has no such page. The portable archive has docs/ at its top.
+fs::path find_manual_page(const std::string& page) {
+  for (const char* folder : {"share/doc/ordeal", "."}) {
+    std::error_code error;
+    fs::path found = fs::canonical(installed(fs::path(folder) / page), error);
+    if (!error) return found;
+  }
+  return {};
 }
 
 fs::path plans_folder() {
@@ -92,6 +109,23 @@ std::string shipped_claims_folder() {
   return shipped_folder("claims");
 }
 
+std::string with_manual_paths(std::string text) {
+  constexpr std::string_view kNameCharacters =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_/";
+  std::set<std::string> pages;
+  for (std::size_t at = text.find("docs/"); at != std::string::npos; at = text.find("docs/", at + 1)) {
+    if (at > 0 && kNameCharacters.find(text[at - 1]) != std::string_view::npos) continue;
+    const std::size_t end = text.find_first_not_of(kNameCharacters, at);
+    if (end != std::string::npos && text.compare(end, 3, ".md") == 0)
+      pages.insert(text.substr(at, end - at) + ".md");
+  }
+  for (const std::string& page : pages) {
+    if (const fs::path found = find_manual_page(page); !found.empty())
+      text += fmt::format("Manual: {}\n", terminal_text(found.string(), 4096));
+  }
+  return text;
+}
+
 std::string find_system(const std::string& given) {
   std::error_code error;
   const fs::path around = fs::path(given).parent_path() / ".";
@@ -103,9 +137,8 @@ std::string find_system(const std::string& given) {
   const std::vector<std::string> names = shipped_systems();
   if (names.empty()) return given;
   throw CLI::ValidationError(fmt::format(
-      "there is neither a folder '{}' with a system.yaml nor a system of that name; those that come "
-      "with Ordeal: {}{}",
-      given, fmt::join(names, ", "), did_you_mean(given, {names.begin(), names.end()})));
+      "'{}' is neither a folder with a system.yaml nor an included system. Included systems: {}{}", given,
+      fmt::join(names, ", "), did_you_mean(given, {names.begin(), names.end()})));
 }
 
 std::string find_plan(const std::string& given) {
@@ -116,9 +149,9 @@ std::string find_plan(const std::string& given) {
   if (fs::is_regular_file(shipped, error)) return shipped.string();
   const std::vector<std::string> names = shipped_plans();
   if (type == fs::file_type::directory || names.empty()) return given;
-  throw CLI::ValidationError(
-      fmt::format("there is neither a file '{}' nor a plan of that name; those that come with Ordeal: {}{}",
-                  given, fmt::join(names, ", "), did_you_mean(given, {names.begin(), names.end()})));
+  throw CLI::ValidationError(fmt::format("'{}' is neither a file nor an included plan. Included plans: {}{}",
+                                         given, fmt::join(names, ", "),
+                                         did_you_mean(given, {names.begin(), names.end()})));
 }
 
 }  // namespace ordeal::cli

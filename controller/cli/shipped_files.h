@@ -31,4 +31,8 @@ namespace ordeal::cli {
 /// The folder of the claims that come with Ordeal.
 [[nodiscard]] std::string shipped_claims_folder();
 
+/// Appends a line "Manual: PATH" for each installed page that the text names as docs/NAME.md. The text itself
+/// stays as it is, because it may quote a user's own files. Requires: it is empty or ends with a line break.
+[[nodiscard]] std::string with_manual_paths(std::string text);
+
 }  // namespace ordeal::cli

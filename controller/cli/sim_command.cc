@@ -384,29 +384,42 @@ int run_campaigns(SimCommandOptions options, const Plan& given) {
 
 void add_sim_options(CLI::App& command, SimCommandOptions& options) {
   add_plan_options(command, options.plan);
-  command.get_option("--seed")->description("seed of everything that is drawn; default: 1");
-  command.add_option("--seeds", options.seeds, "hunt over these seeds: first..last");
-  command.add_option("--jobs", options.jobs, "threads of a hunt; 0: one for each core")
+  command.get_option("--seed")->description("Run this seed. Default: 1.");
+  command.add_option("--seeds", options.seeds, "Run these seeds until one fails, such as 1..1000.")
+      ->type_name("FIRST..LAST");
+  command.add_option("--jobs", options.jobs, "Run N seeds at once. Default: 0, which means one per core.")
       ->check(whole_number(0, kJobsMax));
   command
       .add_option("--budget", options.budget_seconds,
-                  "seconds after which a hunt ends, with --campaigns seconds of processor time; 0: no limit")
+                  "End the search after this time. With --campaigns, it counts CPU time per search. Default: "
+                  "0, which means no limit.")
       ->transform(seconds_from(0, false));
   command
       .add_option("--campaigns", options.campaigns,
-                  "so many hunts, and how many runs each took to find something")
+                  "Repeat the search N times, and report how many seeds each took to find a failure.")
       ->check(whole_number(1, 10'000));
-  command.add_option("--store", options.store, "folder that keeps a single seed, or the first that fails")
+  command
+      .add_option("--store", options.store,
+                  "Save the single seed, or the first failing seed, in this folder. Default: store.")
+      ->type_name("FOLDER")
       ->check(not_empty());
-  command.add_flag("--no-store", options.no_store, "keep nothing");
-  command.add_option("--shrink", options.shrink,
-                     "make a failing seed small, and write the plan that still fails to this file");
+  command.add_flag("--no-store", options.no_store, "Do not save a run or write a report.");
+  command
+      .add_option("--shrink", options.shrink,
+                  "Shrink the failing seed to a small plan that still fails, and write that plan to FILE.")
+      ->type_name("FILE");
   command.add_flag("--for-real-nodes", options.for_real_nodes,
-                   "judge by the history alone, and shrink to a plan that `ordeal run` takes and that fails "
-                   "with many seeds");
-  command.add_option("--hashes", options.hashes,
-                     "write a line for each seed of a hunt to this file: seed, trace hash, events, outcome");
-  command.add_flag("--keep-going", options.keep_going, "do not end a hunt at the first seed that fails");
+                   "Check only the history, as a real run does. With --shrink, find a plan that `ordeal run` "
+                   "accepts and that fails with many seeds.");
+  command
+      .add_option("--hashes", options.hashes,
+                  "Write one line per seed to FILE: the seed, trace hash, number of events and outcome.")
+      ->type_name("FILE");
+  command.add_flag("--keep-going", options.keep_going, "Continue the search after a seed fails.");
+  command.footer(
+      "The defaults above are those of `ordeal run`. A plan's settings, or those of the random "
+      "plan,\nreplace them. See docs/guides/simulator.md.\n" +
+      command.get_footer());
 }
 
 int sim_command(const SimCommandOptions& options) {

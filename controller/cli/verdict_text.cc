@@ -20,7 +20,7 @@ std::string on_one_line(std::string_view text) {
 
 void append_steps(std::string& out, const std::vector<WitnessStep>& steps) {
   const std::size_t skipped = steps.size() > kStepsShownMax ? steps.size() - kStepsShownMax : 0;
-  if (skipped > 0) out += fmt::format("    ({} more before)\n", skipped);
+  if (skipped > 0) out += fmt::format("    ({} earlier operations omitted)\n", skipped);
   for (std::size_t i = skipped; i < steps.size(); ++i) {
     out += fmt::format("    [{}] {}\n", steps[i].invoke, on_one_line(steps[i].text));
   }
@@ -32,8 +32,9 @@ std::vector<WitnessStep> those(std::vector<WitnessStep> steps, bool bystanders) 
 }
 
 std::string_view guilty_heading(const Witness& witness, bool several) {
-  if (witness.state.empty()) return several ? "these cannot all be" : "this cannot be";
-  return several ? "these fit nowhere" : "this fits nowhere";
+  if (witness.state.empty())
+    return several ? "these operations contradict each other" : "this operation is impossible";
+  return several ? "none of these operations can come next" : "this operation cannot come next";
 }
 
 /// `told`: what is wrong stands above.
@@ -43,7 +44,7 @@ std::string witness_text(const Witness& witness, bool told) {
   const std::string key = witness.key.is_nil() ? "" : fmt::format("key {}: ", to_text(witness.key));
   std::string out;
   if (!witness.longest.empty()) {
-    out += fmt::format("  {}the longest order that explains the answers ends with\n", key);
+    out += fmt::format("  {}the longest legal order of operations ends with\n", key);
     append_steps(out, witness.longest);
   }
   out += "  ";
@@ -53,7 +54,7 @@ std::string witness_text(const Witness& witness, bool told) {
   out += on_one_line(told || witness.why.empty() ? heading : std::string_view(witness.why)) + ":\n";
   append_steps(out, guilty);
   if (others.empty()) return out;
-  out += "  to explain it, though they did nothing wrong:\n";
+  out += "  related operations, for context:\n";
   append_steps(out, others);
   return out;
 }

@@ -106,7 +106,7 @@ double bound_of(const Tree& tree, Unit unit) {
   const bool percent = (unit == Unit::kShare || unit == Unit::kRatio) && (rest == "%" || rest == " %");
   const bool whole = rest.empty() || percent || (unit == Unit::kRate && rest == "/s");
   if (parsed.ec != std::errc() || !whole || !std::isfinite(number) || number < 0) {
-    refuse(tree, fmt::format("{} must be a number from 0, not '{}'{}", tree.key, terminal_text(text),
+    refuse(tree, fmt::format("{} must be a number of at least 0, not '{}'{}", tree.key, terminal_text(text),
                              unit == Unit::kRatio ? ". With 'against', the bound is a ratio" : ""));
   }
   if (percent) number /= 100;

@@ -65,7 +65,7 @@ StepResult run_real(const RunsStep& step, campaign::CampaignOptions options, boo
     if (!invalid && (flaw ? ++inconclusive <= kSpareRuns : ++valid < step.runs)) continue;
     if (!flaw && !seeks_bug) return passed(fmt::format("{} runs are valid.", step.runs));
     StepResult result =
-        flaw.value_or(failed("missed", fmt::format("The bug did not show in {} runs.", step.runs)));
+        flaw.value_or(failed("missed", fmt::format("The bug did not appear in {} runs.", step.runs)));
     if (seeks_bug) result.evidence = print_plan(options.plan);
     if (kept) result.message += fmt::format("\nReport: {}", (run->directory / "report.html").string());
     return result;

@@ -283,7 +283,8 @@ class Conclusion {
 
   Story judge_load(const Value::Map& results) {
     std::vector<std::string>& vacuous = input_.summary.vacuous;
-    if (plan_.load.rate == 0) vacuous = {"--rate 0 sends no load, so only the nodes' logs say anything"};
+    if (plan_.load.rate == 0)
+      vacuous = {"--rate 0 sends no requests, so nothing was checked. See the nodes' logs"};
     std::vector<std::string> never;
     for (const auto& [f, tally] : by_f_) {
       // A few compare-and-sets may all be refused by chance.

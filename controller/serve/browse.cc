@@ -131,7 +131,7 @@ BrowseResponse Browser::handle(const BrowseRequest& request, WallTime now) const
   }
   const bool known =
       hosts_.empty() || std::find(hosts_.begin(), hosts_.end(), host_name(request.host)) != hosts_.end();
-  if (!known) return text_response(421, "this server is not known under that name; ask for 127.0.0.1\n");
+  if (!known) return text_response(421, "unknown host name. Use 127.0.0.1 in the URL\n");
   return route(request, now);
 }
 
@@ -140,12 +140,12 @@ BrowseResponse Browser::route(const BrowseRequest& request, WallTime now) const 
   const std::size_t mark = std::min(target.find('?'), target.size());
   const std::string_view path = target.substr(0, mark);
   const std::optional<std::vector<std::string>> parts = split_path(path);
-  if (!parts) return failure(400, "this path cannot be asked for");
+  if (!parts) return failure(400, "this path is not allowed");
   if (parts->empty()) return list(target.substr(std::min(mark + 1, target.size())), now);
   const std::string& first = parts->front();
   if (first == "runs" && parts->size() >= 3) return run(*parts, path.back() == '/', now);
   if (first == "files" && (parts->size() == 1 || parts->size() > 3)) return download(*parts, now);
-  if (parts->size() > 1) return failure(404, "there is no such page");
+  if (parts->size() > 1) return failure(404, "page not found");
   if (first == "latest") return latest(now);
   if (first == "metrics") return metrics(now);
   if (first == "healthz") return text_response(200, "ok\n");
@@ -153,7 +153,7 @@ BrowseResponse Browser::route(const BrowseRequest& request, WallTime now) const 
     const std::string text = std::string(assets::report_css.text) + std::string(assets::serve_css.text);
     return response(200, "text/css; charset=utf-8", kFilePolicy, text);
   }
-  return failure(404, "there is no such page");
+  return failure(404, "page not found");
 }
 
 BrowseResponse Browser::list(std::string_view query, WallTime now) const {
@@ -166,13 +166,13 @@ BrowseResponse Browser::list(std::string_view query, WallTime now) const {
 
 BrowseResponse Browser::latest(WallTime now) const {
   const Result<RunEntry> entry = store_.find(file_names::kLatest, now);
-  if (!entry.ok()) return failure(status_of(entry.error()), "the store has no run yet");
+  if (!entry.ok()) return failure(status_of(entry.error()), "the store has no runs yet");
   return redirect("/runs/" + os::percent_encode(entry->id, os::Slash::kKeep) + "/");
 }
 
 BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at_end, WallTime now) const {
   const Result<RunEntry> entry = store_.find(parts[1] + "/" + parts[2], now);
-  if (!entry.ok()) return failure(status_of(entry.error()), "there is no such run");
+  if (!entry.ok()) return failure(status_of(entry.error()), "run not found");
   const std::filesystem::path path = store_.path_of(*entry);
   if (parts.size() > 3) return file(path, {parts.begin() + 3, parts.end()});
   // Links on the page and in the report are relative to the run's directory.
@@ -188,7 +188,7 @@ BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at
 
 BrowseResponse Browser::file(const std::filesystem::path& run, const std::vector<std::string>& parts) const {
   std::unique_ptr<OpenFile> opened = open_below(run, parts);
-  if (opened == nullptr) return failure(404, "there is no such file in this run");
+  if (opened == nullptr) return failure(404, "file not found in this run");
   const bool is_report = parts.size() == 1 && parts[0] == file_names::kReport;
   BrowseResponse result = is_report ? response(200, "text/html; charset=utf-8", kReportPolicy, "")
                                     : response(200, content_type(parts.back()), kFilePolicy, "");

@@ -39,6 +39,11 @@ std::string started_words(const RunEntry& entry) {
   return escape_html(entry.id.substr(entry.id.find('/') + 1));
 }
 
+std::string where_it_ran(const RunInfo& info) {
+  if (info.environment.empty()) return "";
+  return info.environment == "sim" ? "simulator" : fmt::format("real ({})", escape_html(info.environment));
+}
+
 std::string row(const RunEntry& entry) {
   const std::string name =
       escape_html(entry.info ? entry.info->name : entry.id.substr(0, entry.id.find('/')));
@@ -49,6 +54,7 @@ std::string row(const RunEntry& entry) {
                      table_cell("Name", fmt::format(R"(<a href="{}">{}</a>)", escape_html(run_url(entry)),
                                                     name.empty() ? "(no name)" : name)) +
                      table_cell("Started", started_words(entry));
+  html += table_cell("Environment", entry.info ? where_it_ran(*entry.info) : "");
   html += table_cell("Protocol", entry.info ? escape_html(entry.info->protocol) : "");
   html += table_cell("Seed", entry.info ? fmt::format("{}", entry.info->seed) : "");
   html += table_cell("Duration", entry.verdict ? length_words(entry.verdict->length) : "");
@@ -120,10 +126,10 @@ std::string live_html(const LiveRecord& record) {
          fact("Leader", live.leader == kNoNode
                             ? "none known"
                             : fmt::format("{}, term {}", node_name(live.leader), live.term)) +
-         fact("Faults", fmt::format("{} asked, {} in force by probe, {} healed", live.faults_asked,
+         fact("Faults", fmt::format("{} attempted, {} took effect, {} healed", live.faults_asked,
                                     live.faults_verified, live.faults_healed)) +
          "</dl>" +
-         (faults.empty() ? "<p>No fault is in force.</p>" : "<p>In force now:</p><ul>" + faults + "</ul>") +
+         (faults.empty() ? "<p>No fault is active.</p>" : "<p>Active faults:</p><ul>" + faults + "</ul>") +
          "<p><small>This page refreshes itself.</small></p></section>";
 }
 
@@ -142,7 +148,7 @@ std::string verdict_html(const VerdictRecord& verdict) {
   return headline + R"(<dl class="identity">)" + fact("Duration", length_words(verdict.length)) +
          fact("Operations", count_words(ops.invoked)) + fact("ok", count_words(ops.ok)) +
          fact("fail", count_words(ops.fail)) + fact("info", count_words(ops.info + ops.open)) +
-         fact("Faults", fmt::format("{} asked, {} in force by probe, {} healed", verdict.faults.asked,
+         fact("Faults", fmt::format("{} attempted, {} took effect, {} healed", verdict.faults.asked,
                                     verdict.faults.verified, verdict.faults.healed)) +
          fact("Exit code", fmt::format("{}", verdict.exit_code)) + "</dl><ul>" + reasons + "</ul>";
 }
@@ -152,7 +158,7 @@ std::string info_html(const RunInfo& info) {
   for (const std::string& word : info.repeat) repeat += (repeat.empty() ? "" : " ") + shell_word(word);
   return R"(<dl class="identity">)" + fact("Plan", escape_html(info.name)) +
          fact("Seed", fmt::format("{}", info.seed)) + fact("Protocol", escape_html(info.protocol)) +
-         fact("Nodes", fmt::format("{}", info.nodes)) + fact("Environment", escape_html(info.environment)) +
+         fact("Nodes", fmt::format("{}", info.nodes)) + fact("Environment", where_it_ran(info)) +
          fact("Started", to_iso_text(info.started)) +
          fact("Ended", info.ended ? to_iso_text(*info.ended) : "") + "</dl>" +
          (repeat.empty() ? ""
@@ -232,13 +238,14 @@ std::string list_page(const std::vector<RunEntry>& runs, std::size_t total, cons
   std::string body =
       "<section>" + search_form(shown) + fmt::format(R"(<p data-testid="count">{}</p>)", count);
   if (rows.empty()) {
-    body += total == 0 ? "<p>The store is empty. <code>ordeal run</code> fills it.</p>"
+    body += total == 0 ? "<p>The store is empty. Start a test with <code>ordeal run</code> or <code>ordeal "
+                         "sim</code>.</p>"
                        : "<p>No run has all these words.</p>";
     return page("Runs", 0, body + "</section>");
   }
   body += R"(<table class="cards"><thead><tr>)" + head(shown, RunOrder::kVerdict, "Verdict") +
           head(shown, RunOrder::kName, "Name") + head(shown, RunOrder::kTime, "Started") +
-          R"(<th scope="col">Protocol</th><th scope="col">Seed</th>)" +
+          R"(<th scope="col">Environment</th><th scope="col">Protocol</th><th scope="col">Seed</th>)" +
           head(shown, RunOrder::kDuration, "Duration") + head(shown, RunOrder::kOperations, "Operations") +
           R"(<th scope="col">Faults</th></tr></thead><tbody>)" + rows + "</tbody></table>" +
           page_links(shown, pages) + "</section>";
@@ -253,8 +260,8 @@ std::string run_page(const RunEntry& entry, const std::vector<RunFile>& files,
   std::string body = fmt::format(R"(<section><p class="outcome">{}</p>)", tag(outcome_word(entry)));
   if (entry.state == RunState::kInterrupted) {
     body +=
-        "<p>This run has no verdict: its controller was killed or stopped before it could judge. "
-        "<code>ordeal check history.jsonl</code> judges what was recorded.</p>";
+        "<p>This run has no verdict, because Ordeal was stopped before it checked the history. To check the "
+        "recorded part, run <code>ordeal check history.jsonl</code>.</p>";
   }
   if (!entry.problem.empty()) body += "<p class=\"bad\">" + escape_html(entry.problem) + "</p>";
   if (has(file_names::kReport))

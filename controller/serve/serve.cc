@@ -209,9 +209,10 @@ asio::awaitable<void> turn_away(tcp::socket socket, const ServeLimits& limits, C
 
 Error bind_error(const ServeOptions& options, const boost::system::error_code& error) {
   if (error == asio::error::address_in_use) {
-    return {ErrorCode::kResourceExhausted,
-            fmt::format("port {} of {} is taken; choose another with --port, or 0 for any free one",
-                        options.port, options.address)};
+    return {
+        ErrorCode::kResourceExhausted,
+        fmt::format("port {} of {} is in use. Choose another with --port, or use --port 0 for any free one",
+                    options.port, options.address)};
   }
   return {ErrorCode::kInvalidArgument,
           fmt::format("cannot listen on {} port {}: {}", options.address, options.port, error.message())};
@@ -265,16 +266,14 @@ Result<std::unique_ptr<Server>> Server::listen(const ServeOptions& options, cons
   const auto address =
       asio::ip::make_address(options.address == "localhost" ? "127.0.0.1" : options.address, error);
   if (error) {
-    return Error{
-        ErrorCode::kInvalidArgument,
-        fmt::format("'{}' is no address to listen on; give one such as 127.0.0.1 or ::1", options.address)};
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("'{}' is not an IP address. Use one such as 127.0.0.1 or ::1", options.address)};
   }
   if (!address.is_loopback() && !options.allow_remote) {
-    return Error{
-        ErrorCode::kInvalidArgument,
-        fmt::format("{} can be reached from other machines, and whoever reaches it reads the whole store; "
-                    "say --allow-remote if that is meant",
-                    options.address)};
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("{} can be reached from other machines, and anyone who reaches it can read the "
+                             "whole store. To allow that, add --allow-remote",
+                             options.address)};
   }
   std::vector<std::string> hosts;
   if (address.is_loopback()) hosts = {"localhost", "127.0.0.1", "[::1]", address.to_string()};

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <functional>
 #include <map>
 
@@ -99,45 +100,53 @@ std::vector<Setting> host_settings() {
   using Text = const std::string&;
   using Options = NodeOptions&;
   return {
-      {"id", "name of this node: n1", false, [](Text t, Options o) { return set(parse_node(t), o.id); }},
-      {"cluster", "name of the cluster; nodes of another are refused", false,
+      {"id", "Name this node, such as n1. Required.", false,
+       [](Text t, Options o) { return set(parse_node(t), o.id); }},
+      {"cluster", "Name the cluster. Nodes of other clusters are refused. Required.", false,
        [](Text t, Options o) { return set_path(t, o.cluster); }},
-      {"data", "directory of the data", false, [](Text t, Options o) { return set_path(t, o.data); }},
-      {"listen", "IP:PORT for clients", false,
+      {"data", "Keep the data in this folder. Required with RocksDB.", false,
+       [](Text t, Options o) { return set_path(t, o.data); }},
+      {"listen", "Listen for clients at IP:PORT. Required.", false,
        [](Text t, Options o) { return set(parse_address(t), o.listen); }},
-      {"peer-listen", "IP:PORT for peers", false,
+      {"peer-listen", "Listen for peers at IP:PORT. Required.", false,
        [](Text t, Options o) { return set(parse_address(t), o.peer_listen); }},
-      {"peer", "n1=HOST:PEERPORT/HOST:APIPORT, one per member, itself included", true, add_peer},
-      {"voter", "a member of the cluster that is born; default: every peer", true, add_voter},
-      {"join", "true: wait to be added to a cluster that exists", false,
+      {"peer", "Add a member, as n1=HOST:PEERPORT/HOST:APIPORT. Repeat for each member, including this node.",
+       true, add_peer},
+      {"voter", "Make this peer a voter of the new cluster. May be repeated. Default: every peer.", true,
+       add_voter},
+      {"join", "Wait to be added to an existing cluster: true or false. Default: false.", false,
        [](Text t, Options o) { return set(parse_switch(t), o.join); }},
-      {"protocol", protocol_names(), false, [](Text t, Options o) { return set_path(t, o.protocol); }},
-      {"plant", "a planted bug to put in force: R5", true, add_plant},
-      {"on-follower", "forward or redirect", false,
+      {"protocol", fmt::format("Run this protocol: {}. Default: raft.", protocol_names()), false,
+       [](Text t, Options o) { return set_path(t, o.protocol); }},
+      {"plant", "Switch on a planted bug, such as R5. May be repeated.", true, add_plant},
+      {"on-follower", "Choose how a follower handles requests: forward or redirect. Default: forward.", false,
        [](Text t, Options o) { return set(parse_word(t, kOnFollower), o.on_follower); }},
-      {"request-timeout", "5s", false,
+      {"request-timeout", "Give up on a request after this time. Default: 5s.", false,
        [](Text t, Options o) { return set(parse_node_duration(t), o.request_timeout); }},
-      {"receive-timeout", "10s; a request that takes longer to arrive is answered 408", false,
+      {"receive-timeout", "Answer 408 if a request takes longer than this to arrive. Default: 10s.", false,
        [](Text t, Options o) { return set(parse_node_duration(t), o.receive_timeout); }},
-      {"idle-timeout", "60s; a connection without a request for so long is closed", false,
+      {"idle-timeout", "Close a connection after this time without a request. Default: 60s.", false,
        [](Text t, Options o) { return set(parse_node_duration(t), o.idle_timeout); }},
-      {"clients-max", "1000; connections of clients beyond are answered 503", false,
+      {"clients-max", "Answer 503 beyond this number of client connections. Default: 1000.", false,
        [](Text t, Options o) { return set(parse_count(t), o.clients_max); }},
-      {"storage", "rocksdb or memory", false,
+      {"storage", "Choose the storage: rocksdb or memory. Default: rocksdb.", false,
        [](Text t, Options o) { return set(parse_word(t, kStorageKinds), o.storage); }},
-      {"disk-reserve-mib", "below so much free space writes are refused", false,
+      {"disk-reserve-mib", "Refuse writes below this much free disk space, in MiB. Default: 64.", false,
        [](Text t, Options o) { return set(parse_count(t), o.disk_reserve_mib); }},
-      {"log-level", "trace, debug, info, warn, error or off", false, set_log_level},
-      {"seed", "seed the protocol's random choices, such as service times; default: a random seed", false,
+      {"log-level", "Log at this level: trace, debug, info, warn, error or off. Default: info.", false,
+       set_log_level},
+      {"seed", "Seed the protocol's random choices, such as service times. Default: a random seed.", false,
        set_seed},
-      {"pid-file", "where a supervisor notes its process and the replica's", false,
+      {"pid-file", "Write the process IDs of the supervisor and the node to this file.", false,
        [](Text t, Options o) { return set_path(t, o.pid_file); }},
   };
 }
 
 /// Which protocol it is may come later: whether that has such a setting is checked at the end.
 Setting core_setting(const CoreSetting& core) {
-  return {std::string(core.name), fmt::format("{}; default: {}", core.help, core.usual), false,
+  std::string help = fmt::format("{}. Default: {}.", core.help, core.usual);
+  help.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(help.front())));
+  return {std::string(core.name), std::move(help), false,
           [&core](const std::string& text, NodeOptions& options) {
             options.core[std::string(core.name)] = text;
             return check_value(core, text);
@@ -227,12 +236,15 @@ Status check_complete(NodeOptions& options) {
 }  // namespace
 
 Result<CommandLine> parse_command_line(int argc, const char* const* argv) {
-  CLI::App app("One replica of an Ordeal cluster.", "ordeal-node");
+  CLI::App app("Run one node of a cluster with a built-in protocol.", "ordeal-node");
   std::map<std::string, std::vector<std::string>> given;
   NodeOptions options;
   std::string config;
-  app.add_option("--config", config, "YAML file with the same names as the flags");
-  app.add_flag("--supervised", options.supervised, "be a supervisor that runs the replica as a child");
+  app.add_option("--config", config,
+                 "Read settings from this YAML file, whose keys are the flags' names. Flags override it.")
+      ->type_name("FILE");
+  app.add_flag("--supervised", options.supervised,
+               "Run the node as a child of a supervisor process. Needs --pid-file.");
   for (const Setting& setting : settings()) {
     app.add_option_function<std::vector<std::string>>(
            "--" + setting.name,

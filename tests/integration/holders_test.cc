@@ -87,7 +87,7 @@ TEST_F(RealHolders, APartitionThatCutsNothingIsNotVerified) {
 load: {concurrency: 1, rate: 40}
 faults: {events: [{at: 0s, for: 100ms, fault: partition, shape: bare-majority, target: clients}]})"),
                                    seconds(180));
-  EXPECT_THAT(run.out, AllOf(HasSubstr("0 verified in force"), HasSubstr("the partition cuts no link")));
+  EXPECT_THAT(run.out, AllOf(HasSubstr("0 took effect"), HasSubstr("the partition cuts no link")));
 }
 
 TEST_F(RealHolders, TooManyStayInTheControllerAndTheHistorySaysSo) {

@@ -26,7 +26,7 @@ class RealFaults : public testing::Test {
 
 TEST_F(RealFaults, SixAtOnceAreEachSeenAndHealed) {
   EXPECT_THAT(run_valid(read_file(ORDEAL_SOURCE_DIR "/plans/composed.yaml")).out,
-              HasSubstr("6 asked for, 6 verified in force, 6 verified healed"));
+              HasSubstr("6 attempted, 6 took effect, 6 healed"));
 }
 
 TEST_F(RealFaults, ResetRequestsAreFoundAsAGrayFailure) {

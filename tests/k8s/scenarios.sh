@@ -42,7 +42,7 @@ cut='fault: partition, shape: isolate-one'
 each_fault() {
   plan 10s "at: 1s, for: 2s, $cut, target: n1" 'at: 4s, for: 1s, fault: pause, target: n2' 'at: 6s, for: 1s, fault: kill, target: n3'
 }
-all_verified() { says "faults: $1 asked for, $1 verified in force, $1 verified healed; final heal verified"; }
+all_verified() { says "faults: $1 attempted, $1 took effect, $1 healed; final heal verified"; }
 
 nothing_left() {
   local left
@@ -134,7 +134,7 @@ refusals() {
   run 254 --env k8s --statefulset etcd
   says 'use --attach statefulset/etcd'
   run 254 "${etcd[@]}" --nodes 2
-  says 'leave --nodes out'
+  says 'Remove --nodes'
   plan 2m 'at: 1s, for: 1m, fault: pause, target: one'
   run 254 "${etcd[@]}" --plan plan.yaml
   says 'restarts etcd-0 when it does not respond for about 51.000s'

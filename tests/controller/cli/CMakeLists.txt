@@ -9,7 +9,7 @@ add_dependencies(sim_program_test ordeal)
 ordeal_test(fault_table_test SOURCES fault_table_test.cc DEPS ordeal::cli ordeal::env ordeal::sim)
 
 set(input_test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/input_test.py)
-add_test(NAME input_test COMMAND ${input_test} Flags Files Limits Results)
+add_test(NAME input_test COMMAND ${input_test} Flags Manual Files Limits Results)
 set_tests_properties(input_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 300)
 if(ORDEAL_ROCKSDB)
   add_test(NAME input_run_test COMMAND ${input_test} RealRun)

@@ -335,7 +335,7 @@ TEST_F(CheckOfARun, SaysWhenACertificateClaimsNothing) {
   options.minimise = path("small");
   const Printed printed = print_check(options);
   EXPECT_EQ(printed.exit_code, kExitInvalid);
-  EXPECT_THAT(printed.out, HasSubstr("claims nothing: the verdict rests on what certificates leave out"));
+  EXPECT_THAT(printed.out, HasSubstr("proves nothing: a limit was reached, or the verdict depends on data"));
   EXPECT_THAT(printed.out, HasSubstr("(4 of 4 events)"));
 }
 
@@ -345,8 +345,8 @@ TEST_F(CheckOfARun, LeavesNoOlderMinimisedHistory) {
   options.minimise = path("small");
   std::ofstream(options.minimise) << "of an earlier check";
   const Printed printed = print_check(options);
-  EXPECT_THAT(printed.out, HasSubstr("nothing is written, since the history is not known to be invalid"));
-  EXPECT_THAT(printed.out, HasSubstr("is removed"));
+  EXPECT_THAT(printed.out, HasSubstr("nothing was written, because the history is not known to be invalid"));
+  EXPECT_THAT(printed.out, HasSubstr("minimised: removed "));
   EXPECT_FALSE(std::filesystem::exists(options.minimise));
 }
 
@@ -376,7 +376,7 @@ TEST_F(CheckOfARun, NeverWritesIntoAHistoryThatIsAFolder) {
   std::filesystem::create_directories(path("client/1"));
   for (const char* name : {"T1.log", "client/1/T1.log"}) {
     options.report = path(name);
-    EXPECT_THAT(print_check(options).err, HasSubstr("the history is all that is in that folder")) << name;
+    EXPECT_THAT(print_check(options).err, HasSubstr("that folder holds the history")) << name;
   }
 }
 

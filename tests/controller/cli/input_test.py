@@ -8,7 +8,9 @@ import lzma
 import os
 import pathlib
 import resource
+import shutil
 import signal
+import socket
 import subprocess
 import tempfile
 import unittest
@@ -154,6 +156,29 @@ class Flags(Case):
         for words in (["sim", "key.yaml"], ["\x1b[2J"], ["sim", "--\x1b[2J"], ["check", "\x1b[2J"],
                       ["sim", "plan.yaml", "--name", "\x1b[2J"], ["sim", "--plant", "\x1b[2J"]):
             self.assertNotIn("\x1b", self.ordeal(*words, code=REFUSED, says="\\x1b[2J").stderr)
+
+
+class Manual(Case):
+    def test_help_and_lists_give_the_path_of_a_page_that_they_name(self):
+        page = pathlib.Path(__file__).resolve().parents[3] / "docs/formats/plan.md"
+        self.ordeal("run", "--help", says=f"\nManual: {page}\n")
+        self.ordeal("list", "events", says=f"\nManual: {page}\n")
+
+    def test_an_error_keeps_the_words_of_the_user(self):
+        error = self.ordeal("check", "docs/limits.md", code=REFUSED).stderr
+        self.assertRegex(error, r"\Aordeal check: .*(?<!/)docs/limits.md.*\nManual: /.*/docs/limits.md\n\Z")
+        for name in ("docs/mine.md", "my/docs/limits.md", "docs/../README.md"):
+            self.assertNotIn("Manual:", self.ordeal("check", name, code=REFUSED, says=name).stderr)
+
+    def test_an_installed_program_finds_its_own_manual(self):
+        (self.folder / "bin").mkdir()
+        program = shutil.copy(ORDEAL, self.folder / "bin")
+        self.assertNotIn("Manual:", subprocess.check_output([program, "--help"], text=True))
+        for folder in ("docs", "share/doc/ordeal/docs"):  # of the archive and of the package
+            page = self.folder.resolve() / folder / "getting-started.md"
+            page.parent.mkdir(parents=True)
+            page.touch()
+            self.assertIn(f"\nManual: {page}\n", subprocess.check_output([program, "--help"], text=True))
 
 
 class Files(Case):
@@ -365,6 +390,22 @@ class RealRun(Case):
             process.send_signal(signal.SIGHUP)
             process.communicate()
             self.assertEqual(process.returncode, code)
+
+    def test_doctor_looks_for_docker_and_kubernetes_without_connecting(self):
+        def doctor():
+            variables = {**os.environ, "DOCKER_HOST": f"unix://{self.folder}/engine",
+                         "KUBECONFIG": "absent:kube"}
+            return subprocess.run([ORDEAL, "doctor"], cwd=self.folder, env=variables, capture_output=True,
+                                  text=True).stdout
+
+        self.assertRegex(doctor(), r"\nno +Docker +no socket at .*\n.*\nno +Kubernetes +no readable")
+        self.write("kube", "")
+        with socket.socket(socket.AF_UNIX) as engine:
+            engine.bind(str(self.folder / "engine"))
+            engine.listen()
+            engine.setblocking(False)
+            self.assertRegex(doctor(), r"\nok +Docker +socket .*\nok +Kubernetes +kubeconfig kube ")
+            self.assertRaises(BlockingIOError, engine.accept)
 
     def test_a_closed_pipe_loses_no_verdict(self):
         process = self.start()

@@ -26,11 +26,11 @@ TEST(FindingText, TellsTheGuiltyFromThoseWhoExplainThem) {
   witness.stuck = {{4, 5, "read -> 1"}, {0, 1, "write 1", /*bystander=*/true}};
   EXPECT_EQ(finding_text(finding_of(witness)),
             "linearizable: invalid - why\n"
-            "  key \"x\": the longest order that explains the answers ends with\n"
+            "  key \"x\": the longest legal order of operations ends with\n"
             "    [2] write 2\n"
-            "  then the register holds 2, and this fits nowhere:\n"
+            "  then the register holds 2, and this operation cannot come next:\n"
             "    [4] read -> 1\n"
-            "  to explain it, though they did nothing wrong:\n"
+            "  related operations, for context:\n"
             "    [0] write 1\n");
 }
 
@@ -40,11 +40,12 @@ TEST(FindingText, HasNoHeadingOverNothing) {
   witness.stuck = {{0, 1, "read -> 7"}};
   EXPECT_EQ(finding_text(finding_of(witness)),
             "linearizable: invalid - why\n"
-            "  key \"x\": this cannot be:\n"
+            "  key \"x\": this operation is impossible:\n"
             "    [0] read -> 7\n");
   witness.state = "the register holds 2";
-  EXPECT_THAT(finding_text(finding_of(witness)),
-              HasSubstr("\n  key \"x\": the register holds 2, and this fits nowhere:\n    [0]"));
+  EXPECT_THAT(
+      finding_text(finding_of(witness)),
+      HasSubstr("\n  key \"x\": the register holds 2, and this operation cannot come next:\n    [0]"));
 }
 
 TEST(FindingText, SaysOfEachViolationWhatIsWrong) {
@@ -55,7 +56,7 @@ TEST(FindingText, SaysOfEachViolationWhatIsWrong) {
   finding.witnesses.push_back(witness);
   EXPECT_EQ(finding_text(finding),
             "linearizable: invalid - why\n"
-            "  this cannot be:\n"
+            "  this operation is impossible:\n"
             "    [0] enqueue 7\n"
             "  7 was lost (lost):\n"
             "    [0] enqueue 7\n");

@@ -92,7 +92,7 @@ TEST(ExperimentFile, RefusesAMistakeWithItsLine) {
            {"measure: p50", "measure: invalid", 14, "no ratio"},
            {", most: 1.5", "", 14, "a bound is missing"},
            {"most: 1.5", "most: 15ms", 14, "the bound is a ratio"},
-           {"most: 1.5", "most: nan", 14, "a number from 0"},
+           {"most: 1.5", "most: nan", 14, "a number of at least 0"},
            {"most: 1.5", "least: 2, most: 1", 14, "greater"},
            {"most: 1.5", "most: 1, node: n4", 14, "no node n4"},
            {"most: 1.5", "most: 1, where: {network: clam}", 14, "matches no cell"},

@@ -78,6 +78,21 @@ TEST_F(Browse, ListsRunsWithTheirVerdicts) {
   EXPECT_THAT(response.body, HasSubstr("tag valid"));
 }
 
+TEST_F(Browse, TellsSimulatedRunsFromRealOnes) {
+  ReportInput input = make_sample({.seed = 4, .length = seconds(1)});
+  input.info.name = "one";
+  input.info.environment = "sim";
+  const std::string simulated = add(input);
+  input.info.name = "other";
+  input.info.environment = "docker";
+  const std::string real = add(input);
+  EXPECT_THAT(get("/").body, HasSubstr(">simulator<"));
+  EXPECT_THAT(get("/").body, HasSubstr(">real (docker)<"));
+  EXPECT_THAT(get("/runs/" + simulated + "/").body, HasSubstr(">simulator<"));
+  EXPECT_THAT(get("/?q=simulator").body, HasSubstr(simulated));
+  EXPECT_THAT(get("/?q=simulator").body, Not(HasSubstr(real)));
+}
+
 TEST_F(Browse, SearchesBySeveralWords) {
   const BrowseResponse response = get("/?q=Raft+INVALID");
   EXPECT_THAT(response.body, HasSubstr("1 of 2 runs"));

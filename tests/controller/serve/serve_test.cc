@@ -226,7 +226,7 @@ TEST_F(Serve, ABusyPortIsSaidClearly) {
   const auto second = Server::listen({.store = temporary_.path(), .port = server_->port()});
   ASSERT_FALSE(second.ok());
   EXPECT_EQ(second.error().code, ErrorCode::kResourceExhausted);
-  EXPECT_THAT(second.error().message, HasSubstr("is taken; choose another with --port"));
+  EXPECT_THAT(second.error().message, HasSubstr("is in use. Choose another with --port"));
 }
 
 TEST(ServeOptions, OtherMachinesAreKeptOutUnlessAllowed) {
@@ -242,7 +242,7 @@ TEST(ServeOptions, OtherMachinesAreKeptOutUnlessAllowed) {
 
 TEST(ServeOptions, WhatIsNoAddressIsSaidClearly) {
   EXPECT_THAT(Server::listen({.store = "/nowhere", .address = "nonsense"}).error().message,
-              HasSubstr("'nonsense' is no address"));
+              HasSubstr("'nonsense' is not an IP address"));
   const auto server = Server::listen({.store = "/nowhere", .address = "localhost", .port = 0});
   ASSERT_TRUE(server.ok());
   EXPECT_THAT((*server)->url(), StartsWith("http://127.0.0.1:"));
