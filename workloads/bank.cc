@@ -11,10 +11,9 @@ constexpr const char* kBank = "bank";
 
 const WorkloadKind& bank_kind() {
   static const WorkloadKind kind = IntegerKind<BankWorkload>::make(
-      "bank", "transfers between accounts, which read at once have the same total and no debts",
-      "read [ACCOUNTS] -> [balances], 100 at first; transfer {from, to, amount}, or fail where it would "
-      "leave "
-      "less than 0");
+      "bank", "transfers between accounts; every read must show the same total and no negative balance",
+      "read [ACCOUNTS] -> [balances], initially 100; transfer {from, to, amount}, which fails if a balance "
+      "would become negative");
   return kind;
 }
 

@@ -6,8 +6,9 @@ namespace ordeal {
 
 const WorkloadKind& causal_session_kind() {
   static const WorkloadKind kind = IntegerKind<CausalSessionWorkload>::make(
-      "causal-session", "transactions on registers, causally consistent, with the four session guarantees",
-      "txn [[r, KEY, null], [w, KEY, NUMBER], ...] -> the same with what was read");
+      "causal-session",
+      "transactions on registers, checked for causal consistency and the four session guarantees",
+      "txn [[r, KEY, null], [w, KEY, NUMBER], ...] -> the same list with the values read");
   return kind;
 }
 

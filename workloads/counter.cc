@@ -10,8 +10,9 @@ constexpr std::int64_t kAddedMax = 9;
 }  // namespace
 
 const WorkloadKind& counter_kind() {
-  static const WorkloadKind kind = IntegerKind<CounterWorkload>::make(
-      "counter", "counters, on which each addition counts once", "add NUMBER; read -> the sum, 0 at first");
+  static const WorkloadKind kind =
+      IntegerKind<CounterWorkload>::make("counter", "counters; each addition must count exactly once",
+                                         "add NUMBER; read -> the sum, initially 0");
   return kind;
 }
 

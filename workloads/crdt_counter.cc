@@ -11,8 +11,8 @@ constexpr std::int64_t kChangeMax = 9;
 
 const WorkloadKind& crdt_counter_kind() {
   static const WorkloadKind kind = IntegerKind<CrdtCounterWorkload>::make(
-      "crdt-counter", "counters that have the same sum on all nodes in the end",
-      "add NUMBER, which may be negative; read -> the sum, 0 at first");
+      "crdt-counter", "counters that must converge to the same sum on all nodes",
+      "add NUMBER, which may be negative; read -> the sum, initially 0");
   return kind;
 }
 

@@ -6,8 +6,8 @@ namespace ordeal {
 
 const WorkloadKind& crdt_map_kind() {
   static const WorkloadKind kind = IntegerKind<CrdtMapWorkload>::make(
-      "crdt-map", "maps that have the same fields on all nodes in the end, and lose none",
-      "add FIELD, which updates it; remove FIELD; read [FIELD, ...] -> [those that are there]");
+      "crdt-map", "maps that must converge on all nodes without losing a field",
+      "add FIELD, which updates it; remove FIELD; read [FIELD, ...] -> [the fields that exist]");
   return kind;
 }
 

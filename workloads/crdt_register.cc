@@ -7,15 +7,15 @@ namespace ordeal {
 
 const WorkloadKind& causal_register_kind() {
   static const WorkloadKind kind = IntegerKind<CrdtRegisterWorkload<RegisterPromise::kCausal>>::make(
-      "causal-register", "registers, causally consistent, and the same on all nodes in the end",
+      "causal-register", "registers that must be causally consistent and converge on all nodes",
       "read -> the value, or null; write NUMBER");
   return kind;
 }
 
 const WorkloadKind& crdt_register_kind() {
   static const WorkloadKind kind = IntegerKind<CrdtRegisterWorkload<RegisterPromise::kConvergence>>::make(
-      "crdt-register", "registers that are the same on all nodes in the end",
-      "read -> the value, a list of several, or null; write NUMBER, or null to delete");
+      "crdt-register", "registers that must converge on all nodes",
+      "read -> the value, a list of concurrent values, or null; write NUMBER, or null to delete");
   return kind;
 }
 

@@ -8,8 +8,8 @@ namespace ordeal {
 
 const WorkloadKind& crdt_set_kind() {
   static const WorkloadKind kind = IntegerKind<CrdtSetWorkload>::make(
-      "crdt-set", "sets that are the same on all nodes in the end, and lose nothing",
-      "add NUMBER; remove NUMBER; read -> [all numbers], [] at first");
+      "crdt-set", "sets that must converge on all nodes without losing an element",
+      "add NUMBER; remove NUMBER; read -> [all numbers], initially []");
   return kind;
 }
 

@@ -6,8 +6,8 @@ namespace ordeal {
 
 const WorkloadKind& lock_kind() {
   static const WorkloadKind kind = IntegerKind<LockWorkload>::make(
-      "lock", "locks with an expiry, and a value under each that loses no update",
-      "of one lock server: acquire, extend, release, advance; of one copy of the value: read, write");
+      "lock", "expiring locks, each protecting a value that must not lose an update",
+      "on a lock server: acquire, extend, release, advance; on a copy of the value: read, write");
   return kind;
 }
 

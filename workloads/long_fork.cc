@@ -9,8 +9,8 @@ namespace ordeal {
 
 const WorkloadKind& long_fork_kind() {
   static const WorkloadKind kind = IntegerKind<LongForkWorkload>::make(
-      "long-fork", "single writes and reads of many keys, which show all writes in one order",
-      "txn [[w, KEY, 1]]; txn [[r, KEY, null], ...] -> the same with what was read");
+      "long-fork", "single writes and multi-key reads; all reads must agree on the order of the writes",
+      "txn [[w, KEY, 1]]; txn [[r, KEY, null], ...] -> the same list with the values read");
   return kind;
 }
 

@@ -45,7 +45,7 @@ void OptionReader::integer(std::string_view name, std::uint32_t& into) {
   const Result<std::uint64_t> number = parse_whole_number(*found);
   constexpr std::uint32_t kMax = std::numeric_limits<std::uint32_t>::max();
   if (!number.ok())
-    return fail(name, fmt::format("must be a whole number from 0, not '{}'", terminal_text(*found)));
+    return fail(name, fmt::format("must be a non-negative whole number, not '{}'", terminal_text(*found)));
   if (*number > kMax) return fail(name, fmt::format("is {}; allowed: up to {}", *number, kMax));
   into = static_cast<std::uint32_t>(*number);
 }

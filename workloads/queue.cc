@@ -11,7 +11,7 @@ namespace ordeal {
 
 const WorkloadKind& queue_kind() {
   static const WorkloadKind kind = IntegerKind<QueueWorkload>::make(
-      "queue", "queues that lose nothing and deliver each value at least once, in any order",
+      "queue", "queues that must deliver each value at least once, in any order",
       "enqueue NUMBER; dequeue -> a number, or null when the queue is empty");
   return kind;
 }

@@ -70,15 +70,13 @@ std::optional<OptionProblem> check_registers(const WorkloadOptions& options, con
     return OptionProblem{"workload.skew",
                          fmt::format("is {}; allowed: 0 to 4", print_skew(options.skew_hundredths))};
   if (weights == 0)
-    return OptionProblem{"workload.mix", "has no weight above 0; give read, write or cas one"};
+    return OptionProblem{"workload.mix", "needs a weight above 0 for at least one of read, write and cas"};
   // Closed: a client that finds no room on any key would idle for the whole run.
   if (load.open || load.concurrency <= room) return std::nullopt;
-  return OptionProblem{
-      "load.concurrency",
-      fmt::format(
-          "is {}, but workload.keys x workload.concurrency_per_key leaves room for {} open operations; "
-          "raise keys",
-          load.concurrency, room)};
+  return OptionProblem{"load.concurrency",
+                       fmt::format("is {}, but workload.keys x workload.concurrency_per_key allows only {} "
+                                   "open operations. Raise workload.keys",
+                                   load.concurrency, room)};
 }
 
 std::string print_registers(const WorkloadOptions& options) {
@@ -97,15 +95,16 @@ std::string print_registers(const WorkloadOptions& options) {
 }  // namespace
 
 const WorkloadKind& register_kind() {
-  static const WorkloadKind kind{"register",
-                                 "reads, writes and compare-and-set of many keys, each linearizable",
-                                 "read -> VALUE or null; write VALUE; cas [EXPECTED, NEW]",
-                                 read_registers,
-                                 check_registers,
-                                 print_registers,
-                                 [](const WorkloadOptions& options) -> std::unique_ptr<Workload> {
-                                   return std::make_unique<RegisterWorkload>(options);
-                                 }};
+  static const WorkloadKind kind{
+      "register",
+      "reads, writes and compare-and-set on many keys, each checked for linearizability",
+      "read -> VALUE or null; write VALUE; cas [EXPECTED, NEW]",
+      read_registers,
+      check_registers,
+      print_registers,
+      [](const WorkloadOptions& options) -> std::unique_ptr<Workload> {
+        return std::make_unique<RegisterWorkload>(options);
+      }};
   return kind;
 }
 
@@ -172,7 +171,7 @@ std::vector<std::unique_ptr<Checker>> RegisterWorkload::checkers() const {
 
 Result<LiveRegisters> RegisterWorkload::live_checker() const {
   if (options_.unique_values) return LiveRegisters();
-  return Error{ErrorCode::kUnsupported, "values are small, so that a value does not name its write"};
+  return Error{ErrorCode::kUnsupported, "values repeat, so a value does not identify its write"};
 }
 
 RegisterWorkload::Key RegisterWorkload::fresh_key() {

@@ -9,8 +9,8 @@ namespace ordeal {
 
 const WorkloadKind& rw_register_kind() {
   static const WorkloadKind kind = IntegerKind<RwRegisterWorkload>::make(
-      "rw-register", "transactions that read and write registers, strictly serializable",
-      "txn [[r, KEY, null], [w, KEY, NUMBER], ...] -> the same with what was read");
+      "rw-register", "transactions that read and write registers, checked for strict serializability",
+      "txn [[r, KEY, null], [w, KEY, NUMBER], ...] -> the same list with the values read");
   return kind;
 }
 

@@ -41,17 +41,19 @@ std::optional<OptionProblem> check_scripted(const ScriptedOp& op, std::size_t nu
   if (op.key.empty()) return OptionProblem{path + ".key", "is empty"};
   if ((op.f == "read" && !op.value.is_nil()) || (op.f == "write" && !text) || (op.f == "cas" && !swap))
     return OptionProblem{path + ".value",
-                         "does not fit: none for read, a text for write, [expected, new] for cas"};
+                         "does not match the operation. Give no value for read, a string for write, and "
+                         "[expected, new] for cas"};
   if (op.at < Duration() || op.at > load.time_limit)
     return OptionProblem{path + ".at", fmt::format("is {}; allowed: up to time_limit, which is {}",
                                                    print_duration(op.at), print_duration(load.time_limit))};
   if (op.client < load.concurrency) return std::nullopt;
-  return OptionProblem{path + ".client", fmt::format("is {}; load.concurrency has clients 0 to {}", op.client,
-                                                     load.concurrency - 1)};
+  return OptionProblem{path + ".client",
+                       fmt::format("is {}, but load.concurrency allows only clients 0 to {}", op.client,
+                                   load.concurrency - 1)};
 }
 
 std::optional<OptionProblem> check_script(const WorkloadOptions& options, const LoadShape& load) {
-  if (load.open) return OptionProblem{"load.mode", "is open, but a script has its own times"};
+  if (load.open) return OptionProblem{"load.mode", "is open, but a script sets its own times. Use closed"};
   for (std::size_t i = 0; i < options.operations.size(); ++i) {
     if (auto problem = check_scripted(options.operations[i], i, load)) return problem;
   }
@@ -83,7 +85,7 @@ std::string print_script(const WorkloadOptions& options) {
 
 const WorkloadKind& script_kind() {
   static const WorkloadKind kind{"script",
-                                 "operations on registers that are written down one by one",
+                                 "register operations that the plan lists one by one",
                                  "read -> VALUE or null; write VALUE; cas [EXPECTED, NEW]",
                                  read_script,
                                  check_script,

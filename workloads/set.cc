@@ -8,9 +8,9 @@
 namespace ordeal {
 
 const WorkloadKind& set_kind() {
-  static const WorkloadKind kind =
-      IntegerKind<SetWorkload>::make("set", "sets that only grow and lose nothing, each linearizable",
-                                     "add NUMBER; read -> [all numbers], [] at first");
+  static const WorkloadKind kind = IntegerKind<SetWorkload>::make(
+      "set", "grow-only sets that must not lose an element, each checked for linearizability",
+      "add NUMBER; read -> [all numbers], initially []");
   return kind;
 }
 

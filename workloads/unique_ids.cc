@@ -14,8 +14,8 @@ constexpr int kFinalIds = 50;
 const WorkloadKind& unique_ids_kind() {
   static const WorkloadKind kind{
       "unique-ids",
-      "ids, all different",
-      "generate -> a new id, a number or a text",
+      "generated ids, which must all be different",
+      "generate -> a new id, which is a number or a string",
       [](OptionReader&, WorkloadOptions&) {},
       [](const WorkloadOptions&, const LoadShape&) -> std::optional<OptionProblem> { return std::nullopt; },
       [](const WorkloadOptions&) { return std::string(); },

@@ -78,7 +78,7 @@ class Workload {
   /// A checker that follows the load while it goes on. kUnsupported says why there is none: the checkers then
   /// judge at the end alone.
   [[nodiscard]] virtual Result<LiveRegisters> live_checker() const {
-    return Error{ErrorCode::kUnsupported, "only registers are watched while the load goes on"};
+    return Error{ErrorCode::kUnsupported, "only register workloads are checked during the load"};
   }
   /// Keys on which `next` gives no operation any more, each told once.
   [[nodiscard]] virtual std::vector<Value> take_retired() { return {}; }

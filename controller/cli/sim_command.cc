@@ -12,6 +12,7 @@
 #include "controller/cli/sim_flags.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/env/fault_support.h"
+#include "controller/report/encode.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/search/swarm.h"
 #include "controller/sim/settings.h"
@@ -60,7 +61,7 @@ Result<SeedRange> parse_seeds(const std::string& text) {
                     number(all.substr(dots + 2), seeds.last) && seeds.first <= seeds.last;
   if (good) return seeds;
   return Error{ErrorCode::kInvalidArgument,
-               fmt::format("--seeds is '{}'; write first..last, such as 1..1000", terminal_text(text))};
+               fmt::format("--seeds is '{}'. Write FIRST..LAST, such as 1..1000", terminal_text(text))};
 }
 
 /// Of flags and plans: nothing was run.
@@ -75,24 +76,44 @@ int fail(const Error& error) {
   return error.code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
 }
 
-void print_result(const sim::SimResult& result, double seconds) {
+/// The last lines of the output, where a reader looks first. Empty members are left out.
+struct SimEnding {
+  std::string verdict;
+  std::string report;
+  std::string shrunk_report;
+  std::string next;  ///< what to do, with the command
+};
+
+void print_ending(const SimEnding& ending) {
+  const auto line = [](std::string_view label, const std::string& text) {
+    if (!text.empty()) fmt::print("{}: {}\n", label, terminal_text(text, text.size()));
+  };
+  line("verdict", ending.verdict);
+  line("report", ending.report);
+  line("shrunk report", ending.shrunk_report);
+  line("next", ending.next);
+  std::fflush(stdout);
+}
+
+void print_result(const sim::SimResult& result, std::string_view verdict, double seconds) {
   const RunProgress& progress = result.summary.progress;
-  fmt::print("seed {}: {}{}{}\n", result.seed, to_text(result.outcome), result.kind.empty() ? "" : ": ",
-             result.kind);
+  fmt::print("\nseed {}: {}{}{}\n", result.seed,
+             result.outcome == sim::Outcome::kGood ? verdict : to_text(result.outcome),
+             result.kind.empty() ? "" : ": ", result.kind);
   if (!result.why.empty()) fmt::print("  {}\n", result.why);
   fmt::print("  {} virtual in {:.2f}s ({:.0f}x), {} events ({:.0f}/s), trace {:016x}\n",
              to_text(result.length), seconds, result.length.seconds() / seconds, result.events,
              static_cast<double>(result.events) / seconds, result.trace_hash);
-  fmt::print("  operations: {} ok, {} fail, {} info; faults: {} asked, {} in force, {} healed\n", progress.ok,
-             progress.fail, progress.info, progress.faults_asked, progress.faults_verified,
+  fmt::print("  operations: {} ok, {} fail, {} info; faults: {} requested, {} took effect, {} healed\n",
+             progress.ok, progress.fail, progress.info, progress.faults_asked, progress.faults_verified,
              progress.faults_healed);
   if (progress.violation)
     fmt::print("  violation at {}{}\n", to_text(*progress.violation),
-               result.summary.stopped_at_violation ? "; the load was ended there" : "");
+               result.summary.stopped_at_violation ? "; the load stopped there" : "");
   for (const sim::Mark mark : result.marks) fmt::print("  reached: {}\n", to_text(mark));
   for (const std::string& note : result.notes) fmt::print("  {}\n", note);
   if (result.beyond_promise && !result.bad())
-    fmt::print("beyond what is promised: {}\n", *result.beyond_promise);
+    fmt::print("note: the plan exceeds the system's guarantees: {}\n", *result.beyond_promise);
 }
 
 std::string commented(const std::string& lines) {
@@ -153,42 +174,10 @@ class SimulationProgress final : public campaign::Observer {
   Clock::time_point begin_ = Clock::now();
 };
 
-/// Writes the plan that remains, and says what it is.
-int shrink_to_file(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed) {
-  const auto begin = Clock::now();
-  sim::ShrinkOptions how;
-  how.for_real_nodes = options.for_real_nodes;
-  how.possible = env::is_for_real_nodes;
-  if (how.for_real_nodes) {
-    how.seeds_per_try = 40;  // With few, chance lets through what seldom fails.
-    how.seeds_that_fail = how.seeds_per_try / 2;
-  }
-  how.stop = [&] { return interrupted() || seconds_since(begin) > kShrinkSeconds; };
-  end_at_next_chance();
-  fmt::print("shrinking seed {}, for at most {:.0f}s\n", seed, kShrinkSeconds);
-  std::fflush(stdout);
-  std::optional<WorkLine> line(std::in_place, stderr, "shrinking");
-  how.progress = [&](const std::string& text) { line->show(text, seconds_since(begin)); };
-  const auto shrunk = sim::shrink(plan, seed, how);
-  line.reset();
-  if (!shrunk.ok()) return fail(shrunk.error());
-  const std::string text = sim::describe(*shrunk);
-  fmt::print("shrunk in {} runs and {:.1f}s: {}\n{}", shrunk->runs, seconds_since(begin), *options.shrink,
-             text);
-  // The same words at the head of the file, for whoever finds it later.
-  const std::string content = commented(text) + print_plan(shrunk->plan);
-  std::ofstream file(*options.shrink);
-  file << content;
-  file.close();
-  if (file) return kExitInvalid;
-  fmt::print(stderr, "ordeal sim: cannot write {}; it would have been:\n{}", *options.shrink, content);
-  return kExitInternal;
-}
-
 /// Somebody asked for a plan, and there is none to write.
 void nothing_to_shrink(const SimCommandOptions& options) {
   if (options.shrink)
-    fmt::print("nothing failed, so there is nothing to shrink: {} is not written\n", *options.shrink);
+    fmt::print("nothing failed, so there is nothing to shrink. {} was not written\n", *options.shrink);
 }
 
 /// The plan of a seed: the one that was given, or the swarm's.
@@ -247,8 +236,7 @@ HuntResult run_hunt_over(const SimCommandOptions& options, const Plan& given, Se
     const double elapsed = seconds_since(begin);
     if (!rewrites_lines(stderr) || elapsed < next_show) return;
     next_show = elapsed + kProgressSeconds;
-    fmt::print(stderr, "\r\033[K{} seeds, {} count, {} failed, {:.0f} s", tally.seeds(), tally.counted(),
-               tally.bad(), elapsed);
+    fmt::print(stderr, "\r\033[K{} seeds, {} failed, {:.0f} s", tally.seeds(), tally.bad(), elapsed);
   };
   if (!options.quiet) hunt.on_seed = show;
   HuntResult result = campaign::run_hunt_over(hunt, seeds);
@@ -256,14 +244,70 @@ HuntResult run_hunt_over(const SimCommandOptions& options, const Plan& given, Se
   return result;
 }
 
-/// The run in the store, for somebody to look at. `result` gets the path of its report.
-int store(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed, CommandResult& result) {
+/// The run in the store, for somebody to look at. `explain` prints its headline.
+int store(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed, bool explain,
+          std::string& report_path) {
   if (options.no_store) return kExitValid;
   const auto stored = simulate_seed(options, plan, seed, options.store.value_or("store"));
   if (!stored.ok()) return fail(stored.error());
-  result.report = stored->directory / report::file_names::kReport;
-  fmt::print("report: {}\n", result.report);
+  if (explain) fmt::print("{}", headline_text(stored->verdict.headline));
+  report_path = (stored->directory / report::file_names::kReport).string();
   return kExitValid;
+}
+
+/// Writes the plan that remains, says what it is, and stores a run of it beside the original.
+int shrink_to_file(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed,
+                   SimEnding& ending) {
+  const auto begin = Clock::now();
+  sim::ShrinkOptions how;
+  how.for_real_nodes = options.for_real_nodes;
+  how.possible = env::is_for_real_nodes;
+  if (how.for_real_nodes) {
+    how.seeds_per_try = 40;  // With few, chance lets through what seldom fails.
+    how.seeds_that_fail = how.seeds_per_try / 2;
+  }
+  how.stop = [&] { return interrupted() || seconds_since(begin) > kShrinkSeconds; };
+  end_at_next_chance();
+  fmt::print("shrinking seed {}, for at most {:.0f}s\n", seed, kShrinkSeconds);
+  std::fflush(stdout);
+  std::optional<WorkLine> line(std::in_place, stderr, "shrinking");
+  how.progress = [&](const std::string& text) { line->show(text, seconds_since(begin)); };
+  const auto shrunk = sim::shrink(plan, seed, how);
+  line.reset();
+  if (!shrunk.ok()) return fail(shrunk.error());
+  const std::string text = sim::describe(*shrunk);
+  fmt::print("shrunk in {} runs and {:.1f}s: {}\n{}", shrunk->runs, seconds_since(begin), *options.shrink,
+             text);
+  // The same words at the head of the file, for whoever finds it later.
+  const std::string content = commented(text) + print_plan(shrunk->plan);
+  std::ofstream file(*options.shrink);
+  file << content;
+  file.close();
+  if (!file) {
+    fmt::print(stderr, "ordeal sim: cannot write {}. The shrunk plan is:\n{}", *options.shrink, content);
+    return kExitInternal;
+  }
+  const std::string path = report::shell_word(*options.shrink);
+  ending.next = options.for_real_nodes
+                    ? fmt::format("to try it on real nodes, run: ordeal run --plan {} --test-count 10", path)
+                    : fmt::format("to replay the shrunk plan, run: ordeal sim --plan {}", path);
+  if (ending.report.empty() || interrupted()) return kExitInvalid;
+  return store(options, shrunk->plan, shrunk->plan.seed.value_or(seed), /*explain=*/true,
+               ending.shrunk_report);
+}
+
+/// Shrinks the failing seed if that was asked for, and otherwise says how to.
+int follow_up_failure(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed,
+                      SimEnding& ending) {
+  if (options.shrink && !interrupted()) return shrink_to_file(options, plan, seed, ending);
+  if (options.shrink)
+    fmt::print("interrupted: seed {} was not shrunk, and {} was not written\n", seed, *options.shrink);
+  // The plans that shrinking writes have this name.
+  if (plan.name == "shrunk") return kExitInvalid;
+  ending.next = fmt::format("to shrink the failure, run: {} --seed {} --shrink {}",
+                            sim_command_without_seeds(options.argv), seed,
+                            report::shell_word(options.shrink.value_or("small.yaml")));
+  return kExitInvalid;
 }
 
 int run_one(const SimCommandOptions& options, const Plan& given, std::uint64_t seed) {
@@ -275,16 +319,30 @@ int run_one(const SimCommandOptions& options, const Plan& given, std::uint64_t s
   const auto seen = simulate_seed(options, plan, seed, "");
   if (!seen.ok()) return fail(seen.error());
   const sim::SimResult* const result = &seen->simulation.value();
+  SimEnding ending;
+  ending.verdict = report::to_text(seen->verdict.verdict);
+  print_result(*result, ending.verdict, seconds_since(begin));
   fmt::print("{}", headline_text(seen->verdict.headline));
-  print_result(*result, seconds_since(begin));
   for (const std::string& reason : seen->verdict.vacuous) fmt::print("vacuous: {}\n", reason);
+  int code =
+      worst_exit(seen->verdict.exit_code, store(options, plan, seed, /*explain=*/false, ending.report));
   CommandResult outcome = result_of(seen->info, seen->verdict, "");
-  const int stored = store(options, plan, seed, outcome);
+  outcome.report = ending.report;
   record_result(std::move(outcome));
-  if (!seen->agreement.ok()) return fail(seen->agreement.error());
-  int code = worst_exit(seen->verdict.exit_code, stored);
-  if (!result->bad()) nothing_to_shrink(options);
-  if (result->bad() && options.shrink) code = worst_exit(code, shrink_to_file(options, plan, seed));
+  if (!seen->agreement.ok()) {
+    ending.verdict.clear();
+    print_ending(ending);
+    return fail(seen->agreement.error());
+  }
+  if (result->bad()) {
+    code = worst_exit(code, follow_up_failure(options, plan, seed, ending));
+  } else {
+    nothing_to_shrink(options);
+  }
+  if (code == kExitValid)
+    ending.next =
+        fmt::format("to try more seeds, run: {} --seeds 1..100", sim_command_without_seeds(options.argv));
+  print_ending(ending);
   return code;
 }
 
@@ -305,26 +363,27 @@ int exit_of_good(const SimCommandOptions& options, const HuntResult& hunt) {
   // One seed is judged as it is without --seeds.
   const bool given = !options.plan.plan_file.empty() || hunt.tally.seeds() == 1;
   if (given && hunt.tally.vacuous() > 0)
-    fmt::print("{} of {} seeds are vacuous; {}\n", hunt.tally.vacuous(), hunt.tally.seeds(),
+    fmt::print("{} of {} seeds are vacuous, such as {}\n", hunt.tally.vacuous(), hunt.tally.seeds(),
                hunt.tally.first_vacuous());
   const bool shown = given ? hunt.tally.vacuous() < hunt.tally.seeds() : hunt.tally.counted() > 0;
-  if (!shown)
-    fmt::print("unknown: no seed ran long enough, or was busy and troubled enough, to show anything\n");
+  if (!shown && !given)
+    fmt::print(
+        "inconclusive: no seed reached 60 s, 500 successful operations and 3 faults. Use more seeds or a "
+        "longer --time-limit\n");
   return shown && hunt.tally.unknown() == 0 && !interrupted() ? kExitValid : kExitUnknown;
 }
 
-int conclude(const SimCommandOptions& options, const Plan& given, const HuntResult& hunt,
-             CommandResult& result) {
+int conclude(const SimCommandOptions& options, const Plan& given, const HuntResult& hunt, SimEnding& ending) {
   if (!hunt.first_bad) {
     nothing_to_shrink(options);
     return exit_of_good(options, hunt);
   }
-  const Plan plan = plan_of(options, given, *hunt.first_bad);
-  const int code = worst_exit(kExitInvalid, store(options, plan, *hunt.first_bad, result));
-  if (!options.shrink) return code;
-  if (!interrupted()) return worst_exit(code, shrink_to_file(options, plan, *hunt.first_bad));
-  fmt::print("interrupted: seed {} is not shrunk and {} not written\n", *hunt.first_bad, *options.shrink);
-  return code;
+  const std::uint64_t seed = *hunt.first_bad;
+  const Plan plan = plan_of(options, given, seed);
+  // With --shrink, the shrunk run gives the explanation.
+  const int code =
+      worst_exit(kExitInvalid, store(options, plan, seed, /*explain=*/!options.shrink, ending.report));
+  return worst_exit(code, follow_up_failure(options, plan, seed, ending));
 }
 
 /// Without its verdict.
@@ -353,8 +412,11 @@ int run_hunt(const SimCommandOptions& options, const Plan& given, SeedRange seed
   fmt::print("{}", hunt.tally.text(hunt.seconds));
   const int written = write_hashes(options, hunt.traces);
   CommandResult result = result_of_hunt(seeds, hunt);
-  result.exit_code = conclude(options, given, hunt, result);
-  result.verdict = verdict_of_exit(result.exit_code);
+  SimEnding ending;
+  result.exit_code = conclude(options, given, hunt, ending);
+  result.verdict = ending.verdict = verdict_of_exit(result.exit_code);
+  result.report = ending.report;
+  print_ending(ending);
   record_result(result);
   return worst_exit(written, result.exit_code);
 }

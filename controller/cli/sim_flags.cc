@@ -1,6 +1,7 @@
 #include "controller/cli/sim_flags.h"
 
 #include "common/quantity.h"
+#include "controller/report/encode.h"
 #include "controller/sim/simulation.h"
 #include "controller/store/machine.h"
 #include "os/files.h"
@@ -10,6 +11,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <initializer_list>
 #include <optional>
@@ -40,22 +42,22 @@ Status check_without_plan(const PlanOptions& plan) {
                      {"--rate", plan.rate.has_value()},
                      {"--open-loop", plan.open_loop},
                      {"--nemesis", plan.nemesis.has_value()}},
-                    "changes a plan, and without one each seed draws its own cluster, load and faults; "
-                    "add --plan FILE or leave it out");
+                    "requires a plan. Without one, each seed generates its own cluster, load and faults. Add "
+                    "--plan FILE, or remove the flag");
 }
 
 Status check_campaigns(const SimCommandOptions& options) {
-  if (Status status = refuse_any(
-          {{"--seed", options.plan.seed.has_value()}, {"--seeds", options.seeds.has_value()}},
-          "says which seeds to run, and each hunt of --campaigns has its own; leave one of them out");
+  if (Status status =
+          refuse_any({{"--seed", options.plan.seed.has_value()}, {"--seeds", options.seeds.has_value()}},
+                     "cannot be combined with --campaigns, which chooses its own seeds. Remove one of them");
       !status.ok())
     return status;
   return refuse_any({{"--keep-going", options.keep_going},
                      {"--shrink", options.shrink.has_value()},
                      {"--hashes", options.hashes.has_value()},
                      {"--store", options.store.has_value()}},
-                    "is for a single hunt: those of --campaigns end at the first seed that fails and keep "
-                    "nothing; give --seeds FIRST..LAST instead, or leave it out");
+                    "cannot be combined with --campaigns, whose searches stop at the first failure and save "
+                    "nothing. Use --seeds FIRST..LAST instead, or remove the flag");
 }
 
 /// Before hours of work, and not after them.
@@ -69,7 +71,8 @@ Status check_writable(std::string_view flag, const std::optional<std::string>& p
                           : !path->empty() && ::access(folder.c_str(), W_OK) == 0;
   if (good) return {};
   return Error{ErrorCode::kInvalidArgument,
-               fmt::format("{} cannot be written: '{}'; give a file in a folder that is there", flag, *path)};
+               fmt::format("{} cannot be written: '{}'. Give a file in a folder that exists and is writable",
+                           flag, *path)};
 }
 
 /// The least of the machine's memory, the container's limit and `ulimit -v`.
@@ -116,12 +119,27 @@ Status check_sim_memory(const Plan& plan, bool with_report) {
   if (rate * length <= operations_max) return {};
   return invalid_argument(
       fmt::format("a simulation of {} at about {:.0f} operations a second would take about {:.0f} MiB of "
-                  "memory, and there are "
-                  "{:.0f} MiB. Use --time-limit {:.0f} or less, or a lower --rate. To cover more time, run "
-                  "more seeds with "
-                  "--seeds",
+                  "memory, but only {:.0f} MiB are available. Use --time-limit {:.0f} or less, or a lower "
+                  "--rate. To cover more time, run more seeds with --seeds",
                   print_duration(plan.time_limit), rate, rate * length * operation_bytes / (1 << 20),
                   memory / (1 << 20), std::max(1.0, operations_max / rate / 2)));
+}
+
+std::string sim_command_without_seeds(const std::vector<std::string>& argv) {
+  constexpr std::array<std::string_view, 7> kWithValue = {"--seed",   "--seeds",  "--jobs", "--budget",
+                                                          "--hashes", "--shrink", "--junit"};
+  constexpr std::array<std::string_view, 3> kWithoutValue = {"--keep-going", "--json", "--no-store"};
+  std::string command = "ordeal";
+  for (std::size_t i = 1; i < argv.size(); ++i) {
+    const std::string_view word = argv[i];
+    const std::string_view flag = word.substr(0, word.find('='));
+    if (std::find(kWithValue.begin(), kWithValue.end(), flag) != kWithValue.end()) {
+      if (flag == word) ++i;
+    } else if (std::find(kWithoutValue.begin(), kWithoutValue.end(), flag) == kWithoutValue.end()) {
+      command += " " + report::shell_word(word);
+    }
+  }
+  return command;
 }
 
 Status check_sim_flags(const SimCommandOptions& options) {
@@ -131,21 +149,21 @@ Status check_sim_flags(const SimCommandOptions& options) {
     if (Status status = check_without_plan(options.plan); !status.ok()) return status;
   }
   if (options.no_store) {
-    if (Status status =
-            refuse_any({{"--store", options.store.has_value()}},
-                       "says where to keep a run, and --no-store to keep none; leave one of them out");
+    if (Status status = refuse_any({{"--store", options.store.has_value()}},
+                                   "cannot be combined with --no-store. Remove one of them");
         !status.ok())
       return status;
   }
   if (options.campaigns) return check_campaigns(options);
   if (options.seeds)
     return refuse_any({{"--seed", options.plan.seed.has_value()}},
-                      "runs one seed, and --seeds hunts over many; leave one of them out");
-  return refuse_any({{"--jobs", options.jobs.has_value()},
-                     {"--budget", options.budget_seconds.has_value()},
-                     {"--keep-going", options.keep_going},
-                     {"--hashes", options.hashes.has_value()}},
-                    "is for a hunt; add --seeds FIRST..LAST, such as --seeds 1..1000, or leave it out");
+                      "cannot be combined with --seeds. Remove one of them");
+  return refuse_any(
+      {{"--jobs", options.jobs.has_value()},
+       {"--budget", options.budget_seconds.has_value()},
+       {"--keep-going", options.keep_going},
+       {"--hashes", options.hashes.has_value()}},
+      "requires a range of seeds. Add --seeds FIRST..LAST, such as --seeds 1..1000, or remove the flag");
 }
 
 }  // namespace ordeal::cli

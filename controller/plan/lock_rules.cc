@@ -57,16 +57,16 @@ LockHazards hazards_of(const std::vector<FaultRequest>& faults) {
 
 std::optional<std::string> why_two_may_hold(const Plan& plan, const LockHazards& hazards) {
   if (hazards.client_clock_drifts)
-    return "a client's clock runs at a wrong rate, and clients time their leases by it";
+    return "a client's clock runs at the wrong rate, and clients use it to time their leases";
   if (!has_lock_servers(plan)) return std::nullopt;
   const Endurance servers = system_kind(plan).lock_server_endurance(plan);
   if (hazards.server_clock_jumps && servers.wall_clock)
-    return "a server's wall clock jumps, and Redlock assumes that a lock lasts its ttl on every server";
+    return "a server's wall clock jumps, but Redlock assumes that a lock lasts for its ttl on every server";
   if (hazards.server_gain_ppm > lock::kDriftPpm)
-    return "a server's clock gains more than the 1 % that clients allow for";
+    return "a server's clock drifts by more than the 1 % that clients allow for";
   if (hazards.restart && !servers.keeps_locks && servers.restart_delay < plan.lock.ttl)
-    return "a server restarts, which Redlock survives only if it syncs every lock or then grants none for a "
-           "ttl";
+    return "a server restarts, which Redlock survives only if it syncs every lock or waits one ttl before it "
+           "grants locks again";
   return std::nullopt;
 }
 
@@ -86,12 +86,11 @@ std::optional<std::string> why_not_promised(const Plan& plan, std::string_view c
   if (checker == "lock-fencing") return why_tokens_may_go_back(plan, hazards);
   if (checker == "availability" || plan.lock.fencing != Fencing::kNone) return std::nullopt;
   return why_two_may_hold(plan, hazards)
-      .value_or(
-          "the resource checks no fencing token, and no lock that expires can stop a write that comes late");
+      .value_or("the resource checks no fencing token, and an expiring lock alone cannot stop a late write");
 }
 
 std::optional<PlanProblem> problem_without_locks(const Plan& plan) {
-  constexpr std::string_view kCure = "no client takes a lock; use the workload lock, or the protocol redlock";
+  constexpr std::string_view kCure = "no client takes a lock. Use the workload lock or the protocol redlock";
   if (plan.lock != LockPlan()) return PlanProblem{"lock", fmt::format("is set, but {}", kCure)};
   for (const FaultRequest& request : possible_faults(plan)) {
     if (targets_clients(request.target))
@@ -138,7 +137,7 @@ std::optional<PlanProblem> find_problem_of_locks(const Plan& plan) {
                                                     workload, plan.protocol)};
   if (!has_lock_servers(plan) && !powers_of(plan).log)
     return PlanProblem{"workload.name", fmt::format("is lock, which needs lock servers or a replicated log, "
-                                                    "and {} has neither; see `ordeal list protocols`",
+                                                    "and {} has neither. See `ordeal list protocols`",
                                                     plan.protocol)};
   return problem_of_lock_times(plan.lock);
 }
@@ -173,7 +172,7 @@ std::optional<std::string> beyond_lock_promise(const Plan& plan, const std::vect
 }
 
 std::string note_beyond_promise(std::string_view reason, std::vector<Finding>& findings) {
-  std::string note = fmt::format("; but the plan goes beyond what is promised: {}", reason);
+  std::string note = fmt::format("; but the plan exceeds the system's guarantees: {}", reason);
   for (Finding& finding : findings) {
     if (finding.verdict == Verdict::kInvalid && !finding.why.ends_with(note)) finding.why += note;
   }

@@ -61,9 +61,9 @@ Problem check_range(std::string path, Duration value, Duration low, Duration hig
 /// A range to draw from: from `low` to the run's length, and the right way round.
 Problem check_span(std::string path, Duration from, Duration to, Duration low, Duration time_limit) {
   const std::string given = fmt::format("is [{}, {}]", print_duration(from), print_duration(to));
-  if (to < from) return PlanProblem{std::move(path), given + ", the wrong way round"};
+  if (to < from) return PlanProblem{std::move(path), given + ", but the minimum must come first"};
   if (from < low)
-    return PlanProblem{std::move(path), fmt::format("{}; allowed: from {}", given, print_duration(low))};
+    return PlanProblem{std::move(path), fmt::format("{}; allowed: at least {}", given, print_duration(low))};
   if (to <= time_limit) return std::nullopt;
   return PlanProblem{std::move(path), fmt::format("{}; allowed: up to time_limit, which is {}", given,
                                                   print_duration(time_limit))};
@@ -86,8 +86,10 @@ Problem check_plan_name(const std::string& name) {
   const bool good = !name.empty() && name.size() <= kNameSizeMax && name.front() != '.' &&
                     name.front() != '-' && std::all_of(name.begin(), name.end(), fits);
   if (good) return std::nullopt;
-  return PlanProblem{"name", fmt::format("is '{}'; allowed: 1 to {} of A-Z a-z 0-9 . _ -, not . or - first",
-                                         terminal_text(name), kNameSizeMax)};
+  return PlanProblem{
+      "name",
+      fmt::format("is '{}'; allowed: 1 to {} characters of A-Z a-z 0-9 . _ -, not starting with . or -",
+                  terminal_text(name), kNameSizeMax)};
 }
 
 Problem check_protocol_known(const std::string& name) {
@@ -102,7 +104,7 @@ PlanProblem refused_request(const std::string& path, const FaultRequest& request
   std::string suggestion = fault == nullptr ? did_you_mean(request.fault, fault_names())
                                             : did_you_mean(request.shape, fault->shapes());
   if (suggestion.empty() && fault != nullptr) suggestion = did_you_mean(request.target, target_names());
-  return {path, fmt::format("cannot be: {}{}", error.message, suggestion)};
+  return {path, fmt::format("is invalid: {}{}", error.message, suggestion)};
 }
 
 Problem check_load(const Plan& plan) {
@@ -139,7 +141,8 @@ Problem check_client(const ClientPlan& client) {
         if (!client.retry || client.attempt_timeout < client.operation_timeout) return std::nullopt;
         return PlanProblem{
             "client.attempt_timeout",
-            fmt::format("is {}, not below operation_timeout {}: nothing would ever be retried",
+            fmt::format("is {}, which is not below operation_timeout {}, so nothing would be retried. Lower "
+                        "it, or raise operation_timeout",
                         print_duration(client.attempt_timeout), print_duration(client.operation_timeout))};
       },
   });
@@ -147,12 +150,13 @@ Problem check_client(const ClientPlan& client) {
 
 Problem check_random(const RandomFaults& random, const Plan& plan) {
   if (random.kinds.empty())
-    return PlanProblem{"faults.random.kinds", "is empty; leave out faults.random for a run without"};
+    return PlanProblem{"faults.random.kinds",
+                       "is empty. For a run without random faults, remove faults.random"};
   if (random.targets.empty()) return PlanProblem{"faults.random.targets", "is empty"};
   for (const std::string& kind : random.kinds) {
     if (Problem problem = check_name_known("faults.random.kinds", kind, fault_names())) return problem;
     if (fault_traits(kind).kind == FaultKind::kPartition && random.shapes.empty())
-      return PlanProblem{"faults.random.shapes", "is empty, but kinds has partition"};
+      return PlanProblem{"faults.random.shapes", "is empty, but kinds includes partition"};
   }
   for (const std::string& shape : random.shapes) {
     if (Problem problem = check_name_known("faults.random.shapes", shape, Partition().shapes()))
@@ -161,13 +165,13 @@ Problem check_random(const RandomFaults& random, const Plan& plan) {
   for (const std::string& target : random.targets) {
     const auto size = target_size(target, plan.nodes);
     if (!size.ok() && names_nodes(target) && !targets_clients(target)) {
-      return PlanProblem{"faults.random.targets", fmt::format("does not fit: {}", size.error().message)};
+      return PlanProblem{"faults.random.targets", fmt::format("is invalid: {}", size.error().message)};
     }
   }
   for (const std::string& kind : random.kinds) {
     if (!fitting_requests(random, kind, plan.nodes).empty()) continue;
     return PlanProblem{"faults.random.kinds",
-                       fmt::format("has {}, but none of its shapes and targets fit each other and {} nodes",
+                       fmt::format("has {}, but no combination of its shapes and targets works with {} nodes",
                                    kind, plan.nodes)};
   }
   return first({
@@ -203,7 +207,7 @@ Problem check_event(const FaultEvent& event, std::size_t number, const Plan& pla
   if (!status.ok()) return refused_request(path, request, status.error());
   if (event.at < Duration()) return PlanProblem{path + ".at", "is negative"};
   if (event.length < kFaultLengthMin) {
-    return PlanProblem{path + ".for", fmt::format("is {}; allowed: {} and more", print_duration(event.length),
+    return PlanProblem{path + ".for", fmt::format("is {}; allowed: at least {}", print_duration(event.length),
                                                   print_duration(kFaultLengthMin))};
   }
   if (soonest + event.length > plan.time_limit) {
@@ -213,7 +217,7 @@ Problem check_event(const FaultEvent& event, std::size_t number, const Plan& pla
   }
   status = check_repetition(event, plan.time_limit, plan.nodes);
   if (status.ok()) return std::nullopt;
-  return PlanProblem{path, fmt::format("cannot be: {}", status.error().message)};
+  return PlanProblem{path, fmt::format("is invalid: {}", status.error().message)};
 }
 
 Problem check_standing(const Plan& plan) {
@@ -330,8 +334,9 @@ std::optional<PlanProblem> find_problem_of_place(const Plan& plan, const WhyNot&
     const FaultEvent& event = plan.fault_events[i];
     const std::string path = fmt::format("faults.events[{}]", i);
     if (!event.trigger || traits(event.trigger->kind).on_real_nodes) continue;
-    return PlanProblem{path + ".when", fmt::format("is {}, which only the simulator can see",
-                                                   traits(event.trigger->kind).name)};
+    return PlanProblem{path + ".when",
+                       fmt::format("is {}, an event that only the simulator can observe. Use `ordeal sim`",
+                                   traits(event.trigger->kind).name)};
   }
   if (!plan.random_faults) return std::nullopt;
   for (const std::string& kind : plan.random_faults->kinds) {

@@ -176,13 +176,14 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
   const bool waits = node.find("when") != nullptr;
   for (const char* key : {waits ? "when" : "at", "for", "fault"}) {
     if (node.find(key) == nullptr)
-      fail(node, fmt::format(
-                     "{} lacks '{}'; an event has at or when, for, fault, and shape, target where they apply",
-                     path, key));
+      fail(node, fmt::format("{} lacks '{}'. An event needs at or when, for and fault, and some faults also "
+                             "need shape and target",
+                             path, key));
   }
   for (const char* key : {"node", "count", "after"}) {
     if (const YamlNode* member = node.find(key); member != nullptr && !waits)
-      fail(*member, fmt::format("{}.{} is for an event that waits; give it a 'when' too", path, key));
+      fail(*member,
+           fmt::format("{}.{} applies only to an event with 'when'. Add 'when', or remove it", path, key));
   }
   if (waits) event.trigger = std::move(trigger);
   return event;
@@ -247,12 +248,14 @@ void read_system(const YamlNode& node, const std::string& path, SystemPlan& syst
     }
   }
   // An empty name, as from an unset variable in a template, must not test the built-in nodes instead.
-  if (system.folder.empty()) fail(node, fmt::format("{} lacks 'folder', where its system.yaml is", path));
+  if (system.folder.empty())
+    fail(node, fmt::format("{} lacks 'folder', the folder that contains system.yaml", path));
 }
 
 void read_version(const YamlNode& node, const std::string& path) {
   if (read_text(node, path) != "1")
-    fail(node, fmt::format("version is '{}'; this program reads version 1", terminal_text(node.text)));
+    fail(node,
+         fmt::format("version is '{}', but this program reads only version 1", terminal_text(node.text)));
 }
 
 void read_time_limit(const YamlNode& node, const std::string& path, Duration& into) {

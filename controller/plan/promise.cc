@@ -62,11 +62,11 @@ std::optional<std::string> why_beyond_promise(const Plan& plan, const std::vecto
   if (invalid.empty() || !plan.plants.empty()) return std::nullopt;
   const ProtocolRow& protocol = *find_protocol(plan.protocol);
   if (jumps_past_clock_bound(plan, protocol))
-    return fmt::format("a clock jumps further than {}, and the others hold that node's updates back",
+    return fmt::format("a clock jumps further than {}, so the other nodes delay that node's updates",
                        kClockBound);
   if (invalid.size() == 1 && invalid.front() == "linearizable")
-    return fmt::format("{} is not linearizable; --workload {} asks for what it does keep", protocol.name,
-                       protocol.workload);
+    return fmt::format("{} is not linearizable. Use --workload {} to check the model that it guarantees",
+                       protocol.name, protocol.workload);
   return std::nullopt;
 }
 

@@ -27,11 +27,11 @@ constexpr std::array<std::string_view, 18> kEnvironmentFlags = {
 
 /// Flags that a plan may set whatever the protocol is.
 constexpr std::array<CoreSetting, 4> kHostSettings = {{
-    {"on-follower", Kind::kWord, "forward", "what a node does with a request for another",
+    {"on-follower", Kind::kWord, "forward", "handle a request for another node in this way",
      "forward, redirect"},
-    {"request-timeout", Kind::kDuration, "5s", "for a request that was passed on"},
-    {"storage", Kind::kWord, "rocksdb", "where the data is", "rocksdb, memory"},
-    {"log-level", Kind::kWord, "info", "how much the node says", "trace, debug, info, warn, error, off"},
+    {"request-timeout", Kind::kDuration, "5s", "wait this long for the reply to a forwarded request"},
+    {"storage", Kind::kWord, "rocksdb", "store the data in this engine", "rocksdb, memory"},
+    {"log-level", Kind::kWord, "info", "set the log level", "trace, debug, info, warn, error, off"},
 }};
 
 std::vector<std::string_view> setting_names(const ProtocolRow& protocol) {
@@ -49,11 +49,11 @@ const CoreSetting* find_known(const ProtocolRow& protocol, std::string_view name
 /// Said of a setting that is another protocol's, taken by the run, or nobody's.
 std::string_view why_unknown(std::string_view name) {
   if (std::find(kEnvironmentFlags.begin(), kEnvironmentFlags.end(), name) != kEnvironmentFlags.end())
-    return "is set by the run itself";
+    return "is set by Ordeal itself";
   for (const ProtocolRow* other : protocol_rows()) {
     if (find_setting(other->settings, name) != nullptr) return "is a setting of another protocol";
   }
-  return "is no flag of ordeal-node";
+  return "is not a flag of ordeal-node";
 }
 
 bool is_of_leaders(std::string_view target) {
@@ -85,7 +85,7 @@ std::optional<PlanProblem> problem_of_random(const RandomFaults& random, const P
 Status check_powers(const ProtocolRow& protocol, const FaultRequest& request) {
   switch (fault_traits(request.fault).needs) {
     case FaultNeeds::kLeadershipTransfer:
-      if (!protocol.powers.transfer) return missing(protocol, "cannot hand leadership over");
+      if (!protocol.powers.transfer) return missing(protocol, "cannot transfer leadership");
       break;
     case FaultNeeds::kMembershipChange:
       if (!protocol.powers.members) return missing(protocol, "has a fixed membership");
@@ -100,7 +100,7 @@ Status check_powers(const ProtocolRow& protocol, const FaultRequest& request) {
 Status check_powers(const ProtocolRow& protocol, const FaultTrigger& trigger) {
   const std::string_view name = traits(trigger.kind).name;
   const auto never = [&](std::string_view has_no) {
-    return missing(protocol, fmt::format("has no {}, so that {} never comes", has_no, name));
+    return missing(protocol, fmt::format("has no {}, so the event {} never happens", has_no, name));
   };
   switch (trigger.kind) {
     case NodeEventKind::kLeaderElected:
@@ -119,7 +119,7 @@ Status check_powers(const ProtocolRow& protocol, const FaultTrigger& trigger) {
       if (!protocol.powers.log) return never("log");
       break;
     case NodeEventKind::kMembersChanged:
-      if (!protocol.powers.members) return never("change of members");
+      if (!protocol.powers.members) return never("membership changes");
       break;
     case NodeEventKind::kTransferStarted:
       if (!protocol.powers.transfer) return never("hand-over");
@@ -131,7 +131,8 @@ Status check_powers(const ProtocolRow& protocol, const FaultTrigger& trigger) {
   }
   const bool role =
       !trigger.node.empty() && parse_node_name(trigger.node.substr(0, trigger.node.find(','))) == kNoNode;
-  if (role && !protocol.powers.leader) return missing(protocol, "has no roles; name nodes such as n1,n3");
+  if (role && !protocol.powers.leader)
+    return missing(protocol, "has no roles. Name nodes instead, such as n1,n3");
   return {};
 }
 
@@ -139,7 +140,8 @@ std::optional<PlanProblem> find_problem_of_settings(const Plan& plan) {
   if (!system_kind(plan).takes_node_settings) {
     if (plan.node_flags.empty() && plan.plants.empty()) return std::nullopt;
     return PlanProblem{plan.plants.empty() ? "node" : "plants",
-                       "is for our own nodes, and the plan has a system of another maker"};
+                       "applies only to Ordeal's built-in protocols, but the plan tests an external system. "
+                       "Remove one of them"};
   }
   const ProtocolRow& protocol = system_kind(plan).protocol(plan);
   for (const auto& [name, value] : plan.node_flags) {
@@ -166,7 +168,7 @@ std::optional<PlanProblem> find_problem_of_powers(const Plan& plan) {
   for (std::size_t i = 0; i < plan.standing_faults.size(); ++i) {
     if (const Status status = check_powers(protocol, plan.standing_faults[i]); !status.ok())
       return PlanProblem{fmt::format("faults.standing[{}]", i),
-                         fmt::format("cannot be: {}", status.error().message)};
+                         fmt::format("is invalid: {}", status.error().message)};
   }
   for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
     const FaultEvent& event = plan.fault_events[i];
@@ -174,7 +176,7 @@ std::optional<PlanProblem> find_problem_of_powers(const Plan& plan) {
     if (status.ok() && event.trigger) status = check_powers(protocol, *event.trigger);
     if (!status.ok())
       return PlanProblem{fmt::format("faults.events[{}]", i),
-                         fmt::format("cannot be: {}", status.error().message)};
+                         fmt::format("is invalid: {}", status.error().message)};
   }
   return std::nullopt;
 }

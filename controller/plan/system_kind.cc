@@ -26,7 +26,7 @@ Endurance builtin_endurance(const Plan& plan) {
 const ProtocolRow& foreign_row(const Plan& /*plan*/) {
   static const ProtocolRow row = [] {
     ProtocolRow foreign{};
-    foreign.name = "a system of another maker";
+    foreign.name = "an external system";
     foreign.powers.leader = true;
     return foreign;
   }();

@@ -83,7 +83,7 @@ std::uint64_t read_integer(const YamlNode& node, const std::string& path, std::u
     return at_most(*number, high, node, path);
   if (!text.empty() && text.find_first_not_of("0123456789") == std::string::npos)
     fail(node, fmt::format("{} is {}; allowed: up to {}", path, terminal_text(text), high));
-  fail(node, fmt::format("{} must be a whole number from 0, not '{}'", path, terminal_text(text)));
+  fail(node, fmt::format("{} must be a non-negative whole number, not '{}'", path, terminal_text(text)));
 }
 
 Duration read_duration(const YamlNode& node, const std::string& path) {

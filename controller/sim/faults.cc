@@ -129,10 +129,10 @@ void World::put_in_force(const FaultSpec& spec) {
                             this->node(node).clock().jump_wall(fault.wall_jump);
                             refresh_clock(node);
                             if (!settings_.bears_clock_rate(clock_rate(node)))
-                              go_beyond(fmt::format(
-                                  "the clock of {} is wrong by {:.0f} % while it may hold a lease, which "
-                                  "trusts it",
-                                  node_name(node), static_cast<double>(clock_rate(node)) / 1e4));
+                              go_beyond(
+                                  fmt::format("the clock of {} drifts by {:.0f} % while it may hold a lease, "
+                                              "and leases assume little drift",
+                                              node_name(node), static_cast<double>(clock_rate(node)) / 1e4));
                           }
                         },
                         [&](const PacketFault& fault) {
@@ -552,7 +552,7 @@ std::optional<std::string> World::check_liveness() {
   heal_everything();
   network_.calm();
   if (!everybody_votes() && !broken_)
-    return "everything is healed, and no leader brings all nodes back as voters";
+    return "all faults are healed, but no leader restored all nodes as voters";
   const std::vector<Cut> cuts = storm();
   if (broken_) return std::nullopt;
   std::vector<NodeId> core;
@@ -588,7 +588,8 @@ std::optional<std::string> World::check_liveness() {
                        status ? fmt::format("refuses with {}", *status) : "does not answer");
   }
   if (answered >= 2) return std::nullopt;
-  return fmt::format("{} of {} nodes are healed, and none of them leads", core.size(), plan_.nodes);
+  return fmt::format("{} of {} nodes are healed, but none of them became the leader", core.size(),
+                     plan_.nodes);
 }
 
 }  // namespace ordeal::sim

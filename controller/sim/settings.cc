@@ -37,7 +37,7 @@ Status check_periods(const ProtocolRow& protocol, const CoreConfig& core) {
   const SettingReader settings(protocol.settings, core.settings);
   for (const CoreSetting& setting : protocol.settings) {
     if (!setting.periodic || settings.duration(setting.name) >= kPeriodMin) continue;
-    return invalid_argument(fmt::format("node.{} is {}; the simulator takes {} and more", setting.name,
+    return invalid_argument(fmt::format("node.{} is {}, but the simulator needs at least {}", setting.name,
                                         to_text(settings.duration(setting.name)), to_text(kPeriodMin)));
   }
   return {};
@@ -58,10 +58,9 @@ Error as_flag(Error error) {
 /// Whether simulated machines have what the plan strikes.
 Status check_simulated(const Plan& plan) {
   const auto refuse = [](std::string_view where, std::string_view fault, std::string_view shape) {
-    return invalid_argument(
-        fmt::format("{} is {}{}{}, for which only real nodes have what it takes; run the plan with "
-                    "`ordeal run`",
-                    where, fault, shape.empty() ? "" : " ", shape));
+    return invalid_argument(fmt::format(
+        "{} is {}{}{}, which the simulator cannot inject. Run the plan on real nodes with `ordeal run`",
+        where, fault, shape.empty() ? "" : " ", shape));
   };
   for (const ListedFault& listed : listed_faults(plan)) {
     const FaultRequest& request = listed.request;
@@ -89,15 +88,13 @@ Result<Settings> Settings::read(const Plan& plan) {
   settings.protocol_ = find_protocol(plan.protocol);
   if (settings.protocol_ == nullptr)
     return invalid_argument(
-        fmt::format("there is no protocol '{}'; allowed: {}", plan.protocol, protocol_names()));
+        fmt::format("unknown protocol '{}'; allowed: {}", plan.protocol, protocol_names()));
   for (const std::string& plant : plan.plants) {
     if (!plant.starts_with('S')) continue;
-    return Error{
-        ErrorCode::kInvalidArgument,
-        fmt::format(
-            "{} is planted in the storage of ordeal-node, which the simulator has another in the place of; "
-            "host_power_loss_test brings it out",
-            plant)};
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("{} is a bug in the RocksDB storage layer, which the simulator does not use. To "
+                             "reproduce it, run `./test storage` in the source tree",
+                             plant)};
   }
   for (const auto& [name, value] : plan.node_flags) {
     if (Status status = set_flag(name, value, *settings.protocol_, settings.core_); !status.ok())

@@ -135,8 +135,7 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
   result.length = world.now() - MonotonicTime();
   Marks marks = world.marks();  // What comes after, the liveness phase has made to happen.
   std::optional<std::string> stuck;
-  if (!world.broken() && result.summary.progress.phase != RunPhase::kDone)
-    stuck = "the run did not come to its end";
+  if (!world.broken() && result.summary.progress.phase != RunPhase::kDone) stuck = "the run did not finish";
   if (!world.broken() && !stuck && options.liveness && settings->can_be_live()) {
     stuck = world.check_liveness();
     result.liveness_checked = true;

@@ -349,7 +349,7 @@ void World::compare_state(NodeId node) {
   auto& known = states_[applied.value()];
   if (!known) known = storage.state_digest();
   if (*known == storage.state_digest()) return;
-  break_with({"state-machine-safety", fmt::format("{} has another state after entry {} than another node had",
+  break_with({"state-machine-safety", fmt::format("{} has a different state after entry {} than another node",
                                                   node_name(node), applied)});
 }
 
@@ -378,7 +378,7 @@ void World::refused(NodeId node, std::string reason) {
   if (is_unreadable(node)) return ended(node, std::move(reason));
   if (!broken_)
     broken_ = Broken{node,
-                     {"node-refused", fmt::format("{} refuses its own data: {}", node_name(node), reason)},
+                     {"node-refused", fmt::format("{} rejects its stored data: {}", node_name(node), reason)},
                      now_,
                      events_};
   happened(node, {"data-refused", std::move(reason)});
@@ -428,10 +428,10 @@ void World::stop_node(NodeId node, bool power) {
     }
     std::erase_if(kept_, [&](const Kept& kept) { return kept.link.from == node; });
     if (const std::size_t broken = here.storage().promises_broken(); broken > 0)
-      go_beyond(fmt::format(
-          "{} lost power with {} writes that its disk had called durable, and no protocol that counts on a "
-          "majority of disks promises to survive that",
-          node_name(node), broken));
+      go_beyond(
+          fmt::format("{} lost power, and with it {} writes that its disk had reported as durable. No "
+                      "quorum-based protocol guarantees to survive that",
+                      node_name(node), broken));
   }
   gone(node);
 }

@@ -134,7 +134,7 @@ void Core::take(const PeerMessage& input) {
   const auto message = decode_message(input.payload);
   if (!message || std::ranges::find(others_, input.from) == others_.end())
     return event("message-dropped",
-                 fmt::format("a message of {} that makes no sense", node_name(input.from)));
+                 fmt::format("received a malformed message from {}", node_name(input.from)));
   std::visit([&](const auto& body) { take(body, input.from); }, *message);
 }
 
@@ -169,7 +169,7 @@ bool Core::serve(Request& request) {
     return true;
   }
   if (behind) {
-    event_once("request-waited", "a client has seen elsewhere what is not here yet");
+    event_once("request-waited", "a request waits for updates that its client saw on another node");
     return false;
   }
   const bool reads = request.command.read_only();

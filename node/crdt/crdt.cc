@@ -15,23 +15,23 @@ Status check(const CrdtConfig& config) {
   std::vector<NodeId> nodes = config.nodes;
   std::ranges::sort(nodes);
   if (std::ranges::adjacent_find(nodes) != nodes.end())
-    return invalid_argument("nodes: a node is named twice");
+    return invalid_argument("nodes: a node is listed twice");
   if (!std::ranges::binary_search(nodes, config.self))
-    return invalid_argument("the nodes of crdt are fixed, and this one is not among them");
+    return invalid_argument("crdt has a fixed membership, and this node is not a member");
   if (nodes.back().value() > kNodeMax)
-    return invalid_argument(fmt::format("nodes: stamps have room for node ids up to {}", kNodeMax));
+    return invalid_argument(fmt::format("nodes: timestamps support only node ids up to {}", kNodeMax));
   if (config.heartbeat <= Duration()) return invalid_argument("heartbeat: must be positive");
   if (config.catch_up < Duration()) return invalid_argument("catch_up: must not be negative");
   if (config.clock_ahead_max <= Duration()) return invalid_argument("clock_ahead_max: must be positive");
   if (config.message_bytes_max == 0 || config.chunk_bytes == 0)
-    return invalid_argument("append_bytes_max: a message has to have room for something");
+    return invalid_argument("append_bytes_max: must be positive");
   return {};
 }
 
 Result<Core::Recovered> recover(const StoreView& store) {
   const Error strange{ErrorCode::kCorruption,
-                      "the data is not of this protocol, or damaged; start the node with an empty directory, "
-                      "and it gets everything from the others"};
+                      "the data is damaged or belongs to another protocol. Start the node with an empty "
+                      "directory, and it will copy the state from its peers"};
   VersionVector has;
   bool sound = true;
   const Status scanned = store.scan(Space::kLog, "v", "w", [&](std::string_view key, std::string_view count) {

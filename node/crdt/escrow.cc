@@ -26,7 +26,7 @@ void Core::take(const RightsWanted& message, NodeId from) {
   for (const Change& change : changes) (*record)->apply(change, workspace_.rules());
   workspace_.touch(message.key);
   make_update(stamp, std::move(changes));
-  event_once("rights-given", fmt::format("{} gets a part of a bounded counter", node_name(from)));
+  event_once("rights-given", fmt::format("{} receives a share of a bounded counter", node_name(from)));
 }
 
 /// What this life comes to own, later lives on the same disk may spend.

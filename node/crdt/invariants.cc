@@ -12,13 +12,13 @@ std::optional<Violation> ClusterInvariants::observe(const Protocol& core) {
   const std::uint64_t before = last->second.updates;
   last->second = now;
   if (now.updates < before)
-    return Violation{"monotonicity",
-                     fmt::format("{} had {} updates and has {}", node_name(now.node), before, now.updates)};
+    return Violation{"monotonicity", fmt::format("{} had {} updates and now has only {}", node_name(now.node),
+                                                 before, now.updates)};
   const auto [state, fresh] = states_.try_emplace(now.vector_mark, State{now.digest, now.node});
   if (fresh || state->second.digest == now.digest) return std::nullopt;
   return Violation{"convergence",
-                   fmt::format("{} has the same {} updates as {} had, and another state", node_name(now.node),
-                               now.updates, node_name(state->second.node))};
+                   fmt::format("{} has the same {} updates as {} had, but a different state",
+                               node_name(now.node), now.updates, node_name(state->second.node))};
 }
 
 }  // namespace ordeal::crdt

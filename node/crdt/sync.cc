@@ -84,7 +84,7 @@ void Core::compare_states(NodeId with, Peer& peer, std::uint64_t state) {
   const bool differs = raised_.empty() && peer.has.mark() == has_.mark() && state != census_.digest;
   peer.mismatches = differs ? peer.mismatches + 1 : 0;
   if (peer.mismatches == 1)
-    event("states-differ", fmt::format("{} has the same updates and another state", node_name(with)));
+    event("states-differ", fmt::format("{} has the same updates but a different state", node_name(with)));
 }
 
 /// The peer has a digest that left after all that it is owed, so what it lacks of that was lost. The next
@@ -115,7 +115,7 @@ void Core::send_missing(NodeId to, Peer& peer) {
 /// Each actor gets its share of the round, since its updates may wait for those of any other.
 void Core::send_updates(NodeId to, const std::vector<Dot>& after) {
   if (after.empty()) return;
-  event_once("sent-again", "a node lacks updates, and gets them again");
+  event_once("sent-again", "resending updates that a peer is missing");
   const std::uint64_t bytes = std::min(config_.message_bytes_max, kBytesAtOnce / after.size());
   for (Dot last : after) {
     std::uint64_t sent = 0;

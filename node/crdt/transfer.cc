@@ -46,8 +46,9 @@ void Core::send_state(NodeId to) {
   peers_[to].pinned = has_;
   Outgoing& transfer = outgoing_[to];
   transfer = {.id = rng_->next(), .bytes = std::move(state).take(), .asked = 0};
-  event("state-sent", fmt::format("{} lacks updates that are no longer kept, and gets the state: {} keys",
-                                  node_name(to), count));
+  event("state-sent",
+        fmt::format("{} is missing updates that are no longer retained, and receives the full state: {} keys",
+                    node_name(to), count));
   send_part(to, transfer);
 }
 
@@ -106,7 +107,7 @@ void Core::merge_state(std::string_view bytes) {
     Bytes key(in.bytes());
     records[std::move(key)] = decode_record(in);
   }
-  if (!in.finished()) return event("message-dropped", "a state that makes no sense");
+  if (!in.finished()) return event("message-dropped", "received a malformed state");
   // With the same updates on both sides it is a repair: see compare_states.
   if ((has_.covers(theirs) && has_ != theirs) || !is_in_bounds(stamp)) return;
   std::vector<Bytes> keys;

@@ -85,13 +85,14 @@ void Core::receive(const Delta& delta) {
   // PLANT C4: it takes effect all the same, and not again when it is its turn.
   if (plants_.has(Bug::kC4) && in_effect_.insert(delta.dot).second) apply_changes(delta);
   if (early_.try_emplace(delta.dot, delta).second)
-    event_once("update-waited", "an update came before what it depends on");
+    event_once("update-waited", "an update arrived before its dependencies");
 }
 
 bool Core::is_in_bounds(Stamp stamp) {
   if (stamp <= stamp_at(now_.wall + config_.clock_ahead_max)) return true;
   event_once("clock-ahead",
-             "updates wait because their clock is ahead of this node's by more than clock-ahead-max");
+             "updates are delayed because their timestamps are more than clock-ahead-max ahead of this "
+             "node's clock");
   return false;
 }
 

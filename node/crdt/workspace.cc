@@ -21,7 +21,7 @@ Result<Record*> Workspace::open(const Bytes& key) {
   if (bytes->has_value()) {
     Decoder in(**bytes);
     opened.record = decode_record(in);
-    if (!in.finished()) return Error{ErrorCode::kCorruption, "the record of a key does not decode"};
+    if (!in.finished()) return Error{ErrorCode::kCorruption, "the stored record of a key cannot be decoded"};
     opened.census = opened.record.census(key);
     opened.bytes = (*bytes)->size();
   }

@@ -8,7 +8,7 @@ namespace ordeal::host {
 
 Result<Address> parse_address(std::string_view text) {
   const Error wrong{ErrorCode::kInvalidArgument,
-                    fmt::format("'{}' is no address; write HOST:PORT, for IPv6 [HOST]:PORT", text)};
+                    fmt::format("'{}' is not an address. Write HOST:PORT, or [HOST]:PORT for IPv6", text)};
   const std::size_t colon = text.rfind(':');
   if (colon == std::string_view::npos || colon == 0) return wrong;
   std::string_view host = text.substr(0, colon);
@@ -33,7 +33,7 @@ std::string to_text(const Address& address) {
 
 Result<PeerAddress> parse_peer(std::string_view text) {
   const Error wrong{ErrorCode::kInvalidArgument,
-                    fmt::format("'{}' is no peer; write n1=HOST:PEERPORT/HOST:APIPORT", text)};
+                    fmt::format("'{}' is not a valid peer. Write n1=HOST:PEERPORT/HOST:APIPORT", text)};
   const std::size_t equals = text.find('=');
   const std::size_t slash = text.rfind('/');
   if (equals == std::string_view::npos || slash == std::string_view::npos || slash < equals) return wrong;

@@ -79,7 +79,7 @@ class Collector final : public http::basic_parser<true> {
     // RFC 9112 6.3: where such a body ends nobody can know. Beast takes it for empty, and then its bytes
     // would be the next request of the connection.
     if (name == http::field::transfer_encoding && !beast::iequals(value, "chunked"))
-      object("chunked is the only Transfer-Encoding here", error);
+      object("only the chunked Transfer-Encoding is supported", error);
   }
   void on_header_impl(beast::error_code& error) override {
     error = {};
@@ -125,13 +125,14 @@ HttpFault fault_of(const beast::error_code& error, std::string_view objection, c
     fault.message = objection;
   } else if (error == http::error::header_limit) {
     fault.error = ApiError::kHeaderTooLarge;
-    fault.message = fmt::format("the header, or a chunk's, is longer than {} bytes", limits.header_bytes_max);
+    fault.message =
+        fmt::format("the request header or a chunk header is longer than {} bytes", limits.header_bytes_max);
   } else if (error == http::error::body_limit) {
     fault.error = ApiError::kTooLarge;
     fault.message = fmt::format("the body is longer than {} bytes", limits.body_bytes_max);
   } else {
     fault.error = ApiError::kBadRequest;
-    fault.message = "speak HTTP/1.1 without TLS: " + error.message();
+    fault.message = "expected HTTP/1.1 without TLS: " + error.message();
   }
   return fault;
 }

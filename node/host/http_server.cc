@@ -216,7 +216,7 @@ class BeastServer : public HttpServer, public Owner {
     if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
     if (error) {
       return Error{ErrorCode::kUnavailable,
-                   fmt::format("cannot listen for clients on {}: {}; free it or give another --listen",
+                   fmt::format("cannot listen for clients on {}: {}. Free the port, or change --listen",
                                to_text(options_.listen), error.message())};
     }
     accept();
@@ -282,11 +282,12 @@ class BeastServer : public HttpServer, public Owner {
     const auto connection = add(std::move(socket));
     if (!full) return connection->start();
     ++refused_;
-    connection->refuse({ApiError::kOverloaded,
-                        fmt::format("{} connections are open, no more are taken", options_.connections_max),
-                        {},
-                        {},
-                        {}});
+    connection->refuse(
+        {ApiError::kOverloaded,
+         fmt::format("refusing new connections, because {} are already open", options_.connections_max),
+         {},
+         {},
+         {}});
   }
 
   std::shared_ptr<Connection> add(Socket socket) {

@@ -35,7 +35,7 @@ class Metrics::Impl {
     }
     auto& active = BuildGauge()
                        .Name("ordeal_plant_active")
-                       .Help("A planted bug is on: this node is wrong on purpose")
+                       .Help("1 if a planted bug is enabled, which makes this node incorrect on purpose")
                        .Register(registry_);
     for (const std::string& plant : plants) active.Add({{"plant", plant}}).Set(1);
   }
@@ -69,19 +69,19 @@ class Metrics::Impl {
   prometheus::Family<prometheus::Histogram>& length_family_ =
       BuildHistogram()
           .Name("ordeal_request_seconds")
-          .Help("From the last byte of a request to the first of its answer")
+          .Help("Time from the last byte of a request to the first byte of its response")
           .Register(registry_);
   std::array<std::array<prometheus::Counter*, 3>, kRouteCount> requests_{};
   std::array<prometheus::Histogram*, kRouteCount> lengths_{};
 
   prometheus::Histogram& syncs_ = BuildHistogram()
                                       .Name("ordeal_storage_sync_seconds")
-                                      .Help("Writes of the log file that were synced")
+                                      .Help("Synced writes to the log file")
                                       .Register(registry_)
                                       .Add({}, kSeconds);
   prometheus::Counter& written_ = BuildCounter()
                                       .Name("ordeal_storage_bytes_total")
-                                      .Help("Bytes handed to the store")
+                                      .Help("Bytes written to the store")
                                       .Register(registry_)
                                       .Add({});
 
@@ -94,22 +94,25 @@ class Metrics::Impl {
   }
 
   prometheus::Gauge& term_ = gauge("ordeal_term", "Current term");
-  prometheus::Gauge& commit_ = gauge("ordeal_commit_index", "Last entry known to be committed");
-  prometheus::Gauge& applied_ = gauge("ordeal_applied_index", "Last entry that was executed");
-  prometheus::Gauge& first_ = gauge("ordeal_log_first_index", "Oldest entry in the log");
-  prometheus::Gauge& last_ = gauge("ordeal_log_last_index", "Newest entry in the log");
-  prometheus::Gauge& leader_ = gauge("ordeal_leader", "Number of the leader; 0: none is known");
-  prometheus::Gauge& connections_ = gauge("ordeal_connections", "Connections of clients");
-  prometheus::Gauge& disk_full_ = gauge("ordeal_disk_full", "1 while writes are refused for want of space");
-  prometheus::Gauge& incarnation_ = gauge("ordeal_incarnation", "Starts of this node since it was made");
+  prometheus::Gauge& commit_ = gauge("ordeal_commit_index", "Index of the last entry known to be committed");
+  prometheus::Gauge& applied_ = gauge("ordeal_applied_index", "Index of the last applied entry");
+  prometheus::Gauge& first_ = gauge("ordeal_log_first_index", "Index of the oldest entry in the log");
+  prometheus::Gauge& last_ = gauge("ordeal_log_last_index", "Index of the newest entry in the log");
+  prometheus::Gauge& leader_ = gauge("ordeal_leader", "Node number of the leader, or 0 if none is known");
+  prometheus::Gauge& connections_ = gauge("ordeal_connections", "Open client connections");
+  prometheus::Gauge& disk_full_ =
+      gauge("ordeal_disk_full", "1 while writes are refused because the disk is full");
+  prometheus::Gauge& incarnation_ = gauge("ordeal_incarnation", "Number of times that this node has started");
   prometheus::Family<prometheus::Gauge>& role_family_ =
-      BuildGauge().Name("ordeal_role").Help("1 for the role that the node has").Register(registry_);
-  prometheus::Family<prometheus::Counter>& bytes_family_ =
-      BuildCounter().Name("ordeal_peer_bytes_total").Help("Bytes from and to peers").Register(registry_);
+      BuildGauge().Name("ordeal_role").Help("1 for the node's current role").Register(registry_);
+  prometheus::Family<prometheus::Counter>& bytes_family_ = BuildCounter()
+                                                               .Name("ordeal_peer_bytes_total")
+                                                               .Help("Bytes received from and sent to peers")
+                                                               .Register(registry_);
   prometheus::Family<prometheus::Counter>& dropped_family_ =
       BuildCounter()
           .Name("ordeal_peer_dropped_total")
-          .Help("Messages dropped: no connection, or a full queue")
+          .Help("Messages dropped because there was no connection or the queue was full")
           .Register(registry_);
   prometheus::Family<prometheus::Counter>& messages_family_ =
       BuildCounter()
@@ -119,12 +122,13 @@ class Metrics::Impl {
   prometheus::Family<prometheus::Counter>& payload_family_ =
       BuildCounter()
           .Name("ordeal_peer_payload_bytes_total")
-          .Help("Bytes of those messages, without framing")
+          .Help("Bytes of the messages addressed to a peer, without framing")
           .Register(registry_);
-  prometheus::Family<prometheus::Gauge>& connected_family_ = BuildGauge()
-                                                                 .Name("ordeal_peer_connected")
-                                                                 .Help("1 while our connection to it stands")
-                                                                 .Register(registry_);
+  prometheus::Family<prometheus::Gauge>& connected_family_ =
+      BuildGauge()
+          .Name("ordeal_peer_connected")
+          .Help("1 while this node is connected to the peer")
+          .Register(registry_);
 };
 
 Metrics::Metrics(const std::vector<std::string>& plants) : impl_(std::make_unique<Impl>(plants)) {}

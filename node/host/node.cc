@@ -47,7 +47,7 @@ std::uint64_t clients_that_fit(std::uint64_t wanted) {
   const std::uint64_t fit =
       files.rlim_cur > 2 * kOtherFiles ? files.rlim_cur - kOtherFiles : std::uint64_t{files.rlim_cur} / 2;
   if (fit >= wanted) return wanted;
-  spdlog::warn("{} files may be open, so {} clients are taken and not {}; raise it with ulimit -n",
+  spdlog::warn("the limit of {} open files allows only {} clients instead of {}. Raise it with ulimit -n",
                std::uint64_t{files.rlim_cur}, fit, wanted);
   return std::max<std::uint64_t>(fit, 1);
 }
@@ -163,7 +163,7 @@ class Node : private HttpHandler, private CoreOutlet {
                  node_name(options_.id), options_.cluster, to_text(options_.listen),
                  to_text(options_.peer_listen), storage_->incarnation(), options_.seed.value_or(rng_.seed()));
     for (const std::string& plant : options_.plants)
-      spdlog::warn("PLANTED BUG {} IS ON: this node is wrong on purpose", plant);
+      spdlog::warn("PLANTED BUG {} IS ON: this node is incorrect on purpose", plant);
   }
 
   // --- From clients and peers to the core. On the I/O thread.
@@ -217,7 +217,7 @@ class Node : private HttpHandler, private CoreOutlet {
         spdlog::warn("the disk is full: writes are refused until {} has more than {} MiB of free space",
                      options_.data, options_.disk_reserve_mib);
       } else {
-        spdlog::info("the disk has room again: writes are taken");
+        spdlog::info("the disk has free space again, and writes are accepted");
       }
     }
     disk_timer_.expires_after(kDiskPeriod);
@@ -401,7 +401,7 @@ int run_node(const NodeOptions& options, const OpenStorage& open_storage) {
   }
   const int exit_code = node.run();
   node.close();
-  if (node.failure()) spdlog::critical("storage error, the node stops: {}", node.failure()->message);
+  if (node.failure()) spdlog::critical("stopping because of a storage error: {}", node.failure()->message);
   return exit_code;
 }
 

@@ -25,7 +25,8 @@ Status set(Result<T> parsed, T& target) {
 
 Result<NodeId> parse_node(const std::string& text) {
   const NodeId node = parse_node_name(text);
-  if (node == kNoNode) return invalid_argument(fmt::format("'{}' is no node name; write n1, n2, ...", text));
+  if (node == kNoNode)
+    return invalid_argument(fmt::format("'{}' is not a node name. Write n1, n2, ...", text));
   return node;
 }
 
@@ -41,7 +42,7 @@ Result<Enum> parse_word(const std::string& text,
 }
 
 Status set_path(const std::string& text, std::string& target) {
-  if (text.empty()) return invalid_argument("it is empty");
+  if (text.empty()) return invalid_argument("the value is empty");
   target = text;
   return {};
 }
@@ -176,7 +177,7 @@ Status apply(const std::string& name, const std::string& place, const std::vecto
   if (setting == all.end()) {
     std::string allowed;
     for (const Setting& known : all) allowed += (allowed.empty() ? "" : ", ") + known.name;
-    return invalid_argument(fmt::format("{}: unknown setting '{}'; allowed are {}", place, name, allowed));
+    return invalid_argument(fmt::format("{}: unknown setting '{}'; allowed: {}", place, name, allowed));
   }
   const std::string where = place.empty() ? "--" + name : fmt::format("{}: {}", place, name);
   if (!setting->repeatable && values.size() != 1)
@@ -219,7 +220,7 @@ Status check_complete(NodeOptions& options) {
       return invalid_argument(fmt::format("--voter {} has no --peer", node_name(voter)));
   }
   if (options.join && !options.voters.empty())
-    return invalid_argument("--join true and --voter exclude each other");
+    return invalid_argument("--join true cannot be combined with --voter. Remove one of them");
   if (options.voters.empty() && !options.join) {
     for (const auto& [node, peer] : options.peers) options.voters.push_back(node);
   }
@@ -227,7 +228,7 @@ Status check_complete(NodeOptions& options) {
   for (const auto& [flag, length] : {std::pair{"request-timeout", options.request_timeout},
                                      {"receive-timeout", options.receive_timeout},
                                      {"idle-timeout", options.idle_timeout}}) {
-    if (length <= Duration(0)) return invalid_argument(fmt::format("--{} must be longer than nothing", flag));
+    if (length <= Duration(0)) return invalid_argument(fmt::format("--{} must be greater than zero", flag));
   }
   if (options.clients_max == 0) return invalid_argument("--clients-max must be at least 1");
   return {};

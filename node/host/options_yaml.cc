@@ -26,7 +26,8 @@ Result<ConfigEntry> parse_entry(const YamlNode& member, const std::string& file)
     return wrong(entry.place, fmt::format("'{}' must be a value or a list", terminal_text(entry.name)));
   for (const YamlNode& item : member.items) {
     if (!item.is_scalar())
-      return wrong(place_of(file, item), fmt::format("'{}' holds plain values", terminal_text(entry.name)));
+      return wrong(place_of(file, item),
+                   fmt::format("'{}' must contain only plain values", terminal_text(entry.name)));
     entry.values.push_back(item.text);
   }
   return entry;
@@ -38,7 +39,7 @@ Result<std::vector<ConfigEntry>> parse_config(const std::string& yaml, const std
   const Result<YamlNode> root = load_yaml(yaml, file);
   if (!root.ok()) return root.error();
   if (!root->is_map() && !root->is_null())
-    return wrong(place_of(file, *root), "a configuration is a map of names to values");
+    return wrong(place_of(file, *root), "the configuration must be a map of names to values");
   std::vector<ConfigEntry> entries;
   for (const YamlNode& member : root->items) {
     auto entry = parse_entry(member, file);

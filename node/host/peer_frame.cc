@@ -45,7 +45,7 @@ Result<Hello> decode_hello(std::string_view payload) {
   hello.from = NodeId(decoder.u32());
   hello.to = NodeId(decoder.u32());
   if (!decoder.finished() || hello.from == kNoNode)
-    return Error{ErrorCode::kInvalidArgument, "a greeting does not decode"};
+    return Error{ErrorCode::kInvalidArgument, "the handshake cannot be decoded"};
   return hello;
 }
 
@@ -60,15 +60,15 @@ std::string printable(std::string_view text, std::size_t size_max) {
 
 std::optional<std::string> refuse_hello(const Hello& hello, std::string_view cluster, NodeId self) {
   if (hello.cluster != cluster) {
-    return fmt::format("{} is of cluster '{}', {} is of cluster '{}'", node_name(hello.from),
+    return fmt::format("{} belongs to cluster '{}', but {} belongs to cluster '{}'", node_name(hello.from),
                        printable(hello.cluster, kNameShownMax), node_name(self), cluster);
   }
   if (hello.to != self) {
-    return fmt::format("{} looks for {} and reached {}: an address is wrong", node_name(hello.from),
-                       node_name(hello.to), node_name(self));
+    return fmt::format("{} tried to connect to {} but reached {}. Check the --peer addresses",
+                       node_name(hello.from), node_name(hello.to), node_name(self));
   }
   if (hello.from == self)
-    return fmt::format("another process says that it is {}; give each an --id of its own", node_name(self));
+    return fmt::format("another process also claims to be {}. Give each node its own --id", node_name(self));
   return std::nullopt;
 }
 
@@ -87,7 +87,7 @@ Result<std::optional<Frame>> FrameReader::next(std::uint32_t payload_max) {
   const std::string_view rest = std::string_view(buffer_).substr(begin_, end_ - begin_);
   const std::size_t magic_size = std::min(rest.size(), kMagic.size());
   if (rest.substr(0, magic_size) != kMagic.substr(0, magic_size))
-    return Error{ErrorCode::kInvalidArgument, "what speaks there is no node: wrong first bytes"};
+    return Error{ErrorCode::kInvalidArgument, "the other end is not an Ordeal node (wrong magic bytes)"};
   if (rest.size() < kFrameHeaderSize) return std::optional<Frame>();
   Decoder decoder(rest.substr(kMagic.size()));
   const std::uint8_t version = decoder.u8();
@@ -97,16 +97,18 @@ Result<std::optional<Frame>> FrameReader::next(std::uint32_t payload_max) {
   const std::uint32_t length = decoder.u32();
   const std::uint32_t crc = decoder.u32();
   if (version != kPeerVersion) {
-    return Error{ErrorCode::kUnsupported,
-                 fmt::format("it speaks version {}, this node speaks {}; run the same release on every node",
-                             version, kPeerVersion)};
+    return Error{
+        ErrorCode::kUnsupported,
+        fmt::format(
+            "the peer uses protocol version {}, but this node uses {}. Run the same release on every node",
+            version, kPeerVersion)};
   }
   if (kind < static_cast<std::uint8_t>(FrameKind::kHello) ||
       kind > static_cast<std::uint8_t>(FrameKind::kDisk))
     return Error{ErrorCode::kInvalidArgument, fmt::format("a frame of unknown kind {}", kind)};
   if (length > payload_max) {
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("a frame of {} bytes, at most {} are allowed here", length, payload_max)};
+                 fmt::format("a frame has {} bytes, but the limit is {}", length, payload_max)};
   }
   if (rest.size() < kFrameHeaderSize + length) return std::optional<Frame>();
   const std::string_view payload = rest.substr(kFrameHeaderSize, length);

@@ -158,7 +158,7 @@ class Outbound : public std::enable_shared_from_this<Outbound> {
     if (!frame->has_value()) return read();
     if ((*frame)->kind == FrameKind::kRefused)
       return fail("refused: " + printable((*frame)->payload, kHelloPayloadMax));
-    if ((*frame)->kind != FrameKind::kWelcome) return fail("an answer that is no answer");
+    if ((*frame)->kind != FrameKind::kWelcome) return fail("unexpected reply to the handshake");
     if (!counters_.connected) spdlog::info("peer {}: connected", node_name(peer_.node));
     timer_.cancel();
     queue_.clear();
@@ -172,7 +172,7 @@ class Outbound : public std::enable_shared_from_this<Outbound> {
   void limit(std::chrono::seconds length) {
     timer_.expires_after(length);
     timer_.async_wait([self = shared_from_this(), attempt = attempt_](ErrorCodeOf error) {
-      if (!error && attempt == self->attempt_ && !self->counters_.connected) self->fail("no answer in time");
+      if (!error && attempt == self->attempt_ && !self->counters_.connected) self->fail("timed out");
     });
   }
 
@@ -235,7 +235,7 @@ class Inbound : public std::enable_shared_from_this<Inbound> {
     timer_.expires_after(kGreetingLimit);
     timer_.async_wait([weak = weak_from_this()](ErrorCodeOf error) {
       const auto self = weak.lock();
-      if (!error && self && self->from_ == kNoNode) self->fail("no greeting in time");
+      if (!error && self && self->from_ == kNoNode) self->fail("the handshake timed out");
     });
     read();
   }
@@ -269,19 +269,19 @@ class Inbound : public std::enable_shared_from_this<Inbound> {
       } else if ((*frame)->kind == FrameKind::kDisk) {
         counters_.at(from_).disk_full = (*frame)->payload == "\1";
       } else {
-        return fail("a second greeting");
+        return fail("received a second handshake");
       }
     }
     read();
   }
 
   bool take_hello(const Frame& frame) {
-    if (frame.kind != FrameKind::kHello) return fail("a message before the greeting"), false;
+    if (frame.kind != FrameKind::kHello) return fail("received a message before the handshake"), false;
     const auto hello = decode_hello(frame.payload);
     if (!hello.ok()) return fail(hello.error().message), false;
     auto refusal = refuse_hello(*hello, options_.cluster, options_.self);
     if (!refusal && !counters_.contains(hello->from))
-      refusal = fmt::format("{} is not among the peers of {}; give it with --peer", node_name(hello->from),
+      refusal = fmt::format("{} is not among the peers of {}. Add it with --peer", node_name(hello->from),
                             node_name(options_.self));
     if (refusal) return refuse(*refusal), false;
     from_ = hello->from;
@@ -340,7 +340,7 @@ class TcpPeers : public PeerTransport {
     if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
     if (error) {
       return Error{ErrorCode::kUnavailable,
-                   fmt::format("cannot listen for peers on {}: {}; free it or give another --peer-listen",
+                   fmt::format("cannot listen for peers on {}: {}. Free the port, or change --peer-listen",
                                to_text(options_.listen), error.message())};
     }
     accept();

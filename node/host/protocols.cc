@@ -53,7 +53,7 @@ Status check_plants(const NodeOptions& options, const ProtocolRow& row) {
     std::string names;
     for (const Plant& candidate : known) names += (names.empty() ? "" : ", ") + std::string(candidate.id);
     return invalid_argument(
-        fmt::format("--plant: {} is no planted bug of {}; there are {}", plant, options.protocol, names));
+        fmt::format("--plant: {} is not a planted bug of {}; allowed: {}", plant, options.protocol, names));
   }
   return {};
 }
@@ -62,7 +62,7 @@ Status check_settings(const NodeOptions& options, const ProtocolRow& row) {
   for (const auto& [name, value] : options.core) {
     const CoreSetting* setting = find_setting(row.settings, name);
     if (setting == nullptr)
-      return invalid_argument(fmt::format("--{} is no setting of {}", name, options.protocol));
+      return invalid_argument(fmt::format("--{} is not a setting of {}", name, options.protocol));
     // Another protocol may give the same name other values.
     if (const Status status = check_value(*setting, value); !status.ok())
       return invalid_argument(fmt::format("--{}: {}", name, status.error().message));
@@ -76,8 +76,8 @@ Status try_core(const NodeOptions& options, const ProtocolRow& row) {
   Rng rng(0);
   const auto core = row.make(core_config(options), nothing, LogIndex(0), Now{}, rng);
   if (core.ok()) return {};
-  return Error{core.error().code, fmt::format("{} does not run with these settings: {}", options.protocol,
-                                              core.error().message)};
+  return Error{core.error().code,
+               fmt::format("{} cannot run with these settings: {}", options.protocol, core.error().message)};
 }
 
 }  // namespace
@@ -85,8 +85,8 @@ Status try_core(const NodeOptions& options, const ProtocolRow& row) {
 Status check_protocol(const NodeOptions& options) {
   const ProtocolRow* row = find_protocol(options.protocol);
   if (row == nullptr)
-    return invalid_argument(fmt::format("--protocol: '{}' is not known; this program runs {}",
-                                        options.protocol, protocol_names()));
+    return invalid_argument(
+        fmt::format("--protocol: unknown protocol '{}'; allowed: {}", options.protocol, protocol_names()));
   if (Status status = check_plants(options, *row); !status.ok()) return status;
   if (Status status = check_settings(options, *row); !status.ok()) return status;
   return try_core(options, *row);

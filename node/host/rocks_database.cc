@@ -108,7 +108,7 @@ Error open_error(const std::string& directory, const rocksdb::Status& status) {
             fmt::format("data directory {} is not writable for this user ({})", directory, text)};
   if (status.IsNoSpace())
     return {ErrorCode::kResourceExhausted,
-            fmt::format("no space for data directory {}; free some and start again", directory)};
+            fmt::format("no space for data directory {}. Free some space and start again", directory)};
   return {ErrorCode::kCorruption,
           fmt::format("data directory {} is damaged: {}. Remove it only if the other nodes have the data",
                       directory, text)};
@@ -138,7 +138,7 @@ Status make_directory(rocksdb::Env& env, const std::string& directory) {
     const std::string text = made.ToString();
     if (!made.ok())
       return Error{ends_with_error(text, EACCES) ? ErrorCode::kPermissionDenied : ErrorCode::kInternal,
-                   fmt::format("cannot make data directory {}: {}", directory, text)};
+                   fmt::format("cannot create data directory {}: {}", directory, text)};
   }
   return sync_directory(env, above);
 }
@@ -284,14 +284,14 @@ Status RocksDatabase::read_notes(const std::string& identity) {
   if (!found.ok() && !found.IsNotFound()) return rocks_error(found, "reading the identity");
   if (found.ok() && owner != identity)
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("data directory {} belongs to {}, this node is {}; give another --data",
+                 fmt::format("data directory {} belongs to {}, but this node is {}. Use another --data",
                              db_->GetName(), owner, identity)};
   const auto format = read_number(kFormatKey);
   if (!format.ok()) return format.error();
   if (format->value_or(kFormat) != kFormat)
-    return Error{ErrorCode::kInvalidArgument, fmt::format("the data directory has format {}, this program "
-                                                          "knows {}",
-                                                          **format, kFormat)};
+    return Error{
+        ErrorCode::kInvalidArgument,
+        fmt::format("the data directory has format {}, but this program reads format {}", **format, kFormat)};
   const auto generation = read_number(kGenerationKey);
   const auto applied = read_number(kAppliedKey);
   const auto incarnation = read_number(kIncarnationKey);
@@ -313,17 +313,18 @@ Status RocksDatabase::read_notes(const std::string& identity) {
   rocksdb::WriteOptions synced;
   synced.sync = true;
   const rocksdb::Status written = db_->Write(synced, &batch);
-  return written.ok() ? note_durable() : Status(rocks_error(written, "writing its notes"));
+  return written.ok() ? note_durable() : Status(rocks_error(written, "writing its metadata"));
 }
 
 Result<std::optional<std::uint64_t>> RocksDatabase::read_number(std::string_view key) const {
   std::string value;
   const rocksdb::Status status = db_->Get({}, slice(key), &value);
   if (status.IsNotFound()) return std::optional<std::uint64_t>();
-  if (!status.ok()) return rocks_error(status, "reading its notes");
+  if (!status.ok()) return rocks_error(status, "reading its metadata");
   Decoder decoder(value);
   const std::uint64_t n = decoder.u64();
-  if (!decoder.finished()) return Error{ErrorCode::kCorruption, fmt::format("note {} does not decode", key)};
+  if (!decoder.finished())
+    return Error{ErrorCode::kCorruption, fmt::format("metadata record {} cannot be decoded", key)};
   return std::optional<std::uint64_t>(n);
 }
 

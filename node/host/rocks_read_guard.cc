@@ -64,7 +64,7 @@ class GuardedWritableFile : public rocksdb::FSWritableFileOwnerWrapper {
 
 // NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): the returned status owns its message
 IOStatus ReadGuard::status() const {
-  return failed_ ? IOStatus::IOError("the disk failed a read; check it, and start the node again")
+  return failed_ ? IOStatus::IOError("a disk read failed. Check the disk, and start the node again")
                  : IOStatus::OK();
 }
 // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)

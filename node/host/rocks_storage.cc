@@ -272,7 +272,7 @@ class RocksStorage : public Storage {
     return !wake_.wait_for(lock, kSpacePeriod, [this] { return stopping_; });
   }
 
-  static Error full() { return {ErrorCode::kResourceExhausted, "the disk was full until the end"}; }
+  static Error full() { return {ErrorCode::kResourceExhausted, "the disk was still full at shutdown"}; }
 
   void look_at_space() {
     free_bytes_ = options_.free_bytes(options_.directory);
@@ -335,7 +335,7 @@ class RocksStorage : public Storage {
   }
 
   static Error gap() {
-    return {ErrorCode::kCorruption, "a snapshot that is being installed has a gap or no end"};
+    return {ErrorCode::kCorruption, "the snapshot that is being installed has a gap or is truncated"};
   }
 
   struct Staged {

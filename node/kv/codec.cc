@@ -111,7 +111,7 @@ Result<Command> decode_command(std::string_view bytes) {
   const std::uint32_t count = decoder.count(kStepSizeMin);
   command.steps.reserve(count);
   for (std::uint32_t i = 0; i < count && decoder.ok(); ++i) command.steps.push_back(decode_step(decoder));
-  if (!decoder.finished()) return Error{ErrorCode::kCorruption, "these bytes are no encoded command"};
+  if (!decoder.finished()) return Error{ErrorCode::kCorruption, "the bytes are not an encoded command"};
   return command;
 }
 
@@ -155,7 +155,7 @@ Result<Reply> decode_reply(std::string_view bytes) {
     result.value = decode_stored(decoder);
     reply.results.push_back(std::move(result));
   }
-  if (!decoder.finished()) return Error{ErrorCode::kCorruption, "these bytes are no encoded reply"};
+  if (!decoder.finished()) return Error{ErrorCode::kCorruption, "the bytes are not an encoded reply"};
   return reply;
 }
 

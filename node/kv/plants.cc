@@ -6,8 +6,9 @@ namespace ordeal::kv {
 namespace {
 
 constexpr std::array<Plant, 1> kPlants = {{
-    {"K1", "store", "a transaction that is refused keeps what it did before the step that was not ok",
-     "transactions whose second step is refused; no fault", "bank", "MULTI of Redis, which has no rollback"},
+    {"K1", "store", "a refused transaction keeps the effects of the steps before the one that failed",
+     "a transaction whose second step is refused (no fault is needed)", "bank",
+     "MULTI of Redis, which has no rollback"},
 }};
 
 }  // namespace

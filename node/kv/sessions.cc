@@ -27,7 +27,7 @@ Bytes use_key(LogIndex index, std::uint64_t client) {
 }
 
 Error damaged() {
-  return {ErrorCode::kCorruption, "a record of the session table does not decode"};
+  return {ErrorCode::kCorruption, "a record of the session table cannot be decoded"};
 }
 
 Result<std::uint64_t> read_counter(const StoreView& state, std::string_view key) {

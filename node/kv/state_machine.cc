@@ -193,7 +193,8 @@ class Transaction {
     Record record;
     record.version = decoder.id<Version>();
     record.value = decode_stored(decoder);
-    if (!decoder.finished()) return Error{ErrorCode::kCorruption, "the record of a key does not decode"};
+    if (!decoder.finished())
+      return Error{ErrorCode::kCorruption, "the stored record of a key cannot be decoded"};
     return record;
   }
 

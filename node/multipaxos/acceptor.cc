@@ -111,7 +111,7 @@ bool Core::hear_leader(NodeId from, const Ballot& ballot) {
   }
   // Two leaders with one ballot cannot be; when a planted bug makes them, the log must show it, not a crash.
   if (proposing_ && proposing_->ballot == ballot) {
-    event("two-leaders", fmt::format("{} claims to lead ballot {} beside {}", node_name(from),
+    event("two-leaders", fmt::format("{} claims to lead ballot {}, which {} already leads", node_name(from),
                                      to_text(ballot), node_name(config_.self)));
     return false;
   }
@@ -200,7 +200,7 @@ LogIndex Core::store_values(const Ballot& ballot, Accept& m) {
 
 void Core::tell_replaced(const Entry* old, std::uint64_t value) {
   if (old == nullptr || old->value == value) return;
-  event("log-cut", fmt::format("{} has another value in slot {} than the one of ballot {}",
+  event("log-cut", fmt::format("{} has a different value in slot {} than the one proposed in ballot {}",
                                node_name(config_.self), old->index, to_text(old->ballot)));
 }
 

@@ -18,16 +18,17 @@ Violation violation(std::string_view invariant, std::string text) {
 std::optional<Violation> check_transition(const Inspection& before, const Inspection& after) {
   const auto name = [&] { return node_name(after.node); };
   if (after.promised < before.promised) {
-    return violation("monotonicity", fmt::format("{} took its promise back from ballot {} to {}", name(),
+    return violation("monotonicity", fmt::format("{} lowered its promise from ballot {} to {}", name(),
                                                  to_text(before.promised), to_text(after.promised)));
   }
   if (after.chosen < before.chosen || after.applied < before.applied || after.start < before.start) {
-    return violation("monotonicity", fmt::format("{} went back behind slot {}, which it knew to be chosen",
+    return violation("monotonicity", fmt::format("{} moved back before slot {}, which it knew to be chosen",
                                                  name(), before.chosen));
   }
   if (after.applied > after.chosen) {
-    return violation("monotonicity", fmt::format("{} has executed slot {}, chosen is {}", name(),
-                                                 after.applied, after.chosen));
+    return violation("monotonicity",
+                     fmt::format("{} has executed slot {}, but slots are chosen only up to {}", name(),
+                                 after.applied, after.chosen));
   }
   return std::nullopt;
 }
@@ -86,7 +87,7 @@ std::optional<Violation> ClusterInvariants::check_return(const Known& known,
   const Inspection& now = known.seen;
   if (now.promised < known.kept_promise) {
     return violation("durability",
-                     fmt::format("{} comes back with a promise for ballot {}; it had promised {}",
+                     fmt::format("{} restarted with a promise for ballot {}, but it had promised {}",
                                  node_name(now.node), to_text(now.promised), to_text(known.kept_promise)));
   }
   for (const auto& [index, mark] : before) {
@@ -94,8 +95,9 @@ std::optional<Violation> ClusterInvariants::check_return(const Known& known,
     if (!mark.durable || index <= now.chosen) continue;
     const auto found = known.slots.find(index);
     if (found != known.slots.end() && found->second.ballot >= mark.ballot) continue;
-    return violation("durability", fmt::format("{} comes back without slot {}, which it had called durable",
-                                               node_name(now.node), index));
+    return violation("durability",
+                     fmt::format("{} restarted without slot {}, which it had reported as durable",
+                                 node_name(now.node), index));
   }
   return std::nullopt;
 }
@@ -112,7 +114,7 @@ std::optional<Violation> ClusterInvariants::check_state(Known& known, LogIndex c
   committed_ = std::max(committed_, now.chosen);
   const auto [chain, first] = chains_.emplace(now.chosen, now.chain);
   if (!first && chain->second != now.chain) {
-    return violation("agreement", fmt::format("{} has other values up to slot {} than another node",
+    return violation("agreement", fmt::format("{} has different values up to slot {} than another node",
                                               node_name(now.node), now.chosen));
   }
   return std::nullopt;
@@ -140,7 +142,7 @@ std::optional<Violation> ClusterInvariants::check_mark(NodeId node, const Mark& 
   if (place != known.proposals.end() && place->ballot == mark.ballot) {
     if (place->value == mark.value) return std::nullopt;
     return violation("one-value-a-ballot",
-                     fmt::format("{} has another value in slot {} for ballot {} than another node",
+                     fmt::format("{} has a different value in slot {} for ballot {} than another node",
                                  node_name(node), mark.index, to_text(mark.ballot)));
   }
   known.proposals.insert(place, {mark.ballot, mark.value});
@@ -148,7 +150,7 @@ std::optional<Violation> ClusterInvariants::check_mark(NodeId node, const Mark& 
     return std::nullopt;
   return violation(
       "agreement",
-      fmt::format("{} accepts a value in slot {} for ballot {}; another was chosen there for {}",
+      fmt::format("{} accepts a value in slot {} for ballot {}, but a different one was chosen in ballot {}",
                   node_name(node), mark.index, to_text(mark.ballot), to_text(known.chosen->ballot)));
 }
 
@@ -158,9 +160,10 @@ std::optional<Violation> ClusterInvariants::check_choice(const Known& known, Log
   Slot& at = slot(index);
   const Proposal value{mark->second.ballot, mark->second.value};
   if (at.chosen && at.chosen->value != value.value) {
-    return violation("agreement",
-                     fmt::format("{} takes another value for chosen in slot {} than was chosen before",
-                                 node_name(known.seen.node), index));
+    return violation(
+        "agreement",
+        fmt::format("{} considers a value chosen in slot {} that differs from the one chosen before",
+                    node_name(known.seen.node), index));
   }
   if (!at.chosen) {
     at.chosen = value;
@@ -168,7 +171,7 @@ std::optional<Violation> ClusterInvariants::check_choice(const Known& known, Log
       if (later.ballot <= value.ballot || later.value == value.value) continue;
       return violation(
           "agreement",
-          fmt::format("{} chooses a value in slot {} for ballot {}; ballot {} has another one",
+          fmt::format("{} chooses a value in slot {} for ballot {}, but ballot {} has a different one",
                       node_name(known.seen.node), index, to_text(value.ballot), to_text(later.ballot)));
     }
   }
@@ -195,7 +198,7 @@ std::optional<Violation> ClusterInvariants::check_quorum(const Known& leader, co
   }
   if (copies >= accept_quorum(voters.size(), leader.seen.quorum)) return std::nullopt;
   return violation("quorum-durability",
-                   fmt::format("{} takes slot {} for chosen, which is on {} disks of {}",
+                   fmt::format("{} considers slot {} chosen, but it is durable on only {} of {} nodes",
                                node_name(leader.seen.node), mark.index, copies, voters.size()));
 }
 

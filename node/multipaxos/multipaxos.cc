@@ -11,15 +11,15 @@ namespace ordeal::multipaxos {
 namespace {
 
 Status verify_voters(const MultiPaxosConfig& config) {
-  if (config.self == kNoNode) return invalid_argument("self: node ids are counted from 1");
+  if (config.self == kNoNode) return invalid_argument("self: node ids start at 1");
   std::vector<NodeId> voters = config.voters;
   std::sort(voters.begin(), voters.end());
   if (std::adjacent_find(voters.begin(), voters.end()) != voters.end())
-    return invalid_argument("voters: a node is named twice");
+    return invalid_argument("voters: a node is listed twice");
   if (voters.empty()) return {};
   if (const auto fault = find_fault({voters, {}})) return invalid_argument("voters: " + *fault);
   if (config.accept_quorum > voters.size())
-    return invalid_argument("accept_quorum: there are not that many voters");
+    return invalid_argument("accept_quorum: must not exceed the number of voters");
   return {};
 }
 
@@ -27,15 +27,18 @@ Status verify_times(const MultiPaxosConfig& config) {
   if (config.heartbeat <= Duration{}) return invalid_argument("heartbeat: must be positive");
   if (config.election_timeout < config.heartbeat * 2) {
     return invalid_argument(
-        "election_timeout: must be at least two heartbeats, else every delay is an election");
+        "election_timeout: must be at least two heartbeats, or every delay would start an election");
   }
   if (config.clock_drift_max < Duration{}) return invalid_argument("clock_drift_max: must not be negative");
   if (config.forward_timeout <= Duration{}) return invalid_argument("forward_timeout: must be positive");
   if (config.read_mode != ReadMode::kLease) return {};
   if (config.clock_drift_max >= config.election_timeout) {
-    return invalid_argument("clock_drift_max: must be less than election_timeout, else no lease ever holds");
+    return invalid_argument(
+        "clock_drift_max: must be less than election_timeout, or no lease would ever be valid");
   }
-  if (config.duel) return invalid_argument("duel: proposers that respect no leader leave no room for leases");
+  if (config.duel)
+    return invalid_argument(
+        "duel: cannot be combined with lease reads, because duelling proposers ignore the leader");
   return {};
 }
 
@@ -46,7 +49,7 @@ Status verify(const MultiPaxosConfig& config) {
   if (config.snapshot_keep >= config.snapshot_every)
     return invalid_argument("snapshot_keep: must be less than snapshot_every");
   if (config.window > Slots::kOpenMax / 2)
-    return invalid_argument(fmt::format("window: at most {}", Slots::kOpenMax / 2));
+    return invalid_argument(fmt::format("window: must be at most {}", Slots::kOpenMax / 2));
   for (const auto& [name, limit] :
        {std::pair("window", config.window), std::pair("snapshot_every", config.snapshot_every),
         std::pair("snapshot_chunk_bytes", std::uint64_t{config.snapshot_chunk_bytes}),
@@ -66,8 +69,8 @@ Result<Ballot> read_promise(const StoreView& store) {
   const std::optional<Ballot> promised = decode_promise(**record);
   if (!promised)
     return Error{ErrorCode::kCorruption,
-                 "the record of the promise does not parse; this replica must not vote again: remove it from "
-                 "the cluster and add it again empty"};
+                 "the stored promise cannot be decoded, so this replica must not vote again. Remove it from "
+                 "the cluster, and add it again with an empty directory"};
   return *promised;
 }
 
@@ -80,8 +83,8 @@ Result<Core::Recovered> recover(const MultiPaxosConfig& config, const StoreView&
   if (!slots->has_value()) {
     if (applied != LogIndex{} || !promised->none()) {
       return Error{ErrorCode::kCorruption,
-                   "the store has a state or a promise but no log: it is not this protocol's, or the log was "
-                   "removed"};
+                   "the store has a state or a promise but no log. It belongs to another protocol, or the "
+                   "log was removed"};
     }
     *slots = Slots::create(store, config.cache_bytes_max, normalized({config.voters, {}}), first_writes);
   }

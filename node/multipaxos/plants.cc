@@ -8,65 +8,69 @@ namespace {
 
 constexpr std::array<Plant, 15> kPlants = {{
     {"P1", "multipaxos",
-     "a promise is answered at once and kept in memory alone (against Simple 2.5: stable storage before the "
-     "response)",
-     "restart an acceptor between two proposers", "promise durability, agreement, lost acknowledged writes",
-     "text"},
+     "an acceptor keeps its promise only in memory, and answers without writing it to disk (violates Paxos "
+     "Made Simple 2.5)",
+     "a restart of an acceptor between the rounds of two proposers",
+     "promise durability, agreement, lost acknowledged writes", "textbook mistake"},
     {"P2", "multipaxos",
-     "phase 1 takes the first value that it hears for a slot, not the one of the highest ballot (against "
-     "Simple 2.2, P2c)",
-     "three leaders in turn, each of whose values reaches a minority", "agreement, lost acknowledged writes",
-     "text"},
+     "phase 1 adopts the first value that it receives for a slot, not the one with the highest ballot "
+     "(violates Paxos Made Simple 2.2, P2c)",
+     "three successive leaders whose values each reach only a minority",
+     "agreement, lost acknowledged writes", "textbook mistake"},
     {"P3", "multipaxos",
-     "an accept is compared with the ballot that was accepted last, not with the one that was promised "
-     "(against Simple 2.2, phase 2b)",
-     "delay the accepts of the old leader until the new one has its promises",
-     "agreement, lost acknowledged writes", "text"},
+     "an acceptor compares an accept with the last accepted ballot, not with the promised one (violates "
+     "Paxos Made Simple 2.2, phase 2b)",
+     "accepts of the old leader that are delayed until the new leader has its promises",
+     "agreement, lost acknowledged writes", "textbook mistake"},
     {"P4", "multipaxos",
-     "accepting does not raise the promise, so that an older accept is taken after a newer one (against "
-     "Complex 2.2)",
-     "an accept at a node that missed the prepare, then an older one", "agreement, lost acknowledged writes",
-     "Brooker 2021, raised against Cassandra"},
+     "accepting does not raise the promise, so an older accept can follow a newer one (violates Paxos Made "
+     "Moderately Complex 2.2)",
+     "an accept at a node that missed the prepare, followed by an older accept",
+     "agreement, lost acknowledged writes", "Brooker 2021, raised against Cassandra"},
     {"P5", "multipaxos",
-     "promises and acceptances are counted without looking for which ballot they are (against Simple 2.2)",
-     "delay answers until the proposer has tried again", "agreement, quorum durability", "MyPaxos issue 18"},
+     "a proposer counts promises and acceptances without checking their ballot (violates Paxos Made Simple "
+     "2.2)",
+     "replies that are delayed until the proposer has retried", "agreement, quorum durability",
+     "MyPaxos issue 18"},
     {"P6", "multipaxos",
-     "a ballot has no node in it, so that two proposers can hold the same one (against Simple 2.5: disjoint "
-     "sets of numbers)",
-     "two proposers at once", "one leader a ballot, agreement", "text; like phxpaxos issue 145"},
-    {"P7", "multipaxos",
-     "a promise leaves out the slots that are already chosen (against Simple 3, phase 1 for all instances)",
-     "lose the news of what was chosen on its way to the next leader, kill the leader",
+     "ballots do not include a node id, so two proposers can use the same one (violates Paxos Made Simple "
+     "2.5)",
+     "two concurrent proposers", "one leader per ballot, agreement",
+     "the paper; similar to phxpaxos issue 145"},
+    {"P7", "multipaxos", "a promise omits the slots that are already chosen (violates Paxos Made Simple 3)",
+     "a lost commit notification to the next leader, then a kill of the leader",
      "agreement, lost acknowledged writes", "Paxi, paxos/paxos.go"},
     {"P8", "multipaxos",
-     "an acceptor says yes to a new value although it keeps the one that it had in that slot (against Simple "
+     "an acceptor acknowledges a new value but keeps its old value in that slot (violates Paxos Made Simple "
      "2.2, phase 2b)",
-     "a leader change while values differ, then another", "quorum durability, lost acknowledged writes",
+     "two leader changes while acceptors hold different values",
+     "quorum durability, lost acknowledged writes", "Paxi, paxos/paxos.go"},
+    {"P9", "multipaxos",
+     "a new leader does not fill the gaps between the values that phase 1 found (violates Paxos Made Simple "
+     "3)",
+     "one lost accept followed by a delivered one, then a kill of the leader", "no operation completes",
      "Paxi, paxos/paxos.go"},
-    {"P9", "multipaxos", "a gap between the values that phase 1 found is not filled (against Simple 3)",
-     "lose one accept and not the next, kill the leader", "no operation completes", "Paxi, paxos/paxos.go"},
     {"P10", "multipaxos",
-     "an acceptor waits for its disk at every fourth acceptance only (against Simple 2.5)",
+     "an acceptor waits for its disk only on every fourth acceptance (violates Paxos Made Simple 2.5)",
      "power loss at acceptors and loss of the leader", "quorum durability, lost acknowledged writes",
      "phxpaxos, option iSyncInterval"},
     {"P11", "multipaxos",
-     "so many promises are enough to lead as are left when a quorum has accepted: the two need not meet "
-     "(against Flexible Paxos)",
-     "leader change in another part of the cluster", "agreement, lost acknowledged writes", "text"},
+     "the phase 1 quorum is too small to intersect every phase 2 quorum (violates Flexible Paxos)",
+     "a leader change in another part of the cluster", "agreement, lost acknowledged writes",
+     "textbook mistake"},
     {"P12", "multipaxos",
-     "a new leader takes slots that an acceptor has cut from its log for free (against Live 5.5)",
-     "a lagging node leads", "agreement, lost acknowledged writes", "text"},
+     "a new leader treats slots that an acceptor has compacted as empty (violates Paxos Made Live 5.5)",
+     "a lagging node that becomes the leader", "agreement, lost acknowledged writes", "textbook mistake"},
     {"P13", "multipaxos",
-     "a change of members is in force at once, not a window later (against Simple 3: alpha)",
-     "change members while slots are in the pipeline, then lose the leader",
-     "quorum durability, agreement, lost acknowledged writes", "text"},
+     "a membership change takes effect at once, not one window later (violates Paxos Made Simple 3, alpha)",
+     "a membership change while slots are in the pipeline, then the loss of the leader",
+     "quorum durability, agreement, lost acknowledged writes", "textbook mistake"},
     {"P14", "multipaxos",
-     "a new leader answers reads from what it has executed, not from the highest slot that its quorum had "
-     "accepted",
-     "leader change, then read at once", "linearizability", "text"},
+     "a new leader serves reads before it has executed the highest slot that its quorum accepted",
+     "a read immediately after a leader change", "linearizability", "textbook mistake"},
     {"P15", "multipaxos",
-     "a proposer that is pre-empted prepares again at once, without backing off (against Simple 2.4)",
-     "two proposers at once", "no operation completes", "text"},
+     "a pre-empted proposer prepares again at once, without backing off (violates Paxos Made Simple 2.4)",
+     "two concurrent proposers", "no operation completes", "textbook mistake"},
 }};
 
 }  // namespace
@@ -85,7 +89,7 @@ Result<PlantSet> PlantSet::parse(const std::vector<std::string>& ids) {
       known = true;
     }
     if (known) continue;
-    std::string message = "multipaxos has no planted bug " + id + "; there are";
+    std::string message = "multipaxos has no planted bug " + id + "; allowed:";
     for (const Plant& plant : kPlants) message += " " + std::string(plant.id);
     return Error{ErrorCode::kInvalidArgument, message};
   }

@@ -16,8 +16,8 @@ std::uint64_t footprint(const Entry& entry) {
 
 Error corrupt(std::string message) {
   return Error{ErrorCode::kCorruption, message +
-                                           "; do not start this replica from this data: remove it from the "
-                                           "cluster and add it again empty"};
+                                           ". Do not start this replica from this data. Remove it from the "
+                                           "cluster, and add it again with an empty directory"};
 }
 
 }  // namespace
@@ -32,10 +32,10 @@ Result<std::optional<Slots>> Slots::open(const StoreView& store, LogIndex applie
 
   Decoder in(**record);
   LogStart start = decode_log_start(in);
-  if (!in.finished()) return corrupt("the record of the log's beginning does not parse");
+  if (!in.finished()) return corrupt("the record of the log's start cannot be decoded");
   if (applied < start.index) {
-    return corrupt(fmt::format("the state is that after slot {}, but the log begins after slot {}", applied,
-                               start.index));
+    return corrupt(
+        fmt::format("the state is at slot {}, but the log begins after slot {}", applied, start.index));
   }
   Slots slots(store, cache_bytes_max);
   slots.begin_at(std::move(start));
@@ -49,7 +49,7 @@ Result<std::optional<Slots>> Slots::open(const StoreView& store, LogIndex applie
                               (entry->index > applied || entry->index == slots.chosen_ + 1);
         if (!in_place) {
           sound = corrupt(
-              fmt::format("the log record after slot {} is missing, or does not parse", slots.chosen_));
+              fmt::format("the log record after slot {} is missing or cannot be decoded", slots.chosen_));
           return false;
         }
         slots.put(std::move(*entry));
@@ -63,7 +63,7 @@ Result<std::optional<Slots>> Slots::open(const StoreView& store, LogIndex applie
   if (!sound) return sound.error();
   if (slots.chosen_ < applied) {
     return corrupt(
-        fmt::format("the state is that after slot {}, the log ends at slot {}", applied, slots.chosen_));
+        fmt::format("the state is at slot {}, but the log ends at slot {}", applied, slots.chosen_));
   }
   return std::optional<Slots>(std::move(slots));
 }
@@ -134,7 +134,7 @@ Status Slots::visit_stored(LogIndex first, LogIndex last,
       });
   if (!read) return read;
   if (!stopped && expected != last + 1) {
-    return corrupt(fmt::format("slot {} of the log is missing or is not what was written", expected));
+    return corrupt(fmt::format("slot {} of the log is missing or corrupt", expected));
   }
   return {};
 }

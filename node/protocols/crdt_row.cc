@@ -18,22 +18,25 @@ using Kind = CoreSetting::Kind;
 
 constexpr std::array<CoreSetting, 8> kCrdtSettings = {{
     {"registers", Kind::kWord, "last-writer",
-     "of writes at the same time the last wins, or all stay side by side: last-writer or siblings",
+     "resolve concurrent writes by keeping the last one (last-writer) or all of them (siblings)",
      "last-writer, siblings"},
     {.name = "heartbeat",
      .kind = Kind::kDuration,
      .usual = "100ms",
-     .help = "how often a node says what it has",
+     .help = "send the version vector to peers at this interval",
      .periodic = true},
-    {"push-interval", Kind::kDuration, "10ms", "a busy node sends its new updates together, once in so long"},
-    {"catch-up", Kind::kDuration, "300ms", "how long a request waits for what its client has seen elsewhere"},
-    {"clock-ahead-max", Kind::kDuration, "10m", "an update whose clock is further ahead waits"},
-    {"snapshot-keep", Kind::kCount, "10000", "updates of each node that are kept for those that lag",
+    {"push-interval", Kind::kDuration, "10ms", "under load, send new updates in batches at this interval"},
+    {"catch-up", Kind::kDuration, "300ms",
+     "let a request wait this long for updates that its client saw on another node"},
+    {"clock-ahead-max", Kind::kDuration, "10m",
+     "delay an update whose timestamp is more than this far ahead of the local clock"},
+    {"snapshot-keep", Kind::kCount, "10000", "retain this many updates of each node for peers that lag",
      "updates"},
-    {"snapshot-chunk-bytes", Kind::kCount, "262144", "of one message with a piece of the state", "bytes", 1,
-     kMessageBytesMax},
+    {"snapshot-chunk-bytes", Kind::kCount, "262144", "send the full state in chunks of this many bytes",
+     "bytes", 1, kMessageBytesMax},
     {"append-bytes-max", Kind::kCount, "1048576",
-     "of the updates in one message; a single larger one still goes", "bytes", 1, kMessageBytesMax},
+     "limit the updates in one message to this many bytes (a single larger update is still sent)", "bytes", 1,
+     kMessageBytesMax},
 }};
 
 crdt::CrdtConfig crdt_config(const CoreConfig& core) {
@@ -94,10 +97,10 @@ std::optional<MessageWords> read_crdt_message(std::string_view payload) {
 }
 
 constexpr std::array<CoveragePoint, 5> kCrdtCoverage = {{
-    {"update-waited", "an update that came before what it depends on"},
-    {"sent-again", "updates that were lost, and sent again"},
-    {"request-waited", "a client that had seen elsewhere what a node had not"},
-    {"state-sent", "a node that lagged too far for single updates"},
+    {"update-waited", "update arrived before its dependencies"},
+    {"sent-again", "lost updates resent"},
+    {"request-waited", "request waited for updates that its client saw elsewhere"},
+    {"state-sent", "lagging node needed the full state"},
     {"state-merged", "two states merged"},
 }};
 
@@ -106,9 +109,10 @@ constexpr std::array<CoveragePoint, 5> kCrdtCoverage = {{
 const ProtocolRow& crdt_row() {
   static const ProtocolRow row = {
       .name = "crdt",
-      .text = "replicated data types: every node takes reads and writes by itself, and they merge later",
-      .promise =
-          "causal consistency, and the same state everywhere in the end; any node that is reached serves",
+      .text =
+          "replicated data types: every node serves reads and writes locally, and the nodes merge their "
+          "states later",
+      .promise = "causal consistency and eventual convergence; every reachable node serves requests",
       .workload = "causal-register",
       .model = "causal-convergence",
       .powers = {.merges = true, .sessions = false},

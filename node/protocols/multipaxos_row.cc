@@ -18,30 +18,34 @@ using Kind = CoreSetting::Kind;
 using Subject = MessageWords::Subject;
 
 constexpr std::array<CoreSetting, 12> kMultiPaxosSettings = {{
-    {"read-mode", Kind::kWord, "read-index", "how a read is made linearizable: read-index, lease or log",
-     "read-index, lease, log"},
-    {"snapshot-every", Kind::kCount, "10000", "slots between snapshots", "entries"},
-    {"snapshot-keep", Kind::kCount, "1000", "slots kept behind the applied one", "entries"},
-    {"snapshot-chunk-bytes", Kind::kCount, "262144", "of one message of a snapshot", "bytes", 1,
-     kMessageBytesMax},
+    {"read-mode", Kind::kWord, "read-index",
+     "make reads linearizable by this method: read-index, lease or log", "read-index, lease, log"},
+    {"snapshot-every", Kind::kCount, "10000", "take a snapshot after this many slots", "entries"},
+    {"snapshot-keep", Kind::kCount, "1000", "keep this many applied slots in the log after a snapshot",
+     "entries"},
+    {"snapshot-chunk-bytes", Kind::kCount, "262144", "send snapshots in chunks of this many bytes", "bytes",
+     1, kMessageBytesMax},
     {"append-bytes-max", Kind::kCount, "1048576",
-     "of the commands in one message; a single larger one still goes", "bytes", 1, kMessageBytesMax},
-    {"election-timeout", Kind::kDuration, "1000ms", "without a leader for so long, a node goes for the lead"},
+     "limit the commands in one message to this many bytes (a single larger command is still sent)", "bytes",
+     1, kMessageBytesMax},
+    {"election-timeout", Kind::kDuration, "1000ms", "try to become the leader after this long without one"},
     {.name = "heartbeat",
      .kind = Kind::kDuration,
      .usual = "100ms",
-     .help = "how often a leader is heard",
+     .help = "send the leader's heartbeats at this interval",
      .periodic = true},
     {"clock-drift-max", Kind::kDuration, "100ms",
-     "how far clocks may part within an election timeout, for leases"},
+     "assume for leases that clocks drift apart by at most this much in one election timeout"},
     {"window", Kind::kCount, "256",
-     "slots that may be open at once; members change so many later (the same on all nodes)", "slots", 1,
-     32'768},
+     "allow this many open slots, and delay membership changes by as many (must be the same on all nodes)",
+     "slots", 1, 32'768},
     {"accept-quorum", Kind::kCount, "0",
-     "acceptors that choose a value; 0: a majority (the same on all nodes)", "nodes", 0, 64},
-    {"duel", Kind::kSwitch, "false", "for teaching: two nodes both want to lead, and nothing is ever chosen"},
-    {"open-bytes-max", Kind::kCount, "67108864", "of commands that are not chosen yet; more are refused",
-     "bytes", 1},
+     "choose a value once this many acceptors accept it, or a majority if 0 (must be the same on all nodes)",
+     "nodes", 0, 64},
+    {"duel", Kind::kSwitch, "false",
+     "for teaching: make two proposers pre-empt each other, so that nothing is ever chosen"},
+    {"open-bytes-max", Kind::kCount, "67108864",
+     "refuse new commands while this many bytes of commands are not yet chosen", "bytes", 1},
 }};
 
 multipaxos::ReadMode read_mode_of(std::string_view word) {
@@ -136,10 +140,10 @@ std::optional<MessageWords> read_multipaxos_message(std::string_view payload) {
 }
 
 constexpr std::array<CoveragePoint, 4> kMultiPaxosCoverage = {{
-    {"value-adopted", "a new leader proposed again what another had"},
-    {"gap-filled", "a gap before such a value filled with a no-op"},
-    {"behind-at-election", "a leader that first had to learn what was chosen"},
-    {"preempted", "a proposer that gave way to a higher ballot"},
+    {"value-adopted", "new leader re-proposed an earlier leader's value"},
+    {"gap-filled", "gap before a re-proposed value filled with a no-op"},
+    {"behind-at-election", "new leader had to learn chosen values first"},
+    {"preempted", "proposer pre-empted by a higher ballot"},
 }};
 
 }  // namespace
@@ -147,8 +151,12 @@ constexpr std::array<CoveragePoint, 4> kMultiPaxosCoverage = {{
 const ProtocolRow& multipaxos_row() {
   static const ProtocolRow row = {
       .name = "multipaxos",
-      .text = "Multi-Paxos: whoever a majority promises proposes in the slots of a log (Lamport, 2001)",
-      .promise = "linearizable while clocks drift little (read-mode lease) or always; a majority serves",
+      .text =
+          "Multi-Paxos: a leader with promises from a majority proposes values for the slots of a log "
+          "(Lamport, 2001)",
+      .promise =
+          "linearizability (with read-mode lease, only while clock drift is bounded); available while a "
+          "majority is connected",
       .workload = "register",
       .model = "linearizable",
       .powers = {.leader = true, .log = true, .transfer = true, .members = true, .majority = true},

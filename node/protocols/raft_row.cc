@@ -18,25 +18,28 @@ using Kind = CoreSetting::Kind;
 using Subject = MessageWords::Subject;
 
 constexpr std::array<CoreSetting, 11> kRaftSettings = {{
-    {"read-mode", Kind::kWord, "read-index", "how a read is made linearizable: read-index, lease or log",
-     "read-index, lease, log"},
-    {"snapshot-every", Kind::kCount, "10000", "entries between snapshots", "entries"},
-    {"snapshot-keep", Kind::kCount, "1000", "entries kept behind the applied one", "entries"},
-    {"snapshot-chunk-bytes", Kind::kCount, "262144", "of one message of a snapshot", "bytes", 1,
-     kMessageBytesMax},
+    {"read-mode", Kind::kWord, "read-index",
+     "make reads linearizable by this method: read-index, lease or log", "read-index, lease, log"},
+    {"snapshot-every", Kind::kCount, "10000", "take a snapshot after this many entries", "entries"},
+    {"snapshot-keep", Kind::kCount, "1000", "keep this many applied entries in the log after a snapshot",
+     "entries"},
+    {"snapshot-chunk-bytes", Kind::kCount, "262144", "send snapshots in chunks of this many bytes", "bytes",
+     1, kMessageBytesMax},
     {"append-bytes-max", Kind::kCount, "1048576",
-     "of the entries in one message; a single larger one still goes", "bytes", 1, kMessageBytesMax},
-    {"inflight-messages-max", Kind::kCount, "256", "of entries to a peer, unanswered", "messages", 1},
-    {"election-timeout", Kind::kDuration, "1000ms", "without a leader for so long, a follower stands"},
+     "limit the entries in one message to this many bytes (a single larger entry is still sent)", "bytes", 1,
+     kMessageBytesMax},
+    {"inflight-messages-max", Kind::kCount, "256",
+     "allow this many unacknowledged append messages to each peer", "messages", 1},
+    {"election-timeout", Kind::kDuration, "1000ms", "start an election after this long without a leader"},
     {.name = "heartbeat",
      .kind = Kind::kDuration,
      .usual = "100ms",
-     .help = "how often a leader is heard",
+     .help = "send the leader's heartbeats at this interval",
      .periodic = true},
-    {"pre-vote", Kind::kSwitch, "true", "ask before an election whether it can be won"},
-    {"check-quorum", Kind::kSwitch, "true", "a leader that hears from no majority steps down"},
+    {"pre-vote", Kind::kSwitch, "true", "run a pre-vote before each election"},
+    {"check-quorum", Kind::kSwitch, "true", "make a leader step down when it does not hear from a majority"},
     {"clock-drift-max", Kind::kDuration, "100ms",
-     "how far clocks may part within an election timeout, for leases"},
+     "assume for leases that clocks drift apart by at most this much in one election timeout"},
 }};
 
 raft::ReadMode read_mode_of(std::string_view word) {
@@ -143,8 +146,10 @@ std::optional<MessageWords> read_raft_message(std::string_view payload) {
 const ProtocolRow& raft_row() {
   static const ProtocolRow row = {
       .name = "raft",
-      .text = "Raft: a leader that a majority elected replicates a log (Ongaro and Ousterhout, 2014)",
-      .promise = "linearizable while clocks drift little (read-mode lease) or always; a majority serves",
+      .text = "Raft: a leader elected by a majority replicates a log (Ongaro and Ousterhout, 2014)",
+      .promise =
+          "linearizability (with read-mode lease, only while clock drift is bounded); available while a "
+          "majority is connected",
       .workload = "register",
       .model = "linearizable",
       .powers = {.leader = true, .log = true, .transfer = true, .members = true, .majority = true},

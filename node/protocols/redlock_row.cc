@@ -13,16 +13,17 @@ using Kind = CoreSetting::Kind;
 
 constexpr std::array<CoreSetting, 3> kRedlockSettings = {{
     {"durability", Kind::kWord, "sync",
-     "a lock is synced before it is granted, written without a sync, or kept in memory",
+     "sync a lock to disk before granting it (sync), write it without a sync (no-sync), or keep it in memory "
+     "(none)",
      "sync, no-sync, none"},
-    {"expiry-clock", Kind::kWord, "monotonic",
-     "the clock by which locks expire: monotonic, or wall as in Redis", "monotonic, wall"},
-    {"restart-delay", Kind::kDuration, "0s", "a server grants no lock for so long after its start"},
+    {"expiry-clock", Kind::kWord, "monotonic", "expire locks by this clock: monotonic, or wall as in Redis",
+     "monotonic, wall"},
+    {"restart-delay", Kind::kDuration, "0s", "grant no lock for this long after a start"},
 }};
 
 constexpr std::array<CoveragePoint, 2> kRedlockCoverage = {{
-    {"lock-expired", "a lock that expired before it was released"},
-    {"write-refused", "a fencing token that a copy of the resource refused"},
+    {"lock-expired", "lock expired before it was released"},
+    {"write-refused", "fencing token rejected by a copy of the resource"},
 }};
 
 redlock::ServerConfig redlock_config(const CoreConfig& core) {
@@ -61,7 +62,8 @@ const ProtocolRow& redlock_row() {
       .name = "redlock",
       .text = "independent lock servers: a client holds a lock while a majority has granted it",
       .promise =
-          "one holder at a time while clocks keep pace and servers remember; with fencing no lost update",
+          "mutual exclusion while clock drift is bounded and servers keep their locks; with fencing, no lost "
+          "updates",
       .workload = "lock",
       .model = "lock-harm",
       .powers = {.majority = true, .sessions = false, .locks = true},

@@ -18,7 +18,7 @@ using Kind = CoreSetting::Kind;
 constexpr std::array<CoreSetting, 8> kServiceSettings = {{
     {"workers", Kind::kCount, "16", "serve this many requests at a time on each node", "workers", 1, 100'000},
     {"service-time", Kind::kWord, "5ms", "hold a worker for this mean time, such as 5ms or 5ms,n1=10ms"},
-    {"service-law", Kind::kWord, "exponential", "draw service times from this distribution",
+    {"service-law", Kind::kWord, "exponential", "take service times from this distribution",
      "exponential, fixed"},
     {"drop-expired", Kind::kSwitch, "false", "drop a queued request when its sender's timeout has passed"},
     {"calls", Kind::kWord, "all>n1", "call other nodes, such as n1>n3,n2>n3? (? is optional), or none"},
@@ -28,7 +28,7 @@ constexpr std::array<CoreSetting, 8> kServiceSettings = {{
 }};
 
 constexpr std::array<CoveragePoint, 1> kServicePoints = {
-    {{"request-repeated", "a write came twice or late"}}};
+    {{"request-repeated", "write arrived twice or late"}}};
 
 /// The settings that are written once for all nodes.
 struct Cluster {
@@ -126,8 +126,8 @@ const ProtocolRow& service_row() {
       .name = "service",
       .text = "servers with workers, a queue, calls to other nodes and a cache, without replication",
       .promise =
-          "each key is linearizable if all requests reach one store and no node caches or shares reads; "
-          "nothing about availability or latency",
+          "each key is linearizable if all requests reach one store and no node caches or shares reads; no "
+          "guarantee of availability or latency",
       .workload = "register",
       .model = "linearizable",
       .settings = kServiceSettings,

@@ -79,7 +79,7 @@ std::string allowed_values(const CoreSetting& setting) {
     case Kind::kWord:
       break;
   }
-  return setting.values.empty() ? "a list with commas" : std::string(setting.values);
+  return setting.values.empty() ? "a comma-separated list" : std::string(setting.values);
 }
 
 const CoreSetting* find_setting(std::span<const CoreSetting> settings, std::string_view name) {
@@ -112,12 +112,12 @@ Result<Duration> parse_node_duration(std::string_view text) {
   constexpr Duration kLongestSetting = seconds(1'000'000'000);
   if (Result<Duration> length = parse_duration(text); length.ok() && *length <= kLongestSetting)
     return length;
-  return invalid_argument(fmt::format("'{}' is no duration; write 250us, 100ms, 5s or 2m", text));
+  return invalid_argument(fmt::format("'{}' is not a duration. Write 250us, 100ms, 5s or 2m", text));
 }
 
 Result<std::uint64_t> parse_count(std::string_view text) {
   if (Result<std::uint64_t> count = parse_whole_number(text); count.ok()) return count;
-  return invalid_argument(fmt::format("'{}' is no whole number", text));
+  return invalid_argument(fmt::format("'{}' is not a whole number", text));
 }
 
 Result<bool> parse_switch(std::string_view text) {

@@ -10,7 +10,7 @@
 namespace ordeal {
 namespace {
 
-constexpr std::array<CoveragePoint, 1> kSingleCopyPoints = {{{"request-repeated", "a request came twice"}}};
+constexpr std::array<CoveragePoint, 1> kSingleCopyPoints = {{{"request-repeated", "request arrived twice"}}};
 
 Result<std::unique_ptr<Protocol>> make_single_copy_core(const CoreConfig& core, const StoreView& store,
                                                         LogIndex /*applied*/, Now /*now*/, Rng& rng) {
@@ -39,8 +39,9 @@ std::optional<MessageWords> read_single_copy_message(std::string_view payload) {
 const ProtocolRow& single_copy_row() {
   static const ProtocolRow row = {
       .name = "single-copy",
-      .text = "each key lives on one node, which the others ask: no leader, no term, no log",
-      .promise = "each key is linearizable, and served while its node is up and reached",
+      .text =
+          "each key is stored on one node, and the others forward requests to it (no leader, term or log)",
+      .promise = "each key is linearizable, and available while its node is up and reachable",
       .workload = "register",
       .model = "linearizable",
       .example = true,

@@ -201,7 +201,7 @@ void Core::fail_storage(const Error& error) {
   refuse_all(arrived_reads_, RefusalCode::kNoLeader);
   refuse_all(arrived_writes_, RefusalCode::kNoLeader);
   failed_ = true;
-  event("storage-error", "this node takes no further part: " + error.message);
+  event("storage-error", "this node stops participating: " + error.message);
 }
 
 bool Core::survives(const Status& status) {

@@ -66,7 +66,7 @@ void Core::start_election(bool transfer) {
   vote_ = config_.self;
   persist_hard_state();
   reset_election_timer();
-  event("election-started", fmt::format("{} stands in term {}", node_name(config_.self), term_));
+  event("election-started", fmt::format("{} runs for term {}", node_name(config_.self), term_));
   votes_.clear();
   own_vote_ = last_write();
   // The requests wait for the disk too. Otherwise: 1. ask for votes with a log whose end is not durable; 2.

@@ -12,8 +12,8 @@ bool Core::hear_leader(NodeId from) {
   // Called in the sender's term. Two leaders in one term cannot be; when a planted bug makes them, the log
   // must show it, not a crash.
   if (lead_ || (leader_ != kNoNode && leader_ != from)) {
-    event("two-leaders",
-          fmt::format("{} claims to lead term {} beside {}", node_name(from), term_, node_name(leader_)));
+    event("two-leaders", fmt::format("{} claims to lead term {}, which {} already leads", node_name(from),
+                                     term_, node_name(leader_)));
     return false;
   }
   if (leader_ != from || role_ != Role::kFollower) follow(term_, from);
@@ -83,8 +83,9 @@ bool Core::link_entries(NodeId from, Append& m, std::size_t fresh) {
     chain = m.entries[i].chain;
   }
   if (chain == m.chain) return true;
-  event("chain-mismatch", fmt::format("entries up to {} from {} are not what that leader has; not taken",
-                                      m.prev_index + m.entries.size(), node_name(from)));
+  event("chain-mismatch",
+        fmt::format("rejected entries up to {} from {}, because they differ from that leader's log",
+                    m.prev_index + m.entries.size(), node_name(from)));
   ++malformed_;
   return false;
 }

@@ -22,12 +22,11 @@ std::optional<Violation> check_transition(const Inspection& before, const Inspec
                      fmt::format("{} went from term {} to {}", name(), before.term, after.term));
   }
   if (after.commit < before.commit) {
-    return violation("monotonicity", fmt::format("{} took its commit index back from {} to {}", name(),
+    return violation("monotonicity", fmt::format("{} lowered its commit index from {} to {}", name(),
                                                  before.commit, after.commit));
   }
   if (after.start.index < before.start.index || after.applied < before.applied) {
-    return violation("monotonicity",
-                     fmt::format("{} went back behind what it had compacted or applied", name()));
+    return violation("monotonicity", fmt::format("{} lowered its compacted or applied index", name()));
   }
   if (after.term == before.term && before.vote != kNoNode && after.vote != before.vote) {
     return violation("monotonicity", fmt::format("{} changed its vote in term {} from {} to {}", name(),
@@ -81,10 +80,11 @@ std::optional<Violation> ClusterInvariants::check_return(const Known& known, con
   const bool there = known.seen.last.index >= promised.index &&
                      (promised.chain == 0 || holds(known, promised.index, promised.chain));
   if (there) return std::nullopt;
-  return violation("durability",
-                   fmt::format("{} comes back without entry {}, which it had called durable; it has {} to {}",
-                               node_name(known.seen.node), promised.index, known.seen.start.index + 1,
-                               known.seen.last.index));
+  return violation(
+      "durability",
+      fmt::format("{} restarted without entry {}, which it had reported as durable. It has entries {} to {}",
+                  node_name(known.seen.node), promised.index, known.seen.start.index + 1,
+                  known.seen.last.index));
 }
 
 void ClusterInvariants::stopped(NodeId node) {
@@ -147,10 +147,10 @@ std::optional<Violation> ClusterInvariants::check_mark(NodeId node, const Mark& 
   for (const auto& [term, chain] : known) {
     if (term != mark.term) continue;
     if (chain == mark.chain) return std::nullopt;
-    return violation("log-matching",
-                     fmt::format("entry {} of term {} at {} differs from another node's, or what is "
-                                 "before it does",
-                                 mark.index, mark.term, node_name(node)));
+    return violation(
+        "log-matching",
+        fmt::format("entry {} of term {} at {}, or an entry before it, differs from another node's",
+                    mark.index, mark.term, node_name(node)));
   }
   known.emplace_back(mark.term, mark.chain);
   return std::nullopt;
@@ -187,7 +187,7 @@ std::optional<Violation> ClusterInvariants::check_commit(const Known& known, Log
     Committed& committed = committed_[index.value()];
     if (committed.chain && *committed.chain != *chain) {
       return violation("state-machine-safety",
-                       fmt::format("{} commits another entry at {} than was committed before",
+                       fmt::format("{} commits a different entry at {} than was committed before",
                                    node_name(node.node), index));
     }
     if (!committed.chain) committed = {*chain, node.term};
@@ -238,7 +238,7 @@ std::optional<Violation> ClusterInvariants::check_quorum(const Known& leader,
     }
     if (copies > half->size() / 2) continue;
     return violation("quorum-durability",
-                     fmt::format("{} commits entry {}, which is on {} disks of {}",
+                     fmt::format("{} commits entry {}, which is durable on only {} of {} nodes",
                                  node_name(leader.seen.node), index, copies, half->size()));
   }
   return std::nullopt;

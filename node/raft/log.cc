@@ -16,8 +16,8 @@ std::uint64_t footprint(const Entry& entry) {
 
 Error corrupt(std::string message) {
   return Error{ErrorCode::kCorruption, message +
-                                           "; do not start this replica from this data: remove it from the "
-                                           "cluster and add it again empty"};
+                                           ". Do not start this replica from this data. Remove it from the "
+                                           "cluster, and add it again with an empty directory"};
 }
 
 }  // namespace
@@ -31,7 +31,7 @@ Result<std::optional<Log>> Log::open(const StoreView& store, std::uint64_t cache
 
   Decoder in(**record);
   LogStart start = decode_log_start(in);
-  if (!in.finished()) return corrupt("the record of the log's beginning does not parse");
+  if (!in.finished()) return corrupt("the record of the log's start cannot be decoded");
 
   Log log(store, cache_bytes_max);
   log.begin_at(std::move(start));
@@ -41,8 +41,9 @@ Result<std::optional<Log>> Log::open(const StoreView& store, std::uint64_t cache
         const std::optional<LogIndex> index = parse_entry_key(key);
         std::optional<Entry> entry = index ? decode_entry(*index, value) : std::nullopt;
         admitted =
-            entry ? log.admit_stored(*entry)
-                  : Status(corrupt(fmt::format("the log record after entry {} does not parse", log.last_)));
+            entry
+                ? log.admit_stored(*entry)
+                : Status(corrupt(fmt::format("the log record after entry {} cannot be decoded", log.last_)));
         if (!admitted) return false;
         log.admit(std::move(*entry));
         log.trim_cache();
@@ -58,15 +59,15 @@ Status Log::admit_stored(const Entry& entry) const {
     return corrupt(fmt::format("the log has entry {} after entry {}", entry.index, last_));
   }
   if (entry.term < last_term()) {
-    return corrupt(
-        fmt::format("entry {} has term {}, the one before it {}", entry.index, entry.term, last_term()));
+    return corrupt(fmt::format("entry {} has term {}, but the previous entry has term {}", entry.index,
+                               entry.term, last_term()));
   }
   if (entry.chain != link(last_chain_, entry)) {
     return corrupt(
         fmt::format("entry {} does not follow from the entries before it (its chain differs)", entry.index));
   }
   if (entry.kind == EntryKind::kConfiguration && !decode_configuration(std::string_view(entry.data))) {
-    return corrupt(fmt::format("the configuration in entry {} does not parse", entry.index));
+    return corrupt(fmt::format("the configuration in entry {} cannot be decoded", entry.index));
   }
   return {};
 }
@@ -153,7 +154,7 @@ Status Log::visit_stored(LogIndex first, LogIndex last,
                                    });
   if (!read) return read;
   if (!stopped && expected != last + 1) {
-    return corrupt(fmt::format("entry {} of the log is missing or is not what was written", expected));
+    return corrupt(fmt::format("entry {} of the log is missing or corrupt", expected));
   }
   return {};
 }

@@ -12,20 +12,20 @@ namespace {
 
 /// Why a node cannot run like this, or success.
 Status verify(const RaftConfig& config) {
-  if (config.self == kNoNode) return invalid_argument("self: node ids are counted from 1");
+  if (config.self == kNoNode) return invalid_argument("self: node ids start at 1");
   std::vector<NodeId> voters = config.voters;
   std::sort(voters.begin(), voters.end());
   if (std::adjacent_find(voters.begin(), voters.end()) != voters.end())
-    return invalid_argument("voters: a node is named twice");
-  if (!voters.empty() && voters.front() == kNoNode)
-    return invalid_argument("voters: node ids are counted from 1");
+    return invalid_argument("voters: a node is listed twice");
+  if (!voters.empty() && voters.front() == kNoNode) return invalid_argument("voters: node ids start at 1");
   if (config.heartbeat <= Duration{}) return invalid_argument("heartbeat: must be positive");
   if (config.election_timeout < config.heartbeat * 2) {
     return invalid_argument(
-        "election_timeout: must be at least two heartbeats, else every delay is an election");
+        "election_timeout: must be at least two heartbeats, or every delay would start an election");
   }
   if (config.read_mode == ReadMode::kLease && config.clock_drift_max >= config.election_timeout) {
-    return invalid_argument("clock_drift_max: must be less than election_timeout, else no lease ever holds");
+    return invalid_argument(
+        "clock_drift_max: must be less than election_timeout, or no lease would ever be valid");
   }
   if (config.clock_drift_max < Duration{}) return invalid_argument("clock_drift_max: must not be negative");
   if (config.forward_timeout <= Duration{}) return invalid_argument("forward_timeout: must be positive");
@@ -51,8 +51,8 @@ Result<HardState> read_hard_state(const StoreView& store) {
   const std::optional<HardState> state = decode_hard_state(**record);
   if (!state)
     return Error{ErrorCode::kCorruption,
-                 "the record of term and vote does not parse; this replica must not "
-                 "vote again: remove it from the cluster and add it again empty"};
+                 "the stored term and vote cannot be decoded, so this replica must not vote again. Remove it "
+                 "from the cluster, and add it again with an empty directory"};
   return *state;
 }
 
@@ -65,21 +65,20 @@ Result<Core::Recovered> recover(const RaftConfig& config, const StoreView& store
   if (!log->has_value()) {
     if (applied != LogIndex{} || *hard_state != HardState{}) {
       return Error{ErrorCode::kCorruption,
-                   "the store has a state or a term but no log: it is not this protocol's, or "
-                   "the log was removed"};
+                   "the store has a state or a term but no log. It belongs to another protocol, or the log "
+                   "was removed"};
     }
     *log = Log::create(store, config.cache_bytes_max, normalized({config.voters, {}, {}}), first_writes);
   }
   if (applied < (*log)->start().index || applied > (*log)->last_index()) {
     return Error{
         ErrorCode::kCorruption,
-        fmt::format(
-            "the state is that after entry {}, the log has entries {} to {}: they do not belong together",
-            applied, (*log)->first_index(), (*log)->last_index())};
+        fmt::format("the state is at entry {}, but the log has entries {} to {}. They do not belong together",
+                    applied, (*log)->first_index(), (*log)->last_index())};
   }
   if ((*log)->last_term() > hard_state->term) {
     return Error{ErrorCode::kCorruption,
-                 fmt::format("the log has entries of term {}, but term {} is on record", (*log)->last_term(),
+                 fmt::format("the log has entries of term {}, but the stored term is {}", (*log)->last_term(),
                              hard_state->term)};
   }
   return Core::Recovered{std::move(**log), *hard_state, applied, std::move(first_writes)};

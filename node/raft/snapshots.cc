@@ -87,7 +87,7 @@ void Core::retry_snapshots() {
     }
   }
   for (const NodeId node : hopeless) {
-    event("snapshot-abandoned", fmt::format("{} does not take the snapshot", node_name(node)));
+    event("snapshot-abandoned", fmt::format("{} does not accept the snapshot", node_name(node)));
     stop_snapshot(node, LogIndex{});
   }
 }

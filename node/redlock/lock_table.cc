@@ -30,7 +30,7 @@ Status LockTable::load(const StoreView& store) {
                                sound = in.finished();
                                return sound;
                              });
-  if (!sound) return Error{ErrorCode::kCorruption, "the record of a lock does not decode"};
+  if (!sound) return Error{ErrorCode::kCorruption, "the stored record of a lock cannot be decoded"};
   return status;
 }
 

@@ -96,7 +96,7 @@ class Server : public Protocol {
 Result<std::unique_ptr<Protocol>> make_server(const ServerConfig& config, const StoreView& store, Now now) {
   for (const std::string& id : config.plants) {
     if (std::ranges::none_of(plants(), [&](const Plant& plant) { return plant.id == id; }))
-      return invalid_argument(fmt::format("redlock has no planted bug {}; there are {} to {}", id,
+      return invalid_argument(fmt::format("redlock has no planted bug {}; allowed: {} to {}", id,
                                           plants().front().id, plants().back().id));
   }
   const auto planted = [&](const char* id) { return std::ranges::count(config.plants, id) > 0; };

@@ -17,8 +17,8 @@ namespace ordeal::single_copy {
 namespace {
 
 constexpr std::array<Plant, 1> kPlants = {{
-    {"E1", "single-copy", "an operation is answered when its write is in memory, not when it is on the disk",
-     "power loss", "linearizability", "text"},
+    {"E1", "single-copy", "a node acknowledges a write before it is durable", "power loss", "linearizability",
+     "textbook mistake"},
 }};
 constexpr std::string_view kCountKey = "count";  // commands that changed the state: the versions of values
 constexpr Duration kIdle = seconds(1);
@@ -116,7 +116,7 @@ class SingleCopy : public Protocol {
   void hear(const PeerMessage& message, Output& out) {
     auto decoded = decode_message(message.payload);
     if (!decoded) {
-      out.events.push_back({"message-dropped", "a message that makes no sense"});
+      out.events.push_back({"message-dropped", "received a malformed message"});
     } else if (auto* ask = std::get_if<Ask>(&*decoded)) {
       tasks_.push_back({message.from, {}, std::move(*ask)});
     } else if (auto& tell = std::get<Tell>(*decoded); tell.life == life_) {
@@ -140,7 +140,8 @@ class SingleCopy : public Protocol {
         const auto first =
             kv::note_request(store_, {task.from, task.ask.life, task.ask.number, task.ask.floor}, batch);
         if (!first.ok()) return first.error();
-        if (!*first) return out.events.push_back({"request-repeated", "a request came again"}), Status();
+        if (!*first)
+          return out.events.push_back({"request-repeated", "received a duplicate request"}), Status();
       }
       auto applied = kv_->apply(store_, ++count_, task.ask.command);
       if (!applied.ok()) return applied.error();
@@ -184,11 +185,11 @@ std::optional<Message> decode_message(std::string_view payload) {
 
 Result<std::unique_ptr<Protocol>> make_single_copy(Config config, const StoreView& store, Rng& rng) {
   if (std::find(config.nodes.begin(), config.nodes.end(), config.self) == config.nodes.end())
-    return invalid_argument("the nodes of single-copy are fixed, and this one is not among them");
+    return invalid_argument("single-copy has a fixed membership, and this node is not a member");
   for (const std::string& plant : config.plants) {
     if (plant != kPlants[0].id)
       return invalid_argument(
-          fmt::format("single-copy has no planted bug {}; there is {}", plant, kPlants[0].id));
+          fmt::format("single-copy has no planted bug {}; allowed: {}", plant, kPlants[0].id));
   }
   const auto count = store.get(Space::kLog, kCountKey);
   if (!count.ok()) return count.error();

@@ -15,11 +15,9 @@ namespace {
 
 constexpr int kBadArguments = 254;
 constexpr const char* kUsage =
-    "Usage: ordeal-supervisor --task FILE --pid-file FILE\n"
-    "Runs the processes that the task names, and starts them again at SIGUSR1 when they are gone. `ordeal "
-    "run`\n"
-    "writes the task; SIGTERM stops all.\n"
-    "With --orders FILE alone it becomes the command that `ordeal run` has written for a pod.\n";
+    "Usage: ordeal-supervisor --task FILE --pid-file FILE\nRun the processes that the task file lists. "
+    "`ordeal run` writes that file.\nSIGUSR1 restarts processes that have exited. SIGTERM stops all of "
+    "them.\nWith only --orders FILE, execute the command that `ordeal run` wrote for a pod.\n";
 
 void run(const std::string& file) {
   std::ifstream stream(file);
@@ -62,7 +60,7 @@ int main(int argc, char** argv) {
     *into = argv[++i];
   }
   if (task.empty() || pid_file.empty()) {
-    std::fprintf(stderr, "ordeal-supervisor: --task and --pid-file are needed\n%s", kUsage);
+    std::fprintf(stderr, "ordeal-supervisor: --task and --pid-file are required\n%s", kUsage);
     return kBadArguments;
   }
   return ordeal::supervisor::supervise(

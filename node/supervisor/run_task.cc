@@ -46,7 +46,7 @@ class Runner {
     for (const int signal : {SIGCHLD, SIGTERM, SIGINT}) sigaddset(&signals_, signal);
     sigprocmask(SIG_BLOCK, &signals_, nullptr);
     if (!task_.user.empty() && !(user_ = find_user(task_.user)))
-      return refuse("there is no user " + task_.user + " on this node");
+      return refuse("unknown user " + task_.user + " on this node");
     if (const std::string problem = prepare(); !problem.empty()) return refuse(problem);
     const bool first = !task_.started_note.empty() && access(task_.started_note.c_str(), F_OK) != 0;
     if (first && !take_steps(task_.before_first_start)) return end_all(kExitStepFailed);
@@ -81,7 +81,7 @@ class Runner {
     std::error_code error;
     if (!task_.folder.empty()) {
       std::filesystem::create_directories(task_.folder, error);
-      if (error) return "cannot make " + task_.folder + ": " + error.message();
+      if (error) return "cannot create " + task_.folder + ": " + error.message();
       if (const std::string problem = give(task_.folder); !problem.empty()) return problem;
     }
     for (const auto& [path, text, mode] : task_.files) {
@@ -101,7 +101,7 @@ class Runner {
 
   [[nodiscard]] std::string give(const std::string& path) const {
     if (!user_ || chown(path.c_str(), user_->uid, user_->gid) == 0) return {};
-    return "cannot give " + path + " to " + task_.user + ": " + std::strerror(errno);
+    return "cannot change the owner of " + path + " to " + task_.user + ": " + std::strerror(errno);
   }
 
   bool take_steps(const std::vector<Step>& steps) {
@@ -118,7 +118,7 @@ class Runner {
       const timespec second{1, 0};
       for (int signal = 1; signal != 0 && !ended_;) signal = wait_for_signal(&second);
     }
-    std::fprintf(stderr, "%s failed for %d s; %s has what it said\n", step.command.front().c_str(),
+    std::fprintf(stderr, "%s kept failing for %d s. Its output is in %s\n", step.command.front().c_str(),
                  task_.step_seconds, task_.steps_log.c_str());
     return false;
   }
@@ -145,7 +145,7 @@ class Runner {
       if (it == processes_.end()) continue;
       if (!ended_) {
         ended_ = status;
-        std::fprintf(stderr, "%s ended by itself with %s %d\n", it->name.c_str(),
+        std::fprintf(stderr, "%s exited unexpectedly with %s %d\n", it->name.c_str(),
                      WIFSIGNALED(status) ? "signal" : "exit code",
                      WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
         // Marked for who looks into our own log for the reason.

@@ -121,7 +121,8 @@ class Supervisor {
     reap();
     while (note_.replica != 0) {
       if (sigtimedwait(&child, nullptr, &limit) < 0 && errno == EAGAIN) {
-        supervision_.log("replica " + std::to_string(note_.replica) + " does not stop; it is killed");
+        supervision_.log("replica " + std::to_string(note_.replica) +
+                         " did not stop in time and is being killed");
         kill(static_cast<pid_t>(note_.replica), SIGKILL);
       }
       reap();

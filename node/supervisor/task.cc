@@ -66,8 +66,8 @@ Task task_of(const json::object& object) {
 ReadTask read_task(const std::string& text) {
   try {
     ReadTask read{task_of(json::parse(text).as_object()), {}};
-    if (read.task.processes.empty()) read.problem = "it names no process";
-    if (signal_number(read.task.stop) == 0) read.problem = "no signal is called " + read.task.stop;
+    if (read.task.processes.empty()) read.problem = "the task lists no process";
+    if (signal_number(read.task.stop) == 0) read.problem = "unknown signal " + read.task.stop;
     return read;
   } catch (const std::exception& error) {
     return {{}, error.what()};
@@ -84,7 +84,7 @@ std::string read_orders(const std::string& text, Orders& orders) {
     each(object, "copies", [&](const json::value& item) {
       orders.copies.emplace_back(text_of(item.as_object(), "from"), text_of(item.as_object(), "to"));
     });
-    return orders.command.empty() ? "it names no command" : "";
+    return orders.command.empty() ? "a process has no command" : "";
   } catch (const std::exception& error) {
     return error.what();
   }

@@ -48,12 +48,12 @@ TEST_F(HostileStart, OnABusyPortIsRefusedBeforeThereIsData) {
   const BusyPort busy;
   const std::uint16_t free = free_ports(1)[0];
   const std::string taken = "127.0.0.1:" + std::to_string(busy.port());
-  expect_no_start(
-      node_command(1, directory_.path(), {busy.port(), free}), kUnavailable,
-      "cannot listen for clients on " + taken + ": Address already in use; free it or give another --listen");
+  expect_no_start(node_command(1, directory_.path(), {busy.port(), free}), kUnavailable,
+                  "cannot listen for clients on " + taken +
+                      ": Address already in use. Free the port, or change --listen");
   expect_no_start(node_command(1, directory_.path(), {free, busy.port()}), kUnavailable,
                   "cannot listen for peers on " + taken +
-                      ": Address already in use; free it or give another --peer-listen");
+                      ": Address already in use. Free the port, or change --peer-listen");
   EXPECT_FALSE(fs::exists(directory_.path() + "/n1"));
   expect_no_start({"ordeal-agent", "--node", "n1", "--listen", taken, "--token-file",
                    directory_.write("token", "open-sesame\n"), "--pid-file", directory_.path() + "/nobody",
@@ -74,19 +74,19 @@ TEST_F(HostileStart, WithBadSettingsIsRefusedBeforeThereIsData) {
   const std::vector<Row> rows = {
       {"elections faster than heartbeats",
        {"--election-timeout", "199ms", "--heartbeat", "100ms"},
-       "election_timeout: must be at least two heartbeats, else every delay is an election"},
+       "election_timeout: must be at least two heartbeats, or every delay would start an election"},
       {"no heartbeat", {"--heartbeat", "0ms"}, "heartbeat: must be positive"},
       {"no snapshots", {"--snapshot-every", "0"}, "snapshot_every: must be positive"},
-      {"voter twice", {"--voter", "n1", "--voter", "n1"}, "voters: a node is named twice"},
+      {"voter twice", {"--voter", "n1", "--voter", "n1"}, "voters: a node is listed twice"},
       {"unknown flag", {"--warp", "9"}, "--warp"},
       {"unknown key in the file",
        {"--config", unknown},
-       "unknown.yaml:3: unknown setting 'warp'; allowed are id"},
+       "unknown.yaml:3: unknown setting 'warp'; allowed: id"},
       {"bad value in the file",
        {"--config", mistyped},
-       "mistyped.yaml:2: voter: '7' is no node name; write n1"},
+       "mistyped.yaml:2: voter: '7' is not a node name. Write n1"},
       {"no clients", {"--clients-max", "0"}, "--clients-max must be at least 1"},
-      {"no time to be idle", {"--idle-timeout", "0s"}, "--idle-timeout must be longer than nothing"},
+      {"no time to be idle", {"--idle-timeout", "0s"}, "--idle-timeout must be greater than zero"},
   };
   for (const Row& row : rows) {
     SCOPED_TRACE(row.name);
@@ -109,10 +109,10 @@ TEST_F(HostileStart, WithDataOfAnotherIsRefused) {
     if (word == "hostile") word = "another";
   }
   expect_no_start(other_cluster, kArguments,
-                  "belongs to hostile/n1, this node is another/n1; give another --data");
+                  "belongs to hostile/n1, but this node is another/n1. Use another --data");
   fs::rename(directory_.path() + "/n1", directory_.path() + "/n2");
   expect_no_start(node_command(2, directory_.path(), free_ports(4)), kArguments,
-                  "belongs to hostile/n1, this node is hostile/n2; give another --data");
+                  "belongs to hostile/n1, but this node is hostile/n2. Use another --data");
 }
 
 TEST_F(HostileStart, WithDataInUseIsRefused) {
@@ -127,7 +127,7 @@ TEST_F(HostileStart, WhereNothingCanBeWrittenIsRefused) {
   make_data(directory_.path());
   const std::string file = directory_.write("file", "");
   expect_no_start(node_command(1, file, free_ports(2)), kUnavailable,
-                  "cannot make data directory " + file + "/n1: IO error: While mkdir if missing: " + file +
+                  "cannot create data directory " + file + "/n1: IO error: While mkdir if missing: " + file +
                       "/n1: Not a directory");
   const auto mounted = Mounted::read_only(directory_.path());
   // Not "damaged, remove it": there is nothing wrong with the data.
@@ -141,7 +141,7 @@ TEST_F(HostileStart, OnADiskThatIsFullIsRefused) {
   const Mounted disk(directory_.path() + "/disk", 96);
   disk.fill(0);
   expect_no_start(node_command(1, directory_.path() + "/disk", free_ports(2)), kUnavailable,
-                  "/disk/n1; free some and start again");
+                  "/disk/n1. Free some space and start again");
   disk.make_room();
   make_data(directory_.path() + "/disk");
 }

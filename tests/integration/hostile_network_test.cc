@@ -102,9 +102,9 @@ const std::string& hidden() {
 
 Rows bad_requests() {
   return {
-      {"unknown path", http("GET", "/v2/nothing"), 404, "no such route; see docs/formats/node-api.md"},
+      {"unknown path", http("GET", "/v2/nothing"), 404, "unknown route. See docs/formats/node-api.md"},
       {"wrong method", http("PATCH", "/v1/kv/x"), 405, "Allow: GET, HEAD, PUT, DELETE"},
-      {"unknown method", http("BREW", "/v1/txn"), 405, "this route takes POST"},
+      {"unknown method", http("BREW", "/v1/txn"), 405, "this route allows only POST"},
       {"key over the limit", http("GET", "/v1/kv/" + std::string(1025, 'k')), 400,
        "at most 1024 are allowed"},
       {"no key", http("GET", "/v1/kv/"), 400, "a key is empty"},
@@ -112,7 +112,7 @@ Rows bad_requests() {
       {"percent-escape cut off", http("GET", "/v1/kv/a%4"), 400, "the key is not percent-encoded"},
       {"parameter that is no UTF-8", http("PUT", "/v1/kv/x?\xff\xfe=1"), 400,
        "unknown parameter '?'; allowed"},
-      {"session without sequence", http("PUT", "/v1/kv/x?session=1", "v"), 400, "come together"},
+      {"session without sequence", http("PUT", "/v1/kv/x?session=1", "v"), 400, "must be given together"},
       {"session that is no number", http("PUT", "/v1/kv/x?session=-1&sequence=1"), 400,
        "'session' must be a whole number"},
       {"value over 1 MiB", http("PUT", "/v1/kv/x", std::string(1024 * 1024 + 1, 'v')), 413,
@@ -126,18 +126,18 @@ Rows bad_requests() {
 
 Rows bad_bodies() {
   return {
-      {"no JSON", txn("steps: []"), 400, "the body is no JSON"},
-      {"JSON of another shape", txn("[]"), 400, "the body is no JSON object"},
+      {"no JSON", txn("steps: []"), 400, "the body is not valid JSON"},
+      {"JSON of another shape", txn("[]"), 400, "the body is not a JSON object"},
       {"steps of another shape", txn(R"({"steps":5})"), 400, "'steps' must be an array"},
       {"unknown member", txn(R"({"steps":[],"speed":1})"), 400,
-       "unknown member 'speed'; allowed are session, sequence, token, steps"},
+       "unknown member 'speed'; allowed: session, sequence, token, steps"},
       {"missing key", step(R"("op":"get")"), 400, "a step has no 'key'"},
       {"unknown op", step(R"("op":"frob","key":"x")"), 400,
        "'op' must be get, put, delete, cas, append, add or remove"},
       {"key over the limit in JSON", step(R"("op":"get","key":")" + std::string(1025, 'k') + '"'), 400,
        "a key has 1025 bytes, at most 1024 are allowed"},
-      {"bad base64", step(R"("op":"get","key":{"base64":"@@@"})"), 400, "'key' is no base64"},
-      {"invalid UTF-8", step("\"op\":\"get\",\"key\":\"\xff\xfe\""), 400, "the body is no JSON"},
+      {"bad base64", step(R"("op":"get","key":{"base64":"@@@"})"), 400, "'key' is not valid base64"},
+      {"invalid UTF-8", step("\"op\":\"get\",\"key\":\"\xff\xfe\""), 400, "the body is not valid JSON"},
       {"deep JSON", txn(times(100'000, "[")), 400, "too deep"},
       {"something after the JSON", txn(R"({"steps":[{"op":"get","key":"x"}]} more)"), 400, "extra data"},
       {"no steps", txn(R"({"steps":[]})"), 400, "the command has no steps"},
@@ -147,9 +147,9 @@ Rows bad_bodies() {
       {"cas expects a number", step(R"("op":"cas","key":"x","expected":5,"value":"6")"), 400,
        "'expected' must be a string"},
       {"cas by version", step(R"("op":"cas","key":"x","version":"5","value":"6")"), 400,
-       "unknown member 'version'; allowed are op, key, expected, value"},
+       "unknown member 'version'; allowed: op, key, expected, value"},
       {"session below 0", txn(R"({"session":-1,"sequence":1,"steps":[{"op":"get","key":"x"}]})"), 400,
-       "'session' must be a whole number from 0"},
+       "'session' must be a non-negative whole number"},
   };
 }
 
@@ -174,9 +174,9 @@ Rows bad_framing() {
        put("Transfer-Encoding: chunked\r\nContent-Length: 5\r\n", "0\r\n\r\n" + hidden()), 400,
        "bad Content-Length"},
       {"coding that is not spoken", put("Transfer-Encoding: gzip\r\n", hidden()), 400,
-       "chunked is the only Transfer-Encoding here"},
+       "only the chunked Transfer-Encoding is supported"},
       {"chunked, but not last", put("Transfer-Encoding: chunked, gzip\r\n", hidden()), 400,
-       "chunked is the only Transfer-Encoding here"},
+       "only the chunked Transfer-Encoding is supported"},
       {"chunk size beyond 64 bits", put("Transfer-Encoding: chunked\r\n", "ffffffffffffffffff\r\n"), 400,
        "bad chunk"},
       {"chunk of 2^64-1 bytes", put("Transfer-Encoding: chunked\r\n", "ffffffffffffffff\r\n"), 413,
@@ -185,7 +185,7 @@ Rows bad_framing() {
       {"chunk longer than it says", put("Transfer-Encoding: chunked\r\n", "3\r\nabcde\r\n"), 400,
        "bad chunk"},
       {"chunk header without end", put("Transfer-Encoding: chunked\r\n", "1;" + std::string(100'000, 'a')),
-       431, "the header, or a chunk's, is longer than 8192 bytes"},
+       431, "the request header or a chunk header is longer than 8192 bytes"},
       {"trailer without end", put("Transfer-Encoding: chunked\r\n", "0\r\n" + times(50'000, "T: x\r\n")), 431,
        "longer than 8192 bytes"},
       {"header too large", http("GET", "/healthz", "", "X: " + std::string(9000, 'x') + "\r\n"), 431,
@@ -206,12 +206,12 @@ Rows bad_framing() {
 
 Rows no_http() {
   return {
-      {"HTTP/0.9", "GET /healthz\r\n", 400, "speak HTTP/1.1 without TLS"},
+      {"HTTP/0.9", "GET /healthz\r\n", 400, "expected HTTP/1.1 without TLS"},
       {"HTTP/2", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", 400, "bad version"},
-      {"TLS", tls_hello(), 400, "speak HTTP/1.1 without TLS"},
-      {"garbage", rubbish(5000), 400, "speak HTTP/1.1 without TLS"},
-      {"zeros", std::string(5000, '\0'), 400, "speak HTTP/1.1 without TLS"},
-      {"empty lines", times(100, "\r\n"), 400, "speak HTTP/1.1 without TLS"},
+      {"TLS", tls_hello(), 400, "expected HTTP/1.1 without TLS"},
+      {"garbage", rubbish(5000), 400, "expected HTTP/1.1 without TLS"},
+      {"zeros", std::string(5000, '\0'), 400, "expected HTTP/1.1 without TLS"},
+      {"empty lines", times(100, "\r\n"), 400, "expected HTTP/1.1 without TLS"},
       {"half a header, then gone", "PUT /v1/kv/hidden HT", 0, "", "", true},
       {"half a body, then gone", "PUT /v1/kv/hidden HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n1", 0, "",
        "", true},
@@ -254,7 +254,7 @@ TEST_F(HostileNetwork, ClientsBeyondTheLimitAreTold) {
   const Connection::Received received = talk(node.port(), "");
   EXPECT_TRUE(received.closed);
   EXPECT_THAT(received.bytes, StartsWith("HTTP/1.1 503"));
-  EXPECT_THAT(received.bytes, HasSubstr("3 connections are open, no more are taken"));
+  EXPECT_THAT(received.bytes, HasSubstr("refusing new connections, because 3 are already open"));
   // Those that were there first are served all the same.
   held.back()->send(http("GET", "/healthz"));
   EXPECT_EQ(status_of(held.back()->receive().bytes), 200);
@@ -265,7 +265,8 @@ TEST_F(HostileNetwork, ClientsBeyondTheLimitAreTold) {
 
 TEST_F(HostileNetwork, ClientsLeaveFilesForTheNode) {
   NodeUnderTest node({}, {"/usr/bin/prlimit", "--nofile=256:256"});
-  EXPECT_TRUE(node.program().wait_for_text("256 files may be open, so 128 clients are taken", seconds(60)));
+  EXPECT_TRUE(
+      node.program().wait_for_text("the limit of 256 open files allows only 128 clients", seconds(60)));
   std::vector<std::unique_ptr<Connection>> held;
   for (int i = 0; i < 300; ++i) held.push_back(std::make_unique<Connection>(node.port()));
   EXPECT_EQ(status_of(held[128]->receive().bytes), 503) << "the first for whom there is no room";
@@ -303,34 +304,35 @@ Rows bad_peers() {
   const std::string good = hello({"hostile", NodeId(2), NodeId(1)});
   const std::string message = frame(FrameKind::kMessage, rubbish(100));
   return {
-      {"HTTP", http("GET", "/"), 0, "", "what speaks there is no node: wrong first bytes"},
+      {"HTTP", http("GET", "/"), 0, "", "the other end is not an Ordeal node (wrong magic bytes)"},
       {"another version", with(good, kVersionPlace, "\x63"), 0, "",
-       "it speaks version 99, this node speaks "},
+       "the peer uses protocol version 99, but this node uses "},
       {"wrong checksum", with(good, kChecksumPlace, "oops"), 0, "", "the checksum of a frame is wrong"},
       {"another cluster", hello({"other", NodeId(2), NodeId(1)}), 0,
-       "n2 is of cluster 'other', n1 is of cluster 'hostile'",
-       "n2 is of cluster 'other', n1 is of cluster 'hostile'"},
+       "n2 belongs to cluster 'other', but n1 belongs to cluster 'hostile'",
+       "n2 belongs to cluster 'other', but n1 belongs to cluster 'hostile'"},
       {"a cluster that writes into the log", hello({"a\n\x1b[31mb", NodeId(2), NodeId(1)}), 0, "",
-       "n2 is of cluster 'a\\x0a\\x1b[31mb'"},
+       "n2 belongs to cluster 'a\\x0a\\x1b[31mb'"},
       {"frame cut off, then gone", good.substr(0, good.size() - 3), 0, "", "", true},
-      {"frame cut off, then silence", good.substr(0, good.size() - 3), 0, "", "no greeting in time"},
+      {"frame cut off, then silence", good.substr(0, good.size() - 3), 0, "", "the handshake timed out"},
       {"length over the limit", with(good, kLengthPlace, "\xff\xff\xff\xff"), 0, "",
-       "a frame of 4294967295 bytes, at most 1024 are allowed here"},
+       "a frame has 4294967295 bytes, but the limit is 1024"},
       {"unknown node", hello({"hostile", NodeId(7), NodeId(1)}), 0, "n7 is not among the peers of n1",
-       "n7 is not among the peers of n1; give it with --peer"},
-      {"our own name", hello({"hostile", NodeId(1), NodeId(1)}), 0, "another process says that it is n1",
-       "another process says that it is n1; give each an --id of its own"},
+       "n7 is not among the peers of n1. Add it with --peer"},
+      {"our own name", hello({"hostile", NodeId(1), NodeId(1)}), 0, "another process also claims to be n1",
+       "another process also claims to be n1. Give each node its own --id"},
       {"another node's address", hello({"hostile", NodeId(2), NodeId(3)}), 0,
-       "n2 looks for n3 and reached n1", "n2 looks for n3 and reached n1: an address is wrong"},
-      {"message before the greeting", message, 0, "", "a message before the greeting"},
+       "n2 looks for n3 and reached n1",
+       "n2 tried to connect to n3 but reached n1. Check the --peer addresses"},
+      {"message before the greeting", message, 0, "", "a message before the handshake"},
       {"greeting that does not decode", frame(FrameKind::kHello, "\xff\xff\xff\xffxyz"), 0, "",
-       "a greeting does not decode"},
+       "the handshake cannot be decoded"},
       {"unknown kind", with(good, kKindPlace, "\x4d"), 0, "", "a frame of unknown kind 77"},
-      {"two greetings", good + good, 0, "ORDP", "a second greeting"},
+      {"two greetings", good + good, 0, "ORDP", "a second handshake"},
       {"message that does not decode", good + message, 0, "ORDP",
        "1 malformed messages so far, the last from n2", true},
       {"long message", good + with(message, kLengthPlace, std::string("\x01\x00\x00\x01", 4)), 0, "ORDP",
-       "a frame of 16777217 bytes, at most 16777216 are allowed here"},
+       "a frame has 16777217 bytes, but the limit is 16777216"},
   };
 }
 

@@ -33,7 +33,8 @@ TEST(OptionReader, TakesWhatItWasAskedFor) {
 
 TEST(OptionReader, NamesTheMemberThatIsWrong) {
   EXPECT_EQ(problem_of("text"), "workload: must be a map, not a value");
-  EXPECT_EQ(problem_of(Value::Map{{"keys", "-1"}}), "workload.keys: must be a whole number from 0, not '-1'");
+  EXPECT_EQ(problem_of(Value::Map{{"keys", "-1"}}),
+            "workload.keys: must be a non-negative whole number, not '-1'");
   EXPECT_EQ(problem_of(Value::Map{{"keys", "4294967296"}}),
             "workload.keys: is 4294967296; allowed: up to 4294967295");
   EXPECT_EQ(problem_of(Value::Map{{"keys", Value::List{}}}),

@@ -25,6 +25,10 @@ std::string distribution(const std::map<std::uint64_t, std::uint64_t>& values, s
                      quantile(50), quantile(90), values.rbegin()->first);
 }
 
+std::string seeds_text(std::uint64_t count) {
+  return fmt::format("{} seed{}", count, count == 1 ? "" : "s");
+}
+
 }  // namespace
 
 void HuntTally::add(const SimResult& result) {
@@ -40,7 +44,7 @@ void HuntTally::add(const SimResult& result) {
   }
   if (result.outcome != Outcome::kGood)
     ++kinds_[fmt::format("{} {}{}", to_text(result.outcome), result.kind,
-                         result.beyond_promise ? ", beyond what is promised" : "")];
+                         result.beyond_promise ? ", beyond the guarantees" : "")];
   events_ += result.events;
   virtual_seconds_ += result.length.seconds();
   ++lengths_[static_cast<std::uint64_t>(result.length.seconds())];
@@ -52,15 +56,7 @@ void HuntTally::add(const SimResult& result) {
 }
 
 std::string HuntTally::text(double wall_seconds) const {
-  std::string text = fmt::format(
-      "{} seeds, of which {} count (60 s, 500 operations, 3 faults); {} failed, {} unknown\n"
-      "{:.0f} s virtual in {:.1f} s ({:.0f}x), {} events ({:.0f}/s)\n"
-      "virtual seconds: {}\noperations ok: {}\nfaults in force: {}\n"
-      "{} ended with a majority healed and asked to serve; {} ran twice, and took the same course\n",
-      seeds_, counted_, bad_, unknown_, virtual_seconds_, wall_seconds, virtual_seconds_ / wall_seconds,
-      events_, static_cast<double>(events_) / wall_seconds, distribution(lengths_, seeds_),
-      distribution(completed_, seeds_), distribution(faults_, seeds_), live_, repeated_);
-  for (const auto& [kind, count] : kinds_) text += fmt::format("{}: {} seeds\n", kind, count);
+  std::string text = "coverage, as the number of seeds that reached each situation:\n";
   const auto add = [&](std::uint64_t reached, std::string_view what) {
     const double share =
         seeds_ == 0 ? 0.0 : 100.0 * static_cast<double>(reached) / static_cast<double>(seeds_);
@@ -71,6 +67,18 @@ std::string HuntTally::text(double wall_seconds) const {
     if (!beside_the_point_[i]) add(marks_[i], to_text(static_cast<Mark>(i)));
   }
   for (const auto& [what, reached] : own_marks_) add(reached, what);
+  text += fmt::format(
+      "\n{:.0f} s virtual in {:.1f} s ({:.0f}x), {} events ({:.0f}/s)\n"
+      "virtual seconds: {}\noperations ok: {}\nfaults that took effect: {}\n"
+      "checked for liveness: {}\nrepeated with the same trace hash: {}\n",
+      virtual_seconds_, wall_seconds, virtual_seconds_ / wall_seconds, events_,
+      static_cast<double>(events_) / wall_seconds, distribution(lengths_, seeds_),
+      distribution(completed_, seeds_), distribution(faults_, seeds_), live_, repeated_);
+  if (counted_ > 0)
+    text += fmt::format("long runs (at least 60 s, 500 operations and 3 faults): {}\n", counted_);
+  // The result comes last, where a terminal shows it.
+  text += fmt::format("\nran {}: {} failed, {} unknown\n", seeds_text(seeds_), bad_, unknown_);
+  for (const auto& [kind, count] : kinds_) text += fmt::format("  {}: {}\n", kind, seeds_text(count));
   return text;
 }
 
@@ -83,7 +91,7 @@ void RunsUntilFound::add(std::uint64_t runs, double seconds, const std::optional
 }
 
 std::string RunsUntilFound::text() const {
-  if (hunts_.empty()) return "no hunts";
+  if (hunts_.empty()) return "no searches completed";
   std::vector<Hunt> sorted = hunts_;
   std::sort(sorted.begin(), sorted.end());
   std::vector<double> seconds = seconds_;

@@ -38,10 +38,11 @@ std::string what_remains(const Plan& plan) {
   const std::size_t operations = plan.workload.operations.size();
   std::string text = how_many(plan.nodes, "node");
   if (!plan.random_faults && faults == 0 && is_script(plan) && operations == 0)
-    return text + " and nothing else: neither faults nor clients are needed";
+    return text + " (the failure needs no faults and no clients)";
   if (!plan.random_faults || faults > 0) text += ", " + how_many(faults, "fault");
-  if (plan.random_faults) text += ", faults at random";
-  if (!is_script(plan)) return text + fmt::format(", and what the workload {} draws", plan.workload.name);
+  if (plan.random_faults) text += ", random faults";
+  if (!is_script(plan))
+    return text + fmt::format(", and random operations of the workload {}", plan.workload.name);
   return text + ", " + how_many(operations, "operation");
 }
 
@@ -169,8 +170,8 @@ class Shrinker {
 
   /// Why a candidate that had to be was not accepted.
   [[nodiscard]] std::string refusal(std::string_view written_down) const {
-    if (spent()) return fmt::format("there was no time left to write them down {}", written_down);
-    return fmt::format("written down {} they did not fail in the same way with {} of {} seeds", written_down,
+    if (spent()) return fmt::format("time ran out before they could be listed {}", written_down);
+    return fmt::format("when listed {}, they did not reproduce the failure with {} of {} seeds", written_down,
                        options_.seeds_that_fail == 1 ? "any" : fmt::format("{}", options_.seeds_that_fail),
                        options_.seeds_per_try);
   }
@@ -441,12 +442,12 @@ std::string describe(const Shrunk& shrunk) {
   const Plan& plan = shrunk.plan;
   std::string text = fmt::format("fails with seed {}: {} {}: {}\n", *plan.seed, to_text(shrunk.outcome),
                                  shrunk.kind, shrunk.why);
-  text += fmt::format("what remains: {}\n", what_remains(plan));
-  if (plan.random_faults) text += fmt::format("faults are still drawn at random: {}\n", shrunk.no_events);
-  if (!shrunk.no_script.empty()) text += fmt::format("operations are still drawn: {}\n", shrunk.no_script);
+  text += fmt::format("shrunk to: {}\n", what_remains(plan));
+  if (plan.random_faults) text += fmt::format("faults are still random: {}\n", shrunk.no_events);
+  if (!shrunk.no_script.empty()) text += fmt::format("operations are still random: {}\n", shrunk.no_script);
   if (shrunk.spent)
-    text +=
-        fmt::format("it may become smaller yet: the time was up after {}\n", how_many(shrunk.runs, "run"));
+    text += fmt::format("the plan may shrink further: shrinking stopped after {}\n",
+                        how_many(shrunk.runs, "run"));
   return text;
 }
 
@@ -474,9 +475,10 @@ Result<Shrunk> shrink(const Plan& plan, std::uint64_t seed, const ShrinkOptions&
   if (!shrinker.begin())
     return Error{
         ErrorCode::kNotFound,
-        fmt::format("with seed {} it fails in the simulator alone: without its weather and faults fewer "
-                    "than {} of {} seeds fail",
-                    seed, options.seeds_that_fail, options.seeds_per_try)};
+        fmt::format(
+            "the failure of seed {} depends on the simulator. Without simulator-only faults and network "
+            "settings, fewer than {} of {} seeds fail. Try another seed, or remove --for-real-nodes",
+            seed, options.seeds_that_fail, options.seeds_per_try)};
   return shrinker.run();
 }
 

@@ -173,14 +173,14 @@ std::vector<Sign> signs_of(const StoryFigure& figure) {
       {R"(<path d="M0 0H18m-4 -4l8 8m0 -8l-8 8" stroke="#6e7781" stroke-dasharray="3 2"/>)", "lost"});
   signs.push_back(
       {R"(<path d="M0 0H18" stroke="#6e7781" stroke-dasharray="3 2"/><circle cx="21" cy="0" r="3" stroke="#6e7781" fill="none"/>)",
-       "still under way"});
+       "still in flight"});
   signs.push_back({line(kGreen, R"(stroke-width="5" stroke-opacity="0.6")"), "leads"});
   if (has(Span::kDown, Part::kNone)) signs.push_back({line(kInk, kDownLine), "down"});
   if (has(Span::kPaused, Part::kNone))
     signs.push_back({line(kOrange, R"(stroke-width="11" stroke-opacity="0.3")"), "paused"});
   if (has(Span::kFault, Part::kNone)) signs.push_back({block(kOrange, "0.45"), "fault"});
-  if (has(Span::kOperation, Part::kGuilty)) signs.push_back({block(kRed, "1"), "guilty operation"});
-  if (has(Span::kOperation, Part::kNamed)) signs.push_back({block(kBlue, "1"), "operation before it"});
+  if (has(Span::kOperation, Part::kGuilty)) signs.push_back({block(kRed, "1"), "offending operation"});
+  if (has(Span::kOperation, Part::kNamed)) signs.push_back({block(kBlue, "1"), "context operation"});
   return signs;
 }
 
@@ -275,19 +275,19 @@ class Drawing {
     std::uint64_t left_out = 0;
     for (const auto& [name, number] : figure_.left_out) left_out += number;
     std::string svg =
-        line_of_text(fmt::format("{} to {} of the run, a row for each thing that happened.",
+        line_of_text(fmt::format("{} to {} of the run, with one row for each event.",
                                  moment(std::min(figure_.from, rows.front().at)), moment(rows.back().at)),
                      kInk);
     if (left_out > 0)
-      svg += line_of_text(fmt::format("{} of {} are drawn; left out: {}.", drawn,
+      svg += line_of_text(fmt::format("{} of {} are shown. Omitted: {}.", drawn,
                                       count(drawn + left_out, "row"), listed(figure_.left_out)));
     if (figure_.not_held > 0)
-      svg += line_of_text(fmt::format("Before them there were {} more.", count(figure_.not_held, "row")));
+      svg += line_of_text(fmt::format("Another {} came earlier.", count(figure_.not_held, "row")));
     for (const StorySpan& span : figure_.spans) {
       if (span.kind != Span::kFault || !is_seen(figure_, span) ||
           !before_first(span.seen.value_or(UINT64_MAX)))
         continue;
-      svg += line_of_text(fmt::format("In force at the first row, since {}: {}", moment(span.at), span.text),
+      svg += line_of_text(fmt::format("Active at the first row, since {}: {}", moment(span.at), span.text),
                           kOrange);
     }
     return svg;
@@ -385,7 +385,7 @@ class Drawing {
                kMargin, y, width_ - kMargin, y, kLine) +
            fmt::format(R"(<rect x="{}" y="{}" width="{}" height="14" fill="#ffffff"/>)", clients_ - 3, y - 7,
                        kClientWidth - 30) +
-           text(clients_, y + 4, kMuted, "start", fmt::format("... {} left out ...", count(number, "row")));
+           text(clients_, y + 4, kMuted, "start", fmt::format("... {} omitted ...", count(number, "row")));
   }
 
   // --- Rows
@@ -395,7 +395,7 @@ class Drawing {
     const std::int64_t y = ys_[number];
     if (row.kind == RowKind::kOperation) return request(row, y);
     if (row.kind == RowKind::kSend)
-      return is_over(row.message) ? "" : dashed(row, y, row.text + ": still under way");
+      return is_over(row.message) ? "" : dashed(row, y, row.text + ": still in flight");
     if (row.kind != RowKind::kArrival && row.kind != RowKind::kLoss) return {};
     const auto send = figure_.sends.find(row.message);
     if (send == figure_.sends.end()) return {};

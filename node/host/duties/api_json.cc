@@ -22,8 +22,8 @@ std::string_view text_of(const json::string& text) {
 Result<json::value> parse(std::string_view body, const json::storage_ptr& memory) {
   json::error_code error;
   json::value value = json::parse(json::string_view(body.data(), body.size()), error, memory);
-  if (error) return invalid_argument("the body is no JSON: " + error.message());
-  if (!value.is_object()) return invalid_argument("the body is no JSON object");
+  if (error) return invalid_argument("the body is not valid JSON: " + error.message());
+  if (!value.is_object()) return invalid_argument("the body is not a JSON object");
   return value;
 }
 
@@ -33,7 +33,7 @@ Status only_members(const json::object& object, const std::array<std::string_vie
     const std::string_view name(member.key().data(), member.key().size());
     if (std::find(allowed.begin(), allowed.end(), name) == allowed.end())
       return invalid_argument(
-          fmt::format("unknown member '{}'; allowed are {}", name, fmt::join(allowed, ", ")));
+          fmt::format("unknown member '{}'; allowed: {}", name, fmt::join(allowed, ", ")));
   }
   return {};
 }
@@ -46,14 +46,14 @@ Result<Bytes> parse_bytes(const json::value& value, std::string_view name) {
   if (encoded == nullptr || !encoded->is_string())
     return invalid_argument(fmt::format("'{}' must be a string or {{\"base64\": \"...\"}}", name));
   auto bytes = decode_base64(text_of(encoded->get_string()));
-  if (!bytes) return invalid_argument(fmt::format("'{}' is no base64", name));
+  if (!bytes) return invalid_argument(fmt::format("'{}' is not valid base64", name));
   return std::move(*bytes);
 }
 
 Result<std::uint64_t> parse_count(const json::value& value, std::string_view name) {
   if (const auto* n = value.if_int64(); n != nullptr && *n >= 0) return static_cast<std::uint64_t>(*n);
   if (const auto* n = value.if_uint64()) return *n;
-  return invalid_argument(fmt::format("'{}' must be a whole number from 0", name));
+  return invalid_argument(fmt::format("'{}' must be a non-negative whole number", name));
 }
 
 /// A member that a step must have, or must not have, as its kind says.
@@ -65,7 +65,7 @@ Result<Bytes> step_bytes(const json::object& object, std::string_view name) {
 
 Result<kv::Step> parse_step(const json::value& value) {
   const json::object* object = value.if_object();
-  if (object == nullptr) return invalid_argument("a step is no object");
+  if (object == nullptr) return invalid_argument("a step is not an object");
   const json::value* op = object->if_contains("op");
   if (op == nullptr || !op->is_string()) return invalid_argument("a step has no 'op'");
   const auto kind = kv::parse_step_kind(text_of(op->get_string()));
@@ -108,7 +108,7 @@ Result<std::optional<kv::SessionStamp>> parse_session(const json::object& object
   const json::value* sequence = object.if_contains("sequence");
   if (session == nullptr && sequence == nullptr) return std::optional<kv::SessionStamp>();
   if (session == nullptr || sequence == nullptr)
-    return invalid_argument("'session' and 'sequence' come together");
+    return invalid_argument("'session' and 'sequence' must be given together");
   const auto client = parse_count(*session, "session");
   if (!client.ok()) return client.error();
   const auto number = parse_count(*sequence, "sequence");
@@ -190,7 +190,7 @@ Result<TransactionBody> parse_transaction(std::string_view body) {
   if (!session.ok()) return session.error();
   command.session = *session;
   if (const json::value* token = object.if_contains("token"); token != nullptr && !token->is_null()) {
-    if (!token->is_string()) return invalid_argument("'token' must be the text that an answer gave");
+    if (!token->is_string()) return invalid_argument("'token' must be a token from an earlier response");
     command.token = text_of(token->get_string());
   }
   const json::value* steps = object.if_contains("steps");

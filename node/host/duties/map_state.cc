@@ -29,7 +29,7 @@ Error unreadable() {
 }
 
 Error gap() {
-  return {ErrorCode::kCorruption, "a snapshot that is being installed has a gap or no end"};
+  return {ErrorCode::kCorruption, "the snapshot that is being installed has a gap or is truncated"};
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ HttpFault bad_request(std::string message) {
 
 HttpFault method_not_allowed(std::string_view allowed) {
   return {ApiError::kMethodNotAllowed,
-          fmt::format("this route takes {}", allowed),
+          fmt::format("this route allows only {}", allowed),
           {},
           {},
           fmt::format("Allow: {}\r\n", allowed)};
@@ -49,16 +49,16 @@ Result<std::optional<kv::SessionStamp>> parse_query(std::string_view query) {
     auto* target = name == "session" ? &client : name == "sequence" ? &sequence : nullptr;
     if (target == nullptr) {
       // The answer is JSON, so the name must not bring bytes into it that are no UTF-8.
-      return invalid_argument(fmt::format("unknown parameter '{}'; allowed are session, sequence",
+      return invalid_argument(fmt::format("unknown parameter '{}'; allowed: session, sequence",
                                           is_utf8(name) ? name : std::string_view("?")));
     }
-    if (target->has_value()) return invalid_argument(fmt::format("parameter '{}' comes twice", name));
+    if (target->has_value()) return invalid_argument(fmt::format("parameter '{}' is given twice", name));
     *target = parse_number(part.substr(std::min(equals + 1, part.size())));
     if (!target->has_value())
       return invalid_argument(fmt::format("parameter '{}' must be a whole number", name));
   }
   if (client.has_value() != sequence.has_value())
-    return invalid_argument("session and sequence come together");
+    return invalid_argument("session and sequence must be given together");
   if (!client) return std::optional<kv::SessionStamp>();
   if (*sequence == 0) return invalid_argument("sequence starts at 1");
   return std::optional<kv::SessionStamp>({*client, *sequence});
@@ -144,7 +144,7 @@ Call route_request(HttpRequest& request) {
   if (path == "/healthz") return get ? Call{Route::kHealth, HealthCall{}} : not_get();
   if (path == "/metrics") return get ? Call{Route::kMetrics, MetricsCall{}} : not_get();
   return {Route::kUnknown,
-          HttpFault{ApiError::kNotFound, "there is no such route; see docs/formats/node-api.md", {}, {}, {}}};
+          HttpFault{ApiError::kNotFound, "unknown route. See docs/formats/node-api.md", {}, {}, {}}};
 }
 
 }  // namespace ordeal::host

@@ -31,7 +31,7 @@ Bytes framed(std::string_view payload, bool end) {
 }
 
 Error damaged(const std::string& what) {
-  return {ErrorCode::kCorruption, "a snapshot that is being installed is damaged: " + what};
+  return {ErrorCode::kCorruption, "the snapshot that is being installed is damaged: " + what};
 }
 
 }  // namespace
@@ -111,15 +111,15 @@ Status SnapshotParser::feed(std::string_view bytes, const Visit& visit) {
   std::string_view rest = pending_;
   if (!header_seen_) {
     if (rest.size() < kHeaderSize) return {};
-    if (rest.substr(0, kMagic.size()) != kMagic) return damaged("it does not begin like one");
+    if (rest.substr(0, kMagic.size()) != kMagic) return damaged("its header is invalid");
     Decoder decoder(rest.substr(kMagic.size(), 4));
     if (const std::uint32_t version = decoder.u32(); version != kVersion)
-      return damaged("it has version " + std::to_string(version));
+      return damaged("it has the unsupported version " + std::to_string(version));
     header_seen_ = true;
     rest.remove_prefix(kHeaderSize);
   }
   while (rest.size() >= kBlockHeaderSize) {
-    if (ended_) return damaged("bytes after its end");
+    if (ended_) return damaged("it has trailing bytes");
     Decoder decoder(rest.substr(0, kBlockHeaderSize));
     const std::uint32_t size = decoder.u32();
     const std::uint32_t crc = decoder.u32();
@@ -142,13 +142,13 @@ Status SnapshotParser::feed(std::string_view bytes, const Visit& visit) {
 Status SnapshotParser::take_block(std::string_view payload, const Visit& visit) {
   Decoder decoder(payload);
   if (ended_) {
-    if (decoder.u64() != records_) return damaged("it has another number of records than it says");
+    if (decoder.u64() != records_) return damaged("its record count does not match its contents");
     return {};
   }
   while (!decoder.at_end()) {
     const std::string_view key = decoder.bytes();
     const std::string_view value = decoder.bytes();
-    if (!decoder.ok()) return damaged("a record does not decode");
+    if (!decoder.ok()) return damaged("a record cannot be decoded");
     visit(key, value);
     ++records_;
   }

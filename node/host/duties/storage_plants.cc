@@ -6,16 +6,16 @@ namespace ordeal::host {
 namespace {
 
 constexpr std::array<Plant, 4> kPlants = {{
-    {"S1", "storage", "a sync that failed is logged and tried again, and the second one counts",
-     "one I/O error on a sync, then power loss: kill -9 does not show it", "lost acknowledged writes",
+    {"S1", "storage", "a failed sync is logged and retried, and the retry counts as a success",
+     "an I/O error on one sync, then a power loss (kill -9 is not enough)", "lost acknowledged writes",
      "PostgreSQL before 11.2 (fsyncgate)"},
-    {"S2", "storage", "recovery cuts the log at the first damaged record, wherever it is",
-     "flip a bit in the middle of one node's log file, restart it, stop another",
+    {"S2", "storage", "recovery truncates the log at the first damaged record, even in the middle of the log",
+     "a flipped bit in the middle of one node's log file, a restart of that node, and the loss of another",
      "lost acknowledged writes, leader completeness", "LogCabin (protocol-aware recovery, FAST 2018)"},
-    {"S3", "storage", "files are made and renamed without a sync of their directory",
-     "power loss: kill -9 does not show it", "election safety, lost acknowledged writes", "text"},
-    {"S4", "storage", "the applied index is written in a later batch than the effects",
-     "kill -9 between the two", "commands applied twice", "text"},
+    {"S3", "storage", "files are created and renamed without syncing their directory",
+     "a power loss (kill -9 is not enough)", "election safety, lost acknowledged writes", "textbook mistake"},
+    {"S4", "storage", "the applied index is written in a later batch than the state that it describes",
+     "kill -9 between the two batches", "commands applied twice", "textbook mistake"},
 }};
 
 }  // namespace

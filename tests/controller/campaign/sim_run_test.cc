@@ -124,7 +124,7 @@ TEST_F(StoredSimRun, ShowsTheTimeAroundTheOperationsThatTheFindingNames) {
   };
   EXPECT_THAT(html, HasSubstr(moment(*excerpt.from) + " to " + moment(excerpt.to) + " of the run"));
   EXPECT_THAT(html, HasSubstr(moment(excerpt.to) + "  linearizable: key"));
-  EXPECT_THAT(html, HasSubstr("guilty operation"));
+  EXPECT_THAT(html, HasSubstr("offending operation"));
   EXPECT_THAT(html, HasSubstr(R"(<a href="./messages.jsonl">)"));
 }
 
@@ -181,7 +181,7 @@ TEST_F(StoredSimRun, OfAGoodRunShowsNothingOfTheLivenessPhase) {
   EXPECT_FALSE(std::filesystem::exists(run_ / report::file_names::kMessages));
   const std::string html = read(report::file_names::kReport);
   EXPECT_THAT(html, Not(HasSubstr("messages.jsonl")));
-  const std::size_t words = html.find(" s of the run, a row");
+  const std::size_t words = html.find(" s of the run, with one row");
   ASSERT_NE(words, std::string::npos);
   const std::size_t begin = html.rfind("to ", words);
   const double last = std::stod(html.substr(begin + 3, words - begin - 3));

@@ -128,7 +128,7 @@ class Flags(Case):
     def test_keys_follow_the_clients_unless_the_plan_names_them(self):
         self.assertIn("keys: 11", self.plan_of("plan.yaml", "--concurrency", "41"))
         self.write("keys.yaml", PLAN + "workload: {keys: 8}\n")
-        self.ordeal("sim", "keys.yaml", "--concurrency", "41", code=REFUSED, says="raise keys")
+        self.ordeal("sim", "keys.yaml", "--concurrency", "41", code=REFUSED, says="Raise workload.keys")
 
     def test_what_newcomers_type(self):
         self.assertEqual(self.ordeal("help", "sim").stdout, self.ordeal("sim", "--help").stdout)

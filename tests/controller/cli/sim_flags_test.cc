@@ -33,14 +33,23 @@ TEST(SimFlags, TakesWhatMeansSomethingTogether) {
     EXPECT_EQ(verdict(flags), "") << ::testing::PrintToString(flags);
 }
 
+TEST(SimFlags, RepeatsTheCommandWithoutItsSeeds) {
+  EXPECT_EQ(
+      sim_command_without_seeds({"bin/ordeal", "sim", "--seeds", "1..9", "--plan", "my plan.yaml", "--jobs=2",
+                                 "--keep-going", "--plant=R5", "--shrink", "x", "--for-real-nodes"}),
+      "ordeal sim --plan 'my plan.yaml' --plant=R5 --for-real-nodes");
+}
+
 TEST(SimFlags, NamesTheFlagThatWouldMeanNothing) {
-  EXPECT_THAT(verdict({"--nodes", "3"}), ::testing::StartsWith("--nodes changes a plan"));
-  EXPECT_THAT(verdict({"--seed", "1", "--seeds", "1..9"}), ::testing::StartsWith("--seed runs one seed"));
-  EXPECT_THAT(verdict({"--jobs", "3"}), ::testing::StartsWith("--jobs is for a hunt"));
-  EXPECT_THAT(verdict({"--hashes", "x"}), ::testing::StartsWith("--hashes is for a hunt"));
+  EXPECT_THAT(verdict({"--nodes", "3"}), ::testing::StartsWith("--nodes requires a plan"));
+  EXPECT_THAT(verdict({"--seed", "1", "--seeds", "1..9"}),
+              ::testing::StartsWith("--seed cannot be combined with --seeds"));
+  EXPECT_THAT(verdict({"--jobs", "3"}), ::testing::StartsWith("--jobs requires a range of seeds"));
+  EXPECT_THAT(verdict({"--hashes", "x"}), ::testing::StartsWith("--hashes requires a range of seeds"));
   EXPECT_THAT(verdict({"--campaigns", "3", "--shrink", "x"}),
-              ::testing::StartsWith("--shrink is for a single"));
-  EXPECT_THAT(verdict({"--store", "x", "--no-store"}), ::testing::StartsWith("--store says where"));
+              ::testing::StartsWith("--shrink cannot be combined with --campaigns"));
+  EXPECT_THAT(verdict({"--store", "x", "--no-store"}),
+              ::testing::StartsWith("--store cannot be combined with --no-store"));
 }
 
 }  // namespace

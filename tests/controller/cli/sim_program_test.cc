@@ -18,6 +18,7 @@ namespace ordeal::test {
 namespace {
 
 using std::chrono::seconds;
+using ::testing::EndsWith;
 using ::testing::HasSubstr;
 using ::testing::MatchesRegex;
 using ::testing::Not;
@@ -72,28 +73,30 @@ void expect_refused(const std::vector<Refused>& rows) {
 }
 
 TEST(SimProgram, RefusesFlagsThatWouldMeanNothing) {
-  const std::string no_plan = "without one each seed draws its own cluster, load and faults; add --plan FILE";
-  const std::string no_hunt = "is for a hunt; add --seeds FIRST..LAST";
-  const std::string campaigns = "each hunt of --campaigns has its own";
-  const std::string one_hunt = "is for a single hunt: those of --campaigns end at the first seed";
+  const std::string no_plan =
+      "Without one, each seed generates its own cluster, load and faults. Add --plan FILE";
+  const std::string no_hunt = "requires a range of seeds. Add --seeds FIRST..LAST";
+  const std::string campaigns = "--campaigns, which chooses its own seeds";
+  const std::string one_hunt =
+      "cannot be combined with --campaigns, whose searches stop at the first failure";
   expect_refused({
-      {{"--name", "x"}, "--name changes a plan, and " + no_plan},
-      {{"--nodes", "3"}, "--nodes changes a plan, and " + no_plan},
-      {{"--concurrency", "3"}, "--concurrency changes a plan"},
-      {{"--rate", "3"}, "--rate changes a plan"},
-      {{"--open-loop"}, "--open-loop changes a plan"},
+      {{"--name", "x"}, "--name requires a plan. " + no_plan},
+      {{"--nodes", "3"}, "--nodes requires a plan. " + no_plan},
+      {{"--concurrency", "3"}, "--concurrency requires a plan"},
+      {{"--rate", "3"}, "--rate requires a plan"},
+      {{"--open-loop"}, "--open-loop requires a plan"},
       {{"--workload", "juggling"}, "workload.name is 'juggling'; allowed: register, script,"},
-      {{"--nemesis", "kill", "--seeds", "1..9"}, "--nemesis changes a plan"},
-      {{"--seed", "4", "--seeds", "1..9"}, "--seed runs one seed, and --seeds hunts over many"},
+      {{"--nemesis", "kill", "--seeds", "1..9"}, "--nemesis requires a plan"},
+      {{"--seed", "4", "--seeds", "1..9"}, "--seed cannot be combined with --seeds"},
       {{"--seed", "4", "--jobs", "2"}, "--jobs " + no_hunt},
       {{"--budget", "5"}, "--budget " + no_hunt},
       {{"--keep-going"}, "--keep-going " + no_hunt},
-      {{"--campaigns", "2", "--seeds", "1..9"}, "--seeds says which seeds to run, and " + campaigns},
-      {{"--campaigns", "2", "--seed", "9"}, "--seed says which seeds to run, and " + campaigns},
+      {{"--campaigns", "2", "--seeds", "1..9"}, "--seeds cannot be combined with " + campaigns},
+      {{"--campaigns", "2", "--seed", "9"}, "--seed cannot be combined with " + campaigns},
       {{"--campaigns", "2", "--keep-going"}, "--keep-going " + one_hunt},
       {{"--campaigns", "2", "--shrink", "x.yaml"}, "--shrink " + one_hunt},
       {{"--campaigns", "2", "--store", "x"}, "--store " + one_hunt},
-      {{"--store", "x", "--no-store"}, "--store says where to keep a run, and --no-store to keep none"},
+      {{"--store", "x", "--no-store"}, "--store cannot be combined with --no-store"},
   });
 }
 
@@ -124,20 +127,28 @@ TEST(SimProgram, EndsWithTheCodeOfWhatItFound) {
   const std::string plan = directory.write("sound.yaml", sound_plan(10));
   const Finished sound = run_sim({"--plan", plan, "--seed", "1", "--no-store"});
   EXPECT_EQ(sound.exit_code, kValid) << sound.out << sound.err;
-  EXPECT_THAT(sound.out, HasSubstr("seed 1: good"));
+  EXPECT_THAT(sound.out, HasSubstr("seed 1: valid"));
+  EXPECT_THAT(sound.out, EndsWith("verdict: valid\nnext: to try more seeds, run: ordeal sim --plan " + plan +
+                                  " --seeds 1..100\n"));
 
   const std::string more = directory.write("more.yaml", sound_plan(100'000));
   const Finished vacuous = run_sim({"--plan", more, "--seed", "1", "--no-store"});
   EXPECT_EQ(vacuous.exit_code, kUnknown) << vacuous.out << vacuous.err;
   EXPECT_THAT(vacuous.out, HasSubstr("vacuous: "));
+  EXPECT_THAT(vacuous.out, HasSubstr("seed 1: vacuous\n"));
+  EXPECT_THAT(vacuous.out, EndsWith("verdict: vacuous\n"));
 
   const Finished short_hunt = run_sim({"--seeds", "1..2", "--time-limit", "2s", "--no-store"});
   EXPECT_EQ(short_hunt.exit_code, kUnknown) << "none of its seeds counts: " << short_hunt.out;
-  EXPECT_THAT(short_hunt.out, HasSubstr("2 seeds, of which 0 count"));
+  EXPECT_THAT(short_hunt.out,
+              HasSubstr("ran 2 seeds: 0 failed, 0 unknown\ninconclusive: no seed reached 60 s"));
+  EXPECT_THAT(short_hunt.out, EndsWith("verdict: unknown\n"));
 
   const Finished failing = run_sim({"--plant", "R5", "--seeds", "1..100", "--no-store"});
   EXPECT_EQ(failing.exit_code, kInvalid) << failing.out << failing.err;
   EXPECT_THAT(failing.out, HasSubstr("history linearizable"));
+  EXPECT_THAT(failing.out, MatchesRegex(".*\nverdict: invalid\nnext: to shrink the failure, run: ordeal sim "
+                                        "--plant R5 --seed [0-9]+ --shrink small.yaml\n"));
 }
 
 TEST(SimProgram, EndsARunAtItsFirstViolation) {
@@ -146,7 +157,7 @@ TEST(SimProgram, EndsARunAtItsFirstViolation) {
   const std::string store = directory.path() + "/store";
   const Finished stopped = run_sim({"--plan", plan, "--stop-at-violation", "--store", store});
   EXPECT_EQ(stopped.exit_code, kInvalid) << stopped.out << stopped.err;
-  EXPECT_THAT(stopped.out, HasSubstr("; the load was ended there"));
+  EXPECT_THAT(stopped.out, HasSubstr("; the load stopped there"));
   EXPECT_THAT(read(store + "/latest/run.json"), HasSubstr("load, ended by a violation"));
   EXPECT_THAT(read(store + "/latest/report.html"), HasSubstr("the load was stopped after"));
 
@@ -213,10 +224,10 @@ TEST(SimProgram, SaysWhatTheShrunkFileIsAndWritesAPlanThatFails) {
   const std::string file = directory.path() + "/small.yaml";
   const Finished found = run_sim({"--plant", "R5", "--seeds", "1..100", "--no-store", "--shrink", file});
   EXPECT_EQ(found.exit_code, kInvalid) << found.out << found.err;
-  EXPECT_THAT(found.out, HasSubstr("what remains: "));
+  EXPECT_THAT(found.out, HasSubstr("shrunk to: "));
   const std::string text = read(file);
   EXPECT_THAT(text, HasSubstr("# fails with seed "));
-  EXPECT_THAT(text, HasSubstr("# what remains: "));
+  EXPECT_THAT(text, HasSubstr("# shrunk to: "));
   const Finished again = run_sim({"--plan", file, "--no-store"});
   EXPECT_EQ(again.exit_code, kInvalid) << again.out << again.err;
 
@@ -226,13 +237,29 @@ TEST(SimProgram, SaysWhatTheShrunkFileIsAndWritesAPlanThatFails) {
   EXPECT_THAT(full.err, HasSubstr("version: 1")) << "the plan itself is not lost";
 }
 
+TEST(SimProgram, LinksTheShrunkReportAndGivesTheNextCommand) {
+  const TemporaryDirectory directory;
+  const std::string file = directory.path() + "/my plan.yaml";
+  const std::string store = directory.path() + "/store";
+  const Finished found = run_sim({"--plant", "R5", "--seeds", "1..100", "--store", store, "--shrink", file});
+  EXPECT_EQ(found.exit_code, kInvalid) << found.out << found.err;
+  EXPECT_THAT(found.out, HasSubstr("\nverdict: invalid\nreport: " + store));
+  EXPECT_THAT(found.out,
+              EndsWith("next: to replay the shrunk plan, run: ordeal sim --plan '" + file + "'\n"));
+  const std::string label = "\nshrunk report: ";
+  const std::size_t at = found.out.find(label + store + "/shrunk/");
+  ASSERT_NE(at, std::string::npos) << found.out;
+  const std::size_t begin = at + label.size();
+  EXPECT_THAT(read(found.out.substr(begin, found.out.find('\n', begin) - begin)), HasSubstr("Stale read"));
+}
+
 TEST(SimProgram, SaysWhenThereIsNothingToShrink) {
   const TemporaryDirectory directory;
   const std::string plan = directory.write("sound.yaml", sound_plan(10));
   const std::string file = directory.path() + "/small.yaml";
   const Finished one = run_sim({"--plan", plan, "--seed", "1", "--no-store", "--shrink", file});
   EXPECT_THAT(one.out,
-              HasSubstr("nothing failed, so there is nothing to shrink: " + file + " is not written"));
+              HasSubstr("nothing failed, so there is nothing to shrink. " + file + " was not written"));
   const Finished hunt = run_sim({"--plan", plan, "--seeds", "1..3", "--no-store", "--shrink", file});
   EXPECT_THAT(hunt.out, HasSubstr("nothing failed, so there is nothing to shrink"));
   EXPECT_FALSE(std::filesystem::exists(file));
@@ -255,7 +282,7 @@ TEST(SimProgram, TellsWhatItHasWhenAHuntIsInterrupted) {
   const Finished nothing = interrupt({"--seeds", "1..100000000", "--jobs", "3", "--no-store"}, "seeds 1..");
   EXPECT_EQ(nothing.exit_code, kUnknown) << nothing.out << nothing.err;
   EXPECT_THAT(nothing.out, HasSubstr("interrupted after "));
-  EXPECT_THAT(nothing.out, HasSubstr(" seeds, of which "));
+  EXPECT_THAT(nothing.out, HasSubstr(": 0 failed, "));
 
   const TemporaryDirectory directory;
   const std::string file = directory.path() + "/small.yaml";
@@ -265,7 +292,7 @@ TEST(SimProgram, TellsWhatItHasWhenAHuntIsInterrupted) {
   EXPECT_EQ(failed.exit_code, kInvalid) << failed.out << failed.err;
   EXPECT_THAT(failed.out, HasSubstr("interrupted after "));
   EXPECT_THAT(failed.out, HasSubstr("history linearizable: "));
-  EXPECT_THAT(failed.out, HasSubstr("is not shrunk and " + file + " not written"));
+  EXPECT_THAT(failed.out, HasSubstr("was not shrunk, and " + file + " was not written"));
   EXPECT_FALSE(std::filesystem::exists(file));
 }
 
@@ -275,7 +302,7 @@ TEST(SimProgram, GivesWhatThereIsWhenShrinkingIsInterrupted) {
   const Finished finished =
       interrupt({"--plant", "R5", "--seeds", "1..100", "--no-store", "--shrink", file}, "shrinking seed ");
   EXPECT_EQ(finished.exit_code, kInvalid) << finished.out << finished.err;
-  EXPECT_THAT(read(file), HasSubstr("# it may become smaller yet: "));
+  EXPECT_THAT(read(file), HasSubstr("# the plan may shrink further: "));
   EXPECT_EQ(run_sim({"--plan", file, "--no-store"}).exit_code, kInvalid);
 }
 

@@ -115,7 +115,7 @@ TEST(Plan, AnEventSaysHowBadItsFaultIs) {
   EXPECT_EQ(plan.fault_events[1].request.figures, (Figures{{"share", 25}}));
   EXPECT_EQ(parsed(print_plan(plan)), plan);
   EXPECT_EQ(refusal("version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: kill, share: 5}"),
-            "plan.yaml:4: faults.events[0] cannot be: kill takes no 'share'");
+            "plan.yaml:4: faults.events[0] is invalid: kill has no parameter 'share'");
 }
 
 TEST(Plan, ABareTimeLimitIsOfSeconds) {
@@ -200,7 +200,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"version: 1\nnodes: 3\nload: {}\nnodes: 5",
                 "plan.yaml:4: duplicate key 'nodes', first used in line 2"},
         Refused{"nodes: 3", "plan.yaml:1: the plan lacks 'version: 1'"},
-        Refused{"version: 2", "plan.yaml:1: version is '2'; this program reads version 1"},
+        Refused{"version: 2", "plan.yaml:1: version is '2', but this program reads only version 1"},
         Refused{"", "plan.yaml:1: the plan is empty; write at least 'version: 1'"},
         Refused{"- version", "plan.yaml:1: the plan must be a map, not a list"},
         Refused{"version: 1\n---\nversion: 1",
@@ -208,15 +208,17 @@ INSTANTIATE_TEST_SUITE_P(
                 "'---' above, or check the indentation"},
         Refused{"version: 1\n? [a]\n: b", "plan.yaml:2: a key must be a single value, not a list"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, fault: kill}]}",
-                "plan.yaml:2: faults.events[0] lacks 'for'; an event has at or when, for, fault, and "
-                "shape, target where they apply"}));
+                "plan.yaml:2: faults.events[0] lacks 'for'. An event needs at or when, for and fault, and "
+                "some faults also need shape and target"}));
 
 INSTANTIATE_TEST_SUITE_P(
     Types, PlanErrors,
     ::testing::Values(
-        Refused{"version: 1\nnodes: five", "plan.yaml:2: nodes must be a whole number from 0, not 'five'"},
-        Refused{"version: 1\nnodes: -1", "plan.yaml:2: nodes must be a whole number from 0, not '-1'"},
-        Refused{"version: 1\nnodes: 2.5", "plan.yaml:2: nodes must be a whole number from 0, not '2.5'"},
+        Refused{"version: 1\nnodes: five",
+                "plan.yaml:2: nodes must be a non-negative whole number, not 'five'"},
+        Refused{"version: 1\nnodes: -1", "plan.yaml:2: nodes must be a non-negative whole number, not '-1'"},
+        Refused{"version: 1\nnodes: 2.5",
+                "plan.yaml:2: nodes must be a non-negative whole number, not '2.5'"},
         Refused{"version: 1\nnodes: 4294967296",
                 "plan.yaml:2: nodes is 4294967296; allowed: up to 4294967295"},
         Refused{"version: 1\nnodes: [5]", "plan.yaml:2: nodes must be a single value, not a list"},
@@ -225,7 +227,8 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"version: 1\nworkload: register", "plan.yaml:2: workload must be a map, not a value"},
         Refused{"version: 1\nnodes:\n\nname: a", "plan.yaml:2: nodes must be a single value, not nothing"},
         Refused{"version: 1\nsystem: [a]", "plan.yaml:2: system must be a map, not a list"},
-        Refused{"version: 1\nsystem: ''", "plan.yaml:2: system lacks 'folder', where its system.yaml is"},
+        Refused{"version: 1\nsystem: ''",
+                "plan.yaml:2: system lacks 'folder', the folder that contains system.yaml"},
         Refused{
             "version: 1\nload:\n  rate:5",
             "plan.yaml:2: load must be a map, not a value. Is a space missing after the colon in 'rate:5'?"},
@@ -259,9 +262,9 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"version: 1\nclient:\n  operation_timeout: 1ms",
                 "plan.yaml:3: client.operation_timeout is 1ms; allowed: 10ms to 10m"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, for: 0s, fault: kill}]}",
-                "plan.yaml:2: faults.events[0].for is 0s; allowed: 100ms and more"},
+                "plan.yaml:2: faults.events[0].for is 0s; allowed: at least 100ms"},
         Refused{"version: 1\nfaults:\n  random:\n    gap: [3s, 1s]",
-                "plan.yaml:4: faults.random.gap is [3s, 1s], the wrong way round"},
+                "plan.yaml:4: faults.random.gap is [3s, 1s], but the minimum must come first"},
         Refused{"version: 1\ntime_limit: 1s\nfaults:\n  random: {}",
                 "plan.yaml:4: faults.random.gap is [1s, 3s]; allowed: up to time_limit, which is 1s"}));
 
@@ -269,7 +272,8 @@ INSTANTIATE_TEST_SUITE_P(
     Names, PlanErrors,
     ::testing::Values(
         Refused{"version: 1\nname: a/b",
-                "plan.yaml:2: name is 'a/b'; allowed: 1 to 64 of A-Z a-z 0-9 . _ -, not . or - first"},
+                "plan.yaml:2: name is 'a/b'; allowed: 1 to 64 characters of A-Z a-z 0-9 . _ -, not starting "
+                "with . or -"},
         Refused{
             "version: 1\nworkload: {name: haystack}",
             "plan.yaml:2: workload.name is 'haystack'; allowed: register, script, list-append, rw-register, "
@@ -277,30 +281,26 @@ INSTANTIATE_TEST_SUITE_P(
             "crdt-counter, crdt-map, causal-session, lock"},
         Refused{"version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: kill}\n    - {at: 1s, for: "
                 "1s, fault: quake}",
-                "plan.yaml:5: faults.events[1] cannot be: unknown fault 'quake'; allowed: partition, kill, "
+                "plan.yaml:5: faults.events[1] is invalid: unknown fault 'quake'; allowed: partition, kill, "
                 "pause, power, clock, packets, disk, cpu, gray, transfer, members, shutdown, memory"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, for: 1s, fault: partition, shape: third}]}",
-                "plan.yaml:2: faults.events[0] cannot be: unknown shape 'third'; allowed: isolate-one, "
-                "halves, majority-ring, bridge, "
-                "one-way, random"},
+                "plan.yaml:2: faults.events[0] is invalid: unknown shape 'third'; allowed: isolate-one, "
+                "halves, majority-ring, bridge, one-way, random"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, for: 1s, fault: kill, target: n7}]}",
-                "plan.yaml:2: faults.events[0] cannot be: target 'n7' names n7, but the nodes are n1 to n5"},
+                "plan.yaml:2: faults.events[0] is invalid: target 'n7' names n7, but the nodes are n1 to n5"},
         Refused{"version: 1\nfaults: {random: {kinds: [quake]}}",
                 "plan.yaml:2: faults.random.kinds is 'quake'; allowed: partition, kill, pause, power, clock, "
                 "packets, disk, cpu, gray, transfer, members, shutdown, memory"},
-        Refused{
-            "version: 1\nnode:\n  snapshot-evry: 5",
-            "plan.yaml:3: node.snapshot-evry is no flag of ordeal-node; allowed: on-follower, read-mode, "
-            "snapshot-every, "
-            "snapshot-keep, snapshot-chunk-bytes, append-bytes-max, inflight-messages-max, election-timeout, "
-            "heartbeat, pre-vote, check-quorum, clock-drift-max, request-timeout, storage, log-level. "
-            "Did you mean 'snapshot-every'?"},
-        Refused{
-            "version: 1\nnode:\n  data: /tmp",
-            "plan.yaml:3: node.data is set by the run itself; allowed: on-follower, read-mode, "
-            "snapshot-every, "
-            "snapshot-keep, snapshot-chunk-bytes, append-bytes-max, inflight-messages-max, election-timeout, "
-            "heartbeat, pre-vote, check-quorum, clock-drift-max, request-timeout, storage, log-level"},
+        Refused{"version: 1\nnode:\n  snapshot-evry: 5",
+                "plan.yaml:3: node.snapshot-evry is not a flag of ordeal-node; allowed: on-follower, "
+                "read-mode, snapshot-every, snapshot-keep, snapshot-chunk-bytes, append-bytes-max, "
+                "inflight-messages-max, election-timeout, heartbeat, pre-vote, check-quorum, "
+                "clock-drift-max, request-timeout, storage, log-level. Did you mean 'snapshot-every'?"},
+        Refused{"version: 1\nnode:\n  data: /tmp",
+                "plan.yaml:3: node.data is set by Ordeal itself; allowed: on-follower, read-mode, "
+                "snapshot-every, snapshot-keep, snapshot-chunk-bytes, append-bytes-max, "
+                "inflight-messages-max, election-timeout, heartbeat, pre-vote, check-quorum, "
+                "clock-drift-max, request-timeout, storage, log-level"},
         Refused{"version: 1\nnode:\n  snapshot-every: lots",
                 "plan.yaml:3: node.snapshot-every is 'lots'; allowed: a whole number of entries"},
         Refused{"version: 1\nnode: {heartbeat: 1.5}",
@@ -321,17 +321,18 @@ INSTANTIATE_TEST_SUITE_P(
                 "plan.yaml:5: workload.operations[0].f is 'jump'; allowed: read, write, cas"},
         Refused{
             "version: 1\nworkload:\n  name: script\n  operations:\n    - {at: 1s, f: cas, key: a, value: b}",
-            "plan.yaml:5: workload.operations[0].value does not fit: none for read, a text for write, "
-            "[expected, new] for cas"},
+            "plan.yaml:5: workload.operations[0].value does not match the operation. Give no value for read, "
+            "a string for write, and [expected, new] for cas"},
         Refused{"version: 1\nworkload:\n  name: script\n  operations:\n    - {at: 2m, f: read, key: a}",
                 "plan.yaml:5: workload.operations[0].at is 2m; allowed: up to time_limit, which is 1m"},
         Refused{"version: 1\nworkload:\n  name: script\n  operations:\n    - {client: 10, f: read, key: a}",
-                "plan.yaml:5: workload.operations[0].client is 10; load.concurrency has clients 0 to 9"},
+                "plan.yaml:5: workload.operations[0].client is 10, but load.concurrency allows only clients "
+                "0 to 9"},
         Refused{"version: 1\nload: {mode: open}\nworkload: {name: script}",
-                "plan.yaml:2: load.mode is open, but a script has its own times"},
+                "plan.yaml:2: load.mode is open, but a script sets its own times. Use closed"},
         Refused{"version: 1\nsim: {loss: 1001}", "plan.yaml:2: sim.loss is 1001; allowed: 0 to 1000"},
         Refused{"version: 1\nsim: {delay: [2ms, 1ms]}",
-                "plan.yaml:2: sim.delay is [2ms, 1ms], the wrong way round"}));
+                "plan.yaml:2: sim.delay is [2ms, 1ms], but the minimum must come first"}));
 
 TEST(Plan, ReadsAScriptAndMachinesOfTheSimulatorBackAsTheyWerePrinted) {
   Plan plan;
@@ -356,28 +357,27 @@ INSTANTIATE_TEST_SUITE_P(
                 "plan.yaml:5: faults.events[0] lasts until 11s, beyond time_limit 10s"},
         Refused{"version: 1\nload:\n  concurrency: 40",
                 "plan.yaml:3: load.concurrency is 40, but workload.keys x workload.concurrency_per_key "
-                "leaves room for 32 open "
-                "operations; raise keys"},
+                "allows only 32 open operations. Raise workload.keys"},
         Refused{"version: 1\nload: {mode: open, rate: 0}",
                 "plan.yaml:2: load.rate is 0, but an open loop needs a rate; allowed: 1 to 1000000"},
         Refused{"version: 1\nclient:\n  retry: true\n  operation_timeout: 500ms",
-                "plan.yaml:2: client.attempt_timeout is 1s, not below operation_timeout 500ms: nothing would "
-                "ever be retried"},
+                "plan.yaml:2: client.attempt_timeout is 1s, which is not below operation_timeout 500ms, so "
+                "nothing would be retried. Lower it, or raise operation_timeout"},
         Refused{"version: 1\nworkload:\n  mix: {read: 0}",
-                "plan.yaml:3: workload.mix has no weight above 0; give read, write or cas one"},
+                "plan.yaml:3: workload.mix needs a weight above 0 for at least one of read, write and cas"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, for: 1s, fault: kill, shape: halves}]}",
-                "plan.yaml:2: faults.events[0] cannot be: kill takes no shape"},
+                "plan.yaml:2: faults.events[0] is invalid: kill takes no shape"},
         Refused{"version: 1\nfaults:\n  random: {shapes: [isolate-one], targets: [minority]}",
-                "plan.yaml:3: faults.random.kinds has partition, but none of its shapes and targets fit each "
-                "other and 5 nodes"},
+                "plan.yaml:3: faults.random.kinds has partition, but no combination of its shapes and "
+                "targets works with 5 nodes"},
         Refused{"version: 1\nnodes: 3\nfaults:\n  random: {shapes: [majority-ring]}",
-                "plan.yaml:4: faults.random.kinds has partition, but none of its shapes and targets fit each "
-                "other and 3 nodes"},
+                "plan.yaml:4: faults.random.kinds has partition, but no combination of its shapes and "
+                "targets works with 3 nodes"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, for: 1s, fault: transfer, target: minority}]}",
-                "plan.yaml:2: faults.events[0] cannot be: target minority is not a single node that can "
+                "plan.yaml:2: faults.events[0] is invalid: target minority is not a single node that can "
                 "become the leader. Use follower, one, a node's name, or that-node together with `when`"},
         Refused{"version: 1\nnodes: 1\nfaults: {events: [{at: 1s, for: 1s, fault: transfer}]}",
-                "plan.yaml:3: faults.events[0] cannot be: transfer needs at least 2 nodes, so that another "
+                "plan.yaml:3: faults.events[0] is invalid: transfer needs at least 2 nodes, so that another "
                 "node can become the leader"},
         Refused{"version: 1\nexpect: {faults: 1}",
                 "plan.yaml:2: expect.faults is 1, but the plan has no faults; set it to 0"}));
@@ -391,14 +391,16 @@ INSTANTIATE_TEST_SUITE_P(
                 "entry-committed, log-cut, log-compacted, snapshot-started, snapshot-installed, "
                 "members-changed, transfer-started, node-started, before-sync, after-sync"},
         Refused{"version: 1\nfaults:\n  events:\n    - for: 1s\n      fault: kill",
-                "plan.yaml:4: faults.events[0] lacks 'at'; an event has at or when, for, fault, and shape, "
-                "target where they apply"},
+                "plan.yaml:4: faults.events[0] lacks 'at'. An event needs at or when, for and fault, and "
+                "some faults also need shape and target"},
         Refused{
             "version: 1\nfaults:\n  events:\n    - at: 1s\n      for: 1s\n      fault: kill\n      count: 2",
-            "plan.yaml:7: faults.events[0].count is for an event that waits; give it a 'when' too"},
+            "plan.yaml:7: faults.events[0].count applies only to an event with 'when'. Add 'when', or remove "
+            "it"},
         Refused{
             "version: 1\nfaults:\n  events:\n    - at: 1s\n      for: 1s\n      node: n1\n      fault: kill",
-            "plan.yaml:6: faults.events[0].node is for an event that waits; give it a 'when' too"},
+            "plan.yaml:6: faults.events[0].node applies only to an event with 'when'. Add 'when', or remove "
+            "it"},
         Refused{
             "version: 1\nfaults:\n  events:\n    - when: leader-elected\n      for: 1s\n      node: "
             "follower\n"
@@ -418,7 +420,7 @@ INSTANTIATE_TEST_SUITE_P(
             "kill}",
             "plan.yaml:4: faults.events[0] lasts until 60500ms, beyond time_limit 1m"},
         Refused{"version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: kill, target: that-node}",
-                "plan.yaml:4: faults.events[0] cannot be: unknown target 'that-node'; allowed: leader, "
+                "plan.yaml:4: faults.events[0] is invalid: unknown target 'that-node'; allowed: leader, "
                 "follower, minority, majority, one, all, or nodes such as n1,n3"}));
 
 TEST(Plan, ReadsTriggersBackAsTheyWerePrinted) {
@@ -453,7 +455,8 @@ TEST(Plan, SaysWhatAPlaceCannotDoAndWhere) {
   };
   EXPECT_EQ(problem("      fault: kill\n      when: leader-elected\n"), "");
   EXPECT_EQ(problem("      fault: kill\n      when: before-sync\n"),
-            "7: faults.events[0].when is before-sync, which only the simulator can see");
+            "7: faults.events[0].when is before-sync, an event that only the simulator can observe. Use "
+            "`ordeal sim`");
   EXPECT_EQ(problem("      fault: power\n      when: leader-elected\n"),
             "6: faults.events[0].fault is power, which cannot be done here: nobody can");
   EXPECT_EQ(problem("      fault: packets\n      shape: clog\n"),
@@ -507,7 +510,7 @@ TEST(Plan, DefaultPlanFitsClustersOfOtherSizes) {
   Plan plan = default_plan();
   for (plan.nodes = 2; plan.nodes <= 9; ++plan.nodes) EXPECT_TRUE(check_plan(plan).ok()) << plan.nodes;
   plan.nodes = 1;
-  EXPECT_THAT(check_plan(plan).error().message, HasSubstr("has partition, but none of its shapes"));
+  EXPECT_THAT(check_plan(plan).error().message, HasSubstr("has partition, but no combination of its shapes"));
 }
 
 TEST(PlanDuration, ReadsEveryUnitExactly) {

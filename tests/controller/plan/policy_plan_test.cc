@@ -100,10 +100,10 @@ TEST(PolicyPlan, NamesTheLineOfABadSetting) {
       {"faults:\n  standing:\n    - {fault: kill, for: 1s}", "p:4: unknown key 'for'"},
       {"faults:\n  standing:\n    - {target: n1}", "p:4: faults.standing[0] lacks 'fault'"},
       {"faults:\n  standing:\n    - {fault: kill}\n    - {fault: kill, target: n7}",
-       "p:5: faults.standing[1] cannot"},
-      {"faults:\n  standing:\n    - {fault: kill, target: that-node}", "p:4: faults.standing[0] cannot"},
+       "p:5: faults.standing[1] is invalid"},
+      {"faults:\n  standing:\n    - {fault: kill, target: that-node}", "p:4: faults.standing[0] is invalid"},
       {"protocol: crdt\nfaults:\n  standing:\n    - {fault: transfer}",
-       "p:5: faults.standing[0] cannot be: crdt"},
+       "p:5: faults.standing[0] is invalid: crdt"},
       {"protocol: redlock\nfaults:\n  standing:\n    - {fault: pause, target: client}",
        "p:5: faults.standing[0].target"},
   };

@@ -31,10 +31,10 @@ TEST(ProtocolRules, RefuseFaultsForWhichTheProtocolHasNothing) {
   EXPECT_THAT(
       refusal_of_event("fault: kill, target: leader"),
       AllOf(HasSubstr("plan.yaml:3: faults.events[0]"), HasSubstr("single-copy has no leader; allowed: ")));
-  EXPECT_THAT(refusal_of_event("fault: transfer, target: one"), HasSubstr("cannot hand leadership over"));
+  EXPECT_THAT(refusal_of_event("fault: transfer, target: one"), HasSubstr("cannot transfer leadership"));
   EXPECT_THAT(refusal_of_event("fault: members, shape: remove, target: one"), HasSubstr("fixed membership"));
   EXPECT_THAT(refusal_of_event("when: leader-elected, fault: kill, target: one"),
-              HasSubstr("has no leader, so that leader-elected never comes"));
+              HasSubstr("has no leader, so the event leader-elected never happens"));
   EXPECT_THAT(refusal_of_event("when: before-sync, node: follower, fault: kill, target: one"),
               HasSubstr("has no roles"));
   EXPECT_EQ(refusal_of_event("when: before-sync, node: n2, fault: kill, target: that-node"), "taken");

@@ -95,7 +95,7 @@ TEST(Locks, NaiveTokensGoBack) {
   plan.lock.fencing = Fencing::kNaive;
   const SimResult result = hunt(plan);
   EXPECT_EQ(result.kind, "lock-fencing");
-  EXPECT_THAT(result.why, HasSubstr("beyond what is promised: naive tokens"));
+  EXPECT_THAT(result.why, HasSubstr("exceeds the system's guarantees: naive tokens"));
 }
 
 TEST(Locks, RegisterAndLeaseAreValidInASwarm) {

@@ -67,7 +67,7 @@ TEST_F(NodeLives, RefusesARecordThatDoesNotParse) {
   overwrite(raft::kHardStateKey, "rubbish");
   node_.start(MonotonicTime(2'000'000));
   EXPECT_FALSE(node_.running());
-  EXPECT_THAT(watch_.refusal, HasSubstr("the record of term and vote does not parse"));
+  EXPECT_THAT(watch_.refusal, HasSubstr("the stored term and vote cannot be decoded"));
   EXPECT_EQ(watch_.end, "");
 }
 
@@ -77,7 +77,7 @@ TEST_F(NodeLives, RefusesAStateThatIsAheadOfItsLog) {
   node_.storage().apply({}, LogIndex(77));
   node_.start(MonotonicTime(2'000'000));
   EXPECT_FALSE(node_.running());
-  EXPECT_THAT(watch_.refusal, HasSubstr("they do not belong together"));
+  EXPECT_THAT(watch_.refusal, HasSubstr("They do not belong together"));
 }
 
 TEST_F(NodeLives, EndsWithoutRefusingWhenASyncFails) {

@@ -57,7 +57,7 @@ TEST(Protocols, AreOnlyAskedForSituationsThatTheyCanBeIn) {
   HuntTally tally;
   tally.add(run_plan(draw_plan({"single-copy", {}, seconds(5)}, 1), 1));
   EXPECT_THAT(tally.text(1.0), Not(HasSubstr("vote split")));
-  EXPECT_THAT(tally.text(1.0), HasSubstr("a request came twice"));
+  EXPECT_THAT(tally.text(1.0), HasSubstr("request arrived twice"));
 }
 
 // What E1 answers before it is on the disk, a power loss takes.

@@ -56,7 +56,8 @@ TEST(Settings, NameTheFlagWhoseValueIsBad) {
     return settings.ok() ? "taken" : settings.error().message;
   };
   EXPECT_THAT(refusal("election-timeout", "soon"), HasSubstr("node.election-timeout: 'soon'"));
-  EXPECT_THAT(refusal("snapshot-every", "12x"), HasSubstr("node.snapshot-every: '12x' is no whole number"));
+  EXPECT_THAT(refusal("snapshot-every", "12x"),
+              HasSubstr("node.snapshot-every: '12x' is not a whole number"));
   EXPECT_THAT(refusal("heartbeat", "5s"), HasSubstr("heartbeat"));
 }
 

@@ -115,7 +115,8 @@ TEST(Simulation, CallsANodeThatRefusesItsOwnDataByName) {
   EXPECT_EQ(result->outcome, Outcome::kNode) << result->why;
   EXPECT_EQ(to_text(result->outcome), "node");
   EXPECT_EQ(result->kind, "node-refused");
-  EXPECT_THAT(result->why, HasSubstr("n2 refuses its own data: the record of term and vote does not parse"));
+  EXPECT_THAT(result->why,
+              HasSubstr("n2 rejects its stored data: the stored term and vote cannot be decoded"));
   EXPECT_THAT(result->why, HasSubstr(fmt::format("at {}: ", to_text(*result->broken_at - MonotonicTime()))));
   EXPECT_GT(*result->broken_at, MonotonicTime() + seconds(5));
   EXPECT_EQ(std::count(result->marks.begin(), result->marks.end(), Mark::kSyncErrorEndedNode), 0);
@@ -228,7 +229,7 @@ TEST(Simulation, SaysWhenAPlanGoesBeyondWhatTheProtocolPromises) {
     bad = bad || result.bad();
     EXPECT_EQ(result.bad(), result.why.find(beyond) != std::string::npos) << "seed " << seed;
   }
-  EXPECT_THAT(beyond, HasSubstr("lost power with"));
+  EXPECT_THAT(beyond, HasSubstr("lost power, and with it"));
   EXPECT_TRUE(bad) << "what was acknowledged is gone, and nobody noticed";
   plan.fault_events.front().request.shape = "slow";
   for (std::uint64_t seed = 1; seed <= 5; ++seed)

@@ -84,21 +84,21 @@ TEST_F(HostileTest, TruncatedRequestThenCloseHarmsNobody) {
 
 TEST_F(HostileTest, GarbageAtThePeerPortIsClosed) {
   EXPECT_THAT(raw(cluster.peer_port(1), "GET / HTTP/1.1\r\nHost: n1\r\n\r\n"), IsEmpty());
-  EXPECT_TRUE(cluster.program(1).wait_for_text("wrong first bytes", std::chrono::seconds(10)));
+  EXPECT_TRUE(cluster.program(1).wait_for_text("wrong magic bytes", std::chrono::seconds(10)));
 }
 
 TEST_F(HostileTest, TruncatedFrameIsClosedInTime) {
   Bytes frame;
   append_frame(FrameKind::kHello, encode(Hello{"test", NodeId(2), NodeId(1)}), frame);
   EXPECT_THAT(raw(cluster.peer_port(1), frame.substr(0, frame.size() - 3)), IsEmpty());
-  EXPECT_TRUE(cluster.program(1).wait_for_text("no greeting in time", std::chrono::seconds(10)));
+  EXPECT_TRUE(cluster.program(1).wait_for_text("the handshake timed out", std::chrono::seconds(10)));
 }
 
 TEST_F(HostileTest, PeerOfAnotherClusterIsRefusedByName) {
   Bytes frame;
   append_frame(FrameKind::kHello, encode(Hello{"other", NodeId(2), NodeId(1)}), frame);
-  EXPECT_THAT(raw(cluster.peer_port(1), frame), HasSubstr("n2 is of cluster 'other'"));
-  EXPECT_TRUE(cluster.program(1).wait_for_text("n2 is of cluster 'other'", std::chrono::seconds(10)));
+  EXPECT_THAT(raw(cluster.peer_port(1), frame), HasSubstr("n2 belongs to cluster 'other'"));
+  EXPECT_TRUE(cluster.program(1).wait_for_text("n2 belongs to cluster 'other'", std::chrono::seconds(10)));
 }
 
 TEST_F(HostileTest, PeerOfAnotherVersionIsRefused) {
@@ -106,7 +106,7 @@ TEST_F(HostileTest, PeerOfAnotherVersionIsRefused) {
   append_frame(FrameKind::kHello, encode(Hello{"test", NodeId(2), NodeId(1)}), frame);
   frame[4] = 9;
   EXPECT_THAT(raw(cluster.peer_port(1), frame), IsEmpty());
-  EXPECT_TRUE(cluster.program(1).wait_for_text("it speaks version 9", std::chrono::seconds(10)));
+  EXPECT_TRUE(cluster.program(1).wait_for_text("the peer uses protocol version 9", std::chrono::seconds(10)));
 }
 
 TEST_F(HostileTest, PeerThatIsNotAMemberIsRefused) {

@@ -124,7 +124,7 @@ TEST(HttpParser, BodyOfAnotherTransferEncodingIs400) {
     const std::string text =
         "PUT / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: " + encoding + "\r\n\r\nGET / HTTP/1.1\r\n";
     EXPECT_EQ(feed_all(parser, text).state, State::kFault) << encoding;
-    EXPECT_EQ(parser.fault().message, "chunked is the only Transfer-Encoding here");
+    EXPECT_EQ(parser.fault().message, "only the chunked Transfer-Encoding is supported");
   }
 }
 

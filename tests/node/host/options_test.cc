@@ -135,12 +135,12 @@ TEST(Options, FlagsSetEverything) {
 
 TEST(Options, BadFlagsAreNamed) {
   EXPECT_THAT(failure_of(parse({"--id", "x1"})), HasSubstr("--id"));
-  EXPECT_THAT(failure_of(parse({"--heartbeat", "soon"})), HasSubstr("--heartbeat: 'soon' is no duration"));
+  EXPECT_THAT(failure_of(parse({"--heartbeat", "soon"})), HasSubstr("--heartbeat: 'soon' is not a duration"));
   EXPECT_THAT(failure_of(parse({"--pre-vote", "maybe"})), HasSubstr("--pre-vote"));
   EXPECT_THAT(failure_of(parse({"--storage", "tape"})), HasSubstr("rocksdb, memory"));
   EXPECT_THAT(failure_of(parse({"--peer", "n2=127.0.0.1:1/127.0.0.1:2"})), HasSubstr("twice"));
   EXPECT_THAT(failure_of(parse({"--peer", "n3=127.0.0.1:1"})), HasSubstr("HOST:PEERPORT/HOST:APIPORT"));
-  EXPECT_THAT(failure_of(parse({"--peer", "n3=127.0.0.1:99999/127.0.0.1:1"})), HasSubstr("no address"));
+  EXPECT_THAT(failure_of(parse({"--peer", "n3=127.0.0.1:99999/127.0.0.1:1"})), HasSubstr("not an address"));
   EXPECT_THAT(failure_of(parse({"--voter", "n9"})), HasSubstr("n9"));
   EXPECT_THAT(failure_of(parse({"--colour", "red"})), HasSubstr("--colour"));
   EXPECT_THAT(failure_of(parse({"--idle-timeout", "0s"})), HasSubstr("--idle-timeout"));
@@ -186,7 +186,7 @@ TEST(Options, FileMistakesAreNamedWithTheirLine) {
   EXPECT_THAT(failure("\nheartbeat: [1s, 2s]\n"), HasSubstr("F:2: heartbeat takes one value"));
   EXPECT_THAT(failure("heartbeat: 1s\nheartbeat: 2s\n"), HasSubstr("F:2: duplicate key 'heartbeat'"));
   EXPECT_THAT(failure("heartbeat: {a: 1}\n"), HasSubstr("F:1"));
-  EXPECT_THAT(failure("- a\n"), HasSubstr("F:1: a configuration is a map"));
+  EXPECT_THAT(failure("- a\n"), HasSubstr("F:1: the configuration must be a map"));
   EXPECT_THAT(failure("heartbeat: [1s\n"), HasSubstr("F:"));
   EXPECT_THAT(failure("heartbeat: 50ms\n---\nlog-level: debug\n"), HasSubstr("F:3: a second document"));
   EXPECT_THAT(failure("heartbeat: &a [*a]\n"), HasSubstr("F:1: this alias is inside its own anchor"));

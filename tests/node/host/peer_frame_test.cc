@@ -55,14 +55,14 @@ std::string failure_of(std::string_view bytes, std::uint32_t payload_max = kFram
 }
 
 TEST(PeerFrame, GarbageIsRefusedAtItsFirstByte) {
-  EXPECT_THAT(failure_of("G"), HasSubstr("wrong first bytes"));
-  EXPECT_THAT(failure_of("GET / HTTP/1.1\r\n"), HasSubstr("wrong first bytes"));
+  EXPECT_THAT(failure_of("G"), HasSubstr("wrong magic bytes"));
+  EXPECT_THAT(failure_of("GET / HTTP/1.1\r\n"), HasSubstr("wrong magic bytes"));
 }
 
 TEST(PeerFrame, OtherVersionIsRefusedByName) {
   Bytes bytes = frame(FrameKind::kHello, "x");
   bytes[4] = 9;
-  EXPECT_THAT(failure_of(bytes), HasSubstr("speaks version 9"));
+  EXPECT_THAT(failure_of(bytes), HasSubstr("uses protocol version 9"));
 }
 
 TEST(PeerFrame, TooLongFrameIsRefusedBeforeItsPayload) {
@@ -98,8 +98,9 @@ TEST(PeerHello, ComesBack) {
 TEST(PeerHello, RefusesAnotherClusterAddressAndImpostor) {
   EXPECT_EQ(refuse_hello({"a", NodeId(1), NodeId(2)}, "a", NodeId(2)), std::nullopt);
   EXPECT_THAT(*refuse_hello({"b", NodeId(1), NodeId(2)}, "a", NodeId(2)), HasSubstr("cluster 'b'"));
-  EXPECT_THAT(*refuse_hello({"a", NodeId(1), NodeId(3)}, "a", NodeId(2)), HasSubstr("looks for n3"));
-  EXPECT_THAT(*refuse_hello({"a", NodeId(2), NodeId(2)}, "a", NodeId(2)), HasSubstr("says that it is n2"));
+  EXPECT_THAT(*refuse_hello({"a", NodeId(1), NodeId(3)}, "a", NodeId(2)),
+              HasSubstr("tried to connect to n3"));
+  EXPECT_THAT(*refuse_hello({"a", NodeId(2), NodeId(2)}, "a", NodeId(2)), HasSubstr("also claims to be n2"));
 }
 
 // A cluster's name ends in the log of the node that refuses: it must not write lines of its own there.

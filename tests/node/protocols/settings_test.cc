@@ -36,8 +36,8 @@ TEST(CoreSettings, RefuseWhatIsNoValue) {
   EXPECT_EQ(refusal("size", "9"), "taken");
   EXPECT_THAT(refusal("size", "10"), HasSubstr("'10' is not from 1 to 9"));
   EXPECT_THAT(refusal("size", "0"), HasSubstr("'0'"));
-  EXPECT_THAT(refusal("size", "-1"), HasSubstr("no whole number"));
-  EXPECT_THAT(refusal("pause", "1.5"), HasSubstr("no duration"));
+  EXPECT_THAT(refusal("size", "-1"), HasSubstr("not a whole number"));
+  EXPECT_THAT(refusal("pause", "1.5"), HasSubstr("not a duration"));
   EXPECT_THAT(refusal("careful", "maybe"), HasSubstr("neither true nor false"));
   EXPECT_EQ(refusal("way", "down"), "taken");
   for (const char* word : {"", "u", "up,", "up, down", "sideways"})

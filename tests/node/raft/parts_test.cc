@@ -346,7 +346,7 @@ TEST(RaftPlants, UnknownIdListsTheKnown) {
   ASSERT_FALSE(set.ok());
   EXPECT_EQ(set.error().code, ErrorCode::kInvalidArgument);
   EXPECT_EQ(set.error().message,
-            "raft has no planted bug R99; there are R1 R2 R3 R4 R5 R6 R7 R8 R9 R10 R11 R12 R13 R14 R15 R16 "
+            "raft has no planted bug R99; allowed: R1 R2 R3 R4 R5 R6 R7 R8 R9 R10 R11 R12 R13 R14 R15 R16 "
             "R17 R18 R19 R20 R21 R22 R23 R24 R25");
 }
 

@@ -177,11 +177,12 @@ TEST(RaftStore, FindsDamageAtTheStart) {
             std::string::npos);
   EXPECT_NE(damaged([](auto& log) { log[entry_key(LogIndex{3})].back() ^= 1; }).find("entry 3"),
             std::string::npos);
-  EXPECT_NE(damaged([](auto& log) { log[entry_key(LogIndex{2})] = "x"; }).find("does not parse"),
+  EXPECT_NE(damaged([](auto& log) { log[entry_key(LogIndex{2})] = "x"; }).find("cannot be decoded"),
             std::string::npos);
   EXPECT_NE(damaged([](auto& log) { log[Bytes(kHardStateKey)] = "x"; }).find("term and vote"),
             std::string::npos);
-  EXPECT_NE(damaged([](auto& log) { log[Bytes(kLogStartKey)] = "x"; }).find("beginning"), std::string::npos);
+  EXPECT_NE(damaged([](auto& log) { log[Bytes(kLogStartKey)] = "x"; }).find("log's start"),
+            std::string::npos);
   EXPECT_NE(damaged([](auto& log) { log.clear(); }).find("no log"), std::string::npos);
   EXPECT_NE(damaged([](auto& log) { log.erase(Bytes(kHardStateKey)); }).find("term"), std::string::npos);
   EXPECT_NE(damaged([](auto&) {}, LogIndex{6}).find("do not belong together"), std::string::npos);

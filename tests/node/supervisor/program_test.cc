@@ -92,7 +92,7 @@ TEST_F(SupervisedSystem, TheNoteSaysHowAProcessEndedByItself) {
     {"name": "two", "command": ["sh", "-c", "until test -s DIR/one; do :; done; kill -SEGV $$"]}]})");
   ASSERT_TRUE(eventually([&] { return text("pid").find("signal 11") != std::string::npos; }));
   EXPECT_FALSE(alive(pid_in("one")));
-  EXPECT_TRUE(program_->wait_for_text("two ended by itself with signal 11", seconds(10)));
+  EXPECT_TRUE(program_->wait_for_text("two exited unexpectedly with signal 11", seconds(10)));
 }
 
 TEST_F(SupervisedSystem, StopsWithTheSignalThatTheSystemWants) {

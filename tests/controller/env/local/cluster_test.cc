@@ -380,7 +380,7 @@ TEST_F(Cluster3, ShowsTheLogOfANodeThatDiesAtStart) {
     ASSERT_FALSE(cluster.ok());
     EXPECT_EQ(cluster.error().code, ErrorCode::kInvalidArgument);
     EXPECT_THAT(cluster.error().message, HasSubstr("ordeal-node of n1 rejected its settings"));
-    EXPECT_THAT(cluster.error().message, HasSubstr("--election-timeout: 'soon' is no duration"));
+    EXPECT_THAT(cluster.error().message, HasSubstr("--election-timeout: 'soon' is not a duration"));
   });
 }
 

@@ -44,7 +44,7 @@ TEST(RunsUntilFound, SaysMoreThanWhereHuntsFoundNothing) {
 
 TEST(RunsUntilFound, NamesEveryWayInWhichItWasFound) {
   RunsUntilFound found;
-  EXPECT_EQ(found.text(), "no hunts");
+  EXPECT_EQ(found.text(), "no searches completed");
   found.add(3, 0.25, "invariant election-safety");
   found.add(5, 0.5, "history linearizable");
   found.add(4, 0.75, "invariant election-safety");
@@ -90,15 +90,15 @@ TEST(HuntTally, SaysHowManyFailedHowAndHowFast) {
   EXPECT_EQ(tally.bad(), 3U);
   EXPECT_EQ(tally.unknown(), 1U);
   const std::string text = tally.text(7.0);
-  EXPECT_THAT(
-      text, HasSubstr("14 seeds, of which 8 count (60 s, 500 operations, 3 faults); 3 failed, 1 unknown\n"));
+  EXPECT_THAT(text, HasSubstr("ran 14 seeds: 3 failed, 1 unknown\n"));
+  EXPECT_THAT(text, HasSubstr("long runs (at least 60 s, 500 operations and 3 faults): 8\n"));
   EXPECT_THAT(text, HasSubstr("840 s virtual in 7.0 s (120x), 14000 events (2000/s)\n"));
   // In order: 0, 0, 100, 200, ..., 1000, 1500, 2000.
   EXPECT_THAT(text, HasSubstr("operations ok: min 0, p10 0, median 500, p90 1500, max 2000\n"));
-  EXPECT_THAT(text, HasSubstr("faults in force: min 0, p10 0, median 5, p90 20, max 30\n"));
+  EXPECT_THAT(text, HasSubstr("faults that took effect: min 0, p10 0, median 5, p90 20, max 30\n"));
   EXPECT_THAT(text, HasSubstr("invariant election-safety: 2 seeds\n"));
-  EXPECT_THAT(text, HasSubstr("history linearizable: 1 seeds\n"));
-  EXPECT_THAT(text, HasSubstr("unknown linearizable: 1 seeds\n"));
+  EXPECT_THAT(text, HasSubstr("history linearizable: 1 seed\n"));
+  EXPECT_THAT(text, HasSubstr("unknown linearizable: 1 seed\n"));
   EXPECT_THAT(text, Not(HasSubstr("good")));
 }
 
@@ -114,7 +114,8 @@ TEST(HuntTally, NamesTheMarksThatNoSeedReached) {
 }
 
 TEST(HuntTally, OfNothingSaysSo) {
-  EXPECT_THAT(HuntTally().text(1.0), HasSubstr("0 seeds, of which 0 count"));
+  EXPECT_THAT(HuntTally().text(1.0), HasSubstr("ran 0 seeds: 0 failed"));
+  EXPECT_THAT(HuntTally().text(1.0), Not(HasSubstr("long runs")));
   EXPECT_THAT(HuntTally().text(1.0), HasSubstr("operations ok: none\n"));
 }
 

@@ -116,21 +116,21 @@ TEST(Shrink, SaysWhatIsStillDrawnAndWhy) {
   EXPECT_EQ(untouched->plan.workload.name, "register");
   EXPECT_TRUE(untouched->spent);
   const std::string text = describe(*untouched);
-  EXPECT_THAT(text, HasSubstr("5 nodes, faults at random, and what the workload register draws\n"));
+  EXPECT_THAT(text, HasSubstr("5 nodes, random faults, and random operations of the workload register\n"));
   EXPECT_THAT(text, Not(HasSubstr("0 faults")));
-  EXPECT_THAT(text, HasSubstr("faults are still drawn at random: there was no time left to write them down"));
-  EXPECT_THAT(text, HasSubstr("operations are still drawn: there was no time left to write them down"));
-  EXPECT_THAT(text, HasSubstr("may become smaller yet: the time was up after 0 runs"));
+  EXPECT_THAT(text, HasSubstr("faults are still random: time ran out before they could be listed"));
+  EXPECT_THAT(text, HasSubstr("operations are still random: time ran out before they could be listed"));
+  EXPECT_THAT(text, HasSubstr("may shrink further: shrinking stopped after 0 runs"));
 
   how.runs_max = 500;
   how.seeds_per_try = 0;
   const auto untried = shrink(plan, seed, how);
   ASSERT_TRUE(untried.ok());
   EXPECT_THAT(describe(*untried),
-              HasSubstr("as events they did not fail in the same way with any of 0 seeds"));
+              HasSubstr("as events, they did not reproduce the failure with any of 0 seeds"));
   EXPECT_THAT(describe(*untried),
-              HasSubstr("one by one they did not fail in the same way with any of 0 seeds"));
-  EXPECT_THAT(describe(*untried), Not(HasSubstr("may become smaller yet")));
+              HasSubstr("one by one, they did not reproduce the failure with any of 0 seeds"));
+  EXPECT_THAT(describe(*untried), Not(HasSubstr("may shrink further")));
 }
 
 TEST(Shrink, SaysWhenNeitherFaultsNorClientsAreNeeded) {
@@ -139,12 +139,12 @@ TEST(Shrink, SaysWhenNeitherFaultsNorClientsAreNeeded) {
   shrunk.plan.seed = 1;
   shrunk.plan.workload.name = "script";
   EXPECT_THAT(describe(shrunk),
-              HasSubstr("what remains: 3 nodes and nothing else: neither faults nor clients are needed\n"));
+              HasSubstr("shrunk to: 3 nodes (the failure needs no faults and no clients)\n"));
   shrunk.plan.fault_events.resize(1);
-  EXPECT_THAT(describe(shrunk), HasSubstr("what remains: 3 nodes, 1 fault, 0 operations\n"));
+  EXPECT_THAT(describe(shrunk), HasSubstr("shrunk to: 3 nodes, 1 fault, 0 operations\n"));
   shrunk.plan.fault_events.clear();
   shrunk.plan.workload.operations.resize(2);
-  EXPECT_THAT(describe(shrunk), HasSubstr("what remains: 3 nodes, 0 faults, 2 operations\n"));
+  EXPECT_THAT(describe(shrunk), HasSubstr("shrunk to: 3 nodes, 0 faults, 2 operations\n"));
 }
 
 /// Halves of an even cluster that both take themselves for a quorum.
@@ -187,7 +187,8 @@ TEST(Shrink, TellsOfEveryRun) {
   ASSERT_TRUE(shrunk.ok()) << shrunk.error().message;
   EXPECT_EQ(told.size(), shrunk->runs);
   ASSERT_FALSE(told.empty());
-  EXPECT_THAT(told.front(), HasSubstr("1 run: 6 nodes, 1 fault, and what the workload register draws"));
+  EXPECT_THAT(told.front(),
+              HasSubstr("1 run: 6 nodes, 1 fault, and random operations of the workload register"));
 }
 
 TEST(Shrink, KeepsWhatAFaultWaitsForAndBringsItForward) {

@@ -119,12 +119,12 @@ TEST(Storyboard, IsEmptyWhenNothingHappened) {
 
 TEST(Storyboard, DrawsOneRowForEachThingInOrder) {
   Storyboard board(*find_protocol("raft"), 3, excerpt({}, ms(100)));
-  board.happened(ms(1), kN1, {"election-started", "n1 stands in term 4"});
+  board.happened(ms(1), kN1, {"election-started", "n1 runs for term 4"});
   board.operation(ms(2), op(0, OpType::kInvoke, ms(2)));
   board.operation(ms(2), fault(OpType::kInvoke, "start-kill", 1, ms(2)));
   board.happened(ms(90), kN2, {"became-leader", "n2 leads term 5 from entry 8"});
   const std::string svg = board.draw();
-  const Place first = place_of(svg, "stands in term 4");
+  const Place first = place_of(svg, "starts an election in term 4");
   const Place second = place_of(svg, "p3 read");
   const Place third = place_of(svg, "start-kill n2");
   const Place last = place_of(svg, "leads term 5 from entry 8");
@@ -162,7 +162,7 @@ TEST(Storyboard, DrawsWhatDidNotArriveInAnotherWay) {
   Storyboard under_way(*find_protocol("raft"), 3, excerpt({}, ms(100)));
   under_way.sent(ms(1), {kN1, kN2}, 1, vote_request());
   under_way.arrived(ms(101), {kN1, kN2}, 1);
-  EXPECT_THAT(under_way.draw(), HasSubstr(": still under way"));
+  EXPECT_THAT(under_way.draw(), HasSubstr(": still in flight"));
   EXPECT_EQ(count_of(under_way.draw(), kCross), in_legend);
 
   // One of two copies.
@@ -172,7 +172,7 @@ TEST(Storyboard, DrawsWhatDidNotArriveInAnotherWay) {
   twice.lost(ms(3), {kN1, kN2}, 1, "the receiver ended");
   EXPECT_THAT(twice.draw(), HasSubstr("arrived at 0.002 s"));
   EXPECT_THAT(twice.draw(), HasSubstr("lost: the receiver ended"));
-  EXPECT_THAT(twice.draw(), Not(HasSubstr(": still under way")));
+  EXPECT_THAT(twice.draw(), Not(HasSubstr(": still in flight")));
 }
 
 TEST(Storyboard, KeepsTheTimeOfTheStoryAndSaysWhatWasSoBefore) {
@@ -198,12 +198,12 @@ TEST(Storyboard, KeepsTheTimeOfTheStoryAndSaysWhatWasSoBefore) {
   EXPECT_THAT(svg, HasSubstr(">last<"));
   EXPECT_THAT(svg, Not(HasSubstr("too-")));
   EXPECT_THAT(svg, Not(HasSubstr("disk")));
-  EXPECT_THAT(svg, HasSubstr("In force at the first row, since 0.002 s: pause n2"));
+  EXPECT_THAT(svg, HasSubstr("Active at the first row, since 0.002 s: pause n2"));
   EXPECT_THAT(svg, Not(HasSubstr("kill"))) << "it was over";
   EXPECT_THAT(svg, Not(HasSubstr("s: transfer"))) << "it was not in force";
   EXPECT_THAT(svg, HasSubstr(">leads term 4<"));
   EXPECT_THAT(svg, HasSubstr("sent at 0.049 s, arrived at 0.055 s"));
-  EXPECT_THAT(svg, Not(HasSubstr("left out")));
+  EXPECT_THAT(svg, Not(::testing::ContainsRegex("[ .][Oo]mitted")));
 }
 
 TEST(Storyboard, DrawsThatANodeIsDownAndStartsAgain) {
@@ -239,7 +239,7 @@ TEST(Storyboard, LeavesOutHeartbeatsFirstAndSaysHowMany) {
   }
   const std::string svg = board.draw();
   for (int i = 10; i <= 100; i += 10) EXPECT_THAT(svg, HasSubstr(fmt::format(">event-{:03}<", i)));
-  EXPECT_THAT(svg, HasSubstr("10 of 110 rows are drawn; left out: 100 heartbeat."));
+  EXPECT_THAT(svg, HasSubstr("10 of 110 rows are shown. Omitted: 100 heartbeat."));
 }
 
 TEST(Storyboard, KeepsHeartbeatsWhenThereIsRoom) {
@@ -247,7 +247,7 @@ TEST(Storyboard, KeepsHeartbeatsWhenThereIsRoom) {
   board.sent(ms(1), {kN1, kN2}, 1, heartbeat());
   board.arrived(ms(2), {kN1, kN2}, 1);
   EXPECT_THAT(board.draw(), HasSubstr("heartbeat (term 4)"));
-  EXPECT_THAT(board.draw(), Not(HasSubstr("left out")));
+  EXPECT_THAT(board.draw(), Not(::testing::ContainsRegex("[ .][Oo]mitted")));
 }
 
 TEST(Storyboard, KeepsWhatTheFindingNamesAndWhatIsNearIt) {
@@ -263,9 +263,9 @@ TEST(Storyboard, KeepsWhatTheFindingNamesAndWhatIsNearIt) {
   EXPECT_THAT(svg, ContainsRegex("font-weight=\"bold\">p3 read &quot;x&quot; 100 ok<"));
   EXPECT_THAT(svg, HasSubstr(">p3 read &quot;x&quot; 298 ok<"));
   EXPECT_THAT(svg, Not(HasSubstr(">p3 read &quot;x&quot; 200 ok<")));
-  EXPECT_THAT(svg, HasSubstr("40 of 1000 rows are drawn; left out: 960 read."));
+  EXPECT_THAT(svg, HasSubstr("40 of 1000 rows are shown. Omitted: 960 read."));
   std::size_t marked = 0;
-  const std::regex mark("\\.\\.\\. (\\d+) rows left out");
+  const std::regex mark("\\.\\.\\. (\\d+) rows omitted");
   for (std::sregex_iterator it(svg.begin(), svg.end(), mark), end; it != end; ++it)
     marked += std::stoul((*it)[1]);
   EXPECT_EQ(marked, 960U) << "where they are missing";
@@ -282,7 +282,7 @@ TEST(Storyboard, KeepsAMessageWhole) {
     board.arrived(ms(at + 2), {kN1, kN2}, i);
   }
   board.operation(ms(2000), op(999, OpType::kInvoke, ms(2000)));
-  EXPECT_THAT(board.draw(), Not(HasSubstr(": still under way")));
+  EXPECT_THAT(board.draw(), Not(HasSubstr(": still in flight")));
 }
 
 TEST(Storyboard, WithoutABeginningKeepsWhatHappenedLast) {
@@ -292,7 +292,7 @@ TEST(Storyboard, WithoutABeginningKeepsWhatHappenedLast) {
   EXPECT_THAT(svg, Not(HasSubstr("event-040")));
   for (int i = 41; i <= 50; ++i) EXPECT_THAT(svg, HasSubstr(fmt::format("event-{:03}", i)));
   EXPECT_THAT(svg, HasSubstr("0.041 s to 0.050 s of the run"));
-  EXPECT_THAT(svg, HasSubstr("Before them there were 40 rows more."));
+  EXPECT_THAT(svg, HasSubstr("Another 40 rows came earlier."));
 }
 
 // --- The end ----------------------------------------------------------------------------------------------
