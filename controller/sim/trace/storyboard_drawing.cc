@@ -23,7 +23,8 @@ constexpr std::int64_t kTimeRight = 80;
 constexpr std::int64_t kBarWidth = 8;  ///< of one fault or operation
 constexpr std::int64_t kClientWidth = 290;
 constexpr std::int64_t kNodeWidthMax = 200;
-constexpr std::int64_t kNodeWidthMin = 110;
+constexpr std::int64_t kNodeWidthMin = 24;  ///< for a name; each row has one label, which may cross lines
+constexpr std::int64_t kLabelWidthMin = 110;
 constexpr std::int64_t kNodesWidth = 550;  ///< of all together, if they have room there; a page is no wider
 constexpr double kCharacterWidth = 6.7;
 constexpr std::size_t kClientTextMax = 42;
@@ -174,7 +175,7 @@ std::vector<Sign> signs_of(const StoryFigure& figure) {
   signs.push_back(
       {R"(<path d="M0 0H18" stroke="#6e7781" stroke-dasharray="3 2"/><circle cx="21" cy="0" r="3" stroke="#6e7781" fill="none"/>)",
        "still in flight"});
-  signs.push_back({line(kGreen, R"(stroke-width="5" stroke-opacity="0.6")"), "leads"});
+  signs.push_back({line(kGreen, R"(stroke-width="5" stroke-opacity="0.6")"), "leader"});
   if (has(Span::kDown, Part::kNone)) signs.push_back({line(kInk, kDownLine), "down"});
   if (has(Span::kPaused, Part::kNone))
     signs.push_back({line(kOrange, R"(stroke-width="11" stroke-opacity="0.3")"), "paused"});
@@ -189,9 +190,10 @@ class Drawing {
   explicit Drawing(const StoryFigure& figure)
       : figure_(figure),
         node_width_(std::clamp(kNodesWidth / std::int64_t{figure.nodes}, kNodeWidthMin, kNodeWidthMax)),
-        node_text_max_(static_cast<std::size_t>(static_cast<double>(node_width_) / kCharacterWidth)) {
+        label_width_(std::max(node_width_, kLabelWidthMin)),
+        node_text_max_(static_cast<std::size_t>(static_cast<double>(label_width_) / kCharacterWidth)) {
     place_lanes();
-    width_ = x_of(NodeId(figure_.nodes)) + node_width_ + 2 * kMargin;
+    width_ = x_of(NodeId(figure_.nodes)) + label_width_ + 2 * kMargin;
   }
 
   std::string draw() {
@@ -199,8 +201,9 @@ class Drawing {
     head += legend();
     place_rows();
     const std::vector<std::string> end = end_lines();
-    height_ = bottom_ + kMargin + static_cast<std::int64_t>(end.size()) * kLineHeight;
-    std::string svg = opening() + head + columns();
+    const std::int64_t foot = bottom_ + (ends_badly() ? kRowHeight : 0);
+    height_ = foot + kMargin + static_cast<std::int64_t>(end.size()) * kLineHeight;
+    std::string svg = opening() + head + highlights() + columns();
     for (const StorySpan& span : figure_.spans) svg += drawn(span);
     for (const auto& [row, number] : figure_.gaps) svg += gap(row, number);
     for (std::size_t i = 0; i < figure_.rows.size(); ++i) svg += arrow(i);
@@ -210,8 +213,8 @@ class Drawing {
     for (std::size_t i = 0; i < figure_.rows.size(); ++i) svg += label(i);
     svg += "</g>";
     for (std::size_t i = 0; i < end.size(); ++i)
-      svg += text(kMargin, bottom_ + kLineHeight * (static_cast<std::int64_t>(i) + 1) - 1, kRed, "start",
-                  end[i], "", /*bold=*/true);
+      svg += text(kMargin, foot + kLineHeight * (static_cast<std::int64_t>(i) + 1) - 1, kRed, "start", end[i],
+                  "", /*bold=*/true);
     return svg + "</svg>";
   }
 
@@ -339,6 +342,30 @@ class Drawing {
     return svg;
   }
 
+  /// A band behind each row of an offending operation.
+  std::string highlights() const {
+    std::string svg;
+    for (std::size_t i = 0; i < figure_.rows.size(); ++i) {
+      if (figure_.rows[i].part != Part::kGuilty) continue;
+      svg += fmt::format(R"(<rect y="{}" width="{}" height="{}" fill="#ffebe9"/>)", ys_[i] - kRowHeight / 2,
+                         width_, kRowHeight);
+    }
+    return svg;
+  }
+
+  /// A report opens the diagram here, which it knows by the attribute. The heads of the columns are then out
+  /// of view, so they are repeated.
+  std::string violation_line() const {
+    std::string svg = fmt::format(
+        R"(<line x1="0" y1="{0}" x2="{1}" y2="{0}" stroke="{2}" stroke-width="2" data-violation=""/>)",
+        bottom_, width_, kRed);
+    const std::int64_t y = bottom_ + kLineHeight;
+    svg += text(kMargin, y, kRed, "start", "Violation", "", /*bold=*/true);
+    for (std::uint32_t n = 1; n <= figure_.nodes; ++n)
+      svg += text(x_of(NodeId(n)), y, kInk, "middle", node_name(NodeId(n)), "", /*bold=*/true);
+    return svg;
+  }
+
   // --- What lasts
 
   std::string drawn(const StorySpan& span) const {
@@ -362,7 +389,7 @@ class Drawing {
         return fmt::format(
                    R"(<line x1="{0}" y1="{1}" x2="{0}" y2="{2}" stroke="{3}" stroke-width="5" stroke-opacity="0.6">{4}</line>)",
                    x_of(span.node), from, from + length, kGreen, titled(span.text)) +
-               (before_first(span.begin)
+               (before_first(span.begin) && node_width_ >= kLabelWidthMin
                     ? text(x_of(span.node) + 12, top_, kGreen, "start",
                            span.text.substr(std::min(span.text.size(), span.text.find(' ') + 1)))
                     : "");
@@ -483,8 +510,7 @@ class Drawing {
       case RowKind::kFault:
         return text(clients_, y + 4, kOrange, "start", shortened(row.label, kClientTextMax), row.text);
       case RowKind::kEnd:
-        return fmt::format(R"(<line x1="0" y1="{0}" x2="{1}" y2="{0}" stroke="{2}" stroke-width="2"/>)",
-                           bottom_, width_, kRed);
+        return violation_line();
     }
     return {};
   }
@@ -503,7 +529,8 @@ class Drawing {
 
   const StoryFigure& figure_;
   const std::int64_t node_width_;
-  const std::size_t node_text_max_;            ///< characters that have room between two nodes
+  const std::int64_t label_width_;
+  const std::size_t node_text_max_;            ///< characters of a label beside a node's line
   std::map<std::size_t, std::int64_t> lanes_;  ///< index of a span -> which place beside others
   std::int64_t faults_ = 0;                    ///< left edges
   std::int64_t operations_ = 0;

@@ -313,6 +313,21 @@ TEST(Storyboard, EndsWithWhatWentWrongWhenItDid) {
   EXPECT_GT(svg.find("8.990 s  linearizable"), svg.find("at-the-end"));
 }
 
+TEST(Storyboard, MarksTheViolationAndFitsALargeClusterOnAPage) {
+  Excerpt told = excerpt(ms(0), ms(10));
+  told.kind = "linearizable";
+  told.operations = {{1, 2, true}};
+  Storyboard board(*find_protocol("raft"), 25, told);
+  board.happened(ms(1), kN1, {"before", ""});
+  board.operation(ms(9), op(1, OpType::kInvoke, ms(9)));
+  board.operation(ms(10), op(2, OpType::kOk, ms(10), 7));
+  const std::string svg = board.draw();
+  EXPECT_EQ(count_of(svg, "fill=\"#ffebe9\""), 2U) << "the request and the answer";
+  EXPECT_EQ(count_of(svg, " data-violation="), 1U);
+  EXPECT_EQ(count_of(svg, ">n25<"), 2U) << "above and below";
+  EXPECT_LT(place_of(svg, "n25<").x, 1050);
+}
+
 TEST(Storyboard, SaysNothingAtTheEndOfAGoodRun) {
   Storyboard board(*find_protocol("raft"), 3, excerpt({}, ms(100)));
   board.happened(ms(1), kN1, {"before", ""});
