@@ -1,6 +1,7 @@
 #include "controller/campaign/check_report.h"
 
 #include "common/check.h"
+#include "controller/campaign/finish.h"
 #include "controller/campaign/stored_run.h"
 #include "controller/report/events.h"
 #include "controller/store/store.h"
@@ -36,6 +37,7 @@ report::RunInfo describe_history(const CheckReport& report, const fs::path& path
 void take_run(const fs::path& run, report::ReportInput& input) {
   const Result<std::string> plan = os::read_file(run / report::file_names::kPlanExecuted);
   if (plan.ok()) input.plan_text = *plan;
+  if (const std::optional<Plan> executed = executed_plan(run)) describe_system(*executed, input);
   const Result<report::VerdictRecord> record = read_verdict(run);
   input.summary.healed = record.ok() && record->healed;
 }

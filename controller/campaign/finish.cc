@@ -4,6 +4,7 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/promise.h"
 #include "controller/run/parts.h"
+#include "controller/systems/builtin/builtin_system.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -60,6 +61,14 @@ Status write_result(const report::RunDirectory& run, report::ReportInput& input,
 
 }  // namespace
 
+void describe_system(const Plan& plan, report::ReportInput& input) {
+  input.options = plan.system.options;
+  input.options.insert(plan.node_flags.begin(), plan.node_flags.end());
+  for (const std::string& plant : plan.plants) {
+    if (const std::string_view text = env::plant_text(plant); !text.empty()) input.plant_texts[plant] = text;
+  }
+}
+
 Result<RunResult> finish_run(report::ReportInput input, const FinishOptions& options) {
   RunResult result;
   // A stored history that is checked again has no run loop, and keeps the phases that it has.
@@ -70,6 +79,7 @@ Result<RunResult> finish_run(report::ReportInput input, const FinishOptions& opt
   if (options.own_finding) findings.insert(findings.begin(), *options.own_finding);
   worst_first(findings);
   if (options.plan != nullptr) {
+    describe_system(*options.plan, input);
     blame_hung_clients(*options.plan, findings, input.summary.vacuous);
     if (const auto reason = why_beyond_promise(*options.plan, findings)) {
       input.beyond_promise = true;

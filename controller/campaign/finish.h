@@ -20,6 +20,9 @@ struct FinishOptions {
   const report::RunDirectory* directory = nullptr;
 };
 
+/// Tells the report which options and planted bugs the plan gives the system.
+void describe_system(const Plan& plan, report::ReportInput& input);
+
 /// `input.findings` are those of the checkers. Adds what the load saw, orders the findings, and decides.
 [[nodiscard]] Result<RunResult> finish_run(report::ReportInput input, const FinishOptions& options);
 

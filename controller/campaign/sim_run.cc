@@ -170,6 +170,7 @@ Result<RunResult> store_simulated(const CampaignOptions& options, report::Report
   auto watched = watch(plan, options.seed, simulated, sim::judged_by(options.for_real_nodes), *run, observer);
   if (!watched.ok()) return watched.error();
   input.plan_text = print_plan(plan);
+  describe_system(plan, input);
   input.diagram = std::move(watched->diagram);
   report::RunInfo& info = input.info;
   info.repeat = {"ordeal", "sim",

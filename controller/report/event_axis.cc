@@ -249,10 +249,10 @@ std::string figure_html(const EventAxis& axis, double height, std::string_view t
       axis.faults_left_out == 0
           ? ""
           : fmt::format(
-                R"(<p class="when">{} came and went between these operations; all are listed under <a href="#faults">Faults</a>.</p>)",
+                R"(<p class="when">{} began and ended between these operations. See <a href="#faults">Faults</a>.</p>)",
                 count_words(axis.faults_left_out, "more fault", "more faults"));
   return fmt::format(
-      R"(<p class="hint">The drawing scrolls sideways.</p><div class="scroll" tabindex="0" role="group" aria-label="Drawing of the violation; scrolls sideways">)"
+      R"(<p class="hint">The drawing scrolls sideways.</p><div class="scroll" tabindex="0" role="group" aria-label="Drawing of the violation">)"
       R"(<svg class="violation" data-testid="violation-figure" role="img" aria-labelledby="violation-title{0}" )"
       R"(width="{1:.0f}" height="{2:.0f}" viewBox="0 0 {1:.0f} {2:.0f}"><title id="violation-title{0}">{3}</title>)"
       R"(<defs><marker id="arrow{0}" viewBox="0 0 8 8" refX="7" refY="4" markerUnits="userSpaceOnUse" markerWidth="10" markerHeight="10" orient="auto">)"

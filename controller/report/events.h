@@ -17,6 +17,10 @@ struct OperationEvents {
   }
   /// Null when the history ended first.
   [[nodiscard]] const Op* completion() const { return complete ? &*complete : nullptr; }
+  /// The node that answered, or else the one that was asked; kNoNode when the history names neither.
+  [[nodiscard]] NodeId node() const {
+    return complete && complete->node != kNoNode ? complete->node : invoke.node;
+  }
 
   Op invoke;
   std::optional<Op> complete;

@@ -40,7 +40,7 @@ std::string power_effect(const FaultRecord& fault, std::uint64_t lost) {
                      real ? "shut down the data file system" : "emulated the loss",
                      count_words(lost, "unsynced byte", "unsynced bytes"),
                      count_words(total_of(fault, "written_files").value_or(0), "file", "files"),
-                     kept == 0 ? "" : fmt::format("; up to {} more survived", count_words(kept)));
+                     kept == 0 ? "" : fmt::format(", but up to {} more survived", count_words(kept)));
 }
 
 std::optional<std::string> missing_traffic(const std::vector<FaultRecord>& faults) {
@@ -53,10 +53,10 @@ std::optional<std::string> missing_traffic(const std::vector<FaultRecord>& fault
   }
   if (idle == 0) return std::nullopt;
   return fmt::format(
-      "{} hit none of the system's packets, and no node was connected to another by the addresses that "
-      "Ordeal "
-      "cuts. If the nodes talk through published ports, a NodePort, a proxy or other addresses, let them use "
-      "their own. If they need not talk, set `independent_nodes: true` in system.yaml",
+      "{} hit none of the system's packets, and no node was connected to another through the addresses that "
+      "Ordeal cuts. If the nodes talk through published ports, a NodePort, a proxy or other addresses, let "
+      "them use "
+      "their own addresses. If they need not talk, set `independent_nodes: true` in system.yaml",
       count_words(idle, "network fault", "network faults"));
 }
 
@@ -66,8 +66,10 @@ std::optional<std::string> surviving_writes(const std::vector<FaultRecord>& faul
       const Value* file = counters.find("kept_file");
       if (file == nullptr) continue;
       return fmt::format(
-          "the power loss at {} was emulated, and could not take the unsynced writes to {} on {}. Emulation "
-          "takes only data that was appended with write(), and cannot be checked on tmpfs. For a real power "
+          "the power loss at {} was emulated, and could not discard the unsynced writes to {} on {}. "
+          "Emulation "
+          "discards only data that was appended with write(), and cannot be checked on tmpfs. For a real "
+          "power "
           "loss, run as root with --env local",
           moment_words(fault.asked), value_words(*file), value_words(Value(node)));
     }
@@ -85,8 +87,7 @@ std::optional<std::string> missing_files(const std::vector<FaultRecord>& faults)
   if (losses == 0) return std::nullopt;
   return fmt::format(
       "{} found no file in {{{{data}}}} that was written during the load, so durability was not tested. Keep "
-      "the "
-      "system's files in {{{{data}}}}. If it has none, use the fault kill",
+      "the system's files in {{{{data}}}}. If it has none, use the kill fault",
       count_words(losses, "power loss", "power losses"));
 }
 
@@ -94,17 +95,17 @@ std::optional<std::string> missing_files(const std::vector<FaultRecord>& faults)
 
 std::string describe_effect(const FaultRecord& fault) {
   if (const auto packets = total_of(fault, "system_packets"))
-    return fmt::format("{} {} of the system's packets", fault.traits().cuts_links ? "dropped" : "acted on",
+    return fmt::format("{} {} of the system's packets", fault.traits().cuts_links ? "dropped" : "affected",
                        count_words(*packets));
   if (const auto lost = total_of(fault, "lost_bytes"); lost && total_of(fault, "own_disk"))
     return power_effect(fault, *lost);
   if (const auto reads = total_of(fault, "reads"))
-    return fmt::format("the system read the false time at least {}", count_words(*reads, "time", "times"));
+    return fmt::format("the system read the skewed clock at least {}", count_words(*reads, "time", "times"));
   if (const auto syncs = total_of(fault, "syncs"))
     return fmt::format("{} {}", fault.shape == "sync-error" ? "failed" : "delayed",
                        count_words(*syncs, "sync", "syncs"));
   if (const auto refused = total_of(fault, "refused"))
-    return fmt::format("refused {} for space", count_words(*refused, "request", "requests"));
+    return fmt::format("refused {} for disk space", count_words(*refused, "request", "requests"));
   if (const auto reset = total_of(fault, "reset"))
     return fmt::format("reset {}", count_words(*reset, "request", "requests"));
   return {};

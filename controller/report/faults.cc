@@ -171,13 +171,11 @@ std::string list_groups(const std::vector<std::size_t>& group) {
   for (const std::size_t g : group) {
     if (!listed.insert(g).second) continue;
     if (!text.empty()) text += " | ";
-    std::string members;
+    std::vector<NodeId> members;
     for (std::size_t n = 0; n < group.size(); ++n) {
-      if (group[n] != g) continue;
-      if (!members.empty()) members += ' ';
-      members += node_name(NodeId(static_cast<std::uint32_t>(n + 1)));
+      if (group[n] == g) members.emplace_back(static_cast<std::uint32_t>(n + 1));
     }
-    text += members;
+    text += node_list_words(members);
   }
   return text;
 }
@@ -249,7 +247,7 @@ std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
   if (fault.cuts.empty()) {
     std::string text = fault.traits().cuts_links ? "" : fault.shape;
     if (!fault.links.empty()) text += (text.empty() ? "" : " ") + list_links(fault.links);
-    for (const NodeId node : fault.nodes) text += (text.empty() ? "" : " ") + node_name(node);
+    if (!fault.nodes.empty()) text += (text.empty() ? "" : " ") + node_list_words(fault.nodes);
     return text;
   }
   const std::set<Cut> cuts(fault.cuts.begin(), fault.cuts.end());

@@ -42,7 +42,7 @@ LockScene scene_of_witness(const HistoryTable& history, const Witness& witness) 
     scene.to = std::max(scene.to, history.time(step.complete.value_or(step.invoke)));
     const bool lost = witness.why.ends_with("(harm)") && history.f_text(step.invoke) == "update";
     scene.labels[step.invoke] = !lost                   ? "✗"
-                                : step.complete == last ? "✗ the write that did harm"
+                                : step.complete == last ? "✗ overwrites the update"
                                                         : "this update is lost";
   }
   return scene;
@@ -220,13 +220,12 @@ SectionContent lock_section(const ReportFacts& facts) {
   }
   const Value name = history.pool().value(scene->lock);
   return {
-      "Who held the lock " + (name.is_nil() ? "" : value_words(name)),
-      R"(<p class="lead">)"
-      "A bar is a time in which a process believed to hold the lock: from the grant to its release or the "
-      "end of its lease. It is red and dashed if "
-      "another process held the lock when it began. A line is an operation under the lock; its dot is filled "
-      "if the resource accepted it.</p>" +
-          figure.html()};
+      "Holders of the lock " + (name.is_nil() ? "" : value_words(name)),
+      figure.html() +
+          R"(<p class="caption">A bar shows when a process believed that it held the lock, from the grant )"
+          "until the release or the end of the lease. The bar is red and dashed if another process held "
+          "the lock at its start. A line is an operation under the lock. Its dot is filled if the resource "
+          "accepted it.</p>"};
 }
 
 }  // namespace ordeal::report

@@ -71,7 +71,7 @@ std::string render_page(const Page& page) {
   html += page.summary;
   html += navigation(page.sections);
   for (const PageSection& section : page.sections) html += section_html(section) + '\n';
-  html += "</main>\n<footer><p>Made by Ordeal. This file needs no network.</p></footer>\n";
+  html += "</main>\n<footer><p>Made by Ordeal. This file works offline.</p></footer>\n";
   if (!page.data.empty())
     html +=
         fmt::format("<script type=\"application/json\" id=\"data\">{}</script>\n", escape_script(page.data));

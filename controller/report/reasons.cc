@@ -68,10 +68,13 @@ Groups group(const ReportFacts& facts) {
 std::string nodes_words(const Group& group) {
   std::vector<std::pair<NodeId, std::uint64_t>> nodes(group.nodes.begin(), group.nodes.end());
   std::ranges::stable_sort(nodes, std::greater(), [](const auto& node) { return node.second; });
+  constexpr std::size_t kNodesMax = 9;
+  const std::size_t more = nodes.size() - std::min(nodes.size(), kNodesMax);
+  nodes.resize(nodes.size() - more);
   std::string text;
   for (const auto& [node, count] : nodes)
     text += fmt::format("{}{} ({})", text.empty() ? "" : ", ", node_name(node), count_words(count));
-  return text;
+  return more == 0 ? text : fmt::format("{} and {} more", text, more);
 }
 
 }  // namespace
@@ -88,7 +91,7 @@ std::string reason_words(const Op& complete) {
 std::string reasons_table(const ReportFacts& facts) {
   constexpr std::size_t kGroupsMax = 40;
   const Groups groups = group(facts);
-  if (groups.empty()) return "<p>Every operation ended ok.</p>";
+  if (groups.empty()) return "<p>Every operation succeeded.</p>";
   std::vector<std::pair<std::pair<std::string, std::string>, Group>> sorted(groups.begin(), groups.end());
   std::ranges::stable_sort(sorted, std::greater(), [](const auto& each) { return each.second.count; });
   std::string rows;
@@ -103,7 +106,7 @@ std::string reasons_table(const ReportFacts& facts) {
   const std::string more = sorted.size() > kGroupsMax ? fmt::format("<p>{} more reasons are not listed.</p>",
                                                                     sorted.size() - kGroupsMax)
                                                       : "";
-  return R"(<table class="cards"><caption>Operations that did not end ok, by reason</caption><thead><tr><th scope="col">Outcome</th>)"
+  return R"(<table class="cards"><caption>Operations that did not succeed, by reason</caption><thead><tr><th scope="col">Outcome</th>)"
          R"(<th scope="col">Reason</th><th scope="col">Nodes</th><th scope="col">Count</th><th scope="col">First</th>)"
          R"(<th scope="col">Last</th></tr></thead><tbody>)" +
          rows + "</tbody></table>" + more;

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::int64_t kLagColumns = 500;  ///< of two pixels
 constexpr std::size_t kLagLeft = 40;
-constexpr std::size_t kLagLane = 44;
+constexpr std::size_t kReplicasListedMax = 9;  ///< more do not fit into a table
 constexpr std::size_t kComparisonsMax = 30;
 constexpr std::size_t kKeysComparedMax = 12;
 
@@ -24,6 +24,11 @@ using ReplicaPair = std::array<std::size_t, 2>;
 
 std::string name_at(std::size_t index) {
   return node_name(NodeId(static_cast<std::uint32_t>(index + 1)));
+}
+
+/// The height of a replica's lane. Many replicas share the first screen.
+std::size_t lag_lane(const ReplicaLog& log) {
+  return std::clamp<std::size_t>(260 / std::max<std::size_t>(log.samples.size(), 1), 14, 44);
 }
 
 std::string replica_table(std::string_view caption, const std::vector<std::string>& heads,
@@ -57,7 +62,7 @@ std::uint64_t lag_at(const ReplicaLog& log, std::size_t node, Duration at) {
 
 /// Faults, moments of convergence and the axis.
 std::string lag_background(const ReplicaLog& log, Duration end) {
-  const std::size_t height = log.samples.size() * kLagLane;
+  const std::size_t height = log.samples.size() * lag_lane(log);
   const auto x = [end](Duration at) { return kLagLeft + 2.0 * kLagColumns * at.seconds() / end.seconds(); };
   std::string svg;
   for (const Heal& heal : log.heals) {
@@ -82,23 +87,43 @@ std::string lag_figure(const ReplicaLog& log, Duration end) {
   }
   std::string svg = lag_background(log, end);
   for (std::size_t node = 0; node < lags.size(); ++node) {
-    const std::size_t base = (node + 1) * kLagLane;
+    const std::size_t base = (node + 1) * lag_lane(log);
     svg += fmt::format(R"(<text x="16" y="{}">{}</text><path class="lag" d="M{} {})", base - 4, name_at(node),
                        kLagLeft, base);
     for (const std::uint64_t lag : lags[node])
-      svg += fmt::format("V{}h2", base - lag * (kLagLane - 6) / most);
+      svg += fmt::format("V{}h2", base - lag * (lag_lane(log) - 6) / most);
     svg += fmt::format(R"(V{}z"/>)", base);
   }
   return fmt::format(
-      R"(<p class="lead">Updates that each replica lacked; a full lane is {}. Shaded: faults. Dashed: converged.</p>)"
       R"(<div class="scroll" tabindex="0" role="group" aria-label="Lag of each replica"><svg class="lags" role="img" )"
-      R"(aria-label="Updates that each replica lacked over time" viewBox="0 0 1070 {}">{}</svg></div>)",
-      count_words(most), lags.size() * kLagLane + 26, svg);
+      R"(aria-label="Updates that each replica was missing over time" viewBox="0 0 1070 {}">{}</svg></div>)"
+      R"(<p class="caption">Each row shows how many updates a replica was missing. The full height is {}. )"
+      R"(Shaded areas are faults. A dashed line marks when the replicas converged.</p>)",
+      lags.size() * lag_lane(log) + 26, svg, count_words(most, "update", "updates"));
+}
+
+std::string convergence_sentence(const ReplicaLog& log) {
+  if (const auto other = log.dissenter())
+    return fmt::format(R"(<p class="bad">n1 and {} still differed at the end of the run.</p>)",
+                       name_at(*other));
+  std::size_t converged = 0;
+  Duration longest;
+  for (const Heal& heal : log.heals) {
+    const auto time = log.converged(heal);
+    if (!time) continue;
+    ++converged;
+    longest = std::max(longest, *time);
+  }
+  if (converged == 0) return "<p>The replicas were not seen to converge after any heal.</p>";
+  return fmt::format("<p>The replicas converged after {} of {}, within {} ms.</p>", converged,
+                     count_words(log.heals.size(), "heal", "heals"), count_words(longest.ms()));
 }
 
 std::string heals_table(const ReplicaLog& log) {
   std::vector<std::string> heads{"Healed", "Converged after"};
-  for (std::size_t node = 0; node < log.samples.size(); ++node) heads.push_back(name_at(node));
+  const bool each_replica = log.samples.size() <= kReplicasListedMax;
+  for (std::size_t node = 0; each_replica && node < log.samples.size(); ++node)
+    heads.push_back(name_at(node));
   const auto words = [](std::optional<Duration> time) {
     return time ? fmt::format("{} ms", count_words(time->ms())) : R"(<span class="bad">not seen</span>)";
   };
@@ -106,13 +131,15 @@ std::string heals_table(const ReplicaLog& log) {
   for (const Heal& heal : log.heals) {
     const auto time = log.converged(heal);
     std::string all = words(time);
-    if (time && heal.healed + *time > heal.calm_until) all += " <small>(the calm was shorter)</small>";
+    if (time && heal.healed + *time > heal.calm_until)
+      all += " <small>(after the fault-free period ended)</small>";
     if (time && heal.last && log.dissenter()) all = R"(<span class="bad">states differ</span>)";
     rows.push_back({moment_words(heal.healed) + (heal.last ? " (final)" : ""), all});
+    if (!each_replica) continue;
     for (const auto& each : log.caught_up(heal)) rows.back().push_back(words(each));
   }
   return replica_table(
-      "From each heal until a replica was seen to have every earlier update. Nodes are polled every 150 ms, "
+      "The time from each heal until the replicas had every earlier update. Nodes are polled every 150 ms, "
       "so these are upper bounds.",
       heads, rows);
 }
@@ -187,6 +214,9 @@ std::string side_by_side(const ReplicaLog& log, const HistoryTable& history, con
                          Duration from) {
   std::vector<std::vector<std::string>> rows;
   for (std::size_t origin = 0; origin < log.samples.size(); ++origin) {
+    const bool same = updates_at(log, apart.nodes[0], origin, apart.at) ==
+                      updates_at(log, apart.nodes[1], origin, apart.at);
+    if (same && log.samples.size() > kReplicasListedMax) continue;
     rows.push_back({"updates made by " + name_at(origin)});
     for (const std::size_t node : apart.nodes)
       rows.back().push_back(count_words(updates_at(log, node, origin, apart.at)));
@@ -196,7 +226,7 @@ std::string side_by_side(const ReplicaLog& log, const HistoryTable& history, con
     const ReplicaSample* sample = log.known(node, apart.at);
     rows.back().push_back(sample == nullptr
                               ? ""
-                              : fmt::format("<code>{:016x}</code> <small>{} live entries, {} held</small>",
+                              : fmt::format("<code>{:016x}</code> <small>{} live entries, {} stored</small>",
                                             sample->digest, count_words(sample->live),
                                             count_words(sample->held)));
   }
@@ -207,9 +237,9 @@ std::string side_by_side(const ReplicaLog& log, const HistoryTable& history, con
     rows.push_back({fmt::format("<code>{}</code>", escape_html(value_words(key))),
                     read_beside(reads[0], reads[1]), read_beside(reads[1], reads[0])});
   }
-  return replica_table(fmt::format("What each had, and {} of {} whose last reads at the two differed",
+  return replica_table(fmt::format("The state of both replicas, and {} of {} whose last reads differed",
                                    std::min(keys, kKeysComparedMax), count_words(keys, "key", "keys")),
-                       {"What", name_at(apart.nodes[0]), name_at(apart.nodes[1])}, rows);
+                       {"Item", name_at(apart.nodes[0]), name_at(apart.nodes[1])}, rows);
 }
 
 /// A difference that stayed comes first, then the widest.
@@ -235,14 +265,15 @@ std::string comparisons(const ReplicaLog& log, const HistoryTable& history) {
     add(apart, from,
         fmt::format("at {}, {} apart", moment_words(apart.at),
                     count_words(apart.updates, "update", "updates")));
-  return html.empty() ? html : "<h3>Side by side, where they differed most</h3>" + html;
+  return html.empty() ? html : "<h3>The replicas that differed most</h3>" + html;
 }
 
 }  // namespace
 
 SectionContent replicas_section(const ReplicaLog* log, const HistoryTable& history) {
   if (log == nullptr || history.empty()) return {};
-  return {"Convergence", lag_figure(*log, std::max(last_time(history), seconds(1))) + heals_table(*log) +
+  return {"Convergence", convergence_sentence(*log) +
+                             lag_figure(*log, std::max(last_time(history), seconds(1))) + heals_table(*log) +
                              comparisons(*log, history)};
 }
 

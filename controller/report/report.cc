@@ -16,7 +16,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
+#include <utility>
 
 namespace ordeal::report {
 namespace {
@@ -35,33 +37,51 @@ SectionContent replicas_of_report(const ReportFacts& facts) {
   return replicas_section(facts.input.summary.replicas.get(), facts.input.history);
 }
 
-/// The sections below the verdict, in the order of the page and of its navigation.
+/// The sections below the verdict. See make_sections for the two exceptions to this order.
 constexpr std::array kReportSections = {
     SectionRow{"locks", "Locks", lock_section},
     SectionRow{"violation", "Violation", violation_section},
+    SectionRow{"convergence", "Convergence", replicas_of_report},
+    SectionRow{"summary", "Summary", summary_section},
     SectionRow{"messages", "Messages", messages_section},
     SectionRow{"timeline", "Timeline", timeline_section},
     SectionRow{"latency", "Latency", latency_section},
     SectionRow{"health", "Health", health_section},
     SectionRow{"faults", "Faults", faults_section},
     SectionRow{"sides", "Sides", sides_of_report},
-    SectionRow{"convergence", "Convergence", replicas_of_report},
     SectionRow{"leaders", "Leaders", leaders_section},
     SectionRow{"checks", "Checks", checks_section},
     SectionRow{"machine", "Machine", machine_section},
     SectionRow{"plan", "Plan", plan_section},
 };
 
+std::vector<PageSection> make_sections(const ReportFacts& facts) {
+  std::vector<PageSection> sections;
+  for (const SectionRow& row : kReportSections) {
+    SectionContent content = row.make(facts);
+    if (!content.heading.empty())
+      sections.push_back({std::string(row.id), std::string(row.link), std::move(content)});
+  }
+  // Summary and Timeline are never empty, so both sections that move down have a successor.
+  if (facts.verdict.verdict == RunVerdict::kInvalid) {
+    // A violation without a drawing of its own still gets a picture on the first screen.
+    if (sections.front().id == "summary") std::swap(sections[0], sections[1]);
+  } else if (const auto messages = std::ranges::find(sections, "messages", &PageSection::id);
+             messages != sections.end()) {
+    std::iter_swap(messages, messages + 1);
+  }
+  return sections;
+}
+
 std::string assemble(const ReportFacts& facts, std::string data) {
   const std::string& name = facts.input.info.name;
   Page page{.title = fmt::format("{}: {}", to_text(facts.verdict.verdict), name),
             .heading = name,
             .summary = verdict_section(facts),
+            .sections = make_sections(facts),
             .scripts = {&assets::data_js, &assets::plot_js, &assets::operations_js, &assets::timeline_js,
                         &assets::latency_js, &assets::violation_js},
             .data = std::move(data)};
-  for (const SectionRow& row : kReportSections)
-    page.sections.push_back({std::string(row.id), std::string(row.link), row.make(facts)});
   const std::vector<std::string>& names = facts.input.info.node_names;
   page.summary = with_node_names(page.summary, names);
   for (PageSection& section : page.sections) {
@@ -109,11 +129,11 @@ VerdictRecord make_verdict(const ReportInput& input) {
 Result<std::string> render_report(const ReportInput& input, const ReportLimits& limits) {
   if (const Status status = input.history.check_well_formed(); !status.ok()) {
     return Error{ErrorCode::kInvalidArgument,
-                 "no report can be made of this history: " + status.error().message};
+                 "cannot make a report of this history: " + status.error().message};
   }
   if (!input.history.empty() && input.history.time(0) < Duration()) {
     return Error{ErrorCode::kInvalidArgument,
-                 "no report can be made of this history: its times begin before the run did, at 0"};
+                 "cannot make a report of this history, because its times begin before 0"};
   }
   const VerdictRecord verdict = make_verdict(input);
   const std::vector<FaultRecord> faults = faults_of(input.history);

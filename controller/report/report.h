@@ -7,6 +7,7 @@
 #include "controller/run/run_loop.h"
 #include "controller/store/run_info.h"
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -26,6 +27,10 @@ struct ReportInput {
   std::string time_note;  ///< what a reader has to know of the times; empty: they count from the run's start
   std::string diagram;    ///< an SVG of the messages between nodes, from the simulator; empty: none
   std::vector<std::string> files;  ///< beside the report, relative: "nodes/n1/node.log"; shown as links
+  /// The settings that the plan gave the system. Never a secret.
+  std::map<std::string, std::string> options = {};
+  /// What each of info.plants does, by its ID. One that is missing here is only named.
+  std::map<std::string, std::string> plant_texts = {};
 };
 
 /// What a page holds of single operations, so that a browser opens it at once; figures, lines and tables

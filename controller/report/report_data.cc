@@ -90,8 +90,7 @@ Value::Map operations_json(const ReportData& data, std::int64_t unit) {
     columns.error.push_back(texts.number_of(complete == nullptr ? "no answer before the end of the history"
                                                                 : reason_words(*complete)));
     columns.lane.push_back(operation.lane);
-    const NodeId node = complete != nullptr && complete->node != kNoNode ? complete->node : invoke.node;
-    columns.node.push_back(static_cast<std::uint16_t>(node.value()));
+    columns.node.push_back(static_cast<std::uint16_t>(events.node().value()));
     columns.outcome.push_back(static_cast<std::uint8_t>(operation.outcome));
     columns.guilty.push_back(data.guilty.contains(operation.invoke) ? 1 : 0);
   }

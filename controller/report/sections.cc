@@ -23,7 +23,7 @@ std::string bounds_html(const TimeBounds& bounds) {
 }
 
 std::string not_seen(std::string_view error) {
-  return fmt::format(R"(<span class="bad">not seen</span>{}{})", error.empty() ? "" : ": ",
+  return fmt::format(R"(<span class="bad">not verified</span>{}{})", error.empty() ? "" : ": ",
                      escape_html(error));
 }
 
@@ -35,7 +35,7 @@ bool has_file(const ReportFacts& facts, std::string_view name) {
 }
 
 std::string history_link(const ReportFacts& facts) {
-  if (!has_file(facts, file_names::kHistory)) return "the history itself";
+  if (!has_file(facts, file_names::kHistory)) return "the history";
   return fmt::format(R"(<a href="./{0}">{0}</a>)", file_names::kHistory);
 }
 
@@ -55,8 +55,8 @@ std::string slices_table(const Slices& slices) {
             quantile_cell("longest", slices.longest[i]) + "</tr>";
   }
   return fmt::format(
-      R"(<details><summary>The same as a table</summary><div class="scroll tall" tabindex="0" role="group" aria-label="Table of rates and latencies">)"
-      R"(<table><caption>Completions and latencies of ok operations, in slices of {}</caption><thead><tr><th scope="col">From</th>)"
+      R"(<details><summary>Show as a table</summary><div class="scroll tall" tabindex="0" role="group" aria-label="Table of rates and latencies">)"
+      R"(<table><caption>Completed operations and the latency of the ok ones, in intervals of {}</caption><thead><tr><th scope="col">From</th>)"
       R"(<th scope="col">ok</th><th scope="col">fail</th><th scope="col">info</th><th scope="col">p50</th><th scope="col">p95</th>)"
       R"(<th scope="col">p99</th><th scope="col">longest</th></tr></thead><tbody>{}</tbody></table></div></details>)",
       length_words(slices.width), rows);
@@ -77,11 +77,11 @@ std::string matrix_svg(const FaultRecord& fault, const MeasuredCuts& measured, s
       cells += fmt::format(
           R"(<rect class="{}{}" x="{}" y="{}" width="{}" height="{}"><title>{} to {}: {}</title></rect>)",
           cut ? "cut" : "open", cut == asked.contains(pair) ? "" : " differs", to * kCell, from * kCell,
-          kCell - 2, kCell - 2, node_name(pair.from), node_name(pair.to), cut ? "nothing arrives" : "open");
+          kCell - 2, kCell - 2, node_name(pair.from), node_name(pair.to), cut ? "blocked" : "open");
     }
   }
-  const std::string label = fmt::format("{} of {} directions let nothing through{}", measured.cuts.size(),
-                                        measured.pairs, measured.cuts == asked ? ", as asked" : "");
+  const std::string label = fmt::format("{} of {} directions blocked{}", measured.cuts.size(), measured.pairs,
+                                        measured.cuts == asked ? ", as requested" : "");
   return fmt::format(
       R"(<svg class="matrix" role="img" aria-label="{0}" width="{1}" height="{1}" viewBox="0 0 {1} {1}">{2}</svg>)"
       R"(<span class="matrix-words">{0}</span>)",
@@ -92,12 +92,15 @@ std::string probed_html(const FaultRecord& fault, std::uint32_t nodes) {
   // A picture of a hundred nodes would be no picture.
   constexpr std::uint32_t kMatrixNodesMax = 16;
   const std::optional<MeasuredCuts> cuts = measured_cuts(fault.measured);
-  if (cuts && !fault.clients.empty())  // The matrix has nodes only.
-    return fmt::format("{} of {} directions let nothing through", cuts->cuts.size(), cuts->pairs);
-  if (cuts && nodes <= kMatrixNodesMax) return matrix_svg(fault, *cuts, nodes);
+  if (cuts && (!fault.clients.empty() || nodes > kMatrixNodesMax))  // The matrix has nodes only.
+    return fmt::format("{} of {} directions blocked", cuts->cuts.size(), cuts->pairs);
+  if (cuts) return matrix_svg(fault, *cuts, nodes);
   std::string words = describe_measured(fault.measured);
   if (const Value* totals = fault.measured_after.find("totals"))
     words = (fault.links.empty() ? "" : words + "; at ") + describe_measured(*totals);
+  constexpr std::size_t kUnfoldedMax = 300;
+  if (words.size() > kUnfoldedMax)
+    return fmt::format("<details><summary>Counters of each node</summary>{}</details>", escape_html(words));
   return words.empty() ? "–" : escape_html(words);
 }
 
@@ -115,9 +118,9 @@ std::string unserved_html(const FaultRecord& fault, const Outages& outages) {
     return each.in_force.from == fault.asked && each.kind == fault.kind;
   });
   if (outage == outages.faults.end()) return "–";
-  std::string words = outage->nobody ? "all for " + length_words(outage->nobody->length()) : "";
+  std::string words = outage->nobody ? "all clients for " + length_words(outage->nobody->length()) : "";
   if (outage->some) {
-    words += fmt::format("{}those of {} for {}", words.empty() ? "" : "; ", node_name(outage->node),
+    words += fmt::format("{}clients of {} for {}", words.empty() ? "" : "; ", node_name(outage->node),
                          length_words(outage->some->length()));
   }
   return words.empty() ? "none" : words;
@@ -127,12 +130,12 @@ std::string fault_row(const FaultRecord& fault, std::uint32_t nodes, const Outag
   return fmt::format(
       R"(<tr data-testid="fault-row">{}{}{}{}{}{}{}{}</tr>)", table_cell("Fault", escape_html(fault.kind)),
       table_cell("Targets", escape_html(describe_targets(fault, nodes))),
-      table_cell("Asked", moment_words(fault.asked)),
-      table_cell("In force", fault.began ? bounds_html(*fault.began) : not_seen(fault.apply_error)),
+      table_cell("Requested", moment_words(fault.asked)),
+      table_cell("Took effect", fault.began ? bounds_html(*fault.began) : not_seen(fault.apply_error)),
       table_cell("Measured", measured_html(fault, nodes)),
-      table_cell("Ordered to end", fault.stop_asked ? moment_words(*fault.stop_asked) : "–"),
-      table_cell("Gone", fault.ended ? bounds_html(*fault.ended) : not_seen(fault.heal_error)),
-      table_cell("Not served", unserved_html(fault, outages)));
+      table_cell("Heal requested", fault.stop_asked ? moment_words(*fault.stop_asked) : "–"),
+      table_cell("Healed", fault.ended ? bounds_html(*fault.ended) : not_seen(fault.heal_error)),
+      table_cell("Outage", unserved_html(fault, outages)));
 }
 
 std::string details_html(const Value& details) {
@@ -162,39 +165,46 @@ SectionContent timeline_section(const ReportFacts& facts) {
   const std::string note =
       facts.shown < total
           ? fmt::format(
-                R"(<p class="notice" data-testid="sampled">Shown one by one: {} of {} operations, so that this page stays small: )"
-                R"(every guilty one, then those that did not end ok, then an even choice of the rest. The rest is in {}. )"
-                R"(All figures, lines and tables count every operation.</p>)",
+                R"(<p class="notice" data-testid="sampled">To keep this page small, the timeline shows {} of {} )"
+                "operations. It prefers the offending ones and those that did not succeed. The rest is in "
+                "{}. "
+                "The counts, quantiles and rates include every operation.</p>",
                 count_words(facts.shown), count_words(total), history_link(facts))
           : "";
   return {
       "Timeline",
-      R"(<p class="lead">Who led, what was broken, and every operation on the lane of its client, which is a new process after each operation that ended info. Drag or use the arrow )"
-      R"(keys to move, the wheel with Ctrl, two fingers or <kbd>+</kbd> <kbd>−</kbd> to zoom, <kbd>0</kbd> for the whole run, )"
-      R"(<kbd>n</kbd> and <kbd>p</kbd> for the next and the previous operation that did not end ok. The table below lists the )"
-      R"(operations of the time that is shown.</p>)" +
+      R"(<p class="lead">The upper rows show the leaders and the faults of each node. The lower rows )"
+      "show the operations of each client. After an <em>info</em> outcome, a client continues as a new "
+      R"(process.</p><p class="lead">To move, drag or use the arrow keys. To zoom, use Ctrl and the )"
+      "wheel, two fingers, or <kbd>+</kbd> and <kbd>−</kbd>. <kbd>0</kbd> shows the whole run. "
+      "<kbd>n</kbd> and <kbd>p</kbd> select the next and the previous operation that did not "
+      "succeed.</p>" +
           note +
           R"(<div id="timeline-view" class="view" tabindex="0" role="group" aria-label="Timeline of operations, leaders and faults" )"
-          R"(aria-describedby="timeline-detail"><p class="noscript">This picture is drawn by the script in this file. The tables below say the same.</p></div>)"
+          R"(aria-describedby="timeline-detail"><p class="noscript">The timeline needs JavaScript. The tables below work without it.</p></div>)"
           R"(<p id="timeline-detail" class="detail" role="status" aria-live="polite"></p>)" +
           reasons_table(facts)};
 }
 
 SectionContent messages_section(const ReportFacts& facts) {
   if (facts.input.diagram.empty()) return {};
-  const bool logged = has_file(facts, file_names::kMessages);
   const std::string log =
-      logged
-          ? fmt::format(
-                R"(<p>Every message, event and fault up to there is in <a href="./{0}">{0}</a>, one a line.</p>)",
-                file_names::kMessages)
+      has_file(facts, file_names::kMessages)
+          ? fmt::format(R"( <a href="./{0}">{0}</a> lists every message, event and fault.)",
+                        file_names::kMessages)
           : "";
+  // The simulator's diagram ends with the violation, so its frame opens at the end.
+  const bool from_end = facts.input.diagram.find(" data-violation=") != std::string::npos;
+  const bool framed = from_end || facts.verdict.verdict != RunVerdict::kInvalid;
   return {
-      "Messages",
-      R"(<p class="lead">A part of the run as a Lamport diagram: time runs downwards, an arrow is a message from its sending to its )"
-      R"(arrival. The first lines say which part it is and what is left out. Point at anything for the whole of it.</p>)" +
-          log + R"(<div class="scroll" tabindex="0" role="group" aria-label="Messages between the nodes">)" +
-          facts.input.diagram + "</div>"};
+      from_end ? "Messages before the violation" : "Messages",
+      fmt::format(
+          R"(<div class="scroll{}{}" tabindex="0" role="group" aria-label="Messages between the nodes">{}</div>)"
+          R"(<p class="caption">In this Lamport diagram, time runs downwards and each arrow is a message. {})"
+          R"(Hover over a label to see its full text.{}</p>)",
+          framed ? " diagram" : "", from_end ? " from-end" : "", facts.input.diagram,
+          from_end ? "The red line marks the violation. Scroll up for earlier events and the legend. " : "",
+          log)};
 }
 
 SectionContent latency_section(const ReportFacts& facts) {
@@ -202,7 +212,7 @@ SectionContent latency_section(const ReportFacts& facts) {
   const LatencyFigures& latency = facts.digest.latency;
   const std::string figures =
       latency.count == 0
-          ? "<p>No operation ended ok, so there is no latency to show.</p>"
+          ? "<p>No operation succeeded, so there is no latency to show.</p>"
           : fmt::format(
                 R"(<dl class="identity"><div><dt>p50</dt><dd data-testid="p50">{}</dd></div><div><dt>p95</dt><dd>{}</dd></div>)"
                 R"(<div><dt>p99</dt><dd data-testid="p99">{}</dd></div><div><dt>longest</dt><dd>{}</dd></div></dl>)",
@@ -221,20 +231,21 @@ SectionContent leaders_section(const ReportFacts& facts) {
     rows += "<tr>" + table_cell("Term or ballot", fmt::format("{}", leader.term)) +
             table_cell("Leader", node_name(leader.node)) + table_cell("From", moment_words(leader.from)) +
             table_cell("To", moment_words(leader.to)) +
-            table_cell("For", length_words(leader.to - leader.from)) + "</tr>";
+            table_cell("Duration", length_words(leader.to - leader.from)) + "</tr>";
   }
   return {
-      "Who led when",
-      R"(<p class="lead">As each node said of itself when asked. Two leaders at one time need not be wrong: one that was cut off )"
-      R"(does not know yet, and cannot get anything accepted.</p><details><summary>)" +
-          count_words(leaders.size(), "spell of leadership", "spells of leadership") +
+      "Leaders",
+      R"(<p class="lead">Each node reported its own role. Two leaders at once are not a violation by )"
+      "themselves, because an isolated leader may not know yet that it was "
+      "replaced.</p><details><summary>" +
+          count_words(leaders.size(), "period of leadership", "periods of leadership") +
           R"(</summary><table class="cards"><caption>Leaders by term</caption><thead><tr><th scope="col">Term or ballot</th>)"
-          R"(<th scope="col">Leader</th><th scope="col">From</th><th scope="col">To</th><th scope="col">For</th></tr></thead><tbody>)" +
+          R"(<th scope="col">Leader</th><th scope="col">From</th><th scope="col">To</th><th scope="col">Duration</th></tr></thead><tbody>)" +
           rows + "</tbody></table></details>"};
 }
 
 SectionContent faults_section(const ReportFacts& facts) {
-  if (facts.faults.empty()) return {"Faults", "<p>No fault was asked for.</p>"};
+  if (facts.faults.empty()) return {"Faults", "<p>No fault was injected.</p>"};
   const std::vector<Finding>& findings = facts.input.findings;
   const auto measured = std::ranges::find(findings, "availability", &Finding::checker);
   const Outages outages = measured == findings.end() ? Outages() : read_outages(measured->details);
@@ -242,17 +253,18 @@ SectionContent faults_section(const ReportFacts& facts) {
   for (const FaultRecord& fault : facts.faults) rows += fault_row(fault, facts.input.info.nodes, outages);
   const std::string heal = facts.input.info.environment.empty() ? ""
                            : facts.input.summary.healed
-                               ? "<p>After the load everything was healed, and a probe of every node and "
-                                 "every direction confirmed it.</p>"
-                               : R"(<p class="bad">The final heal was not confirmed by a probe.</p>)";
+                               ? "<p>After the load, all faults were healed. A probe of every node and "
+                                 "link verified this.</p>"
+                               : R"(<p class="bad">The final heal could not be verified.</p>)";
   return {
       "Faults",
-      R"(<p class="lead">A fault counts only when a probe saw it in force, and is over only when a probe saw it gone. )"
-      R"(Times are bounds: it began between the two. In the squares a row sends and a column receives; filled: nothing got through. )"
-      R"(Not served: the longest time without an answer for all clients, and for those of one node, until the next fault came.</p>)"
-      R"(<table class="cards faults"><caption>Faults in the order of asking</caption><thead><tr><th scope="col">Fault</th><th scope="col">Targets</th>)"
-      R"(<th scope="col">Asked</th><th scope="col">In force</th><th scope="col">Measured</th><th scope="col">Ordered to end</th>)"
-      R"(<th scope="col">Gone</th><th scope="col">Not served</th></tr></thead><tbody>)" +
+      R"(<p class="lead">A probe verifies that each fault took effect, and later that it was healed. A )"
+      "range of times gives the earliest and the latest possible moment. In a grid, rows are senders, "
+      "columns are receivers, and a filled square is a blocked direction. Outage is the longest time "
+      "without an answer before the next fault.</p>"
+      R"(<table class="cards faults"><caption>Faults in order of injection</caption><thead><tr><th scope="col">Fault</th><th scope="col">Targets</th>)"
+      R"(<th scope="col">Requested</th><th scope="col">Took effect</th><th scope="col">Measured</th><th scope="col">Heal requested</th>)"
+      R"(<th scope="col">Healed</th><th scope="col">Outage</th></tr></thead><tbody>)" +
           rows + "</tbody></table>" + heal};
 }
 
@@ -262,14 +274,14 @@ SectionContent checks_section(const ReportFacts& facts) {
     rows += fmt::format(
         R"(<tr data-testid="finding">{}{}{}</tr>)", table_cell("Checker", escape_html(finding.checker)),
         table_cell("Verdict", fmt::format(R"(<span class="tag {0}">{0}</span>)", to_text(finding.verdict))),
-        table_cell("Why", escape_html(finding.why) + "<div class=\"facts\">" + details_html(finding.details) +
-                              "</div>"));
+        table_cell("Finding", escape_html(finding.why) + "<div class=\"facts\">" +
+                                  details_html(finding.details) + "</div>"));
   }
-  if (rows.empty()) return {"Checks", "<p>No checker looked at this history.</p>"};
+  if (rows.empty()) return {"Checks", "<p>No checker ran on this history.</p>"};
   return {
       "Checks",
-      R"(<table class="cards"><caption>What each checker found</caption><thead><tr><th scope="col">Checker</th><th scope="col">Verdict</th>)"
-      R"(<th scope="col">Why</th></tr></thead><tbody>)" +
+      R"(<table class="cards"><caption>The result of each checker</caption><thead><tr><th scope="col">Checker</th><th scope="col">Verdict</th>)"
+      R"(<th scope="col">Finding</th></tr></thead><tbody>)" +
           rows + "</tbody></table>"};
 }
 
@@ -280,7 +292,7 @@ SectionContent machine_section(const ReportFacts& facts) {
   html += definition("Cores", machine.cores == 0 ? "" : fmt::format("{}", machine.cores));
   html += definition("Memory", machine.memory_bytes == 0 ? "" : bytes_words(machine.memory_bytes));
   html += definition("Kernel", escape_html(machine.kernel));
-  html += definition("System", escape_html(machine.distribution));
+  html += definition("Operating system", escape_html(machine.distribution));
   html += definition(
       "fdatasync", machine.fdatasync_per_second
                        ? count_words(static_cast<std::uint64_t>(*machine.fdatasync_per_second)) + " a second"
@@ -314,7 +326,7 @@ SectionContent plan_section(const ReportFacts& facts) {
   for (const std::string& word : facts.input.info.command)
     command += (command.empty() ? "" : " ") + shell_word(word);
   if (facts.input.plan_text.empty() && files.empty()) return {};
-  if (!command.empty()) command = "<p>Started as <code>" + escape_html(command) + "</code></p>";
+  if (!command.empty()) command = "<p>Command: <code>" + escape_html(command) + "</code></p>";
   return {"Plan as executed", command + R"(<pre tabindex="0" data-testid="plan">)" +
                                   escape_html(facts.input.plan_text) + "</pre>" + files};
 }

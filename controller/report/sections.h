@@ -22,6 +22,9 @@ struct ReportFacts {
 };
 
 [[nodiscard]] std::string verdict_section(const ReportFacts& facts);
+/// The counts, the seed, and how to repeat the run.
+[[nodiscard]] SectionContent summary_section(const ReportFacts& facts);
+/// Draws the witness that the headline describes, and folds the others.
 [[nodiscard]] SectionContent violation_section(const ReportFacts& facts);
 /// Empty when there is no diagram.
 [[nodiscard]] SectionContent messages_section(const ReportFacts& facts);

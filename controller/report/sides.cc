@@ -61,7 +61,7 @@ void count_writes(const HistoryTable& history, Split& split) {
 }
 
 std::string accepted_words(const Side& side) {
-  if (side.writes == 0) return "no write ended";
+  if (side.writes == 0) return "no write completed";
   // Rounded down, so that 100 % means all.
   const std::uint64_t tenths = side.accepted * 1000 / side.writes;
   return fmt::format("{} of {} ({}.{} %)", count_words(side.accepted), count_words(side.writes), tenths / 10,
@@ -102,8 +102,7 @@ SectionContent sides_section(const std::vector<Split>& splits) {
   std::string rows;
   for (const Split& split : splits) {
     for (const Side& side : split.sides) {
-      std::string names;
-      for (const NodeId node : side.nodes) names += node_name(node) + " ";
+      const std::string names = node_list_words(side.nodes) + " ";
       rows += "<tr>" + table_cell("From", moment_words(split.from)) +
               table_cell("To", moment_words(split.to)) +
               table_cell("Side", names + (side.majority ? "(majority)" : "(minority)")) +
@@ -111,8 +110,8 @@ SectionContent sides_section(const std::vector<Split>& splits) {
     }
   }
   return {
-      "Sides of partitions",
-      R"(<table class="cards"><caption>Writes that began and ended while the partition was in force</caption>)"
+      "Writes on each side of a partition",
+      R"(<table class="cards"><caption>Writes that began and completed while the partition was active</caption>)"
       R"(<thead><tr><th scope="col">From</th><th scope="col">To</th><th scope="col">Side</th>)"
       R"(<th scope="col">Accepted</th></tr></thead><tbody>)" +
           rows + "</tbody></table>"};

@@ -42,9 +42,9 @@ std::string box_svg(const StoryTransaction& transaction, const Box& box) {
   std::string svg =
       fmt::format(R"(<g class="bar transaction">{}<text class="name" x="{:.1f}" y="{:.1f}">{}</text>)",
                   span_svg(transaction, box.top, box.height), left, box.top + 16, transaction.name);
-  if (!transaction.outcome.empty()) {
+  if (const std::string note = transaction.note(); !note.empty()) {
     svg += fmt::format(R"(<text class="outcome" x="{:.1f}" y="{:.1f}">{}</text>)",
-                       left + text_width(transaction.name + "  "), box.top + 16, transaction.outcome);
+                       left + text_width(transaction.name + "  "), box.top + 16, note);
   }
   double baseline = box.top + kBoxHead + 13;
   for (const StoryLine& line : transaction.lines) {
@@ -95,8 +95,8 @@ std::string figure(const TransactionStory& story, const TransactionLayout& layou
   for (std::size_t i = 0; i < story.arrows.size(); ++i)
     svg += label_svg(layout.routes[i], story.arrows[i], i + 1);
   return figure_html(layout, layout.bottom + kAxisHeight,
-                     "Transactions as boxes, one lane per process, time from left to right, and an arrow for "
-                     "each dependency; the lists below say the same in words",
+                     "Transactions as boxes, with one row per process and an arrow for each dependency. The "
+                     "steps below give the same information as text.",
                      svg, id);
 }
 
@@ -106,9 +106,8 @@ std::string contradiction_html(const TransactionStory& story) {
   std::string why = "No order of the transactions agrees with all of them.";
   if (story.circle) {
     why = fmt::format(
-        "Followed from one to the next, {}these lead back to where they began: no order of the transactions "
-        "agrees with all of them.",
-        story.arrows_left_out > 0 ? "and with those that are not shown, " : "");
+        "These dependencies{} form a cycle. No order of the transactions agrees with all of them.",
+        story.arrows_left_out > 0 ? " and those that are not shown" : "");
   }
   return "<p class=\"state\">" + why + "</p>";
 }
@@ -125,8 +124,7 @@ std::string arrows_html(const TransactionStory& story) {
   std::string more;
   if (story.arrows_left_out > 0)
     more = fmt::format("<p>{} more are not shown.</p>", count_words(story.arrows_left_out));
-  return "<h3>What depends on what</h3><ol class=\"order\">" + items + "</ol>" + more +
-         contradiction_html(story);
+  return "<h3>Dependencies</h3><ol class=\"order\">" + items + "</ol>" + more + contradiction_html(story);
 }
 
 std::string transactions_list(const HistoryTable& history, const TransactionStory& story) {
@@ -135,7 +133,7 @@ std::string transactions_list(const HistoryTable& history, const TransactionStor
     const OperationEvents events(history, transaction.invoke, transaction.complete);
     const Op& invoke = events.invoke;
     const Op* complete = events.completion();
-    const NodeId node = complete != nullptr && complete->node != kNoNode ? complete->node : invoke.node;
+    const NodeId node = transaction.node;
     std::string lines;
     for (const StoryLine& line : transaction.lines) {
       lines += fmt::format("{}<code{}>{}</code>", lines.empty() ? "" : " ",
@@ -149,18 +147,18 @@ std::string transactions_list(const HistoryTable& history, const TransactionStor
         node == kNoNode ? "" : ", " + node_name(node),
         transaction.outcome.empty() ? "" : ", " + transaction.outcome);
   }
-  return "<h3>The transactions</h3><ul class=\"stuck\">" + items + "</ul>";
+  return "<h3>Transactions</h3><ul class=\"stuck\">" + items + "</ul>";
 }
 
 }  // namespace
 
-std::string transactions_html(const HistoryTable& history, const Witness& witness,
+WitnessHtml transactions_html(const HistoryTable& history, const Witness& witness,
                               const std::vector<FaultRecord>& faults, std::uint32_t nodes, std::size_t id) {
   TransactionStory story = tell_transactions(history, witness);
-  if (story.transactions.empty()) return "";
+  if (story.transactions.empty()) return {};
   const TransactionLayout layout = lay_out(history, story, faults, nodes);
-  return figure(story, layout, id) + "<div class=\"columns\"><div>" + arrows_html(story) + "</div><div>" +
-         transactions_list(history, story) + "</div></div>";
+  return {figure(story, layout, id), "<div class=\"columns\"><div>" + arrows_html(story) + "</div><div>" +
+                                         transactions_list(history, story) + "</div></div>"};
 }
 
 }  // namespace ordeal::report

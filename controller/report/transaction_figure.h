@@ -10,8 +10,13 @@
 
 namespace ordeal::report {
 
-/// A figure (SVG) and sentences (HTML). Requires: is_about_transactions(history, witness).
-[[nodiscard]] std::string transactions_html(const HistoryTable& history, const Witness& witness,
+struct WitnessHtml {
+  std::string figure;  ///< empty when there is nothing to draw
+  std::string steps;   ///< the same as text
+};
+
+/// Requires: is_about_transactions(history, witness).
+[[nodiscard]] WitnessHtml transactions_html(const HistoryTable& history, const Witness& witness,
                                             const std::vector<FaultRecord>& faults, std::uint32_t nodes,
                                             std::size_t id);
 

@@ -15,7 +15,7 @@ constexpr double kLabelGap = 10;
 constexpr double kWidthMin = 900;  ///< what a page has room for
 
 double width_of(const StoryTransaction& transaction) {
-  double width = text_width(transaction.name + "  " + transaction.outcome);
+  double width = text_width(transaction.name + "  " + transaction.note());
   for (const StoryLine& line : transaction.lines)
     width = std::max(width, text_width(line.text) + kBadge * static_cast<double>(line.arrows.size()));
   return width + 2 * kBoxPadding;

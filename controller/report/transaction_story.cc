@@ -106,6 +106,7 @@ class StoryTeller {
     const Op* complete = events.completion();
     transaction.open_ended = complete == nullptr || complete->type == OpType::kInfo;
     transaction.name = fmt::format("T{}", invoke);
+    transaction.node = events.node();
     if (transaction.open_ended) transaction.outcome = "outcome unknown";
     if (complete != nullptr && complete->type == OpType::kFail) transaction.outcome = "aborted";
     accesses_.push_back(accesses_of(events.invoke, complete));
@@ -169,7 +170,7 @@ class StoryTeller {
         return fmt::format("{} followed {} in {}", name(to), name(from),
                            lane_name(history_.process(edge.to)));
       case OrderReason::kRealTime:
-        return fmt::format("{} began after {} was over", name(to), name(from));
+        return fmt::format("{} began after {} completed", name(to), name(from));
       case OrderReason::kObserved:
         return observed(edge, from, to);
     }
@@ -181,9 +182,8 @@ class StoryTeller {
     const Access* second = mark(to, writes(key));
     if (first == nullptr || second == nullptr)
       return fmt::format("{} wrote {} after {}", name(to), value_words(key), name(from));
-    return fmt::format("{} put {} {} {} of {}", name(to), value_words(second->value),
-                       second->kind == Access::Kind::kAppend ? "behind" : "over", value_words(first->value),
-                       name(from));
+    return fmt::format("{} wrote {} after {} of {}", name(to), value_words(second->value),
+                       value_words(first->value), name(from));
   }
 
   std::string write_read(const Value& key, std::size_t from, std::size_t to) {
@@ -200,7 +200,7 @@ class StoryTeller {
     mark(from, reads(key));
     const Access* write = mark(to, writes(key));
     if (write == nullptr)
-      return fmt::format("{} wrote over {} of {}", name(to), value_words(key), name(from));
+      return fmt::format("{} overwrote the {} that {} read", name(to), value_words(key), name(from));
     return fmt::format("{} did not see {} {}", name(from), name(to), write->text);
   }
 

@@ -22,6 +22,13 @@ struct StoryTransaction : Span {
   std::string outcome;  ///< "aborted", "outcome unknown", or empty
   std::vector<StoryLine> lines;
   std::size_t lines_left_out = 0;
+  NodeId node;  ///< that handled it; kNoNode when not known
+
+  /// What follows the name in its box: "on n3, aborted".
+  [[nodiscard]] std::string note() const {
+    if (node == kNoNode) return outcome;
+    return "on " + node_name(node) + (outcome.empty() ? "" : ", " + outcome);
+  }
 };
 
 /// `from` has to come before `to`.

@@ -1,15 +1,17 @@
-// The top of a report: the verdict in words, the figures, how to run it again, and what the verdict does not
-// say.
+// The top of a report: the verdict, the model and the system that it is about, and the summary of the run.
 
 #include "controller/report/encode.h"
+#include "controller/report/headline/situation.h"
 #include "controller/report/health/health_section.h"
 #include "controller/report/sections.h"
-#include "controller/report/violation.h"
 #include "controller/report/wording.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
+#include <utility>
 
 namespace ordeal::report {
 namespace {
@@ -17,19 +19,78 @@ namespace {
 struct Words {
   std::string_view mark;
   std::string_view name;
-  std::string_view says;
+  std::string says;  ///< HTML
 };
 
-Words words_of(RunVerdict verdict) {
-  switch (verdict) {
+/// The property that a checker tests, as a noun.
+std::string model_words(const std::string& checker) {
+  using Noun = std::pair<std::string_view, std::string_view>;
+  static constexpr std::array kNouns = {
+      Noun{"linearizable", "linearizability"},
+      Noun{"sequential", "sequential consistency"},
+      Noun{"serializable", "serializability"},
+      Noun{"strict-serializable", "strict serializability"},
+      Noun{"strong-session-serializable", "strong session serializability"},
+      Noun{"snapshot-isolation", "snapshot isolation"},
+      Noun{"strong-snapshot-isolation", "strong snapshot isolation"},
+      Noun{"strong-session-snapshot-isolation", "strong session snapshot isolation"},
+      Noun{"read-committed", "read committed"},
+      Noun{"read-uncommitted", "read uncommitted"},
+      Noun{"read-atomic", "read atomicity"},
+      Noun{"causal", "causal consistency"},
+      Noun{"causal-convergence", "causal convergence"},
+      Noun{"causal-memory", "causal memory"},
+      Noun{"read-your-writes", "read your writes"},
+      Noun{"monotonic-reads", "monotonic reads"},
+      Noun{"monotonic-writes", "monotonic writes"},
+      Noun{"writes-follow-reads", "writes follow reads"},
+      Noun{"convergence", "convergence"},
+      Noun{"replicas", "replica convergence"},
+      Noun{"lock-overlap", "mutual exclusion"},
+      Noun{"availability", "the availability limits"},
+      Noun{"liveness", "liveness"},
+  };
+  const auto* const known = std::ranges::find(kNouns, std::string_view(checker), &Noun::first);
+  if (known != kNouns.end()) return fmt::format("<strong>{}</strong>", known->second);
+  return fmt::format("the <strong>{}</strong> check", escape_html(checker));
+}
+
+/// The models of the findings with this verdict.
+std::vector<std::string> models_with(const ReportFacts& facts, Verdict verdict) {
+  std::vector<std::string> models;
+  for (const Finding& finding : facts.input.findings) {
+    // The monitor of the load has no model of its own.
+    if (finding.verdict != verdict || finding.checker == "live") continue;
+    std::string model = model_words(finding.checker);
+    if (std::ranges::find(models, model) == models.end()) models.push_back(std::move(model));
+  }
+  return models;
+}
+
+std::string valid_words(const ReportFacts& facts) {
+  const std::vector<std::string> models = models_with(facts, Verdict::kValid);
+  if (models.empty()) return "No violation was found.";
+  return fmt::format("No violation was found. This run satisfies {}.", join_words(models));
+}
+
+std::string invalid_words(const ReportFacts& facts) {
+  const std::vector<std::string> models = models_with(facts, Verdict::kInvalid);
+  const std::string violated =
+      models.empty() ? "This run has a violation." : fmt::format("This run violates {}.", join_words(models));
+  if (!facts.input.beyond_promise) return violated;
+  return violated + " The system does not guarantee that under this plan.";
+}
+
+Words words_of(const ReportFacts& facts) {
+  switch (facts.verdict.verdict) {
     case RunVerdict::kValid:
-      return {"✓", "Valid", "Every answer of this run can be explained: the system kept its promise."};
+      return {"✓", "Valid", valid_words(facts)};
     case RunVerdict::kInvalid:
-      return {"✗", "Invalid", "The system broke its promise in this run."};
+      return {"✗", "Invalid", invalid_words(facts)};
     case RunVerdict::kUnknown:
-      return {"?", "Unknown", "The check did not come to an end, so nothing is shown either way."};
+      return {"?", "Unknown", "The check could not decide whether this run is valid."};
     case RunVerdict::kVacuous:
-      return {"∅", "Vacuous", "No rule is broken, but the run proves nothing:"};
+      return {"∅", "Vacuous", "No violation was found, but the run proves nothing:"};
   }
   return {};
 }
@@ -43,7 +104,7 @@ std::string deciding_why(const ReportFacts& facts) {
         (facts.verdict.verdict == RunVerdict::kUnknown && finding.verdict == Verdict::kUnknown);
     if (decides) return fmt::format(R"(<p class="why">{}</p>)", escape_html(finding.why));
   }
-  if (facts.input.findings.empty()) return "<p class=\"why\">No checker looked at this history.</p>";
+  if (facts.input.findings.empty()) return "<p class=\"why\">No checker ran on this history.</p>";
   return "";
 }
 
@@ -63,7 +124,7 @@ std::string vacuous_reasons(const ReportFacts& facts) {
     items += fmt::format("<li data-testid=\"vacuous\">{}</li>", escape_html(reason));
   const std::string lead = facts.verdict.verdict == RunVerdict::kVacuous
                                ? ""
-                               : "<p>The run also falls short of what its plan expects:</p>";
+                               : "<p>The run also missed these expectations of its plan:</p>";
   return lead + "<ul class=\"reasons\">" + items + "</ul>";
 }
 
@@ -83,12 +144,12 @@ std::string figures(const ReportFacts& facts) {
                  length > 0 ? fmt::format("{} a second", count_words(static_cast<std::uint64_t>(
                                                              static_cast<double>(ops.invoked) / length)))
                             : "");
-  html += figure("ok", "ok", count_words(ops.ok), "happened");
-  html += figure("fail", "fail", count_words(ops.fail), "did not happen");
-  html += figure("info", "info", count_words(ops.info + ops.open), "nobody knows");
-  html += figure("faults-asked", "Faults", count_words(faults.asked), "asked for");
-  html += figure("faults-verified", "in force", count_words(faults.verified), "seen by probe");
-  html += figure("faults-healed", "healed", count_words(faults.healed), "seen gone by probe");
+  html += figure("ok", "ok", count_words(ops.ok), "succeeded");
+  html += figure("fail", "fail", count_words(ops.fail), "had no effect");
+  html += figure("info", "info", count_words(ops.info + ops.open), "outcome unknown");
+  html += figure("faults-asked", "Faults", count_words(faults.asked), "requested");
+  html += figure("faults-verified", "took effect", count_words(faults.verified), "verified by a probe");
+  html += figure("faults-healed", "healed", count_words(faults.healed), "verified by a probe");
   if (facts.input.timed) html += figure("duration", "Duration", length_words(facts.digest.end), "");
   return html + "</dl>";
 }
@@ -99,21 +160,49 @@ std::string command_words(const std::vector<std::string>& words) {
   return line;
 }
 
+/// Nothing where `html` is empty.
+std::string fact_html(std::string_view term, std::string_view id, const std::string& html) {
+  if (html.empty()) return "";
+  return fmt::format(R"(<div><dt>{}</dt><dd data-testid="{}">{}</dd></div>)", term, id, html);
+}
+
+std::string version_html(const RunInfo& info, const std::string& program) {
+  const auto version = info.versions.find(program);
+  return version == info.versions.end() ? "" : escape_html(version->second);
+}
+
+/// A random plan sets dozens of options, and would push the picture off the first screen.
+std::string options_html(const ReportFacts& facts) {
+  constexpr std::size_t kCharactersMax = 110;
+  std::vector<std::string> settings;
+  for (const auto& [name, value] : facts.input.options) settings.push_back(name + "=" + value);
+  const std::string all = printable(fmt::format("{}", fmt::join(settings, ", ")));
+  const std::string shown = clip(all, kCharactersMax);
+  if (shown == all || facts.input.plan_text.empty()) return escape_html(all);
+  return fmt::format(R"({} <a href="#plan">all {}</a>)", escape_html(shown), settings.size());
+}
+
+/// What was tested. Nothing for the history of another tool.
+std::string system_html(const ReportFacts& facts) {
+  const RunInfo& info = facts.input.info;
+  if (info.environment.empty()) return "";
+  return R"(<dl class="system">)" + fact_html("System", "protocol", escape_html(info.protocol)) +
+         fact_html("Version", "version", version_html(info, info.protocol)) +
+         fact_html("Nodes", "nodes", info.nodes == 0 ? "" : fmt::format("{}", info.nodes)) +
+         fact_html("Workload", "workload", escape_html(info.workload)) +
+         fact_html("Environment", "environment", escape_html(info.environment)) +
+         fact_html("Ordeal", "ordeal-version", version_html(info, "ordeal")) +
+         fact_html("Options", "options", options_html(facts)) + "</dl>";
+}
+
 std::string identity(const ReportFacts& facts) {
   const RunInfo& info = facts.input.info;
-  const auto fact = [](std::string_view term, std::string_view id, const std::string& words) {
-    return words.empty()
-               ? ""
-               : fmt::format(R"(<div><dt>{}</dt><dd data-testid="{}">{}</dd></div>)", term, id, words);
-  };
   const bool ours = !info.environment.empty();
   std::string html = "<dl class=\"identity\">";
-  html += fact(ours ? "Plan" : "History", "plan-name", escape_html(info.name));
-  html += fact("Seed", "seed", ours ? fmt::format("{}", info.seed) : "");
-  html += fact("Protocol", "protocol", escape_html(info.protocol));
-  html += fact("Nodes", "nodes", info.nodes == 0 ? "" : fmt::format("{}", info.nodes));
-  html += fact("Environment", "environment", escape_html(info.environment));
-  html += fact("Started", "started", ours ? to_iso_text(info.started) : "") + "</dl>";
+  html += fact_html(ours ? "Plan" : "History", "plan-name", escape_html(info.name));
+  html += fact_html("Seed", "seed", ours ? fmt::format("{}", info.seed) : "");
+  html += fact_html("Nodes", "nodes", ours || info.nodes == 0 ? "" : fmt::format("{}", info.nodes));
+  html += fact_html("Started", "started", ours ? to_iso_text(info.started) : "") + "</dl>";
   if (!info.repeat.empty()) {
     html +=
         fmt::format(R"(<p class="repeat"><span>Run it again</span><code data-testid="repeat">{}</code></p>)",
@@ -123,14 +212,17 @@ std::string identity(const ReportFacts& facts) {
 }
 
 std::string plants(const ReportFacts& facts) {
-  if (facts.input.info.plants.empty()) return "";
-  std::string names;
-  for (const std::string& plant : facts.input.info.plants)
-    names += (names.empty() ? "" : ", ") + escape_html(plant);
-  return fmt::format(
-      R"(<p class="notice" data-testid="plants"><strong>Planted bug on: {}.</strong> The nodes of this run )"
-      R"(deviate from their algorithm on purpose, to see whether the check finds it.</p>)",
-      names);
+  std::string html;
+  for (const std::string& plant : facts.input.info.plants) {
+    const auto known = facts.input.plant_texts.find(plant);
+    const std::string text = known == facts.input.plant_texts.end()
+                                 ? "<code>ordeal list bugs</code> describes it"
+                                 : escape_html(known->second);
+    html += fmt::format(
+        R"(<p class="notice" data-testid="plants"><strong>Planted bug {} is switched on:</strong> {}{}</p>)",
+        escape_html(plant), text, text.ends_with('.') ? "" : ".");
+  }
+  return html;
 }
 
 std::string time_note(const ReportFacts& facts) {
@@ -141,63 +233,39 @@ std::string time_note(const ReportFacts& facts) {
 
 std::string limits(const ReportFacts& facts) {
   std::string items =
-      "<li><strong>Valid</strong> says that these operations, with these faults, contradict nothing. It is "
-      "no proof "
-      "for other runs: another seed takes another path.</li>"
-      "<li><strong>Invalid</strong> says that no order of the operations explains the answers. One such run "
-      "is enough."
-      "</li><li><strong>ok</strong> happened, <strong>fail</strong> did not; <strong>info</strong> (a "
-      "time-out, a lost "
-      "connection) may have happened or may happen yet, and the check allows for both.</li>";
+      "<li><strong>Valid</strong> means that the checks found no violation in these operations under "
+      "these faults. Another seed may find one.</li>"
+      "<li><strong>Invalid</strong> means that at least one check found a violation. One such run is "
+      "enough to refute a guarantee.</li>"
+      "<li>An <strong>ok</strong> operation took effect, and a <strong>fail</strong> operation did "
+      "not. An <strong>info</strong> operation, such as one that timed out, may take effect at any "
+      "time after it was sent, or never. The checks allow both.</li>";
   bool killed = false;
   for (const FaultRecord& fault : facts.faults) killed = killed || fault.traits().kind == FaultKind::kKill;
   if (killed) {
     items +=
-        "<li data-testid=\"not-durability\"><strong>Recovery, not durability.</strong> <code>kill -9</code> "
-        "ends a "
-        "process; the operating system keeps what the process had written and writes it to the disk later. "
-        "Loss of "
-        "power, which takes that with it, is not tested here.</li>";
+        R"(<li data-testid="not-durability"><strong>A kill tests recovery, not durability.</strong> The )"
+        "operating system keeps the unsynced writes of a killed process. To discard them, use the "
+        "<code>power</code> fault.</li>";
   }
-  return "<details class=\"limits\"><summary>What this verdict means, and what it does not</summary><ul>" +
-         items + "</ul></details>";
+  return "<details class=\"limits\"><summary>What the verdict means</summary><ul>" + items +
+         "</ul></details>";
 }
 
 }  // namespace
 
 std::string verdict_section(const ReportFacts& facts) {
-  Words words = words_of(facts.verdict.verdict);
-  if (facts.verdict.verdict == RunVerdict::kInvalid && facts.input.beyond_promise)
-    words.says = "The plan asked for more than the system promises to survive, and it did not survive it.";
+  const Words words = words_of(facts);
   return fmt::format(
-      R"(<section class="verdict {0}" aria-labelledby="verdict-word"><p class="stamp"><span class="mark" aria-hidden="true">{1}</span>)"
+      R"(<section class="verdict run {0}" aria-labelledby="verdict-word"><p class="stamp"><span class="mark" aria-hidden="true">{1}</span>)"
       R"(<span id="verdict-word" class="word" data-testid="verdict">{2}</span></p>)"
-      R"({3}{4}{5}{6}{7}</section>{8})",
+      R"(<div>{3}{4}{5}</div>{6}{7}</section>)",
       to_text(facts.verdict.verdict), words.mark, words.name, says(facts, words.says), deciding_why(facts),
-      vacuous_reasons(facts), plants(facts) + time_note(facts) + gray_notice(facts), figures(facts),
-      identity(facts) + limits(facts));
+      vacuous_reasons(facts), plants(facts) + time_note(facts) + gray_notice(facts), system_html(facts));
 }
 
-SectionContent violation_section(const ReportFacts& facts) {
-  const std::vector<Finding>& findings = facts.input.findings;
-  const auto told =
-      std::count_if(findings.begin(), findings.end(), [](const Finding& f) { return !f.witnesses.empty(); });
-  std::string articles;
-  std::size_t id = 0;
-  for (const Finding& finding : findings) {
-    if (told > 1 && !finding.witnesses.empty()) {
-      articles += fmt::format(R"(<h3 class="checker">{}</h3>)", escape_html(finding.checker));
-      const std::string& next = finding.witnesses.front().why;  // often the same sentence
-      if (next.empty() || !finding.why.ends_with(next))
-        articles += fmt::format("<p>{}</p>", escape_html(finding.why));
-    }
-    for (const Witness& witness : finding.witnesses) {
-      articles += violation_html(facts.input.history, witness, facts.faults, facts.input.info.nodes, id++,
-                                 facts.input.timed);
-    }
-  }
-  if (articles.empty()) return {};
-  return {"The violation", how_to_read(facts.input.history, findings) + articles};
+SectionContent summary_section(const ReportFacts& facts) {
+  return {"Summary", figures(facts) + identity(facts) + limits(facts)};
 }
 
 }  // namespace ordeal::report

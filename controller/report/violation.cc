@@ -1,7 +1,9 @@
 #include "controller/report/violation.h"
 
+#include "checkers/shown_at.h"
 #include "controller/report/encode.h"
 #include "controller/report/events.h"
+#include "controller/report/sections.h"
 #include "controller/report/transaction_figure.h"
 #include "controller/report/transaction_story.h"
 #include "controller/report/violation_layout.h"
@@ -10,11 +12,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 
 namespace ordeal::report {
 namespace {
 
-constexpr double kLaneHeight = 44;
+constexpr double kLaneHeight = 38;
 constexpr double kBarHeight = 28;
 
 struct Frame {
@@ -48,12 +51,13 @@ std::string draw_bars(const HistoryTable& history, const ViolationLayout& layout
         bar.complete ? moment_words(history.time(*bar.complete)) : "the end, without an answer");
     svg += fmt::format(
         R"(<g class="bar {}"><title>{}</title>{}<circle cx="{:.1f}" cy="{:.1f}" r="9"/>)"
-        R"(<text class="badge" x="{:.1f}" y="{:.1f}">{}</text><text class="bar-label" x="{:.1f}" y="{:.1f}">{}</text></g>)",
+        R"(<text class="badge" x="{:.1f}" y="{:.1f}">{}</text><text class="bar-label" x="{:.1f}" y="{:.1f}">{})"
+        R"(<tspan class="served">{}</tspan></text></g>)",
         bar.guilty      ? "guilty"
         : bar.bystander ? "bystander"
                         : "ordered",
         escape_html(title), span_svg(bar, middle - kBarHeight / 2, kBarHeight), bar.left + 14, middle,
-        bar.left + 14, middle + 4, badge, bar.left + 27, middle + 4.5, escape_html(bar.label));
+        bar.left + 14, middle + 4, badge, bar.left + 27, middle + 4.5, escape_html(bar.label), bar.served);
   }
   return svg;
 }
@@ -88,8 +92,8 @@ std::string draw_arrows(const HistoryTable& history, const ViolationLayout& layo
 std::string figure(const HistoryTable& history, const ViolationLayout& layout, std::size_t id) {
   const Frame frame(layout);
   return figure_html(layout, frame.height,
-                     "Operations as bars, one lane per process, time from left to right; the list below says "
-                     "the same in words",
+                     "Operations as bars, with one row per process and time from left to right. The steps "
+                     "below give the same information as text.",
                      axis_svg(layout, frame.top, frame.bottom) + draw_lanes(layout, frame) +
                          draw_arrows(history, layout, frame, id) + draw_bars(history, layout, frame),
                      id);
@@ -99,7 +103,7 @@ std::string step_html(const HistoryTable& history, const ViolationLayout& layout
   const OperationEvents events(history, bar.invoke, bar.complete);
   const Op& invoke = events.invoke;
   const Op* complete = events.completion();
-  const NodeId node = complete != nullptr && complete->node != kNoNode ? complete->node : invoke.node;
+  const NodeId node = events.node();
   const std::string end = complete == nullptr ? "no answer" : moment_words(complete->time);
   return fmt::format(R"(<strong>{}</strong> <code>{}</code> <span class="when">{} – {}{}</span>)",
                      escape_html(layout.lanes[bar.lane]), escape_html(operation_words(invoke, complete)),
@@ -121,8 +125,8 @@ std::string order_html(const HistoryTable& history, const ViolationLayout& layou
   if (items.empty()) return "";
   const std::string before =
       layout.left_out == 0 ? ""
-                           : fmt::format(" ({} before them are not shown)", count_words(layout.left_out));
-  return fmt::format(R"(<p>The longest order that agrees with every answer ends with these operations{}:</p>)"
+                           : fmt::format(" ({} earlier ones are not shown)", count_words(layout.left_out));
+  return fmt::format(R"(<p>The longest legal order ends with these operations{}:</p>)"
                      R"(<ol class="order" start="{}">{}</ol>)",
                      before, first, items);
 }
@@ -133,8 +137,8 @@ std::string real_time_html(const HistoryTable& history, const ViolationLayout& l
   if (before == nullptr) return "";
   const Duration gap = history.time(bar.invoke) - history.time(*before->complete);
   return fmt::format(
-      "<br><span class=\"when\">It began {}after operation {} had been answered, so it must come "
-      "after that one.</span>",
+      "<br><span class=\"when\">It began {}after operation {} completed, so it must come after "
+      "that one.</span>",
       timed ? length_words(gap) + " " : "", before->number);
 }
 
@@ -156,13 +160,71 @@ std::string stuck_html(const HistoryTable& history, const ViolationLayout& layou
   if (layout.guilty_left_out > 0)
     items += fmt::format("<li>and {} more</li>", count_words(layout.guilty_left_out));
   if (!layout.ordered)
-    return "<p>What shows it, in the order of time:</p><ol class=\"order guilty\">" + items + "</ol>";
-  std::string html = "<p>What fits nowhere after that:</p><ul class=\"stuck\">" + items + "</ul>";
+    return "<p>These operations show the violation, in order of time:</p><ol class=\"order guilty\">" +
+           items + "</ol>";
+  std::string html =
+      "<p>These operations cannot follow that order:</p><ul class=\"stuck\">" + items + "</ul>";
   if (!bystanders.empty()) {
-    html += "<p>To explain it, though they did nothing wrong:</p><ul class=\"bystanders\">" + bystanders +
-            "</ul>";
+    html +=
+        "<p>These operations are shown only for context:</p><ul class=\"bystanders\">" + bystanders + "</ul>";
   }
   return html;
+}
+
+WitnessHtml operations_html(const HistoryTable& history, const Witness& witness,
+                            const ViolationLayout& layout, std::size_t id, bool timed) {
+  const std::string drawing = layout.bars.empty() ? "" : figure(history, layout, id);
+  if (!layout.ordered) return {drawing, stuck_html(history, layout, timed)};
+  const std::string state =
+      witness.state.empty() ? ""
+                            : fmt::format(R"(<p class="state">{}: <code data-testid="state">{}</code></p>)",
+                                          witness.longest.empty() ? "State" : "State after that order",
+                                          escape_html(witness.state));
+  return {drawing, order_html(history, layout) + state + stuck_html(history, layout, timed)};
+}
+
+std::string how_to_read(const HistoryTable& history, const Witness& witness) {
+  std::string text = "Each bar is an operation, from request to reply, with the node that handled it.";
+  if (is_about_transactions(history, witness)) {
+    text =
+        "Each box is a transaction, with its reads and writes. An arrow points to a transaction that "
+        "must come later. Its number marks the reads and writes that prove this.";
+  } else if (!witness.longest.empty() || !witness.state.empty()) {
+    text += " The numbered bars form a legal order, and a bar marked ✗ cannot follow them.";
+    text += " An arrow means that one operation completed before the other began.";
+  }
+  if (std::ranges::any_of(witness.stuck, &WitnessStep::bystander)) text += " Gray bars are only context.";
+  return fmt::format(R"(<p class="caption">{} Shaded areas are faults. The time axis is not to scale.</p>)",
+                     text);
+}
+
+struct FoundWitness {
+  const Finding* finding = nullptr;
+  const Witness* witness = nullptr;
+};
+
+/// All witnesses, beginning with the one that the headline describes.
+std::vector<FoundWitness> witnesses_of(const ReportFacts& facts) {
+  std::vector<FoundWitness> all;
+  for (const Finding& finding : facts.input.findings) {
+    for (const Witness& witness : finding.witnesses) all.push_back({&finding, &witness});
+  }
+  if (all.empty()) return all;
+  const HistoryTable& history = facts.input.history;
+  const Headline& headline = facts.verdict.headline;
+  const auto rank = [&](const FoundWitness& found) {
+    const std::size_t shown = shown_at(*found.witness);
+    const bool same_time = shown < history.size() && headline.time == history.time(shown);
+    return std::tuple(found.finding->verdict != Verdict::kInvalid, found.finding->checker == "availability",
+                      found.witness->key != headline.key, !same_time, shown);
+  };
+  const auto first = std::ranges::min_element(all, {}, rank);
+  std::rotate(all.begin(), first, first + 1);
+  return all;
+}
+
+std::string key_words(const Witness& witness) {
+  return witness.key.is_nil() ? "" : " on key " + value_words(witness.key);
 }
 
 }  // namespace
@@ -170,62 +232,36 @@ std::string stuck_html(const HistoryTable& history, const ViolationLayout& layou
 std::string violation_html(const HistoryTable& history, const Witness& witness,
                            const std::vector<FaultRecord>& faults, std::uint32_t nodes, std::size_t id,
                            bool timed) {
-  std::string head = witness.key.is_nil()
-                         ? ""
-                         : fmt::format("<h3>Key <code>{}</code></h3>", escape_html(value_words(witness.key)));
-  if (!witness.why.empty()) head += fmt::format("<p>{}</p>", escape_html(witness.why));
-  const auto article = [&](const std::string& html) {
-    return fmt::format(R"(<article class="witness">{}{}</article>)", head, html);
-  };
-  if (is_about_transactions(history, witness))
-    return article(transactions_html(history, witness, faults, nodes, id));
-  const ViolationLayout layout = lay_out(history, witness, faults, nodes);
-  const std::string drawing = layout.bars.empty() ? "" : figure(history, layout, id);
-  if (!layout.ordered) return article(drawing + stuck_html(history, layout, timed));
-  const std::string state =
-      witness.state.empty() ? ""
-                            : fmt::format(R"(<p class="state">{}: <code data-testid="state">{}</code></p>)",
-                                          witness.longest.empty() ? "State" : "State after that order",
-                                          escape_html(witness.state));
-  return article(drawing + order_html(history, layout) + state + stuck_html(history, layout, timed));
+  const WitnessHtml parts =
+      is_about_transactions(history, witness)
+          ? transactions_html(history, witness, faults, nodes, id)
+          : operations_html(history, witness, lay_out(history, witness, faults, nodes), id, timed);
+  const std::string steps =
+      (witness.why.empty() ? "" : fmt::format("<p>{}</p>", escape_html(witness.why))) + parts.steps;
+  if (parts.figure.empty()) return fmt::format(R"(<article class="witness">{}</article>)", steps);
+  return fmt::format(
+      R"(<article class="witness">{}{}<details><summary>Explain it step by step</summary>{}</details></article>)",
+      parts.figure, how_to_read(history, witness), steps);
 }
 
-std::string how_to_read(const HistoryTable& history, const std::vector<Finding>& findings) {
-  bool ordered = false;
-  bool transactions = false;
-  bool bystanders = false;
-  for (const Finding& finding : findings) {
-    for (const Witness& witness : finding.witnesses) {
-      ordered = ordered || !witness.longest.empty() || !witness.state.empty();
-      transactions = transactions || is_about_transactions(history, witness);
-      for (const WitnessStep& step : witness.stuck) bystanders = bystanders || step.bystander;
+SectionContent violation_section(const ReportFacts& facts) {
+  const std::vector<FoundWitness> all = witnesses_of(facts);
+  if (all.empty()) return {};
+  const auto draw = [&](std::size_t i) {
+    return violation_html(facts.input.history, *all[i].witness, facts.faults, facts.input.info.nodes, i,
+                          facts.input.timed);
+  };
+  std::string html = draw(0);
+  if (all.size() > 1) {
+    html += fmt::format(R"(<details data-testid="more-violations"><summary>{}</summary>)",
+                        count_words(all.size() - 1, "more counterexample", "more counterexamples"));
+    for (std::size_t i = 1; i < all.size(); ++i) {
+      html += fmt::format("<h3>Violation{} ({})</h3>{}", escape_html(key_words(*all[i].witness)),
+                          escape_html(all[i].finding->checker), draw(i));
     }
+    html += "</details>";
   }
-  std::string text;
-  if (transactions) {
-    text +=
-        " Each box is one transaction with what it read and wrote, in the lane of its process. An arrow goes "
-        "from a "
-        "transaction to one that has to come after it; its number stands beside the reads and writes that "
-        "show it.";
-  }
-  if (ordered) {
-    text +=
-        " Each bar is one operation, from the moment before it was sent to the moment after its answer came. "
-        "It took "
-        "effect at one instant in between. Numbers give the order that the check could build; the bars "
-        "marked ✗ fit "
-        "nowhere after it. An arrow joins an answer to an operation that was sent only later, so those two "
-        "cannot "
-        "change places.";
-  }
-  if (text.empty())
-    text =
-        " Each bar is one operation, from the moment before it was sent to the moment after its answer came.";
-  if (bystanders) text += " Grey bars did nothing wrong and only explain the others.";
-  return fmt::format(
-      R"(<p class="lead">{} Distances show order, not length. Behind them: the faults that were in force.</p>)",
-      text.substr(1));
+  return {"Violation" + key_words(*all.front().witness), html};
 }
 
 std::set<std::size_t> witness_invokes(const std::vector<Finding>& findings) {

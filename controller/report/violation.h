@@ -12,14 +12,11 @@
 
 namespace ordeal::report {
 
-/// A figure (SVG) and sentences (HTML) for one witness. Steps that point outside the history are left out.
-/// `id` makes the element ids of several figures on one page differ. Not `timed`: see ReportInput.
+/// A figure (SVG) and folded sentences (HTML) for a witness. Steps that point outside the history are left
+/// out. `id` makes the element ids of several figures on one page differ. Not `timed`: see ReportInput.
 [[nodiscard]] std::string violation_html(const HistoryTable& history, const Witness& witness,
                                          const std::vector<FaultRecord>& faults, std::uint32_t nodes,
                                          std::size_t id, bool timed = true);
-
-/// A paragraph that explains the figures of these findings.
-[[nodiscard]] std::string how_to_read(const HistoryTable& history, const std::vector<Finding>& findings);
 
 /// Positions of the invocations that a page must not leave out: every step of every witness; and of the
 /// guilty alone.

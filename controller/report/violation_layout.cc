@@ -26,7 +26,8 @@ Bar make_bar(const HistoryTable& history, const WitnessStep& step, std::size_t n
   const Op* complete = events.completion();
   bar.open_ended = complete == nullptr || complete->type == OpType::kInfo;
   bar.label = clip(operation_words(events.invoke, complete), kLabelCharactersMax);
-  bar.room = text_width(bar.label) + kBarPadding;
+  if (events.node() != kNoNode) bar.served = " on " + node_name(events.node());
+  bar.room = text_width(bar.label + bar.served) + kBarPadding;
   bar.why = step.text;
   return bar;
 }

@@ -16,7 +16,8 @@ struct Bar : Span {
   bool guilty = false;
   bool bystander = false;  ///< did nothing wrong, and is only needed to explain the guilty
   std::string label;
-  std::string why;  ///< the checker's sentence
+  std::string served;  ///< " on n3", after the label; empty when the node is not known
+  std::string why;     ///< the checker's sentence
   std::size_t lane = 0;
 
   [[nodiscard]] bool ordered() const { return !guilty && !bystander; }

@@ -55,6 +55,20 @@ std::string count_words(std::uint64_t count, std::string_view one, std::string_v
   return fmt::format("{} {}", count_words(count), count == 1 ? one : many);
 }
 
+std::string node_list_words(const std::vector<NodeId>& nodes) {
+  constexpr std::size_t kListedMax = 9;
+  std::string text;
+  for (std::size_t first = 0; first < nodes.size(); ++first) {
+    text += (first == 0 ? "" : " ") + node_name(nodes[first]);
+    std::size_t last = first;
+    while (last + 1 < nodes.size() && nodes[last + 1].value() == nodes[last].value() + 1) ++last;
+    if (nodes.size() <= kListedMax || last < first + 2) continue;
+    text += ".." + node_name(nodes[last]);
+    first = last;
+  }
+  return text;
+}
+
 std::string moment_words(Duration time) {
   return fmt::format("{:.3f} s", time.seconds());
 }

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace ordeal::report {
 
@@ -19,6 +20,8 @@ namespace ordeal::report {
 [[nodiscard]] std::string count_words(std::uint64_t count);
 /// "1 fault", "2 faults".
 [[nodiscard]] std::string count_words(std::uint64_t count, std::string_view one, std::string_view many);
+/// "n1 n3 n4". A list of more than nine nodes writes consecutive ones as a range: "n1 n3..n25".
+[[nodiscard]] std::string node_list_words(const std::vector<NodeId>& nodes);
 /// "12.345 s": a moment of the run.
 [[nodiscard]] std::string moment_words(Duration time);
 /// "4.1 ms": three digits that count.

@@ -71,7 +71,7 @@ const ready = (async () => {
 ready.catch((error) => {
   document.querySelector("#timeline-view .noscript").textContent =
     `This browser cannot unpack the operations (${error.message}). Chrome 103, Firefox 113 and Safari 16.4 can. ` +
-    "The tables on this page are complete without it.";
+    "The tables on this page still work.";
 });
 
 const OK = 0, FAIL = 1, INFO = 2;

@@ -100,8 +100,8 @@ ready.then(() => {
     drawLine(context, rates.info, at, y, colours.info, [1.5, 2.5], 2);
   }
 
-  legend(rateBox, "Operations a second", [["ok", "ok"], ["fail", "fail"], ["info", "info"], ["band", "fault"]]);
-  const rate = new Picture(rateBox, "Operations a second over time by outcome; the numbers are in the table below", 190);
+  legend(rateBox, "Operations per second", [["ok", "ok"], ["fail", "fail"], ["info", "info"], ["band", "fault"]]);
+  const rate = new Picture(rateBox, "Operations per second over time by outcome. The table below has the numbers.", 190);
   rate.start(drawRate);
   readout(rateBox, rate, (i) => `${slices.ok[i]} ok, ${slices.fail[i]} fail, ${slices.info[i]} info in ${width} s`);
 
@@ -176,7 +176,7 @@ ready.then(() => {
   const latencyBox = document.getElementById("latency-view");
   legend(latencyBox, "Latency, logarithmic", [
     ["dot", "ok"], ["cross", "fail"], ["triangle", "info"], ["p50", "p50"], ["p95", "p95"], ["p99", "p99"], ["band", "fault"]]);
-  const latency = new Picture(latencyBox, "Latency of each operation over time with quantiles; the numbers are in the table below", 260);
+  const latency = new Picture(latencyBox, "Latency of each operation over time with quantiles. The table below has the numbers.", 260);
   latency.start(drawLatency);
   const quantile = (ns) => (ns < 0 ? "–" : timeText(ns / 1e9));
   readout(latencyBox, latency, (i) => `p50 ${quantile(slices.p50[i])}, p95 ${quantile(slices.p95[i])}, p99 ${quantile(slices.p99[i])}, longest ${quantile(slices.longest[i])}`);

@@ -75,9 +75,9 @@ class OperationTable {
     this.forth = element("button", { type: "button", onclick: turn(1) }, "later →");
     this.place = element("span", { role: "status", "data-testid": "operations-place" });
     this.rows = element("tbody");
-    this.headings = ["Begun", "Took", "Process", "Node", "Key", "Operation", "Outcome"];
+    this.headings = ["Start", "Duration", "Process", "Node", "Key", "Operation", "Outcome"];
     this.box = element("details", { id: "operations", ontoggle: () => this.draw() },
-      element("summary", {}, "The operations of this time as a table"),
+      element("summary", {}, "Show the visible operations as a table"),
       element("div", { class: "controls" }, this.back, this.forth, this.place),
       element("table", { class: "cards operations" },
         element("thead", {}, element("tr", {}, ...this.headings.map((name) => element("th", { scope: "col" }, name)))), this.rows));
@@ -103,7 +103,7 @@ class OperationTable {
     this.back.disabled = this.page === 0;
     this.forth.disabled = this.page === pages - 1;
     const number = (n) => n.toLocaleString("en");
-    this.place.textContent = count === 0 ? "none begins in this time"
+    this.place.textContent = count === 0 ? "No operation starts in the visible range."
       : `${number(begin - first + 1)} to ${number(begin - first + shown.length)} of ${number(count)}`;
     this.rows.replaceChildren(...Array.from(shown, (i) => this.row(i)));
   }

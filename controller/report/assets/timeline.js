@@ -5,7 +5,9 @@ ready.then(() => {
   const box = document.getElementById("timeline-view");
   const detail = document.getElementById("timeline-detail");
   const longest = data.process.reduce((a, b) => Math.max(a, b), 0);
-  const gutter = Math.max(40, 16 + 6.5 * ("p" + longest).length), axisHeight = 24, rowHeight = 17, bandRow = 17, top = 4;
+  const names = ["p" + longest, ...Array.from({ length: data.nodes }, (_, i) => data.nodeName(i + 1))];
+  const gutter = Math.min(160, Math.max(40, 16 + 6.5 * Math.max(...names.map((name) => name.length))));
+  const axisHeight = 24, rowHeight = data.nodes > 9 ? 14 : 17, bandRow = 17, top = 4;
   // Many lanes get thinner, and at last share their lines.
   const linesMax = 900;
   const lanePitch = data.lanes <= 24 ? 16 : data.lanes <= 60 ? 10 : Math.max(1, Math.min(6, Math.floor(linesMax / data.lanes)));
@@ -45,7 +47,7 @@ ready.then(() => {
       if (row < 0) continue;
       // A label may run on to the start of the fault after the next: the two rows alternate.
       const later = data.faults.filter((f) => f.from > fault.from).map((f) => at(f.from));
-      const words = fault.kind + " " + fault.targets + (fault.verified ? "" : " (not seen)");
+      const words = fault.kind + " " + fault.targets + (fault.verified ? "" : " (not verified)");
       const text = fitText(context, words, Math.min(later[1] ?? right(), right()) - x1 - 10);
       if (text === "") continue;
       context.fillStyle = colours["band-edge"];
@@ -253,7 +255,7 @@ ready.then(() => {
     if (data.node[i]) parts.push(data.nodeName(data.node[i]));
     const error = data.texts[data.error[i]];
     if (error) parts.push(error);
-    return (data.guilty[i] ? "guilty: " : "") + parts.join(" · ");
+    return (data.guilty[i] ? "offending: " : "") + parts.join(" · ");
   }
 
   function select(i, bring) {
@@ -355,7 +357,7 @@ ready.then(() => {
       button("−", "Zoom out", () => zoom(2, middle())), button("+", "Zoom in", () => zoom(0.5, middle())),
       button("◂", "Earlier", () => pan(-0.3)), button("▸", "Later", () => pan(0.3)),
       button("Whole run", "Show the whole run", () => show(0, data.seconds)));
-    if (guilty.length > 0) bar.append(button("To the violation", "Show the guilty operation", () => step(guilty, 1)));
+    if (guilty.length > 0) bar.append(button("To the violation", "Show the offending operation", () => step(guilty, 1)));
     outcomeNames.forEach((name, outcome) => {
       const tick = element("input", { type: "checkbox", checked: "", onchange: () => filter(() => { selection.outcomes[outcome] = tick.checked; }) });
       bar.append(element("label", {}, tick, element("span", { class: "swatch " + name, "aria-hidden": "true" }), " " + name));

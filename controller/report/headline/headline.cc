@@ -71,6 +71,10 @@ std::string capitalised(std::string text) {
   return text;
 }
 
+void add_sentence(std::string& text, const std::string& sentence) {
+  text += (text.ends_with('.') ? " " : ". ") + sentence;
+}
+
 /// The keys that transactions contradict each other on, where the witness itself has none.
 std::string keys_of(const Witness& witness) {
   constexpr std::size_t kKeysMax = 3;
@@ -184,7 +188,7 @@ class Writer {
     const std::string tale =
         locked ? fmt::format("process {} got the lock while process {} held it", invoke.process,
                              history_.process(before.back().invoke))
-               : fmt::format("the answer to {} of process {} fits into no order of the operations",
+               : fmt::format("no legal order of the operations explains the result of {} by process {}",
                              operation_words(invoke, &complete), invoke.process);
     compose(keys_of(*subject.witness), {.text = tale, .told = {}});
     return true;
@@ -237,27 +241,23 @@ class Writer {
     if (const auto leader = situation_.leader(*headline_.time)) headline_.leader = leader->node;
   }
 
-  /// What else was broken then, and who led, as far as the tale has not said so.
-  [[nodiscard]] std::string around(const RegisterTale& tale) const {
-    if (!headline_.time) return "";
-    std::vector<std::string> parts;
-    // Who is cut off leads nobody, whatever it says.
-    const bool leads =
-        headline_.leader != kNoNode && !situation_.cut_off_since(headline_.leader, *headline_.time);
-    if (leads && !tale.names_leader) {
-      parts.push_back(tale.deposed ? node_name(headline_.leader) + " had taken over"
-                                   : "the leader was " + node_name(headline_.leader));
-    }
-    if (std::string others = situation_.others(tale.told, *headline_.time); !others.empty())
-      parts.push_back(std::move(others));
-    if (!tale.names_calm && !faults_.empty() && situation_.calm(*headline_.time))
-      parts.emplace_back("nothing was broken then");
-    if (parts.empty()) return "";
-    return "; " + join_words(parts);
-  }
-
+  /// Adds who led and what else was broken, as far as the tale has not said so.
   void compose(const std::string& key, const RegisterTale& tale) {
-    compose_sentence(key, tale.text + around(tale));
+    std::string text = tale.text;
+    if (headline_.time) {
+      // Who is cut off leads nobody, whatever it says.
+      const bool leads =
+          headline_.leader != kNoNode && !situation_.cut_off_since(headline_.leader, *headline_.time);
+      if (leads && !tale.names_leader) {
+        const std::string leader = node_name(headline_.leader);
+        add_sentence(text, tale.deposed ? leader + " had taken over" : "The leader was " + leader);
+      }
+      if (const std::string others = situation_.others(tale.told, *headline_.time); !others.empty())
+        add_sentence(text, "At that time, " + others);
+      if (!tale.names_calm && !faults_.empty() && situation_.calm(*headline_.time))
+        add_sentence(text, "No fault was active");
+    }
+    compose_sentence(key, text);
   }
 
   void compose_sentence(const std::string& key, const std::string& tale) {

@@ -26,21 +26,21 @@ const LockHold* hold_behind(const LockHistory& locks, std::size_t invoke) {
   return nullptr;
 }
 
-/// "; meanwhile n3 had restarted": what can make a server let go of a lock early.
+/// ". Meanwhile, n3 had restarted": what can make a server let go of a lock early.
 std::string server_troubles(const std::vector<FaultRecord>& faults, Duration from, Duration to) {
   std::vector<std::string> troubles;
   for (const FaultRecord& fault : faults) {
     if (!fault.began || fault.nodes.empty() || fault.from() > to || fault.to(to) < from) continue;
-    const std::string nodes = describe_targets(fault, 0);
+    const std::string nodes = node_list_words(fault.nodes);
     const bool back = fault.stop_asked && *fault.stop_asked <= to;
     const FaultTraits& traits = fault.traits();
     if (back && !traits.after_restart.empty())
       troubles.push_back(fmt::format("{} {}", nodes, traits.after_restart));
     if (traits.kind == FaultKind::kClock)
       troubles.push_back(fmt::format("the clock of {} had {}", nodes,
-                                     fault.shape.starts_with("jump") ? "jumped" : "gone wrong"));
+                                     fault.shape.starts_with("jump") ? "jumped" : "been skewed"));
   }
-  return troubles.empty() ? "" : "; meanwhile " + join_words(troubles);
+  return troubles.empty() ? "" : ". Meanwhile, " + join_words(troubles);
 }
 
 /// ", was paused for 2.00 s"; empty when it was not.
@@ -58,18 +58,18 @@ std::string tell_lost_update(const LockHold& late, const LockHold& other, Durati
                              const std::vector<FaultRecord>& faults, bool by_consensus) {
   const bool expired = late.until.ns < written.ns();
   std::string text =
-      fmt::format("process {} read under the lock{} and wrote {}, over an update of process {}", late.process,
-                  pause_of_holder(faults, late, written),
-                  expired ? length_words(written - Duration(late.until.ns)) + " after its lease had run out"
-                          : "while it believed to hold it",
+      fmt::format("process {} read under the lock{} and wrote {}. This overwrote an update of process {}",
+                  late.process, pause_of_holder(faults, late, written),
+                  expired ? length_words(written - Duration(late.until.ns)) + " after its lease had expired"
+                          : "while it believed that it held the lock",
                   other.process);
   if (!expired) text += server_troubles(faults, Duration(late.from.ns), written);
-  if (!late.token.is_nil()) return text + "; the resource accepted its token " + value_words(late.token);
+  if (!late.token.is_nil()) return text + ". The resource accepted its token " + value_words(late.token);
   if (expired && by_consensus)
     return text +
-           "; consensus does not help, because it decides who holds the lock and cannot stop a former holder "
-           "from writing: that takes a fencing token checked by the resource";
-  return text + "; the resource checks no fencing token";
+           ". Consensus does not help, because it cannot stop a former holder from writing. To prevent this, "
+           "the resource must check a fencing token";
+  return text + ". The resource does not check fencing tokens";
 }
 
 }  // namespace
@@ -87,17 +87,18 @@ std::optional<LockTale> tell_of_lock(const HistoryTable& history, const Witness&
   const Duration at = history.time(*last.complete);
   if (witness.why.ends_with("(overlap)")) {
     const Duration since(earlier->from.ns);
-    return LockTale{"double lock", fmt::format("process {} got the lock while process {} held it, since {}{}",
-                                               later->process, earlier->process, short_moment(since),
-                                               server_troubles(faults, since, at))};
+    return LockTale{"double lock",
+                    fmt::format("process {} got the lock that process {} had held since {}{}", later->process,
+                                earlier->process, short_moment(since), server_troubles(faults, since, at))};
   }
   if (history.f_text(last.invoke) != "update") return std::nullopt;
   if (later->from < earlier->from)
     return LockTale{"lost update", tell_lost_update(*later, *earlier, at, faults, by_consensus)};
   return LockTale{
       "lost update",
-      fmt::format("process {} did not see what process {} wrote under an earlier hold, and wrote over it",
-                  later->process, earlier->process)};
+      fmt::format(
+          "process {} overwrote an update without seeing it. Process {} had made that update under the lock",
+          later->process, earlier->process)};
 }
 
 }  // namespace ordeal::report

@@ -176,11 +176,11 @@ std::string tell_loss(const HistoryTable& history, const LostWrite& loss,
                                                      by_node ? "by" : "to", who(loss.known))
                                        : fmt::format("{} was last read {} {}", element, by_node ? "on" : "by",
                                                      who(loss.known));
-  text += fmt::format(" {}{}, but the read {} and all later reads lack it", when(loss.known),
+  text += fmt::format(" {}{}. It is missing from the read {} and from all later reads", when(loss.known),
                       faults_at_loss(faults, nodes, history.time(loss.known), history.time(loss.missed)),
                       when(loss.missed));
   if (loss.count <= 1) return text;
-  return fmt::format("{}; {} writes{} were lost", text, loss.count,
+  return fmt::format("{}. In total, {} writes{} were lost", text, loss.count,
                      loss.counts_one_key ? " to this key" : "");
 }
 

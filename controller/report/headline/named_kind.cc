@@ -11,45 +11,48 @@ struct Row {
   NamedKind what;
 };
 
-constexpr std::string_view kMissed = "a transaction missed a write that was over before it began";
-constexpr std::string_view kOwnMissed =
-    "a session did not see what it had written or read before, as if time had gone back";
-constexpr std::string_view kUncommitted = "a transaction read what another had written and then taken back";
+constexpr std::string_view kMissed = "a transaction missed a write that had completed before it began";
+constexpr std::string_view kOwnMissed = "a session missed a value that it had already written or read";
+constexpr std::string_view kUncommitted =
+    "a transaction read a value that an aborted transaction had written";
 
 constexpr std::string_view kAnomaly = "serialization anomaly";
-constexpr std::string_view kNoOrder = "transactions missed what each other did, so they fit into no order";
+constexpr std::string_view kNoOrder =
+    "transactions missed each other's writes, so no serial order explains them";
 
 constexpr std::array kRows = {
     // Transactions: checkers/transactions, checkers/consistency.
     Row{"lost-update",
         {"lost update",
-         "two transactions read the same value and both wrote over it, so one update is gone"}},
-    Row{"G0", {"dirty write", "transactions wrote over each other before they were over"}},
+         "two transactions read the same value and both overwrote it, so one update was lost"}},
+    Row{"G0", {"dirty write", "transactions overwrote each other's uncommitted writes"}},
     Row{"G1a", {"dirty read", kUncommitted}},
     Row{"AbortedRead", {"dirty read", kUncommitted}},
-    Row{"G1b", {"dirty read", "a transaction read a value that its writer replaced before it was over"}},
+    Row{"G1b", {"dirty read", "a transaction read an intermediate value of another transaction"}},
     Row{"IntermediateRead",
-        {"dirty read", "a transaction read a value that its writer replaced before it was over"}},
-    Row{"dirty-update", {"dirty write", "a transaction built on what an aborted one had written"}},
+        {"dirty read", "a transaction read an intermediate value of another transaction"}},
+    Row{"dirty-update",
+        {"dirty write", "a transaction updated a value that an aborted transaction had written"}},
     Row{"G1c", {"circular reads", "transactions read from each other in a cycle"}},
-    Row{"G-single", {"read skew", "a transaction saw one part of what others did and missed an earlier one"}},
+    Row{"G-single",
+        {"read skew", "a transaction saw some writes of other transactions but missed an earlier one"}},
     Row{"G-single-realtime", {"stale read", kMissed}},
     Row{"G-single-process", {"stale read", kOwnMissed}},
-    Row{"G2-item", {"write skew", "two transactions each read what the other one then changed"}},
+    Row{"G2-item", {"write skew", "two transactions each read a value that the other one then changed"}},
     Row{"G-nonadjacent", {kAnomaly, kNoOrder}},
     Row{"non-repeatable-read",
         {"non-repeatable read", "a transaction read a key twice and found two values"}},
     Row{"long-fork", {"long fork", "two readers saw two writes in opposite orders"}},
-    Row{"thin-air-read", {"thin-air read", "a value was read that nobody had written"}},
-    Row{"ThinAirRead", {"thin-air read", "a value was read that nobody had written"}},
-    Row{"future-read", {"future read", "a transaction read what it wrote itself only later"}},
-    Row{"FutureRead", {"future read", "a transaction read what it wrote itself only later"}},
-    Row{"internal", {"own write missed", "a transaction did not see what it had done itself"}},
-    Row{"NotMyOwnWrite", {"own write missed", "a transaction did not see what it had done itself"}},
-    Row{"NotMyLastWrite", {"own write missed", "a transaction did not see what it had done itself"}},
-    Row{"duplicate-elements", {"duplicate write", "an element that was appended once is there twice"}},
+    Row{"thin-air-read", {"thin-air read", "a read returned a value that no client had written"}},
+    Row{"ThinAirRead", {"thin-air read", "a read returned a value that no client had written"}},
+    Row{"future-read", {"future read", "a transaction read a value before writing it"}},
+    Row{"FutureRead", {"future read", "a transaction read a value before writing it"}},
+    Row{"internal", {"own write missed", "a transaction contradicted its own earlier read or write"}},
+    Row{"NotMyOwnWrite", {"own write missed", "a transaction contradicted its own earlier read or write"}},
+    Row{"NotMyLastWrite", {"own write missed", "a transaction contradicted its own earlier read or write"}},
+    Row{"duplicate-elements", {"duplicate write", "an element that was appended once appears twice"}},
     Row{"incompatible-order", {"diverged reads", "two readers saw the same writes in different orders"}},
-    Row{"ReadNotYourWrite", {"own write missed", "a session did not see what it had written before"}},
+    Row{"ReadNotYourWrite", {"own write missed", "a session did not see its own earlier write"}},
     Row{"NonMonotonicRead", {"non-monotonic read", "a session saw a newer value and then an older one"}},
     // One object: checkers/simple. Their sentences name the elements.
     Row{"lost", {"lost write", ""}},
@@ -77,13 +80,13 @@ constexpr std::array kRows = {
     Row{"too-few-ok", {"too many failures", ""}},
     Row{"crashed", {"crash", ""}},
     // The simulator, which looks into the nodes.
-    Row{"leader-completeness", {"lost write", "a leader lacks writes that had been committed", true}},
+    Row{"leader-completeness", {"lost write", "a leader is missing committed writes", true}},
     Row{"state-machine-safety", {"diverged replicas", "two nodes applied different commands", true}},
     Row{"log-matching", {"diverged replicas", "the logs of two nodes contradict each other", true}},
     Row{"election-safety", {"split brain", "there are two leaders in one term", true}},
-    Row{"durability", {"lost write", "a node forgot what it had said to have on its disk", true}},
+    Row{"durability", {"lost write", "a node lost data that it had reported as durable", true}},
     Row{"quorum-durability",
-        {"premature commit", "a write was committed that a majority does not have on disk", true}},
+        {"premature commit", "a write was committed before a majority had it on disk", true}},
     Row{"liveness", {"no recovery", ""}},
 };
 

@@ -17,7 +17,7 @@ std::string fault_before_crash(const std::vector<FaultRecord>& faults, std::uint
     const bool later = last == nullptr || std::min(fault.to(at), at) >= std::min(last->to(at), at);
     if (fault.began && fault.asked <= at && later) last = &fault;
   }
-  if (last == nullptr) return "though no fault had struck it";
+  if (last == nullptr) return "before any fault was injected";
   const std::string targets = describe_targets(*last, nodes);
   const std::string fault =
       fmt::format("({}{})", printable(last->kind), targets.empty() ? "" : " " + targets);
@@ -27,8 +27,8 @@ std::string fault_before_crash(const std::vector<FaultRecord>& faults, std::uint
 
 OutageTale tell_crash(const Crash& crash, const std::vector<FaultRecord>& faults, std::uint32_t nodes) {
   return {.kind = "crash",
-          .text = fmt::format("{} ended by itself with {}, {}", node_name(crash.node), printable(crash.how),
-                              fault_before_crash(faults, nodes, crash.at)),
+          .text = fmt::format("{} exited unexpectedly with {}, {}", node_name(crash.node),
+                              printable(crash.how), fault_before_crash(faults, nodes, crash.at)),
           .at = crash.at,
           .node = crash.node};
 }
@@ -40,9 +40,9 @@ std::string after_fault(const std::vector<FaultRecord>& faults, std::uint32_t no
     if (fault.began && fault.ended && fault.asked <= at && (last == nullptr || fault.to(at) >= last->to(at)))
       last = &fault;
   }
-  if (last == nullptr) return "without any fault ";
+  if (last == nullptr) return "although no fault was active, ";
   const std::string targets = describe_targets(*last, nodes);
-  return fmt::format("after the last fault ({}{}) ", printable(last->kind),
+  return fmt::format("after the last fault ({}{}) was healed, ", printable(last->kind),
                      targets.empty() ? "" : " " + targets);
 }
 
@@ -52,9 +52,9 @@ OutageTale tell_silence(const Outage& outage, const std::vector<FaultRecord>& fa
   std::string text = fmt::format("{}nobody was served for {}{}", after_fault(faults, nodes, outage.time.from),
                                  length_words(outage.time.length()),
                                  outage.answered ? ""
-                                 : struck_again  ? ", until the next fault came"
+                                 : struck_again  ? ", until the next fault"
                                                  : ", until the run ended");
-  if (!outage.told.empty()) text += fmt::format("; clients were told {}", printable(outage.told));
+  if (!outage.told.empty()) text += fmt::format(". The clients' error was {}", printable(outage.told));
   return {.kind = outage.answered ? "long outage" : "no recovery",
           .text = std::move(text),
           .at = outage.time.from,

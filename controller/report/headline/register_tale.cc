@@ -58,7 +58,7 @@ class Teller {
   std::string old_answer() {
     return fmt::format(
         "{} answered {}", who(answer_),
-        answer_.saw->is_nil() ? "that the key was empty" : "the older " + quoted(*answer_.saw));
+        answer_.saw->is_nil() ? "that the key was empty" : "with the old value " + quoted(*answer_.saw));
   }
 
   std::string lost_write() {
@@ -67,7 +67,7 @@ class Teller {
     // Whoever confirmed it may believe for a while yet that it leads.
     const std::optional<LeaderInterval> now = situation_.leader(answer_.to);
     tale_.names_leader = now && now->node == write_->node;
-    return fmt::format("{} had confirmed the write of {}{} {}, but then {}", node, quoted(*write_->gives),
+    return fmt::format("{} acknowledged the write of {}{} {}. Later, {}", node, quoted(*write_->gives),
                        leader, situation_.when(write_->to), old_answer());
   }
 
@@ -76,26 +76,28 @@ class Teller {
       return fmt::format("{}, although {} had been read {}", old_answer(), quoted(*other_->saw),
                          situation_.when(other_->to));
     }
-    if (write_ == nullptr) return old_answer() + ", which cannot be";
+    if (write_ == nullptr) return old_answer() + ", which no legal order of the operations explains";
     return fmt::format("{}, although {} had been written {}", old_answer(), quoted(*write_->gives),
                        situation_.when(write_->to));
   }
 
   std::string lost_update() {
     if (other_ == nullptr) {
-      return fmt::format("{} confirmed a change from {}, which was no longer there", who(answer_),
+      return fmt::format("{} accepted a compare-and-set from {}, which was no longer the value", who(answer_),
                          quoted(*answer_.saw));
     }
     const bool by_one = answer_.node != kNoNode && answer_.node == other_->node;
-    return fmt::format("two changes from the same value {} were both confirmed{}{}", quoted(*answer_.saw),
-                       by_one ? " by " : fmt::format(", by {} and ", who(*other_)), strip(who(answer_)));
+    return fmt::format("two compare-and-sets from the same value {} were both accepted{}{}",
+                       quoted(*answer_.saw), by_one ? " by " : fmt::format(", by {} and ", who(*other_)),
+                       strip(who(answer_)));
   }
 
   std::string duplicate_write() {
     return fmt::format(
-        "the write of {}{} took effect a second time and undid a newer one, as the answer of {} shows",
+        "the write of {}{} took effect a second time and undid a newer one. This shows in an answer of {}",
         quoted(*answer_.saw),
-        write_ != nullptr && write_->attempts > 1 ? ", which its client had tried again," : "", who(answer_));
+        write_ != nullptr && write_->attempts > 1 ? ", which its client had retried," : "",
+        strip(who(answer_)));
   }
 
   /// Without the comma at the end of a sentence.
@@ -117,9 +119,11 @@ class Teller {
       case RegisterKind::kDuplicateWrite:
         return duplicate_write();
       case RegisterKind::kDirtyRead:
-        return fmt::format("{} answered {}, whose write had failed", who(answer_), quoted(*answer_.saw));
+        return fmt::format("{} answered with {}, although the write of that value had failed", who(answer_),
+                           quoted(*answer_.saw));
       case RegisterKind::kThinAirRead:
-        return fmt::format("{} answered {}, which nobody had written", who(answer_), quoted(*answer_.saw));
+        return fmt::format("{} answered with {}, which no client had written", who(answer_),
+                           quoted(*answer_.saw));
     }
     return "";
   }

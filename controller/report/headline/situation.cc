@@ -86,9 +86,12 @@ std::string Situation::of_others(const FaultRecord& fault, const std::vector<Nod
   }
   if (struck.empty() || states.size() != 1) {
     const std::string targets = describe_targets(fault, nodes_);
-    return fmt::format("a {} was in force{}", printable(fault.kind),
+    return fmt::format("{} was active{}",
+                       fault.kind == "fault" ? "a fault" : "the " + printable(fault.kind) + " fault",
                        targets.empty() ? "" : " (" + targets + ")");
   }
+  constexpr std::size_t kNamedMax = 5;
+  if (struck.size() > kNamedMax) return fmt::format("{} nodes were {}", struck.size(), *states.begin());
   return fmt::format("{} {} {}", join_words(struck), struck.size() == 1 ? "was" : "were", *states.begin());
 }
 
@@ -102,7 +105,7 @@ std::string Situation::others(const std::vector<NodeId>& told, Duration at) cons
   if (texts.size() > kToldMax) {
     const std::size_t more = texts.size() - kToldMax;
     texts.resize(kToldMax);
-    texts.push_back(fmt::format("{} more {} in force", more, more == 1 ? "fault was" : "faults were"));
+    texts.push_back(fmt::format("{} more {} active", more, more == 1 ? "fault was" : "faults were"));
   }
   return join_words(texts);
 }

@@ -105,9 +105,10 @@ class HealthFigure {
 };
 
 constexpr std::string_view kHowToReadHealth =
-    "A thin green line: all is well. Amber: the leader sees the node lag, or its clients' p99 is ten times "
-    "that of calm times. Tall and red: its health check fails, a peer has no connection to it, or a fifth of "
-    "its requests fail. Blank: not known. Shaded: health checks and clients disagreed.";
+    "A thin green line means healthy. Amber means that the leader sees the node lag, or that its "
+    "clients' p99 latency is ten times that of fault-free periods. Red means that its health check "
+    "fails, a peer is disconnected from it, or a fifth of its requests fail. A gap means no data. In "
+    "shaded areas, the health checks and the clients disagreed.";
 
 }  // namespace
 
@@ -125,10 +126,10 @@ SectionContent health_section(const ReportFacts& facts) {
   }
   for (const HealthSpan& span : spans) figure.add_span(span);
   for (std::uint32_t node = 1; node <= info.nodes; ++node) figure.add_clients(clients, NodeId(node));
-  std::string said = items.empty()
-                         ? "<p>No fault was found to hurt clients while every health check passed.</p>"
-                         : R"(<ul class="reasons">)" + items + "</ul>";
-  if (!clients.calm_p99()) said += "<p>Too few requests fell into calm times to say which were slow.</p>";
+  std::string said = items.empty() ? "<p>No fault affected clients while every health check passed.</p>"
+                                   : R"(<ul class="reasons">)" + items + "</ul>";
+  if (!clients.calm_p99())
+    said += "<p>There were too few requests in fault-free periods to tell which ones were slow.</p>";
   return {
       "Health check, peers and clients",
       fmt::format(
@@ -140,7 +141,7 @@ std::string gray_notice(const ReportFacts& facts) {
   const std::size_t count = facts.verdict.gray_failures.size();
   if (count == 0) return "";
   return fmt::format(
-      R"(<p class="notice" data-testid="gray"><a href="#health">{}</a>: clients suffered while every health check passed.</p>)",
+      R"(<p class="notice" data-testid="gray"><a href="#health">{}</a>: requests were slow or failed while every health check passed.</p>)",
       count_words(count, "gray failure", "gray failures"));
 }
 

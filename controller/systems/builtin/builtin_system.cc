@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <span>
 
 namespace ordeal::env {
 namespace {
@@ -67,6 +68,17 @@ class BuiltinSystem final : public SystemUnderTest {
 Result<std::shared_ptr<const SystemUnderTest>> load_builtin_system(const Plan& plan) {
   if (Status known = check_plants(plan); !known.ok()) return known.error();
   return std::shared_ptr<const SystemUnderTest>(std::make_shared<BuiltinSystem>());
+}
+
+std::string_view plant_text(std::string_view id) {
+  std::vector<std::span<const Plant>> tables{host::storage_plants(), kv::plants()};
+  for (const ProtocolRow* protocol : protocol_rows()) tables.push_back(protocol->plants);
+  for (const std::span<const Plant> table : tables) {
+    for (const Plant& plant : table) {
+      if (plant.id == id) return plant.text;
+    }
+  }
+  return {};
 }
 
 }  // namespace ordeal::env

@@ -75,6 +75,21 @@ TEST_F(Chromium, APhoneShowsTheGuiltyOperationAtOnce) {
   EXPECT_THAT(page, Not(HasSubstr("data-guilty=\"outside\"")));
 }
 
+TEST_F(Chromium, ALaptopShowsThePictureOnItsFirstScreen) {
+  std::string html = render_report(make_sample({.seed = 2, .violation = true})).value();
+  // The policy would refuse the script that measures.
+  const std::size_t policy = html.find("<meta http-equiv");
+  html.erase(policy, html.find('>', policy) + 1 - policy);
+  html.insert(html.rfind("</body>"),
+              "<p data-testid=\"bottom\"></p><script>document.querySelector('[data-testid=bottom]')"
+              ".append(Math.ceil(document.querySelector('svg.violation').getBoundingClientRect().bottom))"
+              "</script>");
+  const int bottom = std::stoi(shown(dom(html, "--window-size=1366,768"), "bottom"));
+  constexpr int kHeightInsideTheBrowser = 650;
+  EXPECT_GT(bottom, 0);
+  EXPECT_LE(bottom, kHeightInsideTheBrowser);
+}
+
 TEST_F(Chromium, ShowsTheFiguresOfTheInputAndDrawsThePictures) {
   const ReportInput input = make_sample({.seed = 2, .violation = true});
   const std::string page = dom(render_report(input).value());

@@ -30,7 +30,7 @@ TEST(FaultEffects, CutsThatHitNothingCountOnlyIfTheNodesUseThoseAddresses) {
   EXPECT_THAT(missing_effects({missed, idle}, {.peer_traffic = true}), IsEmpty());
   EXPECT_THAT(missing_effects({missed, hit}, {.peer_traffic = true}), IsEmpty());
   EXPECT_EQ(describe_effect(missed), "dropped 0 of the system's packets");
-  EXPECT_EQ(describe_effect(hit), "acted on 1,200 of the system's packets");
+  EXPECT_EQ(describe_effect(hit), "affected 1,200 of the system's packets");
 }
 
 TEST(FaultEffects, APowerLossMayTakeNothingButMustReachTheData) {
@@ -41,7 +41,7 @@ TEST(FaultEffects, APowerLossMayTakeNothingButMustReachTheData) {
   EXPECT_THAT(reasons({{"own_disk", 1}, {"written_files", 0}, {"lost_bytes", 0}}),
               ElementsAre(HasSubstr("found no file in {{data}}")));
   EXPECT_THAT(reasons({{"own_disk", 0}, {"written_files", 1}, {"kept_bytes", 4096}, {"kept_file", "wal"}}),
-              ElementsAre(HasSubstr("could not take the unsynced writes to wal on n2")));
+              ElementsAre(HasSubstr("could not discard the unsynced writes to wal on n2")));
 }
 
 TEST(FaultEffects, NoneAreMissingWhereNobodyCounts) {

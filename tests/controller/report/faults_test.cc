@@ -182,6 +182,14 @@ TEST(DescribeTargets, NamesTheSidesOfASplit) {
   EXPECT_EQ(describe_targets(partition({cut(1, 2), cut(1, 3), cut(2, 1), cut(3, 1)}), 3), "n1 | n2 n3");
 }
 
+TEST(DescribeTargets, WritesRangesInALargeCluster) {
+  std::vector<Cut> cuts;
+  for (std::uint32_t other = 1; other <= 25; ++other) {
+    if (other != 3) cuts.insert(cuts.end(), {cut(3, other), cut(other, 3)});
+  }
+  EXPECT_EQ(describe_targets(partition(cuts), 25), "n1 n2 n4..n25 | n3");
+}
+
 TEST(DescribeTargets, ListsAOneWayCut) {
   EXPECT_EQ(describe_targets(partition({cut(1, 2)}), 3), "n1→n2 cut");
 }

@@ -7,6 +7,7 @@
 #include "controller/report/events.h"
 #include "controller/report/faults.h"
 #include "controller/report/wording.h"
+#include "controller/run/replica_log.h"
 #include "tests/controller/report/sample.h"
 
 #include <gmock/gmock.h>
@@ -75,7 +76,7 @@ TEST(Report, SaysOfEachFaultWhoWasNotServed) {
   note_outages(outages, details);
   input.findings.push_back({"availability", Verdict::kValid, "", {}, details});
   EXPECT_THAT(render_report(input).value(),
-              HasSubstr("<td data-label=\"Not served\">all for 1.20 s; those of n4 for 5.00 s</td>"));
+              HasSubstr("<td data-label=\"Outage\">all clients for 1.20 s; clients of n4 for 5.00 s</td>"));
 }
 
 TEST(Report, GroupsFailuresByWhatWentWrongAndNamesTheNodes) {
@@ -106,8 +107,90 @@ TEST(Report, SaysFirstWhatHappened) {
   EXPECT_THAT(headline, HasSubstr(" of r1 at "));
   const std::size_t at = html.find(escape_html(headline));
   ASSERT_NE(at, std::string::npos);
-  EXPECT_LT(at, html.find("The system broke its promise"));
+  const std::size_t model = html.find("This run violates <strong>linearizability</strong>.");
+  ASSERT_NE(model, std::string::npos);
+  EXPECT_LT(at, model);
   EXPECT_THAT(render_report(make_sample({})).value(), Not(HasSubstr("data-testid=\"headline\"")));
+}
+
+/// The verdict, and what else stands above the navigation.
+std::string top_of(const ReportInput& input) {
+  const std::string html = render_report(input).value();
+  const std::size_t from = html.find("<main>");
+  return html.substr(from, html.find("<nav") - from);
+}
+
+std::string first_section_of(const ReportInput& input) {
+  const std::string html = render_report(input).value();
+  const std::size_t from = html.find("<section id=");
+  return html.substr(from, html.find("</section>", from) - from);
+}
+
+TEST(Report, NamesTheModelsThatHeld) {
+  ReportInput input = make_sample({.length = seconds(1)});
+  EXPECT_THAT(top_of(input), HasSubstr("This run satisfies <strong>linearizability</strong>."));
+  input.findings = {{"crdt-set", Verdict::kValid, "", {}, {}}, {"replicas", Verdict::kValid, "", {}, {}}};
+  EXPECT_THAT(top_of(input), HasSubstr("satisfies the <strong>crdt-set</strong> check and <strong>replica "
+                                       "convergence</strong>."));
+  input.summary.vacuous = {"too few operations"};
+  EXPECT_THAT(top_of(input), Not(HasSubstr("satisfies")));
+}
+
+TEST(Report, NamesTheVersionAndOptionsOfTheSystem) {
+  ReportInput input = make_sample({.length = seconds(1)});
+  input.info.protocol = "toydb";
+  EXPECT_THAT(top_of(input), Not(HasSubstr("data-testid=\"version\""))) << "Ordeal's version is not toydb's";
+  input.info.versions["toydb"] = "7.1";
+  input.options = {{"reads", "local"}, {"sync", "off"}};
+  EXPECT_THAT(top_of(input), HasSubstr(testid("version", "7.1")));
+  EXPECT_THAT(top_of(input), HasSubstr(testid("options", "reads=local, sync=off")));
+  input.options["zone"] = std::string(500, 'x');
+  EXPECT_THAT(top_of(input), HasSubstr("x… <a href=\"#plan\">all 3</a>"));
+}
+
+TEST(Report, ExplainsAPlantedBug) {
+  ReportInput input = make_sample({.violation = true});
+  input.plant_texts = {{"R12", "a node votes twice"}};
+  EXPECT_THAT(top_of(input), HasSubstr("Planted bug R12 is switched on:</strong> a node votes twice.<"));
+}
+
+TEST(Report, BeginsWithTheWitnessOfTheHeadlineAndFoldsTheOthers) {
+  ReportInput input = make_sample({.violation = true});
+  input.headline = make_verdict(input).headline;
+  std::vector<Witness>& witnesses = input.findings[0].witnesses;
+  Witness other = witnesses[0];
+  other.key = "other";
+  witnesses.insert(witnesses.begin(), 2, other);
+  const std::string section = first_section_of(input);
+  const std::size_t fold = section.find(R"(<details data-testid="more-violations"><summary>2 more)");
+  ASSERT_NE(fold, std::string::npos);
+  const std::string open = section.substr(0, fold);
+  EXPECT_THAT(open, HasSubstr("Violation on key r1</h2>"));
+  ASSERT_THAT(open, HasSubstr("<svg"));
+  EXPECT_EQ(open.find("<svg"), open.rfind("<svg"));
+  EXPECT_THAT(section.substr(fold), HasSubstr("Violation on key other"));
+}
+
+TEST(Report, AViolationWithoutAWitnessStillBeginsWithAPicture) {
+  ReportInput input = make_sample({.length = seconds(1)});
+  input.diagram = R"(<svg><line data-violation=""/></svg>)";
+  EXPECT_THAT(first_section_of(input), HasSubstr("id=\"summary\""));
+  input.findings = {{"election-safety", Verdict::kInvalid, "two leaders", {}, {}}};
+  EXPECT_THAT(first_section_of(input), HasSubstr("class=\"scroll diagram from-end\""));
+  input.diagram.clear();
+  EXPECT_THAT(first_section_of(input), HasSubstr("id=\"timeline\""));
+}
+
+TEST(Report, OfReplicasBeginsWithTheirConvergence) {
+  ReportInput input = make_sample({.nodes = 25, .length = seconds(2)});
+  const auto log = std::make_shared<ReplicaLog>();
+  log->samples.assign(25, {ReplicaSample{milliseconds(1300), std::vector<std::uint64_t>(25, 1)}});
+  log->heals = {{milliseconds(500), seconds(1), seconds(2), true}};
+  input.summary.replicas = log;
+  const std::string section = first_section_of(input);
+  EXPECT_THAT(section, HasSubstr("The replicas converged after 1 of 1 heal, within 300 ms."));
+  EXPECT_THAT(section, HasSubstr(">n25</text>"));
+  EXPECT_THAT(section, Not(HasSubstr(">n25</th>"))) << "25 columns do not fit";
 }
 
 TEST(Report, AnInvalidRunThatIsAlsoVacuousStaysInvalid) {
@@ -162,7 +245,7 @@ TEST(Report, LinksTheMessagesBesideTheirDiagram) {
   EXPECT_THAT(without, Not(HasSubstr("messages.jsonl")));
   input.files = {"messages.jsonl"};
   EXPECT_THAT(render_report(input).value(),
-              HasSubstr("is in <a href=\"./messages.jsonl\">messages.jsonl</a>, one a line"));
+              HasSubstr("<a href=\"./messages.jsonl\">messages.jsonl</a> lists every message"));
 }
 
 ReportInput hostile_input() {
@@ -180,7 +263,8 @@ ReportInput hostile_input() {
   input.info.versions = {{kHostile, kHostile}};
   input.info.phases = {{kHostile, {}, {}}};
   input.info.machine.kernel = input.info.machine.distribution = kHostile;
-  input.plan_text = kHostile;
+  input.plan_text = input.info.workload = kHostile;
+  input.options = input.plant_texts = {{kHostile, kHostile}};
   input.files = {kHostile, "javascript:alert(1)"};
   input.summary.vacuous = {kHostile};
   Finding& finding = input.findings[0];
@@ -239,7 +323,8 @@ TEST(Report, SaysWhenItShowsNotEveryOperation) {
   EXPECT_THAT(render_report(input).value(), Not(HasSubstr("data-testid=\"sampled\"")));
   const std::string html = render_report(input, {.operations_max = 500}).value();
   EXPECT_THAT(html, HasSubstr("data-testid=\"sampled\""));
-  EXPECT_THAT(html, HasSubstr("one by one: 500 of " + count_words(count_outcomes(input.history).invoked)));
+  EXPECT_THAT(html,
+              HasSubstr("the timeline shows 500 of " + count_words(count_outcomes(input.history).invoked)));
   EXPECT_THAT(html, HasSubstr("The rest is in <a href=\"./history.jsonl\">"));
 }
 

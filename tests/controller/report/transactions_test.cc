@@ -215,6 +215,15 @@ TEST(TransactionFigure, ShowsTheFaultThatWasInForceAndSaysTheSameInWords) {
     EXPECT_THAT(html, HasSubstr("<li data-testid=\"dependency\">" + arrow.text));
 }
 
+TEST(TransactionFigure, NamesTheNodeOfEachTransaction) {
+  History history = write_skew();
+  history[2].node = NodeId(4);
+  history[3].node = NodeId(17);
+  const std::string html = violation_html(history, judge("serializable", history).witnesses.at(0), {}, 25, 0);
+  EXPECT_THAT(html, HasSubstr(">on n4</text>"));
+  EXPECT_THAT(html, HasSubstr(">on n17</text>"));
+}
+
 /// Each transaction misses what the next one appends.
 std::string draw_ring(int transactions) {
   HistoryBuilder builder{Value()};
@@ -231,11 +240,10 @@ std::string draw_ring(int transactions) {
 }
 
 TEST(TransactionFigure, SaysThatACircleLeadsBackToWhereItBegan) {
-  EXPECT_THAT(draw_ring(3), HasSubstr("Followed from one to the next, these lead back"));
+  EXPECT_THAT(draw_ring(3), HasSubstr("These dependencies form a cycle."));
   const std::string large = draw_ring(15);
   EXPECT_THAT(large, HasSubstr("4 more are not shown."));
-  EXPECT_THAT(large,
-              HasSubstr("Followed from one to the next, and with those that are not shown, these lead"));
+  EXPECT_THAT(large, HasSubstr("These dependencies and those that are not shown form a cycle."));
 }
 
 TEST(TransactionFigure, SaysOfOtherContradictionsOnlyThatNoOrderAgrees) {
@@ -249,7 +257,7 @@ TEST(TransactionFigure, SaysOfOtherContradictionsOnlyThatNoOrderAgrees) {
   const Finding finding = judge("causal", builder.history());
   const std::string html = violation_html(builder.history(), finding.witnesses.at(0), {}, 5, 0);
   EXPECT_THAT(html, HasSubstr("No order of the transactions agrees with all of them."));
-  EXPECT_THAT(html, Not(HasSubstr("lead back")));
+  EXPECT_THAT(html, Not(HasSubstr("form a cycle")));
 }
 
 TEST(TransactionFigure, HostileKeysAndValuesNeverBecomeMarkup) {

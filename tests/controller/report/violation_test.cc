@@ -42,7 +42,7 @@ TEST(ViolationLayout, EveryLabelFitsItsBarAndEveryBarTheFigure) {
   const Violated violated;
   const ViolationLayout layout = violated.layout();
   for (const Bar& bar : layout.bars) {
-    EXPECT_GE(bar.right - bar.left, text_width(bar.label) + 27) << bar.label;
+    EXPECT_GE(bar.right - bar.left, text_width(bar.label + bar.served) + 27) << bar.label;
     EXPECT_LE(bar.right, layout.width);
     EXPECT_GE(bar.left, kGutter);
   }
@@ -67,7 +67,7 @@ TEST(ViolationLayout, LeavesOutTheBeginningOfALongOrderAndSaysSo) {
   witness.longest.insert(witness.longest.begin(), 30, step);
   EXPECT_EQ(lay_out(violated.input.history, witness, {}, 5).left_out, witness.longest.size() - 10);
   EXPECT_THAT(violation_html(violated.input.history, witness, {}, 5, 0),
-              HasSubstr("(24 before them are not shown)"));
+              HasSubstr("(24 earlier ones are not shown)"));
 }
 
 TEST(ViolationLayout, StepsOutsideTheHistoryAreLeftOut) {
@@ -94,6 +94,17 @@ TEST(Violation, NamesTheGuiltyTheStateAndWhy) {
   EXPECT_THAT(html, HasSubstr("class=\"arrow\""));
   const Op guilty = violated.input.history.op(violated.witness().stuck[0].invoke);
   EXPECT_THAT(html, HasSubstr("<strong>p" + std::to_string(guilty.process.value()) + "</strong>"));
+}
+
+TEST(Violation, DrawsTheNodeThatAnsweredAndFoldsTheSteps) {
+  const Violated violated;
+  const std::string html = violation_html(violated.input.history, violated.witness(), violated.faults, 5, 0);
+  const NodeId node = violated.input.history.node(*violated.witness().stuck[0].complete);
+  const std::size_t bar = html.find("class=\"bar guilty\"");
+  ASSERT_NE(bar, std::string::npos);
+  EXPECT_THAT(html.substr(bar, html.find("</g>", bar) - bar), HasSubstr("> on " + node_name(node) + "<"));
+  EXPECT_LT(html.find("</svg>"), html.find("<details>"));
+  EXPECT_LT(html.find("<details>"), html.find("had been overwritten"));
 }
 
 TEST(Violation, AnOperationWithoutAnswerHasNoRightEdge) {
@@ -124,9 +135,9 @@ TEST(Violation, OperationsThatShowItByThemselvesAreToldInTheOrderOfTime) {
   EXPECT_TRUE(layout.bars[0].guilty && layout.bars[1].guilty);
   EXPECT_EQ(layout.bars[1].number, 2U);
   const std::string html = violation_html(violated.input.history, witness, violated.faults, 5, 0);
-  EXPECT_THAT(html, HasSubstr("What shows it"));
+  EXPECT_THAT(html, HasSubstr("These operations show the violation"));
   EXPECT_THAT(html, HasSubstr("kill n1"));
-  EXPECT_THAT(html, Not(HasSubstr("The longest order")));
+  EXPECT_THAT(html, Not(HasSubstr("The longest legal order")));
 }
 
 TEST(Violation, WhoDidNothingWrongIsNotAccused) {
@@ -139,7 +150,7 @@ TEST(Violation, WhoDidNothingWrongIsNotAccused) {
   EXPECT_THAT(guilty_invokes(violated.input.findings), Not(Contains(first.invoke)));
   EXPECT_THAT(witness_invokes(violated.input.findings), Contains(first.invoke));
   const std::string html = violation_html(violated.input.history, witness, {}, 5, 0);
-  EXPECT_THAT(html, HasSubstr("did nothing wrong:</p><ul class=\"bystanders\"><li class=\"bystander\">"));
+  EXPECT_THAT(html, HasSubstr("only for context:</p><ul class=\"bystanders\"><li class=\"bystander\">"));
 }
 
 TEST(Violation, WithoutAnOrderNoneIsAnnounced) {
@@ -148,7 +159,7 @@ TEST(Violation, WithoutAnOrderNoneIsAnnounced) {
   witness.longest.clear();
   const std::string html = violation_html(violated.input.history, witness, {}, 5, 0);
   EXPECT_THAT(html, HasSubstr("<p class=\"state\">State: "));
-  EXPECT_THAT(html, Not(HasSubstr("The longest order")));
+  EXPECT_THAT(html, Not(HasSubstr("The longest legal order")));
 }
 
 TEST(Violation, OverlappingFaultsAreTransparentTogether) {
@@ -178,7 +189,7 @@ TEST(ViolationLayout, OfManyFaultsShowsThoseDuringAnOperation) {
   EXPECT_THAT(layout.bands, SizeIs(4)) << "the kill of n1, four times";
   EXPECT_EQ(layout.faults_left_out, 20U);
   EXPECT_THAT(violation_html(violated.input.history, witness, faults, 5, 0),
-              HasSubstr("20 more faults came and went"));
+              HasSubstr("20 more faults began and ended"));
 }
 
 TEST(Violation, CollectsGuiltyAndWitnessInvocations) {

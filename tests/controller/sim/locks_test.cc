@@ -112,18 +112,18 @@ TEST(Locks, RegisterAndLeaseAreValidInASwarm) {
 TEST(LockReport, FirstSentenceNamesTheCause) {
   EXPECT_THAT(
       first_sentence(report_of(shipped("locks/pause"))),
-      AllOf(HasSubstr("Lost update of l1"), HasSubstr("was paused for 2"), Not(HasSubstr("consensus"))));
+      AllOf(HasSubstr("Lost update of l1"), HasSubstr("was paused for 2"), Not(HasSubstr("Consensus"))));
   EXPECT_THAT(first_sentence(report_of(shipped("locks/restart"))),
               AllOf(HasSubstr("Double lock of l1"), HasSubstr("n3 had restarted")));
   report::ReportInput lease = report_of(shipped("locks/lease"));
   lease.info.leaders.emplace_back();
-  EXPECT_THAT(first_sentence(lease), HasSubstr("consensus does not help"));
+  EXPECT_THAT(first_sentence(lease), HasSubstr("Consensus does not help"));
 }
 
 TEST(LockReport, DrawsHoldersAndTheLateWrite) {
   Plan plan = shipped("locks/clock-jump");
   EXPECT_THAT(report::render_report(report_of(plan)).value(),
-              AllOf(HasSubstr("the write that did harm"), HasSubstr(R"(class="lock-hold shared")")));
+              AllOf(HasSubstr("overwrites the update"), HasSubstr(R"(class="lock-hold shared")")));
   plan.lock.fencing = Fencing::kMajority;
   report::ReportInput fenced = report_of(plan);
   History history = fenced.history.to_history();

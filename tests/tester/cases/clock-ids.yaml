@@ -1,6 +1,6 @@
 # Ids that are the time repeat after a jump back.
 # expect: invalid
-# says: read the false time
+# says: read the skewed clock
 version: 1
 seed: 1
 system: {folder: ../toy, server: ids, mode: clock}

@@ -1,6 +1,6 @@
 # A delay misses that traffic too.
 # expect: vacuous
-# says: acted on 0 of
+# says: affected 0 of
 version: 1
 seed: 1
 system: {folder: ../second-address, device: lo}

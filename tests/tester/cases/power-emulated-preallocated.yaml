@@ -1,6 +1,6 @@
 # This store never syncs, and emulation cannot take its writes.
 # expect: vacuous
-# says: could not take the unsynced writes
+# says: could not discard the unsynced writes
 # wrapper: prlimit --fsize=200000000
 # sample: yes
 version: 1

@@ -99,7 +99,7 @@ TEST(Headline, NamesAStaleReadOfALeaderThatIsCutOff) {
   const Headline headline = story.headline();
   EXPECT_EQ(headline.text,
             "Stale read of x at 0.80 s: n1, cut off from all other nodes since 0.40 s, still answered as "
-            "leader with the old value \"a\"; n3 had taken over.");
+            "leader with the old value \"a\". n3 had taken over.");
   EXPECT_EQ(headline.kind, "stale read");
   EXPECT_EQ(headline.key, Value("x"));
   EXPECT_EQ(headline.time, milliseconds(800));
@@ -117,8 +117,8 @@ TEST(Headline, NamesAWriteThatOnlyACutOffNodeConfirmedAsLost) {
   story.leads(1, 1, 0, 0.65);
   EXPECT_EQ(
       story.headline().text,
-      "Lost write of x at 0.80 s: n1, cut off from all other nodes since 0.40 s, had confirmed the write "
-      "of \"b\" as leader at 0.60 s, but then n2 answered the older \"a\".");
+      "Lost write of x at 0.80 s: n1, cut off from all other nodes since 0.40 s, acknowledged the write "
+      "of \"b\" as leader at 0.60 s. Later, n2 answered with the old value \"a\".");
 }
 
 TEST(Headline, KnowsALostWriteByAVersionThatWentBack) {
@@ -131,7 +131,7 @@ TEST(Headline, KnowsALostWriteByAVersionThatWentBack) {
   story.write(2, "c", 3, 11);
   const Headline headline = story.headline();
   EXPECT_EQ(headline.kind, "lost write");
-  EXPECT_THAT(headline.text, HasSubstr("; n1 was down."));
+  EXPECT_THAT(headline.text, HasSubstr(". At that time, n1 was down."));
 }
 
 TEST(Headline, KnowsAWriteThatWasDoneTwiceByItsTwoVersions) {
@@ -141,7 +141,7 @@ TEST(Headline, KnowsAWriteThatWasDoneTwiceByItsTwoVersions) {
   story.read(2, "a", 2, 15);
   EXPECT_EQ(story.headline().text,
             "Duplicate write of x at 0.60 s: the write of \"a\" took effect a second time and undid a newer "
-            "one, as the answer of n2 shows.");
+            "one. This shows in an answer of n2.");
 }
 
 TEST(Headline, SaysNoMoreThanTheHistoryShows) {
@@ -180,7 +180,8 @@ TEST(Headline, TellsALostElementFromItsAcknowledgement) {
   EXPECT_EQ(
       headline.text,
       "Lost write of x at 1.00 s: the write of 7 was acknowledged by n1 at 0.40 s, during a fault (partition "
-      "n1 | n2 n3 n4 n5), but the read at 1.00 s and all later reads lack it; 2 writes were lost.");
+      "n1 | n2 n3 n4 n5). It is missing from the read at 1.00 s and from all later reads. In total, 2 writes "
+      "were lost.");
   EXPECT_EQ(headline.faults.size(), 1U);
 }
 
@@ -190,10 +191,10 @@ TEST(Headline, NamesTheNewerValueThatWasReadWhenNobodyConfirmedItsWrite) {
   story.invoke(2, "write", "b");
   story.read(3, "b", 2);
   story.read(3, "a", 3);
-  EXPECT_EQ(
-      story.headline().text,
-      "Stale read or lost write of x at 0.70 s: n3 answered the older \"a\", although \"b\" had been read at "
-      "0.50 s.");
+  EXPECT_EQ(story.headline().text,
+            "Stale read or lost write of x at 0.70 s: n3 answered with the old value \"a\", although \"b\" "
+            "had been read at "
+            "0.50 s.");
 }
 
 TEST(Headline, DoesWithoutNodesFaultsAndLeaders) {
@@ -212,9 +213,9 @@ TEST(Headline, NamesTwoUpdatesOfOneValueALostUpdate) {
   story.write(1, "a", 1);
   story.cas(1, "a", "b", 1);
   story.cas(2, "a", "c", 2);
-  EXPECT_EQ(
-      story.headline().text,
-      "Lost update of x at 0.60 s: two changes from the same value \"a\" were both confirmed, by n1 and n2.");
+  EXPECT_EQ(story.headline().text,
+            "Lost update of x at 0.60 s: two compare-and-sets from the same value \"a\" were both accepted, "
+            "by n1 and n2.");
 }
 
 TEST(Headline, NamesTheNodeThatConfirmedBothUpdatesOnce) {
@@ -222,8 +223,9 @@ TEST(Headline, NamesTheNodeThatConfirmedBothUpdatesOnce) {
   story.write(1, "a", 1);
   story.cas(1, "a", "b", 2);
   story.cas(2, "a", "c", 2);
-  EXPECT_EQ(story.headline().text,
-            "Lost update of x at 0.60 s: two changes from the same value \"a\" were both confirmed by n2.");
+  EXPECT_EQ(
+      story.headline().text,
+      "Lost update of x at 0.60 s: two compare-and-sets from the same value \"a\" were both accepted by n2.");
 }
 
 TEST(Headline, NamesValuesThatShouldNotBeThere) {
@@ -231,11 +233,13 @@ TEST(Headline, NamesValuesThatShouldNotBeThere) {
   dirty.invoke(1, "write", "a");
   dirty.fail(1);
   dirty.read(2, "a", 2);
-  EXPECT_EQ(dirty.headline().text, "Dirty read of x at 0.40 s: n2 answered \"a\", whose write had failed.");
+  EXPECT_EQ(
+      dirty.headline().text,
+      "Dirty read of x at 0.40 s: n2 answered with \"a\", although the write of that value had failed.");
   Story made_up;
   made_up.read(2, "a", 2);
   EXPECT_EQ(made_up.headline().text,
-            "Thin-air read of x at 0.20 s: n2 answered \"a\", which nobody had written.");
+            "Thin-air read of x at 0.20 s: n2 answered with \"a\", which no client had written.");
 }
 
 TEST(Headline, KeepsWhatTheHistoryMakesUpOutOfTheTerminal) {
@@ -266,8 +270,9 @@ TEST(Headline, TellsTransactionsInTheWordsOfTheField) {
   skew.ok(1, transaction({micro("r", "y", Value::List{}), micro("append", "x", 2)}));
   skew.invoke(2, "txn", transaction({micro("r", "x", {}), micro("r", "y", {})}));
   skew.ok(2, transaction({micro("r", "x", Value::List{2}), micro("r", "y", Value::List{1})}));
-  EXPECT_EQ(strict_headline(skew).text,
-            "Write skew of x and y at 0.00 s: two transactions each read what the other one then changed.");
+  EXPECT_EQ(
+      strict_headline(skew).text,
+      "Write skew of x and y at 0.00 s: two transactions each read a value that the other one then changed.");
 
   HistoryBuilder lost{Value()};
   lost.invoke(0, "txn", transaction({micro("r", "x", {}), micro("append", "x", 1)}));
@@ -344,9 +349,12 @@ TEST(Headline, SaysSinceWhenAndForHowLongNobodyWasServed) {
   ASSERT_EQ(finding.verdict, Verdict::kInvalid) << finding.why;
   const Headline headline = make_headline(history, {finding}, {}, 5);
   EXPECT_EQ(headline.kind, "no recovery");
+  EXPECT_THAT(
+      headline.text,
+      StartsWith(
+          "No recovery at 0.60 s: after the last fault (kill n1) was healed, nobody was served for 12"));
   EXPECT_THAT(headline.text,
-              StartsWith("No recovery at 0.60 s: after the last fault (kill n1) nobody was served for 12"));
-  EXPECT_THAT(headline.text, ::testing::EndsWith(" s, until the run ended; clients were told no_leader."));
+              ::testing::EndsWith(" s, until the run ended. The clients' error was no_leader."));
 }
 
 TEST(Headline, NamesANodeThatCrashed) {
@@ -357,7 +365,7 @@ TEST(Headline, NamesANodeThatCrashed) {
   Finding finding = outage();
   finding.details = details;
   EXPECT_EQ(make_headline({}, {finding}, {}, 0).text,
-            "Crash at 5.20 s: n3 ended by itself with signal 11, though no fault had struck it.");
+            "Crash at 5.20 s: n3 exited unexpectedly with signal 11, before any fault was injected.");
   Story story;
   story.kill(3);
   story.nemesis("stop-kill", Value::Map{{"fault", 2}});
