@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdio>
 #include <memory>
 #include <sstream>
 
@@ -174,7 +175,7 @@ int explain_parse_error(CLI::App& app, const CLI::ParseError& error) {
   if (error.get_exit_code() == 0) {
     std::ostringstream help;
     const int code = app.exit(error, help);
-    fmt::print("{}", with_manual_paths(help.str()));
+    std::fputs(with_manual_paths(help.str()).c_str(), stdout);  // main reports a failed write.
     return code;
   }
   if (app.get_subcommands().empty()) return refuse_command(app);

@@ -15,9 +15,9 @@ namespace ordeal::cli {
 namespace {
 
 constexpr const char* kExperimentExitCodes =
-    "Exit codes: 0 supported (or the verdict that a claim expects), 1 any other decided verdict,\n2 "
-    "inconclusive, void or incomplete, 254 bad arguments or file,\n255 internal error or something missing "
-    "on this machine.";
+    "Exit codes: 0 supported (or the verdict that a claim expects), 1 any other decided verdict,\n"
+    "2 inconclusive, void or incomplete, 254 bad arguments or file,\n"
+    "255 internal error or something missing on this machine.";
 
 struct ExperimentFlags {
   ExperimentOptions run;

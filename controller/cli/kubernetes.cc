@@ -281,8 +281,8 @@ void add_image_options(CLI::App& command, ImageCommandOptions& options) {
       ->type_name("FOLDER")
       ->check(CLI::ExistingDirectory);
   command.footer(
-      "Load the image into the cluster with `docker load` and `docker push`,\n`skopeo copy "
-      "docker-archive:FILE ...` or `kind load image-archive FILE`.");
+      "Load the image into the cluster with `docker load` and `docker push`,\n"
+      "`skopeo copy docker-archive:FILE ...` or `kind load image-archive FILE`.");
 }
 
 int image_command(const ImageCommandOptions& options) {

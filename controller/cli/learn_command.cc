@@ -78,8 +78,8 @@ void add_grade_action(CLI::App& command, LearnCommandOptions& options) {
 void add_learn_options(CLI::App& command, LearnCommandOptions& options) {
   command.require_subcommand(0, 1);
   command.footer(
-      "Without a subcommand, `ordeal learn` lists the lessons and your progress.\nExit codes: 0 done, 1 a "
-      "step is unfinished, 2 a step cannot run on this machine, 254 bad arguments.");
+      "Without a subcommand, `ordeal learn` lists the lessons and your progress.\n"
+      "Exit codes: 0 done, 1 a step is unfinished, 2 a step cannot run on this machine, 254 bad arguments.");
   add_course_option(command, options);
   command
       .add_option("--lessons", options.lessons,

@@ -131,8 +131,8 @@ struct Commands {
                                             "To clean up on Kubernetes, add --namespace.");
     for (CLI::Option* option : add_namespace_options(*command, to_clean)) option->needs(cleans);
     command->footer(
-        "The Kubernetes flags need --clean.\nExit codes: 0 ready or cleaned up, 2 something is missing, 254 "
-        "bad arguments, 255 cleanup failed.");
+        "The Kubernetes flags need --clean.\n"
+        "Exit codes: 0 ready or cleaned up, 2 something is missing, 254 bad arguments, 255 cleanup failed.");
     command->callback([this] {
       chosen = [this] {
         if (to_clean != env::k8s::Settings()) return clean_namespace_command(to_clean);
@@ -185,8 +185,8 @@ int run_program(int argc, char** argv) {
       ->description("Print the version and exit.");
   app.require_subcommand(1);
   app.footer(
-      "Exit codes: 0 valid, 1 invalid, 2 unknown or vacuous, 254 bad arguments or input,\n255 internal error "
-      "or something missing on this machine.");
+      "Exit codes: 0 valid, 1 invalid, 2 unknown or vacuous, 254 bad arguments or input,\n"
+      "255 internal error or something missing on this machine.");
   Commands commands;
   commands.add_run(app, argc, argv);
   commands.add_sim(app);

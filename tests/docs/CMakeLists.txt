@@ -5,3 +5,7 @@ add_test(NAME docs_examples_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/
 set_tests_properties(docs_examples_test PROPERTIES
   ENVIRONMENT "ORDEAL=$<TARGET_FILE:ordeal>;ORDEAL_VERIFY=$<TARGET_FILE:ordeal-verify>" LABELS sim TIMEOUT 300)
 add_dependencies(tests_sim ordeal ordeal-verify)
+
+add_test(NAME docs_reference_test
+  COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_reference.py --check --ordeal $<TARGET_FILE:ordeal>)
+set_tests_properties(docs_reference_test PROPERTIES LABELS sim TIMEOUT 120)
