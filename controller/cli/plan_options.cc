@@ -132,6 +132,25 @@ Status choose_system(const PlanOptions& options, Plan& plan) {
   return {};
 }
 
+void add_load_options(CLI::App& command, PlanOptions& options) {
+  command
+      .add_option("--concurrency", options.concurrency,
+                  "Run N clients. The number of keys grows to fit them, unless the plan sets workload.keys. "
+                  "Default: 20.")
+      ->check(whole_number(0, UINT32_MAX));
+  command
+      .add_option("--rate", options.rate,
+                  "Send N operations per second across all clients. 0 means no limit. Default: 500.")
+      ->check(whole_number(0, UINT32_MAX));
+  command.add_flag("--open-loop", options.open_loop,
+                   "Start operations as Poisson arrivals at --rate, without waiting for earlier ones. "
+                   "Latency counts from the intended start.");
+  command
+      .add_option("--time-limit", options.time_limit,
+                  "Run the load for this long, such as 90s or 5m. A bare number means seconds. Default: 60s.")
+      ->type_name("TIME");
+}
+
 }  // namespace
 
 void add_plan_options(CLI::App& command, PlanOptions& options) {
@@ -163,22 +182,7 @@ void add_plan_options(CLI::App& command, PlanOptions& options) {
       .add_option("--nodes", options.nodes,
                   "Start N nodes, from 1 to 9. Default: 5, or the external system's own number.")
       ->check(whole_number(0, UINT32_MAX));
-  command
-      .add_option("--concurrency", options.concurrency,
-                  "Run N clients. The number of keys grows to fit them, unless the plan sets workload.keys. "
-                  "Default: 20.")
-      ->check(whole_number(0, UINT32_MAX));
-  command
-      .add_option("--rate", options.rate,
-                  "Send N operations per second across all clients. 0 means no limit. Default: 500.")
-      ->check(whole_number(0, UINT32_MAX));
-  command.add_flag("--open-loop", options.open_loop,
-                   "Start operations as Poisson arrivals at --rate, without waiting for earlier ones. "
-                   "Latency counts from the intended start.");
-  command
-      .add_option("--time-limit", options.time_limit,
-                  "Run the load for this long, such as 90s or 5m. A bare number means seconds. Default: 60s.")
-      ->type_name("TIME");
+  add_load_options(command, options);
   command.add_flag("--stop-at-violation", options.stop_at_violation, "End the load at the first violation.");
   command
       .add_option("--seed", options.seed,
