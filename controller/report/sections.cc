@@ -166,9 +166,8 @@ SectionContent timeline_section(const ReportFacts& facts) {
       facts.shown < total
           ? fmt::format(
                 R"(<p class="notice" data-testid="sampled">To keep this page small, the timeline shows {} of {} )"
-                "operations. It prefers the offending ones and those that did not succeed. The rest is in "
-                "{}. "
-                "The counts, quantiles and rates include every operation.</p>",
+                "operations. It prefers the offending ones and those that did not succeed. "
+                "The rest is in {}. The counts, quantiles and rates include every operation.</p>",
                 count_words(facts.shown), count_words(total), history_link(facts))
           : "";
   return {

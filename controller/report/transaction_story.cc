@@ -182,7 +182,7 @@ class StoryTeller {
     const Access* second = mark(to, writes(key));
     if (first == nullptr || second == nullptr)
       return fmt::format("{} wrote {} after {}", name(to), value_words(key), name(from));
-    return fmt::format("{} wrote {} after {} of {}", name(to), value_words(second->value),
+    return fmt::format("{0} wrote {1} after {3} wrote {2}", name(to), value_words(second->value),
                        value_words(first->value), name(from));
   }
 

@@ -49,11 +49,12 @@ std::string after_fault(const std::vector<FaultRecord>& faults, std::uint32_t no
 OutageTale tell_silence(const Outage& outage, const std::vector<FaultRecord>& faults, std::uint32_t nodes) {
   const bool struck_again =
       std::ranges::any_of(faults, [&](const FaultRecord& fault) { return fault.asked >= outage.time.to; });
-  std::string text = fmt::format("{}nobody was served for {}{}", after_fault(faults, nodes, outage.time.from),
-                                 length_words(outage.time.length()),
-                                 outage.answered ? ""
-                                 : struck_again  ? ", until the next fault"
-                                                 : ", until the run ended");
+  std::string text =
+      fmt::format("{}no request was served for {}{}", after_fault(faults, nodes, outage.time.from),
+                  length_words(outage.time.length()),
+                  outage.answered ? ""
+                  : struck_again  ? ", until the next fault"
+                                  : ", until the run ended");
   if (!outage.told.empty()) text += fmt::format(". The clients' error was {}", printable(outage.told));
   return {.kind = outage.answered ? "long outage" : "no recovery",
           .text = std::move(text),

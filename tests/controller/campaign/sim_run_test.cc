@@ -125,6 +125,9 @@ TEST_F(StoredSimRun, ShowsTheTimeAroundTheOperationsThatTheFindingNames) {
   EXPECT_THAT(html, HasSubstr(moment(*excerpt.from) + " to " + moment(excerpt.to) + " of the run"));
   EXPECT_THAT(html, HasSubstr(moment(excerpt.to) + "  linearizable: key"));
   EXPECT_THAT(html, HasSubstr("offending operation"));
+  EXPECT_THAT(html, HasSubstr("class=\"scroll diagram from-end\""));
+  EXPECT_THAT(html, HasSubstr("Planted bug R5 is switched on:"));
+  EXPECT_THAT(html, Not(HasSubstr("ordeal list bugs"))) << "it is explained in place";
   EXPECT_THAT(html, HasSubstr(R"(<a href="./messages.jsonl">)"));
 }
 

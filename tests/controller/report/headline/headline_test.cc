@@ -321,12 +321,12 @@ Finding outage() {
   Finding finding;
   finding.checker = "availability";
   finding.verdict = Verdict::kInvalid;
-  finding.why = "nobody was served for 20s (recovery-too-long)";
+  finding.why = "no request was served for 20s (recovery-too-long)";
   return finding;
 }
 
 TEST(Headline, TellsAWrongAnswerBeforeAnOutage) {
-  EXPECT_EQ(make_headline({}, {outage()}, {}, 0).text, "No recovery: nobody was served for 20s.");
+  EXPECT_EQ(make_headline({}, {outage()}, {}, 0).text, "No recovery: no request was served for 20s.");
   Story story;
   story.read(2, "a", 2);
   const Finding finding = make_linearizable_register_checker()->check(story.slow(), {});
@@ -352,7 +352,7 @@ TEST(Headline, SaysSinceWhenAndForHowLongNobodyWasServed) {
   EXPECT_THAT(
       headline.text,
       StartsWith(
-          "No recovery at 0.60 s: after the last fault (kill n1) was healed, nobody was served for 12"));
+          "No recovery at 0.60 s: after the last fault (kill n1) was healed, no request was served for 12"));
   EXPECT_THAT(headline.text,
               ::testing::EndsWith(" s, until the run ended. The clients' error was no_leader."));
 }
