@@ -154,10 +154,14 @@ void ProgramClient::send(Now now, ClientOutput& output) {
 ClientOutcome ProgramClient::answer(const WireReply& reply) const {
   ClientOutcome outcome;
   outcome.node = open_->node;
-  const Result<Value> parsed =
-      parse_json(open_->op.f == "generate" ? with_wide_integers_quoted(reply.body) : reply.body);
+  const Result<Value> parsed = parse_json(
+      open_->op.f == "generate" && !options_.verbatim ? with_wide_integers_quoted(reply.body) : reply.body);
   const std::string type = parsed.ok() ? text_member(*parsed, "type") : std::string();
-  if (type == "ok" && parsed->find("value") == nullptr && asks_for_value(open_->op)) {
+  if (type == "ok" && options_.verbatim && (parsed->find("value") != nullptr || open_->op.f != "read")) {
+    outcome.type = OpType::kOk;
+    outcome.value = parsed->find("value") != nullptr ? *parsed->find("value") : open_->op.value;
+  } else if (type == "ok" && parsed->find("value") == nullptr &&
+             (options_.verbatim || asks_for_value(open_->op))) {
     // Taking it for null would accuse the database of losing what the client only failed to pass on.
     outcome.type = OpType::kInfo;
     outcome.error = R"(the client program answered ok without "value"; for nothing, say "value":null)";
@@ -209,6 +213,11 @@ void ProgramClient::end(Now now, ClientOutcome outcome, ClientOutput& output) {
   if (open_->attempts_max > 1) outcome.attempt = open_->attempts;
   if (outcome.type != OpType::kOk && outcome.error.empty()) outcome.error = "no reason given";
   outcome.safe_to_repeat = open_->op.f == "read";  // Ordeal cannot know whether a system has sessions.
+  if (options_.verbatim) {
+    // A checker program can then work from the completions alone.
+    outcome.extra = open_->op.extra;
+    if (outcome.type != OpType::kOk) outcome.value = open_->op.value;
+  }
   open_.reset();
   output.outcome = std::move(outcome);
 }

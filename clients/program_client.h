@@ -27,6 +27,8 @@ struct ProgramClientOptions {
   bool retry = false;
   bool retry_elsewhere = true;            ///< false: at the same node, where sessions depend on it
   Duration attempt_timeout = seconds(1);  ///< of a read that may be repeated
+  /// The workload is the system's own, so no operation's name implies anything about its value.
+  bool verbatim = false;
 };
 
 /// The error of an operation that its program did not answer, not even with `info`.

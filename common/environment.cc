@@ -69,6 +69,7 @@ struct Describe {
   Value::Map operator()(const RequestFault& fault) const {
     return {{"nodes", names(fault.nodes)}, {"share-percent", static_cast<std::int64_t>(fault.share)}};
   }
+  Value::Map operator()(const CommandFault& fault) const { return {{"nodes", names(fault.nodes)}}; }
   Value::Map operator()(const TransferFault& fault) const { return {{"node", node_name(fault.target)}}; }
   Value::Map operator()(const MembersFault& fault) const {
     const bool demotes = !fault.learners.empty();
@@ -92,6 +93,7 @@ struct Name {
   std::string_view operator()(const MembersFault&) const { return "members"; }
   std::string_view operator()(const MemoryFault&) const { return "memory"; }
   std::string_view operator()(const RequestFault&) const { return "requests"; }
+  std::string_view operator()(const CommandFault&) const { return "command"; }
 };
 
 struct Down {

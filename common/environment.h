@@ -104,11 +104,17 @@ struct MembersFault {
   std::vector<NodeId> learners;
   std::vector<NodeId> removed = {};  ///< the other nodes, for those who read the history
 };
-using FaultSpec = std::variant<PartitionFault, KillFault, PauseFault, PowerFault, ClockFault, PacketFault,
-                               DiskFault, CpuFault, TransferFault, MembersFault, MemoryFault, RequestFault>;
+/// A fault that an external system declares as commands. Only the injector that runs those can apply it.
+struct CommandFault {
+  std::string name;
+  std::vector<NodeId> nodes;
+};
+using FaultSpec =
+    std::variant<PartitionFault, KillFault, PauseFault, PowerFault, ClockFault, PacketFault, DiskFault,
+                 CpuFault, TransferFault, MembersFault, MemoryFault, RequestFault, CommandFault>;
 
 /// "partition", "kill", "pause", "power", "clock", "packets", "disk", "cpu", "transfer", "members", "memory",
-/// "requests".
+/// "requests", "command".
 [[nodiscard]] std::string_view fault_kind(const FaultSpec& spec);
 /// Those that the fault takes down for as long as it is in force: killed, without power, paused.
 [[nodiscard]] std::vector<NodeId> nodes_down(const FaultSpec& spec);
@@ -159,6 +165,8 @@ struct EnvironmentResult {
   MonotonicTime earliest;
   MonotonicTime latest;
   Value measured;  ///< what the probe saw: a matrix of ordered pairs, process states
+  /// Of kUnverified: the fault was injected and has no probe. It lasts as planned, but does not count.
+  bool stays_active = false;
 };
 
 /// What a node says of itself, polled while a run goes on; sent when it changes.

@@ -84,6 +84,7 @@ Status load_system(CampaignOptions& options) {
 
 Result<env::FaultSupport> ask_faults(const CampaignOptions& options) {
   Result<env::FaultSupport> support = options.place->ask_faults(options.programs);
+  if (support.ok()) support->runs_commands = options.place->name == env::places().front().name;
   if (support.ok() && runs_local_programs(options))
     support->limit_to_programs(options.system->programs(options.plan));
   return support;

@@ -1,11 +1,17 @@
 #include "controller/campaign/check_run.h"
 
+#include "common/user_text.h"
 #include "controller/campaign/check_report.h"
 #include "controller/campaign/finish.h"
 #include "controller/campaign/stored_run.h"
+#include "controller/plan/system_kind.h"
+#include "controller/systems/external/own_parts.h"
+#include "controller/systems/external/program_checker.h"
+#include "controller/systems/system_under_test.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace ordeal::campaign {
@@ -24,16 +30,63 @@ std::optional<std::string> find_missing_operations(const report::VerdictRecord& 
       found.invoked, found.ok, report::to_text(record.verdict), counted.invoked, counted.ok);
 }
 
+bool had_checker_program(const std::filesystem::path& run, const Plan& plan) {
+  if (!system_kind(plan).has_folder) return false;
+  if (has_own_workload(plan) || env::load_checker_program(run / env::kSystemCopy, plan).ok()) return true;
+  const Result<report::VerdictRecord> record = read_verdict(run);
+  return record.ok() && std::ranges::any_of(record->findings, [](const Finding& finding) {
+           return finding.checker == env::kProgramCheckerName;
+         });
+}
+
+/// Null: the run needs none.
+Result<std::unique_ptr<Checker>> checker_program_of(const std::filesystem::path& run, const Plan& plan,
+                                                    const std::string& system) {
+  if (!system.empty()) {
+    Result<env::BatchProgram> program = env::load_checker_program(system, plan);
+    if (!program.ok()) return program.error();
+    return env::make_program_checker(*std::move(program));
+  }
+  if (!had_checker_program(run, plan)) return std::unique_ptr<Checker>();
+  return env::make_withheld_checker(
+      fmt::format("this run has a checker program, which was not run, because a store may come from someone "
+                  "else. If you trust the run's own copy, add --system {}",
+                  terminal_text((run / env::kSystemCopy).string(), 4096)));
+}
+
+/// The checkers with which the run judged itself. Sets the model that goes with them.
+Result<std::vector<std::unique_ptr<Checker>>> planned_checkers(const std::filesystem::path& run,
+                                                               const std::optional<Plan>& plan,
+                                                               const std::string& system,
+                                                               CheckOptions& options) {
+  options.model = model_of_workload(run);
+  std::vector<std::unique_ptr<Checker>> checkers = checkers_of_workload(run);
+  if (!plan) return checkers;
+  Result<std::unique_ptr<Checker>> program = checker_program_of(run, *plan, system);
+  if (!program.ok()) return program.error();
+  if (*program) checkers.push_back(*std::move(program));
+  if (!has_own_workload(*plan)) return checkers;
+  if (options.prove || options.minimise)
+    return invalid_argument(
+        "--certificate and --minimise do not work with a checker program. Leave them out");
+  options.model = "availability";  // It assumes nothing about the operations.
+  return checkers;
+}
+
 }  // namespace
 
-Result<CheckedRun> check_run(const std::string& history, CheckOptions options) {
+Result<CheckedRun> check_run(const std::string& history, CheckOptions options, const std::string& system) {
   const std::optional<std::filesystem::path> run = run_directory(history);
   // Whoever names a model wants to know that alone.
   const bool as_planned = run && options.model.empty();
+  const std::optional<Plan> plan = run ? executed_plan(*run) : std::nullopt;
+  if (!system.empty() && (!as_planned || !plan))
+    return invalid_argument("--system needs the folder of a stored run, and cannot be combined with --model");
   std::vector<std::unique_ptr<Checker>> checkers;
   if (as_planned) {
-    options.model = model_of_workload(*run);
-    checkers = checkers_of_workload(*run);
+    auto planned = planned_checkers(*run, plan, system, options);
+    if (!planned.ok()) return planned.error();
+    checkers = *std::move(planned);
     options.checkers = checkers;
   }
   report::ReportInput input;
@@ -42,6 +95,7 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options) {
   const Result<report::VerdictRecord> record = run ? read_verdict(*run) : Error();
   Result<CheckReport> file = check_file(history, options);
   if (!file.ok()) return file.error();
+  if (as_planned && plan && has_own_workload(*plan)) file->model = env::kProgramCheckerName;
   if (record.ok()) {
     if (auto missing = find_missing_operations(*record, file->history))
       input.summary.vacuous.push_back(*std::move(missing));
@@ -52,7 +106,6 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options) {
   input.info = describe_checked(*file, history);
   input.findings = file->findings;
   input.history = std::exchange(file->history, {});
-  const std::optional<Plan> plan = run ? executed_plan(*run) : std::nullopt;
   Result<RunResult> result = finish_run(std::move(input), {.plan = plan ? &*plan : nullptr});
   if (!result.ok()) return result.error();
   if (run && read_run_info(*run).ok()) result->directory = run->empty() ? "." : *run;

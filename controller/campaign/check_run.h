@@ -18,6 +18,10 @@ struct CheckedRun {
 
 /// Without a model in `options`, a run in the store is judged as it judged itself. Writes nothing. Errors are
 /// those of check_file.
-[[nodiscard]] Result<CheckedRun> check_run(const std::string& history, CheckOptions options);
+///
+/// Runs the checker program of the folder `system`, if one is named, and no other: a store may come from
+/// anyone. A run that needs such a program is otherwise unknown.
+[[nodiscard]] Result<CheckedRun> check_run(const std::string& history, CheckOptions options,
+                                           const std::string& system = {});
 
 }  // namespace ordeal::campaign

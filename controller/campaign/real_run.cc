@@ -26,6 +26,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -79,6 +80,20 @@ report::EffectsNeeded effects_needed(const CampaignOptions& options) {
   // Lock servers answer their clients independently.
   return {.peer_traffic = options.system->has_peer_traffic() && plan.nodes > 1 && !uses_locks(plan),
           .data_files = !system_kind(plan).takes_node_settings};
+}
+
+/// A system's own fault may be declined each time, for example because its verify command always succeeds.
+void require_own_faults(const Plan& plan, const HistoryTable& history, std::vector<std::string>& vacuous) {
+  std::map<std::string, std::string> last_error;
+  const std::vector<report::FaultRecord> faults = report::faults_of(history);
+  for (const report::FaultRecord& fault : faults) {
+    if (is_own_fault(plan, fault.kind)) last_error[fault.kind] = fault.apply_error;
+  }
+  for (const report::FaultRecord& fault : faults) {
+    if (fault.began) last_error.erase(fault.kind);
+  }
+  for (const auto& [kind, error] : last_error)
+    vacuous.push_back(fmt::format("the fault {} was never verified: {}", kind, error));
 }
 
 /// Faults that end before the election timeout never test a failover, and the verdict does not show that.
@@ -160,6 +175,7 @@ class Campaign {
     if (!cluster.ok()) return cluster.error();
     for (const std::string& note : (*cluster)->notes()) observer_.note(NoteKind::kSetup, "note: " + note);
     Plan plan = options_.plan;
+    plan.seed = options_.seed;
     // A cluster that runs already may hold what an earlier run wrote.
     if (!options_.attach.empty())
       plan.system.key_prefix = fmt::format("{}-", os::now().wall.ns() / 1'000'000);
@@ -169,7 +185,8 @@ class Campaign {
     if (!connection.ok()) return connection.error();
     const Result<ClientHosting> hosting = prepare_load(plan, *connection, **cluster);
     if (!hosting.ok()) return hosting.error();
-    auto workload = make_workload(plan);
+    auto workload = connection->own_workload ? Result<std::unique_ptr<Workload>>(connection->own_workload())
+                                             : make_workload(plan);
     if (!workload.ok()) return workload.error();
     auto writer = run_.open_history();
     if (!writer.ok()) return writer.error();
@@ -181,12 +198,18 @@ class Campaign {
     watch(loop, *connection, **cluster);
     end_ = os::monotonic_now();
     summary_ = masked(loop.summary(), secrets_);
+    if (connection->workload_shortfall) {
+      if (auto reason = connection->workload_shortfall())
+        summary_.vacuous.insert(summary_.vacuous.begin(), *std::move(reason));
+    }
     options_.system->keep_logs(plan, folders_, **cluster);
     for (const std::string& left : (*cluster)->stop()) observer_.note(NoteKind::kCleanup, left);
     report::remove_live(run_.path());
     checkers_ = make_checkers(loop.workload(), plan);
     add_replica_checker(summary_.replicas, checkers_);
     if (system_kind(plan).takes_extra_requests) checkers_.push_back(make_recovery_checker(options_.plan));
+    // Last, so that a program that hangs does not use up the time of the other checkers.
+    if (auto own = options_.system->own_checker(plan, folders_)) checkers_.push_back(std::move(own));
     if (recorder_->failure()) return *recorder_->failure();
     return {};
   }
@@ -234,6 +257,7 @@ class Campaign {
       hooks.before_load = [&] { return env::make_data_durable(cluster); };
     hooks.make_contact = connection.make_contact;
     hooks.make_injector = options_.place->injector(cluster, connection.node_api);
+    if (connection.add_own_faults) hooks.make_injector = connection.add_own_faults(hooks.make_injector);
     driven_ = env::drive(loop, cluster, hooks);
   }
 
@@ -252,6 +276,7 @@ class Campaign {
     for (std::string& reason :
          report::missing_effects(report::faults_of(input.history), effects_needed(options_)))
       input.summary.vacuous.push_back(std::move(reason));
+    require_own_faults(options_.plan, input.history, input.summary.vacuous);
     info_.ended = os::now().wall;
     info_.leaders = recorder_->leaders(end_);
     info_.health = recorder_->health();

@@ -8,6 +8,7 @@
 #include "controller/cli/exit_code.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
+#include "controller/cli/shipped_files.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/store/machine.h"
 #include "controller/store/run_info.h"
@@ -108,6 +109,12 @@ void add_check_options(CLI::App& command, CheckCommandOptions& options) {
                   "or one chosen from the history.")
       ->type_name("MODEL");
   command
+      .add_option("--system", options.system,
+                  "Run the checker program of the system in this folder on a stored run. Without this flag, "
+                  "no program runs.")
+      ->check(not_empty())
+      ->transform(find_system);
+  command
       .add_option("--format", options.format,
                   "Read this format. See `ordeal list formats`. Default: detected from the content.")
       ->type_name("FORMAT");
@@ -157,7 +164,7 @@ int check_one(const CheckCommandOptions& options) {
   check.needs_times = !options.report.empty();
   check.prove = !options.certificate.empty();
   check.minimise = !options.minimise.empty();
-  const Result<campaign::CheckedRun> checked = campaign::check_run(history, check);
+  const Result<campaign::CheckedRun> checked = campaign::check_run(history, check, options.system);
   if (!checked.ok()) return refused(checked.error());
   const CheckReport& file = checked->file;
   const report::VerdictRecord& verdict = checked->run.verdict;

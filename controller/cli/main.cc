@@ -6,6 +6,7 @@
 #include "controller/cli/doctor_command.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/experiment_command.h"
+#include "controller/cli/init_command.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/learn_command.h"
 #include "controller/cli/list_command.h"
@@ -63,6 +64,7 @@ struct Commands {
   bool clean = false;
   env::k8s::Settings to_clean;
   std::string topic;
+  std::string new_folder;
   std::function<int()> chosen;
 
   void add_run(CLI::App& app, int argc, char** argv) {
@@ -102,6 +104,15 @@ struct Commands {
       take_plan_word(*command, sim.plan);
       chosen = [this] { return sim_command(sim); };
     });
+  }
+
+  void add_init(CLI::App& app) {
+    CLI::App* command =
+        app.add_subcommand("init", "Write a small system that runs at once, as a start for your own.");
+    command->add_option("FOLDER", new_folder, "Create the system in this folder, which must be new or empty.")
+        ->required()
+        ->check(not_empty());
+    command->callback([this] { chosen = [this] { return init_command(new_folder); }; });
   }
 
   void add_list(CLI::App& app) {
@@ -194,6 +205,7 @@ int run_program(int argc, char** argv) {
   commands.add_convert(app);
   add_experiment_commands(app, commands.run.argv, commands.chosen);
   add_maelstrom_command(app, commands.run.argv, commands.chosen);
+  commands.add_init(app);
   commands.add_list(app);
   commands.add_doctor(app);
   commands.add_serve(app);

@@ -219,6 +219,9 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     Result<std::string> text = read_text(options.plan_file);
     if (!text.ok()) return text.error();
     Result<Plan> parsed = parse_plan(*text, options.plan_file);
+    // The plan may name faults or a workload that only this system declares.
+    if (!parsed.ok() && !options.system.empty())
+      parsed = parse_plan_for(*text, options.plan_file, options.system);
     if (!parsed.ok()) return parsed.error();
     plan = *std::move(parsed);
     made.given = *std::move(text);

@@ -29,7 +29,13 @@ std::uint64_t draw_seed() {
 
 /// The plan gets the system's number of nodes where nobody says another.
 Status load_system_of(const PlanOptions& options, campaign::CampaignOptions& run) {
-  if (Status loaded = campaign::load_system(run); !loaded.ok()) return loaded;
+  if (Status loaded = campaign::load_system(run); !loaded.ok()) {
+    // Only the system can refuse the name of a fault, and it does not know the plan's file.
+    const std::string& message = loaded.error().message;
+    if (!message.starts_with("faults.") || run.plan_given.empty() || options.nemesis) return loaded;
+    const int line = line_in_plan(run.plan_given, message.substr(0, message.find(' ')));
+    return invalid_argument(fmt::format("{}:{}: {}", options.plan_file, line, message));
+  }
   if (!options.nodes && (run.plan_given.empty() || !plan_says(run.plan_given, "nodes")))
     run.plan.nodes = run.system->usual_nodes().value_or(run.plan.nodes);
   return check_plan(run.plan);

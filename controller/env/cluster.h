@@ -138,6 +138,9 @@ class Cluster {
   /// Of nodes that only their own runtime can end and start; null: their agents do it.
   [[nodiscard]] virtual NodeRuntime* runtime() { return nullptr; }
 
+  /// A descriptor of the node's network namespace, open until stop(). -1: no program can be started there.
+  [[nodiscard]] virtual int network_namespace(NodeId /*node*/) const { return -1; }
+
   struct Death {
     NodeId node;
     std::string reason;  ///< which program, how it ended, and the end of its log

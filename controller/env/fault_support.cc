@@ -130,6 +130,10 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
   leave_out_impossible(fitted);
   return find_problem_of_place(
       fitted, [&](const std::string& fault, const std::string& shape) -> std::optional<std::string> {
+        if (find_fault(fault) == nullptr) {
+          if (runs_commands) return std::nullopt;
+          return "faults that system.yaml declares work only with --env local, and without --attach";
+        }
         const Status possible = check(fault, shape);
         return possible.ok() ? std::nullopt : std::optional(possible.error().message);
       });

@@ -21,7 +21,8 @@ struct FaultSupport {
   std::map<std::string, Kind, std::less<>> kinds;  ///< by the name of the fault in a plan
   /// The kinds that differ for a static or Go program, which the agent traces.
   std::map<std::string, Kind, std::less<>> traced = {};
-  bool is_traced = false;  ///< the agent that answered runs beside such a program
+  bool is_traced = false;      ///< the agent that answered runs beside such a program
+  bool runs_commands = false;  ///< the faults that a system declares as commands work here
 
   /// Makes `kinds` those of such a program. `program` is its name, for messages.
   void limit_to_traced(std::string_view program);

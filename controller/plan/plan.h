@@ -115,6 +115,9 @@ struct Plan {
 
 /// Parses YAML. `name` is the file's name for messages: "plan.yaml:7: ...".
 [[nodiscard]] Result<Plan> parse_plan(std::string_view text, std::string_view name);
+/// The same, with this folder as the system if the text names none.
+[[nodiscard]] Result<Plan> parse_plan_for(std::string_view text, std::string_view name,
+                                          std::string_view system);
 /// The YAML of a plan, every key written out; parse_plan gives the same plan again.
 [[nodiscard]] std::string print_plan(const Plan& plan);
 /// Where a setting such as "faults.events[1].when" stands in a plan's text, or what it is in. Requires:

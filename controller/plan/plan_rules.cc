@@ -9,6 +9,7 @@
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/client.h"
+#include "nemesis/faults/command.h"
 #include "nemesis/faults/partition.h"
 #include "nemesis/faults/repetition.h"
 #include "nemesis/faults/targets.h"
@@ -107,6 +108,12 @@ PlanProblem refused_request(const std::string& path, const FaultRequest& request
   return {path, fmt::format("is invalid: {}{}", error.message, suggestion)};
 }
 
+Status check_request(const FaultRequest& request, const Plan& plan) {
+  // With a shape or a magnitude, the name is more likely that of a built-in fault, misspelled.
+  const bool own = is_own_fault(plan, request.fault) && request.shape.empty() && request.figures.empty();
+  return own ? check_command_fault(request, plan.nodes) : check_fault(request, plan.nodes);
+}
+
 Problem check_load(const Plan& plan) {
   return first({
       [&] { return check_range("load.concurrency", plan.load.concurrency, 1, 1000); },
@@ -120,6 +127,7 @@ Problem check_load(const Plan& plan) {
 
 Problem check_workload(const Plan& plan) {
   if (plan.maelstrom) return find_problem_of_maelstrom(plan);
+  if (has_own_workload(plan)) return std::nullopt;
   const WorkloadKind* kind = find_workload(plan.workload.name);
   if (kind == nullptr) return check_name_known("workload.name", plan.workload.name, workload_names());
   auto problem = kind->check(plan.workload, {plan.load.open, plan.load.concurrency, plan.time_limit});
@@ -154,6 +162,7 @@ Problem check_random(const RandomFaults& random, const Plan& plan) {
                        "is empty. For a run without random faults, remove faults.random"};
   if (random.targets.empty()) return PlanProblem{"faults.random.targets", "is empty"};
   for (const std::string& kind : random.kinds) {
+    if (is_own_fault(plan, kind)) continue;
     if (Problem problem = check_name_known("faults.random.kinds", kind, fault_names())) return problem;
     if (fault_traits(kind).kind == FaultKind::kPartition && random.shapes.empty())
       return PlanProblem{"faults.random.shapes", "is empty, but kinds includes partition"};
@@ -203,7 +212,7 @@ Problem check_event(const FaultEvent& event, std::size_t number, const Plan& pla
     request = at_node(std::move(request), NodeId(1));  // any will do
     soonest = event.at + event.trigger->after;
   }
-  Status status = check_fault(request, plan.nodes);
+  Status status = check_request(request, plan);
   if (!status.ok()) return refused_request(path, request, status.error());
   if (event.at < Duration()) return PlanProblem{path + ".at", "is negative"};
   if (event.length < kFaultLengthMin) {
@@ -234,7 +243,7 @@ Problem check_standing(const Plan& plan) {
           fmt::format("is {}, but no client runs before the load. Move the fault to faults.events",
                       request.target)};
     }
-    if (const Status status = check_fault(request, plan.nodes); !status.ok())
+    if (const Status status = check_request(request, plan); !status.ok())
       return refused_request(path, request, status.error());
   }
   return std::nullopt;

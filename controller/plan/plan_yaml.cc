@@ -66,7 +66,7 @@ void read_workload(const YamlNode& node, const std::string& path, WorkloadPlan& 
   if (const WorkloadKind* kind = find_workload(workload.name)) {
     kind->read(options, workload);
     problem = options.finish();
-  } else {
+  } else if (options.finish()) {  // A bare name may be that of the system's own workload.
     const std::vector<std::string_view> names = workload_names();
     problem = OptionProblem{path + ".name",
                             fmt::format("is '{}'; allowed: {}{}", terminal_text(workload.name),
@@ -298,8 +298,9 @@ Plan read_plan(const YamlNode& root) {
 }
 
 /// Fills in what follows from the written settings, and checks the whole plan.
-Plan complete_plan(const YamlNode& root) {
+Plan complete_plan(const YamlNode& root, std::string_view system) {
   Plan plan = read_plan(root);
+  if (plan.system.folder.empty()) plan.system.folder = system;
   const auto written = [&](std::string_view path) { return find_in_yaml(root, path).found; };
   if (plan.maelstrom && written("workload")) {
     throw PlanError{
@@ -331,10 +332,14 @@ YamlPlace find_in_plan(std::string_view text, std::string_view path) {
 namespace ordeal {
 
 Result<Plan> parse_plan(std::string_view text, std::string_view name) {
+  return parse_plan_for(text, name, "");
+}
+
+Result<Plan> parse_plan_for(std::string_view text, std::string_view name, std::string_view system) {
   const Result<YamlNode> root = load_yaml(text, name);
   if (!root.ok()) return root.error();
   try {
-    return plan_yaml::complete_plan(*root);
+    return plan_yaml::complete_plan(*root, system);
   } catch (const plan_yaml::PlanError& error) {
     return invalid_argument(fmt::format("{}:{}: {}", name, error.line, error.message));
   }

@@ -1,6 +1,8 @@
 #include "controller/plan/system_kind.h"
 
 #include "common/check.h"
+#include "nemesis/faults/traits.h"
+#include "workloads/catalog.h"
 
 namespace ordeal {
 namespace {
@@ -95,6 +97,23 @@ constexpr SystemKind kMaelstromKind = {
 };
 
 }  // namespace
+
+bool is_declarable_name(std::string_view name) {
+  constexpr std::size_t kDeclaredNameMax = 32;
+  return !name.empty() && name.size() <= kDeclaredNameMax && 'a' <= name.front() && name.front() <= 'z' &&
+         name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string_view::npos &&
+         name != "none" && name != "null";
+}
+
+bool is_own_fault(const Plan& plan, std::string_view name) {
+  return system_kind(plan).has_folder && fault_traits(name).kind == FaultKind::kUnknown &&
+         is_declarable_name(name);
+}
+
+bool has_own_workload(const Plan& plan) {
+  const std::string& name = plan.workload.name;
+  return system_kind(plan).has_folder && find_workload(name) == nullptr && is_declarable_name(name);
+}
 
 const SystemKind& system_kind(const Plan& plan) {
   if (plan.maelstrom) return kMaelstromKind;

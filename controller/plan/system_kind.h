@@ -10,6 +10,8 @@
 
 namespace ordeal {
 
+inline constexpr std::uint32_t kPlanNodesMax = 25;
+
 struct SystemKind {
   /// Only for choosing the SystemUnderTest (controller/systems/catalog.cc).
   enum class Id : std::uint8_t { kBuiltin, kExternal, kMaelstrom };
@@ -41,11 +43,17 @@ struct SystemKind {
   bool takes_extra_requests = true;
   /// Its nodes speak Maelstrom's protocol, so it runs in the environment `pipes`, and nothing else does.
   bool runs_on_pipes = false;
-  std::uint32_t nodes_max = 9;
+  std::uint32_t nodes_max = kPlanNodesMax;
   /// How long it is left alone between the heal and the final reads. Null: the run loop decides.
   Duration (*wait_before_final_reads)(const Plan& plan) = nullptr;
 };
 
 [[nodiscard]] const SystemKind& system_kind(const Plan& plan);
+
+/// Whether system.yaml may give a fault or a workload this name, if no built-in one has it.
+[[nodiscard]] bool is_declarable_name(std::string_view name);
+/// Whether the name is left to the plan's system. Whether that declares it shows only when it is loaded.
+[[nodiscard]] bool is_own_fault(const Plan& plan, std::string_view name);
+[[nodiscard]] bool has_own_workload(const Plan& plan);
 
 }  // namespace ordeal

@@ -1,6 +1,7 @@
 #include "controller/run/fault_runner.h"
 
 #include "nemesis/faults/catalog.h"
+#include "nemesis/faults/command.h"
 #include "nemesis/faults/describe.h"
 
 #include <fmt/format.h>
@@ -153,8 +154,8 @@ void FaultRunner::try_waiting(MonotonicTime now, const ClusterView& cluster, Run
     // A node that has started is up, though the removal of its kill is not over yet.
     seen.down = down(waiting.due.trigger == NodeEventKind::kNodeStarted);
     const Fault* policy = find_fault(waiting.due.request.fault);
-    ORDEAL_CHECK(policy != nullptr);
-    auto spec = policy->choose(waiting.due.request, seen, rng_);
+    auto spec = policy != nullptr ? policy->choose(waiting.due.request, seen, rng_)
+                                  : choose_command_fault(waiting.due.request, seen, rng_);
     if (spec.ok()) {
       apply(waiting.due, std::move(spec).value(), now, output);
     } else if (now >= waiting.give_up || spec.error().code != ErrorCode::kUnavailable) {
@@ -229,6 +230,11 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
     if (declined) ++counts_.skipped;
     output.notes.push_back(
         fmt::format("{}: {}: {}", declined ? "declined" : "not verified", fault.text, result.reason));
+    if (result.stays_active && !stopped_) {
+      fault.stage = Stage::kInForce;
+      fault.deadline = now + fault.due.length;
+      return;
+    }
     remove(id, fault, now, output);  // What was declined may have begun.
     return;
   }

@@ -107,7 +107,9 @@ std::unique_ptr<Checker> make_recovery_checker(const Plan& plan) {
   if (policy_may_starve_clients(plan)) limits.recovery_seconds = kLongerThanAnyRunSeconds;
   // Clients that miss a node may miss the only one that takes writes. Locks and scripts make some kinds wait.
   const bool reach_all = !plan.client.sticky || plan.load.concurrency >= plan.nodes;
-  limits.each_kind = reach_all && !uses_locks(plan) && plan.workload.name != "script";
+  // An operation of a system's own workload may be refused for good, as a booking is when all is sold.
+  limits.each_kind =
+      reach_all && !has_own_workload(plan) && !uses_locks(plan) && plan.workload.name != "script";
   return make_availability_checker(limits);
 }
 
@@ -125,12 +127,13 @@ std::unique_ptr<Client> make_program_client(ProcessId process, const Plan& plan)
   options.home = NodeId(1 + client % plan.nodes);
   options.sticky = plan.client.sticky;
   options.operation_timeout = plan.client.operation_timeout;
-  options.key_prefix = plan.system.key_prefix;
+  options.verbatim = has_own_workload(plan);
+  if (!options.verbatim) options.key_prefix = plan.system.key_prefix;
   options.retry = plan.client.retry;
   options.attempt_timeout = plan.client.attempt_timeout;
   // Weak guarantees may hold only for a session that keeps to its node.
-  const bool weak = plan.system.promises_other() || plan.workload.name.starts_with("causal-") ||
-                    plan.workload.name.starts_with("crdt-");
+  const bool weak = options.verbatim || plan.system.promises_other() ||
+                    plan.workload.name.starts_with("causal-") || plan.workload.name.starts_with("crdt-");
   options.retry_elsewhere = !plan.client.sticky || !weak;
   return std::make_unique<ProgramClient>(process, std::move(options));
 }

@@ -47,7 +47,8 @@ RecoveryProbes::RecoveryProbes(const Plan& plan, ClientHosting hosting, Workload
                                Recorder& recorder, Rng rng)
     : plan_(plan),
       sends_fresh_(probes_beside_load(plan, hosting)),
-      asks_kinds_(sends_fresh_ && workload.schedule() == nullptr && locks_come_free_in_time(plan)),
+      asks_kinds_(sends_fresh_ && !has_own_workload(plan) && workload.schedule() == nullptr &&
+                  locks_come_free_in_time(plan)),
       workload_(workload),
       pool_(pool),
       recorder_(recorder),

@@ -147,7 +147,7 @@ void World::put_in_force(const FaultSpec& spec) {
                           }
                         },
                         [](const CpuFault&) {}, [](const MemoryFault&) {}, [](const RequestFault&) {},
-                        [](const TransferFault&) {}, [](const MembersFault&) {}},
+                        [](const CommandFault&) {}, [](const TransferFault&) {}, [](const MembersFault&) {}},
              spec);
 }
 
@@ -189,7 +189,8 @@ void World::take_away(const FaultSpec& spec) {
                           }
                         },
                         [](const CpuFault&) {}, [](const MemoryFault&) {}, [](const RequestFault&) {},
-                        [](const TransferFault&) {}, [&](const MembersFault&) { ask_for_members(); }},
+                        [](const CommandFault&) {}, [](const TransferFault&) {},
+                        [&](const MembersFault&) { ask_for_members(); }},
              spec);
 }
 
@@ -222,9 +223,9 @@ bool World::in_force(const FaultSpec& spec) const {
                      return place(id).node->disk_health() == disk_health(id);
                    });
                  },
-                 // Settings::read refuses plans with these three.
+                 // Settings::read refuses plans with these four.
                  [](const CpuFault&) { return false; }, [](const MemoryFault&) { return false; },
-                 [](const RequestFault&) { return false; },
+                 [](const RequestFault&) { return false; }, [](const CommandFault&) { return false; },
                  // What no leader has agreed to yet waits, and is not asked about here.
                  [](const TransferFault&) { return true; }, [](const MembersFault&) { return true; }},
       spec);

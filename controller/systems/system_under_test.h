@@ -48,6 +48,12 @@ struct Connection {
   ClientPrograms::Options holder_programs = {};  ///< for start_holders
   /// Optional. Called before the run loop begins, with the instant from which the history counts.
   std::function<void(MonotonicTime)> on_start = {};
+  /// Makes the workload if it is the system's own. Empty: it is a built-in one.
+  std::function<std::unique_ptr<Workload>()> own_workload = {};
+  /// Optional. Asked after the load: why the system's own workload leaves the run vacuous, if it does.
+  std::function<std::optional<std::string>()> workload_shortfall = {};
+  /// Optional. Adds the system's own faults to those of the environment.
+  std::function<FaultInjectorFactory(FaultInjectorFactory)> add_own_faults = {};
 };
 
 /// Every `plan` is the one that the system was loaded for, or a copy with another seed.
@@ -99,6 +105,11 @@ class SystemUnderTest {
   /// reports that through `note`.
   [[nodiscard]] virtual Result<Connection> connect(Plan& plan, const RunFolders& folders, Cluster& cluster,
                                                    const Note& note) const = 0;
+  /// The checker that the system brings for the plan's workload, or null. It runs after close_work_folder.
+  [[nodiscard]] virtual std::unique_ptr<Checker> own_checker(const Plan& /*plan*/,
+                                                             const RunFolders& /*folders*/) const {
+    return nullptr;
+  }
   /// Copies logs that stopping the cluster would remove.
   virtual void keep_logs(const Plan& /*plan*/, const RunFolders& /*folders*/,
                          const Cluster& /*cluster*/) const {}

@@ -99,6 +99,7 @@ struct Describe {
   std::string operator()(const RequestFault& fault) const {
     return fmt::format("requests to {}: {}% reset", names(fault.nodes), fault.share);
   }
+  std::string operator()(const CommandFault& fault) const { return fault.name + " " + names(fault.nodes); }
   std::string operator()(const TransferFault& fault) const {
     return "transfer to " + node_name(fault.target);
   }

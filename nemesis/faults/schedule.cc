@@ -1,6 +1,7 @@
 #include "nemesis/faults/schedule.h"
 
 #include "nemesis/faults/catalog.h"
+#include "nemesis/faults/command.h"
 #include "nemesis/faults/repetition.h"
 
 #include <algorithm>
@@ -22,10 +23,23 @@ Duration between(Duration low, Duration high, Rng& rng) {
   return Duration(rng.between(low.ns(), high.ns()));
 }
 
+std::vector<FaultRequest> fitting_commands(const RandomFaults& random, const std::string& kind,
+                                           std::uint32_t nodes) {
+  if (const auto own = random.own_targets.find(kind); own != random.own_targets.end())
+    return {FaultRequest{kind, "", own->second}};
+  std::vector<FaultRequest> requests;
+  for (const std::string& target : random.targets) {
+    FaultRequest request{kind, "", target};
+    if (check_command_fault(request, nodes).ok()) requests.push_back(std::move(request));
+  }
+  return requests;
+}
+
 }  // namespace
 
 std::vector<FaultRequest> fitting_requests(const RandomFaults& random, std::string_view kind,
                                            std::uint32_t nodes) {
+  if (find_fault(kind) == nullptr) return fitting_commands(random, std::string(kind), nodes);
   std::vector<std::string> shapes = random.shapes;
   if (const FaultKind drawn = fault_traits(kind).kind; drawn != FaultKind::kPartition) {
     const auto known = shapes_drawn(drawn);

@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,12 +31,14 @@ struct RandomFaults {
   Duration duration_max = seconds(4);
   /// Kinds and shapes that cannot run where this plan does. Set before a real run, never by a plan's text.
   std::vector<std::pair<std::string, std::string>> left_out = {};
+  /// The target that a system gives a fault of its own, in place of `targets`. Set when the system is loaded.
+  std::map<std::string, std::string> own_targets = {};
 
   friend bool operator==(const RandomFaults&, const RandomFaults&) = default;
 };
 
 /// What can be drawn of one kind in a cluster of that size: every shape with every target that fits it, as
-/// often as the lists weigh it. Empty: nothing fits. Requires: there is such a kind.
+/// often as the lists weigh it. Empty: nothing fits. A kind that is not built in is a command fault.
 [[nodiscard]] std::vector<FaultRequest> fitting_requests(const RandomFaults& random, std::string_view kind,
                                                          std::uint32_t nodes);
 

@@ -28,6 +28,9 @@ class LocalCluster : public Cluster {
   [[nodiscard]] const std::string& token() const override { return token_; }
   [[nodiscard]] std::vector<PlacedClient> clients() const override;
   [[nodiscard]] std::vector<std::string> notes() const override { return notes_; }
+  [[nodiscard]] int network_namespace(NodeId node) const override {
+    return members_.at(node.value() - 1).network_namespace.get();
+  }
   [[nodiscard]] std::vector<Death> deaths() override;
   [[nodiscard]] std::vector<std::string> logs() const override { return logs_; }
   std::vector<std::string> stop() override;

@@ -118,6 +118,7 @@ struct BodiesOf {
   Result<Bodies> operator()(const RequestFault& fault) const {
     return same_for(fault.nodes, json::object{{"kind", "requests"}, {"share_percent", fault.share}});
   }
+  Result<Bodies> operator()(const CommandFault& fault) const { return no_mechanism(fault.name); }
   Result<Bodies> operator()(const TransferFault&) const { return no_mechanism("transfer"); }
   Result<Bodies> operator()(const MembersFault&) const { return no_mechanism("members"); }
 

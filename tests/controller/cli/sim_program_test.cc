@@ -111,7 +111,7 @@ TEST(SimProgram, RefusesPlansAndNumbersThatMakeNoSense) {
   const TemporaryDirectory directory;
   expect_refused({
       {{"--plan", directory.path() + "/none.yaml"}, "cannot read plan"},
-      {{"--plan", directory.write("bad.yaml", "version: 1\nnodes: 0\n")}, "nodes is 0; allowed: 1 to 9"},
+      {{"--plan", directory.write("bad.yaml", "version: 1\nnodes: 0\n")}, "nodes is 0; allowed: 1 to 25"},
       {{"--plan", directory.write("flag.yaml", "version: 1\nnode: {heartbeat: 5s}\n"), "--seeds", "1..4"},
        "heartbeat"},
       {{"--seeds", "1..4", "--jobs", "257"}, "--jobs: is '257'; allowed: a whole number, 0 to 256"},

@@ -253,8 +253,8 @@ INSTANTIATE_TEST_SUITE_P(
 INSTANTIATE_TEST_SUITE_P(
     Ranges, PlanErrors,
     ::testing::Values(
-        Refused{"version: 1\nnodes: 0", "plan.yaml:2: nodes is 0; allowed: 1 to 9"},
-        Refused{"version: 1\n\nnodes: 10", "plan.yaml:3: nodes is 10; allowed: 1 to 9"},
+        Refused{"version: 1\nnodes: 0", "plan.yaml:2: nodes is 0; allowed: 1 to 25"},
+        Refused{"version: 1\n\nnodes: 26", "plan.yaml:3: nodes is 26; allowed: 1 to 25"},
         Refused{"version: 1\ntime_limit: 999ms", "plan.yaml:2: time_limit is 999ms; allowed: 1s to 24h"},
         Refused{"version: 1\nworkload:\n  keys: 0", "plan.yaml:3: workload.keys is 0; allowed: 1 to 1024"},
         Refused{"version: 1\nload:\n  concurrency: 1001",
@@ -508,7 +508,7 @@ TEST(Plan, CheckHoldsFlagsToTheSameRules) {
 
 TEST(Plan, DefaultPlanFitsClustersOfOtherSizes) {
   Plan plan = default_plan();
-  for (plan.nodes = 2; plan.nodes <= 9; ++plan.nodes) EXPECT_TRUE(check_plan(plan).ok()) << plan.nodes;
+  for (plan.nodes = 2; plan.nodes <= 25; ++plan.nodes) EXPECT_TRUE(check_plan(plan).ok()) << plan.nodes;
   plan.nodes = 1;
   EXPECT_THAT(check_plan(plan).error().message, HasSubstr("has partition, but no combination of its shapes"));
 }

@@ -102,8 +102,8 @@ TEST(SystemDescription, FirstValueOfAnOptionIsTheDefault) {
 
 TEST(SystemDescription, ErrorsSayTheLineAndWhatIsAllowed) {
   EXPECT_THAT(error_of(with("colour: red")), AllOf(StartsWith("system.yaml:7: "), HasSubstr("colour")));
-  EXPECT_THAT(error_of(with("nodes: 12")),
-              AllOf(StartsWith("system.yaml:7: "), HasSubstr("allowed: 1 to 9")));
+  EXPECT_THAT(error_of(with("nodes: 26")),
+              AllOf(StartsWith("system.yaml:7: "), HasSubstr("allowed: 1 to 25")));
   EXPECT_THAT(error_of(with("lists: {all: {between: \",\"}}")),
               AllOf(StartsWith("system.yaml:7: "), HasSubstr("lacks 'each'")));
   EXPECT_THAT(error_of(replaced(kSmall, "--port", "\"{{prot}}\"")),
