@@ -1,10 +1,16 @@
 add_test(NAME docs_links_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py)
 set_tests_properties(docs_links_test PROPERTIES LABELS unit TIMEOUT 60)
 
-add_test(NAME docs_examples_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py)
+add_test(NAME docs_examples_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py Examples)
 set_tests_properties(docs_examples_test PROPERTIES
   ENVIRONMENT "ORDEAL=$<TARGET_FILE:ordeal>;ORDEAL_VERIFY=$<TARGET_FILE:ordeal-verify>" LABELS sim TIMEOUT 300)
 add_dependencies(tests_sim ordeal ordeal-verify)
+
+if(ORDEAL_ROCKSDB)
+  add_test(NAME docs_real_runs_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py RealRuns)
+  set_tests_properties(docs_real_runs_test PROPERTIES
+    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS long TIMEOUT 300 RUN_SERIAL TRUE)
+endif()
 
 add_test(NAME docs_reference_test
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_reference.py --check --ordeal $<TARGET_FILE:ordeal>)

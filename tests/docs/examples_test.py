@@ -1,8 +1,10 @@
-"""The manual's deterministic examples print what their pages show.
+"""The manual's examples print what their pages show.
 
 An example is a line that starts with "$ " in a `console` block, and the output below it. In that output,
 "..." stands for any text, and line breaks may differ. The examples of a page run in order in one folder.
-Other commands, such as `ordeal run`, are left out.
+
+The output of `ordeal run` varies. The class Examples gives its flags to `ordeal sim` and compares only the
+verdict. The class RealRuns runs it on real processes, and compares the summary lines without their numbers.
 
 The environment variables ORDEAL and ORDEAL_VERIFY are the paths of the programs under test.
 """
@@ -16,6 +18,8 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 DETERMINISTIC = ("sim", "check", "convert")
+FIRST_PAGES = ("README.md", "docs/getting-started.md")
+SUMMARY = ("linearizable:", "availability:", "operations:", "faults:", "verdict:", "report:")
 
 
 def examples(text):
@@ -40,6 +44,36 @@ def command_line(words):
     return None
 
 
+def execute(command, folder):
+    return subprocess.run(command, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                          encoding="utf-8")
+
+
+def summary(output, labels):
+    """The lines that start with one of the labels, with N in place of each number."""
+    return {re.sub(r"\d[\d.]*", "N", line) for line in output.splitlines() if line.startswith(labels)}
+
+
+def check_runs(test, command, labels):
+    """Gives the flags of each `./run run` example to `ordeal COMMAND`, and compares the labelled lines."""
+    for name in FIRST_PAGES:
+        text = (ROOT / name).read_text(encoding="utf-8")
+        runs = [(words, shown) for words, shown in examples(text) if words[:2] == ["./run", "run"]]
+        test.assertTrue(runs, f"{name} has no example of `./run run`")
+        for words, shown in runs:
+            with test.subTest(page=name, example=" ".join(words)), tempfile.TemporaryDirectory() as folder:
+                test.assertTrue(summary(shown, ("verdict:",)), "the example shows no verdict")
+                result = execute([os.path.abspath(os.environ["ORDEAL"]), command, *words[2:]], folder)
+                missing = summary(shown, labels) - summary(result.stdout, labels)
+                test.assertFalse(missing, result.stdout)
+                test.assertEqual(result.returncode, int("verdict: invalid" in shown), result.stdout)
+
+
+class RealRuns(unittest.TestCase):
+    def test_runs_end_as_shown(self):
+        check_runs(self, "run", SUMMARY)
+
+
 class Examples(unittest.TestCase):
     def check_page(self, name):
         executed = 0
@@ -53,8 +87,7 @@ class Examples(unittest.TestCase):
                 elif last and words[0] == "cat":
                     printed = pathlib.Path(folder, words[1]).read_text(encoding="utf-8")
                 elif command := command_line(words):
-                    last = subprocess.run(command, cwd=folder, stdout=subprocess.PIPE,
-                                          stderr=subprocess.STDOUT, encoding="utf-8")
+                    last = execute(command, folder)
                     printed = last.stdout
                     self.assertIn(last.returncode, (0, 1), f"{where}\n{printed}")
                     executed += 1
@@ -70,6 +103,17 @@ class Examples(unittest.TestCase):
 
     def test_getting_started(self):
         self.check_page("docs/getting-started.md")
+
+    def test_runs_get_the_shown_verdict_in_the_simulator(self):
+        check_runs(self, "sim", ("verdict:",))
+
+    def test_commands_in_the_text_exist(self):
+        text = "".join((ROOT / name).read_text(encoding="utf-8") for name in FIRST_PAGES)
+        commands = set(re.findall(r"`\./run ([a-z]+)", text))
+        self.assertIn("doctor", commands)
+        usage = execute([os.path.abspath(os.environ["ORDEAL"]), "--help"], ROOT).stdout
+        for command in commands:
+            self.assertRegex(usage, rf"(?m)^ +{command} ")
 
     def test_simulator_guide(self):
         self.check_page("docs/guides/simulator.md")
