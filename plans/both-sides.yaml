@@ -1,5 +1,5 @@
-# Writes on both sides of a partition. Run it as it is, and with `--protocol raft`: the line "writes accepted during partitions" shows
-# what each gives up.
+# Writes on both sides of a partition. Run it as it is, and then with `--protocol raft`. The line "writes accepted
+# during partitions" shows the trade-off that each protocol makes.
 version: 1
 name: both-sides
 protocol: crdt

@@ -1,5 +1,5 @@
-# Six faults at once: delay, loss and a narrow line on one link, a partition elsewhere, a wrong clock on a third node and
-# a slow disk on a fourth. Each is probed with the others in force.
+# Six faults at once. One link has delay, loss and a bandwidth limit, and another is partitioned. A third node has clock
+# skew, and a fourth has a slow disk. Ordeal verifies each fault while the others are active.
 version: 1
 name: composed
 time_limit: 14s

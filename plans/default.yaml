@@ -1,5 +1,5 @@
-# The campaign of `./run` without arguments: partitions, kills and pauses for a minute, drawn from the seed, and leaders more
-# often than their share. docs/formats/plan.md says what each setting means.
+# Random partitions, kills and pauses for one minute. This is the plan of `./run` without arguments. The faults target
+# the leader more often than other nodes. docs/formats/plan.md explains each setting.
 version: 1
 name: default
 protocol: raft

@@ -1,8 +1,9 @@
-# For teaching: why Multi-Paxos needs one proposer that the others leave alone.
+# Shows why Multi-Paxos needs a single distinguished proposer.
 #
-# As soon as a first command is chosen two of the three nodes both want to lead. Each prepares a higher ballot when it hears of the other's, and so
-# deposes it before it has proposed anything. The report shows the ballots rise, the leaders change many times a second and nobody being served:
-# the run ends invalid. With `duel: false` the same cluster serves everybody, because a node that hears of a higher ballot backs off.
+# Once the first command is chosen, two of the three nodes compete for leadership. Each prepares a higher ballot when it
+# sees the other's, and pre-empts it before it can propose anything. The report shows rising ballots, many leader
+# changes a second and no successful requests. The run is invalid. With `duel: false` the same cluster serves all
+# clients, because a pre-empted node backs off.
 version: 1
 name: duel
 protocol: multipaxos

@@ -1,5 +1,5 @@
-# For systems that take seconds to agree on another primary: whoever leads is cut off, killed or paused until another does.
-#   ordeal run --system postgresql --plan failover
+# Isolates, kills or pauses the leader until another node takes over. Use it for systems that need several seconds to
+# fail over, as in `ordeal run --system postgresql --plan failover`.
 version: 1
 name: failover
 nodes: 3

@@ -1,5 +1,5 @@
-# Gray failures, one after the other: every health check passes while clients suffer. The calm in between tells the
-# report what latency is usual.
+# A series of gray failures, in which every health check passes while clients suffer. The fault-free periods between
+# them give the report its baseline latency.
 version: 1
 name: gray
 nodes: 3

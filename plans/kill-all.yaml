@@ -1,5 +1,5 @@
-# All nodes are killed at once under load, twenty times. What was acknowledged must be there after each restart. This shows recovery
-# from a crash of the processes, not durability: the page cache survives them.
+# Kills all nodes at once under load, twenty times. Every acknowledged write must survive each restart. This tests crash
+# recovery but not durability, because the page cache survives a kill.
 version: 1
 name: kill-all
 time_limit: 125s

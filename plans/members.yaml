@@ -1,4 +1,4 @@
-# Leadership and membership change under load, as when an operator replaces machines.
+# Leadership transfers and membership changes under load, as when an operator replaces machines.
 version: 1
 name: members
 time_limit: 12s

@@ -1,4 +1,4 @@
-# Nothing but partitions, in every shape.
+# Only partitions, in every shape.
 version: 1
 name: partition
 time_limit: 60s

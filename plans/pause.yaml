@@ -1,5 +1,5 @@
-# Nothing but pauses, a majority among them: a paused leader does not know that it was deposed, and answers what is still in its
-# sockets when it goes on.
+# Only pauses, including of a majority. A paused leader does not know that it was replaced. When it resumes, it answers
+# the requests that are still in its sockets.
 version: 1
 name: pause
 time_limit: 60s

@@ -1,4 +1,4 @@
-# Ten seconds of everything, to see whether the machine and the build can run a campaign at all.
+# A ten-second smoke test of the machine and the build.
 version: 1
 name: quick
 time_limit: 10s

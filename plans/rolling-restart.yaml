@@ -1,4 +1,4 @@
-# What an upgrade does: each node in turn is stopped cleanly, and the next one two seconds after it is back.
+# A rolling restart, as in an upgrade. Each node in turn is stopped cleanly, two seconds after the previous one is back.
 version: 1
 name: rolling-restart
 time_limit: 30s

@@ -46,7 +46,7 @@ class Runner {
     for (const int signal : {SIGCHLD, SIGTERM, SIGINT}) sigaddset(&signals_, signal);
     sigprocmask(SIG_BLOCK, &signals_, nullptr);
     if (!task_.user.empty() && !(user_ = find_user(task_.user)))
-      return refuse("unknown user " + task_.user + " on this node");
+      return refuse("the user " + task_.user + " does not exist on this node");
     if (const std::string problem = prepare(); !problem.empty()) return refuse(problem);
     const bool first = !task_.started_note.empty() && access(task_.started_note.c_str(), F_OK) != 0;
     if (first && !take_steps(task_.before_first_start)) return end_all(kExitStepFailed);

@@ -1,4 +1,5 @@
-# tokens.yaml without the tokens. Every request is answered, and the session guarantees fail: invalid.
+# The same as tokens.yaml, without session tokens. Every request is answered, but the session guarantees are violated.
+# The run is invalid.
 version: 1
 name: no-tokens
 protocol: crdt

@@ -1,5 +1,5 @@
-# For `ordeal sim`: one set is kept at 100 elements by an hour of adds and removes, under faults. The finding `replicas` says how many
-# entries a node held at most.
+# An hour of adds and removes on a set of about 100 elements, under faults. Run it with `ordeal sim`. The `replicas`
+# finding reports the most entries that any node held.
 version: 1
 name: set-hour
 protocol: crdt

@@ -1,4 +1,5 @@
-# Clients ask another node each time, across partitions. With their tokens they are refused rather than shown the past: valid.
+# Clients switch nodes on every request, across partitions. Their session tokens make a lagging node refuse the request
+# instead of returning stale data. The run is valid.
 version: 1
 name: tokens
 protocol: crdt

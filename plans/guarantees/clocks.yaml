@@ -1,4 +1,4 @@
-# Wall clocks jump by 30 s. For any `--protocol`, and also for `--workload lock`.
+# Makes wall clocks jump by 30 s. It works with any `--protocol`, and with `--workload lock`.
 version: 1
 name: clocks
 nodes: 5

@@ -1,4 +1,5 @@
-# Nodes are paused and killed, and then all lose power. For any `--protocol`, and also for `--workload lock`.
+# Pauses and kills nodes, and then cuts the power of all of them. It works with any `--protocol`, and with `--workload
+# lock`.
 version: 1
 name: crash
 nodes: 5

@@ -1,4 +1,4 @@
-# Only two of five nodes are left. For any `--protocol`, and also for `--workload lock`.
+# Leaves only two of five nodes running. It works with any `--protocol`, and with `--workload lock`.
 version: 1
 name: minority
 nodes: 5

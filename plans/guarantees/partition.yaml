@@ -1,4 +1,4 @@
-# The network is cut between the nodes, in two ways. For any `--protocol`, and also for `--workload lock`.
+# Partitions the nodes in two different ways. It works with any `--protocol`, and with `--workload lock`.
 version: 1
 name: partition
 nodes: 5

@@ -1,5 +1,6 @@
-# The pause of pause.yaml, with a lease in a replicated log; also with `--protocol multipaxos`. No two clients ever hold the lock, and an update is lost all the same.
-# With `--fencing majority` the resource refuses the first holder's write.
+# The same as pause.yaml, with a lease in a replicated log. It also works with `--protocol multipaxos`. Two clients
+# never hold the lock at once, but an update is still lost. With `--fencing majority` the resource rejects the first
+# holder's write.
 version: 1
 name: lease
 protocol: raft

@@ -1,5 +1,6 @@
-# A holder checks its lease, and is paused before it writes. The lock expires, another client updates the value, and the first writes over that.
-# With `--fencing majority` the resource refuses the first holder's write.
+# A lock holder is paused after it checks its lease and before it writes. The lock expires, another client updates the
+# value, and the first holder overwrites that update. With `--fencing majority` the resource rejects the first holder's
+# write.
 version: 1
 name: pause
 protocol: redlock

@@ -1,7 +1,9 @@
-# The first holder gets its lock from n1, n2 and n3 alone, and is slow, though well within its lease.
-# n3 has not synced the lock when it loses power, and n3, n4 and n5 grant it to a second client.
-# The first is paused before its read: a fenced read is synced, and would save the lock, which is in the same log.
-# It wakes and writes while the second is between read and write. With `--fencing majority` the resource refuses one of them.
+# A lock server loses an unsynced lock in a power loss.
+#
+# The first holder gets its lock from only n1, n2 and n3. It is slow, but stays well within its lease. n3 loses power
+# before it has synced the lock, and then n3, n4 and n5 grant the lock to a second client. The first holder is paused
+# before its read, because a fenced read syncs the log and would save the lock. It resumes and writes between the second
+# client's read and write. With `--fencing majority` the resource rejects one of them.
 version: 1
 name: power-loss
 protocol: redlock

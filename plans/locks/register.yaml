@@ -1,4 +1,5 @@
-# A register on top of the lock. Paused holders write late, and the register is not linearizable; with `--fencing majority` it is.
+# A register protected by the lock. Paused holders write late, so the register is not linearizable. With `--fencing
+# majority` it is.
 version: 1
 name: register
 protocol: redlock

@@ -1,6 +1,8 @@
-# The first holder gets its lock from n1, n2 and n3 alone, and is slow, though well within its lease.
-# n3 keeps locks in memory and restarts, and n3, n4 and n5 grant it to a second client.
-# With `--fencing majority` the resource refuses the first holder's write.
+# A lock server forgets a lock when it restarts.
+#
+# The first holder gets its lock from only n1, n2 and n3. It is slow, but stays well within its lease. n3 keeps locks in
+# memory and restarts, and then n3, n4 and n5 grant the lock to a second client. With `--fencing majority` the resource
+# rejects the first holder's write.
 version: 1
 name: restart
 protocol: redlock

@@ -1,7 +1,7 @@
-# Brings out C1: a node goes on under its old name after a restart, and tells others of updates before they are on its disk.
+# Reproduces C1: a restarted node reuses its actor id, and sends updates before they are durable.
 #
-# A node with a slow disk is killed in the midst of its writes. What the others had heard of and it had not yet written it makes a second time,
-# with other values, and the others take them for known.
+# A node with a slow disk is killed while it writes. After the restart it reuses the ids of updates that it had sent but
+# not stored. The other nodes treat the new updates as duplicates.
 version: 1
 name: C1
 protocol: crdt

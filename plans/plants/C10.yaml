@@ -1,6 +1,6 @@
-# Brings out C10: a register that keeps what was written at the same time keeps what came last instead.
+# Reproduces C10: a multi-value register keeps only the last of several concurrent writes.
 #
-# Both sides of a partition write the same keys. After it each has what the other wrote.
+# Both sides of a partition write the same keys. After the heal, each side has only the other side's values.
 version: 1
 name: C10
 protocol: crdt

@@ -1,6 +1,7 @@
-# Brings out C11: removing an element also removes additions that the remover had not seen.
+# Reproduces C11: removing an element also removes additions that the remover had not seen.
 #
-# One side of a partition adds an element again that the other removes. After it the one that hears of the removal last has lost it.
+# One side of a partition adds an element again while the other side removes it. After the heal, the side that receives
+# the removal last loses the element.
 version: 1
 name: C11
 protocol: crdt

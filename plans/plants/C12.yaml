@@ -1,6 +1,6 @@
-# Brings out C12: the comparison of what two nodes have leaves some actors out.
+# Reproduces C12: the comparison of two version vectors skips some actors.
 #
-# Some of what a node missed while it was down is never sent again.
+# Some updates that a node missed while it was down are never resent.
 version: 1
 name: C12
 protocol: crdt

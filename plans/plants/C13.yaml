@@ -1,6 +1,7 @@
-# Brings out C13: a node does not look at what a client has seen elsewhere.
+# Reproduces C13: a node ignores the client's session token.
 #
-# Clients ask another node each time, while some nodes are cut off for a while: a client does not find what it has just written.
+# Clients switch nodes on every request while some nodes are partitioned away. A client then fails to read its own
+# write.
 version: 1
 name: C13
 protocol: crdt

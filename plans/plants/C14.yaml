@@ -1,6 +1,7 @@
-# Brings out C14: an update is shown before those that it depends on.
+# Reproduces C14: an update becomes visible before its causal dependencies.
 #
-# Two links from n1 are slow. n2 shows a write from a quick link, made by somebody who had read one of n1 that is still on its way.
+# Two links from n1 are slow. A client reads a write of n1 and then writes at another node. n2 shows the second write
+# while the first is still in flight.
 version: 1
 name: C14
 protocol: crdt
@@ -11,6 +12,6 @@ client: {operation_timeout: 1s, sticky: true}
 faults:
   events:
     - {at: 1s, for: 6s, fault: packets, shape: delay, target: "n1>n2,n1>n3", delay: 500ms}
-node: {heartbeat: 1s}  # or others would soon pass on what is late
+node: {heartbeat: 1s}  # otherwise other nodes would soon relay the delayed updates
 plants: [C14]
 expect: {faults: 1}

@@ -1,7 +1,7 @@
-# Brings out C2: merging two states keeps what only one has, also when the other has seen and removed it.
+# Reproduces C2: merging two states keeps an element that one of them has removed.
 #
-# Each node keeps only twenty updates, so that a node that was down for two seconds gets the whole state. What the others have removed
-# meanwhile stays with it.
+# Each node retains only twenty updates, so a node that was down for two seconds receives the full state. It keeps the
+# elements that the others removed in the meantime.
 version: 1
 name: C2
 protocol: crdt

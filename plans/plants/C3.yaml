@@ -1,6 +1,7 @@
-# Brings out C3: the version vector is raised over a hole.
+# Reproduces C3: the version vector advances over a gap.
 #
-# Two nodes are down for a second. The first update that arrives afterwards makes those before it count as seen, and nobody sends them again.
+# Two nodes are down for a second. The first update that arrives afterwards marks the missed ones as seen, so nobody
+# resends them.
 version: 1
 name: C3
 protocol: crdt

@@ -1,6 +1,7 @@
-# Brings out C4: an update takes effect although the one before it has not come.
+# Reproduces C4: an update is applied although its predecessor has not arrived.
 #
-# Two nodes are down for a second. The first update afterwards replaces a sum that is still to come, which then stays beside it.
+# Two nodes are down for a second. The first update afterwards replaces a sum that has not arrived yet. When that sum
+# arrives, both are kept.
 version: 1
 name: C4
 protocol: crdt

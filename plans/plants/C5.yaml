@@ -1,6 +1,6 @@
-# Brings out C5: an update that comes twice adds to a counter twice.
+# Reproduces C5: a duplicated update is added to a counter twice.
 #
-# After each restart several nodes send what somebody lacks.
+# After each restart, several nodes resend the same missing updates.
 version: 1
 name: C5
 protocol: crdt

@@ -1,6 +1,6 @@
-# Brings out C6: of two writes with the same stamp each node keeps the one that it had.
+# Reproduces C6: when two writes have the same timestamp, each node keeps the one that it saw first.
 #
-# Many clients write few keys, so that two nodes do it within the same millisecond.
+# Many clients write to few keys, so two nodes write the same key within one millisecond.
 version: 1
 name: C6
 protocol: crdt

@@ -1,6 +1,7 @@
-# Brings out C7: the last writer is told by wall clocks alone.
+# Reproduces C7: last-writer-wins compares only wall-clock times.
 #
-# The clocks of some nodes are half a minute ahead. What the others write over a value of theirs is acknowledged, and lost.
+# The clocks of some nodes are 30 s ahead. When another node overwrites one of their values, the write is acknowledged
+# and then lost.
 version: 1
 name: C7
 protocol: crdt

@@ -1,6 +1,7 @@
-# Brings out C8: the logical clock begins at the wall clock again after a restart.
+# Reproduces C8: the logical clock is reset to the wall clock after a restart.
 #
-# The clock of a node that is cut off goes back by half a minute, and it restarts. What it then writes over values that it has is older than they are.
+# The clock of an isolated node jumps back by 30 s, and the node restarts. Its new writes then have older timestamps
+# than the values that they overwrite.
 version: 1
 name: C8
 protocol: crdt

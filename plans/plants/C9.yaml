@@ -1,6 +1,7 @@
-# Brings out C9: what remembers a deletion is dropped after a while, not when every node has seen it.
+# Reproduces C9: tombstones are dropped before every node has seen them.
 #
-# Half of the nodes are cut off for five seconds. Those that deleted a value have forgotten it when an older write arrives from the other side.
+# Half of the nodes are partitioned away for five seconds. The nodes that deleted a value have dropped its tombstone
+# when an older write arrives from the other side.
 version: 1
 name: C9
 protocol: crdt

@@ -1,7 +1,7 @@
-# Brings out K1: a transaction that is refused keeps what it did before the step that was not ok.
+# Reproduces K1: a refused transaction keeps the effects of its earlier steps.
 #
-# A transfer first gives to one account and then takes from the other, which refuses when there is too little. With the bug the
-# gift stays, and the accounts hold more than they ever got. No fault is needed: the seventh transfer or so is refused.
+# A transfer first credits one account and then debits the other, which fails if the balance is too low. With the bug
+# the credit stays, so the total grows. No fault is needed, because about the seventh transfer is refused.
 version: 1
 name: K1
 time_limit: 30s

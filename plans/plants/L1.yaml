@@ -1,4 +1,6 @@
-# A client is paused between the grants and its look at the clock, and wakes while another holds the lock.
+# Reproduces L1: the client does not subtract the acquisition time from the lock's validity.
+#
+# A client is paused after the grants and before it reads its clock. It resumes while another client holds the lock.
 version: 1
 name: L1
 protocol: redlock

@@ -1,4 +1,6 @@
-# Two waiting clients are granted n1 and n2 in turn. Then one of them gets n3, and the other n4 and n5.
+# Reproduces L10: a waiting client counts the grants of its earlier attempts.
+#
+# Two waiting clients are granted n1 and n2 in turn. Then one of them gets n3, and the other gets n4 and n5.
 version: 1
 name: L10
 protocol: redlock

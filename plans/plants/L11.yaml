@@ -1,4 +1,7 @@
-# Servers grant the lock and their replies are lost. Unless it is released everywhere, nobody gets it for a whole ttl.
+# Reproduces L11: a failed attempt is released only at the servers whose grant arrived.
+#
+# Servers grant the lock, but their replies are lost. Unless the client releases it everywhere, nobody can get it for a
+# whole ttl.
 version: 1
 name: L11
 protocol: redlock

@@ -1,4 +1,6 @@
-# A holder wakes after its lease and releases the lock, which is another's by then.
+# Reproduces L2: a release deletes the lock even if another client owns it.
+#
+# A holder resumes after its lease has expired, and releases a lock that now belongs to another client.
 version: 1
 name: L2
 protocol: redlock

@@ -1,4 +1,6 @@
-# A client reaches two of five servers and takes them for all, while another gets the other three.
+# Reproduces L3: the client needs only a majority of the servers that answered.
+#
+# One client reaches two of five servers and takes the lock, while another gets it from the other three.
 version: 1
 name: L3
 protocol: redlock

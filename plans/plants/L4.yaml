@@ -1,4 +1,6 @@
-# ../locks/restart.yaml with servers that sync, and should remember.
+# Reproduces L4: a server forgets its locks when it restarts.
+#
+# This is ../locks/restart.yaml with servers that sync their locks, and so should remember them.
 version: 1
 name: L4
 protocol: redlock

@@ -1,4 +1,6 @@
-# ../locks/clock-jump.yaml with servers that should go by their monotonic clock.
+# Reproduces L5: locks expire by the wall clock.
+#
+# This is ../locks/clock-jump.yaml with servers that should use their monotonic clock.
 version: 1
 name: L5
 protocol: redlock

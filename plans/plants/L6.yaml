@@ -1,4 +1,6 @@
-# A holder wakes after its lease and extends the lock, which is another's by then.
+# Reproduces L6: a failed extension is reported as a success.
+#
+# A holder resumes after its lease has expired, and extends a lock that now belongs to another client.
 version: 1
 name: L6
 protocol: redlock

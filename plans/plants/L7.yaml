@@ -1,4 +1,7 @@
-# A holder wakes after its lease, finds the lock free and extends it, although others have held it since.
+# Reproduces L7: an extension recreates an expired lock.
+#
+# A holder resumes after its lease has expired. It finds the lock free and extends it, although other clients have held
+# it since.
 version: 1
 name: L7
 protocol: redlock

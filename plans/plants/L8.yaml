@@ -1,4 +1,7 @@
-# Tries that fail raise the counters of n1 and n2 alone. Tokens follow them, and fall back when the two are gone.
+# Reproduces L8: the fencing token is not written back to the servers.
+#
+# Failed attempts raise the counters of only n1 and n2. Tokens follow those counters, and go backwards when the two
+# nodes are down.
 version: 1
 name: L8
 protocol: redlock

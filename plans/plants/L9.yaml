@@ -1,4 +1,6 @@
-# ../locks/pause.yaml with fencing, which should refuse the late write.
+# Reproduces L9: the resource checks the token and writes the value in separate requests.
+#
+# This is ../locks/pause.yaml with fencing, which should reject the late write.
 version: 1
 name: L9
 protocol: redlock

@@ -1,8 +1,9 @@
-# Brings out P11: so many promises are enough to lead as are left when a quorum has accepted.
+# Reproduces P11: the phase 1 quorum is too small to intersect every phase 2 quorum.
 #
-# Three of five choose a value, so that with the bug two are enough to lead. Two followers are cut off: one of them gets the promise of the
-# other and leads, without a quorum to choose anything. When the cut heals its ballot is the highest, and nobody has told it what
-# was chosen meanwhile: it proposes its clients' commands in slots that the others executed seconds ago.
+# Three of five nodes choose a value, and with the bug two can elect a leader. Two followers are partitioned away, and
+# one becomes a leader with the other's promise. It cannot choose anything yet. After the heal it has the highest
+# ballot, but does not know what was chosen in the meantime. It proposes commands in slots that the others have already
+# executed.
 version: 1
 name: P11
 protocol: multipaxos

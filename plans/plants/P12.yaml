@@ -1,8 +1,8 @@
-# Brings out P12: a new leader takes slots that an acceptor has cut from its log for free.
+# Reproduces P12: a new leader treats compacted slots as empty.
 #
-# As P7, but the logs are short: when the two nodes that were cut off come back, what they lack is no longer in the others' logs, only in
-# their state. One of the two that leads first is told from which slot on the others still have something. With the bug it takes what is
-# before that for free, proposes there and answers clients, until the snapshot that it needs arrives and takes their writes away.
+# This is like P7.yaml, but with short logs. When the two lagging nodes return, the others have compacted the slots that
+# they lack. If one of the two becomes the leader, it learns where the others' logs begin. With the bug it proposes in
+# the slots before that point and answers clients. Those writes are lost when its snapshot arrives.
 version: 1
 name: P12
 protocol: multipaxos

@@ -1,7 +1,7 @@
-# Brings out P15: a proposer that is pre-empted prepares again at once, without backing off.
+# Reproduces P15: a pre-empted proposer prepares again at once, without backing off.
 #
-# A follower is cut off, and with the bug prepares ever higher ballots without asking anybody. When it is back the highest of them
-# deposes the leader, which prepares a higher one, which deposes the follower, and so on.
+# A follower is isolated, and with the bug it prepares ever higher ballots. After the heal it pre-empts the leader. The
+# leader prepares a higher ballot and pre-empts the follower, and so on.
 version: 1
 name: P15
 protocol: multipaxos

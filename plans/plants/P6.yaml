@@ -1,8 +1,8 @@
-# Brings out P6: a ballot has no node in it, so that two proposers can hold the same one.
+# Reproduces P6: ballots do not include a node id, so two proposers can use the same one.
 #
-# Leaders die one after the other, and the time after which somebody else wants to lead is so short that often two nodes do at once. Both
-# prepare the same ballot. Without the bug the acceptors promise it to the higher of the two nodes; with it they take a prepare of the other for
-# a repetition. Both lead, and the same slot has two values.
+# Leaders are killed one after another. The election timeout is so short that two nodes often prepare the same ballot at
+# once. Without the bug, acceptors promise it to the node with the higher id. With the bug, they treat the second
+# prepare as a duplicate. Both nodes lead, and one slot gets two values.
 version: 1
 name: P6
 protocol: multipaxos
@@ -31,6 +31,6 @@ faults:
 node:
   election-timeout: 100ms
   heartbeat: 20ms
-sim: {delay: [4ms, 10ms]}  # messages that cross
+sim: {delay: [4ms, 10ms]}  # so that the two prepares cross in flight
 plants: [P6]
 expect: {operations: 1000, faults: 5}

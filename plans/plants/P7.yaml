@@ -1,9 +1,14 @@
-# Brings out P7: a promise leaves out the slots that are already chosen.
+# Reproduces P7: a promise omits the slots that are already chosen.
 #
-# Each round: (1) two nodes are cut off while the others choose hundreds of slots. (2) The leader is killed while the cut is still
-# there: the two that are left are no majority. (3) The cut heals before the leader is back. Any of the four may lead, since phase 1
-# brings it what it lacks. With the bug it does not: when one of the two that were cut off is first, it takes all of those slots for
-# free, proposes other commands in them, and the others agree to what they executed long ago.
+# Each round has three steps.
+#
+# 1. Two nodes are partitioned away while the others choose hundreds of slots.
+# 2. The leader is killed during the partition. The two remaining nodes are not a majority.
+# 3. The partition heals before the leader is back. Any of the four may lead, because phase 1 supplies its missing
+#    slots.
+#
+# With the bug, phase 1 does not supply them. A lagging leader treats those slots as empty and proposes other commands,
+# and the others accept them for slots that they have already executed.
 version: 1
 name: P7
 protocol: multipaxos

@@ -1,9 +1,14 @@
-# Brings out R12: votes are given without comparing logs.
+# Reproduces R12: nodes vote without comparing logs.
 #
-# Each round: (1) two nodes are cut off while the others commit writes; without pre-vote they stand again and again and raise
-# their term. (2) The leader is killed while the cut is still there: the two that are left are no majority. (3) The cut heals
-# before the leader is back. Of four nodes two have all that was committed and two lack seconds of it, with the higher terms: one
-# of these is likely to be the first whom a majority hears. With the bug it wins, and what was acknowledged meanwhile is gone.
+# Each round has three steps.
+#
+# 1. Two nodes are partitioned away while the others commit writes. Without pre-vote, the two keep raising their term.
+# 2. The leader is killed during the partition. The two remaining nodes are not a majority.
+# 3. The partition heals before the leader is back. Two nodes have every committed entry, and two lack seconds of them
+#    but have higher terms.
+#
+# One of the lagging nodes is likely to reach a majority first. With the bug it wins, and the acknowledged writes are
+# lost.
 version: 1
 name: R12
 time_limit: 30s

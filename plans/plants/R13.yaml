@@ -1,9 +1,12 @@
-# Brings out R13: in a joint phase a majority of all voters together decides, not one of each half.
+# Reproduces R13: joint consensus uses one majority of all voters.
 #
-# While the cut parts n1, n3 from n2, n4, n5 the leader n1 is asked to remove n4 and n5: it and n3 have the joint members, and that is no
-# majority. Then n1 is joined with n2 instead: the change is committed and completed there, and n3 never hears of it. To n3 the
-# phase is still joint. With the bug n3, n4 and n5 elect it, a majority of all five; without, two of n1, n2, n3 are needed too. From
-# there two logs go on and clients of both sides are answered; after the heal the nodes may refuse each other's log and serve nobody.
+# A partition separates n1 and n3 from n2, n4 and n5. The leader n1 is asked to remove n4 and n5. The joint
+# configuration reaches only n1 and n3, which is not a majority. Then n1 is connected to n2 instead, and they complete
+# the change without n3, which stays in the joint configuration.
+#
+# With the bug, n3, n4 and n5 elect n3 as a majority of all five. Without it, n3 also needs two of n1, n2 and n3. The
+# two logs then diverge, and both sides serve clients. After the heal, the nodes may reject each other's logs and serve
+# nobody.
 version: 1
 name: R13
 time_limit: 24s

@@ -1,8 +1,9 @@
-# Brings out R15: a node that installs a snapshot keeps the members that the log before it names.
+# Reproduces R15: a node that installs a snapshot keeps its old membership.
 #
-# While n5 is down the members become n1, n2 and n5, and the log is cut beyond that change, so that n5 comes back by a snapshot. Then
-# n1, n2 are cut off from the rest. They are a majority of the three and go on. With the bug n5 takes all five for members, and
-# is elected by n3 and n4, which were removed and do not know it: two leaders serve the clients on their sides.
+# While n5 is down, the members become n1, n2 and n5. The log is compacted past that change, so n5 catches up from a
+# snapshot. Then n1 and n2 are partitioned from the rest, and continue as a majority of three. With the bug, n5 still
+# counts five members. It is elected by n3 and n4, which do not know that they were removed. Two leaders then serve
+# clients.
 version: 1
 name: R15
 time_limit: 30s

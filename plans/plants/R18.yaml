@@ -1,14 +1,18 @@
-# Brings out R18: the table of client sessions is left out of snapshots.
+# Reproduces R18: snapshots omit the session table.
 #
-# Each round: (1) a follower is cut off until the others have compacted their logs beyond it. (2) Another follower is paused with
-# requests of its clients passed on to the leader: they are committed, but nobody tells the clients, which wait for attempt_timeout.
-# (3) The cut heals: the first follower is restored from a snapshot that holds the effects of those requests, and with the bug
-# not the sessions that sent them. (4) The clients try again elsewhere, with the same session and sequence. Every node but the
-# restored one knows that it has done that already; the restored one does it again, and a value that was overwritten
-# seconds ago comes back: for whoever reads there, and for all when, in every second round, the leader is killed and the
-# restored node is elected. Keys are retired soon: on most of them nobody writes any more when the value comes back, so that it is
-# still there for the final reads. Mostly writes from many clients without a rate: each pause catches as many of
-# them under way as it can.
+# Each round has four steps.
+#
+# 1. A follower is isolated until the others have compacted the entries that it needs.
+# 2. Another follower is paused after it forwards requests to the leader. They commit, but the clients get no reply and
+#    wait for attempt_timeout.
+# 3. The partition heals, and the first follower installs a snapshot. It has the effects of those requests, but with the
+#    bug not their sessions.
+# 4. The clients retry with the same session and sequence number. Only the restored node applies the requests again, so
+#    an overwritten value comes back.
+#
+# Clients that read at the restored node see that value. In every second round the leader is killed, and everyone sees
+# it if the restored node is elected. Keys are retired early, so the value usually survives until the final reads. Many
+# clients write without a rate limit, so that each pause catches many requests in flight.
 version: 1
 name: R18
 time_limit: 30s

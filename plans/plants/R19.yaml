@@ -1,9 +1,9 @@
-# Brings out R19: a leader that steps down reports success for proposals that are in its log although they are not committed.
+# Reproduces R19: a leader that steps down reports success for uncommitted proposals.
 #
-# The leader is cut off with requests of its sticky clients in flight. After an election timeout without a majority it steps down
-# and, with the bug, acknowledges them; nobody else has them. The clients wait longer than that. Nearly all operations are
-# compare-and-sets with unique values: two that succeed from the same value cannot both be true, so that a lost one cannot hide
-# behind a later write.
+# The leader is isolated while requests of its sticky clients are in flight. After an election timeout it steps down.
+# With the bug it acknowledges those requests, although no other node has them. The clients' timeout is long enough to
+# receive that reply. Nearly all operations are compare-and-sets with unique values. Two of those cannot succeed from
+# the same value, so a later write cannot hide a lost one.
 version: 1
 name: R19
 time_limit: 30s

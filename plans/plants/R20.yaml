@@ -1,8 +1,8 @@
-# Brings out R20: what was sent counts as replicated before it is acknowledged.
+# Reproduces R20: the leader counts an entry as replicated once it is sent.
 #
-# The leader is cut off while its sticky clients still reach it. Every append that it sends into the cut counts at once, so that it
-# commits and acknowledges alone what nobody else has, until it steps down; the others elect a leader and never hear of it.
-# Mostly compare-and-sets with unique values: two that succeed from the same value cannot both be true.
+# The leader is isolated, but its sticky clients still reach it. Until it steps down, it commits and acknowledges
+# entries that no other node has. The others elect a leader that never sees them. Most operations are compare-and-sets
+# with unique values, and two of those cannot succeed from the same value.
 version: 1
 name: R20
 time_limit: 30s

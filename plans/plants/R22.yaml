@@ -1,8 +1,8 @@
-# Brings out R22: half of an even number of voters is a quorum.
+# Reproduces R22: exactly half of the voters counts as a quorum.
 #
-# Four nodes are parted two and two, again and again, with sticky clients on both sides. Each half takes itself for a quorum: the half with the
-# old leader goes on, the other elects a leader of its own, and both acknowledge writes to the same few keys. Without the
-# bug neither half does anything until the cut heals.
+# Four nodes are repeatedly partitioned two and two, with sticky clients on both sides. With the bug, one half keeps the
+# old leader and the other elects a new one. Both acknowledge writes to the same few keys. Without the bug, neither half
+# makes progress until the partition heals.
 version: 1
 name: R22
 nodes: 4

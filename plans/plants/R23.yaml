@@ -1,8 +1,8 @@
-# Brings out R23: a follower passes a request on once more after it was executed.
+# Reproduces R23: a follower forwards a request again after it was executed.
 #
-# Sticky clients at all five nodes, four of them followers that pass requests on to the leader, without sessions: nothing else keeps a
-# write from being done twice. The second time it brings back a value that was overwritten meanwhile. Pauses and cuts of
-# followers leave requests on the way for whom the answer comes late.
+# Sticky clients use all five nodes, so four followers forward requests to the leader. Sessions are off, so nothing else
+# stops a write from being applied twice. The second copy restores a value that has since been overwritten. Pauses and
+# partitions of followers delay the replies to forwarded requests.
 version: 1
 name: R23
 time_limit: 30s

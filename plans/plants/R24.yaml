@@ -1,7 +1,7 @@
-# Brings out R24: a pre-vote is refused while a leader is known, be it gone or the one that asks, and a leader is never forgotten.
+# Reproduces R24: a node never forgets a leader, and refuses pre-votes while it knows one.
 #
-# The leader is killed. Everybody goes on knowing it, so that nobody is given a pre-vote, and the cluster serves nobody any more, also when
-# the old leader is back: no final read is answered. Without the bug another leader serves within two seconds.
+# The leader is killed. With the bug no node grants a pre-vote, even after the old leader is back, so no final read is
+# answered. Without the bug, a new leader serves within two seconds.
 version: 1
 name: R24
 time_limit: 20s

@@ -1,9 +1,9 @@
-# Brings out R5: a leader answers reads from its own state without asking anybody.
+# Reproduces R5: a leader answers reads from its local state.
 #
-# The leader is cut off from its followers while its sticky clients still reach it. Without check-quorum it goes on believing that it
-# leads for as long as the cut lasts; the others elect a new leader within two seconds and accept writes. With the bug the
-# clients of the old leader read what was overwritten; without it their reads wait for a round that never comes. Few keys and
-# short time-outs: those clients come back often, to keys that the other side is writing.
+# The leader is partitioned from its followers, but its sticky clients still reach it. Without check-quorum it acts as
+# the leader for the whole partition. The others elect a new leader within two seconds and accept writes. With the bug,
+# the old leader's clients read stale values. Without it, their reads wait for a quorum and time out. Few keys and short
+# timeouts make those clients often read keys that the other side is writing.
 version: 1
 name: R5
 time_limit: 30s

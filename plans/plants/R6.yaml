@@ -1,9 +1,9 @@
-# Brings out R6: a new leader serves reads before it has committed an entry of its own term.
+# Reproduces R6: a new leader serves reads before it has committed an entry of its own term.
 #
-# Each round the leader is cut off one way, while many clients write at full speed. When it is the one that still hears, it commits and
-# acknowledges what was on its way to the others, and cannot tell them any more that it is committed. They elect one of themselves,
-# whose log has those entries and whose commit index is before them. With the bug a read that arrives in the millisecond until its
-# first own entry is committed sees the state before them. Which way the cut goes is drawn, and so is whether such a read arrives.
+# In each round the leader gets a one-way partition while many clients write at full speed. If it can still receive, it
+# commits and acknowledges the entries in flight, but cannot tell the followers. They elect a leader that has those
+# entries and an older commit index. With the bug, a read that arrives in the millisecond before that leader's first
+# commit sees stale state. The direction of the partition is random, and so is the arrival of such a read.
 version: 1
 name: R6
 time_limit: 30s

@@ -1,9 +1,9 @@
-# Brings out R8: a leader keeps its lease while it hands leadership over.
+# Reproduces R8: a leader keeps its lease during a leadership transfer.
 #
-# Each round: n1 leads, and is cut off one way. When it is the one that is heard and hears nothing, it hands leadership to n2, whose
-# election it does not hear of. The others elect n2 at once, without waiting for the lease to run out, and a client writes there. With the bug
-# n1 answers reads by its lease for almost an election timeout more. Which way the cut goes is drawn; the other way n1 cannot
-# hand over.
+# In each round the leader n1 gets a one-way partition. If it can send but not receive, it transfers leadership to n2
+# and never learns of the election. The others elect n2 without waiting for the lease to expire, and a client writes
+# there. With the bug, n1 serves reads from its lease for almost another election timeout. The direction of the
+# partition is random. In the other direction, n1 cannot transfer leadership.
 version: 1
 name: R8
 time_limit: 30s

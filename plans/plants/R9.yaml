@@ -1,8 +1,8 @@
-# Brings out R9: a lease is measured on the wall clock.
+# Reproduces R9: the leader's lease is measured on the wall clock.
 #
-# n1 leads and is cut off, and before its lease has run out its wall clock jumps back by half a minute. By that clock the lease lasts until then, and
-# without check-quorum it goes on as a leader. The others elect one of themselves and clients write there; reads at n1 are answered with the value
-# before. Without the bug the lease ends by the clock that never jumps, and those reads wait for a round that never comes.
+# The leader n1 is isolated. Before its lease expires, its wall clock jumps back by 30 s, which extends the lease by as
+# much. Without check-quorum it stays the leader. The others elect a new leader and accept writes, while n1 serves stale
+# reads. Without the bug the lease expires by the monotonic clock, and those reads time out.
 version: 1
 name: R9
 time_limit: 30s

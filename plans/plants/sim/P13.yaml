@@ -1,9 +1,9 @@
-# Brings out P13, in the simulator: a change of members is in force at once, not a window later.
+# Reproduces P13 in the simulator: a membership change takes effect at once, not one window later.
 #
-# n1 leads and is asked to remove the two others. The moment that this is chosen it is cut off, before it can tell them. With the bug it is
-# the only voter from the next slot on, and chooses and answers alone. The others have accepted the change and do not know that it is
-# chosen: they elect one of themselves as the voters that they were, which proposes other commands in the slots behind it. Without the bug
-# n1 needs one of them for as many slots as its window has.
+# The leader n1 is asked to remove the two other nodes. It is isolated as soon as the change is chosen, before it can
+# tell them. With the bug it is the only voter from the next slot on, so it chooses values and answers alone. The others
+# have accepted the change but do not know that it is chosen. They elect a leader under the old membership, which
+# proposes other commands in the following slots. Without the bug, n1 needs one of them for a whole window of slots.
 version: 1
 name: P13
 protocol: multipaxos

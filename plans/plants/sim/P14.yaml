@@ -1,9 +1,8 @@
-# Brings out P14, in the simulator: a new leader answers reads from what it has executed, not from the highest slot that its quorum had
-# accepted.
+# Reproduces P14 in the simulator: a new leader serves reads before it has executed the slots that its quorum accepted.
 #
-# Each round the leader is cut off one way. When it is the one that still hears, it takes what was on its way for chosen and answers its clients, and
-# cannot tell the others. They elect one of themselves, which proposes those values again. Disks are slow: until it has a quorum for them, with
-# the bug, it answers reads with what was before. Which way the cut goes is drawn.
+# In each round the leader gets a one-way partition in a random direction. If it can still receive, it chooses the
+# values in flight and answers its clients, but cannot tell the others. They elect a leader, which proposes those values
+# again. Slow disks delay its quorum, and with the bug it serves stale reads until then.
 version: 1
 name: P14
 protocol: multipaxos

@@ -1,8 +1,12 @@
-# Brings out P2, in the simulator: phase 1 takes the first value that it hears for a slot, not the one of the highest ballot.
+# Reproduces P2 in the simulator: phase 1 adopts the first value that it receives for a slot, not the one with the
+# highest ballot.
 #
-# (1) n1 leads, is cut off and accepts "apple", which nobody else hears of. (2) The others elect one of themselves, which has "pear" or "fig"
-# accepted by the third node in the same slot, and is cut off before it can say that this is chosen. (3) n1 is back. When it leads next, it
-# has heard of "apple" first, and of the other, by a higher ballot, from the third node. With the bug it proposes "apple".
+# 1. The leader n1 is isolated and accepts "apple", which no other node sees.
+# 2. The others elect a leader. It gets "pear" or "fig" chosen in the same slot, and is isolated before it can announce
+#    that.
+# 3. n1 returns and leads again. It sees its own "apple" first, and then the third node's value with a higher ballot.
+#
+# With the bug, n1 proposes "apple".
 version: 1
 name: P2
 protocol: multipaxos

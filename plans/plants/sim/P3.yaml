@@ -1,8 +1,13 @@
-# Brings out P3, in the simulator: an accept is compared with the ballot that was accepted last, not with the one that was promised.
+# Reproduces P3 in the simulator: an acceptor compares an accept with the last accepted ballot, not with the promised
+# one.
 #
-# n1 leads, and its clock stands still: it never notices that it is alone. (1) It is cut off and proposes "apple"; that message is kept until
-# the cut is over. (2) The others elect one of themselves. (3) n1 can talk to n3 again, and to n2 not. With the bug n3 accepts "apple",
-# although it has promised the ballot of n2, and n1 takes it for chosen. (4) n2 proposes "pear" in the same slot.
+# The clock of the leader n1 is frozen, so it never notices that it is isolated.
+#
+# 1. n1 is isolated and proposes "apple". The message is held until the partition heals.
+# 2. The others elect n2.
+# 3. n1 can reach n3 again, but not n2. With the bug, n3 accepts "apple" despite its promise to n2, and n1 considers it
+#    chosen.
+# 4. n2 proposes "pear" in the same slot.
 version: 1
 name: P3
 protocol: multipaxos

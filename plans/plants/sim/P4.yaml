@@ -1,9 +1,14 @@
-# Brings out P4, in the simulator: accepting does not raise the promise, so that an older accept is taken after a newer one.
+# Reproduces P4 in the simulator: accepting does not raise the promise, so an older accept can follow a newer one.
 #
-# Each round: (1) n1 leads and is cut off; half of what it sends waits for the end of the cut. (2) The others prepare a new ballot, which n3 does
-# not hear of: it is cut off for that moment. (3) The new leader's values reach n3, which accepts them. (4) The cut around n1 ends, and its
-# accepts for the same slots arrive. Without the bug n3 turns them down. With it n3 puts them in the place of values that the new leader counts
-# at that moment; n5 is down, so that n3 is one of three.
+# Each round has four steps.
+#
+# 1. The leader n1 is isolated. Half of its messages are held until the partition heals.
+# 2. The others prepare a new ballot. n3 is briefly isolated and misses it.
+# 3. n3 accepts the new leader's values.
+# 4. The partition around n1 heals, and its accepts for the same slots arrive.
+#
+# Without the bug, n3 rejects them. With the bug, n3 overwrites values that the new leader is counting. n5 is down, so
+# every quorum of the new leader needs n3.
 version: 1
 name: P4
 protocol: multipaxos

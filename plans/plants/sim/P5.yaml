@@ -1,8 +1,13 @@
-# Brings out P5, in the simulator: promises and acceptances are counted without looking for which ballot they are.
+# Reproduces P5 in the simulator: a proposer counts promises and acceptances without checking their ballot.
 #
-# Each round: (1) n1 leads, and the disk of n2 gets so slow that its answers are late by up to a second. (2) n1 and n3 lose power, and with it
-# the end of their logs. (3) n1 leads again, by a higher ballot, and proposes other commands in those slots; n3 dies. (4) The answers of n2 to the
-# lower ballot arrive. With the bug n1 counts them, and takes for chosen what is on its own disk alone.
+# Each round has four steps.
+#
+# 1. n1 leads, and the slow disk of n2 delays its replies by up to a second.
+# 2. n1 and n3 lose power, and with it the tail of their logs.
+# 3. n1 leads again with a higher ballot, and proposes other commands in those slots. n3 is killed.
+# 4. The replies of n2 to the lower ballot arrive.
+#
+# With the bug, n1 counts those replies, and considers values chosen that are only on its own disk.
 version: 1
 name: P5
 protocol: multipaxos

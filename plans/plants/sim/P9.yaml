@@ -1,8 +1,8 @@
-# Brings out P9, in the simulator: a gap between the values that phase 1 found is not filled.
+# Reproduces P9 in the simulator: a new leader does not fill the gaps between the values that phase 1 found.
 #
-# One message in five is lost, so that of the last slots of a leader that dies the others have some and not others. The next leader passes over
-# what nobody of them has, and with the bug proposes nothing there: whatever is behind the gap is never executed, and nobody is served until
-# the next leader dies.
+# One message in five is lost, so the followers have only some of a killed leader's last slots. With the bug, the next
+# leader proposes nothing in the slots that nobody has. No later slot is executed, so no client is served until that
+# leader is killed too.
 version: 1
 name: P9
 protocol: multipaxos

@@ -1,11 +1,17 @@
-# Brings out R14, in the simulator: a leader accepts a change of members before an entry of its own term is committed, and makes a change by one
-# voter in one step. After Ongaro's message to raft-dev of 2015.
+# Reproduces R14 in the simulator: a leader changes one voter in a single step, before it has committed an entry of its
+# own term.
 #
-# The voters are n1 to n4. The cut parts n1, n5 from the others and n1 is asked to take n5 back: that is in their two logs, and is no majority
-# of the five. n2 or n3 is elected with the vote of n4, from which the second cut parts the two at that very moment, before any entry of the
-# new term can reach it. Asked to remove n1, the leader should refuse: it has committed nothing in its term. With the bug n2 and n3
-# are a majority of n2, n3, n4 and go on, and when n1, n5 and n4 can talk again they are a majority of the five: two clusters. In the runs in
-# which n4 is elected nothing comes of it. On real nodes a cut cannot come between a vote and the first entry.
+# The scenario follows Ongaro's 2015 message to raft-dev. The voters are n1 to n4.
+#
+# 1. n1 and n5 are partitioned from the others, and n1 is asked to add n5. The change reaches only those two, which are
+#    not a majority of five.
+# 2. n2 or n3 is elected with the vote of n4. A second partition isolates n4 before any entry of the new term reaches
+#    it.
+# 3. The new leader is asked to remove n1. It should refuse, because it has committed nothing in its term.
+#
+# With the bug, n2 and n3 continue as a majority of n2, n3 and n4. When n1, n4 and n5 can communicate again, they are a
+# majority of five, so there are two clusters. Runs in which n4 is elected do not show the bug. On real nodes, a
+# partition cannot be timed between a vote and the first entry.
 version: 1
 name: R14
 time_limit: 24s

@@ -1,9 +1,9 @@
-# Brings out R7, in the simulator: a lease counts from when the answers arrive, not from when the round was sent.
+# Reproduces R7 in the simulator: a lease starts when the replies arrive, not when the heartbeats were sent.
 #
-# Each round: n1 leads, and what it sends and hears is late by up to a quarter of a second. Then it is cut off one way. When it is the one that is
-# not heard, answers to its last heartbeats still arrive, and with the bug each of them begins a new lease, while the others count
-# from those heartbeats. They elect one of themselves, a client writes there, and n1 answers reads with the value before. Which way the cut
-# goes is drawn.
+# In each round, the messages to and from the leader n1 are delayed by up to 250 ms. Then n1 gets a one-way partition in
+# a random direction. If it can receive but not send, the replies to its last heartbeats still arrive. With the bug each
+# of them starts a new lease, while the followers count from the heartbeats. They elect a new leader and accept a write,
+# and n1 serves stale reads.
 version: 1
 name: R7
 time_limit: 30s

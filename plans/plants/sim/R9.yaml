@@ -1,8 +1,7 @@
-# Brings out R9, in the simulator: a lease is measured on the wall clock.
+# Reproduces R9 in the simulator: the leader's lease is measured on the wall clock.
 #
-# n1 leads and is cut off, and its wall clock jumps back by half a minute. Its lease, by that clock, lasts until then, and without
-# check-quorum it goes on as a leader. The others elect one of themselves and a client writes there; reads at n1 are answered with the value
-# before.
+# The leader n1 is isolated, and its wall clock jumps back by 30 s, which extends its lease by as much. Without
+# check-quorum it stays the leader. The others elect a new leader and accept a write, while n1 serves stale reads.
 version: 1
 name: R9
 time_limit: 20s

@@ -123,7 +123,7 @@ TEST(Simulation, CallsANodeThatRefusesItsOwnDataByName) {
   HuntTally tally;
   tally.add(*result);
   EXPECT_EQ(tally.bad(), 1U);
-  EXPECT_THAT(tally.text(1.0), HasSubstr("node node-refused: 1 seeds"));
+  EXPECT_THAT(tally.text(1.0), HasSubstr("node node-refused: 1 seed\n"));
 }
 
 // Nothing damages messages here either, so this test gives n2 an entry that nobody wrote: what the leader
@@ -153,7 +153,7 @@ TEST(Simulation, CallsAMessageThatMakesNoSenseAViolation) {
   ASSERT_TRUE(result.ok());
   EXPECT_EQ(result->outcome, Outcome::kInvariant) << result->why;
   EXPECT_EQ(result->kind, "sound-messages");
-  EXPECT_THAT(result->why, HasSubstr("n2: entries up to "));
+  EXPECT_THAT(result->why, HasSubstr("n2: rejected entries up to "));
 }
 
 // The leader itself cannot be handed leadership, and nobody can be removed when nobody would be left: the
