@@ -43,7 +43,7 @@ Error unknown_format(std::string_view head) {
   std::vector<std::string_view> names;
   for (const FormatInfo& info : list_formats()) names.push_back(info.name);
   return invalid_argument(fmt::format(
-      "looks like no history format that is known; say which it is: {}. It begins with '{}'",
+      "is not in a known history format. Choose one with --format: {}. It begins with '{}'",
       fmt::join(names, ", "), terminal_text(head.substr(0, std::min(head.find('\n'), kHeadQuoted)))));
 }
 
@@ -161,8 +161,8 @@ class HistoryLoader {
   /// A text that is taken for another format has strange errors.
   [[nodiscard]] Error malformed(const Error& error) const {
     if (named_) return error;
-    return {error.code,
-            fmt::format("{} (read as {}; --format names another)", error.message, to_text(loaded_.format))};
+    return {error.code, fmt::format("{} (read as {}; use --format to choose another format)", error.message,
+                                    to_text(loaded_.format))};
   }
 
   /// What a byte of text comes to while it is read, as measured.
@@ -192,7 +192,7 @@ class HistoryLoader {
     if (Status parsed = parse_text(); !parsed.ok()) return parsed;
     if (unfinished_)
       loaded_.notes.emplace_back(
-          "the last line has no newline at its end, as when the writer was killed: dropped");
+          "dropped the last line because it does not end with a newline. The writer may have been killed");
     return {};
   }
 
@@ -240,11 +240,10 @@ class HistoryLoader {
   }
 
   [[nodiscard]] Status too_large() const {
-    return Error{
-        ErrorCode::kResourceExhausted,
-        fmt::format("takes more than {} bytes; raise the memory limit, which `ordeal check` takes as "
-                    "--memory in MiB, or split the history by key",
-                    memory_max_)};
+    return Error{ErrorCode::kResourceExhausted,
+                 fmt::format("needs more than {} bytes of memory. Raise the memory limit "
+                             "(`ordeal check --memory MIB`), or split the history by key",
+                             memory_max_)};
   }
 
   const bool check_names_;
@@ -283,7 +282,7 @@ Result<LoadedHistory> load_folder(const std::string& path, HistoryLoader loader,
     if (!read.ok()) return read.error();
   }
   if (parts.empty())
-    return invalid_argument(fmt::format("{}: the folder has no file of the format {}", path, format));
+    return invalid_argument(fmt::format("{}: the folder has no file in the format {}", path, format));
   std::vector<NamedBytes> files;
   for (std::size_t i = 0; i < parts.size(); ++i) files.push_back({.name = parts[i], .bytes = texts[i]});
   Result<LoadedHistory> loaded = std::move(loader).finish_folder(files);
@@ -314,8 +313,8 @@ Status refuse_one_client(const std::string& path) {
   const std::size_t clients = count_etcd_clients(client.parent_path());
   if (clients < 2) return {};
   return invalid_argument(
-      fmt::format("{}: this is what one of {} clients did; give the folder with all of them: {}", path,
-                  clients, client.parent_path().string()));
+      fmt::format("{}: this file holds only one of {} clients. Pass the folder that holds all of them: {}",
+                  path, clients, client.parent_path().string()));
 }
 
 }  // namespace
