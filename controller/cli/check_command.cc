@@ -141,7 +141,8 @@ void add_check_options(CLI::App& command, CheckCommandOptions& options) {
   command
       .add_option("--minimise,--minimize", options.minimise,
                   "Reduce an invalid history to a minimal counterexample, and write it to FILE. This is not "
-                  "available for availability, convergence, crdt-* or kafka-*.")
+                  "available for availability, bank-transfers, convergence, crdt-*, echo, kafka-* or "
+                  "maelstrom-*.")
       ->type_name("FILE")
       ->check(not_empty());
   command.add_option("--report", options.report, "Write an HTML report to FILE.")

@@ -50,7 +50,7 @@ void add_running_flags(CLI::App& command, ExperimentOptions& options) {
   command
       .add_option("--env", options.environment,
                   "Use only this environment: sim, or one that `ordeal run --env` accepts. Default: sim and "
-                  "then local, as far as the file allows")
+                  "then local, unless the file excludes one")
       ->type_name("ENV")
       ->check(one_of(environments));
   CLI::Option* dry = command.add_flag(

@@ -108,7 +108,7 @@ struct Commands {
 
   void add_init(CLI::App& app) {
     CLI::App* command =
-        app.add_subcommand("init", "Write a small system that runs at once, as a start for your own.");
+        app.add_subcommand("init", "Create a small working system to use as a template for your own.");
     command->add_option("FOLDER", new_folder, "Create the system in this folder, which must be new or empty.")
         ->required()
         ->check(not_empty());

@@ -176,8 +176,8 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
   const bool waits = node.find("when") != nullptr;
   for (const char* key : {waits ? "when" : "at", "for", "fault"}) {
     if (node.find(key) == nullptr)
-      fail(node, fmt::format("{} lacks '{}'. An event needs at or when, for and fault, and some faults also "
-                             "need shape and target",
+      fail(node, fmt::format("{} lacks '{}'. An event needs 'fault', 'for', and 'at' or 'when'. "
+                             "Some faults also need 'shape' and 'target'",
                              path, key));
   }
   for (const char* key : {"node", "count", "after"}) {

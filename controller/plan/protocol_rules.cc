@@ -27,8 +27,7 @@ constexpr std::array<std::string_view, 18> kEnvironmentFlags = {
 
 /// Flags that a plan may set whatever the protocol is.
 constexpr std::array<CoreSetting, 4> kHostSettings = {{
-    {"on-follower", Kind::kWord, "forward", "handle a request for another node in this way",
-     "forward, redirect"},
+    {"on-follower", Kind::kWord, "forward", "choose how a follower handles requests", "forward, redirect"},
     {"request-timeout", Kind::kDuration, "5s", "wait this long for the reply to a forwarded request"},
     {"storage", Kind::kWord, "rocksdb", "store the data in this engine", "rocksdb, memory"},
     {"log-level", Kind::kWord, "info", "set the log level", "trace, debug, info, warn, error, off"},

@@ -208,8 +208,8 @@ INSTANTIATE_TEST_SUITE_P(
                 "'---' above, or check the indentation"},
         Refused{"version: 1\n? [a]\n: b", "plan.yaml:2: a key must be a single value, not a list"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, fault: kill}]}",
-                "plan.yaml:2: faults.events[0] lacks 'for'. An event needs at or when, for and fault, and "
-                "some faults also need shape and target"}));
+                "plan.yaml:2: faults.events[0] lacks 'for'. An event needs 'fault', 'for', and 'at' or "
+                "'when'. Some faults also need 'shape' and 'target'"}));
 
 INSTANTIATE_TEST_SUITE_P(
     Types, PlanErrors,
@@ -391,8 +391,8 @@ INSTANTIATE_TEST_SUITE_P(
                 "entry-committed, log-cut, log-compacted, snapshot-started, snapshot-installed, "
                 "members-changed, transfer-started, node-started, before-sync, after-sync"},
         Refused{"version: 1\nfaults:\n  events:\n    - for: 1s\n      fault: kill",
-                "plan.yaml:4: faults.events[0] lacks 'at'. An event needs at or when, for and fault, and "
-                "some faults also need shape and target"},
+                "plan.yaml:4: faults.events[0] lacks 'at'. An event needs 'fault', 'for', and 'at' or "
+                "'when'. Some faults also need 'shape' and 'target'"},
         Refused{
             "version: 1\nfaults:\n  events:\n    - at: 1s\n      for: 1s\n      fault: kill\n      count: 2",
             "plan.yaml:7: faults.events[0].count applies only to an event with 'when'. Add 'when', or remove "
