@@ -1,4 +1,4 @@
-"""Asks the store what a run wants to know: an operation in, its outcome out, each a line of JSON."""
+"""Reads each operation as a line of JSON, performs it, and prints its outcome as a line of JSON."""
 import json
 import socket
 import sys

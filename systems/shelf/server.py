@@ -1,4 +1,4 @@
-"""A small store: n1 takes the writes and copies them to the others. A line of JSON in, a line of JSON out."""
+"""A small store that speaks JSON lines. Node n1 accepts the writes and copies them to the other nodes."""
 import json
 import os
 import socket

@@ -1,4 +1,4 @@
-# The small store of docs/guides/your-own-database.md. With `--set reads=first` its bug is mended.
+# The small store of docs/guides/your-own-database.md. `--set reads=first` fixes its bug.
 version: 1
 name: shelf
 options: {reads: [nearest, first]}
