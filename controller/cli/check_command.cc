@@ -112,6 +112,7 @@ void add_check_options(CLI::App& command, CheckCommandOptions& options) {
       .add_option("--system", options.system,
                   "Run the checker program of the system in this folder on a stored run. Without this flag, "
                   "no program runs.")
+      ->type_name("FOLDER")
       ->check(not_empty())
       ->transform(find_system);
   command

@@ -58,7 +58,7 @@ Status write_starter(const fs::path& folder) {
 
 /// As a shell reads it.
 std::string folder_argument(const std::string& folder) {
-  const std::string shown = terminal_text(folder, PATH_MAX);
+  std::string shown = terminal_text(folder, PATH_MAX);
   if (shown.find_first_of(" '\"$&;|<>()*?[]{}`\\!#~") == std::string::npos) return shown;
   std::string word = "'";
   for (const char c : shown) word += c == '\'' ? std::string(R"('\'')") : std::string(1, c);

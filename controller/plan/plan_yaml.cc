@@ -6,6 +6,7 @@
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/plan.h"
 #include "controller/plan/plan_rules.h"
+#include "controller/plan/system_kind.h"
 #include "controller/plan/yaml_fields.h"
 #include "controller/plan/yaml_tree.h"
 #include "nemesis/faults/catalog.h"
@@ -300,7 +301,7 @@ Plan read_plan(const YamlNode& root) {
 /// Fills in what follows from the written settings, and checks the whole plan.
 Plan complete_plan(const YamlNode& root, std::string_view system) {
   Plan plan = read_plan(root);
-  if (plan.system.folder.empty()) plan.system.folder = system;
+  if (!system_kind(plan).has_folder) plan.system.folder = system;
   const auto written = [&](std::string_view path) { return find_in_yaml(root, path).found; };
   if (plan.maelstrom && written("workload")) {
     throw PlanError{

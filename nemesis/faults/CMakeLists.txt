@@ -2,7 +2,7 @@ ordeal_library(faults
   HEADERS catalog.h clock.h command.h cpu.h describe.h disk.h fault.h figures.h gray.h kill.h members.h packets.h partition.h pause.h power.h
           schedule.h targets.h transfer.h trigger.h
           client.h memory.h repetition.h shutdown.h traits.h
-  SOURCES catalog.cc clock.cc command.cc cpu.cc describe.cc disk.cc figures.cc gray.cc kill.cc members.cc packets.cc partition.cc pause.cc power.cc
+  SOURCES catalog.cc clock.cc cpu.cc describe.cc disk.cc figures.cc gray.cc kill.cc members.cc packets.cc partition.cc pause.cc power.cc
           schedule.cc targets.cc transfer.cc trigger.cc
-          client.cc fault.cc memory.cc repetition.cc shutdown.cc traits.cc
+          client.cc fault.cc memory.cc repetition.cc shutdown.cc traits.cc command.cc
   DEPS ordeal::common)

@@ -1,5 +1,5 @@
 ordeal_test(systems_test SOURCES client_programs_test.cc description_test.cc guide_test.cc known_answers_test.cc
-                                 system_folder_test.cc
+                                 system_folder_test.cc own_parts_test.cc
             DEPS ordeal::systems ordeal::formats ordeal::workloads ordeal::test_support)
 add_test(NAME systems_shipped_clients_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shipped_clients_test.py)
 set_tests_properties(systems_shipped_clients_test PROPERTIES LABELS unit TIMEOUT 60)
@@ -7,6 +7,7 @@ if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
   ordeal_test(systems_run_test SOURCES run_test.cc DEPS ordeal::test_support LABEL integration TIMEOUT 600 RUN_SERIAL)
   add_dependencies(systems_run_test ordeal ordeal-agent ordeal-supervisor)
   add_test(NAME systems_folders_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/folders_test.py)
-  set_tests_properties(systems_folders_test PROPERTIES
+  add_test(NAME systems_extending_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/extending_test.py)
+  set_tests_properties(systems_folders_test systems_extending_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600 RUN_SERIAL TRUE)
 endif()

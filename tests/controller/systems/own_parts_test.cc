@@ -1,0 +1,258 @@
+// A system's own faults, workloads and checkers. extending_test.py runs them on real nodes.
+
+#include "controller/systems/external/own_parts.h"
+
+#include "controller/systems/external/command_faults.h"
+#include "controller/systems/external/program_checker.h"
+#include "controller/systems/external/program_workload.h"
+#include "os/clocks.h"
+#include "tests/support/program.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+
+namespace ordeal::env {
+namespace {
+
+Result<SystemDescription> declare(const std::string& lines) {
+  return parse_system("version: 1\nname: toy\nnode: {processes: {toy: [toy]}}\nclient: [toy]\n" + lines,
+                      "system.yaml");
+}
+
+TEST(OwnParts, RefusesIncompleteOrAmbiguousDeclarations) {
+  const std::vector<std::pair<std::string, std::string>> cases = {
+      {"workloads: {seats: {generate: [a]}}", "lacks 'check'"},
+      {"workloads: {seats: {check: [a]}}", "lacks 'generate'"},
+      {"workloads: {set: {generate: [a], check: [b]}}", "is a built-in workload"},
+      {"workloads: {Seats: {generate: [a], check: [b]}}", "cannot be the name"},
+      {"workloads: {seats: {generate: [a], check: [b], model: register}}", "only for built-in"},
+      {"workloads: {seats: {generate: [a, '{{host}}'], check: [b]}}", "unknown placeholder"},
+      {"faults: {kill: {inject: [a]}}\nworkloads: [set]", "is a built-in fault"},
+      {"faults: {drain: {verify: [a]}}\nworkloads: [set]", "lacks 'inject'"},
+      {"faults: {drain: {inject: [a], verfy: [b]}}\nworkloads: [set]", "Did you mean 'verify'"},
+      {"faults: {drain: {inject: [a], target: n1}}\nworkloads: [set]", "allowed: leader"},
+  };
+  for (const auto& each : cases) {
+    const Result<SystemDescription> system = declare(each.first);
+    ASSERT_FALSE(system.ok()) << each.first;
+    EXPECT_THAT(system.error().message, testing::StartsWith("system.yaml:5: "));
+    EXPECT_THAT(system.error().message, testing::HasSubstr(each.second));
+  }
+}
+
+TEST(OwnParts, APlanUsesOnlyDeclaredFaultsAndTheirTargets) {
+  const Result<SystemDescription> system =
+      declare("workloads: [set]\nfaults: {drain: {inject: [a], target: leader}}");
+  ASSERT_TRUE(system.ok()) << system.error().message;
+  const std::string text =
+      "version: 1\nfaults: {random: {kinds: [drain]}, events: [{at: 1s, for: 1s, fault: drain}]}\n";
+  EXPECT_FALSE(parse_plan(text, "plan.yaml").ok());
+  Result<Plan> plan = parse_plan_for(text, "plan.yaml", "toy");
+  ASSERT_TRUE(plan.ok()) << plan.error().message;
+  ASSERT_TRUE(fit_own_faults(*system, *plan).ok());
+  EXPECT_EQ(plan->fault_events.at(0).request.target, "leader");
+  const std::vector<FaultRequest> drawn = fitting_requests(*plan->random_faults, "drain", 3);
+  ASSERT_EQ(drawn.size(), 1U);
+  EXPECT_EQ(drawn[0].target, "leader");
+  plan->fault_events.at(0).request.fault = "drian";
+  const Status refused = fit_own_faults(*system, *plan);
+  ASSERT_FALSE(refused.ok());
+  EXPECT_THAT(refused.error().message, testing::HasSubstr("Did you mean 'drain'"));
+}
+
+// --- Workloads ---
+
+TEST(ProgramWorkload, GivesFinalOperationsOnlyAfterTheLoadHasEnded) {
+  Result<PrintedOperations> printed = parse_printed_operations(
+      "{\"f\":\"sum\",\"final\":true}\r\n\n{\"f\":\"pay\",\"key\":3,\"value\":\"12\"}");
+  ASSERT_TRUE(printed.ok()) << printed.error().message;
+  const auto operations = std::make_shared<PrintedOperations>(*std::move(printed));
+  const std::unique_ptr<Workload> workload = make_program_workload("pay", operations);
+  Rng rng(1);
+  const Op pay = workload->next(rng, ProcessId(2)).value();
+  EXPECT_TRUE(pay == make_op(ProcessId(2), "pay", 3, "12"));
+  EXPECT_FALSE(operations->ran_out);
+  EXPECT_FALSE(workload->next(rng, ProcessId(1)).has_value());
+  EXPECT_TRUE(operations->ran_out);
+  EXPECT_FALSE(workload->next_final(rng, ProcessId(1)).has_value());
+  workload->completed(pay, pay);
+  EXPECT_EQ(workload->next_final(rng, ProcessId(1)).value().f, "sum");
+  EXPECT_FALSE(workload->next_final(rng, ProcessId(1)).has_value());
+}
+
+TEST(ProgramWorkload, RefusesWhatIsNotAnOperation) {
+  for (const char* line : {"hello", "[1]", R"({"key":1})", R"({"f":1})", R"({"f":"a","type":"ok"})",
+                           R"({"f":"a","final":"yes"})", R"({"f":"status"})"}) {
+    const Result<PrintedOperations> printed = parse_printed_operations(std::string("{\"f\":\"a\"}\n") + line);
+    ASSERT_FALSE(printed.ok()) << line;
+    EXPECT_THAT(printed.error().message, testing::HasSubstr("line 2"));
+  }
+  EXPECT_FALSE(parse_printed_operations(R"({"f":"a"})").ok());
+  EXPECT_FALSE(parse_printed_operations(R"({"f":"a","final":true})").ok());
+}
+
+// --- Checkers ---
+
+/// A fault at 0, and a booking from 1 to 2.
+HistoryTable one_booking() {
+  HistoryTable history;
+  Op op = make_op(ProcessId(0), "book", "flight-1", 7);
+  EXPECT_TRUE(history.add(make_op(kNemesisProcess, "heal", Value())).ok());
+  EXPECT_TRUE(history.add(op).ok());
+  op.type = OpType::kOk;
+  EXPECT_TRUE(history.add(op).ok());
+  return history;
+}
+
+Finding finding_of_script(const std::string& script, const Budget& budget = Budget()) {
+  BatchProgram program;
+  program.command = {"sh", "-c", script};
+  return make_program_checker(program)->check(one_booking(), budget);
+}
+
+TEST(ProgramChecker, ReadsTheHistoryAndNamesOperations) {
+  const Finding finding = finding_of_script(
+      R"(grep -q flight-1 && echo '{"verdict":"invalid","reason":"over\u001bbooked","operations":[2,1]}')");
+  EXPECT_EQ(finding.verdict, Verdict::kInvalid) << finding.why;
+  EXPECT_EQ(finding.why, R"(over\x1bbooked)");
+  ASSERT_EQ(finding.witnesses.size(), 1U);
+  ASSERT_EQ(finding.witnesses[0].stuck.size(), 1U);
+  EXPECT_EQ(finding.witnesses[0].stuck[0].invoke, 1U);
+  EXPECT_EQ(finding_of_script(R"(echo '{"verdict":"valid"}')").verdict, Verdict::kValid);
+}
+
+TEST(ProgramChecker, NonsenseIsUnknown) {
+  for (const char* text :
+       {"", "valid", "true", "{}", R"({"verdict":true})", R"({"verdict":"Valid"})", R"({"verdict":"valid")",
+        R"({"verdict":"valid"} {"verdict":"invalid"})", R"({"verdict":"invalid","verdict":"valid"})",
+        R"({"verdict":"valid","errors":[1]})", R"({"verdict":"valid","operations":[1]})",
+        R"({"verdict":"valid","reason":5})", R"({"verdict":"invalid","operations":[3]})",
+        R"({"verdict":"invalid","operations":[-1]})", R"({"verdict":"invalid","operations":[0]})"})
+    EXPECT_EQ(read_checker_answer(text, one_booking()).verdict, Verdict::kUnknown) << text;
+}
+
+TEST(ProgramChecker, AProgramThatFailsAfterSayingValidIsUnknown) {
+  const std::string valid = R"(echo '{"verdict":"valid"}'; )";
+  EXPECT_EQ(finding_of_script(valid + "kill -KILL $$").verdict, Verdict::kUnknown);
+  EXPECT_EQ(finding_of_script(valid + "yes").verdict, Verdict::kUnknown);
+  const Finding failed = finding_of_script(valid + "echo oops >&2; exit 1");
+  EXPECT_EQ(failed.verdict, Verdict::kUnknown);
+  EXPECT_THAT(failed.why, testing::HasSubstr("oops"));
+  int asked = 0;
+  Budget budget;
+  budget.stop = [&asked] { return ++asked > 5; };
+  EXPECT_EQ(finding_of_script(valid + "sleep 1000", budget).verdict, Verdict::kUnknown);
+}
+
+// --- Faults ---
+
+/// Verifies whatever it is asked for.
+class AgreeableInjector final : public FaultInjector {
+ public:
+  explicit AgreeableInjector(Events events) : events_(std::move(events)) {}
+
+  void request(EnvironmentRequest asked) override {
+    EnvironmentResult result;
+    result.id = asked.id;
+    result.outcome = EnvironmentOutcome::kVerified;
+    events_.result(result);
+  }
+  void run_due(MonotonicTime /*now*/) override {}
+  [[nodiscard]] std::optional<MonotonicTime> next_due() const override { return std::nullopt; }
+
+ private:
+  Events events_;
+};
+
+/// One node with one fault, whose commands are shell scripts.
+class ScriptedFault {
+ public:
+  ScriptedFault(const std::string& inject, const std::string& verify, const std::string& heal,
+                Duration request_limit = seconds(30)) {
+    const auto shell = [](const std::string& script) {
+      return script.empty() ? std::vector<std::string>() : std::vector<std::string>{"sh", "-c", script};
+    };
+    CommandFaultOptions options;
+    options.nodes.resize(1);
+    options.nodes[0].process.folder = folder_.path();
+    options.nodes[0].process.log = folder_.path() + "/faults.log";
+    options.nodes[0].faults["drain"] = SystemFault{shell(inject), shell(verify), shell(heal)};
+    options.request_limit = request_limit;
+    options.verify_limit = Duration();
+    const FaultInjectorFactory others = [](Transport&,
+                                           FaultInjector::Events events) -> std::unique_ptr<FaultInjector> {
+      return std::make_unique<AgreeableInjector>(std::move(events));
+    };
+    FaultInjector::Events events;
+    events.result = [this](EnvironmentResult result) { last_ = std::move(result); };
+    injector_ = with_command_faults(others, std::move(options))(transport_, std::move(events));
+  }
+
+  EnvironmentOutcome apply() {
+    CommandFault fault;
+    fault.name = "drain";
+    fault.nodes.emplace_back(1U);
+    return ask({EnvironmentRequestId(1), ApplyFault{FaultId(1), fault}});
+  }
+  EnvironmentOutcome remove() { return ask({EnvironmentRequestId(2), RemoveFault{FaultId(1)}}); }
+  EnvironmentOutcome heal_all() { return ask({EnvironmentRequestId(3), HealAll{}}); }
+  [[nodiscard]] const EnvironmentResult& last() const { return last_; }
+  [[nodiscard]] bool has_file(const std::string& name) const {
+    return std::filesystem::exists(folder_.path() + "/" + name);
+  }
+
+ private:
+  EnvironmentOutcome ask(const EnvironmentRequest& request) {
+    last_ = EnvironmentResult();
+    injector_->request(request);
+    while (last_.id != request.id) {
+      transport_.wait(injector_->next_due().value());
+      injector_->run_due(os::monotonic_now());
+    }
+    return last_.outcome;
+  }
+
+  test::TemporaryDirectory folder_;
+  Transport transport_;
+  EnvironmentResult last_;
+  std::unique_ptr<FaultInjector> injector_;
+};
+
+TEST(CommandFaults, IsVerifiedWhenVerifyChangesItsAnswer) {
+  ScriptedFault fault("touch on", "test -e on", "rm on");
+  EXPECT_EQ(fault.apply(), EnvironmentOutcome::kVerified) << fault.last().reason;
+  EXPECT_EQ(fault.remove(), EnvironmentOutcome::kVerified) << fault.last().reason;
+  EXPECT_FALSE(fault.has_file("on"));
+  EXPECT_EQ(fault.heal_all(), EnvironmentOutcome::kVerified);
+}
+
+TEST(CommandFaults, IsNotVerifiedWithoutEvidence) {
+  ScriptedFault unchecked("touch on", "", "rm on");
+  EXPECT_EQ(unchecked.apply(), EnvironmentOutcome::kUnverified);
+  EXPECT_TRUE(unchecked.last().stays_active);
+  EXPECT_EQ(ScriptedFault("true", "test -e on", "").apply(), EnvironmentOutcome::kUnverified);
+  EXPECT_EQ(ScriptedFault("touch on; exit 1", "test -e on", "").apply(), EnvironmentOutcome::kUnverified);
+  EXPECT_EQ(ScriptedFault("sleep 1000", "false", "", milliseconds(100)).apply(),
+            EnvironmentOutcome::kUnverified);
+}
+
+TEST(CommandFaults, WhatWasDeclinedIsNotHealed) {
+  ScriptedFault always("touch on", "true", "touch healed");
+  EXPECT_EQ(always.apply(), EnvironmentOutcome::kDeclined);
+  EXPECT_EQ(always.remove(), EnvironmentOutcome::kVerified);
+  EXPECT_FALSE(always.has_file("on") || always.has_file("healed"));
+  EXPECT_EQ(ScriptedFault("exit 75", "false", "").apply(), EnvironmentOutcome::kDeclined);
+}
+
+TEST(CommandFaults, TheFinalHealFailsWhileAFaultIsActive) {
+  ScriptedFault fault("touch on", "test -e on", "echo >>heals; [ $(wc -l <heals) -lt 3 ] || rm on");
+  ASSERT_EQ(fault.apply(), EnvironmentOutcome::kVerified);
+  EXPECT_EQ(fault.remove(), EnvironmentOutcome::kUnverified);
+  EXPECT_EQ(fault.heal_all(), EnvironmentOutcome::kUnverified);
+  EXPECT_EQ(fault.heal_all(), EnvironmentOutcome::kVerified);
+}
+
+}  // namespace
+}  // namespace ordeal::env
