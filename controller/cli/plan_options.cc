@@ -180,7 +180,7 @@ void add_plan_options(CLI::App& command, PlanOptions& options) {
       ->type_name("KEY=VALUE");
   command
       .add_option("--nodes", options.nodes,
-                  "Start N nodes, from 1 to 9. Default: 5, or the external system's own number.")
+                  "Start N nodes, from 1 to 25. Default: 5, or the external system's own number.")
       ->check(whole_number(0, UINT32_MAX));
   add_load_options(command, options);
   command.add_flag("--stop-at-violation", options.stop_at_violation, "End the load at the first violation.");

@@ -65,4 +65,19 @@ std::string node_commands(const Endpoint& endpoint) {
       address_commands("eth0", endpoint.ipv4, endpoint.ipv6));
 }
 
+std::string neighbour_commands(const Endpoint& endpoint, const std::vector<Endpoint>& all) {
+  constexpr std::size_t kLearningNodesMax = 9;
+  if (all.size() <= kLearningNodesMax) return {};
+  const auto hardware = [](const Endpoint& of) {
+    return fmt::format("02:6f:72:64:00:{:02x}", of.node.value());
+  };
+  std::string text = fmt::format("link set eth0 address {}\n", hardware(endpoint));
+  for (const Endpoint& peer : all) {
+    if (peer.node == endpoint.node) continue;
+    for (const std::string& address : peer.addresses())
+      text += fmt::format("neighbour replace {} lladdr {} dev eth0 nud permanent\n", address, hardware(peer));
+  }
+  return text;
+}
+
 }  // namespace ordeal::env

@@ -24,5 +24,9 @@ inline constexpr std::uint16_t kAgentPort = 61700;
                                           const std::vector<std::string>& namespace_paths);
 /// Lines for `ip -batch -` in the namespace of a node.
 [[nodiscard]] std::string node_commands(const Endpoint& endpoint);
+/// Lines to follow those, which give the node a fixed hardware address and permanent entries for its peers.
+/// Empty for a small cluster. Learned entries of all namespaces share one table of 1,024, which the pairs of
+/// a large cluster would overflow. The kernel then drops packets that no fault asked for.
+[[nodiscard]] std::string neighbour_commands(const Endpoint& endpoint, const std::vector<Endpoint>& all);
 
 }  // namespace ordeal::env

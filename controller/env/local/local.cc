@@ -167,8 +167,8 @@ Status LocalCluster::make_network() {
   }
   if (Status status = run_ip(bridge_commands(all, paths), -1); !status.ok()) return status;
   for (const Member& member : members_) {
-    if (Status status = run_ip(node_commands(member.site.self), member.network_namespace.get()); !status.ok())
-      return status;
+    const std::string commands = node_commands(member.site.self) + neighbour_commands(member.site.self, all);
+    if (Status status = run_ip(commands, member.network_namespace.get()); !status.ok()) return status;
   }
   return {};
 }

@@ -56,6 +56,17 @@ TEST(Addresses, NameANodeThatHasIpv6Alone) {
   EXPECT_EQ(endpoint.agent_url(), "http://[fd00::1]:7000");
 }
 
+TEST(Addresses, OnlyALargeClusterGetsPermanentNeighbours) {
+  const std::vector<Endpoint> small = plan_endpoints(9);
+  EXPECT_EQ(neighbour_commands(small[0], small), "");
+  const std::vector<Endpoint> large = plan_endpoints(25);
+  EXPECT_NE(neighbour_commands(large[24], large).find("address 02:6f:72:64:00:19\n"), std::string::npos);
+  const std::string of_first = neighbour_commands(large[0], large);
+  for (const char* entry : {"10.118.0.25 lladdr 02:6f:72:64:00:19 ", "::19 lladdr 02:6f:72:64:00:19 "})
+    EXPECT_NE(of_first.find(entry), std::string::npos) << entry;
+  EXPECT_EQ(of_first.find("10.118.0.1 "), std::string::npos);
+}
+
 TEST(AddressesDeath, RefuseMoreNodesThanOneSubnetHolds) {
   EXPECT_DEATH((void)plan_endpoints(kNodesMax + 1), "kNodesMax");
 }
