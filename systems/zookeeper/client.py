@@ -1,0 +1,100 @@
+"""ZooKeeper for Ordeal. A register is a znode, and a set is the children of one."""
+import json
+import logging
+import socket
+import sys
+import threading
+from typing import Any, Optional
+
+from kazoo import exceptions
+from kazoo.client import KazooClient
+
+logging.disable()
+reads, setup = sys.argv[1:3]
+session: Any = None
+
+
+class Refused(Exception):
+    """The operation certainly did not take effect."""
+
+
+def status(op: dict) -> Optional[int]:
+    with socket.create_connection((op["nodes"][op["node"]], 2181), op["timeout_ms"] / 1000) as connection:
+        connection.sendall(b"srvr")
+        said = dict(line.strip().split(": ", 1) for line in connection.makefile() if ": " in line)
+    if "Mode" not in said:
+        raise Refused("not serving")
+    return None if said["Mode"] == "follower" else int(said["Zxid"], 16) >> 32 or 1
+
+
+def close(old: Any) -> None:
+    old.stop()
+    old.close()
+
+
+def forget_session() -> None:
+    global session
+    if session:  # Closing waits for the server, which may be down.
+        threading.Thread(target=close, args=[session], daemon=True).start()
+    session = None
+
+
+def run(op: dict) -> Any:
+    global session
+    f, path, value, timeout = op["f"], f"/{op.get('key')}", op.get("value", []), op["timeout_ms"] / 1000
+    if f == "status":
+        return status(op)
+    if f not in ("read", "write", "cas", "add") and not (f == "setup" and setup == "yes"):
+        raise Refused("unsupported")
+    if not (session and session.connected):
+        forget_session()
+        session = KazooClient(op["nodes"][op["node"]] + ":2181", timeout=30)
+        if not session.start_async().wait(timeout):
+            raise Refused("not connected")
+
+    def wait(call: Any) -> Any:
+        return call.get(timeout=timeout)
+
+    if f == "setup" or (f == "read" and (reads == "quorum" or op.get("final"))):
+        wait(session.set_async("/", b""))
+    elif f == "read" and reads == "sync":
+        wait(session.sync_async(path))
+    if f == "setup":
+        return None
+    if f == "read":
+        try:
+            if op["workload"] == "set":
+                return [int(child) for child in wait(session.get_children_async(path))]
+            return int(wait(session.get_async(path))[0] or 0) or None
+        except exceptions.NoNodeError:
+            return [] if op["workload"] == "set" else None
+    try:
+        wait(session.create_async(path))
+    except exceptions.NodeExistsError:
+        pass  # That refusal came through the leader too, so a read that follows it is current.
+    if f == "write":
+        wait(session.set_async(path, b"%d" % value))
+    elif f == "add":
+        wait(session.create_async(f"{path}/{value}"))
+    else:
+        held, stat = wait(session.get_async(path))
+        if (int(held or 0) or None) != value[0]:
+            raise Refused("mismatch")
+        try:
+            wait(session.set_async(path, b"%d" % value[1], stat.version))
+        except exceptions.BadVersionError:
+            raise Refused("BadVersion") from None
+    return value
+
+
+for line in sys.stdin:
+    request = json.loads(line)
+    try:
+        answer = {"type": "ok", "value": run(request)}
+    except Refused as refusal:
+        answer = {"type": "fail", "error": str(refusal)}
+    except Exception as error:
+        answer = {"type": "fail" if request["f"] in ("read", "status") else "info",
+                  "error": type(error).__name__}
+        forget_session()
+    print(json.dumps({"id": request["id"], **answer}), flush=True)
