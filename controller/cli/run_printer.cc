@@ -79,7 +79,7 @@ void print_run_result(const campaign::RunResult& result) {
   const report::FaultCounts& faults = verdict.faults;
   const std::string declined =
       faults.declined == 0 ? "" : fmt::format(" {} declined by the cluster,", faults.declined);
-  fmt::print("faults: {} attempted, {} took effect,{} {} healed; final heal {}\n", faults.asked,
+  fmt::print("faults: {} requested, {} took effect,{} {} healed; final heal {}\n", faults.asked,
              faults.verified, declined, faults.healed, verdict.healed ? "verified" : "NOT verified");
   fmt::print("{}", report::effects_text(report::faults_of(result.history), result.info.nodes));
   fmt::print("{}", report::sides_text(report::count_sides(result.history, result.info.nodes)));

@@ -104,7 +104,7 @@ void print_result(const sim::SimResult& result, std::string_view verdict, double
   fmt::print("  {} virtual in {:.2f}s ({:.0f}x), {} events ({:.0f}/s), trace {:016x}\n",
              to_text(result.length), seconds, result.length.seconds() / seconds, result.events,
              static_cast<double>(result.events) / seconds, result.trace_hash);
-  fmt::print("  operations: {} ok, {} fail, {} info; faults: {} attempted, {} took effect, {} healed\n",
+  fmt::print("  operations: {} ok, {} fail, {} info; faults: {} requested, {} took effect, {} healed\n",
              progress.ok, progress.fail, progress.info, progress.faults_asked, progress.faults_verified,
              progress.faults_healed);
   if (progress.violation)

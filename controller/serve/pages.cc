@@ -126,7 +126,7 @@ std::string live_html(const LiveRecord& record) {
          fact("Leader", live.leader == kNoNode
                             ? "none known"
                             : fmt::format("{}, term {}", node_name(live.leader), live.term)) +
-         fact("Faults", fmt::format("{} attempted, {} took effect, {} healed", live.faults_asked,
+         fact("Faults", fmt::format("{} requested, {} took effect, {} healed", live.faults_asked,
                                     live.faults_verified, live.faults_healed)) +
          "</dl>" +
          (faults.empty() ? "<p>No fault is active.</p>" : "<p>Active faults:</p><ul>" + faults + "</ul>") +
@@ -148,7 +148,7 @@ std::string verdict_html(const VerdictRecord& verdict) {
   return headline + R"(<dl class="identity">)" + fact("Duration", length_words(verdict.length)) +
          fact("Operations", count_words(ops.invoked)) + fact("ok", count_words(ops.ok)) +
          fact("fail", count_words(ops.fail)) + fact("info", count_words(ops.info + ops.open)) +
-         fact("Faults", fmt::format("{} attempted, {} took effect, {} healed", verdict.faults.asked,
+         fact("Faults", fmt::format("{} requested, {} took effect, {} healed", verdict.faults.asked,
                                     verdict.faults.verified, verdict.faults.healed)) +
          fact("Exit code", fmt::format("{}", verdict.exit_code)) + "</dl><ul>" + reasons + "</ul>";
 }

@@ -74,7 +74,7 @@ TEST(Campaign, LeadershipAndMembersAreMovedAndBroughtBack) {
       run_program({"ordeal", "run", "--plan", plan("members.yaml"), "--store", store.path()}, seconds(180));
   EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
   EXPECT_THAT(run.out, HasSubstr("verdict: valid"));
-  EXPECT_THAT(run.out, HasSubstr("faults: 5 attempted, 5 took effect, 5 healed"));
+  EXPECT_THAT(run.out, HasSubstr("faults: 5 requested, 5 took effect, 5 healed"));
   EXPECT_EQ(simulated("members.yaml"), run.exit_code);
   const std::string history = read_file(store.path() + "/latest/history.jsonl");
   for (const char* f : {"start-transfer", "stop-transfer", "start-members", "stop-members"})

@@ -26,7 +26,7 @@ class RealFaults : public testing::Test {
 
 TEST_F(RealFaults, SixAtOnceAreEachSeenAndHealed) {
   EXPECT_THAT(run_valid(read_file(ORDEAL_SOURCE_DIR "/plans/composed.yaml")).out,
-              HasSubstr("6 attempted, 6 took effect, 6 healed"));
+              HasSubstr("6 requested, 6 took effect, 6 healed"));
 }
 
 TEST_F(RealFaults, ResetRequestsAreFoundAsAGrayFailure) {

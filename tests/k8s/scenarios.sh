@@ -42,7 +42,7 @@ cut='fault: partition, shape: isolate-one'
 each_fault() {
   plan 10s "at: 1s, for: 2s, $cut, target: n1" 'at: 4s, for: 1s, fault: pause, target: n2' 'at: 6s, for: 1s, fault: kill, target: n3'
 }
-all_verified() { says "faults: $1 attempted, $1 took effect, $1 healed; final heal verified"; }
+all_verified() { says "faults: $1 requested, $1 took effect, $1 healed; final heal verified"; }
 
 nothing_left() {
   local left
