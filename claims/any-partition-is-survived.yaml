@@ -13,7 +13,9 @@ claim:
 setup: >-
   The leader of three Raft nodes is either cut off in both directions, or deaf: its messages arrive, and those to it are lost.
   With check-quorum, a leader steps down when it has not heard from a majority. Requests to the other two nodes are counted from
-  3 s after the cut.
+  3 s after the cut. The two environments differ in their transport. Real nodes use TCP, which stops sending when no
+  acknowledgement arrives, so a deaf leader soon falls silent too and the others elect a new one. The simulator delivers each
+  message on its own, as UDP would, so its deaf leader is still heard.
 plan:
   nodes: 3
   time_limit: 6s
