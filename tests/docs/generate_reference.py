@@ -181,7 +181,7 @@ def help_sections(program: Program, command: list[str], seen: dict[str, Entries]
         else:
             flags += entries
     parts += [flag_table(flags)] if flags else []
-    usual = program.help().footer
+    usual = program.help(*command[:-1]).footer  # A command inherits the footer of its parent.
     parts += [markdown(line) + "\n" for line in shown.footer if line not in usual] + groups
     for name, _ in subcommands:
         parts += help_sections(program, [*command, name], seen)
