@@ -112,6 +112,7 @@ struct Commands {
     command->add_option("FOLDER", new_folder, "Create the system in this folder, which must be new or empty.")
         ->required()
         ->check(not_empty());
+    command->footer("Exit codes: 0 created, 254 bad arguments or an unusable folder, 255 internal error.");
     command->callback([this] { chosen = [this] { return init_command(new_folder); }; });
   }
 
