@@ -21,9 +21,11 @@ constexpr std::array<CoreSetting, 8> kServiceSettings = {{
     {"service-law", Kind::kWord, "exponential", "take service times from this distribution",
      "exponential, fixed"},
     {"drop-expired", Kind::kSwitch, "false", "drop a queued request when its sender's timeout has passed"},
-    {"calls", Kind::kWord, "all>n1", "call other nodes, such as n1>n3,n2>n3? (? is optional), or none"},
+    {"calls", Kind::kWord, "all>n1",
+     "list the calls between nodes, such as n1>n3,n2>n3, or none. A call that ends in ? is optional"},
     {"call-timeout", Kind::kWord, "1s", "wait this long for a call, such as 1s or 1s,n2=100ms"},
-    {"cache-ttl", Kind::kWord, "0ms", "cache reads for this long, such as 1s or n2=1s,n3=1s; 0ms: no cache"},
+    {"cache-ttl", Kind::kWord, "0ms",
+     "cache reads for this long, such as 1s or n2=1s,n3=1s (0ms turns the cache off)"},
     {"single-flight", Kind::kSwitch, "false", "let concurrent reads of a key share one call"},
 }};
 

@@ -1,4 +1,4 @@
-# The same as tokens.yaml, without session tokens. Every request is answered, but the session guarantees are violated.
+# The same as crdt/tokens, without session tokens. Every request is answered, but the session guarantees are violated.
 # The run is invalid.
 version: 1
 name: no-tokens

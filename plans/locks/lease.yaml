@@ -1,4 +1,4 @@
-# The same as pause.yaml, with a lease in a replicated log. It also works with `--protocol multipaxos`. Two clients
+# The same as locks/pause, with a lease in a replicated log. It also works with `--protocol multipaxos`. Two clients
 # never hold the lock at once, but an update is still lost. With `--fencing majority` the resource rejects the first
 # holder's write.
 version: 1

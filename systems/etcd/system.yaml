@@ -1,4 +1,4 @@
-# etcd, three members. `--set reads=serializable` lets any member answer reads from what it has: stale ones.
+# An etcd cluster of three members. With `--set reads=serializable`, any member answers reads locally, so they can be stale.
 version: 1
 name: etcd
 options: {reads: [linearizable, serializable]}

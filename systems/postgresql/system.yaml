@@ -1,5 +1,5 @@
-# PostgreSQL kept by Patroni: streaming replication, and a promotion when the primary's lease in etcd has run out.
-# `--set synchronous=false` loses acknowledged writes at a failover; `--set "isolation=repeatable read"` allows write skew.
+# PostgreSQL with streaming replication, and Patroni for failover. Patroni promotes a standby when the primary's lease in etcd expires.
+# `--set synchronous=false` loses acknowledged writes at a failover. `--set "isolation=repeatable read"` allows write skew.
 version: 1
 name: postgresql
 options:

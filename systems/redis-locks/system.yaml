@@ -1,4 +1,4 @@
-# Five independent Redis servers for Redlock (docs/guides/locks.md): `ordeal run --plan locks/redis/pause`.
+# Five independent Redis servers for Redlock. See docs/guides/locks.md, and try `ordeal run --plan locks/redis/pause`.
 # Each node has a second server for its copy of the protected resource. That one always syncs, so that a lost update is the lock's doing.
 version: 1
 name: redis-locks

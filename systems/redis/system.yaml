@@ -1,6 +1,5 @@
-# Redis, three nodes with a Sentinel on each: asynchronous replication, and a promotion when the master is not seen. It loses
-# acknowledged writes at a failover, by its own documentation:
-# `ordeal run --system redis --plan failover --workload set` names them.
+# Redis with asynchronous replication, and Sentinel for failover. As its documentation says, it can lose acknowledged
+# writes at a failover. `ordeal run --system redis --plan failover --workload set` lists the lost writes.
 version: 1
 name: redis
 options: {down_after: 1000}      # ms without an answer until a Sentinel takes the master for dead

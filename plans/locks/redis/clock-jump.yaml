@@ -1,4 +1,4 @@
-# ../clock-jump.yaml on five Redis servers.
+# The same as locks/clock-jump, on five Redis servers.
 version: 1
 name: clock-jump
 system: {folder: redis-locks}

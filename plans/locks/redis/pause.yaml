@@ -1,4 +1,4 @@
-# ../pause.yaml on five Redis servers.
+# The same as locks/pause, on five Redis servers.
 version: 1
 name: pause
 system: {folder: redis-locks}

@@ -1,4 +1,4 @@
-# ../power-loss.yaml on five Redis servers.
+# The same as locks/power-loss, on five Redis servers.
 version: 1
 name: power-loss
 system: {folder: redis-locks, appendfsync: "no"}

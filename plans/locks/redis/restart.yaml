@@ -1,4 +1,4 @@
-# ../restart.yaml on five Redis servers.
+# The same as locks/restart, on five Redis servers.
 version: 1
 name: restart
 system: {folder: redis-locks, appendonly: "no"}
