@@ -5,7 +5,7 @@ claim:
   says: When its leader loses contact, a Raft cluster carries on without it, whatever the shape of the partition.
   context: >-
     The episode holds that many systems handle partitions less well than they claim, and that partial and one-way partitions
-    need tests of their own. The statement is the belief that it warns against.
+    need tests of their own. The claim is the belief that it warns against.
   theory: >-
     A leader that can send but not receive keeps its followers from holding an election, and commits nothing. Check-quorum
     makes it step down. After a clean cut the followers hear nothing, and elect a leader either way.

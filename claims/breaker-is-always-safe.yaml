@@ -5,7 +5,7 @@ claim:
   says: A circuit breaker never makes things worse.
   context: >-
     S2.E17 presents the breaker as a fail-safe, but also warns of badly chosen failure criteria and of breakers that
-    flap. S1b.E19 mentions the coordination of breakers among local and global decisions. The statement is sharper than
+    flap. S1b.E19 mentions the coordination of breakers among local and global decisions. The claim is sharper than
     either episode.
   theory: >-
     Without a breaker, the two live shards serve 67 % of the requests. A breaker for each shard keeps that. One breaker

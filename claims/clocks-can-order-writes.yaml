@@ -5,7 +5,7 @@ claim:
   says: Timestamps are good enough to decide which write came last.
   context: >-
     The episode holds that clocks cannot be synchronized exactly, and offers logical and hybrid clocks as the way out.
-    The statement is the belief that it warns against.
+    The claim is the belief that it warns against.
   theory: >-
     A write from a node whose clock is ahead outranks later writes from the other nodes, which are acknowledged and then
     lost. A hybrid logical clock moves past every timestamp that it has seen, so a later write always wins.

@@ -5,7 +5,7 @@ claim:
   says: The traffic in a cluster grows with the square of its size.
   context: >-
     The episode applies Metcalfe's law, by which the value of a network grows with the square of its members, to systems.
-    It speaks of value and not of traffic. The statement tests the count of links behind that law.
+    It speaks of value and not of traffic. The claim tests the count of links behind that law.
   theory: >-
     Where every node talks to every other, 9 nodes have 72 directed links and 3 nodes have 6, a ratio of 12. Where nodes
     talk only to a leader, the ratio is 8 to 2, or 4.

@@ -5,7 +5,8 @@ claim:
   says: A distributed lock protects the data that it guards, even if its holder is paused.
   context: >-
     The episode warns that pauses, delays and clock skew make distributed locks unsafe, and presents both sides of the
-    dispute about Redlock. The statement is the belief that it warns against.
+    dispute about whether Redlock is safe. The claim is the belief that the episode warns against, so a false result
+    agrees with the episode.
   theory: >-
     No lock service can stop a holder that does not know that its lock has expired. Without fencing, the late write
     destroys the other client's update, with Redlock and with Raft alike. With fencing, the storage refuses the late write.
@@ -14,14 +15,17 @@ setup: >-
   Two clients take turns: get the lock, read a value, write it back changed, release the lock. The lock expires after 0.8 s,
   so that a dead client cannot keep it.
 
-  One client is frozen for 2 s just before it writes, as in a long garbage collection. Its lock expires, and the other
+  One client is paused for 2 s just before it writes, as in a long garbage collection. Its lock expires, and the other
   client updates the value. Then the first client wakes up, still believes that it holds the lock, and sends its write.
   If that write is accepted, it erases the other client's work. This is a lost update.
 
   A fencing token is a number that grows each time the lock is granted. With fencing, each write carries its token, and the
-  storage refuses a token that is older than the newest that it has seen. The frozen client's token is such an old one.
+  storage refuses a token that is older than the newest that it has seen. If the paused client got token 33, the other
+  client has since written with 34, so the late write is refused.
 
-  Two lock services are tested. Redlock asks a majority of five independent servers. The Raft lock is kept by consensus.
+  Two lock services are tested, each with and without fencing. With Redlock, a client holds the lock once a majority of
+  five independent servers has granted it. With the Raft lock, three servers agree on the holder by the Raft consensus
+  protocol.
 plan: locks/pause
 factors:
   lock:

@@ -5,7 +5,7 @@ claim:
   says: More replicas give more write throughput.
   context: >-
     The two episodes are outlines on the Universal Scalability Law and on Amdahl's law, by which serial work and coordination limit
-    what more machines can gain. The statement is the hope that they limit. Two cluster sizes give a direction, and no fitted law.
+    what more machines can gain. The claim is the hope that they limit. Two cluster sizes give a direction, and no fitted law.
   theory: >-
     Every write still goes through one leader. With 7 nodes, 18 of 21 clients pay an extra round trip through a follower, and with
     3 nodes only 14 do. The ratio is (3 + 18/2) / (7 + 14/2) = 0.86.

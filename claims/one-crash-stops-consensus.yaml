@@ -5,7 +5,7 @@ claim:
   says: One crashed node makes agreement impossible.
   context: >-
     Both episodes present the FLP theorem: without bounds on delays, no deterministic protocol is sure to reach agreement if
-    one process may fail. They also explain that timeouts and randomness get around it. The statement is the theorem read too literally.
+    one process may fail. They also explain that timeouts and randomness get around it. The claim is the theorem read too literally.
   theory: >-
     FLP says that some schedule never decides, and not that every schedule does. With timeouts, the two survivors elect a
     leader within about two election timeouts and serve again.

@@ -5,7 +5,7 @@ claim:
   says: Multi-Paxos takes clearly longer than Raft to replace a dead leader.
   context: >-
     The episode compares the two protocols in complexity and in their behaviour under failure. It gives no figure for failover.
-    The statement is a common belief.
+    The claim is a common belief.
   theory: Both wait for a randomized election timeout of 1 to 2 s, which dwarfs the election itself. The ratio is 1.
   expect: refuted
 setup: The leader of three nodes is killed. The outage is the longest time in which no client gets an answer.

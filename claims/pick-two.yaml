@@ -13,7 +13,7 @@ claim:
 setup: >-
   Five nodes run Raft or a CRDT. The network is either whole, or split so that n1 and n2 cannot reach the other three.
   Linearizable means that the store behaves like a single copy, so a read never misses an acknowledged write.
-  The statement needs both: the clients of n1 and n2 are served, and the history is linearizable.
+  The claim needs both: the clients of n1 and n2 are served, and the history is linearizable.
 plan:
   nodes: 5
   time_limit: 5s

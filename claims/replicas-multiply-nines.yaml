@@ -5,7 +5,7 @@ claim:
   says: Three replicas are down far less often than one.
   context: >-
     The episode holds that multiplying the availabilities of replicas misleads, because real failures are correlated.
-    The statement is the calculation that it warns against.
+    The claim is the calculation that it warns against.
   theory: >-
     Each node is down 20 % of the time. If any node can serve and outages are unrelated, all three are down about
     0.2 × 0.2 × 0.2 = 0.8 % of the time. If they fail together, replication gains nothing and 20 % remains.

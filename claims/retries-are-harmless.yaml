@@ -5,7 +5,7 @@ claim:
   says: A write that is sent again takes effect only once.
   context: >-
     S2.E19 says that retried operations must be idempotent, and covers idempotency keys. S1b.E25 is only an outline,
-    which counts exactly-once delivery among the myths. The statement is the belief that both warn against.
+    which counts exactly-once delivery among the myths. The claim is the belief that both warn against.
   theory: >-
     A request that timed out is not lost. It waits at the frozen leader, which later executes it and each of its
     retries. Without sessions the counter ends up too high. With sessions the store recognises the repeats and applies

@@ -8,15 +8,21 @@ claim:
     half. The formula uses the retry rate and the timeout, but not the load. The episode does not name a number of
     tries. Three is our choice.
   theory: >-
-    The server does 200 requests a second. A collapse feeds itself when load times tries exceeds that: 40 x 3 does not,
-    120 x 3 does.
+    While requests time out, each is sent three times. At 40 requests a second, that makes 120 tries a second. The server
+    can answer 200, so it catches up. At 120 requests a second, it makes 360 tries, so the backlog keeps growing after the
+    pause has ended. Retries cause a collapse only if the load times the number of tries exceeds the server's capacity.
   expect: depends
 setup: >-
-  One server can answer 200 requests a second. It gets 40 or 120, which is the factor load.rate. A client waits 100 ms
-  for an answer and tries up to three times. The server is frozen for 1 s. It then has a backlog, so new requests time
-  out and are sent again. This is a retry storm. If the retries alone keep the server overloaded, it spends all its time
-  on requests that nobody waits for any more. That is a collapse. We count how many requests are served 5 to 7 s after
-  the pause has ended. The claim holds where at most 20 % are.
+  One server can answer 200 requests a second. Clients send it either 40 a second (load.rate = 40, a light load) or 120
+  (load.rate = 120, a heavy load). A client waits 100 ms for an answer and tries up to three times.
+
+  The stall is a pause of the server for 1 s. The server then has a backlog, so new requests time out and are sent again,
+  which adds to the backlog. This is a retry storm. If the storm never ends, the server spends all its time on requests
+  whose clients have given up. This is a collapse.
+
+  We count the requests that are served 5 to 7 s after the pause has ended. If at most 20 % are, the server has collapsed,
+  as the claim predicts. A control repeats the heavy load without retries (client.attempts = 1), to show that the retries
+  cause the collapse.
 plan:
   protocol: service
   nodes: 1

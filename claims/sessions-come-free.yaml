@@ -5,7 +5,7 @@ claim:
   says: An eventually consistent store lets clients read their own writes.
   context: >-
     S1.E13 ranks session consistency as a model of its own, above eventual consistency. S1b.E16 offers it as a middle way.
-    The statement is the assumption that the two are the same.
+    The claim is the assumption that the two are the same.
   theory: >-
     A client that moves to another node may get there before its own write does. With a session token, the node waits for
     what the client has seen, or refuses the request.

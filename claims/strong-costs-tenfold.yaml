@@ -5,7 +5,7 @@ claim:
   says: Strong consistency needs ten times the network and disk work of eventual consistency.
   context: >-
     The episode opens with monthly costs that are ten times higher for strong than for eventual consistency, and counts
-    infrastructure, latency and operations among the causes. The statement tests the infrastructure alone.
+    infrastructure, latency and operations among the causes. The claim tests the infrastructure alone.
   theory: Both stores copy each write to each node and sync it there. The work is of the same order.
   expect: refuted
 setup: Three nodes take the same 200 operations a second with Raft and with a CRDT. Bytes between nodes and disk syncs are counted.
