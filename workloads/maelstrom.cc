@@ -107,6 +107,19 @@ std::unique_ptr<Checker> after_final_reads(std::string_view name, Check check) {
   return std::make_unique<ComposedChecker>(name, std::move(guarded));
 }
 
+/// A second interrupt abandons the open requests, which the node might still have answered in time.
+std::unique_ptr<Checker> make_patient_availability_checker(const AvailabilityLimits& limits) {
+  auto guarded = [limits](const HistoryTable& history, const Budget& budget) {
+    Finding finding = make_availability_checker(limits)->check(history, budget);
+    if (finding.verdict != Verdict::kInvalid || !history.find_name(kFinalReadsInterrupted)) return finding;
+    finding.verdict = Verdict::kUnknown;
+    finding.why = "the run was interrupted and did not wait for the last answers";
+    finding.witnesses.clear();
+    return finding;
+  };
+  return std::make_unique<ComposedChecker>("availability", std::move(guarded));
+}
+
 /// Maelstrom skips a final read that failed, so a node that hangs escapes its check.
 Check with_every_final_read(std::string_view name, Check check) {
   auto strict = [name, check = std::move(check)](const HistoryTable& history, const Budget& budget) {
@@ -172,7 +185,7 @@ class Base : public Workload {
     add_checkers(list);
     AvailabilityLimits limits;
     limits.ok_fraction = options().availability;
-    if (options().availability > 0) list.push_back(make_availability_checker(limits));
+    if (options().availability > 0) list.push_back(make_patient_availability_checker(limits));
     return list;
   }
 

@@ -1,5 +1,6 @@
 #include "controller/maelstrom/conclusion.h"
 
+#include "checkers/final_reads.h"
 #include "checkers/formats/json_text.h"
 #include "checkers/simple/finding_builder.h"
 #include "clients/maelstrom_client.h"
@@ -125,8 +126,11 @@ class Conclusion {
         story.headline = headline_of("protocol error", complaints_.front());
     }
     const double fraction = total_.count() == 0 ? 1 : per_operation(total_.ok);
-    results["availability"] =
-        Value::Map{{"valid?", fraction >= plan_.maelstrom->workload.availability}, {"ok-fraction", fraction}};
+    Verdict available =
+        fraction >= plan_.maelstrom->workload.availability ? Verdict::kValid : Verdict::kInvalid;
+    if (available == Verdict::kInvalid && history_.find_name(kFinalReadsInterrupted))
+      available = Verdict::kUnknown;
+    results["availability"] = Value::Map{{"valid?", validity(available)}, {"ok-fraction", fraction}};
     const report::RunVerdict verdict = report::judge(input_.findings, input_.summary.vacuous);
     results["valid?"] = validity(verdict == report::RunVerdict::kValid     ? Verdict::kValid
                                  : verdict == report::RunVerdict::kInvalid ? Verdict::kInvalid

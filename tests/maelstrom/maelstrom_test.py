@@ -284,6 +284,17 @@ class Mistakes(Case):
     def test_unavailable(self):
         self.check("busy", "-w unique-ids --availability total", 1, "temporarily-unavailable: busy")
 
+    def test_availability_is_unknown_when_the_run_did_not_wait(self):
+        self.check("busy", "-w unique-ids --availability total", 1)
+        self.ordeal("check store/latest", 1, "availability: invalid")
+        history = self.last / "history.jsonl"
+        last = json.loads(history.read_text().splitlines()[-1])
+        mark = {"index": last["index"] + 1, "time": last["time"], "process": "nemesis", "type": "invoke",
+                "f": "final-reads-interrupted", "key": None, "value": None}
+        with history.open("a") as file:
+            file.write(json.dumps(mark) + "\n")
+        self.ordeal("check store/latest", 2, "availability: unknown")
+
     def test_floods(self):
         self.check("flood-messages", "-w echo --node-count 1 --time-limit 600", 1, "Message flood: .*n0")
         self.assertLess((self.last / "messages.jsonl").stat().st_size, 129 * 2**20)
