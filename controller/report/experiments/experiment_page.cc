@@ -77,6 +77,13 @@ std::string table(const std::vector<std::string>& headings,
   return html + "</tbody></table>";
 }
 
+/// Keeps a percent sign on the line of its number.
+std::string with_unbroken_shares(std::string text) {
+  for (std::size_t at = text.find(" %"); at != std::string::npos; at = text.find(" %", at))
+    text.replace(at, 1, "&nbsp;");
+  return text;
+}
+
 std::string verdict_summary(const Experiment& experiment, const Results& results) {
   const Judgement& leading = *results.leading();
   const Look& look = look_of(leading.answer);
@@ -85,16 +92,31 @@ std::string verdict_summary(const Experiment& experiment, const Results& results
   html += fmt::format(R"(<p class="stamp"><span class="mark" aria-hidden="true">{}</span>{}</p>)", look.mark,
                       as_title(std::string(to_text(leading.answer))));
   for (const std::string& sentence : finding_sentences(experiment, leading))
-    html += paragraph(sentence, "says");
-  return html +
-         paragraph(fmt::format("{} {}", look.meaning, evidence_sentences(experiment, results)), "lead") +
-         "</section>";
+    html += with_unbroken_shares(paragraph(sentence, "says"));
+  std::string lead = fmt::format("{} {}", look.meaning, evidence_sentences(experiment, results));
+  if (results.environments.size() > 1 && leading.environment != kSimulator)
+    lead +=
+        fmt::format(" The figures above are from the runs on {}.", environment_words(leading.environment));
+  return html + paragraph(lead, "lead") + "</section>";
+}
+
+SectionContent setup_section(const Experiment& experiment, const Results& results) {
+  if (experiment.setup.empty()) return {};
+  std::string terms =
+      "A plan is one combination of settings. Each plan is run repeatedly, with different random seeds.";
+  if (results.simulated() != nullptr)
+    terms +=
+        " The simulator runs the same protocol code as real processes, but models the network and the disks.";
+  return {"What was done", paragraphs(experiment.setup) + paragraph(terms, "lead")};
 }
 
 SectionContent result_section(const Experiment& experiment, const Results& results) {
   const std::string plot = checks_plot(experiment, results);
   if (plot.empty()) return {};
   std::string html = R"(<div class="scroll" tabindex="0">)" + plot + "</div>";
+  if (experiment.claim)
+    html += paragraph("Green means that the claim held. It does not always mean that the system did well.",
+                      "lead");
   const auto has_dots = [](const Rule& rule) { return !rule.control && rule.unit() != Unit::kFlag; };
   if (std::any_of(experiment.rules.begin(), experiment.rules.end(), has_dots))
     html += paragraph(
@@ -121,6 +143,26 @@ SectionContent background_section(const Experiment& experiment, const Results& r
   return {"The episode and the theory", html};
 }
 
+/// A control starts from the first cell, so its label may name a level that the control then replaces.
+std::string panel_title(const Experiment& experiment, std::size_t plan) {
+  const std::string& label = experiment.plans[plan].label;
+  const auto first =
+      std::find_if(experiment.trials.begin(), experiment.trials.end(),
+                   [&](const Trial& trial) { return trial.plan == plan || trial.baseline == plan; });
+  if (label.empty()) return "The plan as written";
+  if (first == experiment.trials.end()) return label;
+  const Rule& rule = experiment.rules[first->rule];
+  if (!rule.control || rule.with.empty() || first->plan != plan) return label;
+  std::string title = "Control: ";
+  for (const std::string& level : experiment.cells[first->cell].levels) {
+    const std::size_t equals = level.find(" = ");
+    const bool replaced = equals != std::string::npos &&
+                          (", " + rule.with).find(", " + level.substr(0, equals + 3)) != std::string::npos;
+    if (!replaced) title += level + ", ";
+  }
+  return title + rule.with;
+}
+
 SectionContent goodput_section(const Experiment& experiment, const Results& results) {
   constexpr std::size_t kPanelsMax = 16;
   // Where only correctness is asked about, these plots distract from the answer.
@@ -129,10 +171,8 @@ SectionContent goodput_section(const Experiment& experiment, const Results& resu
   std::string panels;
   for (std::size_t plan = 0; plan < std::min(experiment.plans.size(), kPanelsMax); ++plan) {
     const std::string plot = goodput_plot(experiment, results, plan);
-    const std::string& label = experiment.plans[plan].label;
     if (!plot.empty())
-      panels += fmt::format("<div><h3>{}</h3>{}</div>",
-                            escape_html(label.empty() ? "The plan as written" : label), plot);
+      panels += fmt::format("<div><h3>{}</h3>{}</div>", escape_html(panel_title(experiment, plan)), plot);
   }
   if (panels.empty()) return {};
   std::string html = paragraph(
@@ -206,12 +246,13 @@ SectionContent figures_section(const Experiment& experiment, const Results& resu
       std::count_if(experiment.trials.begin(), experiment.trials.end(),
                     [&](const Trial& trial) { return experiment.rules[trial.rule].scope == Scope::kMedian; });
   std::string lead =
-      "Each link opens the full report of one run: the first exception if there is one, and otherwise the "
-      "median run.";
+      "Each link opens the full report of one run, named by its random seed. If a single run decided the "
+      "check, "
+      "the link shows that run. Otherwise it shows the median run.";
   if (intervals > 0) {
     lead += fmt::format(
-        " Each environment's verdict uses {} interval{}. An interval errs to each side at most 2.5 % of the "
-        "time.",
+        " Each environment's verdict rests on {} confidence interval{} for a median. The true median lies "
+        "above such an interval at most 2.5 % of the time, and below it at most as often.",
         intervals, intervals == 1 ? "" : "s");
   }
   return {"Figures and example runs", paragraph(lead, "lead") + html};
@@ -221,7 +262,7 @@ SectionContent controls_section(const Experiment& experiment, const Results& res
   const std::string html = trials_table(experiment, results, true);
   if (html.empty()) return {};
   return {"Controls", paragraph("A control tests the experiment itself. It must hold whatever the answer is, "
-                                "or the verdict is void.",
+                                "or the experiment is void and decides nothing.",
                                 "lead") +
                           html};
 }
@@ -280,7 +321,7 @@ std::string render_experiment_page(const Experiment& experiment, const Results& 
   page.summary = verdict_summary(experiment, results);
   page.extra_styles = {&report::assets::experiment_css};
   page.sections = {
-      {"setup", "Setup", {experiment.setup.empty() ? "" : "What was done", paragraphs(experiment.setup)}},
+      {"setup", "Setup", setup_section(experiment, results)},
       {"result", "Result", result_section(experiment, results)},
       {"background", "Episode and theory", background_section(experiment, results)},
       {"goodput", "Goodput", goodput_section(experiment, results)},

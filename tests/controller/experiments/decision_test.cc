@@ -199,6 +199,26 @@ TEST_F(Decision, PutsADisagreementBeforeTheVerdictOfTheRealEnvironment) {
   EXPECT_THAT(page, Not(HasSubstr("<b>small")));
 }
 
+TEST_F(Decision, TitlesAControlWithoutTheLevelThatItReplaces) {
+  experiment = parse_experiment(R"(
+version: 1
+name: size
+question: Is it fast?
+plan: {}
+runs: {sim: 8}
+factors: {nodes: [3, 5], load.rate: [10, 20]}
+checks: [{measure: goodput, least: 10}]
+controls: [{measure: goodput, least: 1, with: {nodes: 1}}]
+)",
+                                "e.yaml", {})
+                   .value();
+  RunRecords records = run_all([](RunKey) { return 20; });
+  for (auto& run : records) run.second.goodput = {20, 20};
+  const Results results{{judge(experiment, "sim", records).value()}, {}};
+  EXPECT_THAT(render_experiment_page(experiment, results, "ordeal"),
+              HasSubstr("<h3>Control: load.rate = 10, nodes = 1</h3>"));
+}
+
 TEST_F(Decision, IsListedWithItsEnvironmentAmongAllEpisodes) {
   const Series series{"",
                       {{"E1", "Speed", ""}, {"E2", "Teams", "It is about people."}, {"E3", "Caches", ""}}};
