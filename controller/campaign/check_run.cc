@@ -97,6 +97,10 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   if (!file.ok()) return file.error();
   if (as_planned && plan && has_own_workload(*plan)) file->model = env::kProgramCheckerName;
   if (record.ok()) {
+    // Another checker may clear a run whose reasons for being vacuous were dropped when it was found invalid.
+    if (!system.empty() && record->verdict == report::RunVerdict::kInvalid)
+      input.summary.vacuous.emplace_back(
+          "the run was invalid, so it did not record whether it met the plan's expectations. Repeat the run");
     if (auto missing = find_missing_operations(*record, file->history))
       input.summary.vacuous.push_back(*std::move(missing));
   }

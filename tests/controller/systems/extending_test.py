@@ -63,6 +63,10 @@ class Starter(FolderTest):
         self.plan("kill")
         self.finish(self.start_run("--set", "durable=no"), 1, "Invariant violation of flight-")
         self.assertIn("invoked book of", (self.stored / "report.html").read_text())
+        recheck = "check", "store/latest", "--system", "toy"
+        self.finish(self.start(*recheck), 1, "Invariant violation")
+        self.write("check_seats.py", """print('{"verdict": "valid"}')""")
+        self.finish(self.start(*recheck), 2, "verdict: vacuous", "Repeat the run")
 
     def test_a_fault_without_verify_is_vacuous(self):
         self.plan("read-only")
