@@ -2,6 +2,7 @@
 
 #include "controller/systems/external/own_parts.h"
 
+#include "controller/env/fault_support.h"
 #include "controller/systems/external/command_faults.h"
 #include "controller/systems/external/program_checker.h"
 #include "controller/systems/external/program_workload.h"
@@ -60,6 +61,16 @@ TEST(OwnParts, APlanUsesOnlyDeclaredFaultsAndTheirTargets) {
   const Status refused = fit_own_faults(*system, *plan);
   ASSERT_FALSE(refused.ok());
   EXPECT_THAT(refused.error().message, testing::HasSubstr("Did you mean 'drain'"));
+}
+
+TEST(OwnParts, OnlyAnEnvironmentThatRunsCommandsTakesOwnFaults) {
+  const Result<Plan> plan =
+      parse_plan("version: 1\nsystem: toy\nfaults: {random: {kinds: [drain]}}\n", "plan.yaml");
+  ASSERT_TRUE(plan.ok()) << plan.error().message;
+  FaultSupport support;
+  EXPECT_THAT(support.find_problem(*plan).value().message, testing::HasSubstr("only with --env local"));
+  support.runs_commands = true;
+  EXPECT_FALSE(support.find_problem(*plan).has_value());
 }
 
 // --- Workloads ---
