@@ -172,16 +172,16 @@ SectionContent timeline_section(const ReportFacts& facts) {
           : "";
   return {
       "Timeline",
-      R"(<p class="lead">The upper rows show the leaders and the faults of each node. The lower rows )"
-      "show the operations of each client. After an <em>info</em> outcome, a client continues as a new "
-      R"(process.</p><p class="lead">To move, drag or use the arrow keys. To zoom, use Ctrl and the )"
-      "wheel, two fingers, or <kbd>+</kbd> and <kbd>−</kbd>. <kbd>0</kbd> shows the whole run. "
-      "<kbd>n</kbd> and <kbd>p</kbd> select the next and the previous operation that did not "
-      "succeed.</p>" +
-          note +
+      note +
           R"(<div id="timeline-view" class="view" tabindex="0" role="group" aria-label="Timeline of operations, leaders and faults" )"
           R"(aria-describedby="timeline-detail"><p class="noscript">The timeline needs JavaScript. The tables below work without it.</p></div>)"
-          R"(<p id="timeline-detail" class="detail" role="status" aria-live="polite"></p>)" +
+          R"(<p id="timeline-detail" class="detail" role="status" aria-live="polite"></p>)"
+          R"(<p class="caption">The upper rows show the leaders and the faults of each node. The lower rows )"
+          "show the operations of each client. After an <em>info</em> outcome, a client continues as a new "
+          R"(process.</p><p class="caption">To move, drag or use the arrow keys. To zoom, use Ctrl and the )"
+          "wheel, two fingers, or <kbd>+</kbd> and <kbd>−</kbd>. Press <kbd>0</kbd> for the whole run. "
+          "Press <kbd>n</kbd> or <kbd>p</kbd> for the next or the previous operation that did not "
+          "succeed.</p>" +
           reasons_table(facts)};
 }
 

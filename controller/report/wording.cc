@@ -40,6 +40,10 @@ std::string operation_words(const Op& invoke, const Op* complete) {
   if (complete == nullptr || complete->type == OpType::kInfo) return words + " ?";
   if (complete->type == OpType::kFail)
     return words + (complete->error.empty() ? " failed" : " " + clip(printable(complete->error), 24));
+  // Some clients acknowledge an update without repeating its value.
+  const bool update =
+      invoke.f == "write" || invoke.f == "add" || invoke.f == "append" || invoke.f == "enqueue";
+  if (update && complete->value.is_nil()) return words;
   // What was answered is news only where it differs from what was asked.
   if (complete->value != invoke.value || invoke.value.is_nil()) words += " → " + value_words(complete->value);
   return words;

@@ -69,8 +69,8 @@ constexpr std::array kTransferShapes{
     ShapeTraits{"", kEverywhere, kRandom, kKeepsRunning, ""},
 };
 constexpr std::array kMembersShapes{
-    ShapeTraits{"remove", kEverywhere, kRandom, kKeepsRunning, "not a member"},
-    ShapeTraits{"demote", kEverywhere, kRandom, kKeepsRunning, "not a voter"},
+    ShapeTraits{"remove", kEverywhere, kRandom, kKeepsRunning, "removed from the cluster"},
+    ShapeTraits{"demote", kEverywhere, kRandom, kKeepsRunning, "non-voting"},
 };
 constexpr std::array kShutdownShapes{
     ShapeTraits{"", kEverywhere, kRandom, kStops, "down"},

@@ -107,6 +107,8 @@ std::string Situation::others(const std::vector<NodeId>& told, Duration at) cons
     texts.resize(kToldMax);
     texts.push_back(fmt::format("{} more {} active", more, more == 1 ? "fault was" : "faults were"));
   }
+  // Each clause may have an "and" of its own.
+  if (texts.size() > 1) texts[texts.size() - 2] += ',';
   return join_words(texts);
 }
 

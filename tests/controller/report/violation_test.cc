@@ -1,6 +1,7 @@
 #include "controller/report/violation.h"
 
 #include "controller/report/violation_layout.h"
+#include "controller/report/wording.h"
 #include "tests/controller/report/sample.h"
 
 #include <gmock/gmock.h>
@@ -105,6 +106,18 @@ TEST(Violation, DrawsTheNodeThatAnsweredAndFoldsTheSteps) {
   EXPECT_THAT(html.substr(bar, html.find("</g>", bar) - bar), HasSubstr("> on " + node_name(node) + "<"));
   EXPECT_LT(html.find("</svg>"), html.find("<details>"));
   EXPECT_LT(html.find("<details>"), html.find("had been overwritten"));
+}
+
+TEST(Violation, LabelsAnAcknowledgedUpdateWithoutAnEmptyResult) {
+  Op invoke;
+  invoke.f = "add";
+  invoke.value = 3;
+  Op complete;
+  complete.type = OpType::kOk;
+  EXPECT_EQ(operation_words(invoke, &complete), "add 3");
+  invoke.f = "read";
+  invoke.value = Value();
+  EXPECT_EQ(operation_words(invoke, &complete), "read → nil");
 }
 
 TEST(Violation, AnOperationWithoutAnswerHasNoRightEdge) {
