@@ -16,6 +16,8 @@ namespace {
 constexpr std::uint32_t kDatagrams = 20;
 /// Few enough for the socket buffer of an agent without privileges.
 constexpr std::uint32_t kSampleBurst = 100;
+/// As many as nine nodes have. An agent emits to every peer, and more bursts at once delay each other.
+constexpr std::size_t kEmittingLinksMax = 72;
 constexpr Duration kSampleLimit = seconds(25);
 /// From the agents' word that the datagrams are on their way until they have surely been counted.
 constexpr Duration kCollectDelay = milliseconds(60);
@@ -216,10 +218,15 @@ Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected,
   LinkBurst burst = burst_for(expected);
   if (count > 0 && burst.padding == 0) burst.count = count;
   const std::uint64_t nonce = ++last_nonce_;
-  std::vector<HttpRequest> emits;
-  for (const NodeId node : senders)
-    emits.push_back(to_agent(node, "POST", "/probe", emit_body(nonce, burst.count, burst.padding)));
-  std::vector<HttpAnswer> emitted = co_await fetch(transport_, std::move(emits));
+  std::vector<HttpAnswer> emitted;
+  for (auto sender = senders.begin(); sender != senders.end();) {
+    std::vector<HttpRequest> emits;
+    do {
+      emits.push_back(to_agent(*sender++, "POST", "/probe", emit_body(nonce, burst.count, burst.padding)));
+    } while (sender != senders.end() && (emits.size() + 1) * (endpoints_.size() - 1) <= kEmittingLinksMax);
+    std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(emits));
+    emitted.insert(emitted.end(), answers.begin(), answers.end());
+  }
   co_await alarms_.at(os::monotonic_now() + burst.wait);
   std::vector<HttpRequest> collects;
   for (const NodeId node : receivers)
