@@ -142,9 +142,10 @@ TEST_F(CheckOfARun, TellsWhatWasNeverPromisedFromABrokenPromise) {
     EXPECT_EQ(check("", "again.html"), kExitInvalid);
     return os::read_file(path("again.html")).value();
   };
-  EXPECT_THAT(report_by("raft"), HasSubstr("broke its promise"));
-  EXPECT_THAT(report_by("crdt"),
-              testing::AllOf(HasSubstr("crdt is not linearizable"), Not(HasSubstr("broke its promise"))));
+  EXPECT_THAT(report_by("raft"), testing::AllOf(HasSubstr("This run violates <strong>linearizability"),
+                                                Not(HasSubstr("The system does not guarantee that"))));
+  EXPECT_THAT(report_by("crdt"), testing::AllOf(HasSubstr("crdt is not linearizable"),
+                                                HasSubstr("The system does not guarantee that")));
 }
 
 TEST_F(CheckOfARun, ThatProvedSomethingIsValid) {
