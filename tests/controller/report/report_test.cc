@@ -149,13 +149,13 @@ TEST(Report, NamesTheVersionAndOptionsOfTheSystem) {
 }
 
 TEST(Report, ExplainsAPlantedBug) {
-  ReportInput input = make_sample({.violation = true});
+  ReportInput input = make_sample({.length = seconds(2), .violation = true});
   input.plant_texts = {{"R12", "a node votes twice"}};
   EXPECT_THAT(top_of(input), HasSubstr("Planted bug R12 is switched on:</strong> a node votes twice.<"));
 }
 
 TEST(Report, BeginsWithTheWitnessOfTheHeadlineAndFoldsTheOthers) {
-  ReportInput input = make_sample({.violation = true});
+  ReportInput input = make_sample({.length = seconds(2), .violation = true});
   input.headline = make_verdict(input).headline;
   std::vector<Witness>& witnesses = input.findings[0].witnesses;
   Witness other = witnesses[0];
