@@ -68,9 +68,10 @@ struct Commands {
   std::function<int()> chosen;
 
   void add_run(CLI::App& app, int argc, char** argv) {
-    CLI::App* command = app.add_subcommand("run",
-                                           "Run a test on real processes. The default plan tests five Raft "
-                                           "nodes for 60 seconds, with partitions, kills and pauses.");
+    CLI::App* command =
+        app.add_subcommand("run",
+                           "Run a test on real processes. The default plan tests five built-in "
+                           "nodes for 60 seconds, with partitions, kills and pauses.");
     add_run_options(*command, run);
     run.argv.assign(argv, argv + argc);
     add_plan_word(*command);

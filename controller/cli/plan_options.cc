@@ -165,8 +165,9 @@ void add_plan_options(CLI::App& command, PlanOptions& options) {
                   "Name the run and its folder in the store. Default: the plan's name.")
       ->type_name("NAME");
   command
-      .add_option("--protocol", options.protocol,
-                  fmt::format("Test this built-in protocol: {}. Default: raft.", protocol_names()))
+      .add_option(
+          "--protocol", options.protocol,
+          fmt::format("Test this built-in protocol: {}. Default: {}.", protocol_names(), Plan().protocol))
       ->type_name("NAME");
   command
       .add_option("--system", options.system,
