@@ -154,7 +154,8 @@ class Protocol(Case):
         expected = {"grid": ["n0", "n2", "n4"], "line": ["n0", "n2"], "tree": ["n0", "n3", "n4"],
                     "tree3": ["n0", "n4"], "tree4": ["n0"], "total": ["n0", "n2", "n3", "n4"]}
         for topology, neighbours in expected.items():
-            self.check("plain", f"-w broadcast --node-count 5 --rate 0 --topology {topology}", 2, "no load")
+            self.check("plain", f"-w broadcast --node-count 5 --rate 0 --topology {topology}", 2,
+                       "sends no requests")
             self.assertEqual(self.received("n0")[1]["body"]["topology"]["n1"], neighbours)
 
     def test_logs(self):
