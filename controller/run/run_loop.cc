@@ -29,6 +29,21 @@ Duration start_limit(const Plan& plan) {
   return plan.system.start_timeout;
 }
 
+/// The nodes of an external system that `input` may bring back. They do not report their restarts, so the
+/// verified heal of the fault that ended them stands in for that.
+std::vector<NodeId> nodes_awaiting_restart(const Plan& plan, const FaultRunner& faults,
+                                           const RunInput& input) {
+  std::vector<NodeId> nodes;
+  const auto* result = std::get_if<EnvironmentResult>(&input);
+  if (result == nullptr || result->outcome != EnvironmentOutcome::kVerified ||
+      !system_kind(plan).has_client_programs)
+    return nodes;
+  for (std::uint32_t n = 1; n <= plan.nodes; ++n) {
+    if (faults.may_have_killed(NodeId(n))) nodes.emplace_back(n);
+  }
+  return nodes;
+}
+
 }  // namespace
 
 // --- Construction -----------------------------------------------------------------------------------------
@@ -345,7 +360,11 @@ RunOutput RunLoop::step(Now now, const RunInput& input) {
   state.output = &output;
   state.now = {std::max(now.monotonic, state.now.monotonic), now.wall};
   if (state.phase != RunPhase::kDone) {
+    const std::vector<NodeId> awaited = nodes_awaiting_restart(state.plan, state.faults, input);
     std::visit([&](const auto& told) { state.on(told); }, input);
+    for (const NodeId node : awaited) {
+      if (!state.faults.may_have_killed(node)) state.on(NodeEvent{node, NodeEventKind::kNodeStarted});
+    }
     state.fire_due();
     while (state.run_phase()) {
     }
