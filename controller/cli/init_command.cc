@@ -42,14 +42,18 @@ Result<std::map<std::string, std::string>> read_starter(const std::string& name)
 
 Status write_starter(const fs::path& folder) {
   std::error_code error;
-  if (fs::exists(folder, error) && (!fs::is_directory(folder, error) || !fs::is_empty(folder, error)))
-    return invalid_argument(fmt::format("{} exists and is not an empty folder. Choose another name",
-                                        terminal_text(folder.string(), PATH_MAX)));
+  const auto occupied = [&] {
+    return fs::exists(folder, error) && (!fs::is_directory(folder, error) || !fs::is_empty(folder, error));
+  };
+  const std::string refusal = fmt::format("{} exists and is not an empty folder. Choose another name",
+                                          terminal_text(folder.string(), PATH_MAX));
+  if (occupied()) return invalid_argument(refusal);
   const fs::path whole = (fs::absolute(folder, error) / "").lexically_normal().parent_path();
   const auto files = read_starter(report::directory_name(whole.filename().string()));
   if (!files.ok()) return files.error();
   fs::create_directories(folder, error);
   if (error) return os::path_error("create", folder, error.value());
+  if (occupied()) return invalid_argument(refusal);  // A path such as new/../old resolves only now.
   for (const auto& [name, text] : *files) {
     if (Status written = os::replace_file(folder / name, text); !written.ok()) return written;
   }
