@@ -1,6 +1,8 @@
 """Runs the example of docs/guides/extending.md, as `ordeal init` writes it and with a user's mistakes."""
 import json
+import os
 import pathlib
+import select
 import shutil
 import unittest
 
@@ -34,6 +36,7 @@ class Starter(FolderTest):
     def test_init_overwrites_nothing(self):
         self.write("client.py", "mine")
         self.finish(self.start("init", "toy"), 254, "not an empty folder")
+        self.finish(self.start("init", "missing/../toy"), 254, "not an empty folder")
         self.assertEqual((self.folder / "client.py").read_text(), "mine")
 
     def test_the_built_in_workload_is_valid_and_may_have_a_checker_too(self):
@@ -59,6 +62,27 @@ class Starter(FolderTest):
         shutil.rmtree(self.stored / "system")
         self.finish(self.start("check", "store/latest"), 2, "verdict: unknown")
 
+    def test_a_checker_leaves_no_child_behind(self):
+        self.finish(self.start_run(), 0)
+        os.mkfifo(self.top / "alive")
+        # The child holds the pipe open for as long as it lives.
+        child = ("import subprocess, sys\n"
+                 f"pipe = open({str(self.top / 'alive')!r}, 'w')\n"
+                 "child = subprocess.Popen(['sleep', '30'], stdout=pipe)\n"
+                 "print('started', file=pipe, flush=True)\n")
+        for killed in False, True:
+            self.write("check_seats.py", child + ("child.wait()" if killed else "sys.exit(1)"))
+            alive = os.open(self.top / "alive", os.O_RDONLY | os.O_NONBLOCK)
+            self.addCleanup(os.close, alive)
+            process = self.start("check", "store/latest", "--system", "toy")
+            select.select([alive], [], [], 60)
+            self.assertIn(b"started", os.read(alive, 100))
+            if killed:
+                process.kill()
+            self.finish(process, -9 if killed else 2)
+            self.assertTrue(select.select([alive], [], [], 20)[0], "the checker's child still runs")
+            self.assertEqual(os.read(alive, 100), b"")
+
     def test_the_checker_finds_the_bug_and_the_report_shows_it(self):
         self.plan("kill")
         self.finish(self.start_run("--set", "durable=no"), 1, "Invariant violation of flight-")
@@ -83,6 +107,27 @@ class Starter(FolderTest):
         self.plan()
         self.write("seats.py", "1 / 0")
         self.finish(self.start_run(), 254, "workload program", "ZeroDivisionError")
+
+
+class Events(FolderTest):
+    def test_faults_wait_for_restarts_and_changes_of_the_leader(self):
+        names = {"node-started": "first", "leader-elected": "second", "leader-stepped-down": "third"}
+        faults = {name: {"inject": ["touch", "{{data}}/" + name], "heal": ["rm", "-f", "{{data}}/" + name],
+                         "verify": ["test", "-e", "{{data}}/" + name]} for name in names.values()}
+        events = [{"at": "100ms", "for": "100ms", "fault": "kill"}]
+        events += [{"when": event, "for": "100ms", "fault": name, "target": "that-node"}
+                   for event, name in names.items()]
+        code = """import itertools
+terms = itertools.cycle([None, 1])
+def change(op, answer):
+    return {"type": "ok", "value": next(terms)} if op["f"] == "status" else answer"""
+        self.describe(code, faults=faults, plan={"time_limit": "4s", "faults": {"events": events}})
+        output = self.start_run().communicate(timeout=120)[0]
+        history = map(json.loads, (self.stored / "history.jsonl").read_text().splitlines())
+        done = [op["f"] for op in history if op["process"] == "nemesis" and op["type"] == "ok"]
+        for name in names.values():
+            self.assertIn("start-" + name, done, output)
+        self.assertLess(done.index("stop-kill"), done.index("start-first"))
 
 
 if __name__ == "__main__":
