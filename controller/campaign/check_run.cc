@@ -30,13 +30,17 @@ std::optional<std::string> find_missing_operations(const report::VerdictRecord& 
       found.invoked, found.ok, report::to_text(record.verdict), counted.invoked, counted.ok);
 }
 
-bool had_checker_program(const std::filesystem::path& run, const Plan& plan) {
-  if (!system_kind(plan).has_folder) return false;
-  if (has_own_workload(plan) || env::load_checker_program(run / env::kSystemCopy, plan).ok()) return true;
+bool has_stored_program_finding(const std::filesystem::path& run) {
   const Result<report::VerdictRecord> record = read_verdict(run);
   return record.ok() && std::ranges::any_of(record->findings, [](const Finding& finding) {
            return finding.checker == env::kProgramCheckerName;
          });
+}
+
+bool had_checker_program(const std::filesystem::path& run, const Plan& plan) {
+  if (!system_kind(plan).has_folder) return false;
+  return has_own_workload(plan) || env::load_checker_program(run / env::kSystemCopy, plan).ok() ||
+         has_stored_program_finding(run);
 }
 
 /// Null: the run needs none.
@@ -61,6 +65,10 @@ Result<std::vector<std::unique_ptr<Checker>>> planned_checkers(const std::filesy
                                                                CheckOptions& options) {
   options.model = model_of_workload(run);
   std::vector<std::unique_ptr<Checker>> checkers = checkers_of_workload(run);
+  if (!plan && has_stored_program_finding(run))
+    checkers.push_back(
+        env::make_withheld_checker("this run has a checker program, which cannot run, because "
+                                   "plan.executed.yaml is missing or damaged"));
   if (!plan) return checkers;
   Result<std::unique_ptr<Checker>> program = checker_program_of(run, *plan, system);
   if (!program.ok()) return program.error();

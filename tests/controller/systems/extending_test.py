@@ -45,6 +45,8 @@ class Starter(FolderTest):
         self.write("answer.json", '{"verdict": "valid", "reason": "looks fine"}')
         self.finish(self.start_run(), 0, "linearizable", "looks fine")
         self.finish(self.start("check", "store/latest"), 2, "--system")
+        (self.stored / "plan.executed.yaml").unlink()
+        self.finish(self.start("check", "store/latest"), 2, "missing or damaged")
 
     def test_a_stored_checker_runs_only_on_request(self):
         self.plan("read-only")
