@@ -4,7 +4,7 @@ import socket
 import sys
 import zlib
 
-# CHANGE: the operations that your database supports.
+# CHANGE: the operations that your database supports. Ordeal also sends `setup` and `status`, without a key.
 REQUESTS = {"read": "get", "write": "put", "book": "book", "passengers": "get"}
 
 
@@ -12,7 +12,7 @@ def perform(op: dict) -> dict:
     if op["f"] not in REQUESTS:
         return {"type": "fail", "error": "unsupported"}
     # CHANGE: here each key lives on one node. For a replicated database, ask op["node"].
-    node = f"n{zlib.crc32(op['key'].encode()) % len(op['nodes']) + 1}"
+    node = f"n{zlib.crc32(str(op['key']).encode()) % len(op['nodes']) + 1}"
     # CHANGE: call your driver, with a timeout and without automatic retries.
     with socket.create_connection((op["nodes"][node], 7070), op["timeout_ms"] / 1000) as connection:
         connection.sendall(json.dumps([REQUESTS[op["f"]], op["key"], op["value"]]).encode() + b"\n")
