@@ -12,11 +12,25 @@ lists:
 needs:
   "ls {{bin}}/postgres": apt-get install postgresql
   etcd: apt-get install etcd-server
-  patroni: apt-get install patroni
+  /usr/bin/python3 -c "import patroni, etcd": apt-get install patroni
   /usr/bin/python3 -c "import psycopg2": apt-get install python3-psycopg2
 node:
   user: postgres                                   # it refuses to run as root
   files:
+    # Patroni 3.0 exits if etcd is out of reach while it starts, and relies on systemd to start it again.
+    # This script restarts it in that one case, so that any other exit still counts as a crash.
+    "{{data}}/start_patroni.py": |
+      import os, sys, traceback
+      import etcd
+      from patroni.__main__ import main
+      if __name__ == "__main__":
+          try:
+              main()
+          except etcd.EtcdConnectionFailed:
+              if "in get_dcs" not in traceback.format_exc():
+                  raise
+              traceback.print_exc()
+              os.execv(sys.executable, [sys.executable, *sys.argv])
     "{{data}}/patroni.yaml": |
       scope: ordeal
       name: {{name}}
@@ -47,7 +61,7 @@ node:
     etcd: [etcd, --name, "{{name}}", --data-dir, "{{data}}/etcd", --initial-cluster, "{{members}}",
            --listen-client-urls, "http://{{ip}}:2379", --advertise-client-urls, "http://{{host}}:2379",
            --listen-peer-urls, "http://{{ip}}:2380", --initial-advertise-peer-urls, "http://{{host}}:2380"]
-    patroni: [patroni, "{{data}}/patroni.yaml"]
+    patroni: [/usr/bin/python3, "{{data}}/start_patroni.py", "{{data}}/patroni.yaml"]
   version: [sh, -c, '"$(ls -v {{bin}}/postgres | tail -n 1)" --version']
   stop: INT
 client: [/usr/bin/python3, client.py, "{{isolation}}", "{{synchronous}}"]
