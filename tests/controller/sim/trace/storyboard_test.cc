@@ -124,7 +124,7 @@ TEST(Storyboard, DrawsOneRowForEachThingInOrder) {
   board.operation(ms(2), fault(OpType::kInvoke, "start-kill", 1, ms(2)));
   board.happened(ms(90), kN2, {"became-leader", "n2 leads term 5 from entry 8"});
   const std::string svg = board.draw();
-  const Place first = place_of(svg, "starts an election");
+  const Place first = place_of(svg, "runs for term 4");
   const Place second = place_of(svg, "p3 read");
   const Place third = place_of(svg, "start-kill n2");
   const Place last = place_of(svg, "leads term 5 from entry 8");
