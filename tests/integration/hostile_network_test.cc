@@ -322,7 +322,7 @@ Rows bad_peers() {
       {"our own name", hello({"hostile", NodeId(1), NodeId(1)}), 0, "another process also claims to be n1",
        "another process also claims to be n1. Give each node its own --id"},
       {"another node's address", hello({"hostile", NodeId(2), NodeId(3)}), 0,
-       "n2 looks for n3 and reached n1",
+       "n2 tried to connect to n3 but reached n1",
        "n2 tried to connect to n3 but reached n1. Check the --peer addresses"},
       {"message before the greeting", message, 0, "", "a message before the handshake"},
       {"greeting that does not decode", frame(FrameKind::kHello, "\xff\xff\xff\xffxyz"), 0, "",
