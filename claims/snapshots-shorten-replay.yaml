@@ -5,7 +5,7 @@ claim:
   says: Rebuilding state from events takes much longer than loading a snapshot.
   context: S1.E16 explains how state is rebuilt from events, and presents snapshots as the way to bound that cost. S1b.E26 is an outline on event stores.
   theory: >-
-    The time is the number of bytes divided by the bandwidth. The log of 1,500 writes is many times larger than the state, which
+    The time is the number of bytes divided by the bandwidth. The log of 750 writes is many times larger than the state, which
     has four keys.
   expect: supported
 setup: >-
@@ -15,7 +15,8 @@ plan:
   nodes: 3
   time_limit: 10s
   workload: {name: register, keys: 4, operations_per_key: 1000, mix: {write: 1}}
-  load: {concurrency: 4, rate: 300}
+  # With TCP's headers the link carries about 200 writes a second. Above that, n3 lags even in the control.
+  load: {concurrency: 4, rate: 150}
   client: {nodes: n1}
   node: {append-bytes-max: 4096}
   faults:
