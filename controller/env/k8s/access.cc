@@ -93,6 +93,7 @@ Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& contex
                       field));
   }
   Access access;
+  access.cluster = context.text("cluster");
   access.server = cluster.text("server");
   while (access.server.ends_with('/')) access.server.pop_back();
   if (!access.server.starts_with("https://") && !access.server.starts_with("http://"))
@@ -186,7 +187,11 @@ Result<Access> read_kubeconfig(const std::vector<std::string>& files, std::strin
     }
   }
   const auto chosen = entries.find("context " + context);
-  if (chosen != entries.end()) return access_of(entries, chosen->second);
+  if (chosen != entries.end()) {
+    Result<Access> access = access_of(entries, chosen->second);
+    if (access.ok()) access->context = context;
+    return access;
+  }
   return invalid_argument(
       fmt::format("{} has no context '{}'. Set --context to a name from `kubectl config get-contexts`",
                   fmt::join(files, ":"), context));

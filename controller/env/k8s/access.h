@@ -11,6 +11,9 @@
 namespace ordeal::env::k8s {
 
 struct Access {
+  // Their names in the kubeconfig. Both are empty for a pod's service account.
+  std::string context;
+  std::string cluster;
   std::string server;       ///< "https://10.0.0.1:6443"
   std::string server_name;  ///< in its certificate; empty: the host of `server`
   std::string proxy;        ///< empty: as the environment says
