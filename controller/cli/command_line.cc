@@ -125,6 +125,21 @@ std::string suggestions(const CLI::App& command) {
   return lines;
 }
 
+/// --plant and --set take several values, so a plan file that follows them is parsed as their last value.
+std::vector<std::string> take_plan_from_lists(PlanOptions& options) {
+  for (std::vector<std::string>* values : {&options.plants, &options.settings}) {
+    if (values->size() < 2) continue;
+    const auto plan = std::find_if(values->begin() + 1, values->end(), [](const std::string& word) {
+      return word.find('=') == std::string::npos && (word.ends_with(".yaml") || word.ends_with(".yml"));
+    });
+    if (plan == values->end()) continue;
+    std::vector<std::string> words = {*plan};
+    values->erase(plan);
+    return words;
+  }
+  return {};
+}
+
 int refuse_command(const CLI::App& app) {
   const std::vector<std::string> words = app.remaining();
   const std::vector<std::string_view> names = command_names(app);
@@ -152,7 +167,8 @@ void add_plan_word(CLI::App& command) {
 
 // Not a validator: the value of a misspelled flag lands here, and the flag is the mistake to report.
 void take_plan_word(const CLI::App& command, PlanOptions& options) {
-  const std::vector<std::string>& words = command.get_option("PLAN")->results();
+  std::vector<std::string> words = command.get_option("PLAN")->results();
+  if (words.empty()) words = take_plan_from_lists(options);
   if (words.empty()) return;
   if (!options.plan_file.empty())
     throw CLI::ValidationError(fmt::format("'{}' and --plan both name a plan. Give only one", words.front()));

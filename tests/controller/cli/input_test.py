@@ -105,6 +105,11 @@ class Flags(Case):
     def plan_of(self, *words):
         return self.ordeal("sim", *words, "--no-store").stdout
 
+    def test_a_plan_file_may_follow_a_flag_that_takes_several_values(self):
+        self.assertIn('name: "small"', self.plan_of("--plant", "none", "plan.yaml"))
+        self.ordeal("sim", "--set", "a=b", "plan.yaml", "--plan", "quick", code=REFUSED,
+                    says="both name a plan")
+
     def test_a_leading_zero_is_decimal(self):
         printed = self.plan_of("plan.yaml", "--seed", "0017", "--rate", "0120")
         self.assertIn("seed 17:", printed)
