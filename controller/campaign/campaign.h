@@ -29,6 +29,7 @@ struct CampaignOptions {
   std::string attach;  ///< what runs there already; empty: nothing
   /// Null: run_campaign calls prepare_campaign.
   std::shared_ptr<const env::SystemUnderTest> system;
+  env::SecretValues secrets;   ///< for load_system; they outrank the variables and files of system.yaml
   std::string programs;        ///< folder of ordeal-node and ordeal-agent; empty: that of this program
   double check_seconds = 120;  ///< for the checkers together
 

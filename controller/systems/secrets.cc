@@ -97,9 +97,14 @@ bool is_protocol_word(std::string_view text) {
 }  // namespace
 
 void Secrets::add(std::string option, const std::string& value) {
+  options_.push_back(option);
+  add_variable(std::move(option), value);
+}
+
+void Secrets::add_variable(std::string name, const std::string& value) {
   ORDEAL_CHECK(value.size() >= kBytesMin);
   ORDEAL_CHECK(value.size() <= kBytesMax);
-  options_.push_back(std::move(option));
+  values_[std::move(name)] = value;
   std::string json;
   append_json_string(json, value);
   json = json.substr(1, json.size() - 2);

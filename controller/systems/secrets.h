@@ -4,11 +4,15 @@
 #include "common/op.h"
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace ordeal::env {
+
+/// By the name of a secret option, or of a variable for the system's programs.
+using SecretValues = std::map<std::string, std::string>;
 
 class Secrets {
  public:
@@ -19,9 +23,13 @@ class Secrets {
 
   /// Requires: `value` has kBytesMin to kBytesMax bytes.
   void add(std::string option, const std::string& value);
+  /// The same for a variable that is not an option of the system, so that no node gets it.
+  void add_variable(std::string name, const std::string& value);
 
-  [[nodiscard]] bool empty() const { return options_.empty(); }
+  [[nodiscard]] bool empty() const { return values_.empty(); }
   [[nodiscard]] const std::vector<std::string>& options() const { return options_; }
+  /// Only for handing them to a controller that runs elsewhere.
+  [[nodiscard]] const SecretValues& values() const { return values_; }
 
   /// Replaces each value with kMask, also where it is escaped for JSON, a URL or a terminal, or is in base64.
   /// The long lines of a value count as values too.
@@ -37,6 +45,7 @@ class Secrets {
   void mask_texts(Value& value) const;
 
   std::vector<std::string> options_;
+  SecretValues values_;
   std::vector<std::string> spellings_;
 };
 

@@ -2,8 +2,23 @@
 // What the flags of `ordeal run` say about Kubernetes.
 
 #include <string>
+#include <vector>
 
 namespace ordeal::env::k8s {
+
+/// What a namespace's quotas and policies may demand of every pod that Ordeal makes. Each entry is the value
+/// of one flag, as pod_settings.h has checked it.
+struct PodSettings {
+  std::vector<std::string> requests;       ///< of each container: "cpu=100m"
+  std::vector<std::string> limits;         ///< of each container: "memory=1Gi"
+  std::vector<std::string> tolerations;    ///< "KEY[=VALUE][:EFFECT]"
+  std::vector<std::string> node_selector;  ///< "KEY=VALUE"
+  std::vector<std::string> pull_secrets;   ///< names
+  std::vector<std::string> labels;         ///< "KEY=VALUE"
+  std::vector<std::string> annotations;    ///< "KEY=VALUE"
+
+  friend bool operator==(const PodSettings&, const PodSettings&) = default;
+};
 
 struct Settings {
   std::string kubeconfig;           ///< empty: KUBECONFIG, else ~/.kube/config
@@ -14,6 +29,8 @@ struct Settings {
   std::string storage_class;        ///< of the nodes' volumes; empty: the default; kNoStorage: in the pod
   std::string stateful_set;         ///< one of k8s/ that waits for a run; empty: the run makes its own
   std::string controller = "auto";  ///< "here", "job", or "auto": here when pods can be reached from here
+  PodSettings pods = {};
+  std::vector<std::string> secrets = {};  ///< "NAME=SECRET/KEY" or "NAME" (secret_sources.h); never a value
 
   friend bool operator==(const Settings&, const Settings&) = default;
 };
