@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace ordeal::env {
@@ -41,6 +42,11 @@ struct Place {
   bool remote = false;                  ///< its nodes do not run this machine's programs
   /// Makes what injects faults into a cluster that `start` returned.
   FaultInjectorFactory (*injector)(Cluster& cluster, NodeApi nodes) = agent_injector;
+  /// Where the nodes are, to be shown before a run: {"namespace", "test"} and the like.
+  std::vector<std::pair<std::string, std::string>> location = {};
+  /// What the user should read before a run starts. It changes nothing there. Requires: nodes_of, if any, has
+  /// succeeded. May be null.
+  std::function<std::vector<std::string>()> warnings = nullptr;
 };
 
 }  // namespace ordeal::env
