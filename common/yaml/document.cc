@@ -81,11 +81,11 @@ class Builder final : public YAML::EventHandler {
     last_line_ = node.line;
     charge({0, value.size(), 0}, node.line);
     node.text = value;
+    node.plain = tag == "?";
     if (expects_key()) {
-      const bool plain = tag == "?";
       const std::size_t next = text_.find_first_not_of(" \t\n", mark.pos + value.size());
-      open_.back().merges = plain && value == "<<";
-      open_.back().bare = plain && next < text_.size() && (text_[next] == ',' || text_[next] == '}');
+      open_.back().merges = node.plain && value == "<<";
+      open_.back().bare = node.plain && next < text_.size() && (text_[next] == ',' || text_[next] == '}');
     }
     finish(std::move(node), anchor);
   }

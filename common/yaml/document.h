@@ -21,6 +21,7 @@ struct YamlNode {
   std::string text = {};             ///< of a scalar
   std::vector<YamlNode> items = {};  ///< of a list or a map, in the order of the file; keys are unique
   int line = 1;                      ///< of its key, if it has one
+  bool plain = false;  ///< a scalar without quotes or a tag, which may mean a number or a boolean
 
   [[nodiscard]] bool is_null() const { return kind == Kind::kNull; }
   [[nodiscard]] bool is_scalar() const { return kind == Kind::kScalar; }
