@@ -135,6 +135,10 @@ class Cluster {
   /// What the user should know about how the cluster was set up, as sentences.
   [[nodiscard]] virtual std::vector<std::string> notes() const { return {}; }
 
+  /// The names by which the nodes of an attached cluster know each other, such as those of their containers.
+  /// A node may have several.
+  [[nodiscard]] virtual std::map<std::string, NodeId> names() const { return {}; }
+
   /// Of nodes that only their own runtime can end and start; null: their agents do it.
   [[nodiscard]] virtual NodeRuntime* runtime() { return nullptr; }
 

@@ -38,6 +38,8 @@ Result<HolderSetup> parse_holder_setup(const std::string& line) {
                        value_to<std::string>(told.at("folder")), value_to<std::string>(told.at("logs")),
                        value_to<std::map<std::string, std::string>>(told.at("nodes"))}};
     setup.programs.environment = value_to<std::vector<std::string>>(told.at("environment"));
+    if (const boost::json::value* names = told.as_object().if_contains("names"))
+      setup.programs.names = value_to<std::map<std::string, std::string>>(*names);
     return setup;
   } catch (const std::exception& error) {
     return invalid_argument(fmt::format("the first line is not a valid setup message: {}", error.what()));
@@ -188,6 +190,7 @@ std::string print_holder_setup(const HolderSetup& setup) {
                                                     {"folder", setup.programs.folder},
                                                     {"logs", setup.programs.logs},
                                                     {"environment", value_from(setup.programs.environment)},
+                                                    {"names", value_from(setup.programs.names)},
                                                     {"nodes", value_from(setup.programs.nodes)}});
 }
 

@@ -27,8 +27,9 @@ const std::string kId = R"(id=${line#*:}; id=${id%%,*}; )";
 
 class ClientProgram : public testing::Test {
  protected:
-  ClientPrograms& run(const std::string& script) {
+  ClientPrograms& run(const std::string& script, std::map<std::string, std::string> names = {}) {
     ClientPrograms::Options options;
+    options.names = std::move(names);
     options.command = {"sh", "-c", script};
     options.folder = folder_.path();
     options.logs = folder_.path() + "/logs";
@@ -66,6 +67,12 @@ class ClientProgram : public testing::Test {
   std::vector<std::string> failures_;
   std::unique_ptr<ClientPrograms> programs_;
 };
+
+TEST_F(ClientProgram, GetsTheNamesOfAttachedNodesAlsoAfterOneHasMoved) {
+  run("while read -r line; do " + kId + R"(echo "{\"id\":$id,\"heard\":$line}"; done)", {{"db-1", "n2"}})
+      .move("n2", "10.0.0.9");
+  EXPECT_THAT(ask().line, HasSubstr(R"("n2":"10.0.0.9"},"names":{"db-1":"n2"},"f":"read"})"));
+}
 
 TEST_F(ClientProgram, GetsIdAndAddressesAndKeepsRunning) {
   run("while read -r line; do " + kId + R"(echo "{\"id\":$id,\"pid\":$$,\"heard\":$line}"; done)");
