@@ -43,7 +43,8 @@ void Recorder::observe(const NodeObservation& observation, MonotonicTime now) {
 }
 
 void Recorder::progress(const RunProgress& progress, MonotonicTime now) {
-  if (last_live_ && now - *last_live_ < seconds(1)) return;
+  if (last_live_ && now - *last_live_ < seconds(1) && progress.phase == live_phase_) return;
+  live_phase_ = progress.phase;
   last_live_ = now;
   if (Status status = report::write_live(run_, progress); !status.ok() && !failure_)
     failure_ = status.error();

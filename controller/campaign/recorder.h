@@ -27,7 +27,7 @@ class Recorder {
   /// Appends to the file. An error (a full disk) stays: the run has to end.
   void append(std::span<const Op> operations);
   void observe(const NodeObservation& observation, MonotonicTime now);
-  /// About once a second is enough.
+  /// Writes live.json once a second, and when the phase has changed.
   void progress(const RunProgress& progress, MonotonicTime now);
 
   [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
@@ -44,6 +44,7 @@ class Recorder {
   report::LeaderLog leaders_;
   report::HealthLog health_;
   std::optional<MonotonicTime> last_live_;
+  RunPhase live_phase_ = RunPhase::kStarting;
   std::optional<Error> failure_;  ///< set once
 };
 

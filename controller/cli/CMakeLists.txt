@@ -5,14 +5,14 @@ ordeal_library(cli
           output_file.h plan_options.h progress_line.h results.h
           run_command.h run_printer.h run_table.h shipped_files.h sim_command.h
           sim_flags.h verdict_text.h
-          maelstrom_command.h maelstrom_flags.h
+          maelstrom_command.h maelstrom_flags.h metrics_export.h
   SOURCES check_command.cc check_outputs.cc claims_command.cc command_line.cc
           convert_command.cc doctor_command.cc exit_code.cc
           experiment_command.cc experiment_files.cc experiment_run.cc kubernetes.cc learn_command.cc learn_grade.cc
           learn_student.cc list_command.cc numbers.cc output_file.cc plan_options.cc progress_line.cc results.cc
           run_command.cc
           run_printer.cc run_table.cc shipped_files.cc sim_command.cc sim_flags.cc verdict_text.cc
-          maelstrom_command.cc maelstrom_flags.cc init_command.cc
+          maelstrom_command.cc maelstrom_flags.cc metrics_export.cc init_command.cc
   DEPS ordeal::campaign ordeal::experiment_pages ordeal::experiment_runner ordeal::learn ordeal::serve CLI11::CLI11
   PRIVATE_DEPS ordeal::duties ordeal::faults ordeal::large_blocks ordeal::protocols ordeal::workloads)
 

@@ -5,6 +5,7 @@
 #include "controller/campaign/interrupt.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/maelstrom_flags.h"
+#include "controller/cli/metrics_export.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_table.h"
@@ -38,6 +39,7 @@ struct Options {
   std::optional<std::uint64_t> seed;
   std::uint32_t test_count = 1;
   std::string store = "store";
+  MetricsOptions metrics;
   std::vector<std::string> argv;
 };
 
@@ -169,7 +171,8 @@ Result<MaelstromTest> read_test(const Options& options, std::string& text) {
 }
 
 /// `number` counts the runs of this command from 0.
-Result<campaign::RunResult> run_once(const Options& options, std::uint64_t drawn_seed, std::uint32_t number) {
+Result<campaign::RunResult> run_once(const Options& options, std::uint64_t drawn_seed, std::uint32_t number,
+                                     MetricsExport& metrics) {
   campaign::CampaignOptions run;
   run.seed = options.seed.value_or(drawn_seed) + number;
   Result<MaelstromTest> test = options.plan_file.empty() ? make_maelstrom_test(options.flags, run.seed)
@@ -186,18 +189,25 @@ Result<campaign::RunResult> run_once(const Options& options, std::uint64_t drawn
     fmt::print("{}Test {} of {}\n", number > 0 ? "\n" : "", number + 1, options.test_count);
   for (const std::string& note : test->notes) fmt::print("{}\n", note);
   Printer printer(run.plan);
-  return campaign::run_campaign(run, printer);
+  ExportingObserver observer(printer, metrics);
+  return campaign::run_campaign(run, observer);
 }
 
 int run_tests(const Options& options) {
+  MetricsExport metrics;
+  if (const Status started = metrics.start(options.metrics, options.store); !started.ok()) {
+    print_error("maelstrom", started.error().message);
+    return started.error().code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
+  }
   campaign::end_at_next_chance();
   const std::uint64_t drawn_seed = std::random_device()() % 1'000'000'000;
   int worst = kExitValid;
   std::vector<TableRow> rows;
   while (rows.size() < options.test_count) {
     const Result<campaign::RunResult> result =
-        campaign::interrupted() ? Result<campaign::RunResult>(Error{ErrorCode::kUnavailable, "interrupted"})
-                                : run_once(options, drawn_seed, static_cast<std::uint32_t>(rows.size()));
+        campaign::interrupted()
+            ? Result<campaign::RunResult>(Error{ErrorCode::kUnavailable, "interrupted"})
+            : run_once(options, drawn_seed, static_cast<std::uint32_t>(rows.size()), metrics);
     if (!result.ok()) {
       print_error("maelstrom", result.error().message);
       const bool of_user = result.error().code == ErrorCode::kInvalidArgument;
@@ -214,6 +224,7 @@ int run_tests(const Options& options) {
     worst = worst_exit(worst, verdict.exit_code);
   }
   fmt::print("{}", run_table(std::move(rows)));
+  metrics.finish();
   return worst;
 }
 
@@ -290,6 +301,7 @@ void add_flags(CLI::App& command, Options& options) {
       ->type_name("FILE");
   command.add_option("--store", options.store, "Keep the runs in this folder. Default: store")
       ->type_name("FOLDER");
+  add_metrics_options(command, options.metrics);
   command.add_option("args", options.flags.args,
                      "Pass these arguments to the node. Put -- before any that starts with a hyphen");
   // Jepsen's flags for real machines. Maelstrom accepts them and does nothing with them.

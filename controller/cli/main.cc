@@ -184,6 +184,11 @@ struct Commands {
     command->add_flag(
         "--allow-remote", serve.allow_remote,
         "Allow an address other than loopback. Anyone who reaches it can read the whole store.");
+    command
+        ->add_option("--metrics-wait", serve.metrics_wait_seconds,
+                     "After SIGTERM, wait at most this long for a scrape of the last verdict, if /metrics "
+                     "was scraped before. Default: 0.")
+        ->transform(seconds_from(0));
     command->callback([this] { chosen = [this] { return serve_command(serve); }; });
   }
 };

@@ -114,10 +114,11 @@ int failed(const Error& error) {
   return error.code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
 }
 
-TableRow run_and_print(const campaign::CampaignOptions& run) {
+TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metrics) {
   const Result<campaign::RunResult> result = [&] {
     RunPrinter printer(run.plan);
-    return campaign::run_campaign(run, printer);
+    ExportingObserver observer(printer, metrics);
+    return campaign::run_campaign(run, observer);
   }();
   TableRow row;
   row.seed = run.seed;
@@ -134,7 +135,7 @@ TableRow run_and_print(const campaign::CampaignOptions& run) {
   return row;
 }
 
-int run_each_seed(campaign::CampaignOptions run, std::uint32_t count) {
+int run_each_seed(campaign::CampaignOptions run, std::uint32_t count, MetricsExport& metrics) {
   campaign::end_at_next_chance();  // between two runs
   const std::uint64_t first = run.plan.seed ? *run.plan.seed : draw_seed();
   int worst = kExitValid;
@@ -148,7 +149,7 @@ int run_each_seed(campaign::CampaignOptions run, std::uint32_t count) {
       return worst_exit(worst, kExitUnknown);
     }
     if (count > 1) fmt::print("run {} of {}\n", done + 1, count);
-    rows.push_back(run_and_print(run));
+    rows.push_back(run_and_print(run, metrics));
     worst = worst_exit(worst, rows.back().exit_code);
   }
   fmt::print("{}", run_table(std::move(rows)));
@@ -192,6 +193,7 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       .add_option("--check-seconds", options.check_seconds,
                   "Give the checkers this much time per run. Default: 120.")
       ->transform(seconds_from(0, true));
+  add_metrics_options(command, options.metrics);
   add_kubernetes_options(command, options.kubernetes);
   command.footer("A plan's settings replace the defaults above. See docs/formats/plan.md.\n" +
                  command.get_footer());
@@ -225,7 +227,12 @@ int run_command(const RunCommandOptions& given) {
   if (made->plan.sim != SimPlan())
     fmt::print(
         "note: the plan's section `sim` is ignored, because this run uses a real network and real disks\n");
-  return run_each_seed(std::move(run), options.test_count);
+  MetricsExport metrics;
+  if (Status started = metrics.start(options.metrics, run.store); !started.ok())
+    return refuse_run(started.error());
+  const int code = run_each_seed(std::move(run), options.test_count, metrics);
+  metrics.finish();
+  return code;
 }
 
 }  // namespace ordeal::cli

@@ -1,6 +1,7 @@
 #pragma once
 // `ordeal run`: a plan on a cluster of real processes, from the flags to the report.
 
+#include "controller/cli/metrics_export.h"
 #include "controller/cli/plan_options.h"
 #include "controller/env/k8s/settings.h"
 
@@ -19,6 +20,7 @@ struct RunCommandOptions {
   std::string store = "store";
   std::uint32_t test_count = 1;
   double check_seconds = 120;
+  MetricsOptions metrics;
   std::vector<std::string> argv;  ///< as typed, for run.json
 };
 

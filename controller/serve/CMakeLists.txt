@@ -1,8 +1,8 @@
 ordeal_library(serve
-  HEADERS browse.h pages.h request_rules.h run_query.h serve.h
-  SOURCES browse.cc pages.cc request_rules.cc run_query.cc serve.cc
-  DEPS ordeal::report
-  PRIVATE_DEPS Boost::headers Threads::Threads)
+  HEADERS browse.h pages.h request_rules.h run_meter.h run_metrics.h run_query.h serve.h
+  SOURCES browse.cc pages.cc request_rules.cc run_meter.cc run_metrics.cc run_query.cc serve.cc
+  DEPS ordeal::report prometheus-cpp::core
+  PRIVATE_DEPS ordeal::formats Boost::headers Threads::Threads)
 
 if(ORDEAL_SANITIZE MATCHES undefined AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   # clang 14 cannot assemble this check into the server's coroutines: "Cannot represent a difference across sections".

@@ -141,13 +141,14 @@ BrowseResponse Browser::route(const BrowseRequest& request, WallTime now) const 
   const std::string_view path = target.substr(0, mark);
   const std::optional<std::vector<std::string>> parts = split_path(path);
   if (!parts) return failure(400, "this path is not allowed");
+  if (*parts == std::vector<std::string>{"metrics"}) return metrics(request.method == "HEAD", now);
+  if (only_metrics_) return text_response(404, "only /metrics is served here\n");
   if (parts->empty()) return list(target.substr(std::min(mark + 1, target.size())), now);
   const std::string& first = parts->front();
   if (first == "runs" && parts->size() >= 3) return run(*parts, path.back() == '/', now);
   if (first == "files" && (parts->size() == 1 || parts->size() > 3)) return download(*parts, now);
   if (parts->size() > 1) return failure(404, "page not found");
   if (first == "latest") return latest(now);
-  if (first == "metrics") return metrics(now);
   if (first == "healthz") return text_response(200, "ok\n");
   if (first == "style.css") {
     const std::string text = std::string(assets::report_css.text) + std::string(assets::serve_css.text);
@@ -218,10 +219,19 @@ BrowseResponse Browser::download(const std::vector<std::string>& parts, WallTime
   return text_response(200, lines);
 }
 
-BrowseResponse Browser::metrics(WallTime now) const {
-  const Result<std::vector<RunEntry>> runs = store_.list(now);
-  if (!runs.ok()) return text_response(500, runs.error().message + "\n");
-  return response(200, "text/plain; version=0.0.4; charset=utf-8", kFilePolicy, metrics_text(*runs));
+BrowseResponse Browser::metrics(bool head, WallTime now) const {
+  std::string text;
+  if (!only_metrics_) {
+    const Result<std::vector<RunEntry>> runs = store_.list(now);
+    if (!runs.ok()) return text_response(500, runs.error().message + "\n");
+    text = metrics_text(*runs);
+  }
+  text += head ? run_metrics_->text(now) : run_metrics_->scrape(now);
+  return response(200, "text/plain; version=0.0.4; charset=utf-8", kFilePolicy, std::move(text));
+}
+
+bool Browser::awaits_scrape(WallTime now) const {
+  return (only_metrics_ || run_metrics_->ever_scraped()) && !run_metrics_->delivered(now);
 }
 
 }  // namespace ordeal::report

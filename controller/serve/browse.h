@@ -3,6 +3,7 @@
 // sockets. It reads files of the store and nothing else, and never follows a symbolic link below the store's
 // root.
 
+#include "controller/serve/run_metrics.h"
 #include "controller/store/store.h"
 
 #include <cstdint>
@@ -50,10 +51,17 @@ struct BrowseResponse {
 class Browser {
  public:
   /// `hosts` are the names under which the server may be asked; empty: any. A page of another site that makes
-  /// its own name point to this machine would otherwise read the store (DNS rebinding).
-  Browser(Store store, std::vector<std::string> hosts) : store_(std::move(store)), hosts_(std::move(hosts)) {}
+  /// its own name point to this machine would otherwise read the store (DNS rebinding). With
+  /// `only_metrics_of`, it serves the metrics of those runs and nothing else.
+  Browser(Store store, std::vector<std::string> hosts, const RunChoice& only_metrics_of = {})
+      : store_(std::move(store)),
+        hosts_(std::move(hosts)),
+        only_metrics_(only_metrics_of != nullptr),
+        run_metrics_(std::make_unique<RunMetrics>(store_, only_metrics_of)) {}
 
   [[nodiscard]] BrowseResponse handle(const BrowseRequest& request, WallTime now) const;
+  /// Whether somebody scrapes the metrics, or is expected to, and has not had a run's final values.
+  [[nodiscard]] bool awaits_scrape(WallTime now) const;
 
  private:
   [[nodiscard]] BrowseResponse route(const BrowseRequest& request, WallTime now) const;
@@ -64,10 +72,12 @@ class Browser {
   [[nodiscard]] BrowseResponse file(const std::filesystem::path& run,
                                     const std::vector<std::string>& parts) const;
   [[nodiscard]] BrowseResponse download(const std::vector<std::string>& parts, WallTime now) const;
-  [[nodiscard]] BrowseResponse metrics(WallTime now) const;
+  [[nodiscard]] BrowseResponse metrics(bool head, WallTime now) const;
 
   Store store_;
   std::vector<std::string> hosts_;
+  bool only_metrics_;
+  std::unique_ptr<RunMetrics> run_metrics_;  ///< changes with each scrape
 };
 
 /// A response of plain text, with the headers that every response has.

@@ -12,6 +12,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/signal_set.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
@@ -223,20 +224,44 @@ Error bind_error(const ServeOptions& options, const boost::system::error_code& e
 struct Server::State {
   State(const ServeOptions& options, const ServeLimits& wanted, std::vector<std::string> hosts)
       : limits(wanted),
-        browser(Store(options.store), std::move(hosts)),
+        browser(Store(options.store), std::move(hosts), options.only_metrics_of),
+        metrics_wait_seconds(options.metrics_wait_seconds),
         connections(wanted.connections_max),
         leaving(wanted.connections_max) {}
 
   asio::awaitable<void> accept();
+  void on_signal(int signal);
+  void await_scrape(MonotonicTime since);
 
   ServeLimits limits;
   Browser browser;
+  double metrics_wait_seconds;
   Connections connections;
   Connections leaving;  ///< turned away, and waited for
   asio::io_context context{1};
   tcp::acceptor acceptor{context};
   asio::signal_set signals{context};
+  asio::steady_timer scrape_timer{context};
 };
+
+void Server::State::on_signal(int signal) {
+  if (signal != SIGTERM || metrics_wait_seconds <= 0) return context.stop();
+  signals.async_wait([this](const boost::system::error_code& error, int) {
+    if (!error) context.stop();
+  });
+  await_scrape(os::monotonic_now());
+}
+
+/// It stops one tick after the scrape, whose answer may still be on its way.
+void Server::State::await_scrape(MonotonicTime since) {
+  const bool waits =
+      (os::monotonic_now() - since).seconds() < metrics_wait_seconds && browser.awaits_scrape(os::now().wall);
+  scrape_timer.expires_after(std::chrono::milliseconds(250));
+  scrape_timer.async_wait([this, since, waits](const boost::system::error_code& error) {
+    if (error) return;
+    waits ? await_scrape(since) : context.stop();
+  });
+}
 
 asio::awaitable<void> Server::State::accept() {
   asio::steady_timer pause(context);
@@ -307,8 +332,8 @@ void Server::stop_on_signals() {
   boost::system::error_code ignored;  // Ignored: fails for numbers that are no signals only.
   state_->signals.add(SIGINT, ignored);
   state_->signals.add(SIGTERM, ignored);
-  state_->signals.async_wait([this](const boost::system::error_code& error, int) {
-    if (!error) state_->context.stop();
+  state_->signals.async_wait([this](const boost::system::error_code& error, int signal) {
+    if (!error) state_->on_signal(signal);
   });
 }
 

@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace ordeal::report {
 
@@ -18,6 +19,10 @@ struct ServeOptions {
   std::string address = "127.0.0.1";  ///< "localhost" is 127.0.0.1
   std::uint16_t port = 8080;          ///< 0: any free port
   bool allow_remote = false;          ///< without it an address that is not loopback is refused
+  /// After SIGTERM, how long to go on serving for a scraper that has not had the last verdict.
+  double metrics_wait_seconds = 0;
+  /// If set, only /metrics is served, for the runs with these ids, newest first.
+  std::function<std::vector<std::string>()> only_metrics_of = {};
 };
 
 struct ServeLimits {
@@ -40,7 +45,8 @@ class Server {
   [[nodiscard]] std::uint16_t port() const;
   /// "http://127.0.0.1:8080/".
   [[nodiscard]] std::string url() const;
-  /// From now on SIGINT and SIGTERM stop the server instead of ending the process.
+  /// From now on SIGINT and SIGTERM stop the server instead of ending the process. The first SIGTERM
+  /// may wait for a scrape.
   void stop_on_signals();
   /// Serves until stopped.
   void run();
