@@ -13,9 +13,10 @@ COPY --from=build /source/build/ordeal_*.deb /tmp/
 RUN apt-get update \
   && apt-get install --yes --no-install-recommends /tmp/ordeal_*.deb python3 \
   && rm -r /var/lib/apt/lists/* /tmp/ordeal_*.deb \
-  && useradd --create-home ordeal \
+  && useradd --create-home --uid 1000 --user-group ordeal \
   && install --directory --owner ordeal /data
-USER ordeal
+# A number, because Kubernetes cannot verify runAsNonRoot for a name.
+USER 1000:1000
 WORKDIR /home/ordeal
 ENTRYPOINT ["ordeal"]
 CMD ["run"]

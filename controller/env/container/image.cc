@@ -150,6 +150,7 @@ Result<std::string> make_archive(const Packed& packed, const std::string& users)
   Archive archive;
   Status done = archive.add_folder("tmp", 01777);
   if (done.ok()) done = archive.add_folder("run");
+  if (done.ok()) done = archive.add_folder("store", 01777);  // `ordeal`'s default, for a user other than root
   if (done.ok()) done = archive.add_file("etc/passwd", users);
   for (const auto& [path, file] : packed.files) {
     const auto content = os::read_file(file, os::kNoSizeLimit);
