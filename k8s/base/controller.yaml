@@ -21,10 +21,10 @@ spec:
       terminationGracePeriodSeconds: 90 # to heal, and to scale the nodes down
       securityContext: {runAsUser: 0}
       initContainers:
-        - name: store # the run so far, and /metrics
+        - name: store # the run so far, and /metrics. Once scraped, it stays for a scrape of the verdict.
           image: ordeal:local
           restartPolicy: Always
-          command: [ordeal, serve, --store=/store, --address=0.0.0.0, --allow-remote]
+          command: [ordeal, serve, --store=/store, --address=0.0.0.0, --allow-remote, --metrics-wait=70]
           securityContext: &unprivileged
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}

@@ -5,9 +5,13 @@ metadata: {name: ordeal}
 ---
 apiVersion: v1
 kind: Service
-metadata: {name: ordeal}
+metadata:
+  name: ordeal
+  # The nodes' own metrics. A pod's annotations can name only one port, which is the agent's.
+  annotations: {prometheus.io/scrape: "true", prometheus.io/port: "8000"}
 spec:
   clusterIP: None
+  ports: [{name: api, port: 8000}]
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/component: node}
 ---

@@ -77,6 +77,10 @@ Texts agent_capabilities() {
   return {"NET_ADMIN", "NET_RAW", "KILL", "DAC_OVERRIDE", "SYS_PTRACE"};
 }
 
+json::object scrape_annotations(int port) {
+  return {{"prometheus.io/scrape", "true"}, {"prometheus.io/port", std::to_string(port)}};
+}
+
 /// A claim of the name "data" takes the place of that volume.
 json::object pod_template(const std::string& run, int metrics_port, json::object spec) {
   spec["enableServiceLinks"] = false;  // ETCD_PORT and the like would be taken for settings
@@ -84,8 +88,7 @@ json::object pod_template(const std::string& run, int metrics_port, json::object
                                     {"name": "programs", "emptyDir": {}}, {"name": "data", "emptyDir": {}}])");
   spec["volumes"].as_array().push_back(
       json::object{{"name", "bundle"}, {"secret", json::object{{"secretName", run}}}});
-  const json::object scrape = {{"prometheus.io/scrape", "true"},
-                               {"prometheus.io/port", std::to_string(metrics_port)}};
+  const json::object scrape = scrape_annotations(metrics_port);
   return {{"metadata", json::object{{"labels", labels_of(run)}, {"annotations", scrape}}},
           {"spec", std::move(spec)}};
 }
@@ -125,10 +128,15 @@ std::string run_selector(const std::string& run) {
   return fmt::format("{}={}", kInstanceLabel, run);
 }
 
-std::string service_manifest(const Owner& owner) {
-  const json::object spec = {
+std::string service_manifest(const Owner& owner, int metrics_port) {
+  json::object spec = {
       {"clusterIP", "None"}, {"publishNotReadyAddresses", true}, {"selector", labels_of(owner.name)}};
-  return manifest(owner, {{"spec", spec}});
+  if (metrics_port == 0) return manifest(owner, {{"spec", spec}});
+  // A pod's annotations can name only one port, which is the agent's.
+  spec["ports"] = list_of({{"name", "api"}, {"port", metrics_port}});
+  json::value service = read_json(manifest(owner, {{"spec", spec}}));
+  service.at("metadata").as_object()["annotations"] = scrape_annotations(metrics_port);
+  return json::serialize(service);
 }
 
 std::string stateful_set_manifest(const Owner& owner, const Settings& settings, const System& system,
@@ -198,9 +206,10 @@ std::string job_manifest(const Owner& owner, const Settings& settings, Duration 
   json::array containers =
       list_of(pod_container(kControllerContainer, foreign ? settings.client_image : settings.image,
                             follow_orders(kControllerContainer, foreign)));
-  containers.push_back(pod_container(kStoreContainer, settings.image,
-                                     {"ordeal", "serve", "--store=/data/store", "--address=0.0.0.0",
-                                      fmt::format("--port={}", kStorePort), "--allow-remote"}));
+  containers.push_back(
+      pod_container(kStoreContainer, settings.image,
+                    {"ordeal", "serve", "--store=/data/store", "--address=0.0.0.0",
+                     fmt::format("--port={}", kStorePort), "--allow-remote", "--metrics-wait=70"}));
   json::object pod = {{"restartPolicy", "Never"},
                       {"serviceAccountName", owner.name},
                       {"terminationGracePeriodSeconds", 90},  // to heal, and to remove what it has made

@@ -34,7 +34,8 @@ struct Owner {
 /// Finds all that has this run's name.
 [[nodiscard]] std::string run_selector(const std::string& run);
 
-[[nodiscard]] std::string service_manifest(const Owner& owner);
+/// `metrics_port`: where the nodes themselves serve metrics; 0: nowhere.
+[[nodiscard]] std::string service_manifest(const Owner& owner, int metrics_port = 0);
 [[nodiscard]] std::string stateful_set_manifest(const Owner& owner, const Settings& settings,
                                                 const System& system, std::uint32_t nodes);
 /// A pod with an agent's image and rights that does nothing, for some minutes at most. `like`: a pod, in

@@ -86,8 +86,9 @@ class StartedCluster final : public PodCluster {
     take_charge();
     const auto owner = create_owner(api_, name_, *bundle, docker::controller_name());
     if (!owner.ok()) return owner.error();
-    if (auto made = api_.ask({"POST", api_.path("services"), service_manifest(*owner)}); !made.ok())
-      return made.error();
+    const bool built_in = options_.system.name == "ordeal" && options_.system.folder.empty();
+    const std::string service = service_manifest(*owner, built_in ? endpoints_.front().api_port : 0);
+    if (auto made = api_.ask({"POST", api_.path("services"), service}); !made.ok()) return made.error();
     return status_of(api_.ask({"POST", api_.path("statefulsets"),
                                stateful_set_manifest(*owner, settings_, options_.system, options_.nodes)}));
   }
