@@ -82,7 +82,9 @@ struct Describe {
 
 struct Name {
   std::string_view operator()(const PartitionFault&) const { return "partition"; }
-  std::string_view operator()(const KillFault&) const { return "kill"; }
+  std::string_view operator()(const KillFault& fault) const {
+    return fault.deletes_pod ? "delete-pod" : "kill";
+  }
   std::string_view operator()(const PauseFault&) const { return "pause"; }
   std::string_view operator()(const PowerFault&) const { return "power"; }
   std::string_view operator()(const ClockFault&) const { return "clock"; }

@@ -32,7 +32,8 @@ struct PartitionFault {
 /// answers.
 struct KillFault {
   std::vector<NodeId> nodes;
-  bool clean = false;  ///< SIGTERM first, and a few seconds to obey
+  bool clean = false;        ///< SIGTERM first, and a few seconds to obey
+  bool deletes_pod = false;  ///< instead of a signal, Kubernetes deletes the node's pod and makes another
 };
 /// The node's process gets SIGSTOP; removing the fault sends SIGCONT.
 struct PauseFault {
@@ -114,7 +115,7 @@ using FaultSpec =
                  CpuFault, TransferFault, MembersFault, MemoryFault, RequestFault, CommandFault>;
 
 /// "partition", "kill", "pause", "power", "clock", "packets", "disk", "cpu", "transfer", "members", "memory",
-/// "requests", "command".
+/// "requests", "command", "delete-pod".
 [[nodiscard]] std::string_view fault_kind(const FaultSpec& spec);
 /// Those that the fault takes down for as long as it is in force: killed, without power, paused.
 [[nodiscard]] std::vector<NodeId> nodes_down(const FaultSpec& spec);
@@ -157,6 +158,14 @@ enum class EnvironmentOutcome : std::uint8_t {
   kFailed,       ///< the agent could not be reached or refused
 };
 
+/// How long a node really was down, where Kubernetes and not the heal decides when it starts again.
+struct Downtime {
+  NodeId node;
+  MonotonicTime from;  ///< it was killed, or its pod deleted
+  MonotonicTime due;   ///< the heal asked for its start
+  MonotonicTime to;    ///< it was first seen to run again, which may be before `due`
+};
+
 struct EnvironmentResult {
   EnvironmentRequestId id;
   EnvironmentOutcome outcome = EnvironmentOutcome::kFailed;
@@ -167,6 +176,7 @@ struct EnvironmentResult {
   Value measured;  ///< what the probe saw: a matrix of ordered pairs, process states
   /// Of kUnverified: the fault was injected and has no probe. It lasts as planned, but does not count.
   bool stays_active = false;
+  std::vector<Downtime> downtimes = {};  ///< that have ended since the last result, of whichever request
 };
 
 /// What a node says of itself, polled while a run goes on; sent when it changes.

@@ -3,6 +3,7 @@
 // saw it in force and gone, and what it measured.
 
 #include "checkers/history_table.h"
+#include "checkers/simple/downtimes.h"
 #include "common/environment.h"
 #include "controller/store/run_info.h"
 #include "nemesis/faults/traits.h"
@@ -36,8 +37,9 @@ struct FaultRecord {
   std::optional<TimeBounds> ended;  ///< seen gone by probe
   std::string heal_error;
   Value measured_after;
-  std::string clients = {};     ///< struck instead of nodes: "process 3", "every client"
-  std::vector<Cut> links = {};  ///< of a fault of packets
+  std::string clients = {};                  ///< struck instead of nodes: "process 3", "every client"
+  std::vector<Cut> links = {};               ///< of a fault of packets
+  std::vector<NodeDowntime> downtimes = {};  ///< of the nodes that Kubernetes restarted
 
   [[nodiscard]] const FaultTraits& traits() const { return fault_traits(kind); }
   [[nodiscard]] const ShapeTraits& shape_traits() const { return traits().shape(shape); }

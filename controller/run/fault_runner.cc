@@ -78,6 +78,7 @@ void FaultRunner::happened(const NodeEvent& event, MonotonicTime now) {
 }
 
 void FaultRunner::result(const EnvironmentResult& result, MonotonicTime now, RunOutput& output) {
+  note_downtimes(result);
   if (heal_open_ && heal_request_ == result.id) {
     healed(result, now, output);
     return;
@@ -90,6 +91,16 @@ void FaultRunner::result(const EnvironmentResult& result, MonotonicTime now, Run
       removed(id, fault, result, now, output);
     }
     return;
+  }
+}
+
+/// The longest ones come with an answer that is too late to count, so the next record carries them.
+void FaultRunner::note_downtimes(const EnvironmentResult& result) {
+  for (const Downtime& down : result.downtimes) {
+    downtimes_.emplace_back(Value::Map{{"node", node_name(down.node)},
+                                       {"from", recorder_.since_start(down.from).ns()},
+                                       {"due", recorder_.since_start(down.due).ns()},
+                                       {"to", recorder_.since_start(down.to).ns()}});
   }
 }
 
@@ -364,6 +375,7 @@ void FaultRunner::record_result(const std::string& f, const Value::Map& value,
                                 const EnvironmentResult& result, MonotonicTime now, RunOutput& output) {
   Value::Map full = value;
   if (!result.measured.is_nil()) full.emplace("measured", result.measured);
+  if (!downtimes_.empty()) full.emplace("down", std::exchange(downtimes_, {}));
   if (result.outcome == EnvironmentOutcome::kDeclined) full.emplace("declined", true);
   if (result.outcome == EnvironmentOutcome::kUnsupported) full.emplace("unsupported", true);
   if (result.outcome != EnvironmentOutcome::kVerified) {

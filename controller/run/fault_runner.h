@@ -103,6 +103,7 @@ class FaultRunner {
   void end(FaultId id, MonotonicTime now);
   void miss(const DueFault& due, std::string_view what, std::string_view reason);
   void pass_deadlines(MonotonicTime now, RunOutput& output);
+  void note_downtimes(const EnvironmentResult& result);
   void ask_for_heal(MonotonicTime now, RunOutput& output);
   void healed(const EnvironmentResult& result, MonotonicTime now, RunOutput& output);
   void record_skipped(const DueFault& due, std::string_view reason, MonotonicTime now, RunOutput& output);
@@ -133,6 +134,7 @@ class FaultRunner {
   std::string heal_problem_;
   std::set<NodeId> left_down_;  ///< by faults that were left to the final heal
   std::vector<std::string> missed_;
+  Value::List downtimes_;  ///< that the history does not have yet
   Counts counts_;
 };
 

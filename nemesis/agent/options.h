@@ -22,6 +22,7 @@ struct Options {
   std::string token_file;
   std::string pid_file;
   ProcessRef target;          ///< instead of a pid file: a program that somebody else has started
+  bool only_target = false;   ///< another agent has the network: this one only kills and pauses
   bool open_metrics = false;  ///< GET /metrics needs no token
   std::string ready_file;     ///< made by POST /ready; empty: none
   Peers peers;

@@ -3,6 +3,7 @@
 #include "nemesis/faults/client.h"
 #include "nemesis/faults/clock.h"
 #include "nemesis/faults/cpu.h"
+#include "nemesis/faults/delete_pod.h"
 #include "nemesis/faults/disk.h"
 #include "nemesis/faults/gray.h"
 #include "nemesis/faults/kill.h"
@@ -38,10 +39,11 @@ const std::array<const Fault*, kFaultKindCount>& all_faults() {
   static const Members members;
   static const Shutdown shutdown;
   static const MemoryQuota memory;
+  static const DeletePod delete_pod;
   // The size is deduced, so a kind without a policy does not match the return type.
   static const auto all =
       std::to_array<const Fault*>({&partition, &kill, &pause, &power, &clock, &packets, &disk, &cpu, &gray,
-                                   &transfer, &members, &shutdown, &memory});
+                                   &transfer, &members, &shutdown, &memory, &delete_pod});
   return all;
 }
 

@@ -57,6 +57,7 @@ struct Describe {
     return fmt::format("partition {}", fmt::join(pairs, " "));
   }
   std::string operator()(const KillFault& fault) const {
+    if (fault.deletes_pod) return "delete-pod " + names(fault.nodes);
     return (fault.clean ? "shutdown " : "kill ") + names(fault.nodes);
   }
   std::string operator()(const PauseFault& fault) const { return "pause " + names(fault.nodes); }

@@ -78,6 +78,9 @@ constexpr std::array kShutdownShapes{
 constexpr std::array kMemoryShapes{
     ShapeTraits{"", kOnRealNodes, kRandom, kMayCrash, "short of memory"},
 };
+constexpr std::array kDeletePodShapes{
+    ShapeTraits{"", kOnRealNodes, kRandom, kStops, "down"},
+};
 constexpr std::array kUnknownShapes{
     ShapeTraits{"", kNowhere, kOnRequest, kKeepsRunning, ""},
 };
@@ -238,6 +241,18 @@ constexpr std::array kAll{
         .may_fill_disk = false,
         .can_be_gray = true,
         .after_restart = "",
+    },
+    FaultTraits{
+        .kind = FaultKind::kDeletePod,
+        .name = "delete-pod",
+        .shapes = kDeletePodShapes,
+        .needs = kNothing,
+        .needs_shim = false,
+        .lasts = true,
+        .cuts_links = false,
+        .may_fill_disk = false,
+        .can_be_gray = true,
+        .after_restart = "had restarted",
     },
     FaultTraits{
         .kind = FaultKind::kUnknown,

@@ -27,6 +27,7 @@ enum class FaultKind : std::uint8_t {
   kMembers,
   kShutdown,
   kMemory,
+  kDeletePod,
   kUnknown,  ///< any other name, such as one in another tool's history; must stay last
 };
 inline constexpr auto kFaultKindCount = static_cast<std::size_t>(FaultKind::kUnknown);

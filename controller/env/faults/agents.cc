@@ -87,6 +87,7 @@ Async<Nothing> Agents::serve(EnvironmentRequest request) {
     add_returns(result.measured);
   }
   result.id = request.id;
+  if (runtime_ != nullptr) result.downtimes = runtime_->take_downtimes();
   events_.result(std::move(result));
   co_return Nothing{};
 }

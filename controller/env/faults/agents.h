@@ -74,6 +74,7 @@ class Agents final : public FaultInjector {
   struct Wanted {
     Condition condition = Condition::kRunning;
     bool clean = false;
+    bool deletes_pod = false;
     std::uint32_t share = 0;
   };
   /// What a probe saw.

@@ -23,6 +23,7 @@ Agents::Wanted Agents::wanted_of(NodeId node) const {
       wanted.share = wanted.share == 0 ? cpu->share : std::min(wanted.share, cpu->share);
     } else if (const auto* kill = std::get_if<KillFault>(&known.spec)) {
       wanted.clean = kill->clean && (wanted.clean || wanted.condition != Condition::kDead);
+      wanted.deletes_pod = wanted.deletes_pod || kill->deletes_pod;
       wanted.condition = Condition::kDead;
     } else if (wanted.condition != Condition::kDead) {
       wanted.condition = Condition::kPaused;
@@ -68,6 +69,10 @@ Async<Status> Agents::settle(NodeId node) {
   } else if (presence.absent) {
     Status back = co_await bring_back(node);
     if (!back.ok() || (wanted.condition == Condition::kRunning && !runtime_->starts_paused())) co_return back;
+  }
+  if (wanted.deletes_pod) {
+    Status deleted = co_await runtime_->delete_pod(transport_, node);
+    co_return deleted;
   }
   if (wanted.clean) {
     Status ended = co_await runtime_->shut_down(transport_, node);

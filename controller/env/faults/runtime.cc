@@ -7,6 +7,10 @@ Async<Status> NodeRuntime::shut_down(Transport&, NodeId) {
                   "this environment can kill nodes, but cannot shut them down gracefully"};
 }
 
+Async<Status> NodeRuntime::delete_pod(Transport&, NodeId) {
+  co_return Error{ErrorCode::kUnsupported, "this environment has no pods to delete"};
+}
+
 Async<Status> NodeRuntime::limit_cpu(Transport&, NodeId, std::uint32_t) {
   co_return Error{ErrorCode::kUnsupported, "this environment cannot limit CPU time"};
 }

@@ -40,6 +40,8 @@ class NodeRuntime {
   virtual Async<Status> bring(Transport& transport, NodeId node, Condition condition) = 0;
   /// As bring(kDead), with SIGTERM first and a few seconds to obey.
   virtual Async<Status> shut_down(Transport& transport, NodeId node);
+  /// As bring(kDead), by deleting the node's pod.
+  virtual Async<Status> delete_pod(Transport& transport, NodeId node);
   /// Asked only for faults that the runtime carries out. The incarnation grows with every start.
   virtual Async<Result<ProcessState>> look(Transport& transport, NodeId node) = 0;
 
@@ -53,6 +55,8 @@ class NodeRuntime {
   [[nodiscard]] virtual std::optional<MonotonicTime> started_unasked(NodeId /*node*/) const {
     return std::nullopt;
   }
+  /// Of such a runtime: the kills whose nodes have come back since the last call.
+  [[nodiscard]] virtual std::vector<Downtime> take_downtimes() { return {}; }
   /// How long a node may take to come back.
   [[nodiscard]] virtual Duration return_limit() const { return seconds(12); }
   /// Nodes that have gone unasked since the last call. Cheap. Without it a lease that cannot be renewed shows

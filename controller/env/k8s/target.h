@@ -1,10 +1,11 @@
 #pragma once
-// A StatefulSet that is there already, and what can safely be done to its pods.
+// The pods that --attach names, and what can safely be done to them.
 
 #include "controller/env/fault_support.h"
 #include "controller/env/k8s/api.h"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -26,17 +27,35 @@ struct StatefulSet {
 [[nodiscard]] std::vector<std::string> pod_names(const std::string& set, std::uint32_t first,
                                                  std::uint32_t count);
 
+using Labels = std::map<std::string, std::string>;
+
+/// An object that controls some of a target's pods.
+struct TargetWorkload {
+  std::string kind;  ///< "StatefulSet", "Deployment", "DaemonSet" ...
+  std::string name;
+  Labels labels = {};  ///< of the object itself; empty for a custom resource, which is not read
+};
+
 struct Target {
-  std::string selector;
-  std::vector<std::string> pods;  ///< n1 first
+  std::string name;  ///< as in --attach, without containers: "deployment/web", "pods/app=web"
+  /// The one that is named, or those of all pods that a selector matches. A bare pod has none.
+  std::vector<TargetWorkload> workloads;
+  std::string selector;            ///< matches at least the pods and their replacements
+  std::vector<std::string> pods;   ///< n1 first
+  std::vector<Labels> pod_labels;  ///< in the order of `pods`
   std::vector<std::string> addresses;
-  std::string container;                ///< the node's
-  std::string why_no_process;           ///< empty: the node is process 1 of its container
+  std::string container;                     ///< the node's
+  std::vector<std::string> more_containers;  ///< that kills and pauses hit too
+  std::string why_no_replacement;            ///< empty: the fault delete-pod is possible
+  std::string why_no_process;                ///< empty: the node is process 1 of its container
   std::string why_no_deletion;          ///< empty: a pod may be replaced to spare it the kubelet's back-off
+  bool ordered = false;                 ///< a deleted pod returns only when those before it are ready
+  bool holds_data = false;              ///< a pod has a volume that does not follow it to its replacement
   bool forgets = false;                 ///< what the node writes goes with its container
   std::optional<Duration> silence_max;  ///< that its liveness probe bears
 };
-/// `what`: "NAME" or "NAME:CONTAINER". kNotFound, kInvalidArgument: it cannot be tested as it is, and why.
+/// `what`: "statefulset/NAME", "deployment/NAME" or "pods/SELECTOR", and optionally ":CONTAINER,...". A bare
+/// NAME is a StatefulSet. kNotFound, kInvalidArgument: it cannot be tested as it is, and why.
 [[nodiscard]] Result<Target> find_target(Api& api, const std::string& what);
 /// Adds what one pod, in the API's JSON, says; errors as above.
 [[nodiscard]] Status add_pod(Target& target, std::string_view pod_json);
@@ -46,5 +65,7 @@ struct Target {
 [[nodiscard]] Status check_pauses(const Target& target, const Plan& plan);
 /// Whether the plan needs agents that may trace the node.
 [[nodiscard]] bool strikes_processes(const Plan& plan);
+/// Whether the plan needs agents that may open raw sockets.
+[[nodiscard]] bool duplicates_packets(const Plan& plan);
 
 }  // namespace ordeal::env::k8s

@@ -80,6 +80,8 @@ struct BodiesOf {
     return bodies;
   }
   Result<Bodies> operator()(const KillFault& fault) const {
+    // An agent refuses this kind, so a deletion that reaches one cannot pass as a kill.
+    if (fault.deletes_pod) return same_for(fault.nodes, "delete-pod");
     if (fault.clean) return same_for(fault.nodes, json::object{{"kind", "kill"}, {"clean", true}});
     return same_for(fault.nodes, "kill");
   }

@@ -45,8 +45,9 @@ TEST(KillAndPause, TakeNoShape) {
 }
 
 TEST(FaultCatalog, FindsEveryFaultByItsName) {
-  EXPECT_THAT(fault_names(), ElementsAre("partition", "kill", "pause", "power", "clock", "packets", "disk",
-                                         "cpu", "gray", "transfer", "members", "shutdown", "memory"));
+  EXPECT_THAT(fault_names(),
+              ElementsAre("partition", "kill", "pause", "power", "clock", "packets", "disk", "cpu", "gray",
+                          "transfer", "members", "shutdown", "memory", "delete-pod"));
   for (const std::string_view name : fault_names()) EXPECT_EQ(find_fault(name)->name(), name);
   EXPECT_EQ(find_fault("quake"), nullptr);
 }
