@@ -1,2 +1,10 @@
-ordeal_test(browse_test SOURCES browse_test.cc DEPS ordeal::serve ordeal::report_sample)
+ordeal_test(browse_test SOURCES browse_test.cc run_metrics_test.cc DEPS ordeal::serve ordeal::report_sample)
 ordeal_test(serve_test SOURCES serve_test.cc DEPS ordeal::serve Threads::Threads LABEL integration)
+
+if(ORDEAL_ROCKSDB)
+  # Exit code 77: Prometheus is not installed.
+  add_test(NAME metrics_flags_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/metrics_test.py Flags)
+  add_test(NAME metrics_dashboard_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/metrics_test.py Dashboard)
+  set_tests_properties(metrics_flags_test metrics_dashboard_test PROPERTIES
+    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
+endif()
