@@ -224,6 +224,8 @@ Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const P
   }
   if (settings.controller == "auto")
     fmt::print("pods cannot be reached from here, so the controller has to run as a Job\n");
+  if (!options.metrics.address.empty())
+    fmt::print("note: --metrics is ignored, because the Job exports its metrics on port 8080 of its pod\n");
   std::fflush(stdout);
   if (has_secrets)
     return invalid_argument(

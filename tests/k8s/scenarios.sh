@@ -110,17 +110,15 @@ patches:
       - {op: add, path: /spec/template/spec/containers/0/args/-, value: --plan=/plan/plan.yaml}
 YAML
   k apply -k .
-  eventually controller_has_metrics
-  eventually k logs job/ordeal
+  k wait job/ordeal --for=jsonpath='{.status.ready}'=1 --timeout=3m
+  eventually job_exports 'ordeal_run_phase.*"load".* 1'
+  annotated_nodes_export ordeal
   k logs --follow job/ordeal > said
   says 'verdict: valid'
   all_verified 3
   [[ ! $(k get pods -l app.kubernetes.io/component=node -o name) ]]
-}
-controller_has_metrics() {
-  local pod
-  pod=$(k get pods -l job-name=ordeal -o name)
-  kubectl get --raw "/api/v1/namespaces/$namespace/pods/${pod#pod/}:8080/proxy/metrics" | grep ^ordeal_
+  job_exports 'ordeal_run_verdict.*"valid".* 1'
+  k wait job/ordeal --for=condition=Complete --timeout=3m
 }
 
 refusals() {
