@@ -7,6 +7,7 @@ ordeal_library(env
           faults/agent_injector.h faults/agents.h faults/cluster_state.h faults/link_probe.h faults/runtime.h
           k8s/access.h k8s/api.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/leftovers.h k8s/log_stream.h
           k8s/manifests.h k8s/place.h k8s/pod_cluster.h k8s/pods.h k8s/rights.h k8s/settings.h k8s/started.h k8s/target.h
+          k8s/exec_plugin.h k8s/proxy.h
           local/local.h
           wire/agent_wire.h wire/async.h wire/line_channel.h wire/node_wire.h wire/reach.h wire/transport.h
           pipes/envelope.h pipes/host.h pipes/network.h pipes/node_program.h pipes/pipes.h pipes/services.h
@@ -19,6 +20,7 @@ ordeal_library(env
           faults/agents_runtime.cc faults/cluster_state.cc faults/link_probe.cc faults/runtime.cc
           k8s/access.cc k8s/api.cc k8s/attached.cc k8s/bundle.cc k8s/image.cc k8s/job.cc k8s/leftovers.cc k8s/log_stream.cc
           k8s/manifests.cc k8s/place.cc k8s/pod_cluster.cc k8s/pods.cc k8s/rights.cc k8s/started.cc k8s/target.cc
+          k8s/exec_plugin.cc k8s/proxy.cc
           local/local.cc
           wire/agent_wire.cc wire/line_channel.cc wire/node_wire.cc wire/reach.cc wire/transport.cc
           pipes/envelope.cc pipes/host.cc pipes/network.cc pipes/node_program.cc pipes/pipes.cc pipes/routing.cc pipes/services.cc

@@ -4,14 +4,11 @@
 #include "common/quantity.h"
 #include "common/yaml/document.h"
 #include "controller/env/k8s/json.h"
-#include "os/fd.h"
+#include "controller/env/k8s/proxy.h"
 #include "os/files.h"
-#include "os/process.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-
-#include <sys/mman.h>
 
 #include <cstdlib>
 #include <filesystem>
@@ -33,6 +30,10 @@ struct ConfigEntry {
     const YamlNode* field = fields.find(name);
     return field != nullptr ? field->text : std::string();
   }
+  [[nodiscard]] bool flag(const std::string& name) const {
+    const Result<bool> value = parse_boolean(text(name));
+    return value.ok() && *value;
+  }
   /// Its fields are null if there is no such member.
   [[nodiscard]] ConfigEntry part(const std::string& name) const {
     const YamlNode* field = fields.find(name);
@@ -50,7 +51,10 @@ struct ConfigEntry {
       return invalid_argument(fmt::format(
           "{}-data in the kubeconfig is {}. Export the kubeconfig with `kubectl config view --raw`", name,
           data));
-    const auto bytes = decode_base64(text(name + "-data"));
+    std::string encoded = text(name + "-data");
+    std::erase_if(encoded,
+                  [](char c) { return c == '\n' || c == '\r' || c == ' '; });  // `base64` wraps lines
+    const auto bytes = decode_base64(encoded);
     if (!bytes) return invalid_argument(fmt::format("{}-data in the kubeconfig is not base64", name));
     if (!bytes->empty() || text(name).empty()) return std::string(*bytes);
     return read_bytes(folder / text(name));
@@ -63,47 +67,76 @@ std::string variable(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-void read_plugin(const ConfigEntry& user, Access& access) {
-  const ConfigEntry exec = user.part("exec");
-  if (!exec.fields.is_map()) return;
-  const std::string command = exec.text("command");
-  access.plugin = {command.find('/') == std::string::npos ? command : (user.folder / command).string()};
-  for (const ConfigEntry& word : exec.list("args")) access.plugin.push_back(word.fields.text);
-  for (const ConfigEntry& pair : exec.list("env"))
-    access.plugin_environment.push_back(pair.text("name") + "=" + pair.text("value"));
-  access.plugin_environment.push_back(fmt::format(
-      R"(KUBERNETES_EXEC_INFO={{"apiVersion":{},"kind":"ExecCredential","spec":{{"interactive":false}}}})",
-      json::serialize(json::value(exec.text("apiVersion")))));
+json::value config_as_json(const YamlNode& node) {
+  if (node.is_map()) {
+    json::object members;
+    for (const YamlNode& item : node.items) members[item.key] = config_as_json(item);
+    return members;
+  }
+  if (node.is_list()) {
+    json::array items;
+    for (const YamlNode& item : node.items) items.push_back(config_as_json(item));
+    return items;
+  }
+  if (node.is_null()) return nullptr;
+  if (node.plain) {
+    if (const Result<bool> flag = parse_boolean(node.text); flag.ok()) return *flag;
+    if (json::value number = read_json(node.text); number.is_number()) return number;
+  }
+  return json::string(node.text);
 }
 
-Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& context) {
-  for (const std::string kind : {"cluster", "user"}) {
-    if (!entries.contains(kind + " " + context.text(kind)))
-      return invalid_argument(fmt::format("the kubeconfig has no {} '{}', but its context refers to it", kind,
-                                          context.text(kind)));
+/// What `provideClusterInfo` tells a plugin.
+std::string cluster_info(const ConfigEntry& cluster, const Access& access) {
+  json::object info{{"server", cluster.text("server")}};
+  if (!access.server_name.empty()) info["tls-server-name"] = access.server_name;
+  if (access.insecure) info["insecure-skip-tls-verify"] = true;
+  if (!access.authority.empty()) info["certificate-authority-data"] = to_base64(access.authority);
+  if (!access.proxy.empty()) info["proxy-url"] = access.proxy;
+  if (cluster.flag("disable-compression")) info["disable-compression"] = true;
+  info["config"] = nullptr;
+  for (const ConfigEntry& entry : cluster.list("extensions")) {
+    if (entry.text("name") == "client.authentication.k8s.io/exec")
+      info["config"] = config_as_json(entry.part("extension").fields);
   }
-  const ConfigEntry& cluster = entries.at("cluster " + context.text("cluster"));
-  const ConfigEntry& user = entries.at("user " + context.text("user"));
-  // To pass over one of these would mean acting as somebody else than kubectl does.
-  for (const char* field : {"as", "auth-provider", "username"}) {
-    if (user.fields.find(field) != nullptr)
-      return invalid_argument(
-          fmt::format("`{}` in the kubeconfig is not supported. Use a context with a certificate, a token or "
-                      "an exec plugin",
-                      field));
+  return json::serialize(info);
+}
+
+Status read_plugin(const ConfigEntry& exec, const ConfigEntry& cluster, Access& access) {
+  ExecPlugin& plugin = access.plugin;
+  const std::string command = exec.text("command");
+  if (command.empty()) return invalid_argument("`exec` in the kubeconfig needs a `command`");
+  plugin.command = {command.find('/') == std::string::npos ? command : (exec.folder / command).string()};
+  for (const ConfigEntry& word : exec.list("args")) plugin.command.push_back(word.fields.text);
+  for (const ConfigEntry& pair : exec.list("env"))
+    plugin.environment.push_back(pair.text("name") + "=" + pair.text("value"));
+  plugin.api_version = exec.text("apiVersion");
+  plugin.install_hint = exec.text("installHint");
+  if (exec.flag("provideClusterInfo")) plugin.cluster = cluster_info(cluster, access);
+  const std::string mode = exec.text("interactiveMode");
+  if (mode == "Never") {
+    plugin.interactive = ExecPlugin::Interactive::kNever;
+  } else if (mode == "Always") {
+    plugin.interactive = ExecPlugin::Interactive::kAlways;
+  } else if (!mode.empty() && mode != "IfAvailable") {
+    return invalid_argument(fmt::format(
+        "invalid interactiveMode '{}' in the kubeconfig. Use Never, IfAvailable or Always", printable(mode)));
   }
-  Access access;
-  access.cluster = context.text("cluster");
-  access.server = cluster.text("server");
-  while (access.server.ends_with('/')) access.server.pop_back();
-  if (!access.server.starts_with("https://") && !access.server.starts_with("http://"))
-    return invalid_argument(
-        fmt::format("invalid server '{}' in the kubeconfig. Write it as https://HOST:PORT", access.server));
-  access.server_name = cluster.text("tls-server-name");
-  access.proxy = cluster.text("proxy-url");
-  const Result<bool> insecure = parse_boolean(cluster.text("insecure-skip-tls-verify"));
-  access.insecure = insecure.ok() && *insecure;
-  if (!context.text("namespace").empty()) access.name_space = context.text("namespace");
+  return {};
+}
+
+/// As a URL. kubectl takes HOST:PORT to mean plain HTTP.
+Result<std::string> server_of(const ConfigEntry& cluster) {
+  std::string server = cluster.text("server");
+  while (server.ends_with('/')) server.pop_back();
+  if (server.starts_with("https://") || server.starts_with("http://")) return server;
+  if (!server.empty() && !server.ends_with(':') && server.find_first_of("/ ") == std::string::npos)
+    return "http://" + server;
+  return invalid_argument(fmt::format("invalid server '{}' in the kubeconfig. Write it as https://HOST:PORT",
+                                      printable(cluster.text("server"))));
+}
+
+Status read_credentials(const ConfigEntry& user, const ConfigEntry& cluster, Access& access) {
   for (const auto& [entry, name, into] : {std::tuple(&cluster, "certificate-authority", &access.authority),
                                           std::tuple(&user, "client-certificate", &access.certificate),
                                           std::tuple(&user, "client-key", &access.key)}) {
@@ -113,7 +146,44 @@ Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& contex
   }
   access.token = user.text("token");
   if (!user.text("tokenFile").empty()) access.token_file = user.folder / user.text("tokenFile");
-  read_plugin(user, access);
+  const ConfigEntry exec = user.part("exec");
+  // kubectl runs the plugin only for a user who has no other credentials.
+  if (!exec.fields.is_map() || !access.token.empty() || !access.token_file.empty() ||
+      (!access.certificate.empty() && !access.key.empty()))
+    return {};
+  return read_plugin(exec, cluster, access);
+}
+
+Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& context) {
+  const auto missing = [&](const std::string& kind) {
+    return invalid_argument(
+        fmt::format("the kubeconfig has no {} '{}', but its context refers to it", kind, context.text(kind)));
+  };
+  if (!entries.contains("cluster " + context.text("cluster"))) return missing("cluster");
+  const ConfigEntry& cluster = entries.at("cluster " + context.text("cluster"));
+  const auto found = entries.find("user " + context.text("user"));
+  const ConfigEntry user = found == entries.end() ? ConfigEntry() : found->second;
+  // To pass over one of these would mean acting as somebody else than kubectl does.
+  for (const char* field : {"as", "auth-provider", "username"}) {
+    if (user.fields.find(field) != nullptr)
+      return invalid_argument(
+          fmt::format("`{}` in the kubeconfig is not supported. Use a context with a certificate, a token or "
+                      "an exec plugin",
+                      field));
+  }
+  const auto server = server_of(cluster);
+  if (!server.ok()) return server.error();
+  Access access;
+  access.cluster = context.text("cluster");
+  access.server = *server;
+  access.server_name = cluster.text("tls-server-name");
+  access.proxy = cluster.text("proxy-url");
+  access.insecure = cluster.flag("insecure-skip-tls-verify");
+  if (!context.text("namespace").empty()) access.name_space = context.text("namespace");
+  // kubectl sends no credentials without TLS, where a proxy could read them.
+  if (access.server.starts_with("http://")) return access;
+  if (found == entries.end() && !context.text("user").empty()) return missing("user");
+  if (Status read = read_credentials(user, cluster, access); !read.ok()) return read.error();
   return access;
 }
 
@@ -130,33 +200,6 @@ Result<Access> read_service_account() {
   access.token_file = folder + "token";
   if (const auto own = read_bytes(folder + "namespace"); own.ok()) access.name_space = *own;
   return access;
-}
-
-Status run_plugin(Access& access) {
-  const os::Fd output(::memfd_create("credentials", MFD_CLOEXEC));
-  const os::Fd errors(::memfd_create("errors", MFD_CLOEXEC));
-  const auto path = [](const os::Fd& file) { return fmt::format("/proc/self/fd/{}", file.get()); };
-  auto process = os::Process::start({.name = "the kubeconfig's credential plugin",
-                                     .command = access.plugin,
-                                     .environment = access.plugin_environment,
-                                     .log = path(errors),
-                                     .output = output.get()});
-  if (!process.ok()) return process.error();
-  process->wait(seconds(60));
-  const auto said = read_bytes(path(output));
-  if (!said.ok()) return said.error();
-  const json::value credential = read_json(*said);
-  access.token = text_at(credential, "/status/token");
-  if (const std::string key = text_at(credential, "/status/clientKeyData"); !key.empty()) {
-    access.key = key;
-    access.certificate = text_at(credential, "/status/clientCertificateData");
-  } else if (access.token.empty()) {
-    return Error{ErrorCode::kPermissionDenied,
-                 fmt::format("{} returned no credentials. Log in, and check that `kubectl get pods` works. "
-                             "The plugin printed:\n{}",
-                             access.plugin[0], os::tail(path(errors)))};
-  }
-  return {};
 }
 
 }  // namespace
@@ -212,14 +255,23 @@ Result<Access> find_access(const Settings& settings) {
         paths.str()));
   auto access = files.empty() ? read_service_account() : read_kubeconfig(files, settings.context);
   if (!access.ok()) return access;
+  if (const auto proxy = choose_proxy(access->server, access->proxy, ProxyVariables::read()); !proxy.ok())
+    return proxy.error();
   if (!settings.name_space.empty()) access->name_space = settings.name_space;
   if (Status good = check_name("--namespace", access->name_space); !good.ok()) return good.error();
-  if (Status fresh = refresh_credentials(*access); !fresh.ok()) return fresh.error();
+  if (Status fresh = refresh_credentials(*access, Login::kReuse); !fresh.ok()) return fresh.error();
   return access;
 }
 
-Status refresh_credentials(Access& access) {
-  if (!access.plugin.empty()) return run_plugin(access);
+Status refresh_credentials(Access& access, Login login) {
+  if (!access.plugin.command.empty()) {
+    const auto credentials = run_plugin(access.plugin, login);
+    if (!credentials.ok()) return credentials.error();
+    access.token = credentials->token;
+    access.certificate = credentials->certificate;
+    access.key = credentials->key;
+    return {};
+  }
   if (access.token_file.empty()) return {};
   const auto token = read_bytes(access.token_file);
   if (!token.ok()) return token.error();

@@ -2,6 +2,7 @@
 // Where the API server is and who we are to it: from the kubeconfig, or in a pod from its service account.
 
 #include "common/result.h"
+#include "controller/env/k8s/exec_plugin.h"
 #include "controller/env/k8s/settings.h"
 
 #include <string>
@@ -16,7 +17,7 @@ struct Access {
   std::string cluster;
   std::string server;       ///< "https://10.0.0.1:6443"
   std::string server_name;  ///< in its certificate; empty: the host of `server`
-  std::string proxy;        ///< empty: as the environment says
+  std::string proxy;        ///< `proxy-url`; empty: as the environment says (proxy.h)
   std::string name_space = "default";
   bool in_pod = false;
   bool insecure = false;
@@ -27,8 +28,7 @@ struct Access {
   std::string token;
   // Where fresh credentials come from; each may be empty.
   std::string token_file;
-  std::vector<std::string> plugin;
-  std::vector<std::string> plugin_environment;
+  ExecPlugin plugin;
 };
 
 /// From the kubeconfig, else the pod's service account. kInvalidArgument says what to mend.
@@ -36,7 +36,7 @@ struct Access {
 /// From these files, of which the first that has a name decides what it means, as for kubectl.
 [[nodiscard]] Result<Access> read_kubeconfig(const std::vector<std::string>& files, std::string context);
 /// Reads the token file, or runs the credential plugin, again. Tokens last an hour or less; campaigns longer.
-[[nodiscard]] Status refresh_credentials(Access& access);
+[[nodiscard]] Status refresh_credentials(Access& access, Login login = Login::kRenew);
 
 /// kInvalidArgument unless it can be the name of an object. Names become parts of URLs. `what`: the flag.
 [[nodiscard]] Status check_name(std::string_view what, std::string_view name);

@@ -2,6 +2,7 @@
 
 #include "common/byte_text.h"
 #include "controller/env/k8s/json.h"
+#include "controller/env/k8s/proxy.h"
 #include "os/clocks.h"
 
 #include <curl/curl.h>
@@ -12,7 +13,8 @@
 namespace ordeal::env::k8s {
 namespace {
 
-constexpr int kThrottledMax = 5;
+/// As many as kubectl makes.
+constexpr int kRetriesMax = 10;
 
 std::size_t receive(char* bytes, std::size_t, std::size_t size, void* text) {
   static_cast<std::string*>(text)->append(bytes, size);
@@ -33,10 +35,33 @@ void set_credentials(CURL* easy, Access& access) {
     if (!pem->empty()) curl_easy_setopt(easy, option, &blob);
   }
   if (!access.authority.empty()) curl_easy_setopt(easy, CURLOPT_CAPATH, nullptr);  // that one alone
-  if (!access.proxy.empty()) curl_easy_setopt(easy, CURLOPT_PROXY, access.proxy.c_str());
-  if (access.server.starts_with("http://")) curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");  // kubectl proxy
   curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, access.insecure ? 0L : 1L);
   curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, access.insecure ? 0L : 2L);
+}
+
+/// Empty: none. find_access has refused a proxy that is invalid.
+std::string proxy_of(const Access& access) {
+  const auto proxy = choose_proxy(access.server, access.proxy, ProxyVariables::read());
+  return proxy.ok() ? *proxy : std::string();
+}
+
+void set_proxy(CURL* easy, Access& access) {
+  // Both are set even if empty, or libcurl would read the environment by its own rules.
+  curl_easy_setopt(easy, CURLOPT_PROXY, proxy_of(access).c_str());
+  curl_easy_setopt(easy, CURLOPT_NOPROXY, "");
+  // kubectl checks an https:// proxy as it checks the server.
+  curl_blob authority{access.authority.data(), access.authority.size(), CURL_BLOB_COPY};
+  if (!access.authority.empty()) curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO_BLOB, &authority);
+  curl_easy_setopt(easy, CURLOPT_PROXY_SSL_VERIFYPEER, access.insecure ? 0L : 1L);
+  curl_easy_setopt(easy, CURLOPT_PROXY_SSL_VERIFYHOST, access.insecure ? 0L : 2L);
+}
+
+Error silence_of(const Access& access, CURLcode code) {
+  const std::string proxy = without_login(proxy_of(access));
+  return {
+      ErrorCode::kInternal,
+      fmt::format("no answer from Kubernetes at {}{}: {}. Check that `kubectl get pods` works", access.server,
+                  proxy.empty() ? "" : " through the proxy " + printable(proxy), curl_easy_strerror(code))};
 }
 
 /// libcurl checks the certificate against the URL's host. So where that has another name, the URL gets it,
@@ -110,6 +135,7 @@ struct Request::Transfer {
     curl_easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT, question.stream ? 0L : 1L);
     curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME, 30L);
     set_credentials(easy, access);
+    set_proxy(easy, access);
     for (const char* header : {"Expect:", content_type_of(question)})
       headers = curl_slist_append(headers, header);
     if (!access.token.empty())
@@ -152,10 +178,7 @@ std::optional<Result<std::string>> Request::poll() {
     static_cast<Transfer*>(ended)->end = message->data.result;
   }
   if (!transfer_->end) return std::nullopt;
-  if (*transfer_->end != CURLE_OK)
-    return Error{ErrorCode::kInternal,
-                 fmt::format("no answer from Kubernetes at {}: {}. Check that `kubectl get pods` works",
-                             api_.access_.server, curl_easy_strerror(*transfer_->end))};
+  if (*transfer_->end != CURLE_OK) return silence_of(api_.access_, *transfer_->end);
   if (transfer_->status() / 100 == 2) return transfer_->received;
   if (!plan_retry()) return refusal_of(question_, transfer_->status(), transfer_->received);
   transfer_.reset();
@@ -165,7 +188,11 @@ std::optional<Result<std::string>> Request::poll() {
 bool Request::plan_retry() {
   if (transfer_->status() == 401)
     return !std::exchange(refreshed_, true) && refresh_credentials(api_.access_).ok();
-  if (transfer_->status() != 429 || ++throttled_ > kThrottledMax) return false;
+  curl_header* header = nullptr;
+  const bool invited =
+      transfer_->status() / 100 == 5 &&
+      curl_easy_header(transfer_->easy, "Retry-After", 0, CURLH_HEADER, -1, &header) == CURLHE_OK;
+  if ((transfer_->status() != 429 && !invited) || ++retries_ > kRetriesMax) return false;
   curl_off_t after = 0;
   curl_easy_getinfo(transfer_->easy, CURLINFO_RETRY_AFTER, &after);
   next_try_ = os::monotonic_now() + std::max(milliseconds(100), seconds(std::min<curl_off_t>(after, 10)));

@@ -51,8 +51,8 @@ class Api {
 /// The API group of "statefulsets/scale" and the like; empty: the core.
 [[nodiscard]] std::string_view group_of(std::string_view resource);
 
-/// A question under way. It is asked again after 429, when the server says, and once after 401 with fresh
-/// credentials: in both cases the server has done nothing.
+/// A question under way. It is asked again after 429, and after a 5xx status with Retry-After, when the
+/// server says. After 401 it is asked once more with fresh credentials.
 class Request {
  public:
   /// `api` must outlive this.
@@ -74,7 +74,7 @@ class Request {
   Question question_;
   std::unique_ptr<Transfer> transfer_;  ///< null between two tries
   MonotonicTime next_try_;
-  int throttled_ = 0;
+  int retries_ = 0;
   bool refreshed_ = false;
 };
 

@@ -60,7 +60,7 @@ class Playback {
 };
 
 Error refusal(const std::string& name) {
-  Playback server(std::vector(10, recorded(name)));
+  Playback server(std::vector(11, recorded(name)));
   const auto answer = Api(server.access()).ask({"GET", "/pods"});
   return answer.ok() ? Error{ErrorCode::kInternal, "it was not refused"} : answer.error();
 }
