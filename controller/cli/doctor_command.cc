@@ -2,6 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/cli/exit_code.h"
+#include "controller/env/docker/context.h"
 #include "controller/env/docker/engine.h"
 #include "controller/env/doctor.h"
 #include "controller/env/places.h"
@@ -39,21 +40,21 @@ env::DoctorCheck optional_check(std::string name, const std::string& found, std:
 }
 
 env::DoctorCheck look_for_docker() {
-  const std::string host = environment_variable("DOCKER_HOST");
-  const Result<std::string> socket = env::docker::socket_of(host);
-  if (!socket.ok())
-    return optional_check("Docker", "DOCKER_HOST is not a local socket: " + host,
-                          "for --env docker, unset DOCKER_HOST, or run Ordeal on that machine");
-  if (std::error_code ignored; !std::filesystem::is_socket(*socket, ignored))
+  const auto choice = env::docker::choose_engine(env::docker::EngineVariables::read());
+  if (!choice.ok())
+    return optional_check("Docker", "no local engine is selected",
+                          "for --env docker: " + choice.error().message);
+  const std::string where = env::docker::Engine(choice->socket, choice->context).description();
+  if (std::error_code ignored; !std::filesystem::is_socket(choice->socket, ignored))
     return optional_check(
-        "Docker", "no socket at " + *socket,
+        "Docker", "no socket at " + where,
         os::find_program("dockerd")
             ? "for --env docker, start the Docker engine, or set DOCKER_HOST"
             : "for --env docker, install Docker (apt-get install docker.io), or set DOCKER_HOST");
-  if (::access(socket->c_str(), R_OK | W_OK) != 0)
-    return optional_check("Docker", "no permission to use " + *socket,
+  if (::access(choice->socket.c_str(), R_OK | W_OK) != 0)
+    return optional_check("Docker", "no permission to use " + where,
                           "for --env docker, run as root, or join the group of that file");
-  return optional_check("Docker", fmt::format("socket {} (not contacted)", *socket));
+  return optional_check("Docker", fmt::format("socket {} (not contacted)", where));
 }
 
 /// Searches as k8s::find_access does. That function cannot be used, because it runs credential plugins.

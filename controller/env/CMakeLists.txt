@@ -2,6 +2,7 @@ ordeal_library(env
   HEADERS addresses.h beside.h cluster.h doctor.h fault_support.h namespaces.h place.h places.h replica_end.h
           container/archive.h container/caretaker.h container/image.h container/run_owner.h
           docker/agent_container.h docker/attached.h docker/cluster.h docker/container_runtime.h docker/containers.h
+          docker/context.h docker/engine_kind.h
           docker/engine.h docker/image.h docker/leftovers.h docker/machine_files.h docker/targets.h
           driver/contact.h driver/counter_reader.h driver/driver.h driver/fault_injector.h driver/http_contact.h driver/observer.h
           faults/agent_injector.h faults/agents.h faults/cluster_state.h faults/link_probe.h faults/runtime.h
@@ -14,6 +15,7 @@ ordeal_library(env
   SOURCES addresses.cc beside.cc cluster.cc doctor.cc fault_support.cc namespaces.cc places.cc replica_end.cc
           container/archive.cc container/caretaker.cc container/image.cc container/run_owner.cc
           docker/agent_container.cc docker/attached.cc docker/cluster.cc docker/container_runtime.cc docker/containers.cc
+          docker/context.cc docker/engine_kind.cc
           docker/engine.cc docker/image.cc docker/leftovers.cc docker/machine_files.cc docker/targets.cc
           driver/counter_reader.cc driver/driver.cc driver/http_contact.cc driver/observer.cc
           faults/agent_injector.cc faults/agents.cc faults/agents_cluster.cc faults/agents_probe.cc faults/agents_return.cc

@@ -2,6 +2,7 @@
 
 #include "controller/env/beside.h"
 #include "controller/env/container/run_owner.h"
+#include "controller/env/docker/engine_kind.h"
 #include "controller/env/docker/image.h"
 #include "controller/env/docker/leftovers.h"
 
@@ -68,7 +69,7 @@ ContainerSpec agent_container(const AgentContainer& agent, const NodeSite& site)
 }
 
 Result<FaultSupport> ask_agent_container(const std::string& programs) {
-  const auto engine = Engine::find();
+  const auto engine = find_usable_engine();
   if (!engine.ok()) return engine.error();
   const auto image = provide_image(*engine, {programs, {}, {}});
   if (!image.ok()) return image.error();

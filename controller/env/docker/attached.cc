@@ -4,6 +4,7 @@
 #include "controller/env/beside.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/docker/agent_container.h"
+#include "controller/env/docker/engine_kind.h"
 #include "controller/env/docker/image.h"
 #include "os/process.h"
 
@@ -41,23 +42,24 @@ Result<FaultSupport> ask_attached_faults(const std::string& programs) {
 }
 
 Result<std::vector<std::string>> name_targets(const std::string& what) {
-  const auto engine = Engine::find();
+  const auto engine = find_usable_engine();
   if (!engine.ok()) return engine.error();
   // What a dead run had paused or killed is a node again. Ignored: then find_targets says what is wrong.
   static_cast<void>(sweep(*engine).ok());
   const auto targets = find_targets(*engine, what);
   if (!targets.ok()) return targets.error();
   std::vector<std::string> names;
-  for (const ContainerState& target : *targets)
+  for (const ContainerState& target : targets->nodes)
     names.push_back(fmt::format("{} at {}", target.name, target.addresses.begin()->second));
   return names;
 }
 
-AttachedCluster::AttachedCluster(ClusterOptions options, Engine engine, std::vector<ContainerState> targets)
+AttachedCluster::AttachedCluster(ClusterOptions options, Engine engine, Targets targets)
     : options_(std::move(options)),
       engine_(std::move(engine)),
       run_(draw_run_name()),
-      targets_(std::move(targets)),
+      targets_(std::move(targets.nodes)),
+      finished_(std::move(targets.finished)),
       runtime_(engine_.socket()),
       started_(std::time(nullptr)) {
   if (options_.programs.empty()) options_.programs = os::program_folder();
@@ -77,10 +79,16 @@ AttachedCluster::~AttachedCluster() {
 }
 
 Result<std::unique_ptr<Cluster>> AttachedCluster::start(ClusterOptions options) {
-  auto engine = Engine::find();
+  auto engine = find_usable_engine();
   if (!engine.ok()) return engine.error();
   auto targets = find_targets(*engine, options.attach);
   if (!targets.ok()) return targets.error();
+  // A node that has exited since then would pass for a finished service, and the others would be renumbered.
+  if (targets->nodes.size() != options.nodes)
+    return invalid_argument(
+        fmt::format("the Compose project had {} nodes when this command began, and now has {}. See `docker "
+                    "compose ps --all`",
+                    options.nodes, targets->nodes.size()));
   std::unique_ptr<AttachedCluster> cluster(
       new AttachedCluster(std::move(options), *std::move(engine), *std::move(targets)));
   if (Status status = cluster->set_up(); !status.ok()) return status.error();
@@ -116,6 +124,17 @@ Status AttachedCluster::set_up() {
                       }});
   }
   return wait_until_healthy(wanted, options_.start_timeout, [] { return Status(); });
+}
+
+std::vector<std::string> AttachedCluster::notes() const {
+  std::vector<std::string> notes;
+  notes.reserve(finished_.size());
+  for (const std::string& name : finished_)
+    notes.push_back(
+        fmt::format("{0} is not tested, because it has exited with code 0. If it is a node, run "
+                    "`docker start {0}`",
+                    name));
+  return notes;
 }
 
 std::string AttachedCluster::log_of(std::size_t index, std::string_view what) const {

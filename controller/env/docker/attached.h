@@ -30,13 +30,15 @@ class AttachedCluster : public Cluster {
 
   [[nodiscard]] const std::vector<Endpoint>& endpoints() const override { return endpoints_; }
   [[nodiscard]] const std::string& token() const override { return token_; }
+  [[nodiscard]] std::map<std::string, NodeId> names() const override { return names_of_targets(targets_); }
+  [[nodiscard]] std::vector<std::string> notes() const override;
   [[nodiscard]] NodeRuntime* runtime() override { return &runtime_; }
   [[nodiscard]] std::vector<Death> deaths() override;
   [[nodiscard]] std::vector<std::string> logs() const override { return logs_; }
   std::vector<std::string> stop() override;
 
  private:
-  AttachedCluster(ClusterOptions options, Engine engine, std::vector<ContainerState> targets);
+  AttachedCluster(ClusterOptions options, Engine engine, Targets targets);
   Status set_up();
   /// The id of its container.
   Result<std::string> start_agent(std::size_t index);
@@ -47,6 +49,7 @@ class AttachedCluster : public Cluster {
   std::string run_;
   std::string image_;
   std::vector<ContainerState> targets_;  ///< as they were before the run
+  std::vector<std::string> finished_;    ///< Targets::finished
   ContainerRuntime runtime_;
   std::vector<Endpoint> endpoints_;
   std::string token_;

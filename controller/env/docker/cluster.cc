@@ -4,6 +4,7 @@
 #include "controller/env/beside.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/docker/agent_container.h"
+#include "controller/env/docker/engine_kind.h"
 #include "controller/env/docker/image.h"
 #include "controller/env/docker/machine_files.h"
 #include "controller/env/replica_end.h"
@@ -67,7 +68,7 @@ Result<std::unique_ptr<Cluster>> DockerCluster::start(ClusterOptions options) {
   if (options.nodes < 1 || options.nodes > kNodesMax)
     return Error{ErrorCode::kInvalidArgument,
                  fmt::format("a cluster must have 1 to {} nodes, not {}", kNodesMax, options.nodes)};
-  auto engine = Engine::find();
+  auto engine = find_usable_engine();
   if (!engine.ok()) return engine.error();
   std::unique_ptr<DockerCluster> cluster(new DockerCluster(std::move(options), *std::move(engine)));
   if (Status status = cluster->set_up(); !status.ok()) return status.error();

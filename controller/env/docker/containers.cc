@@ -141,7 +141,12 @@ Result<ContainerState> parse_container(std::string_view body) {
   state.network_mode = os::text_at(*root, "/HostConfig/NetworkMode");
   state.cpu = {os::number_at(*root, "/HostConfig/NanoCpus"), os::number_at(*root, "/HostConfig/CpuQuota"),
                os::number_at(*root, "/HostConfig/CpuPeriod")};
+  state.exited = os::text_at(*root, "/State/Status") == "exited";
+  state.restart_policy = os::text_at(*root, "/HostConfig/RestartPolicy/Name");
+  state.aliases.push_back(os::text_at(*root, "/Config/Hostname"));
   for (const auto& network : os::object_at(*root, "/NetworkSettings/Networks")) {
+    for (const json::value& alias : os::list_at(network.value(), "/Aliases"))
+      state.aliases.push_back(os::text_at(alias, ""));
     const std::string ipv4 = os::text_at(network.value(), "/IPAddress");
     const std::string ipv6 = os::text_at(network.value(), "/GlobalIPv6Address");
     if (!ipv4.empty()) state.addresses[std::string(network.key())] = ipv4;

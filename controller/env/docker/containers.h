@@ -69,6 +69,9 @@ struct ContainerState {
   std::map<std::string, std::string> addresses;  ///< IPv4 by network
   std::vector<std::string> more_addresses;       ///< IPv6
   CpuLimit cpu;
+  bool exited = false;               ///< it has run, and nothing is about to start it again
+  std::string restart_policy;        ///< "no", "always", "unless-stopped", "on-failure"; empty means "no"
+  std::vector<std::string> aliases;  ///< its host name and its names in its networks; may repeat
 };
 /// Of GET /containers/ID/json.
 [[nodiscard]] Result<ContainerState> parse_container(std::string_view body);

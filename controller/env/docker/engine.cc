@@ -1,5 +1,7 @@
 #include "controller/env/docker/engine.h"
 
+#include "common/user_text.h"
+#include "controller/env/docker/context.h"
 #include "os/json.h"
 #include "os/percent.h"
 
@@ -9,7 +11,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <ctime>
 
@@ -48,16 +49,17 @@ std::string words_of(std::string_view body) {
 }
 
 /// Why nobody answers at this socket, and what to do.
-std::string why_silent(const std::string& socket, const char* reason) {
-  if (::access(socket.c_str(), F_OK) != 0)
+std::string why_silent(const Engine& engine, const char* reason) {
+  const std::string where = engine.description();
+  if (::access(engine.socket().c_str(), F_OK) != 0)
     return fmt::format(
         "no Docker engine was found at {}. Install and start one (apt-get install docker.io), or set "
         "DOCKER_HOST to its socket, such as unix:///srv/docker.sock",
-        socket);
-  if (::access(socket.c_str(), R_OK | W_OK) != 0)
-    return fmt::format("cannot access {}: {}. Run as root, or join the group that owns this socket", socket,
+        where);
+  if (::access(engine.socket().c_str(), R_OK | W_OK) != 0)
+    return fmt::format("cannot access {}: {}. Run as root, or join the group that owns this socket", where,
                        std::strerror(errno));
-  return fmt::format("the Docker engine at {} does not answer: {}", socket, reason);
+  return fmt::format("the Docker engine at {} does not answer: {}", where, reason);
 }
 
 }  // namespace
@@ -91,12 +93,17 @@ Status judge_engine_answer(std::string_view what, int status, std::string_view b
 }
 
 Result<Engine> Engine::find() {
-  const char* host = std::getenv("DOCKER_HOST");  // NOLINT(concurrency-mt-unsafe): nobody sets it
-  const auto socket = socket_of(host == nullptr ? "" : host);
-  if (!socket.ok()) return socket.error();
-  Engine engine(*socket);
+  static const Result<EngineChoice> choice = choose_engine(EngineVariables::read());
+  if (!choice.ok()) return choice.error();
+  Engine engine(choice->socket, choice->context);
   if (const auto answer = engine.ask("GET", "/_ping", {}, seconds(10)); !answer.ok()) return answer.error();
   return engine;
+}
+
+std::string Engine::description() const {
+  constexpr std::size_t kPathMax = 4096;
+  const std::string path = terminal_text(socket_, kPathMax);
+  return context_.empty() ? path : fmt::format("{} (Docker context '{}')", path, terminal_text(context_));
 }
 
 Result<std::string> Engine::ask(const std::string& method, const std::string& path, std::string_view body,
@@ -115,7 +122,7 @@ Result<std::string> Engine::ask(const std::string& method, const std::string& pa
     curl_easy_setopt(easy.get(), CURLOPT_CUSTOMREQUEST, method.c_str());
   }
   if (const CURLcode done = curl_easy_perform(easy.get()); done != CURLE_OK)
-    return Error{ErrorCode::kUnsupported, why_silent(socket_, curl_easy_strerror(done))};
+    return Error{ErrorCode::kUnsupported, why_silent(*this, curl_easy_strerror(done))};
   long status = 0;
   curl_easy_getinfo(easy.get(), CURLINFO_RESPONSE_CODE, &status);
   const std::string what = method + " " + path.substr(0, path.find('?'));

@@ -22,9 +22,13 @@ namespace ordeal::env::docker {
 
 class Engine {
  public:
-  /// The engine that DOCKER_HOST names, which has answered. kUnsupported: none does; says what to do.
+  /// The engine that the `docker` command uses, which has answered. It is chosen once, so `docker context
+  /// use` does not redirect a series of runs. kUnsupported: none answers. Other errors are those of
+  /// choose_engine.
   [[nodiscard]] static Result<Engine> find();
-  explicit Engine(std::string socket) : socket_(std::move(socket)) {}
+  /// `context`: the Docker context that names the socket, if any.
+  explicit Engine(std::string socket, std::string context = {})
+      : socket_(std::move(socket)), context_(std::move(context)) {}
 
   /// The body of the answer; errors as judge_engine_answer. `body` is JSON, or a tar archive when the path
   /// begins with "/images/".
@@ -32,9 +36,12 @@ class Engine {
                                         std::string_view body = {}, Duration limit = seconds(60)) const;
 
   [[nodiscard]] const std::string& socket() const { return socket_; }
+  /// For messages: "/run/docker.sock", or "/srv/docker.sock (Docker context 'lab')".
+  [[nodiscard]] std::string description() const;
 
  private:
   std::string socket_;
+  std::string context_;
 };
 
 /// What happens from this second on, as the engine's JSON, one text for each event.

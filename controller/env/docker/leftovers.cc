@@ -184,6 +184,9 @@ Result<Swept> sweep(const Engine& engine) {
 
 Result<std::vector<std::string>> clean() {
   const auto engine = Engine::find();
+  // A context that does not exist is no reason to fail the cleanup of other environments.
+  if (!engine.ok() && engine.error().code == ErrorCode::kInvalidArgument)
+    return Error{ErrorCode::kUnsupported, engine.error().message};
   if (!engine.ok()) return engine.error();
   const auto swept = sweep(*engine);
   // Not kUnsupported, which means that there is no engine and so nothing to clean.

@@ -31,7 +31,7 @@ struct Swept {
 /// Removes what dead runs have left, and images that nobody has used for a day.
 [[nodiscard]] Result<Swept> sweep(const Engine& engine);
 
-/// The same on the engine that DOCKER_HOST names, in words.
+/// The same on the engine that the `docker` command uses, in words.
 [[nodiscard]] Result<std::vector<std::string>> clean();
 
 /// One that removes this run. Requires: no other thread.

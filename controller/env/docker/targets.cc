@@ -6,7 +6,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 #include <tuple>
 
@@ -33,13 +32,34 @@ std::set<std::string> split_names(std::string_view list) {
   return names;
 }
 
-/// So that the tenth replica of a service comes after the second.
+/// A text that sorts naturally: each number is padded with zeros to the same width.
+std::string natural_key(std::string_view name) {
+  constexpr std::string_view kDigits = "0123456789";
+  std::string key;
+  while (!name.empty()) {
+    const std::size_t digits = std::min(name.find_first_not_of(kDigits), name.size());
+    const std::string_view part = name.substr(0, std::max<std::size_t>(digits, 1));
+    key += digits == 0 ? std::string(part) : fmt::format("{:0>64}", part);
+    name.remove_prefix(part.size());
+  }
+  return key;
+}
+
 auto order_of(const ContainerEntry& entry) {
-  const std::string number = label_of(entry.labels, kNumber);
-  int value = 0;
-  std::from_chars(number.data(), number.data() + number.size(), value);
   const std::string service = label_of(entry.labels, kService);
-  return std::tuple(service.size(), service, value);
+  return std::tuple(natural_key(service), service, natural_key(label_of(entry.labels, kNumber)), entry.name);
+}
+
+/// Whether it has done its job and is not meant to run again. A stopped replica of a service that still runs
+/// is a node that is down.
+bool has_finished(const ContainerState& container, const std::vector<ContainerEntry>& project) {
+  if (!container.exited || container.exit_code != 0 || container.restart_policy == "always" ||
+      container.restart_policy == "unless-stopped")
+    return false;
+  return std::all_of(project.begin(), project.end(), [&](const ContainerEntry& other) {
+    return label_of(other.labels, kService) != label_of(container.labels, kService) ||
+           other.state == "exited";
+  });
 }
 
 /// Two runs would heal each other's faults.
@@ -70,7 +90,7 @@ Error no_project(const Engine& engine, const std::string& project) {
 std::string problem_of_target(const ContainerState& container) {
   if (!container.running)
     return fmt::format(
-        "{} is not running. Run `docker start {}`, or list the services to test "
+        "{} is not running. Run `docker start {}`, or list only the other services "
         "(compose:PROJECT:SERVICE,...)",
         container.name, container.name);
   if (container.paused)
@@ -89,7 +109,7 @@ std::string problem_of_target(const ContainerState& container) {
   return {};
 }
 
-Result<std::vector<ContainerState>> find_targets(const Engine& engine, std::string_view what) {
+Result<Targets> find_targets(const Engine& engine, std::string_view what) {
   const std::size_t colon = std::min(what.find(':'), what.size());
   const std::string project(what.substr(0, colon));
   std::set<std::string> wanted = split_names(what.substr(std::min(colon + 1, what.size())));
@@ -103,7 +123,7 @@ Result<std::vector<ContainerState>> find_targets(const Engine& engine, std::stri
   std::set<std::string> missing = wanted;
   const auto agents = list_containers(engine, kTargetLabel);
   if (!agents.ok()) return agents.error();
-  std::vector<ContainerState> targets;
+  Targets targets;
   for (const ContainerEntry& entry : *containers) {
     const std::string service = label_of(entry.labels, kService);
     missing.erase(service);
@@ -111,13 +131,37 @@ Result<std::vector<ContainerState>> find_targets(const Engine& engine, std::stri
     if (Status untested = check_untested(*agents, entry); !untested.ok()) return untested.error();
     const auto state = look_at_container(engine, entry.id);
     if (!state.ok()) return state.error();
-    if (std::string problem = problem_of_target(*state); !problem.empty())
-      return Error{ErrorCode::kUnsupported, std::move(problem)};
-    targets.push_back(*state);
+    if (wanted.empty() && has_finished(*state, *containers)) {
+      targets.finished.push_back(state->name);
+      continue;
+    }
+    if (const std::string problem = problem_of_target(*state); !problem.empty())
+      return invalid_argument(problem);
+    targets.nodes.push_back(*state);
   }
-  if (missing.empty()) return targets;
-  return Error{ErrorCode::kNotFound,
-               fmt::format("the project {} has no service {}", project, fmt::join(missing, ", "))};
+  if (!missing.empty())
+    return Error{ErrorCode::kNotFound,
+                 fmt::format("the project {} has no service {}", project, fmt::join(missing, ", "))};
+  if (targets.nodes.empty())
+    return invalid_argument(fmt::format(
+        "all containers of the project {} have exited. Run `docker compose up -d` first", project));
+  return targets;
+}
+
+std::map<std::string, NodeId> names_of_targets(const std::vector<ContainerState>& nodes) {
+  std::map<std::string, NodeId> names;
+  std::set<std::string> useless = {""};
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    const NodeId node(static_cast<std::uint32_t>(i + 1));
+    std::vector<std::string> own = nodes[i].aliases;
+    own.push_back(nodes[i].name);
+    own.push_back(label_of(nodes[i].labels, kService));
+    for (const std::string& name : own) {
+      if (names.emplace(name, node).first->second != node) useless.insert(name);
+    }
+  }
+  for (const std::string& name : useless) names.erase(name);
+  return names;
 }
 
 }  // namespace ordeal::env::docker
