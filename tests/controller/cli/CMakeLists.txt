@@ -15,3 +15,9 @@ if(ORDEAL_ROCKSDB)
   add_test(NAME input_run_test COMMAND ${input_test} RealRun)
   set_tests_properties(input_run_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
 endif()
+
+# The program against a mock API server and a mock Docker engine.
+foreach(name kubeconfig_test docker_engine_test)
+  add_test(NAME ${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
+  set_tests_properties(${name} PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
+endforeach()

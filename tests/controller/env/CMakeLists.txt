@@ -1,7 +1,7 @@
 ordeal_test(env_test SOURCES addresses_test.cc faults/cluster_state_test.cc driver/driver_test.cc fault_support_test.cc faults/link_probe_test.cc wire/reach_test.cc replica_end_test.cc wire/wire_test.cc
             driver/counter_reader_test.cc
             DEPS ordeal::env ordeal::test_support)
-ordeal_test(env_docker_test SOURCES container/archive_test.cc docker/engine_test.cc docker/replies_test.cc
+ordeal_test(env_docker_test SOURCES container/archive_test.cc docker/context_test.cc docker/engine_test.cc docker/replies_test.cc
             DEPS ordeal::env ordeal::test_support)
 ordeal_test(env_agents_test SOURCES faults/agents_test.cc faults/agents_return_test.cc DEPS ordeal::env LABEL integration)
 ordeal_test(env_transport_test SOURCES wire/transport_test.cc DEPS ordeal::env LABEL integration)
@@ -12,4 +12,4 @@ if(TARGET ordeal-node AND TARGET ordeal-agent)
               RUN_SERIAL)
   add_dependencies(env_cluster_test ordeal-node ordeal-agent)
 endif()
-ordeal_test(env_k8s_test SOURCES k8s/api_test.cc k8s/target_test.cc DEPS ordeal::env ordeal::test_support LABEL integration)
+ordeal_test(env_k8s_test SOURCES k8s/access_test.cc k8s/api_test.cc k8s/target_test.cc DEPS ordeal::env ordeal::test_support LABEL integration)

@@ -136,6 +136,21 @@ TEST(DockerTargets, WhatCannotBeCutAloneIsNoNode) {
   EXPECT_THAT(problem_of_target(state), HasSubstr("docker unpause shop-etcd1-1"));
 }
 
+TEST(DockerTargets, ANameThatOnlyOneNodeHasStandsForThatNode) {
+  std::vector<ContainerState> nodes;
+  for (
+      const char* body :
+      {R"({"Id":"1","Name":"/p-db-1","Config":{"Hostname":"one","Labels":{"com.docker.compose.service":"db"}},)"
+       R"("NetworkSettings":{"Networks":{"back":{"Aliases":["db","p-db-1","first"]}}}})",
+       R"({"Id":"2","Name":"/p-db-2","Config":{"Labels":{"com.docker.compose.service":"db"}}})",
+       R"({"Id":"3","Name":"/p-vote-1","Config":{"Labels":{"com.docker.compose.service":"vote"}}})"})
+    nodes.push_back(*parse_container(body));
+  const std::map<std::string, NodeId> expected = {{"p-db-1", NodeId(1)},   {"one", NodeId(1)},
+                                                  {"first", NodeId(1)},    {"p-db-2", NodeId(2)},
+                                                  {"p-vote-1", NodeId(3)}, {"vote", NodeId(3)}};
+  EXPECT_EQ(names_of_targets(nodes), expected);
+}
+
 TEST(DockerLeftovers, AControllerIsDeadOnlyWhereThatCanBeSeen) {
   const std::string self = controller_name();
   EXPECT_EQ(life_of(self), Life::kAlive);
