@@ -21,6 +21,12 @@ Result<std::unique_ptr<Cluster>> start_local(ClusterOptions options) {
   return std::unique_ptr<Cluster>(*std::move(cluster));
 }
 
+void locate_engine(Place& place, const k8s::Settings& /*settings*/, const std::string& /*attach*/) {
+  // Ignored if none answers: Place::nodes_of reports that.
+  if (const auto engine = docker::Engine::find(); engine.ok())
+    place.location.emplace_back("Docker engine", engine->description());
+}
+
 const Place* find_in(const std::vector<Place>& all, std::string_view name) {
   const auto found =
       std::find_if(all.begin(), all.end(), [&](const Place& place) { return place.name == name; });
@@ -49,7 +55,8 @@ const Place* find_place(std::string_view name) {
 const std::vector<Place>& attachments() {
   static const std::vector<Place> all = {
       {"compose", "PROJECT[:SERVICE,...] for Docker Compose", docker::ask_attached_faults,
-       run_in_these_namespaces, docker::AttachedCluster::start, docker::clean, docker::name_targets},
+       run_in_these_namespaces, docker::AttachedCluster::start, docker::clean, docker::name_targets,
+       locate_engine},
       {"statefulset", "NAME[:CONTAINER] for Kubernetes", nullptr, run_in_these_namespaces, nullptr, nullptr,
        nullptr, k8s::configure_place, '/'},
   };

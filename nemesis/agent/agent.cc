@@ -99,7 +99,10 @@ class Running {
         server_(io_, std::move(token),
                 [this](const HttpRequest& request, const HttpServer::Reply& reply) {
                   // A scraper must not keep alive an agent whose controller is dead.
-                  if (request.target != "/metrics") heard_ = os::monotonic_now();
+                  if (request.target != "/metrics") {
+                    heard_ = os::monotonic_now();
+                    greeted_ = true;
+                  }
                   routes_.handle(request, reply);
                 }),
         alone_max_(options.alone_max) {}
@@ -112,6 +115,7 @@ class Running {
       if (!error) asio::post(worker_, [this] { shut_down(); });
     });
     if (alone_max_ > Duration()) watch_controller();
+    if (options.first_request_max > Duration()) await_first_request(options.first_request_max);
     if (options.open_metrics) server_.open_to_all("/metrics");
     server_.serve();
     std::thread worker([this] { worker_.run(); });
@@ -146,6 +150,15 @@ class Running {
       if (error) return;
       service_.tick();
       plan_tick();
+    });
+  }
+
+  void await_first_request(Duration limit) {
+    first_request_.expires_after(std::chrono::nanoseconds(limit.ns()));
+    first_request_.async_wait([this, limit](const boost::system::error_code& error) {
+      if (error || greeted_) return;
+      spdlog::warn("the controller did not reach this agent within {}", to_text(limit));
+      asio::post(worker_, [this] { shut_down(); });
     });
   }
 
@@ -184,6 +197,8 @@ class Running {
   const Duration alone_max_;
   MonotonicTime heard_ = os::monotonic_now();  ///< when the last request came; of the I/O thread
   asio::steady_timer alone_{io_};
+  bool greeted_ = false;  ///< a request has come; of the I/O thread
+  asio::steady_timer first_request_{io_};
 };
 
 }  // namespace

@@ -96,6 +96,10 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
   app.add_option("--alone-max", alone_seconds,
                  "Exit after this many seconds without a request. 0 means never.")
       ->check(CLI::Range(0, 86'400));
+  std::int64_t first_request_seconds = 0;
+  app.add_option("--first-request-max", first_request_seconds,
+                 "Exit if the first request does not arrive within this many seconds. 0 means never.")
+      ->check(CLI::Range(0, 86'400));
   app.footer(
       "Exit codes: 0 after a clean exit with all faults removed, 254 for bad arguments, 255 for any other "
       "error.");
@@ -109,6 +113,7 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
     return invalid_argument(error.what());
   }
   options.alone_max = seconds(alone_seconds);
+  options.first_request_max = seconds(first_request_seconds);
   if (options.capabilities) return parsed;
   if (Status completed = complete(options, node, peers, clients); !completed) return completed.error();
   if (target == 0) return parsed;

@@ -29,13 +29,14 @@ struct Options {
   std::set<NodeId> clients;  ///< those peers that are clients of the system
   std::uint16_t probe_port = 7001;
   std::string state;
-  std::string shim_record;    ///< empty: the node's program was started without libordeal_shim.so
-  std::string data;           ///< folder of the node's data, for faults of its disk
-  std::string disk_image;     ///< of the file system at `data`; empty: the node has no disk of its own
-  std::string disk_device;    ///< the loop device that the image is attached to
-  bool capabilities = false;  ///< print them and exit; the rest is not needed then
-  bool in_place = false;      ///< they may be tried in our own network namespace
-  Duration alone_max;         ///< ends after so long without a request; 0: never
+  std::string shim_record;     ///< empty: the node's program was started without libordeal_shim.so
+  std::string data;            ///< folder of the node's data, for faults of its disk
+  std::string disk_image;      ///< of the file system at `data`; empty: the node has no disk of its own
+  std::string disk_device;     ///< the loop device that the image is attached to
+  bool capabilities = false;   ///< print them and exit; the rest is not needed then
+  bool in_place = false;       ///< they may be tried in our own network namespace
+  Duration alone_max;          ///< ends after so long without a request; 0: never
+  Duration first_request_max;  ///< ends if the first request takes longer to come; 0: only `alone_max` counts
 };
 
 struct ParsedOptions {

@@ -239,7 +239,10 @@ std::string Api::path(std::string_view resource) const {
 }
 
 std::string_view group_of(std::string_view resource) {
-  if (resource.starts_with("statefulsets")) return "apps";
+  for (const char* workload : {"statefulsets", "deployments", "replicasets", "daemonsets"}) {
+    if (resource.starts_with(workload)) return "apps";
+  }
+  if (resource.starts_with("networkpolicies")) return "networking.k8s.io";
   if (resource.starts_with("jobs")) return "batch";
   return resource.starts_with("role") ? "rbac.authorization.k8s.io" : "";
 }

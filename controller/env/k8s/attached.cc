@@ -2,6 +2,7 @@
 
 #include "controller/env/container/caretaker.h"
 #include "controller/env/container/run_owner.h"
+#include "controller/env/k8s/attach_label.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/pod_cluster.h"
 #include "controller/env/k8s/target.h"
@@ -79,6 +80,8 @@ class AttachedSet final : public PodCluster {
     auto target = find_target(api_, options_.attach);
     if (!target.ok()) return target.error();
     target_ = *std::move(target);
+    // Again, because the label may have been set since the first run of a series.
+    if (const auto label = check_attach_label(api_, target_.pods); !label.ok()) return label.error();
     if (target_.pods.size() != options_.nodes)
       return not_yet("the StatefulSet was scaled while the run was starting. Try again");
     traces_ =
@@ -249,7 +252,9 @@ class AttachedSet final : public PodCluster {
   [[nodiscard]] Question addition_of_agent(const Member& member, const std::string& version = {}) const {
     std::vector<std::string> command =
         command_of_agent({endpoints_[member.node.value() - 1], {}, "", ""}, "", false);
-    command.insert(command.end(), {"--alone-max", "120"});
+    // An agent that we cannot reach cannot be told to end, and would keep the next run out of its pod.
+    command.insert(command.end(), {"--alone-max", "120", "--first-request-max",
+                                   std::to_string(kAgentAnswerLimit.ms() / 1000)});
     if (traces_) command.insert(command.end(), {"--target-pid", "1"});
     return {
         "PATCH", api_.path("pods/" + member.pod + "/ephemeralcontainers"),

@@ -5,6 +5,7 @@
 #include "controller/env/beside.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/fault_support.h"
+#include "controller/env/k8s/fault_events.h"
 #include "controller/env/k8s/manifests.h"
 #include "os/clocks.h"
 #include "os/process.h"
@@ -75,8 +76,31 @@ Status PodCluster::find_agent(Member& member) {
   return {};
 }
 
+FaultInjectorFactory PodCluster::injector(Cluster& cluster, NodeApi nodes) {
+  auto& pods = dynamic_cast<PodCluster&>(cluster);
+  return with_fault_events(
+      agent_injector(cluster, nodes),
+      {pods.api_.access(), pods.run_, [&pods](NodeId node) { return pods.pod_of(pods.member_of(node)); }});
+}
+
+/// An attached agent exits if it hears nothing, though we may only be waiting for another machine's image.
+void PodCluster::greet_agents() const {
+  std::vector<HttpRequest> requests;
+  for (const Member& member : members_) {
+    if (member.agent_id.empty()) continue;
+    requests.push_back(to_pod_agent(endpoints_[member.node.value() - 1].ipv4, token_, "GET", "/node"));
+    requests.back().timeout = seconds(2);
+  }
+  static_cast<void>(fetch_now(std::move(requests)));  // Ignored: tell_agents reports those that are silent.
+}
+
 Status PodCluster::meet_agents() {
-  Status met = watch_->wait_until(kPodStartLimit, [this]() -> Status {
+  MonotonicTime greeted = os::monotonic_now();
+  Status met = watch_->wait_until(kPodStartLimit, [&]() -> Status {
+    if (os::monotonic_now() - greeted > seconds(10)) {
+      greet_agents();
+      greeted = os::monotonic_now();
+    }
     poll();
     Status all;
     for (Member& member : members_) {
@@ -126,7 +150,7 @@ Status PodCluster::tell_agents(const std::string& method, const std::string& pat
                             kAgentPort, kProbePort, log_end(member, "agent"));
                       }});
   }
-  return wait_until_healthy(wanted, seconds(45), [this] {
+  return wait_until_healthy(wanted, kAgentAnswerLimit, [this] {
     poll();
     return Status();
   });

@@ -4,6 +4,7 @@
 
 #include "controller/env/cluster.h"
 #include "controller/env/container/caretaker.h"
+#include "controller/env/faults/agent_injector.h"
 #include "controller/env/faults/runtime.h"
 #include "controller/env/k8s/log_stream.h"
 
@@ -27,7 +28,14 @@ class PodCluster : public Cluster, public NodeRuntime {
   [[nodiscard]] std::optional<MonotonicTime> started_unasked(NodeId node) const override;
   [[nodiscard]] Duration return_limit() const override { return kPodStartLimit; }
 
+  /// As Place::injector: that of the agents, with an Event for each fault. Requires: `cluster` is a
+  /// PodCluster.
+  [[nodiscard]] static FaultInjectorFactory injector(Cluster& cluster, NodeApi nodes);
+
  protected:
+  /// For an agent that runs to answer for the first time.
+  static constexpr Duration kAgentAnswerLimit = seconds(45);
+
   struct Member {
     Member(Api& api, bool attached) : node_log(api, attached), agent_log(api) {}
 
@@ -86,6 +94,7 @@ class PodCluster : public Cluster, public NodeRuntime {
  private:
   [[nodiscard]] Status find_agent(Member& member);
   [[nodiscard]] Status check_agents() const;
+  void greet_agents() const;
   void note_search(Member& member);
   void note_end(Member& member, const Pod& pod);
 

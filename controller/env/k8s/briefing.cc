@@ -1,0 +1,172 @@
+#include "controller/env/k8s/briefing.h"
+
+#include "controller/env/addresses.h"
+#include "controller/env/k8s/attach_label.h"
+#include "controller/env/k8s/json.h"
+#include "controller/env/k8s/manifests.h"
+#include "controller/env/k8s/place.h"
+#include "controller/env/k8s/proxy.h"
+#include "controller/env/k8s/run_traffic.h"
+#include "os/fd.h"
+#include "os/percent.h"
+
+#include <fmt/format.h>
+
+#include <arpa/inet.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <array>
+#include <cstdlib>
+
+namespace ordeal::env::k8s {
+namespace {
+
+bool was_briefed_outside() {
+  return std::getenv("ORDEAL_JOB") != nullptr;  // NOLINT(concurrency-mt-unsafe): nobody sets it
+}
+
+/// Our address on the way to `ipv4`. Connecting a datagram socket sends nothing. Empty: not known.
+std::string own_address_toward(const std::string& ipv4) {
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(kProbePort);
+  socklen_t size = sizeof address;
+  std::array<char, INET_ADDRSTRLEN> text{};
+  const os::Fd socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  const bool known = ::inet_pton(AF_INET, ipv4.c_str(), &address.sin_addr) == 1 &&
+                     ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), size) == 0 &&
+                     ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&address), &size) == 0 &&
+                     ::inet_ntop(AF_INET, &address.sin_addr, text.data(), text.size()) != nullptr;
+  return known ? text.data() : "";
+}
+
+/// A pod that Ordeal will make. The label with the run's name is left out, since nobody can know it before.
+TrafficEnd future_pod(const Settings& settings) {
+  TrafficEnd pod;
+  for (const std::string& label : settings.pods.labels) {
+    const std::size_t equals = label.find('=');
+    if (equals != std::string::npos) pod.labels[label.substr(0, equals)] = label.substr(equals + 1);
+  }
+  pod.labels[kManagerLabel] = "ordeal";
+  return pod;
+}
+
+/// This process: in a pod of the namespace, or else at an address.
+TrafficEnd this_controller(Api& api, const std::string& node_address) {
+  std::array<char, 256> host{};
+  if (api.access().in_pod && ::gethostname(host.data(), host.size() - 1) == 0) {
+    // A list, which every run may ask for.
+    const std::string fields = os::percent_encode(fmt::format("metadata.name={}", host.data()));
+    const auto answer = api.ask({"GET", api.path("pods?fieldSelector=" + fields)});
+    const json::value pods = answer.ok() ? read_json(*answer) : json::value();
+    if (!list_at(pods, "/items").empty()) return traffic_end_of(list_at(pods, "/items").front());
+  }
+  return {false, {}, own_address_toward(node_address)};
+}
+
+Result<RunTraffic> traffic_of_target(Api& api, const Settings& settings, const Target& target,
+                                     const std::string& attach) {
+  RunTraffic traffic;
+  for (const std::string& pod : target.pods) {
+    const auto answer = api.ask({"GET", api.path("pods/" + pod)});
+    if (!answer.ok()) return answer.error();
+    add_traffic_node(traffic, read_json(*answer));
+  }
+  const Result<bool> in_job = needs_job(settings, attach);
+  if (!in_job.ok()) return in_job.error();
+  traffic.controller = *in_job ? future_pod(settings) : this_controller(api, target.addresses.front());
+  return traffic;
+}
+
+Result<RunTraffic> traffic_of_new_nodes(Api& api, const Settings& settings) {
+  const bool borrows = !settings.stateful_set.empty();
+  TrafficEnd node = future_pod(settings);
+  if (borrows) {
+    const auto set = api.ask({"GET", api.path("statefulsets/" + settings.stateful_set)});
+    if (!set.ok()) return set.error();
+    const json::value object = read_json(*set);
+    node = traffic_end_of(part_at(object, "/spec/template"));
+  }
+  RunTraffic traffic;
+  traffic.nodes = {node, node};
+  traffic.starts_nodes = true;
+  // Only a pod can show where `auto` puts the controller. It takes a Job if policies keep this machine out.
+  const bool in_job =
+      settings.controller == "job" || (settings.controller == "auto" && !borrows && !api.access().in_pod);
+  traffic.controller = in_job ? future_pod(settings) : this_controller(api, "");
+  return traffic;
+}
+
+/// Empty: no policy is in the way.
+Result<std::string> network_warning(Api& api, const Settings& settings, const Target* target,
+                                    const std::string& attach) {
+  const std::string& name_space = api.access().name_space;
+  const auto listed = api.ask({"GET", api.path("networkpolicies")});
+  if (!listed.ok()) return listed.error();
+  const json::value list = read_json(*listed);
+  if (list_at(list, "/items").empty()) return std::string();
+  const auto traffic = target != nullptr ? traffic_of_target(api, settings, *target, attach)
+                                         : traffic_of_new_nodes(api, settings);
+  if (!traffic.ok()) return traffic.error();
+  // Ignored if it cannot be read: rules mostly use the one label that every namespace has.
+  const auto object = api.ask({"GET", "/api/v1/namespaces/" + name_space});
+  auto labels = traffic_end_of(object.ok() ? read_json(*object) : json::value()).labels;
+  labels["kubernetes.io/metadata.name"] = name_space;
+  return blocked_traffic_text(
+      find_blocked_traffic(NetworkPolicies(list_at(list, "/items"), std::move(labels)), *traffic),
+      name_space);
+}
+
+}  // namespace
+
+std::vector<std::pair<std::string, std::string>> location_of(const Access& access) {
+  std::vector<std::pair<std::string, std::string>> location;
+  if (was_briefed_outside()) return location;
+  if (!access.context.empty()) location.emplace_back("context", access.context);
+  const std::string server = without_login(access.server);
+  location.emplace_back("cluster",
+                        access.cluster.empty() ? server : fmt::format("{} ({})", access.cluster, server));
+  location.emplace_back("namespace", access.name_space);
+  return location;
+}
+
+std::vector<std::string> warnings_before_run(const Settings& settings, const Access& access,
+                                             const Target* target, const std::string& attach) {
+  std::vector<std::string> warnings;
+  if (was_briefed_outside()) return warnings;
+  Api api(access);
+  const Result<std::string> network = network_warning(api, settings, target, attach);
+  if (!network.ok()) {
+    warnings.push_back("note: NetworkPolicies were not checked: " +
+                       (network.error().code == ErrorCode::kPermissionDenied
+                            ? "you lack the permission to list networkpolicies"
+                            : network.error().message));
+  } else if (!network->empty()) {
+    warnings.push_back(*network);
+  }
+  if (target == nullptr) return warnings;
+  // Ignored if it fails now: the start of the run checks again, and refuses.
+  const auto unread = check_attach_label(api, target->pods);
+  if (unread.ok() && !unread->empty()) warnings.push_back(unread_label_warning(*unread, access.name_space));
+  return warnings;
+}
+
+Rights rights_for_safety(const std::string& name_space, bool attaches) {
+  Rights rights = {{"events", {"create"}}, {"networkpolicies", {"list"}}};
+  if (!attaches) return rights;
+  rights.push_back({"namespaces", {"get"}, name_space});
+  for (const char* owner : {"deployments", "replicasets", "daemonsets"}) rights.push_back({owner, {"get"}});
+  return rights;
+}
+
+Status add_safety_rights(Api& api, bool attaches, Rights& rights) {
+  for (const Right& right : rights_for_safety(api.access().name_space, attaches)) {
+    const auto missing = missing_rights(api, {right});
+    if (!missing.ok()) return missing.error();
+    if (missing->empty()) rights.push_back(right);
+  }
+  return {};
+}
+
+}  // namespace ordeal::env::k8s
