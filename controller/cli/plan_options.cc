@@ -10,6 +10,7 @@
 #include "controller/plan/system_kind.h"
 #include "controller/store/store.h"
 #include "controller/systems/external/system_folder.h"
+#include "controller/systems/external/system_plan.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -228,6 +229,8 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     made.given = *std::move(text);
   }
   if (Status status = choose_system(options, plan); !status.ok()) return status.error();
+  const Result<std::string> system_plan = env::apply_system_plan(made.given, options.nodes.value_or(0), plan);
+  if (!system_plan.ok()) return system_plan.error();
   if (options.name) plan.name = *options.name;
   if (options.protocol) plan.protocol = *options.protocol;
   if (options.nodes) plan.nodes = *options.nodes;
@@ -253,7 +256,7 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     if (!limit.ok()) return Error{limit.error().code, "--time-limit: " + limit.error().message};
     plan.time_limit = *limit;
   }
-  adapt_expectations(options, made.given, plan);
+  adapt_expectations(options, made.given.empty() ? *system_plan : made.given, plan);
   adapt_keys(options, made.given, plan);
   if (Status status = check_plan(plan); !status.ok()) return status.error();
   return made;

@@ -1,15 +1,17 @@
+add_subdirectory(http)
+
 ordeal_library(systems
   HEADERS catalog.h holder_process.h holders.h secrets.h system_under_test.h
           builtin/builtin_system.h builtin/ordeal_system.h
           external/client_programs.h external/description.h external/external_system.h external/foreign.h external/prepare.h
-          external/commands.h external/known_answers.h external/program_contact.h external/system_folder.h
+          external/commands.h external/known_answers.h external/program_contact.h external/system_folder.h external/system_plan.h
           external/batch_program.h external/command_faults.h external/own_parts.h external/program_checker.h external/program_workload.h
           maelstrom/maelstrom_system.h
   SOURCES catalog.cc holder_process.cc holders.cc secrets.cc
           builtin/builtin_system.cc builtin/ordeal_system.cc
           external/client_programs.cc external/description.cc external/external_system.cc external/foreign.cc external/prepare.cc
-          external/commands.cc external/known_answers.cc external/program_contact.cc external/system_folder.cc
+          external/commands.cc external/known_answers.cc external/program_contact.cc external/system_folder.cc external/system_plan.cc
           external/batch_program.cc external/command_faults.cc external/own_parts.cc external/program_checker.cc external/program_workload.cc
           maelstrom/maelstrom_system.cc
-  DEPS ordeal::common ordeal::env ordeal::run
+  DEPS ordeal::common ordeal::env ordeal::http_system ordeal::run
   PRIVATE_DEPS ordeal::clients ordeal::consistency ordeal::duties ordeal::formats ordeal::workloads Boost::json)

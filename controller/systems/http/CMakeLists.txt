@@ -1,0 +1,5 @@
+ordeal_library(http_system
+  HEADERS http_checker.h http_client.h http_command.h http_settings.h
+  SOURCES http_checker.cc http_client.cc http_command.cc http_settings.cc
+  DEPS ordeal::common ordeal::checker_base
+  PRIVATE_DEPS ordeal::formats ordeal::os ordeal::simple_checkers CURL::libcurl)

@@ -1,0 +1,179 @@
+#include "controller/systems/http/http_client.h"
+
+#include "common/check.h"
+#include "os/clocks.h"
+
+#include <curl/curl.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstring>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace ordeal::http_system {
+namespace {
+
+constexpr std::size_t kBodyBytesMax = std::size_t{1} << 20U;
+
+struct Destination {
+  std::string name;  ///< n1, or "the URL"
+  std::string url;
+  std::string route;  ///< for CURLOPT_CONNECT_TO; empty: the URL's own host
+};
+
+struct Failure {
+  std::string error;
+  const char* options = "";  ///< that are the likely cause if the very first requests fail
+  bool timed_out = false;
+};
+
+std::string text_in(const Value* value) {
+  return value == nullptr || value->as_string() == nullptr ? std::string() : *value->as_string();
+}
+
+Duration timeout_of(const Value& request) {
+  const Value* limit = request.find("timeout_ms");
+  return limit == nullptr || limit->as_int() == nullptr ? seconds(1) : milliseconds(*limit->as_int());
+}
+
+Destination destination_of_node(const Settings& settings, const std::string& name, std::string address) {
+  if (address.find(':') != std::string::npos) address = "[" + address + "]";
+  return {name,
+          fmt::format("{}://{}:{}{}", settings.https ? "https" : "http",
+                      settings.host.empty() ? address : settings.host, settings.port, settings.path),
+          settings.host.empty() ? std::string() : fmt::format("::{}:", address)};
+}
+
+Destination destination_of_url(const Settings& settings) {
+  return {"the URL", settings.url, ""};
+}
+
+std::size_t keep_body(char* bytes, std::size_t size, std::size_t count, void* into) {
+  std::string& body = *static_cast<std::string*>(into);
+  body.append(bytes, std::min(size * count, kBodyBytesMax - body.size()));
+  return size * count;
+}
+
+/// Short and without addresses, because reports group requests by their error.
+Failure failure_of_transfer(CURL* easy, CURLcode code) {
+  long cause = 0;
+  curl_easy_getinfo(easy, CURLINFO_OS_ERRNO, &cause);
+  switch (code) {
+    case CURLE_OPERATION_TIMEDOUT:
+      return {"timeout", "port and https", true};
+    case CURLE_COULDNT_CONNECT:
+      return {
+          fmt::format("cannot connect: {}", cause == 0 ? "no route" : std::strerror(static_cast<int>(cause))),
+          "port and https"};
+    case CURLE_COULDNT_RESOLVE_HOST:
+      return {"the host name is unknown", "hostname and url"};
+    case CURLE_PEER_FAILED_VERIFICATION:
+      return {"the certificate is not trusted, or is for another name", "hostname, ca and verify"};
+    case CURLE_SSL_CACERT_BADFILE:
+      return {"cannot read the trusted certificates", "ca and verify"};
+    case CURLE_UNSUPPORTED_PROTOCOL:
+      return {"the response is not HTTP", "port and https"};
+    default:
+      return {curl_easy_strerror(code), "port and https"};
+  }
+}
+
+/// None: the response was as expected.
+std::optional<Failure> get(const Settings& settings, const Destination& to, Duration timeout) {
+  using List = std::unique_ptr<curl_slist, void (*)(curl_slist*)>;
+  const auto list_of = [](const std::string& line) {
+    return List(line.empty() ? nullptr : curl_slist_append(nullptr, line.c_str()), &curl_slist_free_all);
+  };
+  const List headers = list_of(settings.header);
+  const List route = list_of(to.route);
+  std::string body;
+  const std::unique_ptr<CURL, void (*)(CURL*)> handle(curl_easy_init(), &curl_easy_cleanup);
+  CURL* easy = handle.get();
+  ORDEAL_CHECK(easy != nullptr);
+  curl_easy_setopt(easy, CURLOPT_URL, to.url.c_str());
+  curl_easy_setopt(easy, CURLOPT_CONNECT_TO, route.get());
+  curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers.get());
+  curl_easy_setopt(easy, CURLOPT_PROXY, "");
+  curl_easy_setopt(easy, CURLOPT_USERAGENT, "ordeal");
+  curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+#if LIBCURL_VERSION_NUM >= 0x075700
+  // Without it, a resolver that hangs would hold the program beyond the timeout.
+  curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
+#endif
+  curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(std::max<std::int64_t>(timeout.ms(), 1)));
+  curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, &keep_body);
+  curl_easy_setopt(easy, CURLOPT_WRITEDATA, &body);
+  curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, settings.verifies ? 1L : 0L);
+  curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, settings.verifies ? 2L : 0L);
+  if (!settings.ca.empty()) curl_easy_setopt(easy, CURLOPT_CAINFO, settings.ca.c_str());
+  if (const CURLcode code = curl_easy_perform(easy); code != CURLE_OK) return failure_of_transfer(easy, code);
+  long status = 0;
+  curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
+  if (!settings.expects(status))
+    return Failure{fmt::format("HTTP status {}", status),
+                   status == 401 || status == 403 ? "header and status" : "path and status"};
+  if (body.find(settings.text) == std::string::npos)
+    return Failure{"the response lacks the expected text", "path and text"};
+  return std::nullopt;
+}
+
+Value::Map failed_with(const std::string& error) {
+  return {{"type", "fail"}, {"error", error}};
+}
+
+Value::Map fatal_with(const std::string& error) {
+  return {{"type", "fail"}, {"error", error}, {"fatal", true}};
+}
+
+Value::Map succeeded() {
+  Value::Map answer;
+  answer["type"] = "ok";
+  return answer;
+}
+
+}  // namespace
+
+Value::Map Client::answer(const Value& request) {
+  if (!settings_.ok()) return fatal_with(settings_.error().message);
+  const std::string f = text_in(request.find("f"));
+  if (f == "setup") return set_up(request);
+  if (f != kGetNode && f != kGetUrl) return failed_with("unsupported");
+  const std::string node = text_in(request.find("node"));
+  const Value* nodes = request.find("nodes");
+  const Destination to =
+      f == kGetUrl ? destination_of_url(*settings_)
+                   : destination_of_node(*settings_, node,
+                                         nodes == nullptr ? std::string() : text_in(nodes->find(node)));
+  const std::optional<Failure> failure = get(*settings_, to, timeout_of(request));
+  if (!failure) return succeeded();
+  return {{"type", failure->timed_out ? "info" : "fail"}, {"error", failure->error}};
+}
+
+Value::Map Client::set_up(const Value& request) {
+  if (!first_setup_) first_setup_ = os::monotonic_now();
+  std::vector<Destination> all;
+  if (const Value* nodes = request.find("nodes"); nodes != nullptr && nodes->as_map() != nullptr) {
+    for (const auto& [name, address] : *nodes->as_map())
+      all.push_back(destination_of_node(*settings_, name, text_in(&address)));
+  }
+  if (!settings_->url.empty()) all.push_back(destination_of_url(*settings_));
+  for (const Destination& to : all) {
+    const std::optional<Failure> failure = get(*settings_, to, timeout_of(request));
+    if (!failure) continue;
+    if (os::monotonic_now() < *first_setup_ + settings_->wait)
+      return failed_with(fmt::format("{}: {}", to.name, failure->error));
+    const bool by_url = &to == &all.back() && !settings_->url.empty();
+    return fatal_with(fmt::format(
+        "{} does not answer GET {} as expected, before any fault: {}. {} If the service is still starting, "
+        "raise --set wait",
+        to.name, to.url, failure->error,
+        by_url ? std::string(
+                     "The nodes do answer, so check --set url. To reach a Service, add --controller job.")
+               : fmt::format("Check the options {} (--set NAME=VALUE).", failure->options)));
+  }
+  return succeeded();
+}
+
+}  // namespace ordeal::http_system

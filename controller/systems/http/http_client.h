@@ -1,0 +1,31 @@
+#pragma once
+// The client program of the included system `http` (docs/formats/system.md). Each operation is one GET on a
+// new connection, so that a load balancer chooses again each time. It follows no redirect and uses no proxy,
+// so the secret header reaches only the nodes and the URL. A response's body is never recorded.
+
+#include "common/time.h"
+#include "common/value.h"
+#include "controller/systems/http/http_settings.h"
+
+#include <optional>
+#include <utility>
+
+namespace ordeal::http_system {
+
+class Client {
+ public:
+  /// Wrong settings become the fatal answer to `setup`, which is how a client program refuses a run.
+  explicit Client(Result<Settings> settings) : settings_(std::move(settings)) {}
+
+  /// The answer to a request, without its `id`.
+  [[nodiscard]] Value::Map answer(const Value& request);
+
+ private:
+  /// Succeeds once every node and the URL answer as expected, so that no run starts on a wrong port or path.
+  [[nodiscard]] Value::Map set_up(const Value& request);
+
+  Result<Settings> settings_;
+  std::optional<MonotonicTime> first_setup_;
+};
+
+}  // namespace ordeal::http_system
