@@ -67,7 +67,7 @@ Status load_system(CampaignOptions& options) {
   // Here, where the path means what it means to the caller: in namespaces of its own a program in a chroot
   // sees its path from the machine's root.
   if (options.programs.empty()) options.programs = os::program_folder();
-  auto system = env::load_system_under_test(options.plan);
+  auto system = env::load_system_under_test(options.plan, options.secrets);
   if (!system.ok()) return system.error();
   options.system = *std::move(system);
   if (!options.attach.empty() && !options.system->can_attach())

@@ -2,7 +2,7 @@
 ordeal_library(cli
   HEADERS check_command.h check_outputs.h claims_command.h command_line.h convert_command.h doctor_command.h exit_code.h experiment_command.h
           experiment_files.h experiment_run.h init_command.h kubernetes.h learn_command.h learn_grade.h learn_student.h list_command.h numbers.h
-          output_file.h plan_options.h progress_line.h results.h
+          job_store.h output_file.h pod_options.h plan_options.h progress_line.h results.h
           run_command.h run_printer.h run_table.h shipped_files.h sim_command.h
           sim_flags.h verdict_text.h
           maelstrom_command.h maelstrom_flags.h metrics_export.h
@@ -10,7 +10,7 @@ ordeal_library(cli
           convert_command.cc doctor_command.cc exit_code.cc
           experiment_command.cc experiment_files.cc experiment_run.cc kubernetes.cc learn_command.cc learn_grade.cc
           learn_student.cc list_command.cc numbers.cc output_file.cc plan_options.cc progress_line.cc results.cc
-          run_command.cc
+          job_store.cc pod_options.cc run_command.cc
           run_printer.cc run_table.cc shipped_files.cc sim_command.cc sim_flags.cc verdict_text.cc
           maelstrom_command.cc maelstrom_flags.cc metrics_export.cc init_command.cc
   DEPS ordeal::campaign ordeal::experiment_pages ordeal::experiment_runner ordeal::learn ordeal::serve CLI11::CLI11

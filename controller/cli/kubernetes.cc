@@ -3,14 +3,16 @@
 #include "controller/campaign/stored_run.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/pod_options.h"
 #include "controller/cli/results.h"
 #include "controller/env/k8s/image.h"
 #include "controller/env/k8s/job.h"
 #include "controller/env/k8s/leftovers.h"
 #include "controller/env/k8s/place.h"
+#include "controller/env/k8s/pod_settings.h"
 #include "controller/env/namespaces.h"
 #include "controller/plan/system_kind.h"
-#include "controller/serve/browse.h"
+#include "controller/store/store.h"
 #include "controller/systems/external/system_folder.h"
 #include "os/files.h"
 #include "os/process.h"
@@ -42,12 +44,18 @@ Result<env::k8s::Orders> job_orders(const RunCommandOptions& options, Plan plan)
                                     {"--statefulset=", settings.stateful_set}}) {
     if (!value.empty()) orders.command.push_back(flag + value);
   }
+  for (std::string& flag : env::k8s::pod_flags(settings.pods)) orders.command.push_back(std::move(flag));
+  // Only for the command that repeats the run. The values arrive in variables.
+  for (const std::string& source : settings.secrets) orders.command.push_back("--secret=" + source);
   std::error_code error;
   std::filesystem::create_directories(options.store, error);
   if (error) return os::path_error("make the directory", options.store, error.value());
   if (system_kind(plan).has_folder) {
     // By way of the store, so that a store in the system's folder is left out.
     const std::string copy = std::filesystem::absolute(options.store) / fmt::format(".system-{}", ::getpid());
+    // It may have the files of secrets.
+    std::filesystem::create_directory(copy, error);
+    std::filesystem::permissions(copy, std::filesystem::perms::owner_all, error);
     Status added = env::copy_system_folder(plan.system.folder, copy);
     plan.system.folder = "/data/system";
     if (added.ok()) added = env::k8s::add_folder(orders, copy, plan.system.folder);
@@ -79,28 +87,27 @@ std::filesystem::path claim_run_folder(const std::filesystem::path& wanted) {
 
 /// `runs`: for the folder that each run should have, the one that it got.
 Status keep_job_file(const std::filesystem::path& store, std::map<std::string, std::filesystem::path>& runs,
-                     const std::string& path, const std::string& content) {
+                     const env::k8s::FolderFile& sent) {
   namespace fs = std::filesystem;
-  const auto parts = report::split_path("/" + path);
-  if (!parts || parts->size() < 3)
-    return Error{ErrorCode::kInternal, "the Job's store lists a file outside of any run"};
-  const fs::path name = (*parts)[0];
-  const fs::path wanted = store / name / (*parts)[1];
+  const fs::path path = sent.path;
+  const std::vector<fs::path> parts(path.begin(), path.end());
+  if (parts.size() < 3 || sent.path.starts_with('.')) return {};  // not part of a run
+  const fs::path& name = parts[0];
+  const fs::path wanted = store / name / parts[1];
   fs::path& run = runs[wanted];
   if (run.empty()) run = claim_run_folder(wanted);
-  fs::path file = run;
-  for (std::size_t i = 2; i < parts->size(); ++i) file /= (*parts)[i];
+  const fs::path file = run / path.lexically_relative(name / parts[1]);
   std::error_code ignored;  // writing the file says why
   fs::create_directories(file.parent_path(), ignored);
-  Status kept = os::replace_file(file, content, os::Durable::kNo);
-  // Modes do not travel, and a repeat of the run starts programs from this folder.
-  if ((*parts)[2] == "system") fs::permissions(file, fs::perms::owner_exec, fs::perm_options::add, ignored);
-  if (!kept.ok() || parts->back() != report::file_names::kRunInfo) return kept;
+  Status kept = os::replace_file(file, sent.content, os::Durable::kNo);
+  if (sent.executable) fs::permissions(file, fs::perms::owner_exec, fs::perm_options::add, ignored);
+  if (!kept.ok() || file != run / report::file_names::kRunInfo) return kept;
   kept = os::replace_link(store / name / report::file_names::kLatest, run.filename());
   return kept.ok() ? os::replace_link(store / report::file_names::kLatest, name / run.filename()) : kept;
 }
 
-int run_as_job(const RunCommandOptions& options, const Plan& plan, env::k8s::Orders orders) {
+int run_as_job(const RunCommandOptions& options, const Plan& plan, env::k8s::Orders orders,
+               const std::vector<env::k8s::SecretSource>& secrets) {
   const double each = plan.time_limit.seconds() + options.check_seconds + 900;
   const Duration limit = seconds(static_cast<std::int64_t>(std::min(each * options.test_count + 3600, 1e9)));
   const auto show = [&](std::string line) {
@@ -110,11 +117,11 @@ int run_as_job(const RunCommandOptions& options, const Plan& plan, env::k8s::Ord
     show_job_line(line);
   };
   std::map<std::string, std::filesystem::path> runs;
-  const auto keep = [&](const std::string& path, const std::string& content) {
-    return keep_job_file(options.store, runs, path, content);
+  const auto keep = [&](const env::k8s::FolderFile& file) {
+    return keep_job_file(options.store, runs, file);
   };
-  const Result<int> code =
-      env::k8s::run_job({options.kubernetes, !options.attach.empty(), std::move(orders), limit, show, keep});
+  const Result<int> code = env::k8s::run_job(
+      {options.kubernetes, !options.attach.empty(), std::move(orders), limit, show, keep, secrets});
   for (const auto& [wanted, run] : runs) {
     const Result<report::RunInfo> info = campaign::read_run_info(run);
     const Result<report::VerdictRecord> verdict = campaign::read_verdict(run);
@@ -193,6 +200,7 @@ void add_kubernetes_options(CLI::App& command, env::k8s::Settings& settings) {
   add("--client-image", settings.client_image,
       "Run the system's client program in this image when the controller is a Job.")
       ->type_name("IMAGE");
+  add_pod_options(command, settings.pods);
 }
 
 Status check_kubernetes_options(const RunCommandOptions& options, bool on_kubernetes) {
@@ -201,6 +209,11 @@ Status check_kubernetes_options(const RunCommandOptions& options, bool on_kubern
     return invalid_argument(
         "--image, --namespace and the other flags for Kubernetes need --env k8s or --attach "
         "statefulset/NAME");
+  if (!settings.stateful_set.empty() && settings.controller != "job" &&
+      settings.pods != env::k8s::PodSettings() && env::k8s::name_of_this_job().empty())
+    return invalid_argument(
+        "--limits and the other flags for pods do not change the StatefulSet that --statefulset names. Set "
+        "them in its manifest");
   if (!options.attach.empty() && !(settings.storage_class + settings.stateful_set).empty())
     return invalid_argument(
         "--storage-class and --statefulset apply only to nodes that Ordeal starts. Remove them, or remove "
@@ -209,13 +222,18 @@ Status check_kubernetes_options(const RunCommandOptions& options, bool on_kubern
 }
 
 Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const Plan& plan,
-                                       const std::string& attach, bool has_secrets) {
+                                       const std::string& attach, const env::Secrets& secrets,
+                                       const std::vector<env::k8s::SecretSource>& sources) {
   const std::optional<int> ours;
   const env::k8s::Settings& settings = options.kubernetes;
+  if (options.dry_run && attach.empty()) {
+    if (Status admitted = env::k8s::try_nodes(settings, plan.nodes); !admitted.ok()) return admitted.error();
+  }
   if (options.dry_run && attach.empty() && settings.controller == "auto") return ours;  // to know takes a pod
   const Result<bool> needed = env::k8s::needs_job(settings, attach);
   if (!needed.ok()) return needed.error();
   if (!*needed) {
+    if (Status read = env::k8s::check_secrets_read(sources); !read.ok()) return read.error();
     if (options.dry_run) return ours;
     Status ready = attach.empty() ? Status() : env::k8s::try_image(settings, attach);
     if (ready.ok()) ready = env::k8s::relay_job_interrupt(settings);
@@ -227,21 +245,21 @@ Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const P
   if (!options.metrics.address.empty())
     fmt::print("note: --metrics is ignored, because the Job exports its metrics on port 8080 of its pod\n");
   std::fflush(stdout);
-  if (has_secrets)
-    return invalid_argument(
-        "the system has a secret option, and Ordeal cannot hand a secret to a Job. Run it where the pods can "
-        "be "
-        "reached, with --controller here.");
   if (system_kind(plan).has_client_programs && settings.client_image.empty())
     return invalid_argument(
         "--client-image is missing. Name an image in which the Job can run the system's client program, such "
         "as python:3-slim");
   if (Status allowed = env::k8s::check_job_rights(settings); !allowed.ok()) return allowed.error();
+  const std::vector<env::k8s::SecretSource> handed = env::k8s::secrets_for_job(secrets.values(), sources);
+  // A run waits for a full quota, which may still count a pod that has just ended.
+  if (Status admitted = env::k8s::try_job(settings, handed);
+      !admitted.ok() && (options.dry_run || admitted.error().code != ErrorCode::kResourceExhausted))
+    return admitted.error();
   if (options.dry_run) return ours;
   auto orders = job_orders(options, plan);
   if (!orders.ok()) return orders.error();
   const Result<int> code =
-      env::run_in_these_namespaces([&] { return run_as_job(options, plan, *std::move(orders)); });
+      env::run_in_these_namespaces([&] { return run_as_job(options, plan, *std::move(orders), handed); });
   if (!code.ok()) return code.error();
   return std::optional(*code);
 }

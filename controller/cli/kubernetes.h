@@ -3,6 +3,8 @@
 // `ordeal image`.
 
 #include "controller/cli/run_command.h"
+#include "controller/env/k8s/secret_sources.h"
+#include "controller/systems/secrets.h"
 
 #include <optional>
 #include <string>
@@ -17,9 +19,11 @@ void add_kubernetes_options(CLI::App& command, env::k8s::Settings& settings);
 [[nodiscard]] Status check_kubernetes_options(const RunCommandOptions& options, bool on_kubernetes);
 
 /// Where the controller has to run in the cluster, has it run there and gives its exit code; none: the run
-/// is this process's. `attach`: as ClusterOptions::attach.
+/// is this process's. `attach`: as ClusterOptions::attach. `secrets`: of the system, as loaded with
+/// `sources`.
 [[nodiscard]] Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const Plan& plan,
-                                                     const std::string& attach, bool has_secrets);
+                                                     const std::string& attach, const env::Secrets& secrets,
+                                                     const std::vector<env::k8s::SecretSource>& sources);
 
 /// `ordeal doctor --clean` with one of those flags. Without, it speaks to no cluster: the current one may be
 /// any.

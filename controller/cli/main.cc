@@ -7,6 +7,7 @@
 #include "controller/cli/exit_code.h"
 #include "controller/cli/experiment_command.h"
 #include "controller/cli/init_command.h"
+#include "controller/cli/job_store.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/learn_command.h"
 #include "controller/cli/list_command.h"
@@ -15,6 +16,7 @@
 #include "controller/cli/results.h"
 #include "controller/cli/run_command.h"
 #include "controller/cli/sim_command.h"
+#include "controller/env/k8s/manifests.h"
 #include "controller/serve/serve.h"
 #include "controller/systems/holder_process.h"
 
@@ -194,8 +196,9 @@ struct Commands {
 };
 
 int run_program(int argc, char** argv) {
-  // Only a run starts this, so the help does not list it.
+  // Only a run starts these, so the help does not list them.
   if (argc == 2 && std::string(argv[1]) == env::kHolderCommand) return holder_command();
+  if (argc == 2 && std::string(argv[1]) == env::k8s::kJobStoreCommand) return job_store_command();
   CLI::App app(
       "Test a distributed system by injecting faults and checking its history for consistency violations.",
       "ordeal");

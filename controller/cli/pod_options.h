@@ -12,5 +12,7 @@ namespace ordeal::cli {
 /// --requests, --limits, --toleration, --node-selector, --pull-secret, --pod-label and --pod-annotation.
 /// add_kubernetes_options calls this.
 std::vector<CLI::Option*> add_pod_options(CLI::App& command, env::k8s::PodSettings& settings);
+/// --secret.
+void add_secret_option(CLI::App& command, env::k8s::Settings& settings);
 
 }  // namespace ordeal::cli

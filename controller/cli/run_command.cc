@@ -5,6 +5,7 @@
 #include "controller/cli/exit_code.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/pod_options.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_printer.h"
 #include "controller/cli/run_table.h"
@@ -195,6 +196,7 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       ->transform(seconds_from(0, true));
   add_metrics_options(command, options.metrics);
   add_kubernetes_options(command, options.kubernetes);
+  add_secret_option(command, options.kubernetes);
   command.footer("A plan's settings replace the defaults above. See docs/formats/plan.md.\n" +
                  command.get_footer());
 }
@@ -213,13 +215,16 @@ int run_command(const RunCommandOptions& given) {
   run.store = options.store;
   run.check_seconds = options.check_seconds;
   run.argv = options.argv;
+  const auto sources = env::k8s::read_secret_sources(options.kubernetes);
+  if (!sources.ok()) return refuse_run(sources.error());
+  for (const env::k8s::SecretSource& source : *sources) run.secrets[source.name] = source.value;
   if (Status status = load_system_of(options.plan, run); !status.ok()) return refuse_run(status.error());
   made->plan = run.plan;
   if (Status status = check_place(*made, options, run, where->nodes); !status.ok())
     return refuse_run(status.error());
   if (where->place.remote) {
     const Result<std::optional<int>> code =
-        hand_to_job(options, made->plan, where->attach, !run.system->secrets().empty());
+        hand_to_job(options, made->plan, where->attach, run.system->secrets(), *sources);
     if (!code.ok()) return refuse_run(code.error());
     if (*code) return **code;
   }

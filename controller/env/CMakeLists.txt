@@ -9,6 +9,7 @@ ordeal_library(env
           k8s/access.h k8s/api.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/leftovers.h k8s/log_stream.h
           k8s/manifests.h k8s/place.h k8s/pod_cluster.h k8s/pods.h k8s/rights.h k8s/settings.h k8s/started.h k8s/target.h
           k8s/exec_plugin.h k8s/proxy.h
+          k8s/folder_lines.h k8s/obstacles.h k8s/pod_settings.h k8s/secret_sources.h k8s/store_transfer.h
           local/local.h
           wire/agent_wire.h wire/async.h wire/line_channel.h wire/node_wire.h wire/reach.h wire/transport.h
           pipes/envelope.h pipes/host.h pipes/network.h pipes/node_program.h pipes/pipes.h pipes/services.h
@@ -23,8 +24,9 @@ ordeal_library(env
           k8s/access.cc k8s/api.cc k8s/attached.cc k8s/bundle.cc k8s/image.cc k8s/job.cc k8s/leftovers.cc k8s/log_stream.cc
           k8s/manifests.cc k8s/place.cc k8s/pod_cluster.cc k8s/pods.cc k8s/rights.cc k8s/started.cc k8s/target.cc
           k8s/exec_plugin.cc k8s/proxy.cc
+          k8s/folder_lines.cc k8s/obstacles.cc k8s/pod_settings.cc k8s/secret_sources.cc k8s/store_transfer.cc
           local/local.cc
           wire/agent_wire.cc wire/line_channel.cc wire/node_wire.cc wire/reach.cc wire/transport.cc
           pipes/envelope.cc pipes/host.cc pipes/network.cc pipes/node_program.cc pipes/pipes.cc pipes/routing.cc pipes/services.cc
   DEPS ordeal::common ordeal::os ordeal::faults ordeal::run ordeal::shim
-  PRIVATE_DEPS ordeal::formats ordeal::os_json CURL::libcurl Boost::json ordeal::yaml)
+  PRIVATE_DEPS ordeal::formats ordeal::os_json CURL::libcurl Boost::json ordeal::yaml ZLIB::ZLIB)

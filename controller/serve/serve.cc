@@ -164,6 +164,9 @@ asio::awaitable<std::optional<Refusal>> read_request(Session& session, Parser& p
 }
 
 asio::awaitable<void> converse(tcp::socket socket, const Browser& browser, const ServeLimits& limits) {
+  boost::system::error_code unknown;  // Ignored: the address is then 0.0.0.0, which is not loopback.
+  const bool only_metrics =
+      limits.store_only_on_loopback && !socket.local_endpoint(unknown).address().is_loopback();
   Session session{beast::tcp_stream(std::move(socket)), beast::flat_buffer(limits.header_bytes_max * 2),
                   limits};
   bool again = true;
@@ -183,9 +186,11 @@ asio::awaitable<void> converse(tcp::socket socket, const Browser& browser, const
       break;
     }
     RequestTarget target = target_of(request);
-    BrowseResponse answer =
-        browser.handle({std::string(request.method_string()), std::move(target.path), std::move(target.host)},
-                       os::now().wall);
+    const bool refused = only_metrics && target.path.substr(0, target.path.find('?')) != "/metrics";
+    BrowseResponse answer = refused ? text_response(403, "only /metrics is served to other machines\n")
+                                    : browser.handle({std::string(request.method_string()),
+                                                      std::move(target.path), std::move(target.host)},
+                                                     os::now().wall);
     again = co_await session.answer(std::move(answer), request.version(), request.keep_alive(), head);
   }
   co_await session.close_gently();
@@ -346,8 +351,9 @@ void Server::stop() {
   state_->context.stop();
 }
 
-Status serve(const ServeOptions& options, const std::function<void(const std::string& url)>& started) {
-  const Result<std::unique_ptr<Server>> server = Server::listen(options);
+Status serve(const ServeOptions& options, const std::function<void(const std::string& url)>& started,
+             const ServeLimits& limits) {
+  const Result<std::unique_ptr<Server>> server = Server::listen(options, limits);
   if (!server.ok()) return server.error();
   // Before anybody is told: whoever knows the URL may send the signal.
   (*server)->stop_on_signals();

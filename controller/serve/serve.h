@@ -30,6 +30,8 @@ struct ServeLimits {
   std::uint32_t body_bytes_max = 1024;  ///< of a request, which has no use for one
   std::uint32_t connections_max = 64;   ///< more are answered 503
   Duration idle_max = seconds(15);      ///< to send a request or take an answer
+  /// A connection to another address than loopback gets /metrics and nothing else.
+  bool store_only_on_loopback = false;
 };
 
 class Server {
@@ -62,6 +64,7 @@ class Server {
 
 /// Listens, tells `started` the server's URL, and serves until SIGINT or SIGTERM.
 [[nodiscard]] Status serve(const ServeOptions& options,
-                           const std::function<void(const std::string& url)>& started);
+                           const std::function<void(const std::string& url)>& started,
+                           const ServeLimits& limits = {});
 
 }  // namespace ordeal::report

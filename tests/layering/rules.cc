@@ -113,7 +113,7 @@ const std::vector<Folder> kFolders = {
     {"controller/env/k8s",
      {"common", "os", "nemesis/faults", "nemesis/shim", "controller/env/*", "controller/env/wire",
       "controller/env/faults", "controller/env/container"},
-     {"fmt", "curl", "Boost.JSON"},
+     {"fmt", "curl", "Boost.JSON", "zlib"},
      false},
     {"controller/systems",
      {"common", "os", "checkers/checker.h", "checkers/consistency/consistency.h",

@@ -6,6 +6,9 @@
 #include "controller/env/k8s/image.h"
 #include "controller/env/k8s/log_stream.h"
 #include "controller/env/k8s/manifests.h"
+#include "controller/env/k8s/obstacles.h"
+#include "controller/env/k8s/pod_settings.h"
+#include "controller/env/k8s/store_transfer.h"
 #include "controller/env/namespaces.h"
 #include "os/clocks.h"
 
@@ -15,13 +18,11 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <cstdio>
 #include <cstdlib>
-#include <sstream>
 
 namespace ordeal::env::k8s {
 namespace {
-
-constexpr const char* kJobVariable = "ORDEAL_JOB";
 
 /// The Job first: its controller needs its rights to heal and to clear up.
 Status remove_job(Api& api, const std::string& name) {
@@ -35,25 +36,40 @@ Status create_job(Api& api, const Owner& owner, const JobOptions& options) {
   const Right deletion{"pods", {"delete"}};
   const auto missing = missing_rights(api, {deletion});
   if (options.attaches && missing.ok() && missing->empty()) rights.push_back(deletion);
-  rights.push_back({"configmaps", {"get"}, owner.name});
-  for (const auto& [kind, body] : {std::pair("serviceaccounts", empty_manifest(owner)),
-                                   {"roles", role_manifest(owner, rights)},
-                                   {"rolebindings", binding_manifest(owner)},
-                                   {"jobs", job_manifest(owner, options.settings, options.limit)}}) {
+  // With it the controller can say why its nodes' pods are refused.
+  const Right events{"events", {"list"}};
+  if (const auto lacking = missing_rights(api, {events});
+      !options.attaches && lacking.ok() && lacking->empty())
+    rights.push_back(events);
+  rights.push_back({"configmaps", {"get"}});  // the interrupt, and any number of requests for the store
+  for (const auto& [kind, body] :
+       {std::pair("serviceaccounts", empty_manifest(owner)),
+        {"roles", role_manifest(owner, rights)},
+        {"rolebindings", binding_manifest(owner)},
+        {"jobs", job_manifest(owner, options.settings, options.limit, options.secrets)}}) {
     if (const auto made = api.ask({"POST", api.path(kind), body}); !made.ok()) return made.error();
   }
   return {};
 }
 
-/// Gives the pod when its store is served.
-Result<Pod> await_job(PodWatch& watch, const std::string& name, Duration limit) {
+/// Gives the pod when its controller has started and its store can be asked for.
+Result<Pod> await_job(Api& api, PodWatch& watch, const std::string& name, const JobOptions& options,
+                      Duration limit) {
   Pod pod = watch.pod(name);
+  ObstacleWatch obstacles(api, name, options.on_line);
   const Status status = watch.wait_until(limit, [&]() -> Status {
     if (!watch.pods().empty()) pod = watch.pods().begin()->second;
+    if (Status clear = obstacles.look(watch); !clear.ok()) return clear;
     for (const char* container : {kInstallContainer, kControllerContainer, kStoreContainer}) {
       if (Status pulled = pod.check_image(container); !pulled.ok()) return pulled;
     }
-    return pod.runs(kStoreContainer) ? Status() : not_yet(pod.hindrance(kStoreContainer));
+    if (!pod.container(kStoreContainer).ended_id.empty())
+      return invalid_argument(pod.hindrance(kStoreContainer) +
+                              ". Check that --image contains this version of Ordeal");
+    if (pod.failed) return Error{ErrorCode::kInternal, pod.hindrance(kInstallContainer)};
+    if (!pod.runs(kStoreContainer)) return not_yet(pod.hindrance(kStoreContainer));
+    return pod.container(kControllerContainer).id.empty() ? not_yet(pod.hindrance(kControllerContainer))
+                                                          : Status();
   });
   if (!status.ok()) return status.error();
   return pod;
@@ -64,12 +80,20 @@ Result<Pod> await_job(PodWatch& watch, const std::string& name, Duration limit) 
 Status follow_job(Api& api, PodWatch& watch, Pod& pod, const Owner& owner, const JobOptions& options,
                   bool abandoned) {
   LogStream log(api);
+  std::optional<MonotonicTime> ended_at;
   const auto has_ended = [&]() -> Status {
-    pod = watch.pod(pod.name);
+    // The exit code must outlast the pod.
+    if (const Pod now = watch.pod(pod.name); !ended_at || !now.uid.empty()) pod = now;
     for (const std::string& line : log.take(pod, kControllerContainer)) options.on_line(printable(line));
-    if (!pod.runs(kStoreContainer))
-      return Error{ErrorCode::kInternal, "the controller's Job was lost: " + pod.hindrance(kStoreContainer)};
-    return log.complete() ? Status() : not_yet("the controller's Job is still running");
+    if (!ended_at && !pod.container(kControllerContainer).ended_id.empty()) ended_at = os::monotonic_now();
+    if (!ended_at && (pod.uid.empty() || pod.deleted || pod.failed))
+      return Error{ErrorCode::kInternal,
+                   "the controller's Job was lost: " + pod.hindrance(kControllerContainer)};
+    if (ended_at && log.complete()) return {};
+    if (!ended_at || os::monotonic_now() < *ended_at + seconds(15))
+      return not_yet("the controller's Job is still running");
+    options.on_line("note: the Job has ended, but the end of its output cannot be read");
+    return {};
   };
   if (!abandoned && interrupts() == 0) {
     Status ended = watch.wait_until(options.limit, has_ended);
@@ -83,26 +107,10 @@ Status follow_job(Api& api, PodWatch& watch, Pod& pod, const Owner& owner, const
   return watch.wait_until(options.limit, has_ended);
 }
 
-Status fetch_store(Api& api, const Pod& pod, const JobOptions& options) {
-  const auto get = [&](const std::string& path) {
-    // The server may only be starting, when the controller has ended at once.
-    for (const MonotonicTime end = os::monotonic_now() + seconds(10);; api.wait()) {
-      auto answer =
-          api.ask({"GET", api.path(fmt::format("pods/{}:{}/proxy/{}", pod.name, kStorePort, path))});
-      if (answer.ok() || os::monotonic_now() >= end) return answer;
-    }
-  };
-  const auto list = get("files");
-  if (!list.ok()) return list.error();
-  std::istringstream lines(*list);
-  for (std::string line; std::getline(lines, line);) {
-    if (decode_percent(line).value_or("../").find("../") != std::string::npos)
-      return Error{ErrorCode::kInternal, "the Job's store lists an unexpected entry: " + printable(line)};
-    const auto content = get("files/" + line);
-    if (!content.ok()) return content.error();
-    if (Status kept = options.on_file(line, *content); !kept.ok()) return kept;
-  }
-  return {};
+Status fetch_store(Api& api, const Owner& owner, const Pod& pod, const JobOptions& options) {
+  if (!pod.runs(kStoreContainer)) return not_yet(pod.hindrance(kStoreContainer));
+  const Result<FolderReceiver> store = receive_store(api, owner, pod, kStoreContainer);
+  return store.ok() ? store->unpack(options.on_file) : store.error();
 }
 
 void clear_job(Api& api, const std::string& name, const JobOptions& options) {
@@ -115,17 +123,19 @@ void clear_job(Api& api, const std::string& name, const JobOptions& options) {
 /// Follows the Job, fetches its store and removes it. Gives the controller's exit code.
 Result<int> finish_job(Api& api, const Owner& owner, const JobOptions& options, bool abandoned) {
   PodWatch watch(api, run_selector(owner.name));
-  Result<Pod> pod = await_job(watch, owner.name, abandoned ? seconds(10) : kPodStartLimit);
+  Result<Pod> pod = await_job(api, watch, owner.name, options, abandoned ? seconds(10) : kPodStartLimit);
   const Status ended = pod.ok() ? follow_job(api, watch, *pod, owner, options, abandoned) : pod.error();
-  const Status fetched = pod.ok() && pod->runs(kStoreContainer) ? fetch_store(api, *pod, options) : Status();
-  if (!fetched.ok() && ended.ok())
-    return Error{ErrorCode::kInternal,
-                 fmt::format("{0}\nThe Job and its store were kept. To browse the store, run `{1} "
-                             "port-forward {2} {3}`. To remove both, run `{1} delete secret {4}`",
-                             fetched.error().message, "kubectl -n " + api.access().name_space, pod->name,
-                             kStorePort, owner.name)};
-  if (!fetched.ok()) options.on_line("note: the store is not complete: " + fetched.error().message);
-  clear_job(api, owner.name, options);
+  const Status fetched = pod.ok() ? fetch_store(api, owner, *pod, options) : Status();
+  if (!fetched.ok()) options.on_line("note: the Job's store was not copied: " + fetched.error().message);
+  if (!fetched.ok() && ended.ok() && pod->runs(kStoreContainer)) {
+    options.on_line(
+        fmt::format("The Job and its store were kept. To browse the store, run `{0} port-forward {1} {2}`. "
+                    "To remove both, "
+                    "run `{0} delete secret {3}`",
+                    "kubectl -n " + api.access().name_space, pod->name, kStorePort, owner.name));
+  } else {
+    clear_job(api, owner.name, options);
+  }
   if (!ended.ok()) return ended.error();
   const Container& controller = pod->container(kControllerContainer);
   if (controller.end_reason == kEndNotKept)
@@ -142,6 +152,22 @@ Status check_job_rights(const Settings& settings) {
   return check_rights(api, rights_for_job(), "ordeal-job");
 }
 
+Status try_job(const Settings& settings, const std::vector<SecretSource>& secrets) {
+  const auto access = find_access(settings);
+  if (!access.ok()) return access.error();
+  Api api(*access);
+  const Owner owner{docker::draw_run_name()};
+  const std::string job = job_manifest(owner, settings, seconds(60), secrets);
+  for (const auto& [kind, body] : {std::pair("jobs", job), {"configmaps", empty_manifest(owner)}}) {
+    const auto made = api.ask({"POST", api.path(kind) + "?dryRun=All", body});
+    if (!made.ok())
+      return Error{made.error().code,
+                   fmt::format("namespace {} does not admit Ordeal's {}: {}", access->name_space, kind,
+                               with_advice(made.error().message))};
+  }
+  return try_pods_of(api, job);
+}
+
 Result<int> run_job(JobOptions options) {
   const auto access = find_access(options.settings);
   if (!access.ok()) return access.error();
@@ -150,10 +176,12 @@ Result<int> run_job(JobOptions options) {
                                                : copied_ordeal(kCopiedPrograms);
   options.orders.command.insert(options.orders.command.begin(), program.begin(), program.end());
   const std::string name = docker::draw_run_name();
-  options.orders.environment.push_back(fmt::format("{}={}", kJobVariable, name));
   Api api(*access);
   Bundle bundle;
   bundle.add_orders(kControllerContainer, options.orders);
+  for (const SecretSource& source : options.secrets) {
+    if (source.secret.empty()) bundle.add(bundle_key_of(source), source.value);
+  }
   // It names no controller: the Job lives without this process, and holds a store that no clean-up may take.
   const auto owner = create_owner(api, name, bundle, "");
   if (!owner.ok()) return owner.error();
@@ -169,8 +197,8 @@ Result<int> run_job(JobOptions options) {
 }
 
 Status relay_job_interrupt(const Settings& settings) {
-  const char* name = std::getenv(kJobVariable);  // NOLINT(concurrency-mt-unsafe): nobody sets it
-  if (name == nullptr) return {};
+  const std::string name = name_of_this_job();
+  if (name.empty()) return {};
   const auto access = find_access(settings);
   if (!access.ok()) return access.error();
   const pid_t controller = ::getpid();
@@ -184,6 +212,31 @@ Status relay_job_interrupt(const Settings& settings) {
   } while (!api.ask({"GET", api.path(fmt::format("configmaps/{}", name))}).ok());
   ::kill(controller, SIGTERM);
   ::_exit(0);
+}
+
+Status start_store_sender() {
+  const std::string name = name_of_this_job();
+  if (name.empty()) return invalid_argument("only the Job of `ordeal run` starts this command");
+  const auto access = find_access(Settings());
+  if (!access.ok()) return access.error();
+  const pid_t child = ::fork();
+  if (child < 0) return Error{ErrorCode::kInternal, "cannot start a process"};
+  if (child > 0) return {};
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  Api api(*access);
+  StoreSender sender(api, name, kJobStore, [](const std::string& line) {
+    std::puts(line.c_str());
+    std::fflush(stdout);
+  });
+  for (;;) {
+    sender.answer();
+    ::usleep(sender.was_asked() ? 200'000 : 1'000'000);
+  }
+}
+
+std::string name_of_this_job() {
+  const char* name = std::getenv(kJobVariable);  // NOLINT(concurrency-mt-unsafe): nobody sets it
+  return name == nullptr ? "" : name;
 }
 
 }  // namespace ordeal::env::k8s

@@ -1,13 +1,16 @@
 #pragma once
 // `ordeal run` as a Job in the cluster, for who reaches only the API server: what it prints is shown here,
-// and its store is fetched through the API server's proxy at the end.
+// and its store is fetched at the end (store_transfer.h).
 
 #include "common/time.h"
 #include "controller/env/k8s/bundle.h"
+#include "controller/env/k8s/folder_lines.h"
+#include "controller/env/k8s/secret_sources.h"
 #include "controller/env/k8s/settings.h"
 
 #include <functional>
 #include <string>
+#include <vector>
 
 namespace ordeal::env::k8s {
 
@@ -17,19 +20,27 @@ struct JobOptions {
   Orders orders;   ///< the command is what follows `ordeal`
   Duration limit;  ///< after which Kubernetes ends it
   std::function<void(const std::string& line)> on_line;
-  /// For each file of the store, oldest run first. The path, "name/time/report.html", is percent-encoded.
-  std::function<Status(const std::string& path, const std::string& content)> on_file;
+  /// For each file of the store, in the order of their paths, such as "name/time/report.html".
+  std::function<Status(const FolderFile& file)> on_file;
+  std::vector<SecretSource> secrets = {};
 };
 
 /// kPermissionDenied, with the Role to apply.
 [[nodiscard]] Status check_job_rights(const Settings& settings);
-/// The controller's exit code. At an interrupt, and when this process is killed, the controller is
-/// interrupted; its store is fetched all the same. Then the Job goes.
+/// Whether the namespace admits the Job, its pod and the request for its store. Errors as of try_pods_of.
+[[nodiscard]] Status try_job(const Settings& settings, const std::vector<SecretSource>& secrets);
+/// The controller's exit code, also if the store cannot be fetched. At an interrupt, and when this process is
+/// killed, the controller is interrupted; its store is fetched all the same. Then the Job goes.
 [[nodiscard]] Result<int> run_job(JobOptions options);
 /// In such a Job, starts a process that passes that interrupt on to this one; elsewhere it does nothing.
 /// Kubernetes signals a container only by ending its pod, store and all, so the sign is a ConfigMap with the
 /// Job's name. Requires: no other thread.
 [[nodiscard]] Status relay_job_interrupt(const Settings& settings);
+
+/// In such a Job, starts the process that hands over the store. Requires: no other thread.
+[[nodiscard]] Status start_store_sender();
+/// Empty outside of such a Job.
+[[nodiscard]] std::string name_of_this_job();
 
 inline constexpr const char* kJobStore = "/data/store";
 

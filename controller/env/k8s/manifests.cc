@@ -3,6 +3,7 @@
 #include "controller/env/addresses.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/json.h"
+#include "controller/env/k8s/pod_settings.h"
 
 #include <fmt/format.h>
 
@@ -34,6 +35,14 @@ std::string manifest(const Owner& owner, json::object fields, const std::string&
   if (!controller.empty()) metadata["annotations"].emplace_object()[docker::kControllerLabel] = controller;
   fields["metadata"] = std::move(metadata);
   return json::serialize(fields);
+}
+
+/// Of a Job or a StatefulSet. Policies that demand a label of pods often demand it of their owners too.
+std::string workload_manifest(const Owner& owner, const Settings& settings, const json::object& spec) {
+  json::object workload = read_json(manifest(owner, {{"spec", spec}})).as_object();
+  apply_pod_metadata(settings.pods, workload);
+  apply_pod_settings(settings.pods, workload.at("spec").at("template").as_object());
+  return json::serialize(workload);
 }
 
 /// Root, since capabilities do not reach another user, and with none but those named.
@@ -153,11 +162,12 @@ std::string stateful_set_manifest(const Owner& owner, const Settings& settings, 
     if (!settings.storage_class.empty()) claim.as_object()["storageClassName"] = settings.storage_class;
     spec["volumeClaimTemplates"] = list_of({{"metadata", json::object{{"name", "data"}}}, {"spec", claim}});
   }
-  return manifest(owner, {{"spec", spec}});
+  return workload_manifest(owner, settings, spec);
 }
 
-std::string scout_manifest(const std::string& run, const std::string& image, std::string_view like) {
-  json::object container = bare_container(kAgentContainer, image, {"ordeal", "serve"}, agent_capabilities());
+std::string scout_manifest(const std::string& run, const Settings& settings, std::string_view like) {
+  json::object container =
+      bare_container(kAgentContainer, settings.image, {"ordeal", "serve"}, agent_capabilities());
   container["resources"] = json::parse(kResources);
   json::object spec = {{"restartPolicy", "Never"},
                        {"activeDeadlineSeconds", 300},
@@ -168,7 +178,15 @@ std::string scout_manifest(const std::string& run, const std::string& image, std
   for (const std::string field : {"nodeName", "tolerations", "imagePullSecrets", "serviceAccountName"}) {
     if (const json::value& value = part_at(model, "/spec/" + field); !value.is_null()) spec[field] = value;
   }
-  return manifest({run}, {{"spec", spec}});
+  PodSettings wanted = settings.pods;
+  if (!like.empty()) {
+    // It stands in for a container of that pod, which these do not reach.
+    wanted.node_selector.clear();
+    wanted.pull_secrets.clear();
+  }
+  json::object pod = read_json(manifest({run}, {{"spec", spec}})).as_object();
+  apply_pod_settings(wanted, pod);
+  return json::serialize(pod);
 }
 
 std::string ephemeral_patch(const EphemeralAgent& agent) {
@@ -201,15 +219,27 @@ std::string binding_manifest(const Owner& owner) {
                           {"subjects", list_of({{"kind", "ServiceAccount"}, {"name", owner.name}})}});
 }
 
-std::string job_manifest(const Owner& owner, const Settings& settings, Duration limit) {
+std::string bundle_key_of(const SecretSource& source) {
+  return "secret-" + source.name;
+}
+
+std::string job_manifest(const Owner& owner, const Settings& settings, Duration limit,
+                         const std::vector<SecretSource>& secrets) {
   const bool foreign = !settings.client_image.empty();
   json::array containers =
       list_of(pod_container(kControllerContainer, foreign ? settings.client_image : settings.image,
                             follow_orders(kControllerContainer, foreign)));
-  containers.push_back(
-      pod_container(kStoreContainer, settings.image,
-                    {"ordeal", "serve", "--store=/data/store", "--address=0.0.0.0",
-                     fmt::format("--port={}", kStorePort), "--allow-remote", "--metrics-wait=70"}));
+  for (const SecretSource& source : secrets) {
+    const bool local = source.secret.empty();
+    const json::object key = {{"name", local ? owner.name : source.secret},
+                              {"key", local ? bundle_key_of(source) : source.key}};
+    containers.front().at("env").as_array().push_back(
+        json::object{{"name", std::string(kSecretVariablePrefix) + source.name},
+                     {"valueFrom", json::object{{"secretKeyRef", key}}}});
+  }
+  containers.push_back(pod_container(kStoreContainer, settings.image, {"ordeal", kJobStoreCommand}));
+  for (json::value& container : containers)
+    container.at("env").as_array().push_back(json::object{{"name", kJobVariable}, {"value", owner.name}});
   json::object pod = {{"restartPolicy", "Never"},
                       {"serviceAccountName", owner.name},
                       {"terminationGracePeriodSeconds", 90},  // to heal, and to remove what it has made
@@ -218,7 +248,7 @@ std::string job_manifest(const Owner& owner, const Settings& settings, Duration 
   const json::object spec = {{"backoffLimit", 0},
                              {"activeDeadlineSeconds", limit.ms() / 1000},
                              {"template", pod_template(owner.name, kStorePort, pod)}};
-  return manifest(owner, {{"spec", spec}});
+  return workload_manifest(owner, settings, spec);
 }
 
 }  // namespace ordeal::env::k8s

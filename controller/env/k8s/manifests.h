@@ -5,6 +5,7 @@
 #include "controller/env/cluster.h"
 #include "controller/env/k8s/bundle.h"
 #include "controller/env/k8s/rights.h"
+#include "controller/env/k8s/secret_sources.h"
 
 #include <cstdint>
 #include <string>
@@ -22,6 +23,8 @@ inline constexpr const char* kStoreContainer = "store";
 inline constexpr const char* kManagerLabel = "app.kubernetes.io/managed-by";
 inline constexpr const char* kTokenKey = "token";  ///< in the bundle
 inline constexpr int kStorePort = 8080;
+inline constexpr const char* kJobVariable = "ORDEAL_JOB";     ///< has the Job's name in its containers
+inline constexpr const char* kJobStoreCommand = "job-store";  ///< of `ordeal`, which only a Job starts
 
 struct Owner {
   std::string name;      ///< of the run
@@ -40,7 +43,7 @@ struct Owner {
                                                 const System& system, std::uint32_t nodes);
 /// A pod with an agent's image and rights that does nothing, for some minutes at most. `like`: a pod, in
 /// JSON, on whose machine and with whose credentials it is to pull the image.
-[[nodiscard]] std::string scout_manifest(const std::string& run, const std::string& image,
+[[nodiscard]] std::string scout_manifest(const std::string& run, const Settings& settings,
                                          std::string_view like = {});
 
 struct EphemeralAgent {
@@ -57,8 +60,11 @@ struct EphemeralAgent {
 [[nodiscard]] std::string empty_manifest(const Owner& owner);
 [[nodiscard]] std::string role_manifest(const Owner& owner, const Rights& rights);
 [[nodiscard]] std::string binding_manifest(const Owner& owner);
-/// A controller, and beside it a server of its store, which stays until the Job is deleted or `limit` is
+/// The key in the bundle for the value of a secret that is from this machine.
+[[nodiscard]] std::string bundle_key_of(const SecretSource& source);
+/// A controller, and beside it the keeper of its store, which stays until the Job is deleted or `limit` is
 /// over.
-[[nodiscard]] std::string job_manifest(const Owner& owner, const Settings& settings, Duration limit);
+[[nodiscard]] std::string job_manifest(const Owner& owner, const Settings& settings, Duration limit,
+                                       const std::vector<SecretSource>& secrets = {});
 
 }  // namespace ordeal::env::k8s

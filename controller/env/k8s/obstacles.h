@@ -5,8 +5,8 @@
 #include "controller/env/k8s/pods.h"
 
 #include <functional>
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,18 +20,22 @@ struct Obstacle {
 
 /// What to do about a refusal of the API server, the scheduler or the kubelet. Empty: nothing is known.
 [[nodiscard]] std::string advice_on(std::string_view refusal);
+/// The essence of the refusal, printable, and on a second line that advice.
+[[nodiscard]] std::string with_advice(std::string_view refusal);
 
 /// By the pod's status alone. None: it runs, has ended, or is on its way.
 [[nodiscard]] std::optional<Obstacle> obstacle_of(const Pod& pod);
 
 /// Of the Job or StatefulSet called `owner`, whose pods `watch` follows. Waits for the API server. A refusal
-/// to create a pod is known only from events, so it is left out without `events`: list.
+/// to create a pod is known only from events, so it is left out without `events`: list, and for an empty
+/// `owner`.
 [[nodiscard]] std::vector<Obstacle> find_obstacles(Api& api, const std::string& owner, const PodWatch& watch);
 
 /// For loops that wait for pods.
 class ObstacleWatch {
  public:
-  /// `api` must outlive this. `on_note` gets each obstacle that may pass, once, as a line for the user.
+  /// `api` must outlive this. `on_note` gets each obstacle that may pass, once, when it has been there for a
+  /// few seconds.
   ObstacleWatch(Api& api, std::string owner, std::function<void(const std::string& line)> on_note);
 
   /// Asks the API server at most once a second. kInvalidArgument: an obstacle is lasting.
@@ -41,7 +45,7 @@ class ObstacleWatch {
   Api& api_;
   std::string owner_;
   std::function<void(const std::string& line)> on_note_;
-  std::set<std::string> noted_;
+  std::map<std::string, int> looks_;  ///< at which each obstacle was there
   MonotonicTime next_look_;
 };
 

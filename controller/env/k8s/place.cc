@@ -5,6 +5,8 @@
 #include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/attached.h"
 #include "controller/env/k8s/manifests.h"
+#include "controller/env/k8s/obstacles.h"
+#include "controller/env/k8s/pod_settings.h"
 #include "controller/env/k8s/pods.h"
 #include "controller/env/k8s/started.h"
 #include "controller/env/k8s/target.h"
@@ -15,6 +17,7 @@
 #include <sys/socket.h>
 
 #include <cerrno>
+#include <cstdio>
 
 namespace ordeal::env::k8s {
 namespace {
@@ -33,15 +36,24 @@ Status check_image_given(const Settings& settings) {
       "`ordeal image --help` to build one");
 }
 
+/// Errors as of try_pods_of.
+Status try_stateful_set(Api& api, const Settings& settings, std::uint32_t nodes) {
+  const std::string set = stateful_set_manifest({docker::draw_run_name()}, settings, System(), nodes);
+  if (Status admitted = try_pods_of(api, set, nodes); !admitted.ok())
+    return explain_policy(admitted.error(), api.access().name_space);
+  const Status admitted = try_dry(api, {"POST", api.path("statefulsets"), set});
+  return admitted.ok() ? admitted : Error{admitted.error().code, with_advice(admitted.error().message)};
+}
+
 Result<FaultSupport> examine_namespace(const Settings& settings, const Result<Access>& access) {
   if (!access.ok()) return access.error();
   Api api(*access);
   const bool borrows = !settings.stateful_set.empty();
   Status fit = borrows ? check_name("--statefulset", settings.stateful_set) : check_image_given(settings);
   if (fit.ok()) fit = check_rights(api, rights_to_start(settings), "ordeal-run");
-  if (fit.ok() && !borrows)
-    fit = try_dry(api, {"POST", api.path("pods"), scout_manifest(docker::draw_run_name(), settings.image)});
-  if (!fit.ok()) return fit.error();
+  if (fit.ok() && !borrows) fit = try_stateful_set(api, settings, 1);
+  // A run waits for a full quota, which may still count the pods of the run before.
+  if (!fit.ok() && fit.error().code != ErrorCode::kResourceExhausted) return fit.error();
   if (borrows) {
     if (const auto set = find_idle_stateful_set(api, settings.stateful_set); !set.ok()) return set.error();
   }
@@ -85,14 +97,17 @@ bool can_reach(const std::string& address) {
 }
 
 /// kInvalidArgument: the image is of no use. `like`: as for scout_manifest.
-Result<bool> scout_is_out_of_reach(Api& api, const std::string& image, std::string_view like = {}) {
+Result<bool> scout_is_out_of_reach(Api& api, const Settings& settings, std::string_view like = {}) {
   const std::string name = docker::draw_run_name();
   const docker::Caretaker caretaker(
       [&] { static_cast<void>(Api(api.access()).remove("pods/" + name).ok()); });
-  if (const auto made = api.ask({"POST", api.path("pods"), scout_manifest(name, image, like)}); !made.ok())
-    return not_yet(made.error().message);
+  if (const auto made = api.ask({"POST", api.path("pods"), scout_manifest(name, settings, like)}); !made.ok())
+    return not_yet("Kubernetes cannot create a pod: " + with_advice(made.error().message));
   PodWatch watch(api, run_selector(name));
+  ObstacleWatch obstacles(api, "",
+                          [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); });
   const Status runs = watch.wait_until(kPodStartLimit, [&]() -> Status {
+    if (Status clear = obstacles.look(watch); !clear.ok()) return clear;
     const Pod pod = watch.pod(name);
     const Status pulled = pod.check_image(kAgentContainer);
     if (pulled.ok() && pod.failed) return Error{ErrorCode::kInternal, pod.hindrance(kAgentContainer)};
@@ -117,6 +132,8 @@ void configure_place(Place& place, const Settings& settings, const std::string& 
                                     {"--statefulset", settings.stateful_set}}) {
     if (!value.empty()) place.flags.push_back(fmt::format("{}={}", flag, value));
   }
+  for (std::string& flag : pod_flags(settings.pods)) place.flags.push_back(std::move(flag));
+  for (const std::string& source : settings.secrets) place.flags.push_back("--secret=" + source);
   place.remote = true;
   // Read once: a `kubectl config use-context` during a series of runs must not send the next to another
   // cluster. Each start comes after an examination, which has refused an error.
@@ -158,9 +175,17 @@ Status try_image(const Settings& settings, const std::string& attach) {
   if (!target.ok()) return target.error();
   const auto pod = api.ask({"GET", api.path("pods/" + target->pods.front())});
   if (!pod.ok()) return pod.error();
-  const auto tried = scout_is_out_of_reach(api, settings.image, *pod);
+  const auto tried = scout_is_out_of_reach(api, settings, *pod);
   // Ignored: a quota or a full machine that keeps the scout out says nothing about the image.
   return tried.ok() || tried.error().code != ErrorCode::kInvalidArgument ? Status() : tried.error();
+}
+
+Status try_nodes(const Settings& settings, std::uint32_t nodes) {
+  if (!settings.stateful_set.empty()) return {};
+  const auto access = find_access(settings);
+  if (!access.ok()) return access.error();
+  Api api(*access);
+  return try_stateful_set(api, settings, nodes);
 }
 
 Result<bool> needs_job(const Settings& settings, const std::string& attach) {
@@ -172,7 +197,7 @@ Result<bool> needs_job(const Settings& settings, const std::string& attach) {
   if (!access.ok()) return access.error();
   if (access->in_pod) return false;
   Api api(*access);
-  if (attach.empty()) return scout_is_out_of_reach(api, settings.image);
+  if (attach.empty()) return scout_is_out_of_reach(api, settings);
   const auto target = find_target(api, attach);
   if (!target.ok()) return target.error();
   return !can_reach(target->addresses.front());

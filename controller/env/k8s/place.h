@@ -15,6 +15,9 @@ void configure_place(Place& place, const Settings& settings, const std::string& 
 /// image cannot be pulled would stay and be tried for ever. kInvalidArgument: the image is of no use.
 [[nodiscard]] Status try_image(const Settings& settings, const std::string& attach);
 
+/// Whether the namespace admits this many nodes of ours at once. Errors as of try_pods_of.
+[[nodiscard]] Status try_nodes(const Settings& settings, std::uint32_t nodes);
+
 /// Whether the controller has to run in the cluster, since pods cannot be reached from here. Without `attach`
 /// it starts a pod to find out.
 [[nodiscard]] Result<bool> needs_job(const Settings& settings, const std::string& attach);

@@ -35,6 +35,7 @@ void apply_pod_metadata(const PodSettings& settings, json::object& object);
 /// Admission of the Job alone proves little, because quotas and most policies apply only to its pods. With
 /// `count` above 1 it also asks whether the quotas have room for that many at once.
 /// Needs `pods`: create, and says ok without it. kInvalidArgument: the refusal, with the flag that helps.
+/// kResourceExhausted: the same for a quota that is full at the moment.
 [[nodiscard]] Status try_pods_of(Api& api, std::string_view manifest, std::uint32_t count = 1);
 
 }  // namespace ordeal::env::k8s

@@ -142,9 +142,11 @@ std::string Pod::hindrance(const std::string& called) const {
 Status Pod::check_image(const std::string& called) const {
   for (const char* reason : {"ErrImage", "ImagePullBackOff", "InvalidImageName", "StartError"}) {
     if (container(called).waiting.starts_with(reason))
-      return invalid_argument(hindrance(called) +
-                              "\nCheck that the cluster can pull the image, and that --image contains "
-                              "Ordeal's programs. `ordeal image` builds such an image.");
+      return invalid_argument(
+          hindrance(called) +
+          "\nCheck that the cluster can pull the image, and that --image contains "
+          "Ordeal's programs. `ordeal image` builds such an image. For a private registry, "
+          "add --pull-secret NAME.");
   }
   return {};
 }

@@ -28,10 +28,9 @@ Rights rights_to_attach() {
 }
 
 Rights rights_for_job() {
-  return {{"jobs", {"create", "delete"}},   {"secrets", {"create", "delete"}},
-          {"serviceaccounts", {"create"}},  {"roles", {"create"}},
-          {"rolebindings", {"create"}},     {"pods/proxy", {"get"}},
-          {"configmaps", {"create", "get"}}};
+  return {{"jobs", {"create", "delete"}},  {"secrets", {"create", "delete"}},
+          {"serviceaccounts", {"create"}}, {"roles", {"create"}},
+          {"rolebindings", {"create"}},    {"configmaps", {"create", "get"}}};
 }
 
 Result<std::vector<std::string>> missing_rights(Api& api, const Rights& rights) {

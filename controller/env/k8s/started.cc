@@ -6,6 +6,7 @@
 #include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/manifests.h"
+#include "controller/env/k8s/obstacles.h"
 #include "controller/env/k8s/pod_cluster.h"
 #include "controller/env/k8s/target.h"
 #include "controller/env/replica_end.h"
@@ -14,6 +15,7 @@
 
 #include <fmt/format.h>
 
+#include <cstdio>
 #include <filesystem>
 
 namespace ordeal::env::k8s {
@@ -48,6 +50,7 @@ class StartedCluster final : public PodCluster {
 
   Status set_up() {
     Status done = borrowed_ ? borrow() : create();
+    if (done.ok()) done = await_pods();
     if (done.ok()) done = meet_agents();
     if (done.ok()) done = watch_->wait_until(kPodStartLimit, [this] { return check_nodes_run(); });
     if (done.ok()) done = tell_agents("POST", "/ready");
@@ -169,6 +172,21 @@ class StartedCluster final : public PodCluster {
     if (Status added = add_folder(orders, system.folder, site.remote_folder); !added.ok())
       return added.error();
     return orders;
+  }
+
+  /// Until a kubelet has reported on each pod.
+  Status await_pods() {
+    // A StatefulSet that was there before may have events from earlier runs.
+    ObstacleWatch obstacles(api_, borrowed_ ? "" : name_,
+                            [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); });
+    return watch_->wait_until(kPodStartLimit, [&]() -> Status {
+      if (Status clear = obstacles.look(*watch_); !clear.ok()) return clear;
+      for (const Member& member : members_) {
+        const Pod pod = pod_of(member);
+        if (!pod.containers.contains(kAgentContainer)) return not_yet(pod.hindrance(kAgentContainer));
+      }
+      return {};
+    });
   }
 
   Status check_nodes_run() {
