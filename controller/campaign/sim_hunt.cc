@@ -24,6 +24,10 @@ using Clock = std::chrono::steady_clock;
 /// One seed in so many runs twice: a run that depends on anything but its plan and seed proves nothing.
 constexpr std::uint64_t kRepeatEvery = 50;
 
+bool is_repeated(const sim::SimResult& result) {
+  return !result.bad() && result.seed % kRepeatEvery == 0;
+}
+
 class Hunt {
  public:
   Hunt(const HuntOptions& options, SeedRange seeds)
@@ -88,15 +92,15 @@ class Hunt {
 
   void work() {
     while (!stop_ && !interrupted()) {
-      const std::uint64_t number = next_++;
-      if (number > seeds_.last - seeds_.first) return;
-      const std::uint64_t seed = seeds_.first + number;
       if (budget_ > 0 && spent() > budget_) return;
+      const std::uint64_t number = next_++;
+      const std::uint64_t offset = options_.offset_of ? options_.offset_of(number) : number;
+      if (offset > seeds_.last - seeds_.first) return;
+      const std::uint64_t seed = seeds_.first + offset;
       const Plan plan = options_.plan_of(seed);
       const sim::SimOptions how = sim::judged_by(options_.for_real_nodes);
       auto result = sim::simulate(plan, seed, how);
-      const bool repeats = result.ok() && !result->bad() && seed % kRepeatEvery == 0;
-      if (repeats) compare(sim::simulate(plan, seed, how), *result);
+      if (result.ok() && is_repeated(*result)) compare(sim::simulate(plan, seed, how), *result);
       if (result.ok()) {
         if (const Status agreed = check_agreement(result->summary, result->findings); !agreed.ok())
           result = Error{agreed.error().code, fmt::format("seed {}: {}", seed, agreed.error().message)};
@@ -104,7 +108,6 @@ class Hunt {
       const std::lock_guard lock(mutex_);
       if (result.ok()) {
         take(*result);
-        if (repeats && !result->bad()) result_.tally.repeated();
       } else {
         result_.refused = result.error();
         stop_ = true;
@@ -122,16 +125,8 @@ class Hunt {
   }
 
   void take(const sim::SimResult& result) {
-    result_.tally.add(result);
-    result_.traces.push_back({result.seed, result.trace_hash, result.events, result.outcome});
-    if (result.bad()) {
-      // The lowest, whoever was faster: those before it have all begun, and are waited for.
-      if (!result_.first_bad || result.seed < *result_.first_bad) {
-        result_.first_bad = result.seed;
-        result_.first_kind = fmt::format("{} {}", to_text(result.outcome), result.kind);
-      }
-      stop_ = stop_ || !options_.keep_going;
-    }
+    result_.add(result);
+    if (result.bad() && !options_.keep_going) stop_ = true;
     if (options_.on_seed) options_.on_seed(result, result_.tally);
   }
 
@@ -148,6 +143,17 @@ class Hunt {
 };
 
 }  // namespace
+
+void HuntResult::add(const sim::SimResult& result) {
+  tally.add(result);
+  if (is_repeated(result)) tally.repeated();
+  traces.push_back({result.seed, result.trace_hash, result.events, result.outcome});
+  // The lowest, whoever was faster: those before it have all begun, and are waited for.
+  if (result.bad() && (!first_bad || result.seed < *first_bad)) {
+    first_bad = result.seed;
+    first_kind = fmt::format("{} {}", to_text(result.outcome), result.kind);
+  }
+}
 
 HuntResult run_hunt_over(const HuntOptions& options, SeedRange seeds) {
   return Hunt(options, seeds).run();

@@ -26,6 +26,9 @@ struct HuntOptions {
   bool for_real_nodes = false;                      ///< judge by the history alone
   /// Called after each seed with the tally so far, by one thread at a time. May be null.
   std::function<void(const sim::SimResult&, const sim::HuntTally&)> on_seed = nullptr;
+  /// Picks a part of the range: the distance from the first seed of the one with this number, from 0. It must
+  /// grow with the number. Null: every seed.
+  std::function<std::uint64_t(std::uint64_t number)> offset_of = nullptr;
 };
 
 /// By which two builds, or two machines, can be seen to have run the same.
@@ -43,9 +46,13 @@ struct HuntResult {
   std::string first_kind;                  ///< "invariant election-safety"
   std::vector<SeedTrace> traces;           ///< of every seed that ran, ascending
   std::optional<Error> refused;            ///< the plan cannot be run, or the threads not be started
+
+  /// `traces` stay in the order of the calls.
+  void add(const sim::SimResult& result);
 };
 
-/// Ends early when the command is interrupted (interrupt.h).
+/// Ends early when the command is interrupted (interrupt.h). Unless it is refused, no seed is skipped: all
+/// before the last one that ran have run.
 [[nodiscard]] HuntResult run_hunt_over(const HuntOptions& options, SeedRange seeds);
 
 }  // namespace ordeal::campaign

@@ -6,6 +6,8 @@ ordeal_library(cli
           run_command.h run_printer.h run_table.h shipped_files.h sim_command.h
           sim_flags.h verdict_text.h
           maelstrom_command.h maelstrom_flags.h metrics_export.h
+          experiment_shards.h merge_command.h run_shards.h seed_line.h shard_record.h
+          shard_set.h shards.h sim_search.h sim_seed.h sim_shards.h
   SOURCES check_command.cc check_outputs.cc claims_command.cc command_line.cc
           convert_command.cc doctor_command.cc exit_code.cc
           experiment_command.cc experiment_files.cc experiment_run.cc kubernetes.cc learn_command.cc learn_grade.cc
@@ -13,6 +15,8 @@ ordeal_library(cli
           job_store.cc pod_options.cc run_command.cc
           run_printer.cc run_table.cc shipped_files.cc sim_command.cc sim_flags.cc verdict_text.cc
           maelstrom_command.cc maelstrom_flags.cc metrics_export.cc init_command.cc
+          experiment_shards.cc merge_command.cc run_shards.cc seed_line.cc shard_record.cc
+          shard_set.cc shards.cc sim_search.cc sim_seed.cc sim_shards.cc
   DEPS ordeal::campaign ordeal::experiment_pages ordeal::experiment_runner ordeal::learn ordeal::serve CLI11::CLI11
   PRIVATE_DEPS ordeal::duties ordeal::faults ordeal::large_blocks ordeal::protocols ordeal::workloads)
 

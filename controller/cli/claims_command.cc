@@ -26,6 +26,7 @@ using experiments::MeasuredClaim;
 struct ClaimFolder {
   experiments::Series series;
   std::vector<MeasuredClaim> claims;  ///< by name; without results until read_all_results
+  std::filesystem::path path;
 
   [[nodiscard]] const experiments::Episode* find_episode(const std::string& id) const {
     const auto found = std::find_if(series.episodes.begin(), series.episodes.end(),
@@ -65,7 +66,7 @@ Result<ClaimFolder> read_claims(const ClaimsOptions& options) {
       files.insert(at->path());
   }
   if (error) return os::path_error("list", path, error.value());
-  ClaimFolder folder{*std::move(series), {}};
+  ClaimFolder folder{*std::move(series), {}, path};
   for (const std::filesystem::path& file : files) {
     if (Status added = add_claim(file, folder); !added.ok()) return added.error();
   }
@@ -134,7 +135,9 @@ Result<std::vector<ChosenExperiment>> choose_claims(const ClaimFolder& folder, c
   std::vector<ChosenExperiment> chosen;
   for (const MeasuredClaim& claim : folder.claims) {
     if (options.all || wanted.contains(&claim))
-      chosen.push_back({&claim.experiment, claim_command(options, claim)});
+      chosen.push_back({&claim.experiment,
+                        claim_command(options, claim),
+                        {folder.path / (claim.experiment.name + ".yaml")}});
   }
   if (chosen.empty())
     return invalid_argument("Name a claim, or give --episode or --all. `ordeal claims` lists the claims.");

@@ -17,8 +17,8 @@
 namespace ordeal::cli {
 namespace {
 
-constexpr std::array<std::string_view, 6> kVerdictCommands = {"run",        "sim",    "check",
-                                                              "experiment", "claims", "maelstrom"};
+constexpr std::array<std::string_view, 7> kVerdictCommands = {"run",    "sim",       "check", "experiment",
+                                                              "claims", "maelstrom", "merge"};
 
 /// Wraps long lines, and names a flag's value by one word. CLI11 would add its validators and exclusions.
 class HelpFormatter final : public CLI::Formatter {

@@ -8,7 +8,6 @@
 #include "controller/env/places.h"
 #include "controller/statistics/intervals.h"
 
-#include <charconv>
 #include <memory>
 
 namespace ordeal::cli {
@@ -24,19 +23,6 @@ struct ExperimentFlags {
   ExperimentFile file;
   ClaimsOptions claims;
 };
-
-experiments::Shard parse_shard(const std::string& text) {
-  experiments::Shard shard;
-  const char* end = text.data() + text.size();
-  const auto index = std::from_chars(text.data(), end, shard.index);
-  if (index.ec == std::errc() && *index.ptr == '/') {
-    const auto count = std::from_chars(index.ptr + 1, end, shard.count);
-    if (count.ec == std::errc() && count.ptr == end && shard.count > 0 && shard.index <= shard.count)
-      return shard;
-  }
-  throw CLI::ValidationError("--shard",
-                             "write I/N, such as 2/3. Number the shards from 1 to N, or from 0 to N-1");
-}
 
 void add_store_flag(CLI::App& command, ExperimentOptions& options) {
   command.add_option("--store", options.store, "Keep runs and results in this folder. Default: store")
@@ -60,10 +46,10 @@ void add_running_flags(CLI::App& command, ExperimentOptions& options) {
       .add_option("--runs", options.runs,
                   "Run each plan at most N times. The report says that runs are missing")
       ->check(whole_number(kMedianSamplesMin, experiments::kSimulatedRunsMax));
-  CLI::Option* shard = command.add_option_function<std::string>(
-      "--shard", [&options](const std::string& text) { options.shard = parse_shard(text); },
-      "Run only the rounds whose number is I modulo N. Afterwards, merge the stores and use --judge");
-  shard->type_name("I/N");
+  CLI::Option* shard = add_shard_option(
+      command, options.shard,
+      "Run only the rounds whose number is I modulo N. Afterwards, combine the stores with `ordeal merge`",
+      /*from_zero=*/true);
   command.add_flag("--judge", options.judge, "Decide from the runs in the store, without starting new ones")
       ->excludes(dry, shard);
   command.add_option("--jobs", options.jobs, "Simulate N runs at once. Default: one for each core")
@@ -110,6 +96,7 @@ void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& 
     const auto command = run->parsed()      ? run_claims_command
                          : report->parsed() ? report_claims_command
                                             : list_claims_command;
+    flags->run.command = "claims";
     chosen = [flags, command] { return command(flags->claims, flags->run); };
   });
 }

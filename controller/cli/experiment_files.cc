@@ -1,6 +1,7 @@
 #include "controller/cli/experiment_files.h"
 
 #include "controller/cli/shipped_files.h"
+#include "controller/store/document.h"
 #include "controller/store/machine.h"
 #include "controller/systems/catalog.h"
 #include "controller/systems/external/system_folder.h"
@@ -41,24 +42,6 @@ Result<Tree> read_named_plan(const std::string& name, const std::string& beside)
   return text.ok() ? experiments::read_tree(*text, *path) : text.error();
 }
 
-/// system.yaml and the files beside it that it names, such as the client. The folder's other files may be
-/// logs, or the experiment itself, and must not keep an experiment from resuming.
-Result<std::string> describe_system(const std::filesystem::path& folder) {
-  const Result<std::string> yaml = os::read_file(env::find_system_file(folder).value_or(folder));
-  if (!yaml.ok()) return yaml.error();
-  std::set<std::string> named;
-  std::error_code error;
-  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
-    if (yaml->find(at->path().filename().string()) != std::string::npos) named.insert(at->path());
-  }
-  std::string description = *yaml;
-  for (const std::string& path : named) {
-    // Ignored: a folder, or a program too large to read, is described by its name in system.yaml.
-    if (const Result<std::string> content = os::read_file(path); content.ok()) description += *content;
-  }
-  return description;
-}
-
 Result<std::string> load_named_system(Plan& plan, const std::string& beside, bool nodes_given) {
   const auto is_system = [](const std::string& near) { return env::find_system_file(near).has_value(); };
   const Result<std::string> folder = find_beside(plan.system.folder, beside, is_system, find_system);
@@ -83,9 +66,7 @@ Result<std::string> load_named_system(Plan& plan, const std::string& beside, boo
   return secrets.mask_whole(*description);
 }
 
-}  // namespace
-
-Result<experiments::Experiment> load_experiment(const ExperimentFile& file) {
+Result<experiments::Surroundings> surroundings_of(const ExperimentFile& file) {
   experiments::Surroundings surroundings{read_named_plan, load_named_system};
   // With the commit, because results of another build may no longer be true.
   std::map<std::string, std::string> versions = report::build_versions();
@@ -99,10 +80,93 @@ Result<experiments::Experiment> load_experiment(const ExperimentFile& file) {
     surroundings.changes.push_back(
         {Tree::Kind::kScalar, "system." + setting.substr(0, sign), setting.substr(sign + 1), {}, "--set"});
   }
+  return surroundings;
+}
+
+}  // namespace
+
+// system.yaml and the files beside it that it names, such as the client. The folder's other files may be
+// logs, or the experiment itself, and must not keep an experiment from resuming.
+Result<std::string> describe_system(const std::filesystem::path& folder) {
+  const Result<std::string> yaml = os::read_file(env::find_system_file(folder).value_or(folder));
+  if (!yaml.ok()) return yaml.error();
+  std::set<std::string> named;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
+    if (yaml->find(at->path().filename().string()) != std::string::npos) named.insert(at->path());
+  }
+  std::string description = *yaml;
+  for (const std::string& path : named) {
+    // Ignored: a folder, or a program too large to read, is described by its name in system.yaml.
+    if (const Result<std::string> content = os::read_file(path); content.ok()) description += *content;
+  }
+  return description;
+}
+
+Result<experiments::Experiment> load_experiment(const ExperimentFile& file) {
+  const Result<experiments::Surroundings> surroundings = surroundings_of(file);
+  if (!surroundings.ok()) return surroundings.error();
   const Result<std::string> text =
       os::read_file(file.path, std::uint64_t{16} * 1024 * 1024, os::Pipes::kWait);
   if (!text.ok()) return invalid_argument(text.error().message);
-  return experiments::parse_experiment(*text, file.path, surroundings);
+  return experiments::parse_experiment(*text, file.path, *surroundings);
+}
+
+Result<Value::Map> pack_experiment(const ExperimentFile& file, const experiments::Experiment& experiment) {
+  Result<experiments::Surroundings> surroundings = surroundings_of(file);
+  if (!surroundings.ok()) return surroundings.error();
+  std::string named_plan;
+  std::vector<std::string> completed_plans;
+  surroundings->read_plan = [&](const std::string& name, const std::string& beside) {
+    Result<Tree> tree = read_named_plan(name, beside);
+    if (tree.ok()) named_plan = experiments::print_tree(*tree).text;
+    return tree;
+  };
+  surroundings->load_system = [&](Plan& plan, const std::string& beside, bool nodes_given) {
+    Result<std::string> description = load_named_system(plan, beside, nodes_given);
+    if (description.ok()) completed_plans.push_back(print_plan(plan));
+    return description;
+  };
+  const auto again = experiments::parse_experiment(experiment.text, file.path, *surroundings);
+  if (!again.ok()) return again.error();
+  if (again->hash != experiment.hash)
+    return invalid_argument(
+        fmt::format("the plan or the system of {} has just changed. Try again", file.path));
+  return Value::Map{{"path", file.path},
+                    {"system", file.system},
+                    {"settings", report::texts_value(file.settings)},
+                    {"text", experiment.text},
+                    {"hash", experiment.hash},
+                    {"named_plan", named_plan},
+                    {"completed_plans", report::texts_value(completed_plans)}};
+}
+
+Result<experiments::Experiment> unpack_experiment(const Value::Map& packed) {
+  const ExperimentFile file{report::text_member(packed, "path"), report::text_member(packed, "system"),
+                            report::texts_member(packed, "settings")};
+  Result<experiments::Surroundings> surroundings = surroundings_of(file);
+  if (!surroundings.ok()) return surroundings.error();
+  surroundings->read_plan = [&](const std::string& name, const std::string& /*beside*/) {
+    return experiments::read_tree(report::text_member(packed, "named_plan"), name);
+  };
+  const std::vector<std::string> completed_plans = report::texts_member(packed, "completed_plans");
+  std::size_t next = 0;
+  surroundings->load_system = [&](Plan& plan, const std::string& /*beside*/,
+                                  bool /*nodes_given*/) -> Result<std::string> {
+    Result<Plan> completed =
+        parse_plan(next < completed_plans.size() ? completed_plans[next++] : "", "the shard's record");
+    if (!completed.ok()) return completed.error();
+    plan = *std::move(completed);
+    return std::string();
+  };
+  auto experiment =
+      experiments::parse_experiment(report::text_member(packed, "text"), file.path, *surroundings);
+  if (!experiment.ok()) return experiment;
+  // The hash covers the system's files, which are not here. It becomes the name of a folder.
+  experiment->hash = report::text_member(packed, "hash");
+  if (experiment->hash.empty() || experiment->hash.find_first_not_of("0123456789abcdef") != std::string::npos)
+    return invalid_argument("the shard's record has no hash of its experiment");
+  return experiment;
 }
 
 }  // namespace ordeal::cli

@@ -2,8 +2,10 @@
 // Reads an experiment file together with the plans and systems that it names.
 
 #include "common/result.h"
+#include "common/value.h"
 #include "controller/experiments/experiment.h"
 
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -17,5 +19,15 @@ struct ExperimentFile {
 
 /// kInvalidArgument, kNotFound: the message names the file, and the line where there is one.
 [[nodiscard]] Result<experiments::Experiment> load_experiment(const ExperimentFile& file);
+
+/// The experiment, which was loaded from `file`, with all that it took from other files. A machine that has
+/// none of them can then judge it. It holds no secret and no program of a system.
+[[nodiscard]] Result<Value::Map> pack_experiment(const ExperimentFile& file,
+                                                 const experiments::Experiment& experiment);
+/// Its plans cannot be run on an external system. Requires: the build that packed it.
+[[nodiscard]] Result<experiments::Experiment> unpack_experiment(const Value::Map& packed);
+
+/// A text that changes when the description or the client of the system in this folder does.
+[[nodiscard]] Result<std::string> describe_system(const std::filesystem::path& folder);
 
 }  // namespace ordeal::cli

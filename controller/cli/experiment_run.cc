@@ -3,6 +3,7 @@
 #include "checkers/formats/json_text.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/cli/exit_code.h"
+#include "controller/cli/experiment_shards.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
 #include "controller/env/k8s/place.h"
@@ -110,10 +111,16 @@ class ExperimentWork {
     return sum;
   }
 
+  [[nodiscard]] std::uint64_t runs_left() const {
+    std::uint64_t sum = 0;
+    for (const Runner& runner : runners_) sum += runner.missing().size();
+    return sum;
+  }
+
   [[nodiscard]] Status prepare() {
     for (Runner& runner : runners_) {
-      if (options_.judge || (runner.missing().empty() && runner.environment() != experiments::kSimulator))
-        continue;
+      const bool simulates = runner.environment() == experiments::kSimulator;
+      if (options_.judge ? !(options_.merged && simulates) : runner.missing().empty() && !simulates) continue;
       const Status prepared = runner.prepare();
       if (prepared.ok()) continue;
       const bool could_simulate = &runner != &runners_.front();
@@ -124,12 +131,15 @@ class ExperimentWork {
     return {};
   }
 
-  /// Returns the exit code. `later_seconds`: of the experiments after this one.
-  [[nodiscard]] Result<int> run(double later_seconds) {
+  /// Returns the exit code. `later_seconds`: of the experiments after this one. `shard` may be null.
+  [[nodiscard]] Result<int> run(double later_seconds, ShardWriter* shard) {
     say(fmt::format("{}: {}", name(), experiment_.statement));
     if (options_.dry_run) print_plans();
     for (Runner& runner : runners_) {
       for (const std::string& note : runner.damaged()) say("  note: " + note);
+      if (options_.merged && runner.missing().empty()) {
+        if (const Status stored = runner.store_examples(); !stored.ok()) return stored.error();
+      }
       if (options_.judge || campaign::interrupted()) continue;
       const std::vector<experiments::RunKey> missing = runner.missing();
       const double estimate = runner.estimate_seconds(missing);
@@ -137,7 +147,9 @@ class ExperimentWork {
                           : fmt::format("  {}: {} runs to do, about {}", runner.environment(), missing.size(),
                                         time_words(estimate)));
       if (options_.dry_run) continue;
-      if (Status made = run_missing(runner, later_seconds + seconds_left() - estimate); !made.ok()) {
+      const Status made = shard != nullptr ? run_missing_of_shard(runner, *shard)
+                                           : run_missing(runner, later_seconds + seconds_left() - estimate);
+      if (!made.ok()) {
         (void)write_report();  // Ignored: the first error is the one to tell.
         return made.error();
       }
@@ -150,9 +162,9 @@ class ExperimentWork {
     const std::uint32_t planned = experiment_.rounds_in(environment);
     if (planned == 0 || (!options_.environment.empty() && options_.environment != environment)) return;
     const std::uint32_t rounds = options_.runs == 0 ? planned : std::min(planned, options_.runs);
-    runners_.emplace_back(
-        experiment_, folder_,
-        experiments::RunnerOptions{place, rounds, options_.shard, options_.jobs, options_.argv});
+    runners_.emplace_back(experiment_, folder_,
+                          experiments::RunnerOptions{place, rounds, options_.shard.value_or(Shard()),
+                                                     options_.jobs, options_.argv});
   }
 
   void print_plans() const {
@@ -168,8 +180,24 @@ class ExperimentWork {
     RunsLine line(runner.environment(), later_seconds < 1 ? 0 : later_seconds);
     if (status.ok())
       status = runner.run([&](const experiments::RunnerProgress& progress) { line.show(progress); });
-    return status.ok() && options_.shard.count == 1 ? runner.store_examples() : status;
+    return status.ok() ? runner.store_examples() : status;
   }
+
+  Status run_missing_of_shard(Runner& runner, ShardWriter& shard) const {
+    const ShardProgress before = shard.progress();
+    const std::uint64_t elsewhere = before.total - runner.missing().size();
+    Status status = folder_.create();
+    if (status.ok()) {
+      status = runner.run([&](const experiments::RunnerProgress& progress) {
+        shard.show(before.done + progress.done, elsewhere + progress.done + progress.left, 0);
+      });
+    }
+    shard.show(before.done + runner.done(), elsewhere + runner.done() + runner.missing().size(), 0);
+    return status.ok() && !is_part() ? runner.store_examples() : status;
+  }
+
+  /// The only shard of one has all runs, and gives the verdict too.
+  [[nodiscard]] bool is_part() const { return options_.shard && options_.shard->count > 1; }
 
   [[nodiscard]] Result<experiments::Results> write_report() const {
     experiments::Results results = folder_.read_results();
@@ -181,15 +209,14 @@ class ExperimentWork {
   }
 
   Result<int> conclude() {
-    if (options_.shard.count > 1 && !campaign::interrupted()) {
-      say("  This shard is done. Copy the stores of all shards into one, then run again with --judge.");
+    if (is_part() && !campaign::interrupted()) {
       outcome_ = "shard done";
       return kExitValid;
     }
     const Result<experiments::Results> results = write_report();
     if (!results.ok()) return results.error();
     const experiments::Judgement* counting = nullptr;
-    bool complete = true;
+    bool complete = !options_.shards_missing;
     for (const Runner& runner : runners_) {
       const std::size_t missing = runner.missing().size();
       complete = complete && missing == 0;
@@ -295,14 +322,24 @@ int run_experiments(const std::vector<ChosenExperiment>& chosen, const Experimen
   const double total = later;
 
   campaign::end_at_next_chance();
+  std::optional<ShardWriter> shard;
+  if (options.shard && !options.dry_run) {
+    std::uint64_t runs = 0;
+    for (const ExperimentWork& work : all) runs += is_ready(work) ? work.runs_left() : 0;
+    Result<ShardWriter> begun = begin_experiment_shard(chosen, options, runs);
+    if (!begun.ok()) return experiment_failed(begun.error());
+    shard.emplace(*std::move(begun));
+  }
   for (ExperimentWork& work : all) {
     if (!is_ready(work) || campaign::interrupted()) continue;
     later -= work.seconds_left();
-    const Result<int> code = work.run(later);
+    const Result<int> code = work.run(later, shard ? &*shard : nullptr);
     if (!code.ok()) work.set_outcome("error");
     worst = worst_exit(worst, code.ok() ? *code : experiment_failed(code.error()));
     if (all.size() > 1) say("");
   }
+  // An error concerns one experiment, whose runs a merge then finds missing. The others keep their verdicts.
+  if (shard) worst = shard->finish(ShardState::kFinished, worst, recorded_errors());
   if (campaign::interrupted()) {
     print_error("", "Interrupted. The finished runs are kept. Repeat the command to resume.");
     return worst_exit(worst, kExitUnknown);
@@ -315,14 +352,17 @@ int run_experiments(const std::vector<ChosenExperiment>& chosen, const Experimen
   return worst;
 }
 
-int experiment_command(const ExperimentFile& file, const ExperimentOptions& options) {
-  const Result<Experiment> experiment = load_experiment(file);
-  if (!experiment.ok()) return experiment_failed(experiment.error());
+std::string experiment_command_line(const ExperimentFile& file, const std::string& environment) {
   std::string command = "ordeal experiment " + report::shell_word(file.path);
   if (!file.system.empty()) command += " --system " + report::shell_word(file.system);
   for (const std::string& setting : file.settings) command += " --set " + report::shell_word(setting);
-  if (!options.environment.empty()) command += " --env " + options.environment;
-  return run_experiments({{&*experiment, command}}, options);
+  return environment.empty() ? command : command + " --env " + environment;
+}
+
+int experiment_command(const ExperimentFile& file, const ExperimentOptions& options) {
+  const Result<Experiment> experiment = load_experiment(file);
+  if (!experiment.ok()) return experiment_failed(experiment.error());
+  return run_experiments({{&*experiment, experiment_command_line(file, options.environment), file}}, options);
 }
 
 }  // namespace ordeal::cli

@@ -3,10 +3,11 @@
 // writes the report and prints the verdict.
 
 #include "controller/cli/experiment_files.h"
+#include "controller/cli/shards.h"
 #include "controller/env/k8s/settings.h"
-#include "controller/experiments/schedule.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,9 +18,13 @@ struct ExperimentOptions {
   std::string store = "store";
   std::uint32_t runs = 0;  ///< of each plan, at most; 0: as the file says
   std::uint32_t jobs = 0;  ///< 0: one for each core
-  experiments::Shard shard;
+  std::optional<Shard> shard;
   bool dry_run = false;
   bool judge = false;
+  /// With `judge`: the runs are those of shards, which store no examples.
+  bool merged = false;
+  bool shards_missing = false;         ///< no verdict counts, whatever runs the store has
+  std::string command = "experiment";  ///< or claims
   env::k8s::Settings kubernetes;
   std::vector<std::string> argv;
 };
@@ -27,12 +32,16 @@ struct ExperimentOptions {
 struct ChosenExperiment {
   const experiments::Experiment* experiment;
   std::string command;  ///< that repeats it, for its report
+  ExperimentFile file = {};
 };
 
 /// Checks all of them before the first run. Of several, one that cannot run is reported and the others go on.
 /// Returns the exit code that outranks the others.
 [[nodiscard]] int run_experiments(const std::vector<ChosenExperiment>& chosen,
                                   const ExperimentOptions& options);
+
+/// The command that repeats it, for its report.
+[[nodiscard]] std::string experiment_command_line(const ExperimentFile& file, const std::string& environment);
 
 [[nodiscard]] int experiment_command(const ExperimentFile& file, const ExperimentOptions& options);
 

@@ -240,6 +240,11 @@ Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const P
     if (!ready.ok()) return ready.error();
     return ours;
   }
+  if (options.shard)
+    return invalid_argument(
+        "a shard cannot hand its runs to a Job. Run it where the pods can be reached, with --controller "
+        "here, "
+        "or use --parallel N in place of --shard");
   if (settings.controller == "auto")
     fmt::print("pods cannot be reached from here, so the controller has to run as a Job\n");
   if (!options.metrics.address.empty())

@@ -12,6 +12,7 @@
 #include "controller/cli/learn_command.h"
 #include "controller/cli/list_command.h"
 #include "controller/cli/maelstrom_command.h"
+#include "controller/cli/merge_command.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_command.h"
@@ -214,6 +215,7 @@ int run_program(int argc, char** argv) {
   commands.add_check(app);
   commands.add_convert(app);
   add_experiment_commands(app, commands.run.argv, commands.chosen);
+  add_merge_command(app, commands.chosen);
   add_maelstrom_command(app, commands.run.argv, commands.chosen);
   commands.add_init(app);
   commands.add_list(app);

@@ -36,6 +36,11 @@ struct ResultRecord {
   std::vector<TimedResult> results;
   std::vector<std::string> errors;
   MonotonicTime last = os::monotonic_now();
+  std::string command = {};  ///< empty: the one that was typed
+
+  [[nodiscard]] std::string_view command_or(std::string_view typed) const {
+    return command.empty() ? typed : command;
+  }
 };
 
 ResultRecord& result_record() {
@@ -171,7 +176,8 @@ int run_and_write_junit(std::string_view command, const std::string& junit, cons
     print_error("", fmt::format("internal error: {}", error.what()));
   }
   if (junit.empty()) return code;
-  const Status written = write_output_file(junit, results_junit(command, code, result_record()));
+  const Status written =
+      write_output_file(junit, results_junit(result_record().command_or(command), code, result_record()));
   if (written.ok()) return code;
   print_error(command, written.error().message);
   return worst_exit(code, kExitInternal);
@@ -205,10 +211,18 @@ std::string verdict_of_exit(int exit_code) {
                                      : "error";
 }
 
-void record_result(CommandResult result) {
+void record_result(CommandResult result, std::optional<Duration> length) {
   ResultRecord& record = result_record();
   const MonotonicTime now = os::monotonic_now();
-  record.results.push_back({std::move(result), now - std::exchange(record.last, now)});
+  record.results.push_back({std::move(result), length.value_or(now - std::exchange(record.last, now))});
+}
+
+void rename_results(std::string command) {
+  result_record().command = std::move(command);
+}
+
+const std::vector<std::string>& recorded_errors() {
+  return result_record().errors;
 }
 
 void print_error(std::string_view command, std::string_view message) {
@@ -225,7 +239,8 @@ int run_with_results(std::string_view command, const ResultOptions& options,
   if (options.json) aside.emplace();
   const int code = run_and_write_junit(command, options.junit, run);
   aside.reset();
-  if (options.json) std::fputs(results_json(command, code, result_record()).c_str(), stdout);
+  if (options.json)
+    std::fputs(results_json(result_record().command_or(command), code, result_record()).c_str(), stdout);
   return code;
 }
 

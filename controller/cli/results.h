@@ -3,6 +3,7 @@
 // results and errors as they print them. Like standard output, the record belongs to the process. Only the
 // thread that may print may add to it.
 
+#include "common/time.h"
 #include "common/value.h"
 #include "controller/store/run_info.h"
 
@@ -12,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace ordeal::cli {
 
@@ -33,8 +35,12 @@ struct CommandResult {
 /// "valid", "invalid", "unknown" or "error".
 [[nodiscard]] std::string verdict_of_exit(int exit_code);
 
-/// Its duration is the time since the previous result.
-void record_result(CommandResult result);
+/// Without `length`, its duration is the time since the previous result.
+void record_result(CommandResult result, std::optional<Duration> length = std::nullopt);
+/// The results stand for those of this command, as a merge's do.
+void rename_results(std::string command);
+/// What print_error has printed so far.
+[[nodiscard]] const std::vector<std::string>& recorded_errors();
 /// Prints "ordeal COMMAND: MESSAGE" to standard error, with control characters escaped, and records it.
 void print_error(std::string_view command, std::string_view message);
 

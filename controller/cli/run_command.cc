@@ -8,11 +8,13 @@
 #include "controller/cli/pod_options.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_printer.h"
+#include "controller/cli/run_shards.h"
 #include "controller/cli/run_table.h"
 #include "controller/env/places.h"
 #include "controller/plan/plan_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/store/store.h"
+#include "os/clocks.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -136,25 +138,43 @@ TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metr
   return row;
 }
 
-int run_each_seed(campaign::CampaignOptions run, std::uint32_t count, MetricsExport& metrics) {
-  campaign::end_at_next_chance();  // between two runs
+/// Makes all `count` runs, or those of `shard` if it is not null.
+int run_each_seed(campaign::CampaignOptions run, std::uint32_t count, MetricsExport& metrics,
+                  ShardWriter* shard) {
   const std::uint64_t first = run.plan.seed ? *run.plan.seed : draw_seed();
+  const Shard part = shard != nullptr ? shard->shard() : Shard{1, 1};
+  const std::uint64_t share = share_of_shard(part, count - 1);
   int worst = kExitValid;
   std::vector<TableRow> rows;
-  for (std::uint32_t done = 0; done < count; ++done) {
-    run.seed = first + done;
+  for (std::uint64_t done = 0; done < share; ++done) {
+    const std::uint64_t offset = offset_in_shard(part, done);
+    run.seed = first + offset;
     run.plan.seed = run.seed;
     if (campaign::interrupted()) {
       fmt::print("{}", run_table(std::move(rows)));
-      print_error("run", fmt::format("interrupted after {} of {} runs", done, count));
+      print_error("run", fmt::format("interrupted after {} of {} runs", done, share));
       return worst_exit(worst, kExitUnknown);
     }
-    if (count > 1) fmt::print("run {} of {}\n", done + 1, count);
+    if (count > 1) fmt::print("run {} of {}\n", offset + 1, count);
+    const MonotonicTime began = os::monotonic_now();
+    const std::size_t errors = recorded_errors().size();
     rows.push_back(run_and_print(run, metrics));
     worst = worst_exit(worst, rows.back().exit_code);
+    if (shard != nullptr)
+      log_run(*shard, rows.back(), recorded_errors().size() > errors ? recorded_errors().back() : "",
+              os::monotonic_now() - began);
   }
   fmt::print("{}", run_table(std::move(rows)));
   return worst;
+}
+
+int run_here(campaign::CampaignOptions run, const RunCommandOptions& options, MetricsExport& metrics) {
+  campaign::end_at_next_chance();  // between two runs
+  if (!options.shard) return run_each_seed(std::move(run), options.test_count, metrics, nullptr);
+  Result<ShardWriter> shard = begin_run_shard(options, run);
+  if (!shard.ok()) return failed(shard.error());
+  const int code = run_each_seed(std::move(run), options.test_count, metrics, &*shard);
+  return shard->finish(ShardState::kFinished, code);
 }
 
 }  // namespace
@@ -190,6 +210,10 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       ->check(not_empty());
   command.add_option("--test-count", options.test_count, "Run N times, with consecutive seeds. Default: 1.")
       ->check(whole_number(1, 10'000));
+  add_shard_option(
+      command, options.shard,
+      "Make only part I of N of the runs of --test-count. Requires --seed. Afterwards, combine the "
+      "stores with `ordeal merge`.");
   command
       .add_option("--check-seconds", options.check_seconds,
                   "Give the checkers this much time per run. Default: 120.")
@@ -207,6 +231,9 @@ int run_command(const RunCommandOptions& given) {
   if (!where.ok()) return refuse_run(where.error());
   Result<MadePlan> made = make_plan(options.plan);
   if (!made.ok()) return refuse_run(made.error());
+  if (options.shard && !made->plan.seed)
+    return refuse_run(invalid_argument(
+        "--shard requires --seed, or each shard would pick its own seeds. Give all shards the same --seed"));
   campaign::CampaignOptions run;
   run.plan = made->plan;
   run.plan_given = made->given;
@@ -235,7 +262,7 @@ int run_command(const RunCommandOptions& given) {
   MetricsExport metrics;
   if (Status started = metrics.start(options.metrics, run.store); !started.ok())
     return refuse_run(started.error());
-  const int code = run_each_seed(std::move(run), options.test_count, metrics);
+  const int code = run_here(std::move(run), options, metrics);
   metrics.finish();
   return code;
 }

@@ -3,9 +3,11 @@
 
 #include "controller/cli/metrics_export.h"
 #include "controller/cli/plan_options.h"
+#include "controller/cli/shards.h"
 #include "controller/env/k8s/settings.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,6 +21,7 @@ struct RunCommandOptions {
   env::k8s::Settings kubernetes;
   std::string store = "store";
   std::uint32_t test_count = 1;
+  std::optional<Shard> shard;  ///< of those runs; none: all
   double check_seconds = 120;
   MetricsOptions metrics;
   std::vector<std::string> argv;  ///< as typed, for run.json

@@ -2,6 +2,7 @@
 // `ordeal sim`: one seed with everything it shows, or a hunt over many.
 
 #include "controller/cli/plan_options.h"
+#include "controller/cli/shards.h"
 
 #include <CLI/CLI.hpp>
 
@@ -27,6 +28,7 @@ struct SimCommandOptions {
   bool for_real_nodes = false;        ///< what fails is to fail on real nodes too
   std::optional<std::string> shrink;  ///< where the shrunk plan of a failing seed goes; none: not shrunk
   std::optional<std::string> hashes;  ///< of a hunt: where a line for each seed goes; none: nowhere
+  std::optional<Shard> shard;         ///< of a hunt; none: all of its seeds
 };
 
 void add_sim_options(CLI::App& command, SimCommandOptions& options);

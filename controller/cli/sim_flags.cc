@@ -60,6 +60,20 @@ Status check_campaigns(const SimCommandOptions& options) {
                     "nothing. Use --seeds FIRST..LAST instead, or remove the flag");
 }
 
+Status check_sim_shard(const SimCommandOptions& options) {
+  if (!options.seeds)
+    return invalid_argument(
+        "--shard requires a range of seeds. Add --seeds FIRST..LAST, such as --seeds 1..1000, or remove the "
+        "flag");
+  if (options.shrink)
+    return invalid_argument(
+        "--shrink cannot be combined with --shard, because another shard may find an earlier failure. Give "
+        "--shrink to `ordeal merge`");
+  return refuse_any(
+      {{"--no-store", options.no_store}},
+      "cannot be combined with --shard, which saves its results in the store. Remove one of them");
+}
+
 /// Before hours of work, and not after them.
 Status check_writable(std::string_view flag, const std::optional<std::string>& path) {
   if (!path) return {};
@@ -153,6 +167,9 @@ Status check_sim_flags(const SimCommandOptions& options) {
                                    "cannot be combined with --no-store. Remove one of them");
         !status.ok())
       return status;
+  }
+  if (options.shard) {
+    if (Status status = check_sim_shard(options); !status.ok()) return status;
   }
   if (options.campaigns) return check_campaigns(options);
   if (options.seeds)

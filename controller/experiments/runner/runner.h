@@ -39,6 +39,8 @@ class Runner {
   /// Files of earlier runs that cannot be read, a sentence each. These runs are made again.
   [[nodiscard]] const std::vector<std::string>& damaged() const { return damaged_; }
   [[nodiscard]] std::vector<RunKey> missing() const;
+  /// How many runs the last call of `run` has made.
+  [[nodiscard]] std::size_t done() const { return done_.size(); }
   /// A rough figure for before the first run.
   [[nodiscard]] double estimate_seconds(const std::vector<RunKey>& runs) const;
 

@@ -1,0 +1,144 @@
+#include "controller/cli/seed_line.h"
+
+#include "controller/store/document.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <optional>
+
+namespace ordeal::cli {
+namespace {
+
+/// The items of a line. A list takes half the bytes of an object.
+enum SeedColumn : std::uint8_t {
+  kSeedColumn,
+  kTraceColumn,
+  kEventsColumn,
+  kOutcomeColumn,
+  kLengthColumn,
+  kOperationsColumn,
+  kFaultsColumn,
+  kLivenessColumn,
+  kMarksColumn,
+  kRestColumn,  ///< an object of what most seeds lack
+  kSeedColumns,
+};
+
+std::string print_seed_marks(const sim::SimResult& result) {
+  std::string marks(sim::kMarkCount, '0');
+  for (const sim::Mark mark : result.marks) marks[static_cast<std::size_t>(mark)] = '1';
+  for (const sim::Mark mark : result.beside_the_point) marks[static_cast<std::size_t>(mark)] = '-';
+  for (const auto& own : result.own_marks) marks += own.second ? '1' : '0';
+  return marks;
+}
+
+bool parse_seed_marks(const std::string& marks, const MarkNames& names, sim::SimResult& result) {
+  if (marks.size() != sim::kMarkCount + names.size()) return false;
+  for (std::size_t i = 0; i < sim::kMarkCount; ++i) {
+    if (marks[i] == '1') result.marks.push_back(static_cast<sim::Mark>(i));
+    if (marks[i] == '-') result.beside_the_point.push_back(static_cast<sim::Mark>(i));
+  }
+  for (std::size_t i = 0; i < names.size(); ++i)
+    result.own_marks.emplace_back(names[i], marks[sim::kMarkCount + i] == '1');
+  return true;
+}
+
+bool parse_seed_number(const Value& value, int base, std::uint64_t& number) {
+  const std::string* text = value.as_string();
+  if (text == nullptr) return false;
+  const auto read = std::from_chars(text->data(), text->data() + text->size(), number, base);
+  return read.ec == std::errc() && read.ptr == text->data() + text->size();
+}
+
+template <class Number>
+bool parse_seed_count(const Value& value, Number& number) {
+  if (value.as_int() == nullptr || *value.as_int() < 0) return false;
+  number = static_cast<Number>(*value.as_int());
+  return true;
+}
+
+bool parse_seed_outcome(const Value& value, sim::Outcome& outcome) {
+  for (int i = 0; value.as_string() != nullptr && i <= static_cast<int>(sim::Outcome::kUnknown); ++i) {
+    outcome = static_cast<sim::Outcome>(i);
+    if (to_text(outcome) == *value.as_string()) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+sim::SimResult seed_outline(const sim::SimResult& result) {
+  sim::SimResult outline;
+  outline.seed = result.seed;
+  outline.trace_hash = result.trace_hash;
+  outline.events = result.events;
+  outline.outcome = result.outcome;
+  outline.length = result.length;
+  outline.summary.progress.ok = result.summary.progress.ok;
+  outline.summary.progress.faults_verified = result.summary.progress.faults_verified;
+  outline.liveness_checked = result.liveness_checked;
+  outline.marks = result.marks;
+  outline.beside_the_point = result.beside_the_point;
+  outline.own_marks = result.own_marks;
+  outline.kind = result.kind;
+  outline.why = result.why;
+  outline.summary.vacuous = result.summary.vacuous;
+  outline.beyond_promise = result.beyond_promise;
+  return outline;
+}
+
+Value print_seed_line(const sim::SimResult& result, MarkNames& names) {
+  Value::Map rest;
+  if (!result.kind.empty()) rest["kind"] = result.kind;
+  if (!result.why.empty()) rest["why"] = result.why;
+  if (!result.summary.vacuous.empty()) rest["vacuous"] = result.summary.vacuous.front();
+  if (result.beyond_promise && result.outcome != sim::Outcome::kGood)
+    rest["beyond_guarantees"] = *result.beyond_promise;
+  MarkNames own;
+  for (const auto& mark : result.own_marks) own.emplace_back(mark.first);
+  if (own != names) rest["marks"] = report::texts_value(own);
+  names = std::move(own);
+  return Value::List{std::to_string(result.seed),
+                     fmt::format("{:016x}", result.trace_hash),
+                     report::count_value(result.events),
+                     to_text(result.outcome),
+                     result.length.ns(),
+                     report::count_value(result.completed()),
+                     report::count_value(result.summary.progress.faults_verified),
+                     result.liveness_checked,
+                     print_seed_marks(result),
+                     std::move(rest)};
+}
+
+Result<sim::SimResult> parse_seed_line(const Value& line, MarkNames& names) {
+  const auto damaged = [] { return Error{ErrorCode::kCorruption, "it is not the line of a seed"}; };
+  const Value::List* items = line.as_list();
+  if (items == nullptr || items->size() != kSeedColumns) return damaged();
+  const Value::Map* rest = (*items)[kRestColumn].as_map();
+  const std::string* marks = (*items)[kMarksColumn].as_string();
+  if (rest == nullptr || marks == nullptr) return damaged();
+  if (rest->contains("marks")) names = report::texts_member(*rest, "marks");
+  sim::SimResult result;
+  std::int64_t length_ns = 0;
+  const bool read = parse_seed_number((*items)[kSeedColumn], 10, result.seed) &&
+                    parse_seed_number((*items)[kTraceColumn], 16, result.trace_hash) &&
+                    parse_seed_count((*items)[kEventsColumn], result.events) &&
+                    parse_seed_outcome((*items)[kOutcomeColumn], result.outcome) &&
+                    parse_seed_count((*items)[kLengthColumn], length_ns) &&
+                    parse_seed_count((*items)[kOperationsColumn], result.summary.progress.ok) &&
+                    parse_seed_count((*items)[kFaultsColumn], result.summary.progress.faults_verified) &&
+                    parse_seed_marks(*marks, names, result);
+  if (!read) return damaged();
+  result.length = nanoseconds(length_ns);
+  result.liveness_checked = (*items)[kLivenessColumn] == Value(true);
+  result.kind = report::text_member(*rest, "kind");
+  result.why = report::text_member(*rest, "why");
+  if (rest->contains("vacuous")) result.summary.vacuous.push_back(report::text_member(*rest, "vacuous"));
+  if (rest->contains("beyond_guarantees"))
+    result.beyond_promise = report::text_member(*rest, "beyond_guarantees");
+  return result;
+}
+
+}  // namespace ordeal::cli

@@ -1,0 +1,216 @@
+#include "controller/cli/shard_record.h"
+
+#include "checkers/formats/json_text.h"
+#include "common/prng.h"
+#include "controller/campaign/interrupt.h"
+#include "controller/cli/exit_code.h"
+#include "controller/cli/results.h"
+#include "controller/store/document.h"
+#include "controller/store/machine.h"
+#include "os/clocks.h"
+#include "os/files.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cstdio>
+#include <fstream>
+#include <utility>
+
+namespace ordeal::cli {
+namespace {
+
+constexpr std::array<std::string_view, 4> kShardStates = {"running", "finished", "interrupted", "failed"};
+constexpr std::size_t kShardLogChunkBytes = std::size_t{16} * 1024;
+constexpr Duration kShardProgressPeriod = seconds(2);
+
+std::filesystem::path shard_log_path(std::filesystem::path record) {
+  return record.replace_extension(".jsonl");
+}
+
+std::string print_shard_record(const ShardRecord& record) {
+  return report::print_document({{"command", record.command},
+                                 {"shard", report::count_value(record.shard.index)},
+                                 {"shards", report::count_value(record.shard.count)},
+                                 {"work", Value::Map(record.work.begin(), record.work.end())},
+                                 {"details", record.details},
+                                 {"build", record.build},
+                                 {"state", kShardStates[static_cast<std::size_t>(record.state)]},
+                                 {"exit_code", record.exit_code},
+                                 {"errors", report::texts_value(record.errors)},
+                                 {"milliseconds", record.length.ms()},
+                                 {"lines", report::count_value(record.lines)},
+                                 {"checksum", fmt::format("{:016x}", record.checksum)}});
+}
+
+Result<ShardRecord> parse_shard_record(std::string_view text) {
+  const Result<Value::Map> map = report::parse_document(text, "the record");
+  if (!map.ok()) return map.error();
+  const std::uint64_t index = report::count_member(*map, "shard");
+  const std::uint64_t count = report::count_member(*map, "shards");
+  const auto* state = std::find(kShardStates.begin(), kShardStates.end(), report::text_member(*map, "state"));
+  const Value::Map work = report::map_member(*map, "work");
+  if (index == 0 || index > count || count > kShardsMax || state == kShardStates.end() || work.empty())
+    return Error{ErrorCode::kCorruption, "the record lacks a usable 'shard', 'shards', 'state' or 'work'"};
+  ShardRecord record;
+  record.command = report::text_member(*map, "command");
+  record.shard = {static_cast<std::uint32_t>(index), static_cast<std::uint32_t>(count)};
+  for (const auto& member : work) record.work[member.first] = report::text_member(work, member.first);
+  record.details = report::map_member(*map, "details");
+  record.build = report::text_member(*map, "build");
+  record.state = static_cast<ShardState>(state - kShardStates.begin());
+  record.exit_code = static_cast<int>(std::min<std::uint64_t>(report::count_member(*map, "exit_code"), 255));
+  record.errors = report::texts_member(*map, "errors");
+  record.length = milliseconds(std::clamp<std::int64_t>(report::int_member(*map, "milliseconds"), 0,
+                                                        INT64_MAX / milliseconds(1).ns()));
+  record.lines = report::count_member(*map, "lines");
+  const std::string checksum = report::text_member(*map, "checksum");
+  std::from_chars(checksum.data(), checksum.data() + checksum.size(), record.checksum, 16);
+  return record;
+}
+
+}  // namespace
+
+std::uint64_t offset_in_shard(Shard shard, std::uint64_t number) {
+  return number * shard.count + (shard.index - 1 + number) % shard.count;
+}
+
+std::uint64_t share_of_shard(Shard shard, std::uint64_t last) {
+  const std::uint64_t number = last / shard.count;
+  return number + (offset_in_shard(shard, number) - number * shard.count <= last % shard.count ? 1 : 0);
+}
+
+std::string shard_build() {
+  std::map<std::string, std::string> versions = report::build_versions();
+  return versions["ordeal"] + (versions["commit"].empty() ? "" : " " + versions["commit"]);
+}
+
+std::string work_digest(std::string_view text) {
+  return fmt::format("{:016x}", stable_hash(text));
+}
+
+std::vector<std::string> unsharded_words(const std::vector<std::string>& argv) {
+  std::vector<std::string> words;
+  for (std::size_t i = 0; i < argv.size(); ++i) {
+    const std::string flag = argv[i].substr(0, argv[i].find('='));
+    if (flag != "--shard" && flag != "--store") {
+      words.push_back(argv[i]);
+    } else if (flag == argv[i]) {
+      ++i;
+    }
+  }
+  return words;
+}
+
+std::filesystem::path shard_record_path(const std::filesystem::path& store, Shard shard) {
+  return store / kShardsFolder / fmt::format("{}-of-{}.json", shard.index, shard.count);
+}
+
+Result<ShardRecord> read_shard_record(const std::filesystem::path& file) {
+  const Result<std::string> text = os::read_file(file);
+  Result<ShardRecord> record = text.ok() ? parse_shard_record(*text) : text.error();
+  if (!record.ok() || record->state == ShardState::kRunning) return record;
+  std::uint64_t lines = 0;
+  std::uint64_t checksum = 0;
+  ShardLogReader log(file);
+  for (auto line = log.next(); line; line = log.next(), ++lines) checksum = stable_hash(*line, checksum);
+  if (lines == record->lines && checksum == record->checksum) return record;
+  return Error{ErrorCode::kCorruption,
+               lines == record->lines
+                   ? "its log was changed"
+                   : fmt::format("its log has {} lines, but {} were written", lines, record->lines)};
+}
+
+std::optional<std::string_view> ShardLogReader::next() {
+  std::size_t end = buffer_.find('\n', used_);
+  while (end == std::string::npos && !ended_) {
+    buffer_.erase(0, std::exchange(used_, 0));
+    const std::size_t had = buffer_.size();
+    std::ifstream file;
+    // Opening a pipe would wait for ever.
+    if (std::error_code ignored; std::filesystem::is_regular_file(path_, ignored))
+      file.open(path_, std::ios::binary);
+    buffer_.resize(had + kShardLogChunkBytes);
+    file.seekg(static_cast<std::streamoff>(offset_)).read(buffer_.data() + had, kShardLogChunkBytes);
+    const auto got = static_cast<std::size_t>(file.gcount());
+    buffer_.resize(had + got);
+    offset_ += got;
+    ended_ = got < kShardLogChunkBytes;
+    end = buffer_.find('\n', had);
+  }
+  if (end == std::string::npos) return std::nullopt;
+  const std::size_t begin = std::exchange(used_, end + 1);
+  return std::string_view(buffer_).substr(begin, end - begin);
+}
+
+ShardWriter::ShardWriter(std::filesystem::path path, ShardRecord record, report::HistoryWriter log,
+                         std::uint64_t total)
+    : path_(std::move(path)),
+      record_(std::move(record)),
+      log_(std::move(log)),
+      progress_{record_.shard, 0, total, 0},
+      began_(os::monotonic_now()) {
+  print_progress();
+}
+
+Result<ShardWriter> ShardWriter::begin(const std::filesystem::path& store, ShardRecord record,
+                                       std::uint64_t total) {
+  const std::filesystem::path path = shard_record_path(store, record.shard);
+  std::error_code error;
+  std::filesystem::create_directories(path.parent_path(), error);
+  if (error) return os::path_error("make the directory", path.parent_path(), error.value());
+  // In this order, a kill never leaves a record beside the log of another attempt.
+  for (const std::filesystem::path& old : {path, shard_log_path(path)}) {
+    std::filesystem::remove(old, error);
+    if (error) return os::path_error("remove", old, error.value());
+  }
+  Result<report::HistoryWriter> log = report::HistoryWriter::open(shard_log_path(path));
+  if (!log.ok()) return log.error();
+  record.build = shard_build();
+  if (const Status written = os::replace_file(path, print_shard_record(record)); !written.ok())
+    return written.error();
+  return ShardWriter(path, std::move(record), *std::move(log), total);
+}
+
+void ShardWriter::log(const Value& line) {
+  const std::string text = print_json(line);
+  ++record_.lines;
+  record_.checksum = stable_hash(text, record_.checksum);
+  if (logged_.ok()) logged_ = log_.append(std::string_view(text + "\n"));
+}
+
+void ShardWriter::show(std::uint64_t done, std::uint64_t total, std::uint64_t failed) {
+  progress_ = {record_.shard, done, total, failed};
+  if (os::monotonic_now() - shown_ >= kShardProgressPeriod) print_progress();
+}
+
+void ShardWriter::print_progress() {
+  shown_ = os::monotonic_now();
+  // Not fmt::print, which throws in a worker's thread when the disk is full.
+  std::puts(print_shard_progress(progress_).c_str());
+  std::fflush(stdout);
+}
+
+int ShardWriter::finish(ShardState state, int exit_code, std::vector<std::string> errors) {
+  const bool cut_short = state == ShardState::kFinished && campaign::interrupted();
+  record_.state = cut_short ? ShardState::kInterrupted : state;
+  record_.exit_code = cut_short ? worst_exit(exit_code, kExitUnknown) : exit_code;
+  record_.errors = std::move(errors);
+  record_.length = os::monotonic_now() - began_;
+  Status written = logged_.ok() ? os::sync_file(shard_log_path(path_)) : logged_;
+  if (written.ok()) written = os::replace_file(path_, print_shard_record(record_));
+  print_progress();
+  if (!written.ok()) {
+    print_error(record_.command, written.error().message);
+    return worst_exit(exit_code, kExitInternal);
+  }
+  fmt::print("shard {}/{} {}\n", record_.shard.index, record_.shard.count,
+             record_.state == ShardState::kFinished
+                 ? "is done. For the verdict, run `ordeal merge` on the stores of all shards."
+                 : "did not finish. Run it again before you merge.");
+  return record_.exit_code;
+}
+
+}  // namespace ordeal::cli

@@ -1,0 +1,190 @@
+#include "controller/cli/sim_search.h"
+
+#include "common/byte_text.h"
+#include "common/quantity.h"
+#include "common/user_text.h"
+#include "controller/campaign/interrupt.h"
+#include "controller/cli/exit_code.h"
+#include "controller/cli/progress_line.h"
+#include "controller/cli/results.h"
+#include "controller/cli/sim_seed.h"
+#include "os/clocks.h"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <fstream>
+#include <optional>
+
+namespace ordeal::cli {
+namespace {
+
+constexpr double kProgressSeconds = 1.0;
+constexpr std::uint64_t kSeedsOfACampaign = 1'000'000;
+constexpr std::uint64_t kSeedResultsMax = 100;  ///< failing seeds that --json and --junit list
+
+/// Prints each seed that is not valid, and on a terminal a line of progress.
+campaign::HuntResult search_and_show(const SimCommandOptions& options, const Plan& given,
+                                     campaign::SeedRange seeds) {
+  campaign::HuntOptions hunt = search_options(options, given);
+  const auto begin = os::monotonic_now();
+  double next_show = 0;
+  const auto erase = [&] {
+    if (next_show > 0) fmt::print(stderr, "\r\033[K");
+  };
+  const auto show = [&](const sim::SimResult& result, const sim::HuntTally& tally) {
+    if (result.outcome != sim::Outcome::kGood) erase();
+    list_seed(result, tally);
+    const double elapsed = wall_seconds_since(begin);
+    if (!rewrites_lines(stderr) || elapsed < next_show) return;
+    next_show = elapsed + kProgressSeconds;
+    fmt::print(stderr, "\r\033[K{} seeds, {} failed, {:.0f} s", tally.seeds(), tally.bad(), elapsed);
+  };
+  if (!options.quiet) hunt.on_seed = show;
+  campaign::HuntResult result = campaign::run_hunt_over(hunt, seeds);
+  erase();
+  return result;
+}
+
+/// A hunt none of whose seeds could have shown anything proves nothing, nor does one that was cut short. A
+/// plan says itself what it expects.
+int exit_of_good(const SimCommandOptions& options, const campaign::HuntResult& hunt) {
+  // One seed is judged as it is without --seeds.
+  const bool given = !options.plan.plan_file.empty() || hunt.tally.seeds() == 1;
+  if (given && hunt.tally.vacuous() > 0)
+    fmt::print("{} of {} seeds are vacuous, such as {}\n", hunt.tally.vacuous(), hunt.tally.seeds(),
+               hunt.tally.first_vacuous());
+  const bool shown = given ? hunt.tally.vacuous() < hunt.tally.seeds() : hunt.tally.counted() > 0;
+  if (!shown && !given)
+    fmt::print(
+        "inconclusive: no seed reached 60 s, 500 successful operations and 3 faults. Use more seeds or a "
+        "longer --time-limit\n");
+  return shown && hunt.tally.unknown() == 0 && !campaign::interrupted() ? kExitValid : kExitUnknown;
+}
+
+int conclude(const SimCommandOptions& options, const Plan& given, const campaign::HuntResult& hunt,
+             SimEnding& ending) {
+  if (!hunt.first_bad) {
+    nothing_to_shrink(options);
+    return exit_of_good(options, hunt);
+  }
+  const std::uint64_t seed = *hunt.first_bad;
+  const Plan plan = plan_of_seed(options, given, seed);
+  // With --shrink, the shrunk run gives the explanation.
+  const int code =
+      worst_exit(kExitInvalid, store_seed(options, plan, seed, /*explain=*/!options.shrink, ending.report));
+  return worst_exit(code, follow_up_failure(options, plan, seed, ending));
+}
+
+/// Without its verdict.
+CommandResult result_of_hunt(campaign::SeedRange seeds, const campaign::HuntResult& hunt) {
+  const sim::HuntTally& tally = hunt.tally;
+  const auto count = [](std::uint64_t number) { return Value(static_cast<std::int64_t>(number)); };
+  return {.name = fmt::format("seeds {}..{}", seeds.first, seeds.last),
+          .verdict = "",
+          .summary = fmt::format("{} seeds ran: {} failed, {} unknown, {} vacuous", tally.seeds(),
+                                 tally.bad(), tally.unknown(), tally.vacuous()),
+          .text = tally.text(hunt.seconds),
+          .seed = hunt.first_bad,
+          .details = Value::Map{{"seeds", count(tally.seeds())},
+                                {"failed", count(tally.bad())},
+                                {"unknown", count(tally.unknown())},
+                                {"vacuous", count(tally.vacuous())}}};
+}
+
+}  // namespace
+
+Result<campaign::SeedRange> parse_seeds(const std::string& text) {
+  const std::size_t dots = text.find("..");
+  const auto number = [](std::string_view part, std::uint64_t& into) {
+    const Result<std::uint64_t> read = parse_whole_number(part);
+    if (read.ok()) into = *read;
+    return read.ok();
+  };
+  campaign::SeedRange seeds;
+  const std::string_view all = text;
+  const bool good = dots != std::string::npos && number(all.substr(0, dots), seeds.first) &&
+                    number(all.substr(dots + 2), seeds.last) && seeds.first <= seeds.last;
+  if (good) return seeds;
+  return Error{ErrorCode::kInvalidArgument,
+               fmt::format("--seeds is '{}'. Write FIRST..LAST, such as 1..1000", terminal_text(text))};
+}
+
+campaign::HuntOptions search_options(const SimCommandOptions& options, const Plan& given) {
+  campaign::HuntOptions hunt;
+  hunt.plan_of = [&](std::uint64_t seed) { return plan_of_seed(options, given, seed); };
+  hunt.jobs = options.jobs.value_or(0);
+  hunt.budget_seconds = options.budget_seconds.value_or(0);
+  hunt.processor_time = options.campaigns.has_value();
+  hunt.keep_going = options.keep_going;
+  hunt.for_real_nodes = options.for_real_nodes;
+  return hunt;
+}
+
+void list_seed(const sim::SimResult& result, const sim::HuntTally& tally) {
+  if (result.outcome == sim::Outcome::kGood) return;
+  const std::string why = fmt::format("{}: {}", result.kind, result.why);
+  std::puts(printable(fmt::format("seed {}: {}: {}", result.seed, to_text(result.outcome), why)).c_str());
+  std::fflush(stdout);
+  if (tally.bad() + tally.unknown() > kSeedResultsMax) return;
+  const int code = result.bad() ? kExitInvalid : kExitUnknown;
+  record_result({fmt::format("seed {}", result.seed), code, verdict_of_exit(code), why, "", result.seed});
+}
+
+int write_hashes(const SimCommandOptions& options, const std::vector<campaign::SeedTrace>& traces) {
+  if (!options.hashes) return kExitValid;
+  std::ofstream file(*options.hashes);
+  for (const campaign::SeedTrace& trace : traces) {
+    file << fmt::format("{} {:016x} {} {}\n", trace.seed, trace.hash, trace.events, to_text(trace.outcome));
+  }
+  file.close();
+  return file ? kExitValid
+              : sim_failed({ErrorCode::kInternal, fmt::format("cannot write {}", *options.hashes)});
+}
+
+int conclude_search(const SimCommandOptions& options, const Plan& given, campaign::SeedRange seeds,
+                    const campaign::HuntResult& hunt, bool cut_short) {
+  fmt::print("{}", hunt.tally.text(hunt.seconds));
+  const int written = write_hashes(options, hunt.traces);
+  CommandResult result = result_of_hunt(seeds, hunt);
+  SimEnding ending;
+  result.exit_code =
+      worst_exit(conclude(options, given, hunt, ending), cut_short ? kExitUnknown : kExitValid);
+  result.verdict = ending.verdict = verdict_of_exit(result.exit_code);
+  result.report = ending.report;
+  print_sim_ending(ending);
+  record_result(result);
+  return worst_exit(written, result.exit_code);
+}
+
+int run_search(const SimCommandOptions& options, const Plan& given, campaign::SeedRange seeds) {
+  campaign::end_at_next_chance();
+  fmt::print("seeds {}..{}\n", seeds.first, seeds.last);
+  std::fflush(stdout);
+  const campaign::HuntResult hunt = search_and_show(options, given, seeds);
+  if (hunt.refused) return sim_failed(*hunt.refused);
+  if (campaign::interrupted()) fmt::print("interrupted after {} seeds\n", hunt.tally.seeds());
+  return conclude_search(options, given, seeds, hunt, /*cut_short=*/false);
+}
+
+int run_campaigns(SimCommandOptions options, const Plan& given) {
+  options.quiet = true;
+  options.keep_going = false;
+  sim::RunsUntilFound found;
+  campaign::end_at_next_chance();
+  for (std::uint64_t i = 0; i < options.campaigns.value_or(0); ++i) {
+    const campaign::SeedRange seeds{1 + i * kSeedsOfACampaign, (i + 1) * kSeedsOfACampaign};
+    const campaign::HuntResult hunt = search_and_show(options, given, seeds);
+    if (hunt.refused) return sim_failed(*hunt.refused);
+    if (campaign::interrupted()) break;  // It says neither that many runs are needed nor that few are enough.
+    found.add(hunt.tally.seeds(), hunt.seconds,
+              hunt.first_bad ? std::optional<std::string>(hunt.first_kind) : std::nullopt);
+  }
+  if (campaign::interrupted()) fmt::print("interrupted: ");
+  fmt::print("{}\n", found.text());
+  const int code = found.found() > 0 ? kExitInvalid : campaign::interrupted() ? kExitUnknown : kExitValid;
+  record_result({"campaigns", code, verdict_of_exit(code), found.text()});
+  return code;
+}
+
+}  // namespace ordeal::cli

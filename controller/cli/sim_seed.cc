@@ -1,0 +1,205 @@
+#include "controller/cli/sim_seed.h"
+
+#include "common/user_text.h"
+#include "controller/campaign/campaign.h"
+#include "controller/campaign/interrupt.h"
+#include "controller/cli/exit_code.h"
+#include "controller/cli/progress_line.h"
+#include "controller/cli/results.h"
+#include "controller/cli/sim_flags.h"
+#include "controller/cli/verdict_text.h"
+#include "controller/env/fault_support.h"
+#include "controller/report/encode.h"
+#include "controller/sim/search/shrink.h"
+#include "controller/sim/search/swarm.h"
+#include "controller/store/store.h"
+#include "os/clocks.h"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <fstream>
+#include <optional>
+#include <sstream>
+
+namespace ordeal::cli {
+namespace {
+
+constexpr double kShrinkSeconds = 60;
+constexpr std::size_t kLineWidthMax = 79;  ///< of a line that is rewritten: it must not wrap
+
+std::string commented(const std::string& lines) {
+  std::string comment;
+  std::istringstream stream(lines);
+  for (std::string line; std::getline(stream, line);) comment += "# " + line + "\n";
+  return comment;
+}
+
+/// Says that some work goes on: in one line that is rewritten on a terminal, by a line now and then
+/// elsewhere.
+class WorkLine {
+ public:
+  WorkLine(std::FILE* out, std::string_view work)
+      : out_(out),
+        work_(work),
+        terminal_(rewrites_lines(out)),
+        period_(terminal_ ? 0.25 : 10),
+        next_(period_) {}
+  WorkLine(const WorkLine&) = delete;
+  WorkLine& operator=(const WorkLine&) = delete;
+  ~WorkLine() {
+    if (terminal_) fmt::print(out_, "\r\x1b[K");
+    std::fflush(out_);
+  }
+
+  void show(const std::string& text, double elapsed) {
+    if (elapsed < next_) return;
+    next_ = elapsed + period_;
+    std::string line = fmt::format("{}, {:.0f}s, {}", work_, elapsed, text);
+    if (terminal_) line = "\r\x1b[K" + line.substr(0, kLineWidthMax);
+    fmt::print(out_, "{}{}", line, terminal_ ? "" : "\n");
+    std::fflush(out_);
+  }
+
+ private:
+  std::FILE* out_;
+  std::string_view work_;
+  bool terminal_;
+  double period_;  ///< seconds between two lines
+  double next_;    ///< what is over before needs no line
+};
+
+class SimulationProgress final : public campaign::Observer {
+ public:
+  SimulationProgress(std::string_view work, Duration time_limit)
+      : line_(stderr, work), time_limit_(time_limit) {}
+
+  void progress(const RunProgress& progress) override {
+    line_.show(fmt::format("{:.0f}s of {:.0f}s virtual, {} operations", progress.elapsed.seconds(),
+                           time_limit_.seconds(), progress.invoked),
+               wall_seconds_since(begin_));
+  }
+
+ private:
+  WorkLine line_;
+  Duration time_limit_;
+  MonotonicTime begin_ = os::monotonic_now();
+};
+
+/// Writes the plan that remains, says what it is, and stores a run of it beside the original.
+int shrink_to_file(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed,
+                   SimEnding& ending) {
+  const auto begin = os::monotonic_now();
+  sim::ShrinkOptions how;
+  how.for_real_nodes = options.for_real_nodes;
+  how.possible = env::is_for_real_nodes;
+  if (how.for_real_nodes) {
+    how.seeds_per_try = 40;  // With few, chance lets through what seldom fails.
+    how.seeds_that_fail = how.seeds_per_try / 2;
+  }
+  how.stop = [&] { return campaign::interrupted() || wall_seconds_since(begin) > kShrinkSeconds; };
+  campaign::end_at_next_chance();
+  fmt::print("shrinking seed {}, for at most {:.0f}s\n", seed, kShrinkSeconds);
+  std::fflush(stdout);
+  std::optional<WorkLine> line(std::in_place, stderr, "shrinking");
+  how.progress = [&](const std::string& text) { line->show(text, wall_seconds_since(begin)); };
+  const auto shrunk = sim::shrink(plan, seed, how);
+  line.reset();
+  if (!shrunk.ok()) return sim_failed(shrunk.error());
+  const std::string text = sim::describe(*shrunk);
+  fmt::print("shrunk in {} runs and {:.1f}s: {}\n{}", shrunk->runs, wall_seconds_since(begin),
+             *options.shrink, text);
+  // The same words at the head of the file, for whoever finds it later.
+  const std::string content = commented(text) + print_plan(shrunk->plan);
+  std::ofstream file(*options.shrink);
+  file << content;
+  file.close();
+  if (!file) {
+    fmt::print(stderr, "ordeal sim: cannot write {}. The shrunk plan is:\n{}", *options.shrink, content);
+    return kExitInternal;
+  }
+  const std::string path = report::shell_word(*options.shrink);
+  ending.next = options.for_real_nodes
+                    ? fmt::format("to try it on real nodes, run: ordeal run --plan {} --test-count 10", path)
+                    : fmt::format("to replay the shrunk plan, run: ordeal sim --plan {}", path);
+  if (ending.report.empty() || campaign::interrupted()) return kExitInvalid;
+  return store_seed(options, shrunk->plan, shrunk->plan.seed.value_or(seed), /*explain=*/true,
+                    ending.shrunk_report);
+}
+
+}  // namespace
+
+void print_sim_ending(const SimEnding& ending) {
+  const auto line = [](std::string_view label, const std::string& text) {
+    if (!text.empty()) fmt::print("{}: {}\n", label, terminal_text(text, text.size()));
+  };
+  line("verdict", ending.verdict);
+  line("report", ending.report);
+  line("shrunk report", ending.shrunk_report);
+  line("next", ending.next);
+  std::fflush(stdout);
+}
+
+double wall_seconds_since(MonotonicTime begin) {
+  return (os::monotonic_now() - begin).seconds();
+}
+
+int sim_failed(const Error& error) {
+  print_error("sim", error.message);
+  return error.code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
+}
+
+Plan plan_of_seed(const SimCommandOptions& options, const Plan& given, std::uint64_t seed) {
+  if (!options.plan.plan_file.empty()) return given;
+  sim::SwarmOptions swarm;
+  swarm.protocol = given.protocol;
+  swarm.plants = given.plants;
+  swarm.workload = given.workload.name;
+  if (options.plan.time_limit) swarm.time_limit = given.time_limit;
+  Plan plan = sim::draw_plan(swarm, seed);
+  plan.stop_at_violation = given.stop_at_violation;
+  plan.lock.fencing = given.lock.fencing;
+  return plan;
+}
+
+Result<campaign::RunResult> simulate_seed(const SimCommandOptions& options, const Plan& plan,
+                                          std::uint64_t seed, const std::string& store) {
+  campaign::CampaignOptions run;
+  run.plan = plan;
+  run.seed = seed;
+  run.store = store;
+  run.argv = options.argv;
+  run.for_real_nodes = options.for_real_nodes;
+  SimulationProgress progress(store.empty() ? "simulating" : "simulating for the report", plan.time_limit);
+  return campaign::run_campaign(std::move(run), progress);
+}
+
+int store_seed(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed, bool explain,
+               std::string& report_path) {
+  if (options.no_store) return kExitValid;
+  const auto stored = simulate_seed(options, plan, seed, options.store.value_or("store"));
+  if (!stored.ok()) return sim_failed(stored.error());
+  if (explain) fmt::print("{}", headline_text(stored->verdict.headline));
+  report_path = (stored->directory / report::file_names::kReport).string();
+  return kExitValid;
+}
+
+int follow_up_failure(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed,
+                      SimEnding& ending) {
+  if (options.shrink && !campaign::interrupted()) return shrink_to_file(options, plan, seed, ending);
+  if (options.shrink)
+    fmt::print("interrupted: seed {} was not shrunk, and {} was not written\n", seed, *options.shrink);
+  // The plans that shrinking writes have this name.
+  if (plan.name == "shrunk") return kExitInvalid;
+  ending.next = fmt::format("to shrink the failure, run: {} --seed {} --shrink {}",
+                            sim_command_without_seeds(options.argv), seed,
+                            report::shell_word(options.shrink.value_or("small.yaml")));
+  return kExitInvalid;
+}
+
+void nothing_to_shrink(const SimCommandOptions& options) {
+  if (options.shrink)
+    fmt::print("nothing failed, so there is nothing to shrink. {} was not written\n", *options.shrink);
+}
+
+}  // namespace ordeal::cli
