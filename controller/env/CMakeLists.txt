@@ -8,6 +8,7 @@ ordeal_library(env
           faults/agent_injector.h faults/agents.h faults/cluster_state.h faults/link_probe.h faults/runtime.h
           k8s/access.h k8s/api.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/leftovers.h k8s/log_stream.h
           k8s/manifests.h k8s/place.h k8s/pod_cluster.h k8s/pods.h k8s/rights.h k8s/settings.h k8s/started.h k8s/target.h
+          k8s/attach_label.h k8s/briefing.h k8s/fault_events.h k8s/network_policy.h k8s/run_traffic.h
           k8s/exec_plugin.h k8s/proxy.h
           k8s/folder_lines.h k8s/obstacles.h k8s/pod_settings.h k8s/secret_sources.h k8s/store_transfer.h
           local/local.h
@@ -23,6 +24,7 @@ ordeal_library(env
           faults/agents_runtime.cc faults/cluster_state.cc faults/link_probe.cc faults/runtime.cc
           k8s/access.cc k8s/api.cc k8s/attached.cc k8s/bundle.cc k8s/image.cc k8s/job.cc k8s/leftovers.cc k8s/log_stream.cc
           k8s/manifests.cc k8s/place.cc k8s/pod_cluster.cc k8s/pods.cc k8s/rights.cc k8s/started.cc k8s/target.cc
+          k8s/attach_label.cc k8s/briefing.cc k8s/fault_events.cc k8s/network_policy.cc k8s/run_traffic.cc
           k8s/exec_plugin.cc k8s/proxy.cc
           k8s/folder_lines.cc k8s/obstacles.cc k8s/pod_settings.cc k8s/secret_sources.cc k8s/store_transfer.cc
           local/local.cc

@@ -23,7 +23,7 @@ namespace ordeal::env::k8s {
 namespace {
 
 bool was_briefed_outside() {
-  return std::getenv("ORDEAL_JOB") != nullptr;  // NOLINT(concurrency-mt-unsafe): nobody sets it
+  return std::getenv(kJobVariable) != nullptr;  // NOLINT(concurrency-mt-unsafe): nobody sets it
 }
 
 /// Our address on the way to `ipv4`. Connecting a datagram socket sends nothing. Empty: not known.

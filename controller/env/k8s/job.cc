@@ -3,6 +3,7 @@
 #include "common/byte_text.h"
 #include "controller/env/container/caretaker.h"
 #include "controller/env/container/run_owner.h"
+#include "controller/env/k8s/briefing.h"
 #include "controller/env/k8s/image.h"
 #include "controller/env/k8s/log_stream.h"
 #include "controller/env/k8s/manifests.h"
@@ -41,6 +42,7 @@ Status create_job(Api& api, const Owner& owner, const JobOptions& options) {
   if (const auto lacking = missing_rights(api, {events});
       !options.attaches && lacking.ok() && lacking->empty())
     rights.push_back(events);
+  if (Status added = add_safety_rights(api, options.attaches, rights); !added.ok()) return added;
   rights.push_back({"configmaps", {"get"}});  // the interrupt, and any number of requests for the store
   for (const auto& [kind, body] :
        {std::pair("serviceaccounts", empty_manifest(owner)),

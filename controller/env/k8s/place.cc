@@ -3,9 +3,12 @@
 #include "controller/env/addresses.h"
 #include "controller/env/container/caretaker.h"
 #include "controller/env/container/run_owner.h"
+#include "controller/env/k8s/attach_label.h"
 #include "controller/env/k8s/attached.h"
+#include "controller/env/k8s/briefing.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/obstacles.h"
+#include "controller/env/k8s/pod_cluster.h"
 #include "controller/env/k8s/pod_settings.h"
 #include "controller/env/k8s/pods.h"
 #include "controller/env/k8s/started.h"
@@ -50,7 +53,9 @@ Result<FaultSupport> examine_namespace(const Settings& settings, const Result<Ac
   Api api(*access);
   const bool borrows = !settings.stateful_set.empty();
   Status fit = borrows ? check_name("--statefulset", settings.stateful_set) : check_image_given(settings);
-  if (fit.ok()) fit = check_rights(api, rights_to_start(settings), "ordeal-run");
+  if (fit.ok())
+    fit = check_rights(api, rights_to_start(settings), "ordeal-run",
+                       rights_for_safety(access->name_space, false));
   if (fit.ok() && !borrows) fit = try_stateful_set(api, settings, 1);
   // A run waits for a full quota, which may still count the pods of the run before.
   if (!fit.ok() && fit.error().code != ErrorCode::kResourceExhausted) return fit.error();
@@ -68,10 +73,14 @@ Result<Target> examine_target(const Settings& settings, const Result<Access>& ac
                               const std::string& what) {
   if (!access.ok()) return access.error();
   Api api(*access);
-  if (Status allowed = check_rights(api, rights_to_attach(), "ordeal-attach"); !allowed.ok())
+  // The namespace first, so that nobody is told to ask for permissions where attaching is forbidden.
+  if (const auto label = check_attach_label(api, {}); !label.ok()) return label.error();
+  const Rights optional = rights_for_safety(access->name_space, true);
+  if (Status allowed = check_rights(api, rights_to_attach(), "ordeal-attach", optional); !allowed.ok())
     return allowed.error();
   auto target = find_target(api, what);
   if (!target.ok()) return target;
+  if (const auto label = check_attach_label(api, target->pods); !label.ok()) return label.error();
   if (Status given = check_image_given(settings); !given.ok()) return given.error();
   const std::string run = docker::draw_run_name();
   const std::string patch = ephemeral_patch({run, run, settings.image, {"ordeal-agent"}, target->container});
@@ -138,7 +147,12 @@ void configure_place(Place& place, const Settings& settings, const std::string& 
   // Read once: a `kubectl config use-context` during a series of runs must not send the next to another
   // cluster. Each start comes after an examination, which has refused an error.
   const Result<Access> access = find_access(settings);
+  if (access.ok()) place.location = location_of(*access);
+  place.injector = PodCluster::injector;
   if (attach.empty()) {
+    place.warnings = [settings, access] {
+      return access.ok() ? warnings_before_run(settings, *access, nullptr, "") : std::vector<std::string>();
+    };
     place.ask_faults = [settings, access](const std::string&) { return examine_namespace(settings, access); };
     place.start = [settings, access](ClusterOptions options) {
       return start_stateful_set(settings, *access, std::move(options));
@@ -156,6 +170,9 @@ void configure_place(Place& place, const Settings& settings, const std::string& 
                                   target->container, target->addresses[i], access->name_space,
                                   access->server));
     return names;
+  };
+  place.warnings = [settings, access, target, attach] {
+    return warnings_before_run(settings, *access, target.get(), attach);
   };
   place.ask_faults = [target](const std::string&) { return support_of(*target); };
   place.check_plan = [target](const Plan& plan) { return check_pauses(*target, plan); };

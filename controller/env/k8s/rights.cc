@@ -55,7 +55,7 @@ Result<std::vector<std::string>> missing_rights(Api& api, const Rights& rights) 
   return missing;
 }
 
-Status check_rights(Api& api, const Rights& rights, const std::string& role) {
+Status check_rights(Api& api, const Rights& rights, const std::string& role, const Rights& optional) {
   const auto missing = missing_rights(api, rights);
   if (!missing.ok()) return missing.error();
   if (missing->empty()) return {};
@@ -63,6 +63,7 @@ Status check_rights(Api& api, const Rights& rights, const std::string& role) {
   const std::string user = review.ok() ? text_at(read_json(*review), "/status/userInfo/username") : "USER";
   std::string rules;
   for (const Right& right : rights) rules += "\n- " + rule_of(right);
+  for (const Right& right : optional) rules += "\n- " + rule_of(right) + " # optional";
   return Error{ErrorCode::kPermissionDenied,
                fmt::format(R"({0} may not {1} in namespace {2}. Ask an administrator to apply this:
 ---

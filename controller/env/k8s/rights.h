@@ -22,8 +22,10 @@ using Rights = std::vector<Right>;
 
 /// "patch pods/ephemeralcontainers" for each that we lack.
 [[nodiscard]] Result<std::vector<std::string>> missing_rights(Api& api, const Rights& rights);
-/// kPermissionDenied: says what is missing, and gives a Role and a RoleBinding of this name to apply.
-[[nodiscard]] Status check_rights(Api& api, const Rights& rights, const std::string& role);
+/// kPermissionDenied: says what is missing, and gives a Role and a RoleBinding of this name to apply. That
+/// Role has the `optional` ones too.
+[[nodiscard]] Status check_rights(Api& api, const Rights& rights, const std::string& role,
+                                  const Rights& optional = {});
 /// A rule of a Role, in JSON.
 [[nodiscard]] std::string rule_of(const Right& right);
 

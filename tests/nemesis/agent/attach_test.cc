@@ -108,6 +108,13 @@ TEST_F(Attached, QuitHealsAnswersAndEnds) {
   EXPECT_EQ(cluster->agent(1).wait(kPatience).exit_code, 0);
 }
 
+TEST_F(Attached, AnAgentThatNobodyReachesEnds) {
+  const auto agent = replace_agent(1, {"--node", "n1", "--peer", "n1", "--first-request-max", "1"});
+  const auto ended = agent->wait(kPatience);
+  EXPECT_EQ(ended.exit_code, 0);
+  EXPECT_THAT(ended.err, HasSubstr("did not reach this agent"));
+}
+
 TEST_F(Attached, OnlyOpenMetricsNeedNoTokenAndASecondHeaderMayCarryIt) {
   const std::string ready = "/run/agent-test/ready";
   const auto agent =

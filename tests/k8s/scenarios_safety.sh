@@ -1,0 +1,170 @@
+# Scenarios of ./campaigns: the label that forbids attaching, the confirmation, Events and NetworkPolicies.
+# shellcheck shell=bash disable=SC2154
+
+# Every object with its version. Events show the pods and Jobs that have come and gone.
+namespace_state() {
+  k get pods,statefulsets,services,secrets,configmaps,pvc,jobs,roles,rolebindings,serviceaccounts \
+    -o jsonpath='{range .items[*]}{.kind}/{.metadata.name}@{.metadata.resourceVersion}{"\n"}{end}'
+  k get events -o jsonpath='{range .items[*]}{.involvedObject.name} {.source.component}{"\n"}{end}' | grep -c ordeal || true
+}
+# leaves_untouched COMMAND...
+leaves_untouched() {
+  namespace_state > before
+  "$@"
+  namespace_state | diff before -
+}
+says_not() { ! grep -qE -- "$1" said || { echo "it says: $1" && false; }; }
+
+# at_terminal TYPED CODE FLAG...: a run at a pseudo-terminal.
+at_terminal() {
+  local code=0
+  SHELL=/bin/bash script --quiet --return /dev/null \
+    --command "$(printf '%q ' "$ordeal" run --namespace "$namespace" --image "$image" --seed 1 "${@:3}")" <<< "$1" > said || code=$?
+  ((code == $2)) || { echo "exit code $code, not $2" && false; }
+}
+
+# has_fault_events POD REASON...
+has_fault_events() {
+  local found
+  found=$(k get events --field-selector "source=ordeal,involvedObject.name=$1" -o jsonpath='{.items[*].reason}')
+  [[ $found == "${*:2}" ]] || { echo "the Events of $1 are: $found" && false; }
+}
+
+safeguards() {
+  local object
+  start_etcd
+  plan 3s 'at: 1s, for: 1s, fault: pause, target: n2'
+  for object in "namespace/$namespace" statefulset/etcd pod/etcd-2; do
+    k label "$object" ordeal.attach=forbidden
+    leaves_untouched run 254 "${etcd[@]}" --plan plan.yaml --yes
+    says "attaching is forbidden: $object "
+    k label "$object" ordeal.attach-
+  done
+  k label "namespace/$namespace" ordeal.attach=forbidden
+  leaves_untouched run 254 "${etcd[@]}" --dry-run
+  says 'attaching is forbidden'
+  leaves_untouched run 254 "${etcd[@]}" --controller job --client-image k8s-lab.local/python:1
+  says 'attaching is forbidden'
+  k label "namespace/$namespace" ordeal.attach-
+
+  leaves_untouched at_terminal n 254 "${etcd[@]}" --plan plan.yaml
+  says "^context: $(kubectl config current-context)"
+  says '^cluster: .*https://'
+  says "^namespace: $namespace"
+  says '^planned faults: pause as scheduled'
+  says 'not confirmed'
+  at_terminal y 0 "${etcd[@]}" --plan plan.yaml
+  says 'Go on\?'
+  has_fault_events etcd-1 FaultInjected FaultHealed
+  has_fault_events etcd-0
+  k describe pod etcd-1 | grep 'injected pause n2'
+}
+
+# A series asks once, a Job never, and the label stops a series between two runs.
+confirmed_series() {
+  start_etcd
+  plan 3s "at: 1s, for: 1s, $cut, target: n1"
+  at_terminal y 0 "${etcd[@]}" --plan plan.yaml --test-count 2 --controller job --client-image k8s-lab.local/python:1
+  [[ $(grep -c 'Go on?' said) == 1 && $(grep -c '^namespace: ' said) == 1 ]]
+  has_fault_events etcd-2 FaultInjected FaultHealed FaultInjected FaultHealed
+  at_terminal n 0 "${etcd[@]}" --plan plan.yaml --yes
+  says_not 'Go on\?'
+  plan 10s "at: 1s, for: 1s, $cut, target: n1"
+  begin "${etcd[@]}" --plan plan.yaml --test-count 2 --controller job --client-image k8s-lab.local/python:1
+  awaits 'injected: partition'
+  k label "namespace/$namespace" ordeal.attach=forbidden
+  ends 254
+  says "attaching is forbidden: namespace/$namespace"
+  [[ $(grep -c 'injected: partition' said) == 1 ]]
+}
+
+# A Role from before the label and the Events still works, and says what it cannot do.
+narrow_role() {
+  start_etcd
+  k create serviceaccount guest
+  k apply -f - << 'YAML'
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: guest}
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], verbs: [get]}
+  - {apiGroups: [""], resources: [pods], verbs: [get, list, watch]}
+  - {apiGroups: [""], resources: [pods/log], verbs: [get]}
+  - {apiGroups: [""], resources: [events], verbs: [list]}
+  - {apiGroups: [""], resources: [pods/ephemeralcontainers], verbs: [patch]}
+  - {apiGroups: [""], resources: [secrets], verbs: [create, delete]}
+YAML
+  k create rolebinding guest --role=guest --serviceaccount="$namespace:guest"
+  cp "$KUBECONFIG" guest.conf
+  kubectl --kubeconfig guest.conf config set-credentials guest --token="$(k create token guest)"
+  kubectl --kubeconfig guest.conf config set-context --current --user=guest
+  local guest=("${etcd[@]}" --kubeconfig guest.conf)
+  each_fault
+  run 0 "${guest[@]}" --plan plan.yaml
+  says "warning: you may not read namespace/$namespace"
+  says 'NetworkPolicies were not checked'
+  [[ $(grep -c 'permission to create events' said) == 1 ]]
+
+  # Two ways to make the namespace's label binding.
+  k label "namespace/$namespace" ordeal.attach=forbidden
+  kubectl apply -f "$tests/../../k8s/forbid-attach.yaml"
+  eventually run 254 "${guest[@]}" --dry-run
+  leaves_untouched run 254 "${guest[@]}"
+  says 'attaching is forbidden by the label'
+  k debug etcd-0 --image=k8s-lab.local/python:1 --profile=general -- python3 -V
+  kubectl delete -f "$tests/../../k8s/forbid-attach.yaml"
+  k create role namespace --verb=get --resource=namespaces --resource-name="$namespace"
+  k create rolebinding namespace --role=namespace --serviceaccount="$namespace:guest"
+  run 254 "${guest[@]}"
+  says "attaching is forbidden: namespace/$namespace"
+}
+
+apply_proposed_policies() { sed -n '/^---$/,/^\.\.\.$/p' said | kubectl apply -f -; }
+# agent_port_rule -I|-D: the lab does not enforce policies, so its machines' firewalls stand in for one.
+agent_port_rule() {
+  local n
+  for ((n = 1; n <= nodes; n++)); do inside "node$n" iptables "$1" FORWARD -p tcp --dport 61700 -j DROP; done
+}
+
+network_policies() {
+  local job=(--controller job --client-image k8s-lab.local/python:1)
+  start_etcd
+  k apply -f - <<< '{"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": {"name": "deny-all"},
+    "spec": {"podSelector": {}, "policyTypes": ["Ingress", "Egress"]}}'
+  run 0 "${etcd[@]}" --dry-run "${job[@]}"
+  says 'NetworkPolicies in namespace .* \(deny-all\) block'
+  says 'controller to agents \(TCP 61700\)'
+  says 'agent to agent \(UDP 61701\)'
+  says 'clients to nodes'
+  apply_proposed_policies
+  run 0 "${etcd[@]}" --dry-run "${job[@]}"
+  says_not NetworkPolicies
+  run 0 --env k8s --dry-run
+  says 'nodes to DNS'
+  apply_proposed_policies
+  run 0 --env k8s --dry-run
+  says_not NetworkPolicies
+
+  plan 3s "at: 1s, for: 1s, $cut, target: n1"
+  agent_port_rule -I
+  begin "${etcd[@]}" --plan plan.yaml --controller here
+  ends 255 || { agent_port_rule -D && false; }
+  agent_port_rule -D
+  says "\"cidr\":\"$machine_net.254/32\""
+  says 'did not become healthy'
+  no_agent_runs
+  apply_proposed_policies
+  run 0 "${etcd[@]}" --plan plan.yaml --controller here
+  says_not NetworkPolicies
+}
+
+started_events() {
+  each_fault
+  at_terminal n 0 --env k8s --plan plan.yaml
+  says "^namespace: $namespace"
+  says_not 'Go on\?'
+  local pod
+  pod=$(k get events --field-selector source=ordeal -o jsonpath='{.items[0].involvedObject.name}')
+  has_fault_events "$pod" FaultInjected FaultHealed
+  has_fault_events "${pod%0}2" FaultInjected FaultHealed FaultInjected FaultHealed
+}
