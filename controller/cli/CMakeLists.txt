@@ -1,6 +1,6 @@
 # The commands as a library, so that tests reach them; the program is main.cc.
 ordeal_library(cli
-  HEADERS check_command.h check_outputs.h claims_command.h command_line.h convert_command.h doctor_command.h exit_code.h experiment_command.h
+  HEADERS check_command.h check_outputs.h claims_command.h command_line.h confirmation.h convert_command.h doctor_command.h exit_code.h experiment_command.h
           experiment_files.h experiment_run.h init_command.h kubernetes.h learn_command.h learn_grade.h learn_student.h list_command.h numbers.h
           job_store.h output_file.h pod_options.h plan_options.h progress_line.h results.h
           run_command.h run_printer.h run_table.h shipped_files.h sim_command.h
@@ -8,7 +8,7 @@ ordeal_library(cli
           maelstrom_command.h maelstrom_flags.h metrics_export.h
           experiment_shards.h merge_command.h run_shards.h seed_line.h shard_record.h
           shard_set.h shards.h sim_search.h sim_seed.h sim_shards.h
-  SOURCES check_command.cc check_outputs.cc claims_command.cc command_line.cc
+  SOURCES check_command.cc check_outputs.cc claims_command.cc command_line.cc confirmation.cc
           convert_command.cc doctor_command.cc exit_code.cc
           experiment_command.cc experiment_files.cc experiment_run.cc kubernetes.cc learn_command.cc learn_grade.cc
           learn_student.cc list_command.cc numbers.cc output_file.cc plan_options.cc progress_line.cc results.cc

@@ -2,6 +2,7 @@
 
 #include "checkers/formats/json_text.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/cli/confirmation.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/experiment_shards.h"
 #include "controller/cli/progress_line.h"
@@ -74,10 +75,15 @@ class RunsLine {
 Result<env::Place> real_place(const ExperimentOptions& options) {
   const bool named = !options.environment.empty() && options.environment != experiments::kSimulator;
   env::Place place = named ? *env::find_place(options.environment) : env::places().front();
-  if (place.configure != nullptr) place.configure(place, options.kubernetes, "");
+  env::k8s::Settings here = options.kubernetes;
+  here.controller = "here";  // An experiment that goes on has no Job.
+  if (place.configure != nullptr) place.configure(place, here, "");
   if (!place.remote && options.kubernetes != env::k8s::Settings())
     return invalid_argument("--image, --namespace and the other flags for Kubernetes need --env k8s");
-  if (!place.remote || options.dry_run || options.judge) return place;
+  if (!place.remote || options.judge) return place;
+  print_location(place);
+  if (options.dry_run) return place;
+  print_warnings(place);
   const Result<bool> unreachable = env::k8s::needs_job(options.kubernetes, "");
   if (!unreachable.ok()) return unreachable.error();
   if (!*unreachable) return place;

@@ -2,6 +2,7 @@
 
 #include "controller/campaign/campaign.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/cli/confirmation.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
@@ -19,6 +20,8 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
+#include <unistd.h>
 
 #include <random>
 
@@ -60,6 +63,7 @@ Result<Where> find_where(RunCommandOptions& options) {
   env::Place place = *attachment->place;
   if (place.configure != nullptr) place.configure(place, options.kubernetes, attachment->what);
   if (Status fit = check_kubernetes_options(options, place.remote); !fit.ok()) return fit.error();
+  pin_location(place, options.kubernetes);
   if (options.attach.empty()) return Where{place, "", {}};
   const auto nodes = place.nodes_of(attachment->what);
   if (!nodes.ok()) return nodes.error();
@@ -87,7 +91,9 @@ Status check_place(const MadePlan& made, const RunCommandOptions& run,
   const PlanOptions& options = run.plan;
   const Result<env::FaultSupport> support = campaign::ask_faults(loaded);
   if (!support.ok()) return support.error();
+  print_location(where);
   if (run.dry_run || !nodes.empty()) print_place(*support, nodes);
+  if (!nodes.empty()) fmt::print("planned faults: {}\n", planned_faults_text(made.plan));
   Plan fitted = made.plan;
   support->leave_out_impossible(fitted);
   if (const std::string text = env::left_out_text(fitted); run.dry_run && !text.empty())
@@ -203,6 +209,9 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       ->type_name("TARGET")
       ->check(not_empty());
   command.add_flag(
+      "-y,--yes", options.yes,
+      "Attach without asking for confirmation. Ordeal asks only if standard input is a terminal.");
+  command.add_flag(
       "--dry-run", options.dry_run,
       "Check the plan and list the faults that the environment supports, without starting a run.");
   command.add_option("--store", options.store, "Save runs in this folder. Default: store.")
@@ -249,6 +258,12 @@ int run_command(const RunCommandOptions& given) {
   made->plan = run.plan;
   if (Status status = check_place(*made, options, run, where->nodes); !status.ok())
     return refuse_run(status.error());
+  print_warnings(where->place);
+  if (!options.attach.empty() && !options.dry_run && !options.yes) {
+    const AttachQuestion question{options.attach, where->attach, where->nodes, options.test_count};
+    if (Status agreed = confirm_attach(where->place, made->plan, question, STDIN_FILENO); !agreed.ok())
+      return refuse_run(agreed.error());
+  }
   if (where->place.remote) {
     const Result<std::optional<int>> code =
         hand_to_job(options, made->plan, where->attach, run.system->secrets(), *sources);

@@ -18,6 +18,7 @@ struct RunCommandOptions {
   std::string environment = "local";
   std::string attach;    ///< a cluster that runs already; empty: one is started
   bool dry_run = false;  ///< say what would be done, and start nothing
+  bool yes = false;      ///< attach without asking
   env::k8s::Settings kubernetes;
   std::string store = "store";
   std::uint32_t test_count = 1;
