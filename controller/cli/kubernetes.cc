@@ -14,6 +14,7 @@
 #include "controller/plan/system_kind.h"
 #include "controller/store/store.h"
 #include "controller/systems/external/system_folder.h"
+#include "controller/systems/external/system_plan.h"
 #include "os/files.h"
 #include "os/process.h"
 
@@ -250,7 +251,7 @@ Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const P
   if (!options.metrics.address.empty())
     fmt::print("note: --metrics is ignored, because the Job exports its metrics on port 8080 of its pod\n");
   std::fflush(stdout);
-  if (system_kind(plan).has_client_programs && settings.client_image.empty())
+  if (settings.client_image.empty() && env::needs_client_image(plan))
     return invalid_argument(
         "--client-image is missing. Name an image in which the Job can run the system's client program, such "
         "as python:3-slim");

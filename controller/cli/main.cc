@@ -20,6 +20,7 @@
 #include "controller/env/k8s/manifests.h"
 #include "controller/serve/serve.h"
 #include "controller/systems/holder_process.h"
+#include "controller/systems/http/http_command.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -52,6 +53,13 @@ int holder_command() {
   if (status.ok()) return kExitValid;
   print_error("holder", status.error().message);
   return status.error().code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
+}
+
+int http_system_command(const std::vector<std::string>& words) {
+  const Status status = http_system::run_program(words);
+  if (status.ok()) return kExitValid;
+  print_error(http_system::kCommand, status.error().message);
+  return kExitArguments;
 }
 
 /// Adds every command; the chosen one leaves what is to be done in `chosen`.
@@ -199,6 +207,8 @@ struct Commands {
 int run_program(int argc, char** argv) {
   // Only a run starts these, so the help does not list them.
   if (argc == 2 && std::string(argv[1]) == env::kHolderCommand) return holder_command();
+  if (argc >= 2 && std::string(argv[1]) == http_system::kCommand)
+    return http_system_command(std::vector<std::string>(argv + 2, argv + argc));
   if (argc == 2 && std::string(argv[1]) == env::k8s::kJobStoreCommand) return job_store_command();
   CLI::App app(
       "Test a distributed system by injecting faults and checking its history for consistency violations.",

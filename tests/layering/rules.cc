@@ -123,6 +123,7 @@ const std::vector<Folder> kFolders = {
       "controller/env/pipes"},
      {"fmt", "Boost.JSON"},
      false},
+    {"controller/systems/http", {"common", "os", "checkers"}, {"fmt", "curl"}, false},
     {"controller/store", {"common", "os", "checkers", "controller/run"}, {"fmt"}, false},
     {"controller/report/headline",
      {"common", "checkers", "nemesis/faults/traits.h", "controller/report/encode.h",
