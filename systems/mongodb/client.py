@@ -1,4 +1,5 @@
 """MongoDB for Ordeal. Each client asks its own node for the primary, so some stay with a deposed one."""
+import contextlib
 import json
 import sys
 from typing import Any, Optional
@@ -12,6 +13,7 @@ w, reads, journal = sys.argv[1:4]
 write_concern = WriteConcern(w=1 if w == "1" else w, j=journal == "true")
 connections: dict = {}
 primary: Optional[str] = None
+node_by_name: dict = {}
 
 
 class Refused(Exception):
@@ -31,6 +33,19 @@ def connect(op: dict, node: str) -> Any:
     return connections[address]
 
 
+def node_called(op: dict, host: str) -> Optional[str]:
+    """On Kubernetes, members go by DNS names that only pods resolve. Each member knows its own."""
+    for node, address in op["nodes"].items():
+        if host in (node, address):
+            return node
+    if host and host not in node_by_name:
+        for node in op["nodes"]:
+            if node not in node_by_name.values():
+                with contextlib.suppress(errors.PyMongoError, KeyError):
+                    node_by_name[connect(op, node).admin.command("hello")["me"].split(":")[0]] = node
+    return node_by_name.get(host)
+
+
 def find_primary(op: dict) -> str:
     global primary
     if primary is None:
@@ -38,7 +53,7 @@ def find_primary(op: dict) -> str:
             said = connect(op, op["node"]).admin.command("hello").get("primary", "").split(":")[0]
         except errors.PyMongoError as error:
             raise Refused("own node unreachable") from error
-        primary = next((name for name, address in op["nodes"].items() if said in (name, address)), None)
+        primary = node_called(op, said)
     if primary is None:
         raise Refused("no primary")
     return primary

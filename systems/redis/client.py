@@ -1,13 +1,16 @@
 """The client of Redis behind Sentinel: asks the Sentinel of its node who the master is, and talks to that one."""
+import contextlib
 import json
 import socket
 import sys
+from typing import Optional
 
 CAS = """local found = redis.call('get', KEYS[1])
 if found == ARGV[1] then redis.call('set', KEYS[1], ARGV[2]) return 1 end return 0"""
 # Said before anything was done.
 REFUSALS = ("READONLY", "NOREPLICAS", "LOADING", "MASTERDOWN", "MISCONF", "OOM")
 connections = {}
+node_by_name: dict = {}
 
 
 class Refused(Exception):
@@ -57,6 +60,19 @@ def call(op, host, port, *words):
     return answer
 
 
+def node_called(op: dict, host: str) -> Optional[str]:
+    """On Kubernetes, Sentinel names the master by a DNS name that only pods resolve. Each node knows its own."""
+    for node, address in op["nodes"].items():
+        if address == host:
+            return node
+    if host not in node_by_name:
+        for node, address in op["nodes"].items():
+            if node not in node_by_name.values():
+                with contextlib.suppress(OSError, Refused, RuntimeError):
+                    node_by_name[call(op, address, 6379, "config", "get", "replica-announce-ip")[1]] = node
+    return node_by_name.get(host)
+
+
 def run(op):
     f, key, value = op["f"], op.get("key"), op.get("value")
     own = op["nodes"][op["node"]]
@@ -68,10 +84,10 @@ def run(op):
         master = call(op, own, 26379, "sentinel", "get-master-addr-by-name", "ordeal")
     except Exception as error:  # nothing was asked of Redis itself yet
         raise Refused(f"no master known: {error}") from error
-    op["asked"] = next((name for name, host in op["nodes"].items() if host == master[0]), None)
+    op["asked"] = node_called(op, master[0])
 
     def ask(*words):
-        return call(op, master[0], int(master[1]), *words)
+        return call(op, op["nodes"].get(op["asked"], master[0]), int(master[1]), *words)
 
     if f == "read" and op.get("workload") != "set":
         found = ask("get", key)

@@ -7,7 +7,7 @@ needs: {redis-server: apt-get install redis-server, redis-sentinel: apt-get inst
 node:
   files:
     "{{data}}/redis.conf": |
-      bind {{ip}} 127.0.0.1
+      bind {{ip}}
       port 6379
       dir {{data}}
       protected-mode no
@@ -16,10 +16,13 @@ node:
       replica-announce-ip {{host}}
       repl-timeout 5
     "{{data}}/sentinel.conf": |
-      bind {{ip}} 127.0.0.1
+      bind {{ip}}
       port 26379
       dir {{data}}
       protected-mode no
+      # On Kubernetes, hosts are DNS names, which stay the same when a pod is replaced.
+      sentinel resolve-hostnames yes
+      sentinel announce-hostnames yes
       sentinel announce-ip {{host}}
       sentinel monitor ordeal {{first}} 6379 2
       sentinel down-after-milliseconds ordeal {{down_after}}

@@ -78,5 +78,43 @@ class Postgresql(unittest.TestCase):
             self.assertEqual(self.ask("write", 5, TransactionRollbackError(code)), expected, code)
 
 
+class MembersWithDnsNames(unittest.TestCase):
+    """On Kubernetes, a database names its members as pods do, while clients get addresses."""
+    NAMES = {"10.0.0.1": "db-0.db", "10.0.0.2": "db-1.db"}
+
+    def asked(self, system: str, *arguments: str) -> tuple[str, str]:
+        request = {"id": 1, "f": "write", "key": "r1", "value": 5, "node": "n1", "workload": "register",
+                   "nodes": {"n1": "10.0.0.1", "n2": "10.0.0.2"}, "timeout_ms": 1000}
+        printed = io.StringIO()
+        with mock.patch.object(sys, "stdin", io.StringIO(json.dumps(request))), \
+                mock.patch.object(sys, "argv", ["client.py", *arguments]), contextlib.redirect_stdout(printed):
+            runpy.run_path(str(SYSTEMS / system / "client.py"))
+        answer = json.loads(printed.getvalue())
+        return answer["type"], answer.get("node")
+
+    def test_redis_reaches_the_master_by_its_address(self) -> None:
+        def connect(address: tuple[str, int], _seconds: float) -> mock.Mock:
+            name = self.NAMES[address[0]].encode()
+            replies = b"*2\r\n+replica-announce-ip\r\n+%s\r\n+OK\r\n" % name
+            if address[1] == 26379:
+                replies = b"*2\r\n+db-1.db\r\n+6379\r\n"
+            return mock.Mock(makefile=lambda _mode: io.BytesIO(replies))
+
+        with mock.patch("socket.create_connection", connect):
+            self.assertEqual(self.asked("redis"), ("ok", "n2"))
+
+    def test_mongodb_reaches_the_primary_by_its_address(self) -> None:
+        def connect(address: str, **_options: bool) -> mock.MagicMock:
+            client = mock.MagicMock()
+            client.admin.command.return_value = {"me": self.NAMES[address] + ":27017", "primary": "db-1.db:27017"}
+            return client
+
+        driver = mock.MagicMock(MongoClient=connect)
+        driver.errors.PyMongoError = TransactionRollbackError
+        modules = {name: driver for name in ("pymongo", "pymongo.read_concern", "pymongo.write_concern")}
+        with mock.patch.dict(sys.modules, modules):
+            self.assertEqual(self.asked("mongodb", "majority", "linearizable", "true"), ("ok", "n2"))
+
+
 if __name__ == "__main__":
     unittest.main()
