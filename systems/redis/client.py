@@ -61,7 +61,7 @@ def call(op, host, port, *words):
 
 
 def node_called(op: dict, host: str) -> Optional[str]:
-    """On Kubernetes, Sentinel names the master by a DNS name that only pods resolve. Each node knows its own."""
+    """On Kubernetes, the master goes by a DNS name that only pods resolve. Each node knows its own."""
     for node, address in op["nodes"].items():
         if address == host:
             return node

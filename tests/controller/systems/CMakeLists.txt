@@ -8,6 +8,7 @@ if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
   add_dependencies(systems_run_test ordeal ordeal-agent ordeal-supervisor)
   add_test(NAME systems_folders_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/folders_test.py)
   add_test(NAME systems_extending_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/extending_test.py)
-  set_tests_properties(systems_folders_test systems_extending_test PROPERTIES
+  add_test(NAME systems_http_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/http_test.py)
+  set_tests_properties(systems_folders_test systems_extending_test systems_http_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600 RUN_SERIAL TRUE)
 endif()

@@ -87,7 +87,8 @@ class MembersWithDnsNames(unittest.TestCase):
                    "nodes": {"n1": "10.0.0.1", "n2": "10.0.0.2"}, "timeout_ms": 1000}
         printed = io.StringIO()
         with mock.patch.object(sys, "stdin", io.StringIO(json.dumps(request))), \
-                mock.patch.object(sys, "argv", ["client.py", *arguments]), contextlib.redirect_stdout(printed):
+                mock.patch.object(sys, "argv", ["client.py", *arguments]), \
+                contextlib.redirect_stdout(printed):
             runpy.run_path(str(SYSTEMS / system / "client.py"))
         answer = json.loads(printed.getvalue())
         return answer["type"], answer.get("node")
@@ -106,7 +107,8 @@ class MembersWithDnsNames(unittest.TestCase):
     def test_mongodb_reaches_the_primary_by_its_address(self) -> None:
         def connect(address: str, **_options: bool) -> mock.MagicMock:
             client = mock.MagicMock()
-            client.admin.command.return_value = {"me": self.NAMES[address] + ":27017", "primary": "db-1.db:27017"}
+            client.admin.command.return_value = {"me": self.NAMES[address] + ":27017",
+                                                 "primary": "db-1.db:27017"}
             return client
 
         driver = mock.MagicMock(MongoClient=connect)
