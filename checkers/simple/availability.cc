@@ -2,6 +2,7 @@
 
 #include "checkers/final_reads.h"
 #include "checkers/simple/convergence.h"
+#include "checkers/simple/downtimes.h"
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/finding_builder.h"
 #include "checkers/simple/outages.h"
@@ -34,7 +35,8 @@ struct OutcomeCounts {
   }
 };
 
-/// A moment on the history's clock, and on one that stands still while no client asks.
+/// A moment on the history's clock, and on one that stands still while no client asks, and while a
+/// restart is overdue.
 struct AskingTime {
   Duration real;
   Duration asked;
@@ -101,7 +103,10 @@ std::optional<double> as_number(const Value& value) {
 class AvailabilityRun {
  public:
   AvailabilityRun(const HistoryTable& history, const AvailabilityLimits& limits)
-      : history_(history), limits_(limits), operations_(history.operations()) {}
+      : history_(history),
+        limits_(limits),
+        operations_(history.operations()),
+        waits_(downtimes_of(history)) {}
 
   Finding finish() && {
     if (operations_.empty()) {
@@ -113,6 +118,8 @@ class AvailabilityRun {
     replay();
     builder_.note("by-f", by_f_text());
     builder_.note("ok-fraction", all_.ok_fraction());
+    if (waits_.total() > Duration())
+      builder_.note("restart-wait", Value::Map{{"ns", waits_.total().ns()}, {"operations", in_waits_}});
     note_gap("gap", gap_, {});
     note_longest("gap-node", nodes_, [](NodeId node) { return Value(node_name(node)); });
     note_longest("gap-process", processes_, [](std::int64_t process) { return Value(process); });
@@ -122,12 +129,23 @@ class AvailabilityRun {
     if (!history_.has_times())
       return std::move(builder_).finish(fmt::format("{} of {} operations were ok", all_.ok, all_.all()));
     return std::move(builder_).finish(
-        fmt::format("{} of {} operations were ok; the longest gap between successes was {:.6f}s{}", all_.ok,
-                    all_.all(), gap_.length.seconds(), silent_nodes_));
+        fmt::format("{} of {} operations were ok; the longest gap between successes was {:.6f}s{}{}", all_.ok,
+                    all_.all(), gap_.length.seconds(), waits_text(), silent_nodes_));
   }
 
  private:
+  [[nodiscard]] std::string waits_text() const {
+    if (waits_.total() == Duration()) return {};
+    return fmt::format(
+        "; this leaves out {:.3f}s of waiting for Kubernetes to restart a node, with {} operations",
+        waits_.total().seconds(), in_waits_);
+  }
+
   void count(const OperationRow& operation) {
+    if (waits_.contains(history_.time(operation.invoke))) {
+      ++in_waits_;
+      return;
+    }
     const OpType outcome = outcome_of(history_, operation);
     all_.add(outcome);
     by_f_[history_.f_text(operation.invoke)].add(outcome);
@@ -152,7 +170,7 @@ class AvailabilityRun {
     for (const auto& [position, operation] : events) {
       const Duration passed = history_.time(position) - now.real;
       now.real += passed;
-      if (open > 0 || passed <= kPauseMax) now.asked += passed;
+      if (open > 0 || passed <= kPauseMax) now.asked += passed - waits_.within(now.real - passed, now.real);
       open += position == operation->invoke ? 1 : -1;
       const std::int64_t process = history_.process(position).value();
       processes_.try_emplace(process, begin_at(now));
@@ -219,6 +237,7 @@ class AvailabilityRun {
 
   void judge_fraction() {
     if (!limits_.ok_fraction || all_.ok_fraction() >= *limits_.ok_fraction) return;
+    if (all_.all() == 0) return builder_.give_up("all operations ran while Kubernetes delayed a restart");
     std::vector<WitnessStep> steps;
     for (const OperationRow& operation : not_ok_)
       steps.push_back(step(
@@ -502,6 +521,8 @@ class AvailabilityRun {
   const HistoryTable& history_;
   const AvailabilityLimits limits_;
   const std::vector<OperationRow> operations_;
+  const RestartWaits waits_;
+  std::int64_t in_waits_ = 0;  ///< operations that began in them, and are not counted
   FindingBuilder builder_{"availability"};
   OutcomeCounts all_;
   std::map<std::string, OutcomeCounts> by_f_;

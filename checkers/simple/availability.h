@@ -21,6 +21,8 @@
 // processes. The nemesis's recovery probes count as requests. One that gave up on a kind of operation or on a
 // node after the limit is invalid. `silent-nodes` names the nodes that served nobody after the last fault.
 //
+// The counts and the gaps leave out the times in which Kubernetes delayed a restart (downtimes.h).
+// `restart-wait` then has {ns, operations}.
 // A gap leaves out each pause of more than a second in which no request was open.
 // A process has its time from its first event to its last. Those whose last operation is info are over then.
 

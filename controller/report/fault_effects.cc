@@ -43,6 +43,18 @@ std::string power_effect(const FaultRecord& fault, std::uint64_t lost) {
                      kept == 0 ? "" : fmt::format(", but up to {} more survived", count_words(kept)));
 }
 
+std::string downtime_effect(const FaultRecord& fault) {
+  std::string text;
+  for (const NodeDowntime& down : fault.downtimes) {
+    const bool late = down.to > down.due;
+    text +=
+        fmt::format("{}{} was down for {:.1f} s, and Kubernetes started it {:.1f} s {} the heal",
+                    text.empty() ? "" : "; ", node_name(down.node), (down.to - down.from).seconds(),
+                    (late ? down.to - down.due : down.due - down.to).seconds(), late ? "after" : "before");
+  }
+  return text;
+}
+
 std::optional<std::string> missing_traffic(const std::vector<FaultRecord>& faults) {
   std::uint64_t idle = 0;
   for (const FaultRecord& fault : faults) {
@@ -94,6 +106,7 @@ std::optional<std::string> missing_files(const std::vector<FaultRecord>& faults)
 }  // namespace
 
 std::string describe_effect(const FaultRecord& fault) {
+  if (!fault.downtimes.empty()) return downtime_effect(fault);
   if (const auto packets = total_of(fault, "system_packets"))
     return fmt::format("{} {} of the system's packets", fault.traits().cuts_links ? "dropped" : "affected",
                        count_words(*packets));

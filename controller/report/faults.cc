@@ -139,6 +139,15 @@ void follow_heal(const Op& op, std::vector<FaultRecord>& faults) {
   }
 }
 
+/// The line that reports a downtime may be of any later fault.
+void add_downtime(const NodeDowntime& down, std::vector<FaultRecord>& faults) {
+  const auto cause = std::find_if(faults.rbegin(), faults.rend(), [&](const FaultRecord& fault) {
+    return fault.asked <= down.from && fault.shape_traits().effect == FaultEffect::kStops &&
+           std::ranges::count(fault.nodes, down.node) > 0;
+  });
+  if (cause != faults.rend()) cause->downtimes.push_back(down);
+}
+
 /// The group of each node, where two nodes are in one group when both directions between them are open.
 std::vector<std::size_t> groups_of(const std::set<Cut>& cuts, std::uint32_t nodes) {
   std::vector<std::size_t> group(nodes);
@@ -228,6 +237,7 @@ std::vector<FaultRecord> faults_of(const HistoryTable& history) {
     if (const auto kind = kind_after(kStop, op.f)) follow_stop(op, *kind, faults);
     if (op.f == "heal") follow_heal(op, faults);
   }
+  for (const NodeDowntime& down : downtimes_of(history)) add_downtime(down, faults);
   return faults;
 }
 
