@@ -43,7 +43,9 @@ std::vector<std::string> repeat_command(const CampaignOptions& options, const st
     return command;
   }
   const std::string place(options.place->name);
-  if (!options.attach.empty())
+  if (options.attach.starts_with(place + '/'))
+    command.insert(command.end(), {"--attach", options.attach});
+  else if (!options.attach.empty())
     command.insert(command.end(), {"--attach", place + options.place->separator + options.attach});
   else if (place != env::places().front().name)
     command.insert(command.end(), {"--env", place});

@@ -209,7 +209,7 @@ Status check_kubernetes_options(const RunCommandOptions& options, bool on_kubern
   if (!on_kubernetes && settings != env::k8s::Settings())
     return invalid_argument(
         "--image, --namespace and the other flags for Kubernetes need --env k8s or --attach "
-        "statefulset/NAME");
+        "with a Kubernetes target, such as deployment/NAME");
   if (!settings.stateful_set.empty() && settings.controller != "job" &&
       settings.pods != env::k8s::PodSettings() && env::k8s::name_of_this_job().empty())
     return invalid_argument(

@@ -208,6 +208,13 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
                               fmt::join(targets, ", or ")))
       ->type_name("TARGET")
       ->check(not_empty());
+  command
+      .add_option_function<std::string>(
+          "-l,--selector", [&options](const std::string& selector) { options.attach = "pods/" + selector; },
+          "Attach to the Kubernetes pods that match this label selector. Short for --attach pods/SELECTOR.")
+      ->type_name("SELECTOR")
+      ->check(not_empty())
+      ->excludes("--attach");
   command.add_flag(
       "-y,--yes", options.yes,
       "Attach without asking for confirmation. Ordeal asks only if standard input is a terminal.");

@@ -109,7 +109,7 @@ class Running {
 
   Status run(const Options& options) {
     if (Status opened = server_.listen(options.listen); !opened) return opened;
-    if (Status opened = probes_.open(); !opened) return opened;
+    if (Status opened = options.only_target ? Status() : probes_.open(); !opened) return opened;
     if (Status recovered = service_.recover(); !recovered) return recovered;
     signals_.async_wait([this](const boost::system::error_code& error, int) {
       if (!error) asio::post(worker_, [this] { shut_down(); });
@@ -210,10 +210,12 @@ Status run_agent(const Options& options) {
   const auto lock = lock_state(options.state);
   if (!lock) return lock.error();
   ::unlink(options.ready_file.c_str());  // Ignored: there is one only after an earlier agent
-  const Capabilities capabilities = find_capabilities(TryWhere::kScratchOrPlace);
+  const Capabilities capabilities =
+      find_capabilities(options.only_target ? TryWhere::kScratchOnly : TryWhere::kScratchOrPlace);
   Metrics metrics(member_name(options.node));
   Mechanisms mechanisms = make_mechanisms(options, capabilities, metrics);
-  if (Status usable = check_place(capabilities, mechanisms); !usable) return usable;
+  if (Status usable = options.only_target ? Status() : check_place(capabilities, mechanisms); !usable)
+    return usable;
   auto guardian = Guardian::start(mechanisms);
   if (!guardian) return guardian.error();
   Running running(options, std::move(*token), capabilities, metrics, mechanisms, std::move(*guardian));

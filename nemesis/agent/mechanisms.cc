@@ -133,6 +133,10 @@ boost::json::object to_json(const FaultKind& kind) {
 
 Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilities, Metrics& metrics) {
   Mechanisms all;
+  if (options.only_target) {
+    all.push_back(std::make_unique<TargetFaults>(options.target));
+    return all;
+  }
   all.push_back(make_partitions(options, capabilities, metrics));
   all.push_back(make_links(options, capabilities));
   // An agent that runs, beside a node that our supervisor has not started.

@@ -71,6 +71,9 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
                  "supervisor.")
       ->check(CLI::Range(1, INT32_MAX))
       ->excludes("--pid-file");
+  app.add_flag("--only-target", options.only_target,
+               "Only pause and kill --target-pid. Leave the network to another agent in the same namespace.")
+      ->needs("--target-pid");
   app.add_flag("--open-metrics", options.open_metrics, "Allow GET /metrics without a token.");
   app.add_option("--ready-file", options.ready_file,
                  "Create this file on POST /ready, for a node that waits for it before starting.");

@@ -1,5 +1,5 @@
 #pragma once
-// `--attach statefulset/NAME`: an agent joins each pod as an ephemeral container. Where the plan kills or
+// `--attach` on Kubernetes: an agent joins each pod as an ephemeral container. Where the plan kills or
 // pauses, it shares the processes of the node's container and ends with that, so each start gets a new one.
 
 #include "controller/env/cluster.h"

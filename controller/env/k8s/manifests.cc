@@ -191,6 +191,7 @@ std::string scout_manifest(const std::string& run, const Settings& settings, std
 
 std::string ephemeral_patch(const EphemeralAgent& agent) {
   Texts capabilities = {"NET_ADMIN"};
+  if (agent.duplicates) capabilities.emplace_back("NET_RAW");
   if (!agent.target.empty()) capabilities.emplace_back("SYS_PTRACE");
   json::object container = bare_container(agent.name, agent.image, agent.command, capabilities);
   if (!agent.target.empty()) container["targetContainerName"] = agent.target;

@@ -53,6 +53,7 @@ struct EphemeralAgent {
   std::vector<std::string> command;
   std::string target;        ///< the container whose processes it may trace; empty: none
   std::string version = {};  ///< that the pod must still have; empty: any
+  bool duplicates = false;   ///< it may send copies of packets, which takes a raw socket
 };
 [[nodiscard]] std::string ephemeral_patch(const EphemeralAgent& agent);
 

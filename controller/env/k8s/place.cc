@@ -13,8 +13,10 @@
 #include "controller/env/k8s/pods.h"
 #include "controller/env/k8s/started.h"
 #include "controller/env/k8s/target.h"
+#include "controller/env/k8s/target_pods.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <arpa/inet.h>
 #include <sys/socket.h>
@@ -76,7 +78,7 @@ Result<Target> examine_target(const Settings& settings, const Result<Access>& ac
   // The namespace first, so that nobody is told to ask for permissions where attaching is forbidden.
   if (const auto label = check_attach_label(api, {}); !label.ok()) return label.error();
   const Rights optional = rights_for_safety(access->name_space, true);
-  if (Status allowed = check_rights(api, rights_to_attach(), "ordeal-attach", optional); !allowed.ok())
+  if (Status allowed = check_rights(api, rights_for_target(what), "ordeal-attach", optional); !allowed.ok())
     return allowed.error();
   auto target = find_target(api, what);
   if (!target.ok()) return target;
@@ -164,11 +166,13 @@ void configure_place(Place& place, const Settings& settings, const std::string& 
     auto found = examine_target(settings, access, what);
     if (!found.ok()) return found.error();
     *target = *std::move(found);
+    std::vector<std::string> containers = target->more_containers;
+    containers.insert(containers.begin(), target->container);
     std::vector<std::string> names;
     for (std::size_t i = 0; i < target->pods.size(); ++i)
-      names.push_back(fmt::format("{} (container {}) at {}, in namespace {} of {}", target->pods[i],
-                                  target->container, target->addresses[i], access->name_space,
-                                  access->server));
+      names.push_back(fmt::format("{} (container{} {}) at {}, in namespace {} of {}", target->pods[i],
+                                  containers.size() > 1 ? "s" : "", fmt::join(containers, ", "),
+                                  target->addresses[i], access->name_space, access->server));
     return names;
   };
   place.warnings = [settings, access, target, attach] {

@@ -31,7 +31,7 @@ PodCluster::PodCluster(ClusterOptions options, Access access)
     : options_(std::move(options)), api_(std::move(access)), run_(docker::draw_run_name()) {}
 
 Status PodCluster::watch(const std::string& selector, const std::vector<std::string>& pods,
-                         const std::string& container) {
+                         const std::string& container, const std::vector<std::string>& more) {
   auto token = make_token("/dev/null");  // it goes to the agents in a Secret
   if (!token.ok()) return token.error();
   token_ = *std::move(token);
@@ -45,6 +45,25 @@ Status PodCluster::watch(const std::string& selector, const std::vector<std::str
     member.node = endpoints_[i].node;
     member.pod = pods[i];
     member.known_end = pod_of(member).container(container_).ended_id;
+    for (const std::string& name : more)
+      member.companions.emplace_back(api_, name).known_end = pod_of(member).container(name).ended_id;
+  }
+  succession_ = Succession(watch_->pods());
+  return {};
+}
+
+void PodCluster::poll_pods() {
+  watch_->poll();
+  for (Member& member : members_) {
+    if (auto next = succession_.take_successor(member.pod, watch_->pods())) member.pod = *std::move(next);
+  }
+}
+
+Status PodCluster::check_running(const Member& member) const {
+  const Pod pod = pod_of(member);
+  if (!pod.runs(container_)) return not_yet(pod.hindrance(container_));
+  for (const Companion& more : member.companions) {
+    if (!pod.runs(more.name)) return not_yet(pod.hindrance(more.name));
   }
   return {};
 }
@@ -129,8 +148,10 @@ Status PodCluster::check_agents() const {
     requests.push_back(to_pod_agent(endpoint.ipv4, token_, "GET", "/capabilities"));
   const std::vector<HttpAnswer> answers = fetch_now(std::move(requests));
   for (std::size_t i = 0; i < answers.size(); ++i) {
-    const auto support = parse_fault_support(answers[i].body);
+    auto support = parse_fault_support(answers[i].body);
     if (!support.ok()) return answer_error(answers[i], members_[i].node);
+    if (!options_.attach.empty())
+      support->kinds["delete-pod"].available = true;  // No agent has a part in it.
     if (const auto problem = support->find_problem(*options_.plan))
       return invalid_argument(
           fmt::format("in pod {}: {} {}", members_[i].pod, problem->path, problem->message));
@@ -157,36 +178,40 @@ Status PodCluster::tell_agents(const std::string& method, const std::string& pat
 }
 
 void PodCluster::poll() {
-  watch_->poll();
+  poll_pods();
   for (Member& member : members_) {
     const Pod pod = pod_of(member);
     append_lines(log_of(member, "agent"), member.agent_log.take(pod, member.agent));
     const std::vector<std::string> lines = member.node_log.take(pod, container_);
     append_lines(log_of(member, "node"), lines);
     for (const std::string& line : lines) on_node_line(member, line);
-    note_end(member, pod);
+    note_end(member, pod, container_, member.known_end);
+    for (Companion& more : member.companions) {
+      append_lines(log_of(member, "node-" + more.name), more.log.take(pod, more.name));
+      note_end(member, pod, more.name, more.known_end);
+    }
   }
 }
 
 /// A pod that is deleted, or whose machine went down, is no death of the node: it is lost, and may return.
-void PodCluster::note_end(Member& member, const Pod& pod) {
-  const Container& node = pod.container(container_);
-  const bool striking = member.known_end == node.id;  // and `ended_id` may still be of the one before
-  if (node.ended_id.empty() || node.ended_id == member.known_end || striking) return;
-  member.known_end = node.ended_id;
+void PodCluster::note_end(const Member& member, const Pod& pod, const std::string& container,
+                          std::string& known_end) {
+  const Container& node = pod.container(container);
+  const bool striking = known_end == node.id;  // and `ended_id` may still be of the one before
+  if (node.ended_id.empty() || node.ended_id == known_end || striking) return;
+  known_end = node.ended_id;
   if (pod.deleted || node.end_reason.ends_with("Unknown")) return;
   bool outside = node.exit_code == 0 || node.exit_code == 128 + SIGKILL || node.exit_code == 128 + SIGTERM;
   // A program may answer the kubelet's SIGTERM with any exit code. The load waits for this one question: an
   // end that was told later could miss the history.
-  std::string stopped = options_.attach.empty() ? "" : printable(why_stopped(api_, pod, container_));
-  if (!outside && stopped.empty() && !options_.attach.empty() && may_be_stopped_unseen(api_, pod, container_))
+  std::string stopped = options_.attach.empty() ? "" : printable(why_stopped(api_, pod, container));
+  if (!outside && stopped.empty() && !options_.attach.empty() && may_be_stopped_unseen(api_, pod, container))
     stopped = "a crash or the liveness probe (the pod's events are incomplete and do not say which)";
   outside = outside || !stopped.empty() || node.end_reason == "StartError";
   const std::string code =
       node.end_reason == kEndNotKept ? "an unknown exit code" : fmt::format("exit code {}", node.exit_code);
   const std::string how = fmt::format("{} ({})", code, stopped.empty() ? node.end_reason : stopped);
-  deaths_.push_back({member.node,
-                     fmt::format("container {} of {} ended with {}", container_, member.pod, how),
+  deaths_.push_back({member.node, fmt::format("container {} of {} ended with {}", container, member.pod, how),
                      NodeDeath{member.node, how, "", outside}});
 }
 
@@ -196,7 +221,7 @@ std::vector<Cluster::Death> PodCluster::deaths() {
 }
 
 std::vector<NodeId> PodCluster::take_lost() {
-  watch_->poll();
+  poll_pods();
   std::vector<NodeId> lost;
   for (Member& member : members_) {
     const Pod pod = pod_of(member);
@@ -241,14 +266,14 @@ void PodCluster::note_search(Member& member) {
 }
 
 Async<Result<Endpoint>> PodCluster::locate(Transport& /*transport*/, Endpoint last) {
-  watch_->poll();
+  poll_pods();
   Member& member = member_of(last.node);
   note_search(member);
   const Status found = find_agent(member);
   const Pod pod = pod_of(member);
   // A node of others does not wait for its agent: the gap in the record begins when the node runs.
   member.awaited = !found.ok() && found.error().code == ErrorCode::kUnavailable && !options_.attach.empty() &&
-                   pod.runs(container_);
+                   check_running(member).ok();
   if (!found.ok() && !member.awaited) co_return found.error();
   last.ipv4 = pod.ipv4;
   last.ipv6 = pod.ipv6;
@@ -279,8 +304,10 @@ std::string PodCluster::log_end(const Member& member, std::string_view what) {
 
 std::vector<std::string> PodCluster::logs() const {
   std::vector<std::string> all;
-  for (const Member& member : members_)
+  for (const Member& member : members_) {
     all.insert(all.end(), {log_of(member, "agent"), log_of(member, "node")});
+    for (const Companion& more : member.companions) all.push_back(log_of(member, "node-" + more.name));
+  }
   return all;
 }
 
@@ -299,10 +326,10 @@ std::vector<HttpAnswer> fetch_now(std::vector<HttpRequest> requests) {
 }
 
 HttpRequest to_pod_agent(const std::string& address, const std::string& token, const std::string& method,
-                         const std::string& path) {
+                         const std::string& path, std::uint16_t port) {
   HttpRequest request;
   request.method = method;
-  request.url = fmt::format("http://{}:{}{}", address, kAgentPort, path);
+  request.url = fmt::format("http://{}:{}{}", address, port, path);
   request.bearer_token = token;
   request.timeout = seconds(8);
   return request;

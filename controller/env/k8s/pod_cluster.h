@@ -2,11 +2,13 @@
 // What a StatefulSet that a run has started (started.h) and one that it is attached to (attached.h) have in
 // common: pods that are watched, whose logs are kept, and which may come back at other addresses.
 
+#include "controller/env/addresses.h"
 #include "controller/env/cluster.h"
 #include "controller/env/container/caretaker.h"
 #include "controller/env/faults/agent_injector.h"
 #include "controller/env/faults/runtime.h"
 #include "controller/env/k8s/log_stream.h"
+#include "controller/env/k8s/succession.h"
 
 #include <deque>
 #include <optional>
@@ -36,11 +38,19 @@ class PodCluster : public Cluster, public NodeRuntime {
   /// For an agent that runs to answer for the first time.
   static constexpr Duration kAgentAnswerLimit = seconds(45);
 
+  /// A further container of the node.
+  struct Companion {
+    Companion(Api& api, std::string called) : name(std::move(called)), log(api, true) {}
+
+    std::string name;
+    std::string known_end;  ///< as Member::known_end
+    LogStream log;
+  };
   struct Member {
     Member(Api& api, bool attached) : node_log(api, attached), agent_log(api) {}
 
     NodeId node;
-    std::string pod;
+    std::string pod;        ///< changes when the replacement of a pod has another name
     std::string agent;      ///< name of its container
     std::string agent_id;   ///< of the container that the controller speaks to; empty: it is away
     std::string pod_uid;    ///< of the pod that this was in
@@ -53,19 +63,22 @@ class PodCluster : public Cluster, public NodeRuntime {
     MonotonicTime sought;   ///< last
     LogStream node_log;
     LogStream agent_log;
+    std::deque<Companion> companions;
   };
 
   PodCluster(ClusterOptions options, Access access);
 
-  /// Draws the token and begins to watch these pods, n1 first. `container`: the node's in each.
+  /// Draws the token and begins to watch these pods, n1 first. `container` and `more`: the node's in each.
   [[nodiscard]] Status watch(const std::string& selector, const std::vector<std::string>& pods,
-                             const std::string& container);
+                             const std::string& container, const std::vector<std::string>& more = {});
   /// Until all agents run, know each other, and have said that they can do what the plan has.
   [[nodiscard]] Status meet_agents();
   /// Repeats a request to each agent until it says 200.
   [[nodiscard]] Status tell_agents(const std::string& method, const std::string& path,
                                    const std::string& body = {});
-  /// Takes in what the API server has sent. Does not wait.
+  /// Takes in what the API server has sent about the pods, and follows replacements. Does not wait.
+  void poll_pods();
+  /// The same, and keeps the logs and notes which containers have ended.
   void poll();
   /// Until the logs of containers that have ended are complete, for a short while at most.
   void drain_logs();
@@ -73,6 +86,8 @@ class PodCluster : public Cluster, public NodeRuntime {
   [[nodiscard]] std::string log_end(const Member& member, std::string_view what);
   [[nodiscard]] Member& member_of(NodeId node) { return members_.at(node.value() - 1); }
   [[nodiscard]] Pod pod_of(const Member& member) const { return watch_->pod(member.pod); }
+  /// kUnavailable: one of the node's containers does not run.
+  [[nodiscard]] Status check_running(const Member& member) const;
   /// The agent's command line. It learns addresses later.
   [[nodiscard]] std::vector<std::string> command_of_agent(NodeSite site, const std::string& token_file,
                                                           bool shim) const;
@@ -96,14 +111,16 @@ class PodCluster : public Cluster, public NodeRuntime {
   [[nodiscard]] Status check_agents() const;
   void greet_agents() const;
   void note_search(Member& member);
-  void note_end(Member& member, const Pod& pod);
+  void note_end(const Member& member, const Pod& pod, const std::string& container, std::string& known_end);
 
   std::string container_;
+  Succession succession_{std::map<std::string, Pod>()};
 };
 
 /// All at once; returns when each has ended.
 [[nodiscard]] std::vector<HttpAnswer> fetch_now(std::vector<HttpRequest> requests);
 [[nodiscard]] HttpRequest to_pod_agent(const std::string& address, const std::string& token,
-                                       const std::string& method, const std::string& path);
+                                       const std::string& method, const std::string& path,
+                                       std::uint16_t port = kAgentPort);
 
 }  // namespace ordeal::env::k8s

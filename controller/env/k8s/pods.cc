@@ -40,6 +40,13 @@ Pod read_pod(const json::value& object) {
   pod.version = text_at(object, "/metadata/resourceVersion");
   pod.failed = text_at(object, "/status/phase") == "Failed";
   pod.deleted = !text_at(object, "/metadata/deletionTimestamp").empty();
+  pod.grace_seconds = number_at(object, "/spec/terminationGracePeriodSeconds");
+  for (const json::value& owner : list_at(object, "/metadata/ownerReferences")) {
+    const std::string kind = text_at(owner, "/kind");
+    if (flag_at(owner, "/controller") && (kind == "ReplicaSet" || kind == "DaemonSet"))
+      pod.lineage =
+          text_at(owner, "/uid") + "/" + text_at(object, "/metadata/labels/controller-revision-hash");
+  }
   for (const json::value& entry : list_at(object, "/status/podIPs")) {
     const std::string address = text_at(entry, "/ip");
     (address.find(':') == std::string::npos ? pod.ipv4 : pod.ipv6) = address;

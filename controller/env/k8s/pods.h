@@ -36,6 +36,9 @@ struct Pod {
   std::string name;
   std::string uid;      ///< empty: there is no such pod now
   std::string version;  ///< another after each change
+  /// Equal for pods that replace each other under new names. Empty for others, such as a StatefulSet's.
+  std::string lineage;
+  std::int64_t grace_seconds = 0;  ///< from its deletion until SIGKILL
   std::string ipv4;
   std::string ipv6;
   bool failed = false;                          ///< for good, as when its machine has no room for it

@@ -1,9 +1,9 @@
 #include "controller/env/k8s/target.h"
 
-#include "controller/env/addresses.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/pods.h"
 #include "controller/env/k8s/rights.h"
+#include "controller/env/k8s/target_pods.h"
 #include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
@@ -34,8 +34,6 @@ Result<StatefulSet> find_stateful_set(Api& api, const std::string& name) {
   set.first = static_cast<std::uint32_t>(number_at(object, "/spec/ordinals/start"));
   set.replicas = static_cast<std::uint32_t>(number_at(object, "/spec/replicas"));
   set.has_claims = !list_at(object, "/spec/volumeClaimTemplates").empty();
-  set.ordered = text_at(object, "/spec/podManagementPolicy") != "Parallel";
-  set.updating = number_at(object, "/status/updatedReplicas") != number_at(object, "/status/replicas");
   set.ours = text_at(object, "/metadata/labels/app.kubernetes.io~1name") == "ordeal";
   return set;
 }
@@ -62,12 +60,16 @@ void add_limits(Target& target, const json::value& pod, const json::value& conta
     if (flag_at(pod, "/spec/" + field))
       target.why_no_process = fmt::format("{} has {}, so process 1 is not the node", name, field);
   }
+  if (text_at(pod, "/spec/restartPolicy") == "Never")
+    target.why_no_process =
+        fmt::format("{} has restartPolicy Never, so a container that ends stays down", name);
   for (const json::value& volume : list_at(pod, "/spec/volumes")) {
     for (const std::string kind : {"emptyDir", "ephemeral", "hostPath"}) {
-      if (part_at(volume, "/" + kind).is_object())
-        target.why_no_deletion = fmt::format(
-            "{} keeps data in the pod or on its host ({} {}), and deleting the pod would lose that data",
-            name, kind, text_at(volume, "/name"));
+      if (!part_at(volume, "/" + kind).is_object()) continue;
+      target.holds_data = true;
+      target.why_no_deletion = fmt::format(
+          "{} keeps data in the pod or on its host ({} {}), and deleting the pod would lose that data", name,
+          kind, text_at(volume, "/name"));
     }
   }
   const json::array& mounts = list_at(container, "/volumeMounts");
@@ -81,6 +83,31 @@ void add_limits(Target& target, const json::value& pod, const json::value& conta
       seconds(number_at(probe, "/periodSeconds") * (number_at(probe, "/failureThreshold") - 1) +
               number_at(probe, "/timeoutSeconds"));
   target.silence_max = std::min(silence, target.silence_max.value_or(silence));
+}
+
+Status add_container(Target& target, const json::value& pod, const Pod& state, const std::string& called) {
+  const json::value* container = find_named(list_at(pod, "/spec/containers"), called);
+  if (container == nullptr) {
+    std::vector<std::string> names;
+    for (const json::value& other : list_at(pod, "/spec/containers"))
+      names.push_back(text_at(other, "/name"));
+    return invalid_argument(fmt::format("{} has no container '{}'. Its containers are {}", state.name, called,
+                                        fmt::join(names, ", ")));
+  }
+  if (!state.runs(called))
+    return invalid_argument(state.hindrance(called) + ". All nodes must be up before a run starts");
+  add_limits(target, pod, *container);
+  return {};
+}
+
+FaultSupport::Kind support_of_deletion(const Target& target) {
+  if (!target.why_no_replacement.empty())
+    return {false, "Ordeal does not delete these pods, because " + target.why_no_replacement, {}};
+  std::string detail = "the pod is DELETED, and the node continues in its replacement";
+  if (target.holds_data || target.forgets) detail += ". Data outside persistent volumes is ERASED";
+  if (target.ordered)
+    detail += ". With podManagementPolicy OrderedReady, a pod returns only when those before it are ready";
+  return {true, detail, {}};
 }
 
 }  // namespace
@@ -117,17 +144,11 @@ Status add_pod(Target& target, std::string_view pod_json) {
   if (target.container.empty())
     target.container = text_at(pod, "/metadata/annotations/kubectl.kubernetes.io~1default-container");
   if (target.container.empty()) target.container = text_at(pod, "/spec/containers/0/name");
-  const json::value* container = find_named(list_at(pod, "/spec/containers"), target.container);
-  if (container == nullptr) {
-    std::vector<std::string> names;
-    for (const json::value& other : list_at(pod, "/spec/containers"))
-      names.push_back(text_at(other, "/name"));
-    return invalid_argument(fmt::format("{} has no container '{}'. Its containers are {}", name,
-                                        target.container, fmt::join(names, ", ")));
-  }
   const Pod state = parse_pod(pod_json);
-  if (!state.runs(target.container))
-    return invalid_argument(state.hindrance(target.container) + ". All nodes must be up before a run starts");
+  if (Status added = add_container(target, pod, state, target.container); !added.ok()) return added;
+  for (const std::string& more : target.more_containers) {
+    if (Status added = add_container(target, pod, state, more); !added.ok()) return added;
+  }
   for (const json::value& added : list_at(pod, "/spec/ephemeralContainers")) {
     const std::string agent = text_at(added, "/name");
     if (agent.starts_with("ordeal-") && (state.container(agent).running || state.container(agent).starting()))
@@ -137,29 +158,25 @@ Status add_pod(Target& target, std::string_view pod_json) {
   }
   target.pods.push_back(name);
   target.addresses.push_back(state.ipv4);
-  add_limits(target, pod, *container);
   return {};
 }
 
 Result<Target> find_target(Api& api, const std::string& what) {
-  const std::string name = what.substr(0, what.find(':'));
-  const auto set = find_stateful_set(api, name);
-  if (!set.ok()) return set.error();
-  if (set->replicas < 1 || set->replicas > kNodesMax)
-    return invalid_argument(fmt::format("StatefulSet {} has {} replicas, but a run needs 1 to {}", name,
-                                        set->replicas, kNodesMax));
+  const auto text = parse_target(what);
+  if (!text.ok()) return text.error();
   Target target;
-  target.selector = set->selector;
-  target.container = what.substr(std::min(name.size() + 1, what.size()));
+  if (!text->containers.empty()) {
+    target.container = text->containers.front();
+    target.more_containers.assign(text->containers.begin() + 1, text->containers.end());
+  }
   const auto missing = missing_rights(api, {{"pods", {"delete"}}});
   if (!missing.ok()) return missing.error();
-  if (!missing->empty()) target.why_no_deletion = "you lack the RBAC permission to delete pods";
-  if (set->ordered) target.why_no_deletion = "with podManagementPolicy OrderedReady they might not come back";
-  if (set->updating) target.why_no_deletion = "they would come back with a pending update";
-  for (const std::string& pod : pod_names(name, set->first, set->replicas)) {
-    const auto answer = api.ask({"GET", api.path("pods/" + pod)});
-    if (!answer.ok()) return answer.error();
-    if (Status added = add_pod(target, *answer); !added.ok()) return added.error();
+  if (!missing->empty())
+    target.why_no_replacement = target.why_no_deletion = "you lack the RBAC permission to delete pods";
+  const auto pods = choose_pods(api, *text, target);
+  if (!pods.ok()) return pods.error();
+  for (const std::string& pod : *pods) {
+    if (Status added = add_pod(target, pod); !added.ok()) return added.error();
   }
   return target;
 }
@@ -180,6 +197,7 @@ FaultSupport support_of(const Target& target) {
   if (target.forgets)
     support.kinds["kill"].detail +=
         ". The container has no volume to write to, so a kill ERASES THE NODE'S DATA";
+  support.kinds["delete-pod"] = support_of_deletion(target);
   support.kinds["pause"] = {
       true,
       target.silence_max
@@ -213,6 +231,18 @@ bool strikes_processes(const Plan& plan) {
   Target out_of_reach;
   out_of_reach.why_no_process = "not traced";
   return support_of(out_of_reach).find_problem(plan).has_value();
+}
+
+bool duplicates_packets(const Plan& plan) {
+  const auto is_packets = [](const std::string& name) {
+    return fault_traits(name).kind == FaultKind::kPackets;
+  };
+  if (plan.random_faults && std::ranges::any_of(plan.random_faults->kinds, is_packets)) return true;
+  const auto duplicates = [&](const FaultRequest& request) {
+    return is_packets(request.fault) && request.shape == "duplicate";
+  };
+  return std::ranges::any_of(plan.standing_faults, duplicates) ||
+         std::ranges::any_of(plan.fault_events, duplicates, &FaultEvent::request);
 }
 
 }  // namespace ordeal::env::k8s

@@ -5,7 +5,6 @@
 #include "controller/env/k8s/api.h"
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,31 +17,25 @@ struct StatefulSet {
   std::uint32_t first = 0;  ///< ordinal
   std::uint32_t replicas = 0;
   bool has_claims = false;
-  bool ordered = true;    ///< a pod is made only when those before it are ready
-  bool updating = false;  ///< a pod that is deleted may come back as something else
-  bool ours = false;      ///< from k8s/
+  bool ours = false;  ///< from k8s/
 };
 /// One from k8s/ that no run uses. kNotFound, kInvalidArgument with what to do.
 [[nodiscard]] Result<StatefulSet> find_idle_stateful_set(Api& api, const std::string& name);
 [[nodiscard]] std::vector<std::string> pod_names(const std::string& set, std::uint32_t first,
                                                  std::uint32_t count);
 
-using Labels = std::map<std::string, std::string>;
-
 /// An object that controls some of a target's pods.
 struct TargetWorkload {
   std::string kind;  ///< "StatefulSet", "Deployment", "DaemonSet" ...
   std::string name;
-  Labels labels = {};  ///< of the object itself; empty for a custom resource, which is not read
 };
 
 struct Target {
   std::string name;  ///< as in --attach, without containers: "deployment/web", "pods/app=web"
   /// The one that is named, or those of all pods that a selector matches. A bare pod has none.
   std::vector<TargetWorkload> workloads;
-  std::string selector;            ///< matches at least the pods and their replacements
-  std::vector<std::string> pods;   ///< n1 first
-  std::vector<Labels> pod_labels;  ///< in the order of `pods`
+  std::string selector;           ///< matches at least the pods and their replacements
+  std::vector<std::string> pods;  ///< n1 first
   std::vector<std::string> addresses;
   std::string container;                     ///< the node's
   std::vector<std::string> more_containers;  ///< that kills and pauses hit too

@@ -1,0 +1,267 @@
+#include "controller/env/k8s/target_pods.h"
+
+#include "common/byte_text.h"
+#include "controller/env/addresses.h"
+#include "controller/env/k8s/json.h"
+#include "os/percent.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <tuple>
+
+namespace ordeal::env::k8s {
+namespace {
+
+struct WorkloadKind {
+  std::string_view kind;
+  std::string_view resource;
+};
+constexpr std::array kWorkloadKinds{WorkloadKind{"StatefulSet", "statefulsets"},
+                                    WorkloadKind{"Deployment", "deployments"},
+                                    WorkloadKind{"DaemonSet", "daemonsets"},
+                                    WorkloadKind{"ReplicaSet", "replicasets"}, WorkloadKind{"Job", "jobs"}};
+
+/// Empty for a custom resource.
+std::string_view resource_of_kind(std::string_view kind) {
+  const auto* found = std::ranges::find(kWorkloadKinds, kind, &WorkloadKind::kind);
+  return found == kWorkloadKinds.end() ? std::string_view() : found->resource;
+}
+
+/// A ReplicaSet of a Deployment is named after it, so that finding the Deployment needs no other permission.
+/// The kind of a custom resource includes its group. The kind is empty for a bare pod.
+TargetWorkload controller_of(const json::value& pod) {
+  for (const json::value& owner : list_at(pod, "/metadata/ownerReferences")) {
+    if (!flag_at(owner, "/controller")) continue;
+    const std::string version = text_at(owner, "/apiVersion");
+    const std::string kind = text_at(owner, "/kind");
+    const std::string name = text_at(owner, "/name");
+    if (version != "apps/v1" && version != "batch/v1")
+      return {fmt::format("{}.{}", kind, version.substr(0, version.find('/'))), name};
+    const std::string hash = "-" + text_at(pod, "/metadata/labels/pod-template-hash");
+    if (kind == "ReplicaSet" && hash.size() > 1 && name.ends_with(hash))
+      return {"Deployment", name.substr(0, name.size() - hash.size())};
+    return {kind, name};
+  }
+  return {};
+}
+
+void forbid_replacement(Target& target, const std::string& why) {
+  target.why_no_replacement = target.why_no_deletion = why;
+}
+
+/// What the state of a workload means for a run on its pods.
+Status judge_workload(const TargetWorkload& workload, const json::value& object, Target& target) {
+  const auto differ = [&](const char* one, const char* other) {
+    return number_at(object, one) != number_at(object, other);
+  };
+  constexpr const char* kPendingUpdate = "they would come back with a pending update";
+  if (workload.kind == "Deployment") {
+    if (differ("/status/updatedReplicas", "/status/replicas") ||
+        differ("/status/observedGeneration", "/metadata/generation"))
+      return invalid_argument(
+          fmt::format("Deployment {0} is being rolled out. Wait for `kubectl rollout status deployment/{0}`",
+                      workload.name));
+  } else if (workload.kind == "StatefulSet") {
+    if (text_at(object, "/spec/podManagementPolicy") != "Parallel") {
+      target.ordered = true;
+      target.why_no_deletion = "with podManagementPolicy OrderedReady they might not come back";
+    }
+    if (differ("/status/updatedReplicas", "/status/replicas")) forbid_replacement(target, kPendingUpdate);
+  } else if (workload.kind == "DaemonSet") {
+    if (differ("/status/updatedNumberScheduled", "/status/desiredNumberScheduled"))
+      forbid_replacement(target, kPendingUpdate);
+  } else if (workload.kind != "ReplicaSet") {
+    forbid_replacement(target, fmt::format("{} {} might not replace them", workload.kind, workload.name));
+  }
+  return {};
+}
+
+/// Gives the object, or null for a custom resource.
+Result<json::value> add_workload(Api& api, TargetWorkload workload, Target& target) {
+  json::value object;
+  if (const std::string_view resource = resource_of_kind(workload.kind); !resource.empty()) {
+    const auto answer =
+        api.ask({"GET", api.path(fmt::format("{}/{}", resource, os::percent_encode(workload.name)))});
+    if (!answer.ok() && answer.error().code == ErrorCode::kNotFound)
+      return Error{
+          ErrorCode::kNotFound,
+          fmt::format("namespace {} has no {} {}. Find it with `kubectl get {} -A`, and set --namespace",
+                      api.access().name_space, workload.kind, workload.name, resource)};
+    if (!answer.ok())
+      return Error{answer.error().code, fmt::format("cannot read {} {}: {}", workload.kind, workload.name,
+                                                    answer.error().message)};
+    object = read_json(*answer);
+  }
+  if (Status fit = judge_workload(workload, object, target); !fit.ok()) return fit.error();
+  target.workloads.push_back(std::move(workload));
+  return object;
+}
+
+/// Without matchExpressions it may select more. Pods are then picked by their names or their owners.
+std::string selector_of_workload(const json::value& workload) {
+  std::string selector;
+  for (const auto& label : os::object_at(workload, "/spec/selector/matchLabels"))
+    selector += fmt::format("{}{}={}", selector.empty() ? "" : ",", std::string(label.key()),
+                            text_at(label.value(), ""));
+  return selector;
+}
+
+/// Puts db-2 before db-10.
+std::tuple<std::string, std::size_t, std::string> rank_of_pod(const json::value& pod) {
+  const std::string name = text_at(pod, "/metadata/name");
+  return {name.substr(0, name.find_last_not_of("0123456789") + 1), name.size(), name};
+}
+
+/// In order, without those that have ended or are being deleted.
+Result<std::vector<json::value>> list_live_pods(Api& api, const std::string& selector) {
+  const auto answer = api.ask({"GET", api.path("pods?labelSelector=" + os::percent_encode(selector))});
+  if (!answer.ok()) return answer.error();
+  const json::value list = read_json(*answer);
+  std::vector<json::value> pods;
+  for (const json::value& pod : list_at(list, "/items")) {
+    const std::string phase = text_at(pod, "/status/phase");
+    if (phase != "Succeeded" && phase != "Failed" && text_at(pod, "/metadata/deletionTimestamp").empty())
+      pods.push_back(pod);
+  }
+  std::sort(pods.begin(), pods.end(),
+            [](const json::value& a, const json::value& b) { return rank_of_pod(a) < rank_of_pod(b); });
+  return pods;
+}
+
+Result<std::vector<std::string>> pods_of_workload(Api& api, const TargetWorkload& workload, Target& target) {
+  const auto object = add_workload(api, workload, target);
+  if (!object.ok()) return object.error();
+  const std::int64_t replicas = number_at(*object, "/spec/replicas");
+  if (replicas < 1 || replicas > kNodesMax)
+    return invalid_argument(fmt::format("{} {} has {} replicas, but a run needs 1 to {}", workload.kind,
+                                        workload.name, replicas, kNodesMax));
+  target.selector = selector_of_workload(*object);
+  std::vector<std::string> pods;
+  if (workload.kind == "StatefulSet") {
+    const auto first = static_cast<std::uint32_t>(number_at(*object, "/spec/ordinals/start"));
+    for (const std::string& pod : pod_names(workload.name, first, static_cast<std::uint32_t>(replicas))) {
+      auto answer = api.ask({"GET", api.path("pods/" + pod)});
+      if (!answer.ok()) return answer.error();
+      pods.push_back(*std::move(answer));
+    }
+    return pods;
+  }
+  const auto listed = list_live_pods(api, target.selector);
+  if (!listed.ok()) return listed.error();
+  for (const json::value& pod : *listed) {
+    const TargetWorkload owner = controller_of(pod);
+    if (owner.kind == workload.kind && owner.name == workload.name) pods.push_back(json::serialize(pod));
+  }
+  if (std::ssize(pods) == replicas) return pods;
+  return invalid_argument(
+      fmt::format("Deployment {} has {} of its {} pods. All must be up before a run starts", workload.name,
+                  pods.size(), replicas));
+}
+
+Result<std::vector<std::string>> pods_of_selector(Api& api, const std::string& selector, Target& target) {
+  target.selector = selector;
+  auto listed = list_live_pods(api, selector);
+  if (!listed.ok()) return listed.error();
+  // A selector such as app!=web also matches the controller's own Job.
+  std::erase_if(*listed, [](const json::value& pod) {
+    return text_at(pod, "/metadata/labels/app.kubernetes.io~1managed-by") == "ordeal";
+  });
+  if (listed->empty())
+    return Error{ErrorCode::kNotFound,
+                 fmt::format("no pod in namespace {} matches the label selector '{}'. Find the labels with "
+                             "`kubectl get pods --show-labels`, and write them as in pods/app=web",
+                             api.access().name_space, printable(selector))};
+  if (listed->size() > kNodesMax)
+    return invalid_argument(fmt::format("the label selector '{}' matches {} pods, but a run needs 1 to {}",
+                                        printable(selector), listed->size(), kNodesMax));
+  std::vector<std::string> pods;
+  for (const json::value& pod : *listed) {
+    pods.push_back(json::serialize(pod));
+    const TargetWorkload owner = controller_of(pod);
+    const auto is_same = [&](const TargetWorkload& one) {
+      return one.kind == owner.kind && one.name == owner.name;
+    };
+    if (owner.kind.empty()) {
+      forbid_replacement(
+          target, fmt::format("{} has no controller that would replace it", text_at(pod, "/metadata/name")));
+    } else if (std::ranges::none_of(target.workloads, is_same)) {
+      if (const auto added = add_workload(api, owner, target); !added.ok()) return added.error();
+    }
+  }
+  return pods;
+}
+
+Status parse_target_containers(std::string_view list, std::vector<std::string>& containers) {
+  for (std::size_t begin = 0; begin <= list.size();) {
+    const std::size_t end = std::min(list.find(',', begin), list.size());
+    const std::string name(list.substr(begin, end - begin));
+    if (Status good = check_name("container", name); !good.ok()) return good;
+    if (std::ranges::count(containers, name) > 0)
+      return invalid_argument(fmt::format("--attach names the container {} twice", name));
+    containers.push_back(name);
+    begin = end + 1;
+  }
+  if (containers.size() <= kTargetContainersMax) return {};
+  return invalid_argument(
+      fmt::format("--attach names {} containers. Name at most {}", containers.size(), kTargetContainersMax));
+}
+
+}  // namespace
+
+Result<TargetText> parse_target(std::string_view what) {
+  TargetText text{"statefulset", "", {}};
+  for (const std::string kind : {"statefulset", "deployment", "pods"}) {
+    if (!what.starts_with(kind + "/")) continue;
+    text.kind = kind;
+    what.remove_prefix(kind.size() + 1);
+    break;
+  }
+  const std::size_t colon = std::min(what.find(':'), what.size());
+  text.name = what.substr(0, colon);
+  if (text.kind == "pods") {
+    // To the API server, an empty selector means every pod.
+    if (text.name.find_first_not_of(" \t\r\n") == std::string::npos)
+      return invalid_argument("the label selector is empty. Write it as in pods/app=web");
+  } else {
+    const bool is_set = text.kind == "statefulset";
+    std::string label = text.name;
+    if (!is_set) std::ranges::replace(label, '.', '-');  // A Deployment's name may have dots.
+    if (Status good = check_name(is_set ? "StatefulSet" : "Deployment", label); !good.ok()) {
+      if (text.name.find('=') == std::string::npos) return good.error();
+      return invalid_argument(fmt::format("{}/ takes a name. To select by label, write --attach pods/{}",
+                                          text.kind, printable(text.name)));
+    }
+  }
+  if (colon + 1 >= what.size()) return text;
+  if (Status good = parse_target_containers(what.substr(colon + 1), text.containers); !good.ok())
+    return good.error();
+  return text;
+}
+
+Rights rights_for_target(std::string_view what) {
+  Rights rights = rights_to_attach();
+  if (what.starts_with("deployment/") || what.starts_with("pods/"))
+    rights.push_back({"deployments", {"get"}});
+  return rights;
+}
+
+Rights held_workload_rights(Api& api) {
+  Rights held;
+  for (const WorkloadKind& each : kWorkloadKinds) {
+    const Right right{std::string(each.resource), {"get"}};
+    // Ignored if it fails: the Job then says what it cannot read.
+    if (const auto missing = missing_rights(api, {right}); missing.ok() && missing->empty())
+      held.push_back(right);
+  }
+  return held;
+}
+
+Result<std::vector<std::string>> choose_pods(Api& api, const TargetText& text, Target& target) {
+  target.name = fmt::format("{}/{}", text.kind, text.name);
+  if (text.kind == "pods") return pods_of_selector(api, text.name, target);
+  return pods_of_workload(api, {text.kind == "deployment" ? "Deployment" : "StatefulSet", text.name}, target);
+}
+
+}  // namespace ordeal::env::k8s
