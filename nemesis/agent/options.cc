@@ -49,6 +49,17 @@ void add_clock_and_disk_options(CLI::App& app, Options& options) {
   image->needs(app.add_option("--disk-device", options.disk_device, "Name the loop device of --disk-image."));
 }
 
+void add_silence_options(CLI::App& app, Options& options) {
+  const auto add = [&](const char* flag, Duration& limit, const char* text) {
+    app.add_option_function<std::int64_t>(
+           flag, [&limit](const std::int64_t& given) { limit = seconds(given); }, text)
+        ->check(CLI::Range(0, 86'400));
+  };
+  add("--alone-max", options.alone_max, "Exit after this many seconds without a request. 0 means never.");
+  add("--first-request-max", options.first_request_max,
+      "Exit if the first request does not arrive within this many seconds. 0 means never.");
+}
+
 }  // namespace
 
 Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
@@ -95,14 +106,7 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
   app.add_flag("--in-place", options.in_place,
                "With --capabilities, test in the current network namespace. Use this only in a dedicated "
                "container that cannot create a temporary one.");
-  std::int64_t alone_seconds = 0;
-  app.add_option("--alone-max", alone_seconds,
-                 "Exit after this many seconds without a request. 0 means never.")
-      ->check(CLI::Range(0, 86'400));
-  std::int64_t first_request_seconds = 0;
-  app.add_option("--first-request-max", first_request_seconds,
-                 "Exit if the first request does not arrive within this many seconds. 0 means never.")
-      ->check(CLI::Range(0, 86'400));
+  add_silence_options(app, options);
   app.footer(
       "Exit codes: 0 after a clean exit with all faults removed, 254 for bad arguments, 255 for any other "
       "error.");
@@ -115,8 +119,6 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
   } catch (const CLI::ParseError& error) {
     return invalid_argument(error.what());
   }
-  options.alone_max = seconds(alone_seconds);
-  options.first_request_max = seconds(first_request_seconds);
   if (options.capabilities) return parsed;
   if (Status completed = complete(options, node, peers, clients); !completed) return completed.error();
   if (target == 0) return parsed;

@@ -2,6 +2,7 @@
 
 #include "controller/env/addresses.h"
 #include "controller/env/k8s/attach_label.h"
+#include "controller/env/k8s/extra_agents.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/place.h"
@@ -73,6 +74,8 @@ Result<RunTraffic> traffic_of_target(Api& api, const Settings& settings, const T
     if (!answer.ok()) return answer.error();
     add_traffic_node(traffic, read_json(*answer));
   }
+  for (std::size_t i = 0; i < target.more_containers.size(); ++i)
+    traffic.more_agent_ports.insert({"TCP", extra_agent_port(i)});
   const Result<bool> in_job = needs_job(settings, attach);
   if (!in_job.ok()) return in_job.error();
   traffic.controller = *in_job ? future_pod(settings) : this_controller(api, target.addresses.front());

@@ -1,5 +1,6 @@
 #include "controller/env/k8s/pods.h"
 
+#include "controller/env/k8s/fault_events.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/namespaces.h"
 #include "os/clocks.h"
@@ -114,8 +115,10 @@ bool may_be_stopped_unseen(Api& api, const Pod& pod, const std::string& containe
   if (!answer.ok()) return true;
   const json::value events = read_json(*answer);
   std::int64_t sent = 0;
-  for (const json::value& event : list_at(events, "/items"))
-    sent += std::max<std::int64_t>(number_at(event, "/count"), 1);
+  for (const json::value& event : list_at(events, "/items")) {
+    if (text_at(event, "/source/component") != kEventSource)
+      sent += std::max<std::int64_t>(number_at(event, "/count"), 1);
+  }
   return sent >= kEventsPerHour;
 }
 

@@ -179,9 +179,12 @@ BlockedTraffic find_blocked_traffic(const NetworkPolicies& policies, const RunTr
   const PortSet probe = {NetworkPort{"UDP", kProbePort}};
   const PortSet all_tcp = {NetworkPort{"TCP", 0}};
   const PortSet& declared = traffic.declared_ports;
-  const PortSet possible = possible_system_ports(policies);
+  PortSet possible = possible_system_ports(policies);
+  for (const NetworkPort& port : traffic.more_agent_ports) possible.erase(port);
   TrafficAudit audit(policies);
   audit.need("controller to agents", controller, nodes, agent, agent);
+  for (const NetworkPort& port : traffic.more_agent_ports)
+    audit.need("controller to the agents of a further container", controller, nodes, {port}, {port});
   audit.need("agent to agent", nodes, nodes, probe, probe);
   // A pod need not declare its ports, so a rule may rightly name another one.
   PortSet tried = possible;

@@ -13,8 +13,9 @@ struct RunTraffic {
   std::vector<TrafficEnd> nodes;
   /// The TCP ports that the nodes declare. Clients are taken to use one of them. Empty: any.
   std::set<NetworkPort> declared_ports = {};
-  TrafficEnd controller = {};  ///< the clients run beside it
-  bool starts_nodes = false;   ///< then the nodes' own traffic, and DNS, are our concern too
+  TrafficEnd controller = {};                   ///< the clients run beside it
+  bool starts_nodes = false;                    ///< then the nodes' own traffic, and DNS, are our concern too
+  std::set<NetworkPort> more_agent_ports = {};  ///< of the agents for further containers
 };
 
 /// A pod, or a pod template, in the API's JSON.

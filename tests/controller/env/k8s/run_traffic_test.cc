@@ -149,6 +149,7 @@ TEST(RunTrafficUnderPolicies, TheProposalAllowsTheRunAndIsolatesNobodyNew) {
     }
     RunTraffic traffic = traffic_of_db();
     traffic.starts_nodes = random() % 2 == 0;
+    if (random() % 2 == 0) traffic.more_agent_ports.insert({"TCP", 61702});
     if (random() % 2 == 0) traffic.declared_ports.clear();
     if (random() % 3 == 0) traffic.controller = {false, {}, "192.168.0.9"};
     const NetworkPolicies before = policies_of(specs);
