@@ -35,14 +35,17 @@
 namespace ordeal::cli {
 namespace {
 
-int serve_command(const report::ServeOptions& options) {
-  const Status status = report::serve(options, [&](const std::string& url) {
-    fmt::print("serving the store at {} (stop with Ctrl-C)\n", url);
-    if (std::error_code ignored; !std::filesystem::exists(options.store, ignored))
-      fmt::print("{} does not exist yet. `ordeal run --store {}` creates it.\n", options.store.string(),
-                 options.store.string());
-    std::fflush(stdout);
-  });
+int serve_command(const report::ServeOptions& options, const report::ServeLimits& limits) {
+  const Status status = report::serve(
+      options,
+      [&](const std::string& url) {
+        fmt::print("serving the store at {} (stop with Ctrl-C)\n", url);
+        if (std::error_code ignored; !std::filesystem::exists(options.store, ignored))
+          fmt::print("{} does not exist yet. `ordeal run --store {}` creates it.\n", options.store.string(),
+                     options.store.string());
+        std::fflush(stdout);
+      },
+      limits);
   if (status.ok()) return kExitValid;
   print_error("serve", status.error().message);
   return status.error().code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
@@ -71,6 +74,7 @@ struct Commands {
   ImageCommandOptions image;
   LearnCommandOptions learn;
   report::ServeOptions serve;
+  report::ServeLimits serve_limits;
   std::string store = "store";
   bool clean = false;
   env::k8s::Settings to_clean;
@@ -195,12 +199,14 @@ struct Commands {
     command->add_flag(
         "--allow-remote", serve.allow_remote,
         "Allow an address other than loopback. Anyone who reaches it can read the whole store.");
+    command->add_flag("--private-store", serve_limits.store_only_on_loopback,
+                      "Serve only /metrics to other machines. The store stays available on loopback.");
     command
         ->add_option("--metrics-wait", serve.metrics_wait_seconds,
                      "After SIGTERM, wait at most this long for a scrape of the last verdict, if /metrics "
                      "was scraped before. Default: 0.")
         ->transform(seconds_from(0));
-    command->callback([this] { chosen = [this] { return serve_command(serve); }; });
+    command->callback([this] { chosen = [this] { return serve_command(serve, serve_limits); }; });
   }
 };
 

@@ -24,7 +24,7 @@ spec:
         - name: store # the run so far, and /metrics. Once scraped, it stays for a scrape of the verdict.
           image: ordeal:local
           restartPolicy: Always
-          command: [ordeal, serve, --store=/store, --address=0.0.0.0, --allow-remote, --metrics-wait=70]
+          command: [ordeal, serve, --store=/store, --address=0.0.0.0, --allow-remote, --private-store, --metrics-wait=70]
           securityContext: &unprivileged
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
