@@ -243,7 +243,7 @@ kill_in_partition() {
 }
 
 # Nodes from an image that has nothing of ours.
-# A Job gets the whole folder, links included. A secret is refused wherever the cluster would keep it.
+# A Job gets the whole folder, links included. A secret is refused for nodes whose output the cluster would keep.
 private_files() {
   local attached=(--attach statefulset/etcd --system ./etcd --plan plan.yaml)
   local job=(--controller job --client-image k8s-lab.local/python:1)
@@ -261,8 +261,8 @@ private_files() {
   sed -i 's|^assert \(.*\)|print(\1, file=sys.stderr)|' etcd/src/client.py
   run 254 --env k8s --system ./etcd --plan plan.yaml
   says "'password' is secret"
-  run 254 "${attached[@]}" "${job[@]}"
-  says 'cannot hand a secret to a Job'
+  run 0 "${attached[@]}" "${job[@]}"
+  grep -qF '***' store/latest/nodes/clients/client-1.log
   run 0 "${attached[@]}"
   grep -qF '***' store/latest/nodes/clients/client-1.log
   if grep -r tangerine-4711 store said; then false; fi
