@@ -1,6 +1,6 @@
 ordeal_test(cli_test
   SOURCES check_command_test.cc convert_command_test.cc exit_code_test.cc numbers_test.cc plan_options_test.cc progress_line_test.cc run_table_test.cc sim_flags_test.cc
-          confirmation_test.cc verdict_text_test.cc
+          confirmation_test.cc shard_record_test.cc verdict_text_test.cc
   DEPS ordeal::cli ordeal::formats ordeal::sim ordeal::test_support)
 # The program itself. A run in virtual time takes a part of a second, a hunt a few.
 ordeal_test(sim_program_test SOURCES shipped_files_test.cc sim_program_test.cc DEPS ordeal::test_support
@@ -14,6 +14,14 @@ set_tests_properties(input_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:orde
 if(ORDEAL_ROCKSDB)
   add_test(NAME input_run_test COMMAND ${input_test} RealRun)
   set_tests_properties(input_run_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
+endif()
+
+set(shards_test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shards_test.py)
+add_test(NAME shards_test COMMAND ${shards_test} Sim Experiments)
+set_tests_properties(shards_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 600)
+if(ORDEAL_ROCKSDB)
+  add_test(NAME shards_run_test COMMAND ${shards_test} Real)
+  set_tests_properties(shards_run_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 400)
 endif()
 
 # The program against a mock API server and a mock Docker engine.
