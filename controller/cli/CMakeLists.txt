@@ -8,6 +8,7 @@ ordeal_library(cli
           maelstrom_command.h maelstrom_flags.h metrics_export.h
           experiment_shards.h merge_command.h run_shards.h seed_line.h shard_record.h
           shard_set.h shards.h sim_search.h sim_seed.h sim_shards.h
+          parallel.h parallel_commands.h parallel_options.h parallel_state.h shard_pod.h
   SOURCES check_command.cc check_outputs.cc claims_command.cc command_line.cc confirmation.cc
           convert_command.cc doctor_command.cc exit_code.cc
           experiment_command.cc experiment_files.cc experiment_run.cc kubernetes.cc learn_command.cc learn_grade.cc
@@ -17,6 +18,7 @@ ordeal_library(cli
           maelstrom_command.cc maelstrom_flags.cc metrics_export.cc init_command.cc
           experiment_shards.cc merge_command.cc run_shards.cc seed_line.cc shard_record.cc
           shard_set.cc shards.cc sim_search.cc sim_seed.cc sim_shards.cc
+          parallel.cc parallel_commands.cc parallel_options.cc parallel_state.cc shard_pod.cc
   DEPS ordeal::campaign ordeal::experiment_pages ordeal::experiment_runner ordeal::learn ordeal::serve CLI11::CLI11
   PRIVATE_DEPS ordeal::duties ordeal::faults ordeal::large_blocks ordeal::protocols ordeal::workloads)
 

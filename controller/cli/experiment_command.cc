@@ -55,6 +55,7 @@ void add_running_flags(CLI::App& command, ExperimentOptions& options) {
   command.add_option("--jobs", options.jobs, "Simulate N runs at once. Default: one for each core")
       ->check(whole_number(1, 1024));
   add_store_flag(command, options);
+  add_parallel_option(command, options.parallel, "the runs, simulated (--env sim) or real (--env k8s),");
   add_kubernetes_options(command, options.kubernetes);
   command.footer(kExperimentExitCodes);
 }

@@ -31,20 +31,28 @@ Result<std::string> find_beside(const std::string& name, const std::string& file
   }
 }
 
-Result<Tree> read_named_plan(const std::string& name, const std::string& beside) {
+Result<std::string> find_named_plan(const std::string& name, const std::string& beside) {
   const auto is_file = [](const std::string& near) {
     std::error_code error;
     return std::filesystem::is_regular_file(near, error);
   };
-  const Result<std::string> path = find_beside(name, beside, is_file, find_plan);
+  return find_beside(name, beside, is_file, find_plan);
+}
+
+Result<Tree> read_named_plan(const std::string& name, const std::string& beside) {
+  const Result<std::string> path = find_named_plan(name, beside);
   if (!path.ok()) return path.error();
   const Result<std::string> text = os::read_file(*path);
   return text.ok() ? experiments::read_tree(*text, *path) : text.error();
 }
 
-Result<std::string> load_named_system(Plan& plan, const std::string& beside, bool nodes_given) {
+Result<std::string> find_named_system(const std::string& name, const std::string& beside) {
   const auto is_system = [](const std::string& near) { return env::find_system_file(near).has_value(); };
-  const Result<std::string> folder = find_beside(plan.system.folder, beside, is_system, find_system);
+  return find_beside(name, beside, is_system, find_system);
+}
+
+Result<std::string> load_named_system(Plan& plan, const std::string& beside, bool nodes_given) {
+  const Result<std::string> folder = find_named_system(plan.system.folder, beside);
   if (!folder.ok()) return folder.error();
   // A run works in another directory.
   plan.system.folder = (std::filesystem::absolute(*folder) / "").lexically_normal().parent_path();
@@ -110,6 +118,28 @@ Result<experiments::Experiment> load_experiment(const ExperimentFile& file) {
       os::read_file(file.path, std::uint64_t{16} * 1024 * 1024, os::Pipes::kWait);
   if (!text.ok()) return invalid_argument(text.error().message);
   return experiments::parse_experiment(*text, file.path, *surroundings);
+}
+
+Result<std::vector<NamedFile>> files_named_by(const ExperimentFile& file,
+                                              const experiments::Experiment& experiment) {
+  Result<experiments::Surroundings> surroundings = surroundings_of(file);
+  if (!surroundings.ok()) return surroundings.error();
+  std::vector<NamedFile> named;
+  surroundings->read_plan = [&](const std::string& name, const std::string& beside) {
+    if (const Result<std::string> path = find_named_plan(name, beside); path.ok())
+      named.push_back({name, beside, *path});
+    return read_named_plan(name, beside);
+  };
+  std::set<std::pair<std::string, std::string>> systems;
+  surroundings->load_system = [&](Plan& plan, const std::string& beside, bool nodes_given) {
+    const std::string name = plan.system.folder;
+    const Result<std::string> folder = find_named_system(name, beside);
+    if (folder.ok() && systems.emplace(name, beside).second) named.push_back({name, beside, *folder, true});
+    return load_named_system(plan, beside, nodes_given);
+  };
+  const auto again = experiments::parse_experiment(experiment.text, file.path, *surroundings);
+  if (!again.ok()) return again.error();
+  return named;
 }
 
 Result<Value::Map> pack_experiment(const ExperimentFile& file, const experiments::Experiment& experiment) {

@@ -27,6 +27,17 @@ struct ExperimentFile {
 /// Its plans cannot be run on an external system. Requires: the build that packed it.
 [[nodiscard]] Result<experiments::Experiment> unpack_experiment(const Value::Map& packed);
 
+/// A plan or a system that an experiment takes from elsewhere.
+struct NamedFile {
+  std::string name;    ///< as it is written
+  std::string beside;  ///< the file in which it is written
+  std::string found;   ///< its path
+  bool is_system = false;
+};
+/// Each once, the plan first. The experiment was loaded from `file`.
+[[nodiscard]] Result<std::vector<NamedFile>> files_named_by(const ExperimentFile& file,
+                                                            const experiments::Experiment& experiment);
+
 /// A text that changes when the description or the client of the system in this folder does.
 [[nodiscard]] Result<std::string> describe_system(const std::filesystem::path& folder);
 

@@ -5,6 +5,7 @@
 #include "controller/cli/confirmation.h"
 #include "controller/cli/exit_code.h"
 #include "controller/cli/experiment_shards.h"
+#include "controller/cli/parallel_commands.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
 #include "controller/env/k8s/place.h"
@@ -317,6 +318,7 @@ int experiment_failed(const Error& error) {
 }
 
 int run_experiments(const std::vector<ChosenExperiment>& chosen, const ExperimentOptions& options) {
+  if (options.parallel.pods > 0) return experiments_in_pods(chosen, options);
   const Result<env::Place> real = real_place(options);
   if (!real.ok()) return experiment_failed(real.error());
   std::list<ExperimentWork> all;  // Runners refer to their folders, so nothing may move.

@@ -3,6 +3,7 @@
 // writes the report and prints the verdict.
 
 #include "controller/cli/experiment_files.h"
+#include "controller/cli/parallel_options.h"
 #include "controller/cli/shards.h"
 #include "controller/env/k8s/settings.h"
 
@@ -19,6 +20,7 @@ struct ExperimentOptions {
   std::uint32_t runs = 0;  ///< of each plan, at most; 0: as the file says
   std::uint32_t jobs = 0;  ///< 0: one for each core
   std::optional<Shard> shard;
+  ParallelOptions parallel;
   bool dry_run = false;
   bool judge = false;
   /// With `judge`: the runs are those of shards, which store no examples.

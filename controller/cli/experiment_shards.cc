@@ -112,10 +112,9 @@ int merge_experiment_shards(const ShardSet& set, const MergeOptions& options) {
     all.push_back(*std::move(experiment));
     if (const Status imported = import_experiment(set, all.back(), *how); !imported.ok())
       return experiment_failed(imported.error());
-    const ExperimentFile file{options.experiment_file, report::text_member(packed, "system"),
-                              report::texts_member(packed, "settings")};
-    chosen.push_back({&all.back(), file.path.empty() ? report::text_member(packed, "command")
-                                                     : experiment_command_line(file, how->environment)});
+    const auto command = options.commands.find(all.back().name);
+    chosen.push_back({&all.back(), command == options.commands.end() ? report::text_member(packed, "command")
+                                                                     : command->second});
   }
   return run_experiments(chosen, *how);
 }

@@ -16,6 +16,7 @@
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_command.h"
+#include "controller/cli/shard_pod.h"
 #include "controller/cli/sim_command.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/serve/serve.h"
@@ -216,6 +217,7 @@ int run_program(int argc, char** argv) {
   if (argc >= 2 && std::string(argv[1]) == http_system::kCommand)
     return http_system_command(std::vector<std::string>(argv + 2, argv + argc));
   if (argc == 2 && std::string(argv[1]) == env::k8s::kJobStoreCommand) return job_store_command();
+  if (argc > 1 && std::string(argv[1]) == kShardPodCommand) return shard_pod_command({argv + 2, argv + argc});
   CLI::App app(
       "Test a distributed system by injecting faults and checking its history for consistency violations.",
       "ordeal");

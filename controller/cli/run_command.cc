@@ -6,6 +6,7 @@
 #include "controller/cli/exit_code.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/parallel_commands.h"
 #include "controller/cli/pod_options.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_printer.h"
@@ -235,6 +236,7 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
                   "Give the checkers this much time per run. Default: 120.")
       ->transform(seconds_from(0, true));
   add_metrics_options(command, options.metrics);
+  add_parallel_option(command, options.parallel, "the runs of --test-count");
   add_kubernetes_options(command, options.kubernetes);
   add_secret_option(command, options.kubernetes);
   command.footer("A plan's settings replace the defaults above. See docs/formats/plan.md.\n" +
@@ -243,6 +245,7 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
 
 int run_command(const RunCommandOptions& given) {
   RunCommandOptions options = given;
+  if (Status fit = check_parallel_flags(options.parallel); !fit.ok()) return refuse_run(fit.error());
   const Result<Where> where = find_where(options);
   if (!where.ok()) return refuse_run(where.error());
   Result<MadePlan> made = make_plan(options.plan);
@@ -266,6 +269,7 @@ int run_command(const RunCommandOptions& given) {
   if (Status status = check_place(*made, options, run, where->nodes); !status.ok())
     return refuse_run(status.error());
   print_warnings(where->place);
+  if (options.parallel.pods > 0) return run_in_pods(options, made->plan, !run.system->secrets().empty());
   if (!options.attach.empty() && !options.dry_run && !options.yes) {
     const AttachQuestion question{options.attach, where->attach, where->nodes, options.test_count};
     if (Status agreed = confirm_attach(where->place, made->plan, question, STDIN_FILENO); !agreed.ok())

@@ -2,6 +2,7 @@
 // `ordeal run`: a plan on a cluster of real processes, from the flags to the report.
 
 #include "controller/cli/metrics_export.h"
+#include "controller/cli/parallel_options.h"
 #include "controller/cli/plan_options.h"
 #include "controller/cli/shards.h"
 #include "controller/env/k8s/settings.h"
@@ -23,6 +24,7 @@ struct RunCommandOptions {
   std::string store = "store";
   std::uint32_t test_count = 1;
   std::optional<Shard> shard;  ///< of those runs; none: all
+  ParallelOptions parallel;
   double check_seconds = 120;
   MetricsOptions metrics;
   std::vector<std::string> argv;  ///< as typed, for run.json

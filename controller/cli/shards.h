@@ -17,6 +17,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -60,8 +61,8 @@ struct MergeOptions {
   /// The unsharded command as the user would type it, for "to shrink the failure, run: ..." and run.json.
   /// Empty: that of the shards.
   std::vector<std::string> argv = {};
-  /// The path of the file of `ordeal experiment`, for its report. Empty: the path that the shards were given.
-  std::string experiment_file = {};
+  /// By an experiment's name, the command that repeats it, for its report. Default: that of the shards.
+  std::map<std::string, std::string> commands = {};
 };
 
 /// Prints and records (results.h) what the unsharded command would have, and returns its exit code. It needs

@@ -2,6 +2,7 @@
 
 #include "controller/cli/exit_code.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/parallel_commands.h"
 #include "controller/cli/results.h"
 #include "controller/cli/sim_flags.h"
 #include "controller/cli/sim_search.h"
@@ -122,6 +123,7 @@ void add_sim_options(CLI::App& command, SimCommandOptions& options) {
   command.add_flag("--keep-going", options.keep_going, "Continue the search after a seed fails.");
   add_shard_option(command, options.shard,
                    "Run only part I of N of the seeds. Afterwards, combine the stores with `ordeal merge`.");
+  add_sim_parallel_options(command, options.parallel, options.kubernetes);
   command.footer(
       "The defaults above are those of `ordeal run`. A plan's settings, or those of the random plan,\n"
       "replace them. See docs/guides/simulator.md.\n" +
@@ -129,6 +131,8 @@ void add_sim_options(CLI::App& command, SimCommandOptions& options) {
 }
 
 int sim_command(const SimCommandOptions& options) {
+  if (const Status status = check_parallel_flags(options.parallel); !status.ok())
+    return refuse(status.error());
   if (const Status status = check_sim_flags(options); !status.ok()) return refuse(status.error());
   PlanOptions plan = options.plan;
   // The swarm draws the faults: those of the default plan must not be held against a short --time-limit.
@@ -144,6 +148,7 @@ int sim_command(const SimCommandOptions& options) {
   if (!options.seeds) return run_one(options, made->plan, made->plan.seed.value_or(1));
   const auto seeds = parse_seeds(*options.seeds);
   if (!seeds.ok()) return refuse(seeds.error());
+  if (options.parallel.pods > 0) return sim_in_pods(options, *made, *seeds);
   return (options.shard ? run_sim_shard : run_search)(options, made->plan, *seeds);
 }
 

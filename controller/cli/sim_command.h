@@ -1,6 +1,7 @@
 #pragma once
 // `ordeal sim`: one seed with everything it shows, or a hunt over many.
 
+#include "controller/cli/parallel_options.h"
 #include "controller/cli/plan_options.h"
 #include "controller/cli/shards.h"
 
@@ -29,6 +30,8 @@ struct SimCommandOptions {
   std::optional<std::string> shrink;  ///< where the shrunk plan of a failing seed goes; none: not shrunk
   std::optional<std::string> hashes;  ///< of a hunt: where a line for each seed goes; none: nowhere
   std::optional<Shard> shard;         ///< of a hunt; none: all of its seeds
+  ParallelOptions parallel;
+  env::k8s::Settings kubernetes;  ///< of the pods of --parallel
 };
 
 void add_sim_options(CLI::App& command, SimCommandOptions& options);

@@ -11,6 +11,7 @@ ordeal_library(env
           k8s/attach_label.h k8s/briefing.h k8s/fault_events.h k8s/network_policy.h k8s/run_traffic.h
           k8s/exec_plugin.h k8s/proxy.h
           k8s/folder_lines.h k8s/obstacles.h k8s/pod_settings.h k8s/secret_sources.h k8s/store_transfer.h
+          k8s/shard_job.h
           k8s/extra_agents.h k8s/succession.h k8s/target_pods.h
           local/local.h
           wire/agent_wire.h wire/async.h wire/line_channel.h wire/node_wire.h wire/reach.h wire/transport.h
@@ -28,6 +29,7 @@ ordeal_library(env
           k8s/attach_label.cc k8s/briefing.cc k8s/fault_events.cc k8s/network_policy.cc k8s/run_traffic.cc
           k8s/exec_plugin.cc k8s/proxy.cc
           k8s/folder_lines.cc k8s/obstacles.cc k8s/pod_settings.cc k8s/secret_sources.cc k8s/store_transfer.cc
+          k8s/shard_job.cc k8s/shard_job_follow.cc
           k8s/extra_agents.cc k8s/succession.cc k8s/target_pods.cc
           local/local.cc
           wire/agent_wire.cc wire/line_channel.cc wire/node_wire.cc wire/reach.cc wire/transport.cc

@@ -4,8 +4,11 @@
 #include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/pod_settings.h"
+#include "controller/env/k8s/shard_job.h"
 
 #include <fmt/format.h>
+
+#include <cstdlib>
 
 namespace ordeal::env::k8s {
 namespace {
@@ -127,8 +130,16 @@ Result<Owner> create_owner(Api& api, const std::string& run, const Bundle& bundl
                            const std::string& controller) {
   const auto data = bundle.data();
   if (!data.ok()) return data.error();
-  const auto made =
-      api.ask({"POST", api.path("secrets"), manifest({run}, {{"data", read_json(*data)}}, controller)});
+  json::object secret = read_json(manifest({run}, {{"data", read_json(*data)}}, controller)).as_object();
+  if (const char* named = std::getenv(kOwnerPodVariable)) {  // NOLINT(concurrency-mt-unsafe): set before exec
+    const std::string pod = named;
+    const std::size_t slash = pod.find('/');
+    secret["metadata"].as_object()["ownerReferences"] = list_of({{"apiVersion", "v1"},
+                                                                 {"kind", "Pod"},
+                                                                 {"name", pod.substr(0, slash)},
+                                                                 {"uid", pod.substr(slash + 1)}});
+  }
+  const auto made = api.ask({"POST", api.path("secrets"), json::serialize(secret)});
   if (!made.ok()) return made.error();
   return Owner{run, text_at(read_json(*made), "/metadata/uid")};
 }

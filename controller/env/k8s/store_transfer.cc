@@ -29,11 +29,12 @@ std::string answer_end(std::uint64_t number) {
 }
 
 /// Gives the request's number. A process that was killed may have used some numbers.
-Result<std::uint64_t> request_pieces(Api& api, const Owner& job, std::uint64_t number, std::uint64_t first) {
+Result<std::uint64_t> request_pieces(Api& api, const Owner& job, const std::string& sender,
+                                     std::uint64_t number, std::uint64_t first) {
   json::object request = read_json(empty_manifest(job)).as_object();
   request["data"].emplace_object()["first"] = std::to_string(first);
   for (;; ++number) {
-    request["metadata"].as_object()["name"] = store_request_name(job.name, number);
+    request["metadata"].as_object()["name"] = store_request_name(sender.empty() ? job.name : sender, number);
     const auto made = api.ask({"POST", api.path("configmaps"), json::serialize(request)});
     if (made.ok()) return number;
     if (made.error().message.find("already exists") == std::string::npos) return made.error();
@@ -83,14 +84,14 @@ Status StoreSender::print_from(std::uint64_t first) {
   return packed_->print(first, kPiecesPerRequest, on_line_);
 }
 
-Result<FolderReceiver> receive_store(Api& api, const Owner& job, const Pod& pod,
-                                     const std::string& container) {
+Result<FolderReceiver> receive_store(Api& api, const Owner& job, const Pod& pod, const std::string& container,
+                                     const std::string& sender) {
   FolderReceiver receiver;
   std::optional<LogStream> log(std::in_place, api);
   std::uint64_t last = 0;
   for (int vain = 0; !receiver.complete();) {
     const std::uint64_t before = receiver.received();
-    const Result<std::uint64_t> number = request_pieces(api, job, last + 1, receiver.first_missing());
+    const Result<std::uint64_t> number = request_pieces(api, job, sender, last + 1, receiver.first_missing());
     Status answered;
     if (number.ok()) {
       last = *number;

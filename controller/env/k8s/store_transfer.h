@@ -35,7 +35,9 @@ class StoreSender {
 
 /// The complete store of the sender in that container. It gives up when several requests in a row have
 /// brought nothing.
+/// `sender`: the name that its StoreSender has in place of the Job's, in a Job with several pods.
 [[nodiscard]] Result<FolderReceiver> receive_store(Api& api, const Owner& job, const Pod& pod,
-                                                   const std::string& container);
+                                                   const std::string& container,
+                                                   const std::string& sender = {});
 
 }  // namespace ordeal::env::k8s

@@ -1,0 +1,125 @@
+#include "controller/cli/parallel_options.h"
+
+#include "controller/cli/kubernetes.h"
+#include "controller/cli/numbers.h"
+#include "controller/cli/pod_options.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+namespace ordeal::cli {
+namespace {
+
+constexpr const char* kClusterGroup = "Kubernetes";
+
+struct ParallelConflict {
+  const char* flag;
+  const char* why;
+};
+
+constexpr std::array<ParallelConflict, 9> kParallelConflicts = {{
+    {"--attach", "parallel runs would inject faults into the same nodes"},
+    {"--statefulset", "each pod needs nodes of its own"},
+    {"--shard", "--parallel gives each pod its shard"},
+    {"--campaigns", "only --seeds can be split"},
+    {"--no-store", "the pods' results are collected in the store"},
+    {"--judge", "--judge starts no runs"},
+    {"--controller", "the controllers always run in the pods"},
+    {"--metrics", "the controllers run in the pods"},
+    {"--secret", "the nodes that Ordeal starts on Kubernetes cannot get secrets"},
+}};
+
+/// Empty if the command lacks the flag, or it was not given.
+std::string value_given(const CLI::App& command, const char* flag) {
+  const CLI::Option* option = command.get_option_no_throw(flag);
+  return option == nullptr || option->results().empty() ? "" : option->results().front();
+}
+
+Status check_parallel_environment(const CLI::App& command) {
+  const std::string environment = value_given(command, "--env");
+  if (command.get_name() == "sim") {
+    if (environment.empty())
+      return invalid_argument("--parallel needs --env k8s. To use the cores of this machine, use --jobs");
+    if (!value_given(command, "--seeds").empty()) return {};
+    return invalid_argument("--parallel splits a range of seeds. Add --seeds FIRST..LAST");
+  }
+  if (environment == "k8s") return {};
+  if (command.get_option_no_throw("--judge") == nullptr)
+    return invalid_argument("--parallel needs --env k8s. To use other machines, use --shard");
+  if (environment == "sim") return {};
+  return invalid_argument(
+      "--parallel runs in pods on Kubernetes. Use --env sim to simulate in the pods, or --env k8s for real "
+      "nodes");
+}
+
+}  // namespace
+
+void add_parallel_option(CLI::App& command, ParallelOptions& options, const std::string& work) {
+  const auto take = [&command, &options](std::uint32_t pods) { options = {pods, &command}; };
+  command
+      .add_option_function<std::uint32_t>(
+          "--parallel", take,
+          fmt::format(
+              "Spread {} over N pods of a Kubernetes Job, and merge the results. Requires --image. See "
+              "docs/guides/scaling-out.md.",
+              work))
+      ->check(whole_number(1, kParallelPodsMax))
+      ->group(kClusterGroup);
+}
+
+void add_sim_parallel_options(CLI::App& command, ParallelOptions& options, env::k8s::Settings& settings) {
+  add_parallel_option(command, options, "the seeds");
+  std::vector<CLI::Option*> added = {
+      command
+          .add_option("--env", "Run the simulations of --parallel in this environment, which must be k8s.")
+          ->type_name("ENV")
+          ->check(one_of({"k8s"})),
+      command
+          .add_option("--image", settings.image,
+                      "Use this image of Ordeal's programs, which `ordeal image` creates.")
+          ->type_name("IMAGE")};
+  for (CLI::Option* option : add_namespace_options(command, settings)) added.push_back(option);
+  for (CLI::Option* option : add_pod_options(command, settings.pods)) added.push_back(option);
+  for (CLI::Option* option : added) option->group(kClusterGroup)->needs("--parallel");
+}
+
+Status check_parallel_flags(const ParallelOptions& options) {
+  if (options.pods == 0) return {};
+  for (const auto& [flag, why] : kParallelConflicts) {
+    if (!value_given(*options.command, flag).empty())
+      return invalid_argument(
+          fmt::format("{} cannot be combined with --parallel, because {}. Remove one of them", flag, why));
+  }
+  return check_parallel_environment(*options.command);
+}
+
+std::vector<std::string> given_flags(const CLI::App& command, const std::vector<std::string>& except) {
+  std::vector<std::string> flags;
+  for (const CLI::Option* option : command.get_options()) {
+    if (option->get_lnames().empty() || option->get_group() == kClusterGroup) continue;
+    const std::string flag = "--" + option->get_lnames().front();
+    if (std::find(except.begin(), except.end(), flag) != except.end()) continue;
+    for (const std::string& value : option->results()) flags.push_back(fmt::format("{}={}", flag, value));
+  }
+  return flags;
+}
+
+std::vector<std::string> without_cluster_flags(const CLI::App& command,
+                                               const std::vector<std::string>& argv) {
+  std::vector<std::string> words;
+  for (std::size_t i = 0; i < argv.size(); ++i) {
+    const std::string& word = argv[i];
+    const std::string flag = word.substr(0, word.starts_with("--") ? word.find('=') : 2);
+    const CLI::Option* option = word.starts_with('-') ? command.get_option_no_throw(flag) : nullptr;
+    if (option == nullptr || option->get_group() != kClusterGroup) {
+      words.push_back(word);
+    } else if (flag == word) {
+      ++i;  // Each of them has one value.
+    }
+  }
+  return words;
+}
+
+}  // namespace ordeal::cli

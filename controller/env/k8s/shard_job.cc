@@ -1,0 +1,183 @@
+#include "controller/env/k8s/shard_job.h"
+
+#include "controller/env/container/run_owner.h"
+#include "controller/env/k8s/briefing.h"
+#include "controller/env/k8s/json.h"
+#include "controller/env/k8s/manifests.h"
+#include "controller/env/k8s/pod_settings.h"
+#include "controller/env/k8s/pods.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ordeal::env::k8s {
+namespace {
+
+constexpr int kShardRetriesMax = 2;
+constexpr int kEndedJobSeconds = 600;
+constexpr int kNobody = 65532;
+
+Rights shard_pod_rights(const ShardWork& work) {
+  Rights rights = work.starts_nodes ? rights_to_start(work.settings) : Rights();
+  rights.push_back({"configmaps", {"get"}});
+  return rights;
+}
+
+/// A simulation then passes the Pod Security level `restricted`. Files outside the volume need root.
+bool shard_needs_root(const ShardWork& work) {
+  return work.starts_nodes || std::any_of(work.orders.files.begin(), work.orders.files.end(),
+                                          [](const auto& file) { return !file.first.starts_with("/data/"); });
+}
+
+json::object shard_container(const ShardWork& work, const char* name, const std::string& image,
+                             const std::vector<std::string>& command) {
+  json::object container = json::parse(R"({
+    "env": [{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}},
+            {"name": "POD_UID", "valueFrom": {"fieldRef": {"fieldPath": "metadata.uid"}}}],
+    "securityContext": {"allowPrivilegeEscalation": false, "capabilities": {"drop": ["ALL"]},
+                        "seccompProfile": {"type": "RuntimeDefault"}}})")
+                               .as_object();
+  container["name"] = name;
+  container["image"] = image;
+  container["command"] = json::value_from(command);
+  json::object& security = container["securityContext"].as_object();
+  security["runAsUser"] = shard_needs_root(work) ? 0 : kNobody;
+  security["runAsNonRoot"] = !shard_needs_root(work);
+  // A simulation keeps its cores busy. With a smaller request the scheduler would put all pods on few nodes.
+  json::object& requests = container["resources"].emplace_object()["requests"].emplace_object();
+  requests["cpu"] = work.starts_nodes ? "100m" : std::to_string(work.cores);
+  requests["memory"] = fmt::format("{}Mi", 256 * work.cores);
+  json::array& mounts = container["volumeMounts"].emplace_array();
+  for (const auto& [volume, path] :
+       {std::pair("bundle", kBundleFolder), std::pair("programs", kCopiedPrograms),
+        std::pair<const char*, const char*>("data", "/data")})
+    mounts.push_back(json::object{{"name", volume}, {"mountPath", path}});
+  return container;
+}
+
+json::object shard_pod_spec(const std::string& name, const ShardWork& work) {
+  const Settings& settings = work.settings;
+  json::object spec = json::parse(R"({"restartPolicy": "Never", "enableServiceLinks": false,
+    "volumes": [{"name": "programs", "emptyDir": {}}, {"name": "data", "emptyDir": {}}]})")
+                          .as_object();
+  spec["volumes"].as_array().push_back(
+      json::object{{"name", "bundle"}, {"secret", json::object{{"secretName", name}}}});
+  spec["serviceAccountName"] = name;
+  spec["terminationGracePeriodSeconds"] = work.starts_nodes ? 90 : 5;  // A real run removes its nodes first.
+  const bool foreign = !settings.client_image.empty();
+  if (foreign)
+    spec["initContainers"].emplace_array().push_back(shard_container(
+        work, kInstallContainer, settings.image, {"ordeal", "image", "--copy-to", kCopiedPrograms}));
+  spec["containers"].emplace_array().push_back(
+      shard_container(work, kShardContainer, foreign ? settings.client_image : settings.image,
+                      {foreign ? fmt::format("{}/ordeal-supervisor", kCopiedPrograms) : "ordeal-supervisor",
+                       "--orders", fmt::format("{}/{}", kBundleFolder, kShardContainer)}));
+  return spec;
+}
+
+std::string shard_job_manifest(const Owner& owner, std::size_t pods, const ShardWork& work) {
+  json::object job = read_json(empty_manifest(owner)).as_object();
+  json::object pod;
+  pod["metadata"].emplace_object()["labels"] = job["metadata"].at("labels");
+  pod["spec"] = shard_pod_spec(owner.name, work);
+  apply_pod_settings(work.settings.pods, pod);
+  apply_pod_metadata(work.settings.pods, job);
+  json::object& spec = job["spec"].emplace_object();
+  spec["completionMode"] = "Indexed";
+  spec["completions"] = pods;
+  spec["parallelism"] = pods;
+  spec["backoffLimitPerIndex"] = kShardRetriesMax;
+  spec["maxFailedIndexes"] = 0;
+  spec["ttlSecondsAfterFinished"] = kEndedJobSeconds;
+  spec["podFailurePolicy"] = json::parse(fmt::format(R"({{"rules": [
+    {{"action": "Ignore", "onPodConditions": [{{"type": "DisruptionTarget", "status": "True"}}]}},
+    {{"action": "Ignore", "onExitCodes": {{"operator": "In", "values": [{}]}}}},
+    {{"action": "FailJob", "onExitCodes": {{"operator": "In", "values": [{}]}}}}]}})",
+                                                     kShardDisturbed, kShardRefused));
+  spec["template"] = std::move(pod);
+  return json::serialize(job);
+}
+
+/// The Secret owns the Job, and the Job owns the Secret. So all objects go when either does: the Job at the
+/// end of its time to live, the Secret by `ordeal doctor --clean`.
+Status tie_secret_to_job(Api& api, const std::string& name, const std::string& job_uid) {
+  json::object patch;
+  json::object& metadata = patch["metadata"].emplace_object();
+  metadata["ownerReferences"].emplace_array().push_back(
+      json::object{{"apiVersion", "batch/v1"}, {"kind", "Job"}, {"name", name}, {"uid", job_uid}});
+  metadata["annotations"].emplace_object()[docker::kControllerLabel] = docker::controller_name();
+  const auto patched = api.ask({"PATCH", api.path("secrets/" + name), json::serialize(patch)});
+  return patched.ok() ? Status() : patched.error();
+}
+
+}  // namespace
+
+Status check_shard_job(Api& api, const ShardWork& work) {
+  Rights rights = {{"jobs", {"create", "get", "delete"}},
+                   {"secrets", {"create", "patch", "delete"}},
+                   {"pods", {"list", "watch"}},
+                   {"pods/log", {"get"}},
+                   {"configmaps", {"create", "get"}},
+                   {"serviceaccounts", {"create"}},
+                   {"roles", {"create"}},
+                   {"rolebindings", {"create"}}};
+  if (work.starts_nodes) {
+    for (const Right& right : rights_to_start(work.settings)) rights.push_back(right);
+  }
+  if (Status allowed = check_rights(api, rights, "ordeal-parallel"); !allowed.ok()) return allowed;
+  Bundle bundle;
+  bundle.add_orders(kShardContainer, work.orders);
+  if (const auto data = bundle.data(); !data.ok()) return data.error();
+  return try_pods_of(api, shard_job_manifest({docker::draw_run_name()}, 1, work));
+}
+
+Status create_shard_job(Api& api, const ShardJob& job, const ShardWork& work) {
+  Bundle bundle;
+  bundle.add_orders(kShardContainer, work.orders);
+  const auto owner = create_owner(api, job.name, bundle, docker::controller_name());
+  if (!owner.ok()) return owner.error();
+  Rights rights = shard_pod_rights(work);
+  if (work.starts_nodes) {
+    // With it, a run can say why its nodes do not start. Nobody may grant what they lack.
+    const Right events{"events", {"list"}};
+    if (const auto lacking = missing_rights(api, {events}); lacking.ok() && lacking->empty())
+      rights.push_back(events);
+    if (Status added = add_safety_rights(api, /*attaches=*/false, rights); !added.ok()) return added;
+  }
+  for (const auto& [kind, body] : {std::pair("serviceaccounts", empty_manifest(*owner)),
+                                   {"roles", role_manifest(*owner, rights)},
+                                   {"rolebindings", binding_manifest(*owner)}}) {
+    if (const auto made = api.ask({"POST", api.path(kind), body}); !made.ok()) return made.error();
+  }
+  const auto made = api.ask({"POST", api.path("jobs"), shard_job_manifest(*owner, job.shards.size(), work)});
+  if (!made.ok()) return made.error();
+  return tie_secret_to_job(api, job.name, text_at(read_json(*made), "/metadata/uid"));
+}
+
+Result<bool> adopt_shard_job(Api& api, const std::string& name) {
+  const auto answer = api.ask({"GET", api.path("jobs/" + name)});
+  if (!answer.ok() && answer.error().code == ErrorCode::kNotFound) return false;
+  if (!answer.ok()) return answer.error();
+  const json::value job = read_json(*answer);
+  if (!text_at(job, "/metadata/deletionTimestamp").empty()) return false;
+  for (const json::value& condition : list_at(job, "/status/conditions")) {
+    if (text_at(condition, "/status") == "True" && text_at(condition, "/type") != "Suspended") return false;
+  }
+  const Status tied = tie_secret_to_job(api, name, text_at(job, "/metadata/uid"));
+  if (!tied.ok() && tied.error().code != ErrorCode::kNotFound) return tied.error();
+  return tied.ok();
+}
+
+Status remove_shard_job(Api& api, const std::string& name) {
+  // The pods need their Role, which the Secret owns, until they have removed their nodes.
+  const auto untied =
+      api.ask({"PATCH", api.path("secrets/" + name), R"({"metadata":{"ownerReferences":null}})"});
+  if (!untied.ok() && untied.error().code != ErrorCode::kNotFound) return untied.error();
+  if (Status removed = api.remove("jobs/" + name); !removed.ok()) return removed;
+  const Status gone = PodWatch(api, run_selector(name)).wait_until_gone(seconds(120));
+  const Status removed = api.remove("secrets/" + name);
+  return removed.ok() ? gone : removed;
+}
+
+}  // namespace ordeal::env::k8s
