@@ -10,7 +10,6 @@
 #include "controller/env/k8s/obstacles.h"
 #include "controller/env/k8s/pod_settings.h"
 #include "controller/env/k8s/store_transfer.h"
-#include "controller/env/k8s/target_pods.h"
 #include "controller/env/namespaces.h"
 #include "os/clocks.h"
 
@@ -38,9 +37,6 @@ Status create_job(Api& api, const Owner& owner, const JobOptions& options) {
   const Right deletion{"pods", {"delete"}};
   const auto missing = missing_rights(api, {deletion});
   if (options.attaches && missing.ok() && missing->empty()) rights.push_back(deletion);
-  if (options.attaches) {
-    for (Right& right : held_workload_rights(api)) rights.push_back(std::move(right));
-  }
   // With it the controller can say why its nodes' pods are refused.
   const Right events{"events", {"list"}};
   if (const auto lacking = missing_rights(api, {events});

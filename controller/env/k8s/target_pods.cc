@@ -8,25 +8,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <tuple>
 
 namespace ordeal::env::k8s {
 namespace {
 
-struct WorkloadKind {
-  std::string_view kind;
-  std::string_view resource;
-};
-constexpr std::array kWorkloadKinds{WorkloadKind{"StatefulSet", "statefulsets"},
-                                    WorkloadKind{"Deployment", "deployments"},
-                                    WorkloadKind{"DaemonSet", "daemonsets"},
-                                    WorkloadKind{"ReplicaSet", "replicasets"}, WorkloadKind{"Job", "jobs"}};
-
-/// Empty for a custom resource.
+/// Empty for a kind whose state does not matter to a run.
 std::string_view resource_of_kind(std::string_view kind) {
-  const auto* found = std::ranges::find(kWorkloadKinds, kind, &WorkloadKind::kind);
-  return found == kWorkloadKinds.end() ? std::string_view() : found->resource;
+  if (kind == "StatefulSet") return "statefulsets";
+  if (kind == "Deployment") return "deployments";
+  return kind == "DaemonSet" ? "daemonsets" : "";
 }
 
 /// A ReplicaSet of a Deployment is named after it, so that finding the Deployment needs no other permission.
@@ -78,7 +69,7 @@ Status judge_workload(const TargetWorkload& workload, const json::value& object,
   return {};
 }
 
-/// Gives the object, or null for a custom resource.
+/// Gives the object, or null if it need not be read.
 Result<json::value> add_workload(Api& api, TargetWorkload workload, Target& target) {
   json::value object;
   if (const std::string_view resource = resource_of_kind(workload.kind); !resource.empty()) {
@@ -245,17 +236,6 @@ Rights rights_for_target(std::string_view what) {
   if (what.starts_with("deployment/") || what.starts_with("pods/"))
     rights.push_back({"deployments", {"get"}});
   return rights;
-}
-
-Rights held_workload_rights(Api& api) {
-  Rights held;
-  for (const WorkloadKind& each : kWorkloadKinds) {
-    const Right right{std::string(each.resource), {"get"}};
-    // Ignored if it fails: the Job then says what it cannot read.
-    if (const auto missing = missing_rights(api, {right}); missing.ok() && missing->empty())
-      held.push_back(right);
-  }
-  return held;
 }
 
 Result<std::vector<std::string>> choose_pods(Api& api, const TargetText& text, Target& target) {

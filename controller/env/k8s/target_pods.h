@@ -25,8 +25,6 @@ struct TargetText {
 
 /// What attaching to `what` needs.
 [[nodiscard]] Rights rights_for_target(std::string_view what);
-/// Those permissions to read workloads that the user holds, and so may pass on to a Job.
-[[nodiscard]] Rights held_workload_rights(Api& api);
 
 /// The pods in the API's JSON, n1 first. Sets the target's name, selector and workloads, and what the
 /// workloads say about deleting pods. Errors as of find_target.

@@ -72,6 +72,14 @@ TEST(RunTrafficUnderPolicies, NamesEachKindThatIsBlocked) {
               ::testing::ElementsAre("agent to agent (UDP 61701)"));
 }
 
+TEST(RunTrafficUnderPolicies, EachFurtherContainerNeedsAPort) {
+  RunTraffic traffic = traffic_of_db();
+  traffic.more_agent_ports.insert({"TCP", 61702});
+  const std::string rule = R"({"ports":[{"port":1,"endPort":61700},{"protocol":"UDP"}]})";
+  EXPECT_THAT(find_blocked_traffic(policies_of({ingress_rule(rule)}), traffic).kinds,
+              ::testing::ElementsAre("controller to the agents of a further container (TCP 61702)"));
+}
+
 TEST(RunTrafficUnderPolicies, ReadsPeersAsTheApiDefinesThem) {
   const RunTraffic traffic = traffic_of_db();
   for (const auto& [peer, takes] : {
