@@ -65,6 +65,31 @@ TEST(Availability, CountsAndMeasures) {
   EXPECT_EQ(figure(finding, "recovery"), 4'000'000);
 }
 
+Value down(std::int64_t from_ms, std::int64_t due_ms, std::int64_t to_ms) {
+  return Value::Map{
+      {"node", "n1"}, {"from", from_ms * 1'000'000}, {"due", due_ms * 1'000'000}, {"to", to_ms * 1'000'000}};
+}
+
+TEST(Availability, LeavesOutTheTimeInWhichKubernetesDelayedARestart) {
+  Outage outage;
+  // The waits overlap, and last from 8 to 11 ms. The third node was back before its heal.
+  outage.history[outage.heal].value =
+      Value::Map{{"down", Value::List{down(5, 9, 11), down(5, 8, 10), down(5, 8, 6)}}};
+  const Finding finding = measure(outage.history, Value::Map{{"gap-seconds", 0.006}, {"ok-fraction", 0.7}});
+  EXPECT_EQ(finding.verdict, Verdict::kValid);
+  EXPECT_EQ(gap_of(finding, "gap"), 5);
+  EXPECT_EQ(gap_of(finding, "restart-wait"), 3);
+  EXPECT_EQ(*finding.details.find("restart-wait")->find("operations"), Value(1));
+  EXPECT_DOUBLE_EQ(*finding.details.find("ok-fraction")->as_double(), 0.75);
+  EXPECT_EQ(measure(outage.history, Value::Map{{"gap-seconds", 0.004}}).verdict, Verdict::kInvalid);
+}
+
+TEST(Availability, HasNoFractionIfKubernetesDelayedEverything) {
+  Outage outage;
+  outage.history[outage.heal].value = Value::Map{{"down", Value::List{down(0, 0, 20)}}};
+  EXPECT_EQ(measure(outage.history, 0.5).verdict, Verdict::kUnknown);
+}
+
 TEST(Availability, NamesWhatBrokeALimit) {
   const Outage outage;
   EXPECT_EQ(measure(outage.history, 0.6).verdict, Verdict::kValid);

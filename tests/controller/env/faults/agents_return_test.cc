@@ -182,6 +182,14 @@ TEST_F(NodesThatReturn, OneThatIsStartedDuringItsKillIsUnguardedFromThen) {
   EXPECT_EQ(*returned.find("unguarded_ms")->as_int(), *returned.find("away_ms")->as_int());
 }
 
+TEST_F(NodesThatReturn, APodIsNotKilledWhereItCannotBeDeleted) {
+  agents.request(
+      {EnvironmentRequestId(1), ApplyFault{FaultId(2), KillFault{.nodes = {kLeaves}, .deletes_pod = true}}});
+  run_until([this] { return result.has_value(); });
+  EXPECT_EQ(result.value().outcome, EnvironmentOutcome::kUnsupported);
+  EXPECT_THAT(result->reason, HasSubstr("no pods to delete"));
+}
+
 TEST_F(NodesThatReturn, OneThatIsLateIsTroubleAndLearnsWhatWasHealedMeanwhile) {
   cut();
   runtime.refusal = Error{ErrorCode::kUnavailable, "its machine is silent"};
