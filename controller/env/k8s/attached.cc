@@ -222,6 +222,12 @@ class AttachedSet final : public PodCluster {
     return std::exchange(downtimes_, {});
   }
 
+  [[nodiscard]] std::map<std::string, NodeId> names() const override {
+    std::map<std::string, NodeId> names;
+    for (const Member& member : members_) names.emplace(member.pod, member.node);
+    return names;
+  }
+
  private:
   /// What has been done at a node. Containers and pods by their ids.
   struct Visit {
