@@ -25,7 +25,7 @@ if(ORDEAL_ROCKSDB)
 endif()
 
 # The program against a mock API server and a mock Docker engine.
-foreach(name kubeconfig_test docker_engine_test)
+foreach(name kubeconfig_test docker_engine_test parallel_test)
   add_test(NAME ${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
   set_tests_properties(${name} PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
 endforeach()
