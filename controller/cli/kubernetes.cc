@@ -107,8 +107,8 @@ Status keep_job_file(const std::filesystem::path& store, std::map<std::string, s
   return kept.ok() ? os::replace_link(store / report::file_names::kLatest, name / run.filename()) : kept;
 }
 
-int run_as_job(const RunCommandOptions& options, const Plan& plan, env::k8s::Orders orders,
-               const std::vector<env::k8s::SecretSource>& secrets) {
+int run_as_job(const RunCommandOptions& options, const Plan& plan, const std::string& attach,
+               env::k8s::Orders orders, const std::vector<env::k8s::SecretSource>& secrets) {
   const double each = plan.time_limit.seconds() + options.check_seconds + 900;
   const Duration limit = seconds(static_cast<std::int64_t>(std::min(each * options.test_count + 3600, 1e9)));
   const auto show = [&](std::string line) {
@@ -121,8 +121,8 @@ int run_as_job(const RunCommandOptions& options, const Plan& plan, env::k8s::Ord
   const auto keep = [&](const env::k8s::FolderFile& file) {
     return keep_job_file(options.store, runs, file);
   };
-  const Result<int> code = env::k8s::run_job(
-      {options.kubernetes, !options.attach.empty(), std::move(orders), limit, show, keep, secrets});
+  const Result<int> code =
+      env::k8s::run_job({options.kubernetes, attach, std::move(orders), limit, show, keep, secrets});
   for (const auto& [wanted, run] : runs) {
     const Result<report::RunInfo> info = campaign::read_run_info(run);
     const Result<report::VerdictRecord> verdict = campaign::read_verdict(run);
@@ -264,8 +264,8 @@ Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const P
   if (options.dry_run) return ours;
   auto orders = job_orders(options, plan);
   if (!orders.ok()) return orders.error();
-  const Result<int> code =
-      env::run_in_these_namespaces([&] { return run_as_job(options, plan, *std::move(orders), handed); });
+  const Result<int> code = env::run_in_these_namespaces(
+      [&] { return run_as_job(options, plan, attach, *std::move(orders), handed); });
   if (!code.ok()) return code.error();
   return std::optional(*code);
 }

@@ -112,6 +112,7 @@ YAML
   k apply -k .
   k wait job/ordeal --for=jsonpath='{.status.ready}'=1 --timeout=3m
   eventually job_exports 'ordeal_run_phase.*"load".* 1'
+  [[ ! $lab || $(store_status files) == 403 ]]
   annotated_nodes_export ordeal
   k logs --follow job/ordeal > said
   says 'verdict: valid'

@@ -91,6 +91,15 @@ secret_sources() {
   eventually nothing_left
 }
 
+# The pods of etcd.yaml have no limits, and would not come back.
+late_quota() {
+  start_etcd
+  k create quota limits --hard limits.cpu=9
+  eventually k get quota limits -o jsonpath='{.status.used.limits\.cpu}' --allow-missing-template-keys=false
+  run 254 "${etcd[@]}" --nemesis delete-pod
+  says 'a quota would refuse their replacements'
+}
+
 pod_settings() {
   local placed=(--node-selector kubernetes.io/hostname=node2 --pod-label team=storage --pull-secret registry)
   k create quota limits --hard limits.cpu=9,limits.memory=20Gi

@@ -92,6 +92,7 @@ class AttachedSet final : public PodCluster {
     target_ = *std::move(target);
     // Again, because the label may have been set since the first run of a series.
     if (const auto label = check_attach_label(api_, target_.pods); !label.ok()) return label.error();
+    heed_quota(api_, target_);
     if (target_.pods.size() != options_.nodes)
       return not_yet(target_.name + " was scaled while the run was starting. Try again");
     traces_ =

@@ -10,6 +10,7 @@
 #include "controller/env/k8s/obstacles.h"
 #include "controller/env/k8s/pod_settings.h"
 #include "controller/env/k8s/store_transfer.h"
+#include "controller/env/k8s/target_pods.h"
 #include "controller/env/namespaces.h"
 #include "os/clocks.h"
 
@@ -32,17 +33,23 @@ Status remove_job(Api& api, const std::string& name) {
   return api.remove("secrets/" + name);
 }
 
+/// A Job may not create pods, so it cannot ask whether a quota admits a replacement. We ask in its place.
+bool pods_would_return(Api& api, const std::string& attach) {
+  auto target = find_target(api, attach);
+  return target.ok() && why_not_readmitted(api, *target).empty();
+}
+
 Status create_job(Api& api, const Owner& owner, const JobOptions& options) {
-  Rights rights = options.attaches ? rights_to_attach() : rights_to_start(options.settings);
-  const Right deletion{"pods", {"delete"}};
-  const auto missing = missing_rights(api, {deletion});
-  if (options.attaches && missing.ok() && missing->empty()) rights.push_back(deletion);
-  // With it the controller can say why its nodes' pods are refused.
-  const Right events{"events", {"list"}};
-  if (const auto lacking = missing_rights(api, {events});
-      !options.attaches && lacking.ok() && lacking->empty())
-    rights.push_back(events);
-  if (Status added = add_safety_rights(api, options.attaches, rights); !added.ok()) return added;
+  const bool attaches = !options.attach.empty();
+  Rights rights = attaches ? rights_for_target(options.attach) : rights_to_start(options.settings);
+  const auto pass_on = [&](const Right& right) {
+    if (const auto missing = missing_rights(api, {right}); missing.ok() && missing->empty())
+      rights.push_back(right);
+  };
+  if (attaches && pods_would_return(api, options.attach)) pass_on({"pods", {"delete"}});
+  if (options.attach.starts_with("pods/")) pass_on({"daemonsets", {"get"}});
+  if (!attaches) pass_on({"events", {"list"}});  // to say why the nodes' pods are refused
+  if (Status added = add_safety_rights(api, attaches, rights); !added.ok()) return added;
   rights.push_back({"configmaps", {"get"}});  // the interrupt, and any number of requests for the store
   for (const auto& [kind, body] :
        {std::pair("serviceaccounts", empty_manifest(owner)),

@@ -16,9 +16,9 @@ namespace ordeal::env::k8s {
 
 struct JobOptions {
   Settings settings;
-  bool attaches = false;
-  Orders orders;   ///< the command is what follows `ordeal`
-  Duration limit;  ///< after which Kubernetes ends it
+  std::string attach;  ///< as ClusterOptions::attach
+  Orders orders;       ///< the command is what follows `ordeal`
+  Duration limit;      ///< after which Kubernetes ends it
   std::function<void(const std::string& line)> on_line;
   /// For each file of the store, in the order of their paths, such as "name/time/report.html".
   std::function<Status(const FolderFile& file)> on_file;

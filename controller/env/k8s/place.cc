@@ -84,6 +84,7 @@ Result<Target> examine_target(const Settings& settings, const Result<Access>& ac
   if (!target.ok()) return target;
   if (const auto label = check_attach_label(api, target->pods); !label.ok()) return label.error();
   if (Status given = check_image_given(settings); !given.ok()) return given.error();
+  heed_quota(api, *target);
   const std::string run = docker::draw_run_name();
   const std::string patch = ephemeral_patch({run, run, settings.image, {"ordeal-agent"}, target->container});
   for (const std::string& pod : target->pods) {

@@ -181,6 +181,30 @@ Result<Target> find_target(Api& api, const std::string& what) {
   return target;
 }
 
+std::string why_not_readmitted(Api& api, const Target& target) {
+  for (const std::string& name : target.pods) {
+    const auto pod = api.ask({"GET", api.path("pods/" + name)});
+    if (!pod.ok()) continue;
+    const json::value object = read_json(*pod);
+    json::object copy = {{"spec", os::object_at(object, "/spec")}};
+    copy["spec"].as_object().erase("ephemeralContainers");
+    copy["metadata"] =
+        json::object{{"generateName", "ordeal-"}, {"labels", os::object_at(object, "/metadata/labels")}};
+    const auto tried = api.ask({"POST", api.path("pods?dryRun=All"), json::serialize(copy)});
+    // A quota that is only full has room again when the old pod has gone.
+    const std::size_t at = tried.ok() ? std::string::npos : tried.error().message.find("failed quota");
+    if (at != std::string::npos)
+      return fmt::format("a quota would refuse their replacements ({})", tried.error().message.substr(at));
+  }
+  return {};
+}
+
+void heed_quota(Api& api, Target& target) {
+  if (!target.why_no_replacement.empty()) return;
+  if (std::string why = why_not_readmitted(api, target); !why.empty())
+    target.why_no_deletion = target.why_no_replacement = std::move(why);
+}
+
 FaultSupport support_of(const Target& target) {
   FaultSupport support;
   for (const char* kind : {"partition", "packets"}) support.kinds[kind].available = true;

@@ -50,6 +50,11 @@ struct Target {
 /// `what`: "statefulset/NAME", "deployment/NAME" or "pods/SELECTOR", and optionally ":CONTAINER,...". A bare
 /// NAME is a StatefulSet. kNotFound, kInvalidArgument: it cannot be tested as it is, and why.
 [[nodiscard]] Result<Target> find_target(Api& api, const std::string& what);
+/// A quota applies only to new pods, so it may refuse the replacement of a pod that runs. Empty: it does not,
+/// or we may not ask, which takes `pods`: create.
+[[nodiscard]] std::string why_not_readmitted(Api& api, const Target& target);
+/// Forbids to delete the target's pods for that reason, if there is one.
+void heed_quota(Api& api, Target& target);
 /// Adds what one pod, in the API's JSON, says; errors as above.
 [[nodiscard]] Status add_pod(Target& target, std::string_view pod_json);
 
