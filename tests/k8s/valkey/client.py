@@ -21,7 +21,8 @@ def read_reply(stream: io.BufferedRWPair) -> Any:
         raise ConnectionError("closed")
     kind, rest = line[:1], line[1:-2].decode()
     if kind == b"-":
-        raise (Refused if rest.startswith(("READONLY", "LOADING", "NOAUTH", "WRONGPASS")) else RuntimeError)(rest)
+        refused = rest.startswith(("READONLY", "LOADING", "NOAUTH", "WRONGPASS"))
+        raise Refused(rest) if refused else RuntimeError(rest)
     if kind in b"+:":
         return rest
     if int(rest) < 0:
@@ -55,7 +56,8 @@ def run(op: dict[str, Any]) -> Any:
     if op["f"] not in ("read", "add"):
         raise Refused("unsupported")
     try:
-        name, port = call(op, op["nodes"][op["node"]], SENTINEL_PORT, "sentinel", "get-master-addr-by-name", "main")
+        own = op["nodes"][op["node"]]
+        name, port = call(op, own, SENTINEL_PORT, "sentinel", "get-master-addr-by-name", "main")
     except (OSError, RuntimeError) as error:
         raise Refused(f"no primary: {error}") from error
     primary = op["nodes"][f"n{int(name.split('.')[0].split('-')[-1]) + 1}"]
