@@ -47,6 +47,13 @@ Status Archive::add(char type, std::string_view path, std::string_view target, s
   const std::size_t cut = division(path);
   if (cut == std::string_view::npos || target.size() > kNameMax)
     return Error{ErrorCode::kUnsupported, fmt::format("/{}: this path is too long for an image", path)};
+  // Docker's vfs driver and rootless engines give mode 0600 to a folder that has no entry. A node, which
+  // lacks DAC_OVERRIDE, could not enter it.
+  if (const std::size_t slash = path.rfind('/');
+      slash != std::string_view::npos && !paths_.contains(std::string(path.substr(0, slash)))) {
+    if (Status parent = add_folder(path.substr(0, slash)); !parent.ok()) return parent;
+  }
+  paths_.emplace(path);
   // Name 0, mode 100, owner 108, group 116, size 124, time 136, sum 148, type 156, target 157, magic 257,
   // prefix 345.
   std::string header(kBlock, '\0');

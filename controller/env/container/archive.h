@@ -4,6 +4,7 @@
 #include "common/result.h"
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -11,7 +12,7 @@ namespace ordeal::env::docker {
 
 class Archive {
  public:
-  /// Paths are absolute in the archive's root. Folders above a file need not be added.
+  /// Paths are absolute in the archive's root. Missing folders above an entry are added with mode 0755.
   /// kUnsupported: a path is longer than the format can say.
   [[nodiscard]] Status add_file(std::string_view path, std::string_view content, std::uint32_t mode = 0644);
   [[nodiscard]] Status add_folder(std::string_view path, std::uint32_t mode = 0755);
@@ -25,6 +26,7 @@ class Archive {
                            std::string_view content);
 
   std::string bytes_;
+  std::set<std::string> paths_;  ///< of all entries
 };
 
 }  // namespace ordeal::env::docker

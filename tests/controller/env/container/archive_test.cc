@@ -23,6 +23,8 @@ TEST(DockerArchive, TarReadsWhatWasAdded) {
   ASSERT_TRUE(listed.ok());
   EXPECT_EQ(listed->exit_code, 0) << listed->text;
   EXPECT_THAT(listed->text, HasSubstr("drwxrwxrwt"));
+  EXPECT_THAT(listed->text,
+              testing::ContainsRegex("drwxr-xr-x [^\n]* usr/?\ndrwxr-xr-x [^\n]* usr/sbin/?\n"));
   EXPECT_THAT(listed->text, HasSubstr("1000 1970-01-01 00:00 " + deep.substr(1)));
   EXPECT_THAT(listed->text, HasSubstr("usr/sbin/iptables -> /usr/sbin/xtables-nft-multi"));
 }
