@@ -17,7 +17,7 @@ deployment_by_label() {
   start_web
   web_plan 4s 'at: 1s, for: 1s, fault: delete-pod, target: n1'
   for from in '' office; do
-    first=$(web_pods | head -n 1)
+    first=$(web_pods | sed -n 1p)
     run 0 -l app=web "${http[@]}"
     says "n1 is $first "
     says 'n1 is back at .*\(was '
@@ -47,10 +47,10 @@ target_refusals() {
   run 254 -l app=web "${http[@]}"
   says 'attaching is forbidden: deployment/web'
   k label deployment web ordeal.attach-
-  k run bare --image k8s-lab.local/pod:1 --labels app=web
-  k wait --for=condition=Ready pod/bare --timeout=180s
+  k run app --image k8s-lab.local/pod:1 --labels app=web
+  k wait --for=condition=Ready pod/app --timeout=180s
   run 254 -l app=web "${http[@]}"
-  says 'bare has no controller'
+  says 'app has no controller'
   run 0 --attach deploy/web "${http[@]}" --dry-run
   [[ ! $(k get pods -o jsonpath='{..ephemeralContainers}') ]]
 }
@@ -59,7 +59,7 @@ target_refusals() {
 several_containers() {
   local pod address port
   start_web
-  pod=$(web_pods | head -n 1)
+  pod=$(web_pods | sed -n 1p)
   address=$(k get pod "$pod" -o jsonpath='{.status.podIP}')
   web_plan 30s 'at: 1s, for: 1s, fault: kill, target: n1' 'at: 10s, for: 18s, fault: pause, target: n1'
   begin --attach deploy/web:side,app "${http[@]}"
@@ -92,6 +92,20 @@ slow_restart() {
   all_verified 2
   says 'n1 was down for [1-9][0-9]\.[0-9] s, and Kubernetes started it .* after the heal'
   says 'leaves out .* of waiting for Kubernetes'
+}
+
+# The replacement cannot be scheduled until the run has stopped waiting for the first heal.
+late_replacement() {
+  trap 'kubectl uncordon node1 node2; jobs -p | xargs -r kill || true' EXIT
+  start_web
+  web_plan 5s 'at: 1s, for: 1s, fault: delete-pod, target: n1'
+  begin --attach deploy/web "${http[@]}"
+  awaits 'setting up http'
+  kubectl cordon node1 node2
+  awaits 'could not verify the heal'
+  kubectl uncordon node1 node2
+  ends 0
+  says 'n1 was down for ([4-9][0-9]|1[0-9][0-9])\.[0-9] s'
 }
 
 # All pods at once, a pod that has been killed before, and a pod of a StatefulSet during a partition.

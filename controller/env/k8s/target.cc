@@ -91,8 +91,9 @@ Status add_container(Target& target, const json::value& pod, const Pod& state, c
     std::vector<std::string> names;
     for (const json::value& other : list_at(pod, "/spec/containers"))
       names.push_back(text_at(other, "/name"));
-    return invalid_argument(fmt::format("{} has no container '{}'. Its containers are {}", state.name, called,
-                                        fmt::join(names, ", ")));
+    return invalid_argument(fmt::format(
+        "{} has no container '{}'. Its containers are {}{}", state.name, called, fmt::join(names, ", "),
+        target.pods.empty() ? "" : ". Choose pods that all have the same container"));
   }
   if (!state.runs(called))
     return invalid_argument(state.hindrance(called) + ". All nodes must be up before a run starts");
