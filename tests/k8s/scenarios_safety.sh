@@ -31,20 +31,11 @@ has_fault_events() {
 }
 
 safeguards() {
-  local object
   start_etcd
   plan 3s 'at: 1s, for: 1s, fault: pause, target: n2'
-  for object in "namespace/$namespace" statefulset/etcd pod/etcd-2; do
-    k label "$object" ordeal.attach=forbidden
-    leaves_untouched run 254 "${etcd[@]}" --plan plan.yaml --yes
-    says "attaching is forbidden: $object "
-    k label "$object" ordeal.attach-
-  done
   k label "namespace/$namespace" ordeal.attach=forbidden
-  leaves_untouched run 254 "${etcd[@]}" --dry-run
-  says 'attaching is forbidden'
-  leaves_untouched run 254 "${etcd[@]}" --controller job --client-image k8s-lab.local/python:1
-  says 'attaching is forbidden'
+  leaves_untouched run 254 "${etcd[@]}" --plan plan.yaml --yes
+  says "attaching is forbidden: namespace/$namespace "
   k label "namespace/$namespace" ordeal.attach-
 
   leaves_untouched at_terminal n 254 "${etcd[@]}" --plan plan.yaml
@@ -58,6 +49,25 @@ safeguards() {
   has_fault_events etcd-1 FaultInjected FaultHealed
   has_fault_events etcd-0
   k describe pod etcd-1 | grep 'injected pause n2'
+}
+
+# Pods that a selector finds have owners too. The Events of a deleted pod go on in its replacement.
+labelled_owners() {
+  local object flag pods
+  start_web
+  web_plan 4s 'at: 1s, for: 1s, fault: delete-pod, target: n1'
+  mapfile -t pods < <(web_pods)
+  for object in "namespace/$namespace" deployment/web "pod/${pods[-1]}"; do
+    k label "$object" ordeal.attach=forbidden
+    for flag in --yes --dry-run --controller=job; do
+      leaves_untouched run 254 -l app=web "${http[@]}" $flag
+      says "attaching is forbidden: $object "
+    done
+    k label "$object" ordeal.attach-
+  done
+  run 0 -l app=web "${http[@]}"
+  has_fault_events "${pods[0]}" FaultInjected
+  has_fault_events "$(web_pods | grep -vxFf <(printf '%s\n' "${pods[@]}"))" FaultHealed
 }
 
 # A series asks once, a Job never, and the label stops a series between two runs.
