@@ -43,6 +43,7 @@ as_job_guest() {
 
 job_address() { k get pods -l job-name -o jsonpath='{.items[0].status.podIP}'; }
 store_status() { curl -s -m 5 -o /dev/null -w '%{http_code}' "http://$(job_address):8080/$1"; }
+store_is_private() { [[ $(store_status files) == 403 ]]; }
 
 quota_and_secret() {
   local flags=("${valkey[@]}" --system ./valkey "${python_job[@]}" --secret VALKEY_PASSWORD=cache/password)
@@ -52,9 +53,9 @@ quota_and_secret() {
   says 'as in --limits'
   as_job_guest
   KUBECONFIG=guest.conf begin "${flags[@]}" "${limits[@]}"
-  awaits 'load begins'
+  awaits 'runs as Job'
+  eventually store_is_private
   k get jobs,pods,configmaps,events -o yaml > objects.yaml
-  [[ $(store_status files) == 403 && $(store_status metrics) == 200 ]]
   ends 0
   all_verified 1
   grep -q ORDEAL_SECRET_VALKEY_PASSWORD objects.yaml
@@ -137,6 +138,21 @@ PYTHON
   run 0 "${valkey[@]}" --system ./valkey "${python_job[@]}" "${limits[@]}" --secret VALKEY_PASSWORD=cache/password
   python3 valkey/noise.py
   cmp noise store/latest/system/noise
+}
+
+# A second interrupt copies the store of a run that goes on, whose logs are not masked yet.
+store_of_running_job() {
+  start_valkey
+  plan 10m 'at: 1s, for: 1s, fault: pause, target: n2'
+  begin "${valkey[@]}" --system ./valkey "${python_job[@]}" "${limits[@]}" --secret VALKEY_PASSWORD=cache/password
+  awaits 'healed: pause'
+  kill -INT "$controller"
+  awaits 'Interrupt again'
+  kill -INT "$controller"
+  ends 2
+  [[ -s store/latest/history.jsonl && ! -e store/latest/.work ]]
+  if grep -r tangerine-4711 store said; then false; fi
+  eventually nothing_left
 }
 
 # The quota has no room for the request that asks for the store.

@@ -83,7 +83,8 @@ std::string with_advice(std::string_view refusal) {
 }
 
 std::optional<Obstacle> obstacle_of(const Pod& pod) {
-  if (pod.deleted) return std::nullopt;
+  // The scheduler tries again by itself when it has raced with the provisioner of a volume.
+  if (pod.deleted || mentions(pod.unscheduled, "the object has been modified")) return std::nullopt;
   if (!pod.unscheduled.empty()) return obstacle_from("a pod cannot be scheduled", pod.unscheduled);
   for (const auto& [name, container] : pod.containers) {
     if (const Status pulled = pod.check_image(name); !pulled.ok())

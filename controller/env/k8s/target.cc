@@ -1,5 +1,6 @@
 #include "controller/env/k8s/target.h"
 
+#include "controller/env/k8s/job.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/pods.h"
 #include "controller/env/k8s/rights.h"
@@ -173,7 +174,9 @@ Result<Target> find_target(Api& api, const std::string& what) {
   const auto missing = missing_rights(api, {{"pods", {"delete"}}});
   if (!missing.ok()) return missing.error();
   if (!missing->empty())
-    target.why_no_replacement = target.why_no_deletion = "you lack the RBAC permission to delete pods";
+    target.why_no_replacement = target.why_no_deletion =
+        name_of_this_job().empty() ? "you lack the RBAC permission to delete pods"
+                                   : "the Job was not given the permission to delete pods";
   const auto pods = choose_pods(api, *text, target);
   if (!pods.ok()) return pods.error();
   for (const std::string& pod : *pods) {
