@@ -62,6 +62,8 @@ class Browser {
   [[nodiscard]] BrowseResponse handle(const BrowseRequest& request, WallTime now) const;
   /// Whether somebody scrapes the metrics, or is expected to, and has not had a run's final values.
   [[nodiscard]] bool awaits_scrape(WallTime now) const;
+  /// Does a short piece of the next scrape's work. True: there may be more.
+  [[nodiscard]] bool prepare_scrape() const { return run_metrics_->read_ahead(); }
 
  private:
   [[nodiscard]] BrowseResponse route(const BrowseRequest& request, WallTime now) const;

@@ -46,12 +46,11 @@ class RunMeter::State {
   }
 
   void update(const RunEntry& entry, bool going, std::uint64_t& budget) {
-    const std::size_t fault_events = nemesis_.size();
     const std::uint64_t unread = read_history(budget);
     unread_.Set(static_cast<double>(unread));
     open_.Set(static_cast<double>(invoked_.size()));
     complete_ = !going && unread == 0;
-    if (nemesis_.size() != fault_events || !going) show_faults(going);
+    if (std::exchange(nemesis_shown_, nemesis_.size()) != nemesis_.size() || !going) show_faults(going);
     const std::string_view now = phase_of(entry, going);
     for (const std::string_view phase : kMeteredPhases)
       phases_.Add({{"phase", std::string(phase)}}).Set(phase == now ? 1 : 0);
@@ -60,6 +59,10 @@ class RunMeter::State {
       const bool given = entry.verdict && entry.verdict->verdict == verdict;
       verdicts_.Add({{"verdict", std::string(to_text(verdict))}}).Set(given ? 1 : 0);
     }
+  }
+
+  void read_ahead(std::uint64_t& budget) {
+    if (!complete_) read_history(budget);
   }
 
   [[nodiscard]] bool complete() const { return complete_; }
@@ -192,6 +195,7 @@ class RunMeter::State {
   std::uint64_t offset_ = 0;  ///< in the history; only grows
   std::string line_;          ///< the beginning of a line
   HistoryTable nemesis_;
+  std::size_t nemesis_shown_ = 0;  ///< its size at the last update
   std::map<std::string, ByOutcome> functions_;
   std::map<ProcessId, Invocation> invoked_;
   bool complete_ = false;
@@ -204,6 +208,10 @@ RunMeter::~RunMeter() = default;
 
 void RunMeter::update(const RunEntry& entry, bool going, std::uint64_t& budget) {
   state_->update(entry, going, budget);
+}
+
+void RunMeter::read_ahead(std::uint64_t& budget) {
+  state_->read_ahead(budget);
 }
 
 bool RunMeter::complete() const {

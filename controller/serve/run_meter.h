@@ -28,6 +28,8 @@ class RunMeter {
   /// Reads on in the history, at most `budget` bytes, and subtracts what it has read. `going`: the run's
   /// controller is alive.
   void update(const RunEntry& entry, bool going, std::uint64_t& budget);
+  /// Only reads on, so that the next update has less to do.
+  void read_ahead(std::uint64_t& budget);
   /// Whether the last update saw the run's end and reached the end of its history.
   [[nodiscard]] bool complete() const;
   [[nodiscard]] std::vector<prometheus::MetricFamily> collect() const;

@@ -105,6 +105,12 @@ std::string RunMetrics::scrape(WallTime now) {
   return scraped;
 }
 
+bool RunMetrics::read_ahead() {
+  std::uint64_t budget = read_bytes_max_;
+  for (const auto& [id, meter] : meters_) meter->read_ahead(budget);
+  return budget == 0;
+}
+
 bool RunMetrics::delivered(WallTime now) const {
   const std::vector<Exported> runs = exported(now);
   return std::ranges::all_of(runs, [&](const Exported& run) { return delivered_.contains(run.entry.id); });

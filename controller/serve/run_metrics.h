@@ -25,9 +25,9 @@ using RunChoice = std::function<std::vector<std::string>()>;
 
 class RunMetrics {
  public:
-  /// An empty `choice` stands for all runs of the store. One scrape reads at most `read_bytes_max` of
-  /// histories, so that it is answered in time. The next ones catch up.
-  explicit RunMetrics(Store store, RunChoice choice = {}, std::uint64_t read_bytes_max = 128 << 20);
+  /// An empty `choice` stands for all runs of the store. One call reads at most `read_bytes_max` of
+  /// histories, so that a scrape is answered in time.
+  explicit RunMetrics(Store store, RunChoice choice = {}, std::uint64_t read_bytes_max = 4 << 20);
   RunMetrics(const RunMetrics&) = delete;
   RunMetrics& operator=(const RunMetrics&) = delete;
   ~RunMetrics();
@@ -35,6 +35,9 @@ class RunMetrics {
   [[nodiscard]] std::string text(WallTime now);
   /// The same, for a request whose answer carries the text.
   [[nodiscard]] std::string scrape(WallTime now);
+
+  /// Reads on in the histories of the runs in the last text. True: there may be more to read.
+  [[nodiscard]] bool read_ahead();
 
   [[nodiscard]] bool ever_scraped() const { return ever_scraped_; }
   /// Whether a scrape has had the final values of every run that is exported.

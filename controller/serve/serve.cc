@@ -235,6 +235,7 @@ struct Server::State {
         leaving(wanted.connections_max) {}
 
   asio::awaitable<void> accept();
+  void prepare_scrapes();
   void on_signal(int signal);
   void await_scrape(MonotonicTime since);
 
@@ -247,7 +248,17 @@ struct Server::State {
   tcp::acceptor acceptor{context};
   asio::signal_set signals{context};
   asio::steady_timer scrape_timer{context};
+  asio::steady_timer prepare_timer{context};
 };
+
+/// A busy run writes more between two scrapes than one of them could read before it times out. The pause lets
+/// all waiting requests go first.
+void Server::State::prepare_scrapes() {
+  prepare_timer.expires_after(std::chrono::milliseconds(browser.prepare_scrape() ? 10 : 1'000));
+  prepare_timer.async_wait([this](const boost::system::error_code& error) {
+    if (!error) prepare_scrapes();
+  });
+}
 
 void Server::State::on_signal(int signal) {
   if (signal != SIGTERM || metrics_wait_seconds <= 0) return context.stop();
@@ -344,6 +355,7 @@ void Server::stop_on_signals() {
 
 void Server::run() {
   asio::co_spawn(state_->context, state_->accept(), asio::detached);
+  state_->prepare_scrapes();
   state_->context.run();
 }
 

@@ -169,6 +169,19 @@ TEST_F(MeteredRun, ALongHistoryIsReadOverSeveralScrapes) {
   EXPECT_TRUE(slow.delivered(now_));
 }
 
+TEST_F(MeteredRun, WhatIsReadAheadIsInTheNextScrape) {
+  RunMetrics slow(store_, {}, 50);
+  static_cast<void>(slow.scrape(now_));
+  append({metered_op(0, -1, OpType::kInvoke, "start-kill"), metered_op(1, -1, OpType::kOk, "start-kill"),
+          metered_op(2, 0, OpType::kInvoke, "read"), metered_op(3, 0, OpType::kOk, "read")});
+  while (slow.read_ahead()) {
+  }
+  const std::string text = slow.scrape(now_);
+  EXPECT_EQ(sum_of(text, "ordeal_run_history_unread_bytes"), 0);
+  EXPECT_EQ(sum_of(text, "ordeal_run_operations_total"), 1);
+  EXPECT_EQ(sum_of(text, "ordeal_run_faults_active"), 1);
+}
+
 TEST_F(MeteredRun, AVerdictStaysBesideTheNextRunForAWhile) {
   conclude(*run_, RunVerdict::kValid);
   const RunDirectory next = begin("next");
