@@ -51,8 +51,10 @@ class PodsLine {
   [[nodiscard]] std::string last_of(std::uint32_t shard) { return print_shard_progress(shards_[shard]); }
 
   void note_fetched(std::uint32_t shard) {
-    note(fmt::format("shard {} of {} fetched: {} {}, {} failed", shard, work_.pods, shards_[shard].done,
-                     work_.unit, shards_[shard].failed));
+    const ShardProgress& last = shards_[shard];
+    const std::string unit = work_.unit.substr(0, work_.unit.size() - (last.done == 1 ? 1 : 0));
+    note(fmt::format("shard {} of {} fetched: {} {}, {} failed", shard, work_.pods, last.done, unit,
+                     last.failed));
   }
 
   void show(std::size_t running, std::size_t missing) {
@@ -203,7 +205,8 @@ class ShardCollector {
 int parallel_failed(const ParallelWork& work, const Error& error) {
   print_error(work.command, error.message);
   const bool of_input = error.code == ErrorCode::kInvalidArgument ||
-                        error.code == ErrorCode::kPermissionDenied || error.code == ErrorCode::kNotFound;
+                        error.code == ErrorCode::kPermissionDenied || error.code == ErrorCode::kNotFound ||
+                        error.code == ErrorCode::kResourceExhausted;
   return of_input ? kExitArguments : kExitInternal;
 }
 
@@ -230,10 +233,16 @@ int conclude_unfinished(const ParallelWork& work, const ParallelState& state, co
   return found == kExitInvalid ? kExitInvalid : worst_exit(found, code);
 }
 
-int collect_and_merge(env::k8s::Api& api, ParallelWork work) {
+/// `room`: whether the quotas admit another pod.
+int collect_and_merge(env::k8s::Api& api, ParallelWork work, const Status& room) {
   const Result<ParallelState> state =
       ParallelState::open(work.merge.store, identity_of(work, api.access()), work.pods);
   if (!state.ok()) return parallel_failed(work, state.error());
+  // The pods of an earlier start may be what fills the quota.
+  if (!room.ok() && !state->job()) {
+    state->remove();
+    return parallel_failed(work, room.error());
+  }
   if (work.needs_seed) {
     const Result<std::uint64_t> seed = state->keep_seed(std::random_device()() % 1'000'000'000);
     if (!seed.ok()) return parallel_failed(work, seed.error());
@@ -261,13 +270,14 @@ int run_parallel(ParallelWork work) {
   place.location = env::k8s::location_of(*access);
   if (!work.location_shown) print_location(place);
   env::k8s::Api api(*access);
-  if (const Status fit = env::k8s::check_shard_job(api, work_of_pods(work, {1})); !fit.ok())
+  const Status fit = env::k8s::check_shard_job(api, work_of_pods(work, {1}));
+  if (!fit.ok() && (work.dry_run || fit.error().code != ErrorCode::kResourceExhausted))
     return parallel_failed(work, fit.error());
   if (work.dry_run) {
     fmt::print("the work would run in {} pods\n", work.pods);
     return kExitValid;
   }
-  const Result<int> code = env::run_in_these_namespaces([&] { return collect_and_merge(api, work); });
+  const Result<int> code = env::run_in_these_namespaces([&] { return collect_and_merge(api, work, fit); });
   return code.ok() ? *code : parallel_failed(work, code.error());
 }
 
