@@ -128,7 +128,21 @@ parallel_runs() {
   nothing_of_job_left
 }
 
-# Two of four pods fit at a time.
+# The system's folder is beside the experiment, and its client needs another image.
+parallel_real_experiment() {
+  local image=k8s-lab.local/ordeal:with-etcd
+  "$ordeal" image --tag $image --with etcd --output etcd.tar
+  load_image etcd.tar
+  cp -r "$tests/../../systems/etcd" mine
+  printf '%s\n' 'version: 1' 'name: real' 'question: Is it fast?' 'runs: {real: 6}' 'checks: [{measure: p50, most: 5s}]' \
+    'plan: {system: mine, nodes: 1, time_limit: 2s, load: {concurrency: 2, rate: 20}, expect: {operations: 1}}' > real.yaml
+  spread experiment real.yaml --env k8s --parallel 2 --client-image k8s-lab.local/python:1 --storage-class none
+  ends 0
+  says 'k8s: supported'
+  nothing_of_job_left
+}
+
+# Two of four pods fit at a time, and they fill the quota when the command is repeated.
 parallel_quota() {
   k create quota small --hard=limits.cpu=1,limits.memory=1Gi
   eventually quota_counted
@@ -137,7 +151,12 @@ parallel_quota() {
   ends 254
   says 'needs limits'
   spread "${search[@]}" --parallel 4 --limits cpu=500m,memory=512Mi
+  awaits 'started Job'
+  kill_ordeal
+  eventually shard_pod 1
+  spread "${search[@]}" --parallel 4 --limits cpu=500m,memory=512Mi
   ends 1
+  says 'continuing with Job'
   same_as_one_process
 }
 quota_counted() { k get quota small -o jsonpath='{.status.used}' | grep .; }
