@@ -17,7 +17,7 @@ namespace ordeal::env::docker {
 namespace {
 
 constexpr const char* kUseAnotherEngine =
-    "Use a Docker engine that runs as root on this machine (apt-get install docker.io), and select it with "
+    "To use an engine that runs as root on this machine (apt-get install docker.io), set "
     "DOCKER_CONTEXT=default or DOCKER_HOST";
 
 bool is_podman(const boost::json::value& version) {
@@ -67,7 +67,8 @@ std::string problem_of_engine(const Engine& engine, const boost::json::value& ve
         "virtual one, where Ordeal cannot reach them",
         terminal_text(kernel), static_cast<const char*>(ours.release));
   if (is_rootless(info) && !shares_our_namespaces(engine.socket()))
-    return "is rootless. Its containers are in a private network namespace, where Ordeal cannot reach them";
+    return "is rootless, so its containers are in a private network namespace. Run Ordeal there: `nsenter "
+           "--user --preserve-credentials --net --target $(cat $XDG_RUNTIME_DIR/docker.pid) ordeal ...`";
   return {};
 }
 

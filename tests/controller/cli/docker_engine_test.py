@@ -161,7 +161,7 @@ class Kinds(Fixture):
         if subprocess.run([*outside, "true"], capture_output=True).returncode != 0:
             self.skipTest("this machine allows no user namespaces")
         self.engine.info = {"SecurityOptions": ["name=seccomp,profile=builtin", "name=rootless"]}
-        self.assert_refused("is rootless", outside)
+        self.assert_refused("Run Ordeal there: `nsenter ", outside)
         self.assertIn("shop-db-1", self.ordeal(*ATTACH))
 
     def test_an_engine_may_forbid_the_question(self) -> None:
