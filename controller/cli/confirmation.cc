@@ -95,7 +95,7 @@ Status confirm_attach(const env::Place& place, const Plan& plan, const AttachQue
   const std::string text = attach_question_text(place, plan, question);
   if (!write_to_terminal(input, text)) fmt::print(stderr, "{}", text);
   if (!reads_yes(input))
-    return invalid_argument("not confirmed, so nothing was changed. Answer y to attach, or use --yes");
+    return invalid_argument("not confirmed, so Ordeal did not attach. Answer y to go on, or use --yes");
   // The question may have waited for hours.
   const Result<std::vector<std::string>> nodes = place.nodes_of(question.what);
   if (!nodes.ok()) return nodes.error();
