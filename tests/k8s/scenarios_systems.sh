@@ -7,11 +7,13 @@ redis_started() {
   "$ordeal" image --tag $image --output redis.tar --with redis-server --with redis-sentinel --with redis-cli
   load_image redis.tar
   rm redis.tar
-  plan 30s "at: 5s, for: 10s, $cut, target: leader" 'at: 20s, for: 2s, fault: kill, target: n1'
+  # A Sentinel looks for new replicas every 10 s, and cannot promote one before it knows it.
+  plan 45s "at: 14s, for: 12s, $cut, target: n1" 'at: 38s, for: 2s, fault: kill, target: n1'
   run 1 --env k8s --system redis --plan plan.yaml --workload set
   all_verified 2
+  grep -hE '[+](switch-master|tilt|slave|odown)|abort' store/latest/nodes/node-n[23].log
   says '^Lost write'
-  grep -qE '"type":"ok","f":"add".*"node":"n[23]"' store/latest/history.jsonl
+  says 'writes accepted during partitions: majority [1-9]'
   eventually nothing_left
 }
 
@@ -55,6 +57,8 @@ http_service() {
   says 'during 1 of 1 faults \(pause\)'
   run 1 "${web[@]}" --set "url=http://web.$namespace.svc/"
   says 'the URL .* during the fault pause of n2'
+  run 0 --attach deployment/web --plan http-pods --secret header=web/header
+  says 'faults \(delete-pod, kill, pause\)'
   if grep -r tangerine-4711 store said; then false; fi
   eventually nothing_left
 }
