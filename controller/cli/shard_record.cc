@@ -74,7 +74,8 @@ Result<ShardRecord> parse_shard_record(std::string_view text) {
 }  // namespace
 
 std::uint64_t offset_in_shard(Shard shard, std::uint64_t number) {
-  return number * shard.count + (shard.index - 1 + number) % shard.count;
+  // Without the extra step, the rotation itself would keep time with every 50th seed for 5 or 10 shards.
+  return number * shard.count + (shard.index - 1 + number + number / 50) % shard.count;
 }
 
 std::uint64_t share_of_shard(Shard shard, std::uint64_t last) {

@@ -27,7 +27,7 @@ TEST(ShardSplit, GivesEachSeedToExactlyOneShard) {
 }
 
 TEST(ShardSplit, SpreadsTheSeedsThatRunTwice) {
-  for (const std::uint32_t count : {2U, 10U, 49U, 50U, 51U, 100U}) {
+  for (const std::uint32_t count : {2U, 5U, 10U, 49U, 50U, 51U, 100U, 499U}) {
     for (std::uint32_t index = 1; index <= count; ++index) {
       const std::uint64_t share = share_of_shard({index, count}, 999'999);
       std::uint64_t twice = 0;
