@@ -106,6 +106,7 @@ late_replacement() {
   kubectl uncordon node1 node2
   ends 0
   says 'n1 was down for ([4-9][0-9]|1[0-9][0-9])\.[0-9] s'
+  [[ $(< said) != *'healed: delete-pod'*'n1 is back'* ]]
 }
 
 # All pods at once, a pod that has been killed before, and a pod of a StatefulSet during a partition.

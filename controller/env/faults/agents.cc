@@ -136,7 +136,18 @@ Async<EnvironmentResult> Agents::remove(FaultId fault) {
   result.earliest = os::monotonic_now();
   result.latest = result.earliest;
   result.outcome = EnvironmentOutcome::kVerified;
-  if (!faults_.contains(fault)) co_return result;  // removed before: idempotent
+  if (!faults_.contains(fault)) {  // removed before: idempotent
+    // The final heal forgets a kill at once, while the runtime may take minutes to start its node.
+    std::vector<NodeId> due;
+    for (const auto& [node, presence] : presence_) {
+      if (presence.absent && !presence.lost && wanted_of(node).condition != Condition::kDead)
+        due.push_back(node);
+    }
+    const Status back = co_await settle_conditions(std::move(due));
+    if (!back.ok()) co_return failed(back.error(), result.earliest);
+    result.latest = os::monotonic_now();
+    co_return result;
+  }
   Status status = co_await take_back(fault);
   if (!status.ok()) co_return failed(status.error(), result.earliest);
   Probed probed = co_await probe_gone(fault);

@@ -190,6 +190,21 @@ TEST_F(NodesThatReturn, APodIsNotKilledWhereItCannotBeDeleted) {
   EXPECT_THAT(result->reason, HasSubstr("no pods to delete"));
 }
 
+TEST_F(NodesThatReturn, AKillIsNotHealedWhileTheFinalHealStillLacksItsNode) {
+  verified(ApplyFault{FaultId(2), KillFault{{kLeaves}}});
+  runtime.refusal = Error{ErrorCode::kUnavailable, "it cannot be scheduled"};
+  for (const EnvironmentRequest& request :
+       {EnvironmentRequest{EnvironmentRequestId(2), HealAll{}},
+        EnvironmentRequest{EnvironmentRequestId(3), RemoveFault{FaultId(2)}}}) {
+    result.reset();
+    agents.request(request);
+    run_until([this] { return result.has_value(); });
+    EXPECT_EQ(result.value().outcome, EnvironmentOutcome::kFailed) << request.id.value();
+  }
+  runtime.refusal = {};
+  verified(RemoveFault{FaultId(2)});
+}
+
 TEST_F(NodesThatReturn, OneThatIsLateIsTroubleAndLearnsWhatWasHealedMeanwhile) {
   cut();
   runtime.refusal = Error{ErrorCode::kUnavailable, "its machine is silent"};
