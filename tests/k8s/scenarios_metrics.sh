@@ -39,7 +39,7 @@ job_metrics() {
 job_is_being_deleted() { [[ $(k get pods -l job-name -o jsonpath='{..deletionTimestamp}') ]]; }
 
 not_root() {
-  k run sim --image "$image" --restart Never --overrides '{"spec": {"securityContext": {"runAsNonRoot": true}}}' \
+  k run sim --image "$image" --restart Never --overrides '{"spec": {"securityContext": {"runAsNonRoot": true, "runAsUser": 1000}}}' \
     -- sim --plan quick --seed 1
   k wait pod/sim --for=jsonpath='{.status.phase}'=Succeeded --timeout=2m
   k logs sim > said

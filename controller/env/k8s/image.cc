@@ -52,10 +52,9 @@ Result<std::string> make_image_archive(const std::string& tag, const docker::Ima
   if (!layer.ok()) return layer.error();
   const auto digest = sha256_of(*layer);
   if (!digest.ok()) return digest.error();
-  // The user is a number, or runAsNonRoot would refuse it. It is the same as in docker/Dockerfile.
   const std::string config = fmt::format(
       R"({{"architecture":"{}","os":"linux","rootfs":{{"type":"layers","diff_ids":["sha256:{}"]}},)"
-      R"("config":{{"User":"1000:1000","Entrypoint":["ordeal"],"Env":["PATH={}:/usr/local/bin:/usr/bin:/usr/sbin:/bin"]}}}})",
+      R"("config":{{"Entrypoint":["ordeal"],"Env":["PATH={}:/usr/local/bin:/usr/bin:/usr/sbin:/bin"]}}}})",
       kArchitecture, *digest, docker::kProgramFolder);
   docker::Archive archive;
   Status done = archive.add_file(
