@@ -153,12 +153,13 @@ parallel_quota() {
   spread "${search[@]}" --parallel 4 --limits cpu=500m,memory=512Mi
   awaits 'started Job'
   kill_ordeal
-  eventually shard_pod 1
+  eventually quota_full
   spread "${search[@]}" --parallel 4 --limits cpu=500m,memory=512Mi
   ends 1
   says 'continuing with Job'
   same_as_one_process
 }
+quota_full() { [[ $(k get quota small -o jsonpath='{.status.used.limits\.cpu}') == 1 ]]; }
 quota_counted() { k get quota small -o jsonpath='{.status.used}' | grep .; }
 
 parallel_ends() {
