@@ -99,9 +99,8 @@ late_replacement() {
   trap 'kubectl uncordon node1 node2; jobs -p | xargs -r kill || true' EXIT
   start_web
   web_plan 5s 'at: 1s, for: 1s, fault: delete-pod, target: n1'
-  begin --attach deploy/web "${http[@]}"
-  awaits 'setting up http'
   kubectl cordon node1 node2
+  begin --attach deploy/web "${http[@]}"
   awaits 'could not verify the heal'
   kubectl uncordon node1 node2
   ends 0

@@ -179,7 +179,7 @@ class AttachedSet final : public PodCluster {
       const Pod now = watch_->pod(before.name);
       const auto runs = [&](const auto& killed) { return now.container(killed.first).running; };
       if (accepted && (now.uid != before.uid || (now.deleted && std::ranges::none_of(visit.killed, runs))))
-        co_return confirm_outage(visit, began);
+        co_return confirm_outage(visit, os::monotonic_now());  // It may have served during its grace period.
       co_await Moment(transport);
     }
     co_return not_yet(
