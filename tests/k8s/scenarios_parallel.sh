@@ -122,11 +122,16 @@ verdicts_in() { grep -oE '"(verdict|hash)": *"[a-z0-9]+"' "$1"/experiments/*/*/r
 parallel_runs() {
   plan 4s "at: 1s, for: 1s, $cut, target: n1"
   spread run plan.yaml --env k8s --test-count 2 --parallel 2
+  # A pod that is lost during its run must leave neither a result nor its nodes.
+  eventually has_nodes
+  k delete "$(shard_pod 0)" --force --grace-period=0
   ends 0
   [[ $(grep -c 'faults: 1 requested, 1 took effect' said) == 2 ]]
   [[ $(find store/test -name report.html | wc -l) == 2 ]]
   nothing_of_job_left
 }
+
+has_nodes() { [[ $(k get statefulsets -o name | wc -l) == 2 ]]; }
 
 # The system's folder is beside the experiment, and its client needs another image.
 parallel_real_experiment() {
@@ -158,6 +163,11 @@ parallel_quota() {
   ends 1
   says 'continuing with Job'
   same_as_one_process
+
+  spread sim short.yaml --seeds 1..40 --env k8s --parallel 2 --limits cpu=500m,memory=512Mi --budget 2m --shrink small.yaml --junit junit.xml
+  ends 1
+  [[ -s small.yaml ]]
+  grep -q '<failure' junit.xml
 }
 quota_full() { [[ $(k get quota small -o jsonpath='{.status.used.limits\.cpu}') == 1 ]]; }
 quota_counted() { k get quota small -o jsonpath='{.status.used}' | grep .; }
