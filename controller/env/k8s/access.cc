@@ -180,8 +180,8 @@ Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& contex
   access.proxy = cluster.text("proxy-url");
   access.insecure = cluster.flag("insecure-skip-tls-verify");
   if (!context.text("namespace").empty()) access.name_space = context.text("namespace");
-  // kubectl sends no credentials without TLS, where a proxy could read them.
-  if (access.server.starts_with("http://")) return access;
+  // Credentials travel without TLS only if the kubeconfig spells out http://. kubectl never sends them so.
+  if (cluster.text("server").find("://") == std::string::npos) return access;
   if (found == entries.end() && !context.text("user").empty()) return missing("user");
   if (Status read = read_credentials(user, cluster, access); !read.ok()) return read.error();
   return access;

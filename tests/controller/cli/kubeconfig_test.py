@@ -231,9 +231,8 @@ class AsKubectl(Fixture):
 
     def test_a_server_without_a_scheme_is_plain_http_which_gets_no_token(self) -> None:
         self.api = self.serve(ApiHandler)
-        for scheme in ("", "http://"):
-            self.cluster["server"] = f"{scheme}127.0.0.1:{self.api.port}"
-            self.assert_reached(self.ask(), "anonymous")
+        self.cluster["server"] = f"127.0.0.1:{self.api.port}"
+        self.assert_reached(self.ask(), "anonymous")
 
     def test_a_plugin_prompts_once_at_a_terminal(self) -> None:
         self.use_plugin("Always")
@@ -292,6 +291,11 @@ class Own(Fixture):
     def test_no_proxy_exempts_a_server(self) -> None:
         self.name_server()
         self.assert_reached(self.ask(HTTPS_PROXY=self.proxy_address, NO_PROXY="other, *.localhost"))
+
+    def test_a_server_with_the_scheme_http_gets_the_token(self) -> None:
+        self.api = self.serve(ApiHandler)
+        self.cluster["server"] = f"http://127.0.0.1:{self.api.port}"
+        self.assert_reached(self.ask())
 
     def test_rejected_credentials_are_renewed(self) -> None:
         self.use_plugin("Never")
