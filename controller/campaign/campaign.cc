@@ -72,7 +72,8 @@ Status load_system(CampaignOptions& options) {
   options.system = *std::move(system);
   if (!options.attach.empty() && !options.system->can_attach())
     return invalid_argument(
-        "--attach needs --system FOLDER, which provides the client program for the running nodes");
+        "--attach needs --system FOLDER, which provides the client program for the running nodes. For a web "
+        "service, use --system http");
   if (Status guarded = guard_secrets(options); !guarded.ok()) return guarded;
   if (runs_local_programs(options)) {
     const std::vector<std::string> missing = options.system->missing_needs(options.plan);

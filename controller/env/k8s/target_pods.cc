@@ -152,6 +152,12 @@ Result<std::vector<std::string>> pods_of_workload(Api& api, const TargetWorkload
 }
 
 Result<std::vector<std::string>> pods_of_selector(Api& api, const std::string& selector, Target& target) {
+  // To kubectl, pod/app is one pod. As a selector, it means every pod that has the label `app`.
+  if (check_name("pod", selector).ok() && api.ask({"GET", api.path("pods/" + selector)}).ok())
+    return invalid_argument(
+        fmt::format("{0} is the name of a pod, but Ordeal selects pods by label. Find its labels with "
+                    "`kubectl -n {1} get pod {0} --show-labels`, and write them as in -l app=web",
+                    selector, api.access().name_space));
   target.selector = selector;
   auto listed = list_live_pods(api, selector);
   if (!listed.ok()) return listed.error();
@@ -161,8 +167,9 @@ Result<std::vector<std::string>> pods_of_selector(Api& api, const std::string& s
   });
   if (listed->empty())
     return Error{ErrorCode::kNotFound,
-                 fmt::format("no pod in namespace {} matches the label selector '{}'. Find the labels with "
-                             "`kubectl get pods --show-labels`, and write them as in pods/app=web",
+                 fmt::format("no pod in namespace {} matches the label selector '{}'. Find the namespace and "
+                             "the labels with `kubectl get pods -A --show-labels`, and write them as in "
+                             "--namespace test -l app=web",
                              api.access().name_space, printable(selector))};
   if (listed->size() > kNodesMax)
     return invalid_argument(fmt::format("the label selector '{}' matches {} pods, but a run needs 1 to {}",

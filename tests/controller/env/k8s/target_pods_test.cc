@@ -47,6 +47,7 @@ struct Shop {
           fmt::format(R"(200 {{"spec":{{"replicas":2,"selector":{{"matchLabels":{{"app":"web"}}}}}},
                                "status":{{"replicas":2,"updatedReplicas":{}}}}})",
                       updated)},
+         {"GET /api/v1/namespaces/shop/pods/app", "200 {}"},
          {"GET /api/v1/namespaces/shop/pods?labelSelector=" + os::percent_encode("app=web"),
           fmt::format(R"(200 {{"items":[{}]}})", fmt::join(pods, ","))}});
     Api api(server.access());
@@ -118,6 +119,11 @@ TEST(TargetPods, ASelectorNumbersItsPodsNaturallyAndSparesOurOwn) {
   EXPECT_EQ(shop.outcome("pods/app=web"), "db-9 db-10");
   shop.pods.clear();
   EXPECT_THAT(shop.outcome("pods/app=web"), HasSubstr("no pod in namespace shop matches"));
+}
+
+TEST(TargetPods, TheNameOfAPodIsNotTakenForALabel) {
+  const Shop shop;
+  EXPECT_THAT(shop.outcome("pods/app"), HasSubstr("app is the name of a pod"));
 }
 
 TEST(TargetPods, EveryContainerThatIsNamedMustExist) {
