@@ -55,6 +55,7 @@ function(ordeal_test name)
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 120)
   endif()
+  math(EXPR ARG_TIMEOUT "2 * ${ARG_TIMEOUT}") # it only ends a test that hangs, and must spare one on a slow machine
   if(ORDEAL_SANITIZE)
     math(EXPR ARG_TIMEOUT "5 * ${ARG_TIMEOUT}") # instrumented code is several times slower
   endif()
