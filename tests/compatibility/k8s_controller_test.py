@@ -60,6 +60,8 @@ class ApiServer(http.server.BaseHTTPRequestHandler):
             return 200, OBJECTS["StatefulSet/ordeal"]
         if (self.command, path) == ("GET", "/api/v1/namespaces/team/pods"):
             return 200, {"metadata": {"resourceVersion": "1"}, "items": []}
+        if self.command == "GET" and path.endswith("/networkpolicies"):
+            return 403, {"message": "the old Role does not allow this"}
         self.server.changes.append((self.command, path, body))
         if (self.command, path) == ("PATCH", SECRET) or body == {
             "spec": {"replicas": 0}
