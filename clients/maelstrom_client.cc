@@ -211,6 +211,7 @@ class NodeClient final : public Client {
       if (name != "type" && name != "msg_id" && name != "in_reply_to" && name != payload.name)
         return fmt::format("\"{}\" is not allowed in {}_ok, so remove it", terminal_text(name, 40), type_);
     }
+    if (value == nullptr) return {};
     if (payload.fits != nullptr && !payload.fits(*value))
       return fmt::format("\"{}\" must be {}", payload.name, payload.shape);
     if (type_ != "txn") return {};
