@@ -1,3 +1,6 @@
+# The level that compiles fastest. With g++ that is -Og, which drops the unused template code that -O0 would emit.
+set(ORDEAL_LEAST_OPTIMISATION $<IF:$<CXX_COMPILER_ID:GNU>,-Og,-O0>)
+
 # The one library function of the project, and its twin for tests.
 #
 # ordeal_library(raft
@@ -74,7 +77,11 @@ function(ordeal_test name)
     list(APPEND ARG_LABEL plain)
   else()
     # Optimising a test's assertions takes longer than running them. The libraries under test stay optimised.
-    target_compile_options(${name} PRIVATE -O0)
+    target_compile_options(${name} PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
+    if(ORDEAL_QUICK_BUILD)
+      target_link_libraries(${name} PRIVATE fmt::fmt)
+      target_precompile_headers(${name} REUSE_FROM ordeal_test_headers)
+    endif()
   endif()
   foreach(label ${ARG_LABEL})
     if(NOT TARGET tests_${label})
@@ -99,6 +106,15 @@ function(ordeal_compile_options target)
   endif()
   # Without a build type, as in many a small project, CMake asks for no optimisation, and checkers take ten times as long.
   target_compile_options(${target} PRIVATE $<$<CONFIG:>:-O2>)
+  if(ORDEAL_QUICK_BUILD)
+    # One unity file for the whole target: most of the time goes into templates that all of its sources share.
+    set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+    # These folders mostly wait for sockets and processes, or run once. Optimising them takes minutes and saves seconds.
+    file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+    if(folder MATCHES "^(controller/(campaign|cli|env|experiments|learn|report|serve|systems)|nemesis/agent|node/supervisor)$")
+      target_compile_options(${target} PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
+    endif()
+  endif()
   if(CMAKE_UNITY_BUILD)
     # Neighbours in a unity file hide each other's names; the other presets compile each file by itself.
     target_compile_options(${target} PRIVATE -Wno-shadow $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
@@ -111,10 +127,6 @@ function(ordeal_compile_options target)
     target_compile_options(${target} PRIVATE -fsanitize=${ORDEAL_SANITIZE} -fno-sanitize-recover=all
                                              -fno-omit-frame-pointer)
     target_link_options(${target} PRIVATE -fsanitize=${ORDEAL_SANITIZE})
-    # These folders mostly wait for sockets and processes: optimising their instrumented code takes minutes and saves seconds.
-    if(CMAKE_CURRENT_SOURCE_DIR MATCHES "/(controller/(campaign|cli|env|systems)|nemesis/agent)$")
-      target_compile_options(${target} PRIVATE -O0)
-    endif()
     if(ORDEAL_SANITIZE STREQUAL "thread" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
       target_compile_options(${target} PRIVATE -Wno-tsan) # Asio's fences; g++ warns on each
     endif()

@@ -10,7 +10,7 @@
 namespace ordeal {
 namespace {
 
-constexpr std::size_t kRetiredMax = 64;  ///< remembered for the final reads
+constexpr std::size_t kRetiredKeysMax = 64;  ///< remembered for the final reads
 
 }  // namespace
 
@@ -30,7 +30,7 @@ std::string KeyPool::use(std::size_t place) {
   std::string name = key.name;
   if (++key.uses < uses_max_) return name;
   retired_.push_back(std::move(key.name));
-  if (retired_.size() > kRetiredMax) retired_.pop_front();
+  if (retired_.size() > kRetiredKeysMax) retired_.pop_front();
   key = fresh();
   return name;
 }

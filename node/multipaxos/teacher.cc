@@ -11,7 +11,7 @@ namespace ordeal::multipaxos {
 
 namespace {
 /// Election timeouts after which a snapshot that nobody asks for any more is let go.
-constexpr std::int64_t kPatience = 10;
+constexpr std::int64_t kSnapshotPatience = 10;
 }  // namespace
 
 void Core::handle(NodeId from, const Ballot& /*ballot*/, LearnRequest& m) {
@@ -105,7 +105,7 @@ void Core::drop_snapshot(NodeId receiver) {
 void Core::drop_idle_snapshots() {
   std::vector<NodeId> idle;
   for (const auto& [node, snapshot] : outgoing_) {
-    if (clock() - snapshot.asked_at >= config_.election_timeout * kPatience) idle.push_back(node);
+    if (clock() - snapshot.asked_at >= config_.election_timeout * kSnapshotPatience) idle.push_back(node);
   }
   for (const NodeId node : idle) drop_snapshot(node);
 }

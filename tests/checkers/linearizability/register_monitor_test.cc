@@ -38,8 +38,8 @@ std::optional<std::uint32_t> by_cutting(const RegisterProblem& problem) {
   return *first;
 }
 
-void compare_with_cutting(const FuzzRange& range, std::uint32_t operations_max, std::uint32_t processes_max,
-                          int lies) {
+void compare_monitor_with_cutting(const FuzzRange& range, std::uint32_t operations_max,
+                                  std::uint32_t processes_max, int lies) {
   std::uint64_t invalid = 0;
   std::uint64_t decided = 0;
   for (std::uint64_t i = 0; i < range.histories; ++i) {
@@ -71,12 +71,12 @@ void compare_with_cutting(const FuzzRange& range, std::uint32_t operations_max, 
 }
 
 TEST(RegisterMonitor, FindsTheFirstViolationOfSmallHistories) {
-  compare_with_cutting(fuzz_range(20261130), 12, 5, 4);
+  compare_monitor_with_cutting(fuzz_range(20261130), 12, 5, 4);
 }
 
 // Long enough for blocks to be over and forgotten.
 TEST(RegisterMonitor, FindsTheFirstViolationOfLongHistories) {
-  compare_with_cutting(fuzz_range(20261201, 300), 1'500, 12, 1);
+  compare_monitor_with_cutting(fuzz_range(20261201, 300), 1'500, 12, 1);
 }
 
 TEST(RegisterMonitor, NamesWhatIsWrong) {

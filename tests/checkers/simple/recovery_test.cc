@@ -17,7 +17,7 @@ namespace {
 using ::testing::HasSubstr;
 
 /// A history in the order in which it is told; times are in ms.
-class Told {
+class Timeline {
  public:
   void fault(std::int64_t from, std::int64_t to, const std::string& kind = "kill", std::int64_t id = 1) {
     const Value value = Value::Map{{"fault", id}, {"kind", kind}};
@@ -91,7 +91,7 @@ constexpr OpType kOk = OpType::kOk;
 constexpr OpType kFail = OpType::kFail;
 
 TEST(Recovery, AnOutageAfterAnyHealIsInvalidThoughTheLastOneWentWell) {
-  Told told;
+  Timeline told;
   told.asks(0, 4'000, kOk);
   told.fault(4'000, 6'000);
   told.asks(4'100, 35'000, kFail, "no_leader");
@@ -109,7 +109,7 @@ TEST(Recovery, AnOutageAfterAnyHealIsInvalidThoughTheLastOneWentWell) {
 }
 
 TEST(Recovery, ACalmShorterThanTheLimitDecidesNothing) {
-  Told told;
+  Timeline told;
   told.asks(0, 1'000, kOk);
   for (std::int64_t i = 0; i < 10; ++i) told.fault(1'000 + 10'000 * i, 2'000 + 10'000 * i, "pause", i + 1);
   told.asks(1'100, 100'000, kFail, "no_leader");
@@ -118,7 +118,7 @@ TEST(Recovery, ACalmShorterThanTheLimitDecidesNothing) {
 }
 
 TEST(Recovery, FaultsThatOverlapLeaveNoCalmBetweenThem) {
-  Told told;
+  Timeline told;
   told.fault(1'000, 20'000, "partition", 1);
   told.fault(2'000, 3'000, "kill", 2);
   told.fault(19'000, 40'000, "pause", 3);
@@ -128,7 +128,7 @@ TEST(Recovery, FaultsThatOverlapLeaveNoCalmBetweenThem) {
 }
 
 TEST(Recovery, NobodyServedUntilTheEndIsInvalid) {
-  Told told;
+  Timeline told;
   told.asks(0, 3'000, kOk);
   told.fault(3'000, 6'000);
   told.asks(3'100, 22'000, kFail, "no_leader");
@@ -137,7 +137,7 @@ TEST(Recovery, NobodyServedUntilTheEndIsInvalid) {
 }
 
 TEST(Recovery, AServiceThatWasNeverDisturbedIsHeldToItToo) {
-  Told told;
+  Timeline told;
   told.asks(0, 1'000, kOk);
   told.asks(1'000, 18'000, kFail, "no_leader");
   told.asks(18'000, 19'000, kOk);
@@ -145,7 +145,7 @@ TEST(Recovery, AServiceThatWasNeverDisturbedIsHeldToItToo) {
 }
 
 TEST(Recovery, SilenceInWhichNobodyAsksProvesNothing) {
-  Told told;
+  Timeline told;
   told.ask(0, 10, kOk);
   told.fault(1'000, 2'000);
   told.ask(60'000, 61'000, kOk);
@@ -157,7 +157,7 @@ TEST(Recovery, SilenceInWhichNobodyAsksProvesNothing) {
 }
 
 TEST(Recovery, OneLostRequestIsNoOutageWhileOthersAreServed) {
-  Told told;
+  Timeline told;
   told.ask(0, 60'000, OpType::kInfo, "timeout");
   told.ask(100, 110, kOk);
   told.ask(59'000, 59'010, kOk);
@@ -165,27 +165,27 @@ TEST(Recovery, OneLostRequestIsNoOutageWhileOthersAreServed) {
 }
 
 TEST(Recovery, WhoWaitsWithoutAnAnswerIsNotServed) {
-  Told told;
+  Timeline told;
   told.fault(1'000, 2'000);
   for (int i = 0; i < 5; ++i) told.ask(2'100, 62'100, OpType::kInfo, "timeout");
   EXPECT_EQ(told.judge().verdict, Verdict::kInvalid);
 }
 
 TEST(Recovery, AMismatchIsAnAnswer) {
-  Told told;
+  Timeline told;
   told.asks(0, 20'000, kFail, "mismatch");
   EXPECT_EQ(told.judge().verdict, Verdict::kValid);
 }
 
 TEST(Recovery, AFullDiskIsTheMachines) {
-  Told told;
+  Timeline told;
   told.asks(0, 30'000, kFail, "no_leader", 50);
   told.asks(5'000, 6'000, kFail, "disk_full");
   EXPECT_EQ(told.judge().verdict, Verdict::kValid);
 }
 
 TEST(Recovery, ANodeThatCrashesIsNamed) {
-  Told told;
+  Timeline told;
   told.asks(0, 9'000, kOk);
   told.nemesis(4'000, "crash", OpType::kInvoke, Value::Map{{"node", "n3"}, {"how", "signal 11"}}).error =
       "check failed: term > 0";
@@ -198,7 +198,7 @@ TEST(Recovery, ANodeThatCrashesIsNamed) {
 }
 
 TEST(Recovery, ACrashNamesTheFaultBeforeItAndKeepsTheWholeLogLine) {
-  Told told;
+  Timeline told;
   told.asks(0, 9'000, kOk);
   told.fault(2'000, 3'000, "power");
   told.nemesis(4'000, "crash", OpType::kInvoke, Value::Map{{"node", "n3"}, {"how", "signal 6"}}).error =
@@ -208,7 +208,7 @@ TEST(Recovery, ACrashNamesTheFaultBeforeItAndKeepsTheWholeLogLine) {
 }
 
 Finding judge_writes_after_a_fault(bool worked_before, const std::string& error, std::uint32_t node = 1) {
-  Told told;
+  Timeline told;
   told.asks(0, 30'000, kOk);
   told.fault(2'000, 3'000);
   told.kind("write");
@@ -227,7 +227,7 @@ TEST(Recovery, EachKindOfOperationThatWorkedMustWorkAgain) {
 
 TEST(Recovery, AProbeThatGaveUpAfterTheLimitIsInvalid) {
   const auto judge = [](const Value& goal, std::int64_t to, OpType outcome, const char* error) {
-    Told told;
+    Timeline told;
     told.asks(0, 1'000, kOk);
     told.probe(1'000, to, goal, outcome, error);
     return told.judge();
@@ -242,7 +242,7 @@ TEST(Recovery, AProbeThatGaveUpAfterTheLimitIsInvalid) {
 }
 
 TEST(Recovery, AFreshRequestCountsWhileAllClientsWaitForOlderOnes) {
-  Told told;
+  Timeline told;
   told.fault(1'000, 3'000, "pause");
   told.ask(2'000, 20'000, kOk);
   EXPECT_EQ(told.judge().verdict, Verdict::kValid);
@@ -251,7 +251,7 @@ TEST(Recovery, AFreshRequestCountsWhileAllClientsWaitForOlderOnes) {
 }
 
 TEST(Recovery, ClientProgramsThatHangAreNoOutageUnlessOthersWereRefused) {
-  Told told;
+  Timeline told;
   told.asks(0, 20'000, OpType::kInfo, "the client program did not answer in time", 500);
   EXPECT_EQ(told.judge().verdict, Verdict::kValid);
   EXPECT_NE(told.judge().details.find("hung-clients"), nullptr);
@@ -260,7 +260,7 @@ TEST(Recovery, ClientProgramsThatHangAreNoOutageUnlessOthersWereRefused) {
 }
 
 TEST(Recovery, ANodeThatNeverRejoinsIsNamed) {
-  Told told;
+  Timeline told;
   told.asks(0, 9'000, kOk);
   told.asks(10, 1'000, kOk, "", 100, 2);
   told.fault(1'000, 2'000);
@@ -270,7 +270,7 @@ TEST(Recovery, ANodeThatNeverRejoinsIsNamed) {
 }
 
 TEST(Recovery, TheLongestGapLeavesOutTimeInWhichNobodyAsked) {
-  Told told;
+  Timeline told;
   told.ask(0, 10, kOk);
   told.ask(20, 30, kFail, "refused");
   told.ask(9'000, 9'300, kOk);
@@ -278,7 +278,7 @@ TEST(Recovery, TheLongestGapLeavesOutTimeInWhichNobodyAsked) {
 }
 
 TEST(Recovery, WhomSomebodyOutsideHasKilledIsAFault) {
-  Told told;
+  Timeline told;
   told.asks(0, 1'000, kOk);
   told.nemesis(1'000, "killed", OpType::kInvoke, Value::Map{{"node", "n3"}});
   told.asks(1'100, 40'000, kFail, "no_leader");
@@ -286,7 +286,7 @@ TEST(Recovery, WhomSomebodyOutsideHasKilledIsAFault) {
 }
 
 TEST(Recovery, AFaultThatNeverWasLeavesTheCalmWhole) {
-  Told told;
+  Timeline told;
   told.asks(0, 1'000, kOk);
   told.asks(1'000, 18'000, kFail, "no_leader");
   told.nemesis(8'000, "start-kill", OpType::kInvoke);
@@ -296,7 +296,7 @@ TEST(Recovery, AFaultThatNeverWasLeavesTheCalmWhole) {
 }
 
 TEST(Recovery, AFaultThatWasSkippedDoesNotEndAnother) {
-  Told told;
+  Timeline told;
   told.asks(0, 4'000, kOk);
   told.fault(4'000, 34'000);
   told.asks(4'100, 34'000, kFail, "no_leader");
@@ -307,7 +307,7 @@ TEST(Recovery, AFaultThatWasSkippedDoesNotEndAnother) {
 }
 
 TEST(Recovery, ACrashThatSomebodyAskedForIsAFault) {
-  Told told;
+  Timeline told;
   told.asks(0, 4'000, kOk);
   told.nemesis(1'000, "crash", OpType::kInvoke, "n1");
   told.nemesis(1'500, "crash", OpType::kInfo, Value::Map{{"n1", "killed"}});
@@ -315,7 +315,7 @@ TEST(Recovery, ACrashThatSomebodyAskedForIsAFault) {
 }
 
 TEST(Recovery, AFaultThatWasNotSeenGoneMayBeInForce) {
-  Told told;
+  Timeline told;
   told.asks(0, 1'000, kOk);
   const Value value = Value::Map{{"fault", 1}};
   told.nemesis(1'000, "start-kill", OpType::kInvoke, value);
@@ -333,7 +333,7 @@ TEST(Recovery, KnowsJepsensFaults) {
   for (const auto& [begin, end] :
        {std::pair("start", "stop"), std::pair("kill", "start"), std::pair("pause", "resume"),
         std::pair("start-partition", "stop-partition")}) {
-    Told told;
+    Timeline told;
     told.asks(0, 1'000, kOk);
     for (const auto& [at, f] : {std::pair(1'000, begin), std::pair(30'000, end)}) {
       told.nemesis(at, f, OpType::kInvoke);
@@ -347,7 +347,7 @@ TEST(Recovery, KnowsJepsensFaults) {
 }
 
 TEST(Recovery, SaysWhatEachFaultDidToTheService) {
-  Told told;
+  Timeline told;
   told.asks(0, 20'000, kOk, "", 100, 1);
   told.fault(1'000, 4'000, "partition", 1);
   told.asks(50, 1'000, kOk, "", 100, 2);
