@@ -49,7 +49,7 @@ set(ORDEAL_ALL_SKIPPED "  PASSED  . 0 tests.\n(.  SKIPPED [^\n]*\n)+$")
 # one GoogleTest program, one ctest entry. The default label is unit. THREADS: what it tests has threads, so ThreadSanitizer runs
 # it; the pure folders have none. PLAIN: also worth running without sanitizers, which leave it out or look at a tenth.
 # LABEL long is for tests that only `./test --long` runs. Unit tests of the folders below the controller also get the label
-# `core`, which CI runs under AddressSanitizer.
+# `core`, which CI runs under AddressSanitizer. PLAIN tests run too long for that, and the agent and the host compile too long.
 function(ordeal_test name)
   cmake_parse_arguments(ARG "RUN_SERIAL;THREADS;PLAIN" "LABEL;TIMEOUT" "SOURCES;DEPS" ${ARGN})
   if(NOT ARG_LABEL)
@@ -67,7 +67,8 @@ function(ordeal_test name)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_BINARY_DIR}/generated)
   ordeal_compile_options(${name})
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR}/tests ${CMAKE_CURRENT_SOURCE_DIR})
-  if(ARG_LABEL STREQUAL "unit" AND folder MATCHES "^(common|os|checkers|workloads|clients|nemesis|node|verify)(/|$)")
+  if(ARG_LABEL STREQUAL "unit" AND NOT ARG_PLAIN AND NOT folder STREQUAL "node/host"
+     AND folder MATCHES "^(common|os|checkers|workloads|clients|nemesis/faults|node|verify)(/|$)")
     list(APPEND ARG_LABEL core)
   endif()
   if(ARG_THREADS)

@@ -77,7 +77,9 @@ ordeal_apt_install() {
   local missing
   mapfile -t missing < <(ordeal_missing "$@")
   # --no-remove: the development packages of two Boost versions exclude each other, and apt would remove one silently.
-  ordeal_as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends --no-remove "${missing[@]}"
+  # The lock may be held by automatic updates, or by a part of ./test that runs beside this one.
+  ordeal_as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends --no-remove \
+    -o DPkg::Lock::Timeout=600 "${missing[@]}"
 }
 
 # ordeal_install PACKAGE...: makes sure that all are installed.

@@ -1,7 +1,9 @@
 #pragma once
 // How much a comparison with a naive twin covers. By default each test has a fixed seed and size; for a
-// longer run, ORDEAL_FUZZ_SEED and ORDEAL_FUZZ_HISTORIES say others.
+// longer run, ORDEAL_FUZZ_SEED and ORDEAL_FUZZ_HISTORIES say others. ORDEAL_FUZZ_DIVISOR divides each
+// test's own size, for a shorter run.
 
+#include <algorithm>
 #include <cstdint>
 #include <cstdlib>
 #include <string>
@@ -29,8 +31,12 @@ struct FuzzRange {
 [[nodiscard]] inline FuzzRange fuzz_range(std::uint64_t seed, std::uint64_t histories = kTwinHistories) {
   const char* const other_seed = std::getenv("ORDEAL_FUZZ_SEED");
   const char* const other_size = std::getenv("ORDEAL_FUZZ_HISTORIES");
+  const char* const other_divisor = std::getenv("ORDEAL_FUZZ_DIVISOR");
+  const std::uint64_t divisor =
+      other_divisor != nullptr ? std::max<std::uint64_t>(1, std::stoull(other_divisor)) : kFuzzDivisor;
   return {.seed = other_seed != nullptr ? std::stoull(other_seed) : seed,
-          .histories = other_size != nullptr ? std::stoull(other_size) : histories / kFuzzDivisor};
+          .histories = other_size != nullptr ? std::stoull(other_size)
+                                             : std::max<std::uint64_t>(1, histories / divisor)};
 }
 
 }  // namespace ordeal::testing

@@ -17,9 +17,11 @@ echo "$call" >>"$CALLS"
 case $call in *"${FAIL:-nothing}"*) exit 1 ;; esac
 """
 CTEST = """case " $* " in
+  *" -N -L ^plain$ "*) echo '  Test  #2: causal_test' ;;
   *" -N -L "*) ;;
   *" -N "*) echo '  Test  #1: raft_test' ;;
-  *) mkdir -p "$2/Testing/Temporary" && printf %s "${LOG:-}" >"$2/Testing/Temporary/LastTest.log" ;;
+  *) echo "divisor ${ORDEAL_FUZZ_DIVISOR:-none}: $*" >>"$CALLS.sizes"
+     mkdir -p "$2/Testing/Temporary" && printf %s "${LOG:-}" >"$2/Testing/Temporary/LastTest.log" ;;
 esac"""
 LOG_WITH_SKIPS = """1/2 Test: disk_test
 [ RUN      ] Disk.Fills
@@ -41,7 +43,8 @@ class Checkout(unittest.TestCase):
         for name in ["test", ".ci/run", "cmake/packages.sh", "tests/support/skipped.awk"]:
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(SOURCE / name, self.root / name)
-        for name in ["tools/cmake", "tools/ninja", "tools/apt-get", "build/dev/bin/ordeal", "bench/run",
+        for name in ["tools/cmake", "tools/ninja", "tools/apt-get", "tools/renice",
+                     "build/dev/bin/ordeal", "bench/run",
                      "tests/style", "tests/package/use_archive", "tests/docker/engine", "tests/k8s/campaigns",
                      "tests/controller/sim/same_everywhere", "tests/controller/systems/all",
                      "tests/mutants/run"]:
@@ -77,11 +80,28 @@ class TestScript(Checkout):
         for call in ["style", "run --check", "campaigns build/dev/bin", "use_archive"]:
             self.assertIn(call, self.calls)
         left_out = self.calls.split("-L ^unit$ -E ")[1].split()[0]
-        self.assertIn(f"-R {left_out}\n", self.calls)
+        self.assertIn(f"-R {left_out}|^causal_test$\n", self.calls)
         self.assertNotIn("^long$", self.calls)
 
+    def test_ci_repeats_the_shortened_programs_at_full_size(self):
+        self.shell(".ci/run")
+        sizes = (self.root / "calls.sizes").read_text()
+        self.assertRegex(sizes, r"divisor 10: .*\^unit")
+        self.assertRegex(sizes, r"divisor none: .*causal_test")
+
+    def test_a_part_in_the_background_shows_its_output_and_its_skips(self):
+        self.stand_in("tests/style", "echo 'skipped: no repository'")
+        shown, summary = self.shell("./test k8s style").split("=== skipped\n")
+        self.assertIn("=== style\nskipped: no repository\n", shown)
+        self.assertIn("no repository", summary)
+
+    def test_a_background_process_that_dies_fails_the_run(self):
+        self.stand_in("tests/style", 'kill "$(cat "$CALLS.background")"')
+        self.stand_in("tools/renice", 'echo "$4" >"$CALLS.background"')
+        self.assertIn("FAILED: the parts style tsan, which ended", self.shell("./test k8s style tsan", 1))
+
     def test_a_failure_anywhere_fails_ci_and_stops_no_other_part(self):
-        for failing in ["-L ^unit$", "style", "tests_integration"]:
+        for failing in ["-L ^unit$", "style", "tests_integration", "-L ^docker$", "-L ^threads$"]:
             self.assertIn("FAILED: ", self.shell(".ci/run", 1, FAIL=failing))
             self.assertIn("-L ^core$", self.calls)
 

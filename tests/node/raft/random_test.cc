@@ -38,7 +38,7 @@ void draw_settings(Rng& rng, const node_testing::RandomSchedule<Cluster>::Faults
 TEST(RaftRandom, NothingIsLostAndInvariantsHold) {
   const auto sum = node_testing::run_seeds<Cluster>(draw_settings);
   if (std::getenv("ORDEAL_SEED") == nullptr) {
-    EXPECT_GT(sum.cuts, 20U);
+    EXPECT_GT(sum.cuts, node_testing::number_from_environment("ORDEAL_SEEDS", 500) / 25);
   }
 }
 
