@@ -10,8 +10,9 @@ ORDEAL_BUILD_PACKAGES=(
 )
 ORDEAL_RUN_PACKAGES=(iproute2 iptables e2fsprogs)
 ORDEAL_PACKAGE_PACKAGES=(dpkg-dev file help2man patchelf)
-ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy git python3 shellcheck flake8 mypy)
+ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy git python3 shellcheck flake8 mypy eslint)
 ORDEAL_TEST_PACKAGES=('mold?' procps python3 pkgconf git)
+ORDEAL_BENCH_PACKAGES=(libgrpc++-dev protobuf-compiler protobuf-compiler-grpc libprotobuf-dev)
 ORDEAL_SANITIZER_PACKAGES=(clang libclang-rt-dev)
 # The systems of other makers in systems/. Installed without starting what they would run by themselves.
 ORDEAL_SYSTEM_PACKAGES=(etcd-server redis-server redis-sentinel postgresql patroni python3-psycopg2 zookeeper python3-kazoo)
@@ -77,7 +78,7 @@ ordeal_apt_install() {
   local missing
   mapfile -t missing < <(ordeal_missing "$@")
   # --no-remove: the development packages of two Boost versions exclude each other, and apt would remove one silently.
-  # The lock may be held by automatic updates, or by a part of ./test that runs beside this one.
+  # Automatic updates may hold the lock.
   ordeal_as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends --no-remove \
     -o DPkg::Lock::Timeout=600 "${missing[@]}"
 }
@@ -151,8 +152,11 @@ ordeal_build() {
 }
 
 ordeal_jobs() {
-  local jobs
+  local jobs fitting
   jobs=$(nproc 2>/dev/null || echo 1)
-  [ "$jobs" -gt 2 ] && jobs=$((jobs / 2)) # Beast needs close to 1 GB a compiler
+  [ "$jobs" -gt 2 ] && jobs=$((jobs / 2))
+  # A compiler takes about 2 GB for the largest unity files.
+  fitting=$(awk '/^MemTotal:/ { print int($2 / 2500000) }' /proc/meminfo 2>/dev/null || true)
+  if [ "${fitting:-$jobs}" -lt "$jobs" ]; then jobs=$((fitting > 1 ? fitting : 1)); fi
   echo "$jobs"
 }

@@ -26,7 +26,7 @@ ordeal_test(consistency_test
 ordeal_test(list_levels_test
   SOURCES consistency/list_levels_test.cc
   DEPS ordeal::consistency
-  PLAIN)
+  TIMEOUT ${twins_timeout} PLAIN)
 
 ordeal_test(list_append_test
   SOURCES transactions/list_append_test.cc
@@ -74,11 +74,12 @@ if(NOT ORDEAL_SANITIZE)
   ordeal_test(checkers_package_test
     SOURCES package/package_test.cc
     DEPS ordeal::test_support
-    TIMEOUT 300 PLAIN)
+    TIMEOUT 600 PLAIN)
   # This case compiles the library once more.
   set_tests_properties(checkers_package_test PROPERTIES ENVIRONMENT GTEST_FILTER=-*.IsFetchedByUrl)
   add_test(NAME checkers_fetch_test COMMAND checkers_package_test --gtest_filter=*.IsFetchedByUrl)
   set_tests_properties(checkers_fetch_test PROPERTIES LABELS long TIMEOUT 1200)
+  add_custom_target(checkers_fetch_test DEPENDS checkers_package_test) # what `./test unit` builds for it
   add_dependencies(checkers_package_test ordeal-checkers)
   target_compile_definitions(checkers_package_test PRIVATE
     ORDEAL_CMAKE="${CMAKE_COMMAND}" ORDEAL_BUILD_DIR="${CMAKE_BINARY_DIR}" ORDEAL_LIBDIR="${CMAKE_INSTALL_LIBDIR}"

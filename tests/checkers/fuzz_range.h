@@ -32,8 +32,9 @@ struct FuzzRange {
   const char* const other_seed = std::getenv("ORDEAL_FUZZ_SEED");
   const char* const other_size = std::getenv("ORDEAL_FUZZ_HISTORIES");
   const char* const other_divisor = std::getenv("ORDEAL_FUZZ_DIVISOR");
-  const std::uint64_t divisor =
-      other_divisor != nullptr ? std::max<std::uint64_t>(1, std::stoull(other_divisor)) : kFuzzDivisor;
+  const std::uint64_t divisor = other_divisor != nullptr
+                                    ? std::max<std::uint64_t>(1, std::strtoull(other_divisor, nullptr, 10))
+                                    : kFuzzDivisor;
   return {.seed = other_seed != nullptr ? std::stoull(other_seed) : seed,
           .histories = other_size != nullptr ? std::stoull(other_size)
                                              : std::max<std::uint64_t>(1, histories / divisor)};

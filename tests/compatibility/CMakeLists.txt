@@ -21,7 +21,7 @@ endif()
 # As tests/checkers/package: the package is for projects without our instrumentation.
 if(NOT ORDEAL_SANITIZE)
   include(GNUInstallDirs)
-  ordeal_test(compatibility_package_test SOURCES package_test.cc DEPS ordeal::test_support PLAIN)
+  ordeal_test(compatibility_package_test SOURCES package_test.cc DEPS ordeal::test_support)
   add_dependencies(compatibility_package_test ordeal-checkers)
   target_compile_definitions(compatibility_package_test PRIVATE
     ORDEAL_CMAKE="${CMAKE_COMMAND}" ORDEAL_BUILD_DIR="${CMAKE_BINARY_DIR}" ORDEAL_LIBDIR="${CMAKE_INSTALL_LIBDIR}"

@@ -94,6 +94,11 @@ class TestScript(Checkout):
         shown, summary = self.shell("./test k8s style").split("=== skipped\n")
         self.assertIn("=== style\nskipped: no repository\n", shown)
         self.assertIn("no repository", summary)
+        self.assertIn("no repository", (self.root / "build/background.log").read_text())
+
+    def test_the_shared_build_is_complete_before_parts_run_side_by_side(self):
+        self.shell("./test k8s style slow")
+        self.assertLess(self.calls.rindex("--build build/dev"), self.calls.index("renice"))
 
     def test_a_background_process_that_dies_fails_the_run(self):
         self.stand_in("tests/style", 'kill "$(cat "$CALLS.background")"')

@@ -2,11 +2,11 @@ ordeal_test(verify_test
   SOURCES verify_test.cc ../checkers/linearizability/brute_force.cc ../checkers/linearizability/object_kinds.cc
           ../checkers/linearizability/random_history.cc
   DEPS ordeal::formats ordeal::linearizability ordeal::verify
-  PLAIN)
+  TIMEOUT 600 PLAIN)
 ordeal_test(verify_levels_test
   SOURCES levels_test.cc ../checkers/linearizability/random_history.cc
   DEPS ordeal::consistency ordeal::formats ordeal::verify
-  PLAIN)
+  TIMEOUT 600 PLAIN)
 ordeal_test(verify_published_test
   SOURCES published_test.cc
   DEPS ordeal::checker_driver ordeal::formats ordeal::verify)

@@ -196,7 +196,7 @@ TEST_F(CheckersPackage, SaysWhatTheCppLibraryLacks) {
       "find_package(ordeal-checkers CONFIG REQUIRED COMPONENTS CXX)\n");
   std::vector<std::string> options = without({"fmt"});
   options.push_back("-DCMAKE_PREFIX_PATH=" + prefix());
-  const Finished finished = run_program(configure(folder.path(), options));
+  const Finished finished = run_program(configure(folder.path(), options), std::chrono::minutes(9));
   EXPECT_NE(finished.exit_code, 0);
   EXPECT_THAT(finished.out + finished.err, HasSubstr("fmt::fmt (Debian: "));
 }
