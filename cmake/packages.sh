@@ -155,8 +155,8 @@ ordeal_jobs() {
   local jobs fitting
   jobs=$(nproc 2>/dev/null || echo 1)
   [ "$jobs" -gt 2 ] && jobs=$((jobs / 2))
-  # A compiler takes about 2 GB for the largest unity files.
-  fitting=$(awk '/^MemTotal:/ { print int($2 / 2500000) }' /proc/meminfo 2>/dev/null || true)
+  # A compiler takes 1.5 GB for the largest unity files.
+  fitting=$(awk '/^MemTotal:/ { print int($2 / 2000000) }' /proc/meminfo 2>/dev/null || true)
   if [ "${fitting:-$jobs}" -lt "$jobs" ]; then jobs=$((fitting > 1 ? fitting : 1)); fi
   echo "$jobs"
 }

@@ -530,9 +530,9 @@ std::string verify_key(const std::string& model, const State& initial, Operation
     return verdict;
   } catch (const Refused& refused) {
     throw Refused("key " + text(member(claim, "key")) + ", claimed to be " + verdict + ": " + refused.what());
-  } catch (const TooLarge&) {
-    throw;
-  } catch (const std::logic_error& error) {  // what Boost.JSON says of members
+  } catch (const std::exception& error) {  // what Boost.JSON throws for a member depends on its version
+    const auto& type = typeid(error);
+    if (type == typeid(TooLarge) || type == typeid(Unreadable) || type == typeid(std::bad_alloc)) throw;
     throw Unreadable("key " + text(member(claim, "key")) +
                      " has a missing member or one of the wrong type: " + error.what());
   }
