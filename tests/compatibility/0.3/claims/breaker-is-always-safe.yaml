@@ -1,0 +1,42 @@
+version: 1
+name: breaker-is-always-safe
+claim:
+  episodes: [S2.E17, S1b.E19]
+  says: A circuit breaker never makes things worse.
+  context: >-
+    S2.E17 presents the breaker as a fail-safe, but also warns of badly chosen failure criteria and of breakers that
+    flap. S1b.E19 mentions the coordination of breakers among local and global decisions. The claim is sharper than
+    either episode.
+  theory: >-
+    Without a breaker, the two live shards serve 67 % of the requests. A breaker for each shard keeps that. One breaker
+    for the whole service sees a third of its attempts fail, so it opens again about 0.1 s after each time it closes. It
+    then serves about 3 %.
+  expect: depends
+setup: >-
+  A service has three shards, and one of them is dead. A circuit breaker in the client opens when 5 of the last 20
+  attempts have failed. For 2 s it then refuses all requests without sending them. There is either one breaker for the
+  whole service or one for each shard.
+plan:
+  protocol: service
+  nodes: 3
+  time_limit: 7s
+  node: {calls: none, workers: 4, service-time: 5ms}
+  workload: {name: register, keys: 256, mix: {read: 1}}
+  load: {mode: open, concurrency: 10, rate: 150}
+  client:
+    balance: key
+    breaker: {per: all, failures: 5, of: 20, open: 2s}
+  faults:
+    events:
+      - {at: 500ms, for: 6s, fault: kill, target: n3}
+  expect: {operations: 0}
+runs: {sim: 50, real: 6}
+factors:
+  breaker:
+    one breaker for all shards: {}
+    a breaker for each shard: {client.breaker.per: node}
+checks:
+  - {measure: served, from: 2s, to: 6s, least: 55%, label: the share of requests served while one shard is dead}
+controls:
+  - {measure: served, from: 2s, to: 6s, least: 55%, with: {client.breaker: ~},
+     label: the share of requests served without a breaker}

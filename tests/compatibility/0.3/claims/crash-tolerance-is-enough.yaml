@@ -1,0 +1,38 @@
+version: 1
+name: crash-tolerance-is-enough
+claim:
+  episodes: [S1.E11]
+  says: Without an adversary, tolerating crashes is enough to keep data safe.
+  context: >-
+    The episode holds that few systems need Byzantine fault tolerance, mainly those with adversaries or several owners.
+    It also notes that Byzantine failures occur in practice.
+  theory: >-
+    Checksums turn a corrupt packet into a lost one, which Raft tolerates. A disk that falsely reports a sync makes its node
+    lie without any adversary. The write then exists on one node only, and a majority without that node forgets it.
+  expect: depends
+setup: >-
+  Three Raft nodes, led by n1. While n3 is cut off, n1 and n2 acknowledge writes, and n2 has either corrupt packets or a disk
+  that reports syncs that it has not done. Then n2 loses power and n1 is killed. n2 comes back, and carries on with n3.
+environments: [sim]
+plan:
+  nodes: 3
+  time_limit: 7s
+  workload: {name: register, keys: 8, mix: {read: 4, write: 1}}
+  load: {concurrency: 6, rate: 100}
+  client: {operation_timeout: 300ms}
+  faults:
+    standing:
+      - {fault: transfer, target: n1}
+    events:
+      - {at: 700ms, for: 1400ms, fault: packets, shape: corrupt, target: n2}
+      - {at: 500ms, for: 1600ms, fault: partition, shape: isolate-one, target: n3}
+      - {at: 2s, for: 300ms, fault: power, target: n2}
+      - {at: 2s, for: 5s, fault: kill, target: n1}
+factors:
+  defect:
+    corrupt packets: {}
+    a disk that lies: {faults.events.0.fault: disk, faults.events.0.shape: lie}
+checks:
+  - {measure: invalid, checker: linearizable, most: 0, in: all, label: a lost write}
+controls:
+  - {measure: invalid, checker: linearizable, most: 0, with: {faults.events.0: ~}, label: a lost write while n2 had no defect}

@@ -1,0 +1,36 @@
+version: 1
+name: deadlines-end-overload
+claim:
+  episodes: [S2.E20, S1b.E23]
+  says: Passing the client's deadline on to the server prevents wasted work and ends an overload.
+  context: >-
+    S2.E20 covers how timeouts relate along a chain of calls, and lists deadline propagation as one technique. S1b.E23
+    is only an outline on timeouts. Neither promises recovery from an overload. That is how we test for wasted work.
+  theory: >-
+    A server that works off its whole queue answers every request too late, so nothing is served. A server that drops
+    expired requests empties its backlog within one timeout. More and more attempts then succeed, the retries die out,
+    and all requests are served again.
+  expect: supported
+setup: >-
+  One server can answer 200 requests a second and gets 120. A client waits 100 ms for an answer and tries up to three
+  times. The server is frozen for 1 s. It then has a backlog, so new requests time out and are sent again. This is a
+  retry storm: the server stays busy with requests that nobody waits for any more. Here each request says how long its
+  client will wait. The server drops a request that is still in the queue after that time.
+plan:
+  protocol: service
+  nodes: 1
+  time_limit: 10s
+  node: {workers: 1, service-time: 5ms, service-law: exponential, drop-expired: true}
+  workload: {name: register, keys: 8, concurrency_per_key: 64, mix: {read: 1}}
+  load: {mode: open, concurrency: 20, rate: 120}
+  client: {attempts: 3, attempt_timeout: 100ms, operation_timeout: 1s}
+  faults:
+    events:
+      - {at: 1s, for: 1s, fault: pause, target: n1}
+  expect: {operations: 0, recovery: 60s}    # a collapse is a result, not a vacuous run
+checks:
+  - {measure: served, from: 7s, to: 9s, least: 90%, label: the share of requests served 5 s after the pause}
+controls:
+  - {measure: served, to: 700ms, least: 90%, label: the share of requests served before the pause}
+  - {measure: served, from: 7s, to: 9s, most: 20%, with: {node.drop-expired: false},
+     label: the share of requests served 5 s after the pause without deadlines}

@@ -1,0 +1,44 @@
+version: 1
+name: one-failure-takes-all
+claim:
+  episodes: [S1b.E07]
+  says: In a mesh of services, one failure reaches everybody.
+  context: >-
+    The episode draws on percolation theory. It holds that above a critical density of dependencies a single failure
+    spreads to the whole mesh, and recommends fewer dependencies and circuit breakers. Nine services cannot show a
+    threshold, so we compare a sparse and a dense mesh.
+  theory: >-
+    A service fails exactly when a path of required calls leads from it to the dead one. In the dense mesh that is all 8
+    services, and in the sparse one 3 of 8, so 62.5 % is served. With fallbacks on the two calls to the dead service,
+    the dense mesh serves everything. Density alone does not decide.
+  expect: depends
+setup: >-
+  Nine services call each other, and the last one is killed. Clients ask the other eight in turn. In the dense mesh
+  there are four layers, and each service calls all of the next layer: 17 dependencies. The sparse mesh has 5. With a
+  fallback, a service answers without a dependency that has failed.
+plan:
+  protocol: service
+  nodes: 9
+  time_limit: 6s
+  node:
+    calls: "n1>n4,n1>n5,n1>n6,n2>n4,n2>n5,n2>n6,n3>n4,n3>n5,n3>n6,n4>n7,n4>n8,n5>n7,n5>n8,n6>n7,n6>n8,n7>n9,n8>n9"
+    call-timeout: 1s,n7=100ms,n8=100ms    # a fallback helps only if it comes before the caller's own timeout
+    workers: 64
+    service-time: 1ms
+  workload: {name: register, keys: 16, concurrency_per_key: 64, mix: {read: 1}}
+  load: {mode: open, concurrency: 20, rate: 80}
+  client: {balance: in-turn, nodes: "n1,n2,n3,n4,n5,n6,n7,n8"}
+  faults:
+    events:
+      - {at: 2500ms, for: 3s, fault: kill, target: n9}
+runs: {sim: 30, real: 6}
+factors:
+  mesh:
+    dense: {}
+    sparse: {node.calls: "n1>n4,n2>n5,n3>n6,n4>n7,n7>n9"}
+    dense with fallback:
+      node.calls: "n1>n4,n1>n5,n1>n6,n2>n4,n2>n5,n2>n6,n3>n4,n3>n5,n3>n6,n4>n7,n4>n8,n5>n7,n5>n8,n6>n7,n6>n8,n7>n9?,n8>n9?"
+checks:
+  - {measure: served, from: 3500ms, to: 5s, most: 10%, label: the share of requests served by the other eight services}
+controls:
+  - {measure: served, from: 1s, to: 2s, least: 99%, label: the share of requests served before the failure}

@@ -1,0 +1,34 @@
+version: 1
+name: one-queue-beats-four
+claim:
+  episodes: [S1b.E33, S1b.E34]
+  says: Servers that share a queue answer sooner and hold fewer requests.
+  context: >-
+    Both episodes are only outlines. They name the M/M/1 and M/M/c queues and Little's law, without a statement. We test
+    the textbook result that connects them.
+  theory: >-
+    At 80 % load the mean latency is 1.75 service times for M/M/4 and 5 for M/M/1, a ratio of 0.35. By Little's law the
+    number of open requests is the arrival rate times the latency, so it has the same ratio.
+  expect: supported
+setup: >-
+  Four workers each need 5 ms on average for a request, and 640 requests arrive each second, which is 80 % load. Either
+  the workers share one queue, or each has its own queue and requests pick one at random. An open request is one that is
+  waiting or being served.
+plan:
+  protocol: service
+  nodes: 1
+  time_limit: 10s
+  node: {calls: none, workers: 4, service-time: 5ms, service-law: exponential}
+  workload: {name: register, keys: 16, concurrency_per_key: 64, mix: {read: 1}}
+  load: {mode: open, concurrency: 20, rate: 640}
+  client: {balance: random}
+runs: {sim: 20, real: 6}
+checks:
+  - {measure: mean, from: 1s, against: {nodes: 4, node.workers: 1}, most: 0.6,
+     label: the mean latency with one queue relative to four}
+  - {measure: open, from: 1s, against: {nodes: 4, node.workers: 1}, most: 0.6,
+     label: the number of open requests with one queue relative to four}
+controls:
+  # The theory is 5 service times. One short run at 80 % load has a standard deviation of about 0.6.
+  - {measure: mean, from: 1s, with: {nodes: 4, node.workers: 1}, least: 15ms, most: 40ms,
+     label: the mean latency with four queues}

@@ -1,0 +1,24 @@
+version: 1
+name: paxos-fails-over-slower
+claim:
+  episodes: [S1.E10]
+  says: Multi-Paxos takes clearly longer than Raft to replace a dead leader.
+  context: >-
+    The episode compares the two protocols in complexity and in their behaviour under failure. It gives no figure for failover.
+    The claim is a common belief.
+  theory: Both wait for a randomized election timeout of 1 to 2 s, which dwarfs the election itself. The ratio is 1.
+  expect: refuted
+setup: The leader of three nodes is killed. The outage is the longest time in which no client gets an answer.
+plan:
+  protocol: multipaxos
+  nodes: 3
+  time_limit: 5s
+  load: {concurrency: 6, rate: 100}
+  client: {operation_timeout: 200ms}
+  faults:
+    events:
+      - {at: 500ms, for: 4500ms, fault: kill, target: leader}
+checks:
+  - {measure: outage, against: {protocol: raft}, least: 1.5, label: the outage of Multi-Paxos relative to Raft}
+controls:
+  - {measure: outage, with: {faults: ~}, most: 300ms, label: the outage without a crash}

@@ -1,0 +1,37 @@
+version: 1
+name: two-choices-near-best
+claim:
+  episodes: [S2.E25, S1b.E19]
+  says: The better of two random servers is almost as good as the best of all.
+  context: >-
+    S2.E25 recommends comparing two random servers as cheap and close to optimal. Its listing is a single balancer that
+    counts its own connections. S1b.E19 is about local against global decisions and how information spreads. It does not
+    mention this algorithm.
+  theory: >-
+    One balancer that compares two servers gives about 2.1 service times, and one that compares all nine about 1.4, a
+    ratio of 1.5. Each of 32 balancers sees only its own few requests, so its choice is nearly random. The ratio is then
+    about 2.6.
+  expect: depends
+setup: >-
+  Nine servers each handle one request at a time, in 10 ms on average, at 80 % load. A balancer picks two servers at
+  random and sends the request to the one with fewer open requests. There is one balancer, or there are 32 that each
+  count only their own requests. The baseline is one balancer that picks the emptiest of all nine. Up to twice its mean
+  latency counts as almost as good.
+plan:
+  protocol: service
+  nodes: 9
+  time_limit: 10s
+  node: {calls: none, workers: 1, service-time: 10ms, service-law: exponential}
+  workload: {name: register, keys: 16, concurrency_per_key: 64, mix: {read: 1}}
+  load: {mode: open, concurrency: 20, rate: 720}
+  client: {balance: two, view: {groups: 1, age: 0s}}
+runs: {sim: 20, real: 6}
+factors:
+  balancers:
+    one balancer: {}
+    32 balancers: {client.view.groups: 32}
+checks:
+  - {measure: mean, from: 1s, against: {client.balance: fewest, client.view.groups: 1}, most: 2,
+     label: the mean latency relative to the best of all}
+controls:
+  - {measure: mean, from: 1s, with: {client.balance: fewest}, most: 20ms, label: the mean latency with the best of all}

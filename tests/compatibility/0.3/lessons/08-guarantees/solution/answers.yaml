@@ -1,0 +1,5 @@
+prediction_lock: no
+prediction_crdt: no
+late_write: "{{lock.argument}}"
+raft: register
+crdt: causal

@@ -1,0 +1,2 @@
+# Which fault gets the correct server accused? pause, kill or neither
+prediction:

@@ -1,0 +1,15 @@
+version: 1
+name: my-test
+
+# Yours to change.
+time_limit: 2s
+faults:
+  events:
+    - {at: 200ms, for: 1500ms, fault: partition, shape: isolate-one, target: n3}
+
+# The lesson's.
+nodes: 3
+workload: {name: register, keys: 1, mix: {read: 8, write: 2}}
+load: {concurrency: 1, rate: 100}
+client: {operation_timeout: 1s, sticky: false}   # each read goes to a random node
+expect: {operations: 5}

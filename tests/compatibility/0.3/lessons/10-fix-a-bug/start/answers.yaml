@@ -1,0 +1,2 @@
+# Will the run without faults be valid? yes or no
+prediction:

@@ -1,0 +1,3 @@
+about: Claims of our own.
+episodes:
+  S1.E01: {topic: Replication}
