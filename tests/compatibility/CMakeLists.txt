@@ -16,6 +16,11 @@ if(ORDEAL_ROCKSDB)
     set_tests_properties(compatibility_${name}_test PROPERTIES
       ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
   endforeach()
+  foreach(name results metrics)
+    add_test(NAME compatibility_${name}_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
+    set_tests_properties(compatibility_${name}_test PROPERTIES
+      ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
+  endforeach()
 endif()
 
 # As tests/checkers/package: the package is for projects without our instrumentation.

@@ -115,9 +115,9 @@ TEST_P(Offered, ShippedPlansAreFoundByName) {
 // The store cannot be created, which Ordeal notices only after it has accepted the plan.
 void expect_accepted(const std::string& plan, const Finished& finished) {
   const auto says = [&](const char* text) { return finished.err.find(text) != std::string::npos; };
-  // This machine may lack Redis or the means for a fault. "not supported on real nodes" is a refusal on every
-  // machine.
-  if (says("redis-server is missing") ||
+  // This machine may lack a database or the means for a fault. "not supported on real nodes" is a refusal on
+  // every machine.
+  if ((finished.exit_code == 255 && says(" is missing: ")) ||
       (says("cannot be done here") && !says("not supported on real nodes")))
     return;
   EXPECT_THAT(finished.err, AllOf(HasSubstr("/dev/null/store"), Not(HasSubstr(plan)))) << plan;

@@ -38,7 +38,8 @@ struct Release {
 };
 
 inline auto releases() {
-  return ::testing::Values(Release{"0.1", 9, 128, 27, 146}, Release{"0.2", 18, 196, 106, 156});
+  return ::testing::Values(Release{"0.1", 9, 128, 27, 146}, Release{"0.2", 18, 196, 106, 156},
+                           Release{"0.3", 44, 302, 4, 161});
 }
 
 }  // namespace ordeal::test

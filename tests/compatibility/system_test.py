@@ -1,4 +1,4 @@
-"""System folders and client programs that were written for 0.2 keep working.
+"""System folders and client programs that were written for 0.2 or 0.3 keep working.
 
 The environment variable ORDEAL is the path of the program under test.
 """
@@ -114,13 +114,17 @@ class SystemTest(unittest.TestCase):
 
 class ShippedSystems(SystemTest):
     def test_old_files_and_shipped_names_take_the_old_options(self):
-        lines = (RELEASE / "systems.txt").read_text().splitlines()
+        for release in RELEASE, RELEASE.with_name("0.3"):
+            self.check_systems(release)
+
+    def check_systems(self, release):
+        lines = (release / "systems.txt").read_text().splitlines()
         self.assertEqual(
             {line.split()[0] for line in lines},
-            set(os.listdir(RELEASE / "systems")),
+            set(os.listdir(release / "systems")),
         )
         for name, *flags in map(shlex.split, lines):
-            for system in RELEASE / "systems" / name, name:
+            for system in release / "systems" / name, name:
                 with self.subTest(system=system, flags=flags):
                     finished = ordeal_run(
                         "--dry-run", "--system", system, *flags
@@ -128,7 +132,7 @@ class ShippedSystems(SystemTest):
                     # The check for the database comes after file and options.
                     if (
                         finished.returncode,
-                        " is missing: apt-get " in finished.stdout,
+                        " is missing: " in finished.stdout,
                     ) != (255, True):
                         self.assertEqual(
                             finished.returncode, 0, finished.stdout
