@@ -68,7 +68,7 @@ function(ordeal_test name)
   ordeal_compile_options(${name})
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR}/tests ${CMAKE_CURRENT_SOURCE_DIR})
   if(ARG_LABEL STREQUAL "unit" AND NOT ARG_PLAIN AND NOT folder STREQUAL "node/host"
-     AND folder MATCHES "^(common|os|checkers|workloads|clients|nemesis/faults|node|verify)(/|$)")
+     AND folder MATCHES "^(common|os|checkers|workloads|controller/clients|nemesis/faults|node)(/|$)")
     list(APPEND ARG_LABEL core)
   endif()
   if(ARG_THREADS)

@@ -10,7 +10,8 @@ file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/doc/ordeal)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/docs ${CMAKE_BINARY_DIR}/share/doc/ordeal/docs SYMBOLIC) # messages point to it
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
 install(FILES README.md CONTRIBUTING.md THIRD_PARTY.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
-install(DIRECTORY claims grafana k8s lessons plans systems DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal)
+install(DIRECTORY claims controller/serve/grafana k8s lessons plans systems
+        DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal)
 install(FILES cmake/package/completion.bash RENAME ordeal
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT ordeal)
 

@@ -30,7 +30,7 @@ struct WireRequest {
   Bytes body;          ///< JSON
 };
 
-/// One try of an operation, as a client policy directs it (clients/policy_client.h).
+/// One try of an operation, as a client policy directs it (controller/clients/policy_client.h).
 struct Attempt {
   NodeId node;
   Duration timeout;

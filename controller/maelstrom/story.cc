@@ -2,8 +2,8 @@
 
 #include "checkers/formats/json_text.h"
 #include "checkers/simple/finding_builder.h"
-#include "clients/maelstrom_client.h"
 #include "common/user_text.h"
+#include "controller/clients/maelstrom_client.h"
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/report/faults.h"
 #include "controller/report/wording.h"

@@ -1,6 +1,6 @@
 #include "controller/plan/lock_rules.h"
 
-#include "clients/lock/options.h"
+#include "controller/clients/lock/options.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/client.h"

@@ -2,12 +2,12 @@
 // The plan: everything that one run does, as data. Read from YAML text (docs/formats/plan.md) or built by
 // flags; the plan that was executed is stored with the run, so that it can be run again, in any environment.
 
-#include "clients/policy.h"
 #include "common/duration.h"
 #include "common/ids.h"
 #include "common/lock.h"
 #include "common/result.h"
 #include "common/time.h"
+#include "controller/clients/policy.h"
 #include "controller/plan/maelstrom_plan.h"
 #include "nemesis/faults/schedule.h"
 #include "workloads/kind.h"

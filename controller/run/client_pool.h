@@ -2,8 +2,8 @@
 // The clients of a run, each in a slot: carries their requests, answers and timers between them and the
 // driver. Names of requests are unique across all clients on the driver's side and per client on the other.
 
-#include "clients/traffic.h"
 #include "common/client.h"
+#include "controller/clients/traffic.h"
 #include "controller/run/client_faults.h"
 #include "controller/run/run_loop.h"
 

@@ -2,9 +2,9 @@
 // The parts of a run that a plan names: its workload, and its clients.
 
 #include "checkers/checker.h"
-#include "clients/traffic.h"
 #include "common/client.h"
 #include "common/result.h"
+#include "controller/clients/traffic.h"
 #include "controller/plan/plan.h"
 #include "workloads/workload.h"
 

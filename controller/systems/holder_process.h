@@ -1,7 +1,7 @@
 #pragma once
-// A holder: one lock client (clients/lock) as a process, with its own clocks, timers and connections. Its
-// standard input is a socket to the controller. The first line there is its setup, which it answers when it
-// is ready; the others are those of controller/run/holder_link.h.
+// A holder: one lock client (controller/clients/lock) as a process, with its own clocks, timers and
+// connections. Its standard input is a socket to the controller. The first line there is its setup, which it
+// answers when it is ready; the others are those of controller/run/holder_link.h.
 
 #include "controller/plan/plan.h"
 #include "controller/systems/external/client_programs.h"

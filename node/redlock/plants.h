@@ -1,5 +1,6 @@
 #pragma once
-// The planted bugs of Redlock. Most are in the client (clients/lock), which gets their ids from the plan.
+// The planted bugs of Redlock. Most are in the client (controller/clients/lock), which gets their ids from
+// the plan.
 
 #include "common/plant.h"
 

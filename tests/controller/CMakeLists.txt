@@ -1,3 +1,4 @@
+add_subdirectory(clients)
 add_subdirectory(plan)
 add_subdirectory(run)
 add_subdirectory(sim)

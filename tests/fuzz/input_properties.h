@@ -4,10 +4,10 @@
 
 #include "checkers/formats/json_text.h"
 #include "checkers/formats/jsonl.h"
-#include "clients/program_client.h"
 #include "common/byte_text.h"
 #include "common/check.h"
 #include "common/yaml/document.h"
+#include "controller/clients/program_client.h"
 
 #include <fmt/format.h>
 

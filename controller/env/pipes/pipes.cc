@@ -1,6 +1,6 @@
 #include "controller/env/pipes/pipes.h"
 
-#include "clients/maelstrom_client.h"
+#include "controller/clients/maelstrom_client.h"
 #include "controller/env/namespaces.h"
 #include "controller/env/pipes/host.h"
 #include "nemesis/faults/catalog.h"

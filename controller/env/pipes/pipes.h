@@ -18,7 +18,7 @@ inline constexpr const char* kEndsEarly = "the run ends early";
 
 /// The history's times count from `start`.
 void begin_run(Cluster& cluster, MonotonicTime start);
-/// Carries the requests of clients/maelstrom_client.h.
+/// Carries the requests of controller/clients/maelstrom_client.h.
 [[nodiscard]] ContactFactory make_contact(Cluster& cluster);
 
 }  // namespace ordeal::env::pipes

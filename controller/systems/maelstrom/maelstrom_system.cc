@@ -1,6 +1,6 @@
 #include "controller/systems/maelstrom/maelstrom_system.h"
 
-#include "clients/maelstrom_client.h"
+#include "controller/clients/maelstrom_client.h"
 #include "controller/env/pipes/node_program.h"
 #include "controller/env/pipes/pipes.h"
 #include "controller/plan/maelstrom_rules.h"

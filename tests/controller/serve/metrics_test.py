@@ -21,7 +21,7 @@ import urllib.request
 from typing import Any, Callable
 
 ORDEAL = os.path.abspath(os.environ["ORDEAL"])
-DASHBOARD = pathlib.Path(__file__).resolve().parents[3] / "grafana/ordeal.json"
+DASHBOARD = pathlib.Path(__file__).resolve().parents[3] / "controller/serve/grafana/ordeal.json"
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 PLAN = """version: 1
 name: scraped

@@ -1,0 +1,236 @@
+#include "controller/clients/program_client.h"
+
+#include "checkers/formats/json_text.h"
+#include "common/byte_text.h"
+#include "common/user_text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+namespace ordeal {
+namespace {
+
+/// Longer than the program was given, so that its own time-out comes first.
+constexpr Duration kGrace = seconds(1);
+
+constexpr std::size_t kErrorBytesMax = 1000;
+
+std::string text_member(const Value& answer, std::string_view name) {
+  const Value* member = answer.find(name);
+  const std::string* text = member == nullptr ? nullptr : member->as_string();
+  return text == nullptr ? std::string() : *text;
+}
+
+bool is_transaction(const Op& op) {
+  return op.key.is_nil() && op.value.as_list() != nullptr;
+}
+
+bool asks_for_value(const Op& op) {
+  if (!is_transaction(op)) return op.f == "read" || op.f == "dequeue" || op.f == "generate";
+  for (const Value& step : *op.value.as_list()) {
+    const Value::List* parts = step.as_list();
+    if (parts != nullptr && !parts->empty() && parts->front() == Value("r")) return true;
+  }
+  return false;
+}
+
+/// The line with each integer beyond 64 signed bits written as a string. Ids are only compared, and many
+/// generators use all 64 bits or more.
+std::string with_wide_integers_quoted(std::string_view line) {
+  std::string out;
+  bool in_string = false;
+  for (std::size_t at = 0, length = 1; at < line.size(); at += length) {
+    const char first = line[at];
+    const bool number = !in_string && (first == '-' || (first >= '0' && first <= '9'));
+    length = number ? std::min(line.find_first_not_of("+-.0123456789eE", at), line.size()) - at
+                    : (in_string && first == '\\' ? 2 : 1);
+    if (first == '"') in_string = !in_string;
+    const std::string_view token = line.substr(at, length);
+    std::int64_t ignored = 0;
+    const auto [end, error] = std::from_chars(token.data(), token.data() + token.size(), ignored);
+    const bool wide = error == std::errc::result_out_of_range && end == token.data() + token.size();
+    out += wide ? fmt::format("\"{}\"", token) : std::string(token);
+  }
+  return out;
+}
+
+}  // namespace
+
+Value numbers_of(Value value) {
+  if (Value::List* list = value.as_list()) {
+    for (Value& item : *list) item = numbers_of(std::move(item));
+    return value;
+  }
+  const std::string* text = value.as_string();
+  if (text == nullptr || text->empty()) return value;
+  std::int64_t number = 0;
+  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), number);
+  return error == std::errc() && end == text->data() + text->size() ? Value(number) : value;
+}
+
+std::string error_in_answer(const Value& answer) {
+  const Value* error = answer.find("error");
+  if (error == nullptr || error->is_nil()) return {};
+  const std::string* given = error->as_string();
+  std::string text = given == nullptr ? print_json(*error) : is_utf8(*given) ? *given : printable(*given);
+  if (text.size() <= kErrorBytesMax) return text;
+  std::size_t kept = kErrorBytesMax;
+  while (utf8_sequence(std::string_view(text).substr(kept)) == 0) --kept;
+  return fmt::format("{}... ({} bytes)", text.substr(0, kept), text.size());
+}
+
+bool says_not_applied(const Value& answer) {
+  const Value* value = answer.find("value");
+  for (const Value& no : {Value(false), Value("false"), Value("False"), Value("mismatch")}) {
+    if (value != nullptr && *value == no) return true;
+  }
+  return text_member(answer, "error") == "mismatch";
+}
+
+ProgramClient::ProgramClient(ProcessId process, ProgramClientOptions options)
+    : process_(process), options_(std::move(options)) {}
+
+ClientOutput ProgramClient::on(Now now, Rng& rng, const ClientInput& input) {
+  ClientOutput output;
+  if (const auto* invocation = std::get_if<Invoke>(&input)) {
+    invoke(now, rng, *invocation, output);
+  } else if (!open_) {
+    return output;  // of an operation that is over
+  } else if (const auto* reply = std::get_if<WireReply>(&input)) {
+    if (reply->id == open_->line) end(now, answer(*reply), output);
+  } else if (const auto* closed = std::get_if<WireClosed>(&input)) {
+    if (closed->id == open_->line)
+      end(now, without_answer(closed->sent ? OpType::kInfo : OpType::kFail, closed->reason), output);
+  } else if (std::get<TimerFired>(input).id == open_->deadline) {
+    output.cancels.push_back(open_->line);
+    end(now, without_answer(OpType::kInfo, kProgramSilent), output);
+  }
+  return output;
+}
+
+void ProgramClient::invoke(Now now, Rng& rng, const Invoke& input, ClientOutput& output) {
+  const Op& op = input.op;
+  NodeId node = input.attempt ? input.attempt->node : options_.home;
+  if (!input.attempt && !options_.sticky)
+    node = NodeId(static_cast<std::uint32_t>(1 + rng.below(options_.nodes)));
+  const Duration timeout = input.attempt ? input.attempt->timeout : options_.operation_timeout;
+  const std::uint32_t attempts_max = options_.retry && !input.attempt ? std::max(2U, options_.nodes) : 1;
+  open_ = Operation{op, node, {}, {}, now.monotonic + timeout, attempts_max};
+  send(now, output);
+}
+
+void ProgramClient::send(Now now, ClientOutput& output) {
+  const Op& op = open_->op;
+  const NodeId node = open_->node;
+  open_->line = ++last_wire_;
+  open_->deadline = ++last_timer_;
+  // A write that timed out is never repeated, so it gets all the time that is left.
+  Duration timeout = open_->end - now.monotonic;
+  if (++open_->attempts < open_->attempts_max && op.f == "read")
+    timeout = std::min(timeout, options_.attempt_timeout);
+  Value::Map line;
+  line["process"] = process_.value();
+  line["f"] = op.f;
+  line["key"] = with_prefix(op.key);
+  line["value"] = op.value;
+  if (is_transaction(op)) {
+    for (Value& step : *line["value"].as_list()) {
+      if (Value::List* parts = step.as_list(); parts != nullptr && parts->size() > 1)
+        (*parts)[1] = with_prefix((*parts)[1]);
+    }
+  }
+  line["node"] = node_name(node);
+  line["workload"] = options_.workload;
+  line["timeout_ms"] = std::max<std::int64_t>(1, timeout.ms());
+  for (const auto& [name, member] : op.extra) line.emplace(name, member);
+  output.sends.push_back(
+      {open_->line, node, kProgramLine, options_.program, print_json(Value(std::move(line)))});
+  output.timers.push_back({open_->deadline, now.monotonic + timeout + kGrace});
+}
+
+ClientOutcome ProgramClient::answer(const WireReply& reply) const {
+  ClientOutcome outcome;
+  outcome.node = open_->node;
+  const Result<Value> parsed = parse_json(
+      open_->op.f == "generate" && !options_.verbatim ? with_wide_integers_quoted(reply.body) : reply.body);
+  const std::string type = parsed.ok() ? text_member(*parsed, "type") : std::string();
+  if (type == "ok" && options_.verbatim && (parsed->find("value") != nullptr || open_->op.f != "read")) {
+    outcome.type = OpType::kOk;
+    outcome.value = parsed->find("value") != nullptr ? *parsed->find("value") : open_->op.value;
+  } else if (type == "ok" && parsed->find("value") == nullptr &&
+             (options_.verbatim || asks_for_value(open_->op))) {
+    // Taking it for null would accuse the database of losing what the client only failed to pass on.
+    outcome.type = OpType::kInfo;
+    outcome.error = R"(the client program answered ok without "value"; for nothing, say "value":null)";
+  } else if (type == "ok" && (open_->op.f == "cas" || open_->op.f == "transfer") &&
+             says_not_applied(*parsed)) {
+    outcome.type = OpType::kInfo;
+    outcome.error = R"(the client program answered ok and false; for a mismatch, say "type":"fail")";
+  } else if (type == "ok") {
+    outcome.type = OpType::kOk;
+    const Value* value = parsed->find("value");
+    outcome.value = value == nullptr ? open_->op.value : numbers_of(*value);
+    if (open_->op.f == "write" || open_->op.f == "cas") outcome.value = open_->op.value;
+    if (is_transaction(open_->op) && outcome.value.as_list() != nullptr) {
+      for (Value& step : *outcome.value.as_list()) {
+        if (Value::List* parts = step.as_list(); parts != nullptr && parts->size() > 1)
+          (*parts)[1] = without_prefix(std::move((*parts)[1]));
+      }
+    }
+  } else if (type == "fail") {
+    outcome.type = OpType::kFail;
+    outcome.error = error_in_answer(*parsed);
+  } else {
+    outcome.type = OpType::kInfo;
+    outcome.error = type == "info" ? error_in_answer(*parsed)
+                                   : fmt::format("the client program answered {}", terminal_text(reply.body));
+  }
+  // Who had to ask another node, such as the primary, says which.
+  const NodeId told = parsed.ok() ? parse_node_name(text_member(*parsed, "node")) : kNoNode;
+  if (told != kNoNode) outcome.node = told;
+  return outcome;
+}
+
+ClientOutcome ProgramClient::without_answer(OpType type, std::string error) const {
+  ClientOutcome outcome;
+  outcome.type = type;
+  outcome.error = std::move(error);
+  outcome.node = open_->node;
+  return outcome;
+}
+
+void ProgramClient::end(Now now, ClientOutcome outcome, ClientOutput& output) {
+  const bool refused =
+      outcome.type == OpType::kFail && outcome.error != "mismatch" && outcome.error != "unsupported";
+  const bool had_no_effect = refused || (outcome.type == OpType::kInfo && open_->op.f == "read");
+  if (had_no_effect && open_->attempts < open_->attempts_max && now.monotonic < open_->end) {
+    if (options_.retry_elsewhere) open_->node = NodeId(open_->node.value() % options_.nodes + 1);
+    return send(now, output);
+  }
+  if (open_->attempts_max > 1) outcome.attempt = open_->attempts;
+  if (outcome.type != OpType::kOk && outcome.error.empty()) outcome.error = "no reason given";
+  outcome.safe_to_repeat = open_->op.f == "read";  // Ordeal cannot know whether a system has sessions.
+  if (options_.verbatim) {
+    // A checker program can then work from the completions alone.
+    outcome.extra = open_->op.extra;
+    if (outcome.type != OpType::kOk) outcome.value = open_->op.value;
+  }
+  open_.reset();
+  output.outcome = std::move(outcome);
+}
+
+Value ProgramClient::with_prefix(const Value& key) const {
+  const std::string* text = key.as_string();
+  return text == nullptr || options_.key_prefix.empty() ? key : Value(options_.key_prefix + *text);
+}
+
+Value ProgramClient::without_prefix(Value key) const {
+  const std::string* text = key.as_string();
+  if (text == nullptr || options_.key_prefix.empty() || !text->starts_with(options_.key_prefix)) return key;
+  return text->substr(options_.key_prefix.size());
+}
+
+}  // namespace ordeal

@@ -1,0 +1,92 @@
+#include "controller/clients/program_client.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace ordeal {
+namespace {
+
+ClientOutcome outcome_of_answer(const char* f, Value key, Value value, const char* answer) {
+  Op op;
+  op.f = f;
+  op.key = std::move(key);
+  op.value = std::move(value);
+  Rng rng{1};
+  ProgramClient client(ProcessId(1), {});
+  const ClientOutput asked = client.on({}, rng, Invoke{op});
+  return client.on({}, rng, WireReply{asked.sends.at(0).id, 200, answer}).outcome.value();
+}
+
+TEST(ProgramClient, AnAnswerThatLeavesOutWhatWasReadProvesNothing) {
+  for (const char* f : {"read", "dequeue", "generate"}) {
+    const ClientOutcome outcome = outcome_of_answer(f, "x", {}, R"({"type":"ok","result":5})");
+    EXPECT_EQ(outcome.type, OpType::kInfo) << f;
+    EXPECT_THAT(outcome.error, ::testing::HasSubstr(R"(without "value")"));
+  }
+  const Value::List steps(1, Value(Value::List{"r", "x", Value()}));
+  EXPECT_EQ(outcome_of_answer("txn", {}, steps, R"({"type":"ok"})").type, OpType::kInfo);
+}
+
+TEST(ProgramClient, TakesIdsOfAnySize) {
+  const auto id = [](const std::string& value) {
+    return outcome_of_answer("generate", "x", {}, (R"({"type":"ok","value":)" + value + "}").c_str()).value;
+  };
+  EXPECT_EQ(id("9223372036854775807"), Value(INT64_MAX));
+  EXPECT_EQ(id("9223372036854775808"), Value("9223372036854775808"));
+  EXPECT_EQ(id("[1,-123456789012345678901234567890]"),
+            Value(Value::List{1, "-123456789012345678901234567890"}));
+  EXPECT_EQ(id(R"("a\"99999999999999999999")"), Value("a\"99999999999999999999"));
+}
+
+TEST(ProgramClient, NullIsAValueAndWritesNeedNone) {
+  EXPECT_EQ(outcome_of_answer("read", "x", {}, R"({"type":"ok","value":null})").type, OpType::kOk);
+  EXPECT_EQ(outcome_of_answer("write", "x", "5", R"({"type":"ok"})").type, OpType::kOk);
+  const Value::List steps(1, Value(Value::List{"append", "x", "5"}));
+  EXPECT_EQ(outcome_of_answer("txn", {}, steps, R"({"type":"ok"})").type, OpType::kOk);
+}
+
+TEST(ProgramClient, KeepsAnErrorOfAnyTypeAndShortensALongOne) {
+  EXPECT_EQ(outcome_of_answer("write", "x", 5, R"({"type":"fail","error":{"code":40001}})").error,
+            R"({"code":40001})");
+  std::string answer = R"({"type":"info","error":"x)";
+  for (int i = 0; i < 1'000'000; ++i) answer += "\xc3\xa9";
+  const std::string error = outcome_of_answer("write", "x", 5, (answer + R"("})").c_str()).error;
+  EXPECT_LT(error.size(), 1100U);
+  EXPECT_THAT(error, ::testing::EndsWith("\xc3\xa9... (2000001 bytes)"));
+}
+
+TEST(ProgramClient, ACasThatIsOkAndFalseIsNoSuccess) {
+  const Value::List change{5, 6};
+  EXPECT_EQ(outcome_of_answer("cas", "x", change, R"({"type":"ok","value":false})").type, OpType::kInfo);
+  EXPECT_EQ(outcome_of_answer("cas", "x", change, R"({"type":"ok","value":true})").type, OpType::kOk);
+}
+
+/// The nodes that a client with `retry` asks, if each gives this answer.
+std::string nodes_retried(const char* f, const char* answer, bool elsewhere = true) {
+  ProgramClientOptions options;
+  options.nodes = 3;
+  options.retry = true;
+  options.retry_elsewhere = elsewhere;
+  ProgramClient client(ProcessId(1), options);
+  Op op;
+  op.f = f;
+  Rng rng{1};
+  std::string asked;
+  for (ClientOutput output = client.on({}, rng, Invoke{op}); !output.outcome;) {
+    asked += node_name(output.sends.at(0).endpoint);
+    output = client.on({}, rng, WireReply{output.sends.at(0).id, 200, answer});
+  }
+  return asked;
+}
+
+TEST(ProgramClient, RetriesOnlyWhatCertainlyHadNoEffect) {
+  EXPECT_EQ(nodes_retried("write", R"({"type":"fail","error":"not the primary"})"), "n1n2n3");
+  EXPECT_EQ(nodes_retried("read", R"({"type":"info"})"), "n1n2n3");
+  EXPECT_EQ(nodes_retried("read", R"({"type":"info"})", false), "n1n1n1");
+  EXPECT_EQ(nodes_retried("write", R"({"type":"info"})"), "n1");
+  EXPECT_EQ(nodes_retried("dequeue", R"({"type":"info"})"), "n1");
+  EXPECT_EQ(nodes_retried("cas", R"({"type":"fail","error":"mismatch"})"), "n1");
+}
+
+}  // namespace
+}  // namespace ordeal
