@@ -2,12 +2,12 @@
 
 #include "common/quantity.h"
 #include "common/user_text.h"
+#include "common/yaml/fields.h"
 #include "controller/plan/expectations.h"
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/plan.h"
 #include "controller/plan/plan_rules.h"
 #include "controller/plan/system_kind.h"
-#include "controller/plan/yaml_fields.h"
 #include "controller/plan/yaml_tree.h"
 #include "nemesis/faults/catalog.h"
 #include "node/protocols/catalog.h"

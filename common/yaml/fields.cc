@@ -1,4 +1,4 @@
-#include "controller/plan/yaml_fields.h"
+#include "common/yaml/fields.h"
 
 #include "common/duration.h"
 #include "common/quantity.h"
