@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <cctype>
 
-namespace ordeal::plan_yaml {
+namespace ordeal::yaml {
 namespace {
 
 [[noreturn]] void fail_kind(const YamlNode& node, std::string_view path, std::string_view wanted) {
@@ -41,7 +41,7 @@ std::uint64_t at_most(std::uint64_t value, std::uint64_t high, const YamlNode& n
 }  // namespace
 
 void fail(const YamlNode& node, std::string message) {
-  throw PlanError{node.line, std::move(message)};
+  throw FieldError{node.line, std::move(message)};
 }
 
 const std::vector<YamlNode>& members_of(const YamlNode& node, const std::string& path) {
@@ -188,4 +188,4 @@ Field share_field(std::string_view name, std::uint32_t& into, std::uint32_t whol
           }};
 }
 
-}  // namespace ordeal::plan_yaml
+}  // namespace ordeal::yaml

@@ -1,6 +1,7 @@
 #pragma once
 // The pieces from which plan_yaml.cc builds its reader: one field for each kind of value. All of them throw
-// PlanError, which parse_plan catches. A `path` is the name of a setting in messages: "faults.events[1].for".
+// FieldError, which parse_plan catches. A `path` is the name of a setting in messages:
+// "faults.events[1].for".
 
 #include "common/time.h"
 #include "common/yaml/document.h"
@@ -14,9 +15,9 @@
 #include <utility>
 #include <vector>
 
-namespace ordeal::plan_yaml {
+namespace ordeal::yaml {
 
-struct PlanError {
+struct FieldError {
   int line;
   std::string message;
 };
@@ -96,4 +97,4 @@ template <class Part>
           [&into, read](const YamlNode& node, const std::string& path) { read(node, path, into.emplace()); }};
 }
 
-}  // namespace ordeal::plan_yaml
+}  // namespace ordeal::yaml

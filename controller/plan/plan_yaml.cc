@@ -1,4 +1,4 @@
-// The keys of a plan (docs/formats/plan.md). The fields throw PlanError, and parse_plan catches it.
+// The keys of a plan (docs/formats/plan.md). The fields throw FieldError, and parse_plan catches it.
 
 #include "common/quantity.h"
 #include "common/user_text.h"
@@ -20,6 +20,8 @@
 
 namespace ordeal::plan_yaml {
 namespace {
+
+using namespace yaml;
 
 /// A bare number counts MiB.
 std::uint64_t read_mebibytes(const YamlNode& node, const std::string& path) {
@@ -46,8 +48,8 @@ Field figure_field(const Figure& figure, Figures& into) {
 
 [[noreturn]] void refuse_option(const YamlNode& node, const OptionProblem& problem) {
   const YamlNode parent{.kind = YamlNode::Kind::kMap, .items = {node}};
-  throw PlanError{find_in_yaml(parent, problem.path).line,
-                  problem.whole ? problem.message : problem.path + " " + problem.message};
+  throw FieldError{find_in_yaml(parent, problem.path).line,
+                   problem.whole ? problem.message : problem.path + " " + problem.message};
 }
 
 void read_maelstrom(const YamlNode& node, const std::string& path, Plan& plan) {
@@ -304,7 +306,7 @@ Plan complete_plan(const YamlNode& root, std::string_view system) {
   if (!system_kind(plan).has_folder) plan.system.folder = system;
   const auto written = [&](std::string_view path) { return find_in_yaml(root, path).found; };
   if (plan.maelstrom && written("workload")) {
-    throw PlanError{
+    throw FieldError{
         find_in_yaml(root, "workload").line,
         "a plan for Maelstrom nodes names its workload in maelstrom.workload. Remove this section"};
   }
@@ -316,8 +318,8 @@ Plan complete_plan(const YamlNode& root, std::string_view system) {
   if (!written("expect.faults")) plan.expect_faults = faults_expected(plan);
   if (!written("expect.recovery")) plan.expect_recovery = recovery_expected(plan);
   if (const auto problem = find_problem(plan)) {
-    throw PlanError{find_in_yaml(root, problem->path).line,
-                    terminal_text(fmt::format("{} {}", problem->path, problem->message), 2000)};
+    throw FieldError{find_in_yaml(root, problem->path).line,
+                     terminal_text(fmt::format("{} {}", problem->path, problem->message), 2000)};
   }
   return plan;
 }
@@ -341,7 +343,7 @@ Result<Plan> parse_plan_for(std::string_view text, std::string_view name, std::s
   if (!root.ok()) return root.error();
   try {
     return plan_yaml::complete_plan(*root, system);
-  } catch (const plan_yaml::PlanError& error) {
+  } catch (const yaml::FieldError& error) {
     return invalid_argument(fmt::format("{}:{}: {}", name, error.line, error.message));
   }
 }
