@@ -57,7 +57,8 @@ bool starts_with_node(std::string_view text) {
 /// Builds the tree from the parser's events, so that each limit applies before the memory is taken.
 class Builder final : public YAML::EventHandler {
  public:
-  Builder(std::string_view text, const YamlLimits& limits) : text_(text), limits_(limits) {}
+  Builder(std::string_view text, const YamlFile& file, const YamlLimits& limits)
+      : text_(text), limits_(limits), root_{.file = file} {}
 
   [[nodiscard]] YamlNode take_root() { return std::move(root_); }
   /// Of the last scalar.
@@ -149,7 +150,7 @@ class Builder final : public YAML::EventHandler {
                         "above, or check the indentation"};
     }
     charge({expects_key() ? 0U : 1U, 0, 0}, line);
-    return {.kind = kind, .line = line};
+    return {.kind = kind, .file = root_.file, .line = line};
   }
 
   void close() {
@@ -317,9 +318,9 @@ YamlRefusal explain(const YAML::Exception& error, std::string_view text, int las
   return at(index, line.find("{{") == std::string_view::npos ? why : fmt::format("{}. {}", why, kBracesHint));
 }
 
-YamlNode build(const std::string& text, const YamlLimits& limits) {
+YamlNode build(const std::string& text, const YamlFile& file, const YamlLimits& limits) {
   std::istringstream stream(for_parser(text));
-  Builder builder(text, limits);
+  Builder builder(text, file, limits);
   try {
     YAML::Parser parser(stream);
     while (parser.HandleNextDocument(builder)) {
@@ -339,12 +340,28 @@ const YamlNode* YamlNode::find(std::string_view name) const {
   return found == items.end() ? nullptr : &*found;
 }
 
+const YamlNode& YamlNode::at(std::string_view name) const {
+  static const YamlNode absent;
+  const YamlNode* member = find(name);
+  return member != nullptr ? *member : absent;
+}
+
+std::string YamlNode::place() const {
+  return fmt::format("{}:{}", file.name(), line);
+}
+
 Result<YamlNode> load_yaml(std::string_view text, std::string_view name, const YamlLimits& limits) {
   try {
-    return build(decode_yaml(text, limits), limits);
+    return build(decode_yaml(text, limits), name, limits);
   } catch (const YamlRefusal& refusal) {
     return invalid_argument(fmt::format("{}:{}: {}", name, refusal.line, refusal.message));
   }
+}
+
+Result<YamlNode> load_yaml_map(std::string_view text, std::string_view name) {
+  Result<YamlNode> root = load_yaml(text, name);
+  if (!root.ok() || root->is_map()) return root;
+  return invalid_argument(fmt::format("{}:1: must be one map, such as 'version: 1' and more keys", name));
 }
 
 }  // namespace ordeal

@@ -7,11 +7,25 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace ordeal {
+
+/// The name of a file, or of another source such as a flag. Copies share the text.
+class YamlFile {
+ public:
+  YamlFile() = default;
+  YamlFile(std::string_view name) : name_(std::make_shared<std::string>(name)) {}  // NOLINT: converts
+  YamlFile(const char* name) : YamlFile(std::string_view(name)) {}                 // NOLINT: converts
+
+  [[nodiscard]] std::string name() const { return name_ ? *name_ : ""; }
+
+ private:
+  std::shared_ptr<const std::string> name_;
+};
 
 struct YamlNode {
   enum class Kind : std::uint8_t { kNull, kScalar, kList, kMap };
@@ -20,6 +34,7 @@ struct YamlNode {
   std::string key = {};              ///< in the map that holds it; empty in a list
   std::string text = {};             ///< of a scalar
   std::vector<YamlNode> items = {};  ///< of a list or a map, in the order of the file; keys are unique
+  YamlFile file = {};                ///< stays with a node that is copied into another document
   int line = 1;                      ///< of its key, if it has one
   bool plain = false;  ///< a scalar without quotes or a tag, which may mean a number or a boolean
 
@@ -29,6 +44,10 @@ struct YamlNode {
   [[nodiscard]] bool is_map() const { return kind == Kind::kMap; }
   /// Null when this is not a map, or has no such member.
   [[nodiscard]] const YamlNode* find(std::string_view name) const;
+  /// As find, but an absent member is a null node that has no place.
+  [[nodiscard]] const YamlNode& at(std::string_view name) const;
+  /// "file:line".
+  [[nodiscard]] std::string place() const;
 };
 
 /// The number of values and the bytes of their text count what each alias stands for.
@@ -43,5 +62,7 @@ struct YamlLimits {
 /// without any other gives a null node. kInvalidArgument: "NAME:7: ...", where `name` is the file's name.
 [[nodiscard]] Result<YamlNode> load_yaml(std::string_view text, std::string_view name,
                                          const YamlLimits& limits = {});
+/// The same for a document that must be a map.
+[[nodiscard]] Result<YamlNode> load_yaml_map(std::string_view text, std::string_view name);
 
 }  // namespace ordeal

@@ -19,17 +19,10 @@ namespace {
                                  : node.is_scalar() ? "a value"
                                                     : "nothing";
   const bool joined = node.text.find(':') != std::string::npos;
-  fail(node,
-       fmt::format(
-           "{} must be {}, not {}{}", path.empty() ? "the plan" : terminal_text(path), wanted, found,
-           joined ? fmt::format(". Is a space missing after the colon in '{}'?", terminal_text(node.text))
-                  : ""));
-}
-
-template <class T>
-T value_or_fail(Result<T> read, const YamlNode& node, const std::string& path) {
-  if (!read.ok()) fail(node, fmt::format("{}: {}", path, read.error().message));
-  return *std::move(read);
+  fail(node, fmt::format("{} must be {}, not {}{}", terminal_text(path), wanted, found,
+                         joined ? fmt::format(". Is a space missing after the colon in '{}'?",
+                                              terminal_text(node.text))
+                                : ""));
 }
 
 std::uint64_t at_most(std::uint64_t value, std::uint64_t high, const YamlNode& node,
@@ -40,41 +33,49 @@ std::uint64_t at_most(std::uint64_t value, std::uint64_t high, const YamlNode& n
 
 }  // namespace
 
-void fail(const YamlNode& node, std::string message) {
-  throw FieldError{node.line, std::move(message)};
+void fail(const YamlNode& node, std::string_view message) {
+  throw FieldError{fmt::format("{}: {}", node.place(), message)};
 }
 
-const std::vector<YamlNode>& members_of(const YamlNode& node, const std::string& path) {
+const std::vector<YamlNode>& members_of(const YamlNode& node, std::string_view path) {
   if (!node.is_map() && !node.is_null()) fail_kind(node, path, "a map");
   return node.items;
 }
 
-void read_map(const YamlNode& node, const std::string& path, const std::vector<Field>& fields) {
-  for (const YamlNode& member : members_of(node, path)) {
-    const auto field =
-        std::find_if(fields.begin(), fields.end(), [&](const Field& one) { return one.first == member.key; });
-    if (field != fields.end()) {
-      field->second(member, path.empty() ? member.key : path + "." + member.key);
-      continue;
-    }
-    std::vector<std::string_view> names;
-    names.reserve(fields.size());
-    for (const Field& one : fields) names.push_back(one.first);
-    const bool joined = member.key.find(':') != std::string::npos;
-    fail(member,
-         fmt::format("unknown key '{}'; allowed: {}{}", terminal_text(member.key), fmt::join(names, ", "),
-                     joined ? ". Is a space missing after the colon?" : did_you_mean(member.key, names)));
-  }
+const std::vector<YamlNode>& items_of(const YamlNode& node, std::string_view path) {
+  if (!node.is_list() && !node.is_null()) fail_kind(node, path, "a list");
+  return node.items;
 }
 
-void read_list(const YamlNode& node, const std::string& path, const Read& read) {
-  if (!node.is_list() && !node.is_null()) fail_kind(node, path, "a list");
-  for (std::size_t i = 0; i < node.items.size(); ++i) read(node.items[i], fmt::format("{}[{}]", path, i));
+std::size_t check_key(const YamlNode& member, const std::vector<std::string_view>& keys,
+                      std::string_view where) {
+  const auto found = std::find(keys.begin(), keys.end(), member.key);
+  if (found != keys.end()) return static_cast<std::size_t>(found - keys.begin());
+  const bool joined = member.key.find(':') != std::string::npos;
+  fail(member,
+       fmt::format("unknown key '{}'{}; allowed: {}{}", terminal_text(member.key), where,
+                   fmt::join(keys, ", "),
+                   joined ? ". Is a space missing after the colon?" : did_you_mean(member.key, keys)));
+}
+
+void read_map(const YamlNode& node, const std::string& path, const std::vector<Field>& fields) {
+  std::vector<std::string_view> keys;
+  keys.reserve(fields.size());
+  for (const Field& field : fields) keys.push_back(field.first);
+  for (const YamlNode& member : members_of(node, path))
+    fields[check_key(member, keys)].second(member, path.empty() ? member.key : path + "." + member.key);
 }
 
 const std::string& read_text(const YamlNode& node, std::string_view path) {
   if (!node.is_scalar()) fail_kind(node, path, "a single value");
   return node.text;
+}
+
+std::vector<std::string> read_texts(const YamlNode& node, const std::string& path) {
+  if (!node.is_list()) return {read_text(node, path)};
+  std::vector<std::string> texts;
+  list_field("", texts, read_text).second(node, path);
+  return texts;
 }
 
 std::uint64_t read_integer(const YamlNode& node, const std::string& path, std::uint64_t high) {
@@ -110,15 +111,10 @@ std::size_t read_choice(const YamlNode& node, const std::string& path,
 }
 
 std::string read_target(const YamlNode& node, const std::string& path) {
-  std::vector<std::string> names;
-  if (node.is_list()) {
-    texts_field("", names).second(node, path);
-    // An empty target would mean the fault's default.
-    if (names.empty() || names.front().empty())
-      fail(node, path + " is empty. Name a node, or leave the key out");
-  } else {
-    names.push_back(read_text(node, path));
-  }
+  std::vector<std::string> names = read_texts(node, path);
+  // An empty target would mean the fault's default.
+  if (node.is_list() && (names.empty() || names.front().empty()))
+    fail(node, path + " is empty. Name a node, or leave the key out");
   std::string text = fmt::format("{}", fmt::join(names, ","));
   if (text.find('>') != std::string::npos) std::erase(text, ' ');  // Links, such as "n1>n2, n2>n3".
   const Result<std::vector<NodeId>> nodes = parse_node_list(text);
@@ -129,20 +125,7 @@ std::string read_target(const YamlNode& node, const std::string& path) {
 }
 
 Field text_field(std::string_view name, std::string& into) {
-  return {name, [&into](const YamlNode& node, const std::string& path) { into = read_text(node, path); }};
-}
-
-Field texts_field(std::string_view name, std::vector<std::string>& into) {
-  return {name, [&into](const YamlNode& node, const std::string& path) {
-            into.clear();
-            read_list(node, path, [&](const YamlNode& item, const std::string& inner) {
-              into.push_back(read_text(item, inner));
-            });
-          }};
-}
-
-Field target_field(std::string_view name, std::string& into) {
-  return {name, [&into](const YamlNode& node, const std::string& path) { into = read_target(node, path); }};
+  return value_field(name, into, read_text);
 }
 
 Field boolean_field(std::string_view name, bool& into) {
@@ -158,34 +141,18 @@ Field choice_field(std::string_view name, bool& into, std::string_view yes, std:
           }};
 }
 
-Field duration_field(std::string_view name, Duration& into) {
-  return {name, [&into](const YamlNode& node, const std::string& path) { into = read_duration(node, path); }};
-}
-
-Field duration_field(std::string_view name, std::optional<Duration>& into) {
-  return {name, [&into](const YamlNode& node, const std::string& path) { into = read_duration(node, path); }};
-}
-
 Field range_field(std::string_view name, Duration& low, Duration& high) {
   return {name, [&low, &high](const YamlNode& node, const std::string& path) {
             std::vector<Duration> bounds;
-            read_list(node, path, [&](const YamlNode& item, const std::string& inner) {
-              bounds.push_back(read_duration(item, inner));
-            });
+            list_field("", bounds, read_duration).second(node, path);
             if (bounds.size() != 2) fail(node, fmt::format("{} must be a pair such as [1s, 3s]", path));
             low = bounds[0];
             high = bounds[1];
           }};
 }
 
-Field size_field(std::string_view name, std::uint64_t& into) {
-  return {name, [&into](const YamlNode& node, const std::string& path) { into = read_size(node, path); }};
-}
-
 Field share_field(std::string_view name, std::uint32_t& into, std::uint32_t whole) {
-  return {name, [&into, whole](const YamlNode& node, const std::string& path) {
-            into = read_share(node, path, whole);
-          }};
+  return value_field(name, into, read_share, whole);
 }
 
 }  // namespace ordeal::yaml

@@ -1,8 +1,9 @@
 #pragma once
-// The pieces from which plan_yaml.cc builds its reader: one field for each kind of value. All of them throw
-// FieldError, which parse_plan catches. A `path` is the name of a setting in messages:
-// "faults.events[1].for".
+// The pieces from which the readers of plans, lessons and experiments are built: one field for each kind of
+// value. All of them throw FieldError, so call them only inside read_document, which catches it. A `path` is
+// the name of a setting in messages: "faults.events[1].for".
 
+#include "common/result.h"
 #include "common/time.h"
 #include "common/yaml/document.h"
 
@@ -18,23 +19,45 @@
 namespace ordeal::yaml {
 
 struct FieldError {
-  int line;
-  std::string message;
+  std::string message;  ///< "FILE:7: ..."
 };
 
-[[noreturn]] void fail(const YamlNode& node, std::string message);
+[[noreturn]] void fail(const YamlNode& node, std::string_view message);
+
+/// What `read` makes of a loaded document. An error of the loader is passed on. A FieldError is
+/// kInvalidArgument.
+template <class Reader>
+[[nodiscard]] auto read_document(const Result<YamlNode>& root, Reader read) -> Result<decltype(read(*root))> {
+  if (!root.ok()) return root.error();
+  try {
+    return read(*root);
+  } catch (const FieldError& error) {
+    return invalid_argument(error.message);
+  }
+}
+
+template <class T>
+[[nodiscard]] T value_or_fail(Result<T> read, const YamlNode& node, const std::string& path) {
+  if (!read.ok()) fail(node, path + ": " + read.error().message);
+  return *std::move(read);
+}
 
 using Read = std::function<void(const YamlNode& node, const std::string& path)>;
 using Field = std::pair<std::string_view, Read>;
 
 /// Gives each member to its field, and refuses unknown members. An empty section counts as an empty map.
 void read_map(const YamlNode& node, const std::string& path, const std::vector<Field>& fields);
+/// Refuses the member unless its key is one of `keys`, and gives its index. `where` is such as " in runs".
+std::size_t check_key(const YamlNode& member, const std::vector<std::string_view>& keys,
+                      std::string_view where = "");
 /// The members of a map whose keys are free. An empty section has none.
-[[nodiscard]] const std::vector<YamlNode>& members_of(const YamlNode& node, const std::string& path);
+const std::vector<YamlNode>& members_of(const YamlNode& node, std::string_view path);
 /// An empty section counts as an empty list.
-void read_list(const YamlNode& node, const std::string& path, const Read& read);
+[[nodiscard]] const std::vector<YamlNode>& items_of(const YamlNode& node, std::string_view path);
 
 [[nodiscard]] const std::string& read_text(const YamlNode& node, std::string_view path);
+/// A single value counts as a list of one.
+[[nodiscard]] std::vector<std::string> read_texts(const YamlNode& node, const std::string& path);
 [[nodiscard]] std::uint64_t read_integer(const YamlNode& node, const std::string& path, std::uint64_t high);
 [[nodiscard]] Duration read_duration(const YamlNode& node, const std::string& path);
 /// In bytes.
@@ -49,19 +72,44 @@ void read_list(const YamlNode& node, const std::string& path, const Read& read);
 
 // Each field keeps a reference to `into`.
 
+/// The value is `read(node, path, more...)`.
+template <class Into, class Reader, class... More>
+[[nodiscard]] Field value_field(std::string_view name, Into& into, Reader read, More... more) {
+  return {name,
+          [=, &into](const YamlNode& node, const std::string& path) { into = read(node, path, more...); }};
+}
+/// The same for each item of a list.
+template <class Item, class Reader, class... More>
+[[nodiscard]] Field list_field(std::string_view name, std::vector<Item>& into, Reader read, More... more) {
+  return {name, [=, &into](const YamlNode& node, const std::string& path) {
+            into.clear();
+            for (const YamlNode& item : items_of(node, path))
+              into.push_back(read(item, path + "[" + std::to_string(into.size()) + "]", more...));
+          }};
+}
+/// The same for each member of a map whose keys are free.
+template <class Map, class Reader>
+[[nodiscard]] Field map_field(std::string_view name, Map& into, Reader read) {
+  return {name, [read, &into](const YamlNode& node, const std::string& path) {
+            for (const YamlNode& member : members_of(node, path))
+              into[member.key] = read(member, path + "." + member.key);
+          }};
+}
+
 [[nodiscard]] Field text_field(std::string_view name, std::string& into);
-[[nodiscard]] Field texts_field(std::string_view name, std::vector<std::string>& into);
-[[nodiscard]] Field target_field(std::string_view name, std::string& into);
 [[nodiscard]] Field boolean_field(std::string_view name, bool& into);
 /// True for the first of the two choices.
 [[nodiscard]] Field choice_field(std::string_view name, bool& into, std::string_view yes,
                                  std::string_view no);
-[[nodiscard]] Field duration_field(std::string_view name, Duration& into);
-[[nodiscard]] Field duration_field(std::string_view name, std::optional<Duration>& into);
 /// [low, high]
 [[nodiscard]] Field range_field(std::string_view name, Duration& low, Duration& high);
-[[nodiscard]] Field size_field(std::string_view name, std::uint64_t& into);
 [[nodiscard]] Field share_field(std::string_view name, std::uint32_t& into, std::uint32_t whole);
+
+/// `into` is a Duration, or an optional one.
+template <class Into>
+[[nodiscard]] Field duration_field(std::string_view name, Into& into) {
+  return value_field(name, into, read_duration);
+}
 
 template <class Integer>
 [[nodiscard]] Field integer_field(std::string_view name, Integer& into) {

@@ -1,9 +1,10 @@
-// Reads an experiment file and expands it into plans. A Refusal is thrown and caught in this file alone.
+// Reads an experiment file and expands it into plans.
 
 #include "common/duration.h"
 #include "common/prng.h"
 #include "common/quantity.h"
 #include "common/user_text.h"
+#include "common/yaml/fields.h"
 #include "controller/experiments/experiment.h"
 #include "controller/experiments/schedule.h"
 #include "controller/plan/system_kind.h"
@@ -19,46 +20,29 @@
 namespace ordeal::experiments {
 namespace {
 
+using yaml::fail, yaml::items_of, yaml::members_of, yaml::FieldError, yaml::value_or_fail;
 using Kind = Tree::Kind;
 using Words = std::vector<std::string_view>;
 
 constexpr std::size_t kRulesMax = 32;
 constexpr std::size_t kNameLengthMax = 64;
 
-struct Refusal {
-  std::string message;
-};
-
-[[noreturn]] void refuse(const Tree& where, std::string_view message) {
-  throw Refusal{fmt::format("{}: {}", where.place(), message)};
-}
-
 // --- Single values ----------------------------------------------------------------------------------------
 
-const std::vector<Tree>& items_of(const Tree& tree, Kind kind, std::string_view what) {
-  if (tree.kind != kind && tree.kind != Kind::kNull)
-    refuse(tree, fmt::format("{} must be a {}", what, kind == Kind::kMap ? "map" : "list"));
-  return tree.items;
-}
-
-void allow_keys(const Tree& tree, std::string_view what, const Words& keys) {
-  for (const Tree& member : items_of(tree, Kind::kMap, what)) {
-    if (std::find(keys.begin(), keys.end(), member.key) == keys.end())
-      refuse(member, fmt::format("unknown key '{}' in {}. Allowed: {}{}", terminal_text(member.key), what,
-                                 fmt::join(keys, ", "), did_you_mean(member.key, keys)));
-  }
+void allow_keys(const Tree& tree, const std::string& what, const Words& keys) {
+  for (const Tree& member : members_of(tree, what)) yaml::check_key(member, keys, " in " + what);
 }
 
 const Tree& required(const Tree& tree, std::string_view key, std::string_view what) {
   const Tree* member = tree.find(key);
-  if (member == nullptr) refuse(tree, fmt::format("{} lacks '{}'", what, key));
+  if (member == nullptr) fail(tree, fmt::format("{} lacks '{}'", what, key));
   return *member;
 }
 
 std::string text_of(const Tree& tree) {
   const std::size_t last = tree.text.find_last_not_of(" \n");
   if (last == std::string::npos)
-    refuse(tree, fmt::format("{} must be a single value", tree.key.empty() ? "this item" : tree.key));
+    fail(tree, fmt::format("{} must be a single value", tree.key.empty() ? "this item" : tree.key));
   return tree.text.substr(0, last + 1);
 }
 
@@ -70,8 +54,8 @@ std::string optional_text(const Tree& tree, std::string_view key) {
 std::size_t choice_of(const Tree& tree, const Words& choices) {
   const auto found = std::find(choices.begin(), choices.end(), text_of(tree));
   if (found == choices.end())
-    refuse(tree, fmt::format("'{}' is not allowed here. Allowed: {}{}", terminal_text(tree.text),
-                             fmt::join(choices, ", "), did_you_mean(tree.text, choices)));
+    fail(tree, fmt::format("'{}' is not allowed here. Allowed: {}{}", terminal_text(tree.text),
+                           fmt::join(choices, ", "), did_you_mean(tree.text, choices)));
   return static_cast<std::size_t>(found - choices.begin());
 }
 
@@ -87,14 +71,12 @@ std::vector<std::string> names_of(const Tree& tree) {
       if (c != ',' && c != ' ') names.back() += c;
     }
   }
-  if (names.empty()) refuse(tree, fmt::format("{} is empty", tree.key));
+  if (names.empty()) fail(tree, fmt::format("{} is empty", tree.key));
   return names;
 }
 
 Duration duration_of(const Tree& tree) {
-  const Result<Duration> duration = parse_duration(text_of(tree));
-  if (!duration.ok()) refuse(tree, fmt::format("{}: {}", tree.key, duration.error().message));
-  return *duration;
+  return value_or_fail(parse_duration(text_of(tree)), tree, tree.key);
 }
 
 double bound_of(const Tree& tree, Unit unit) {
@@ -106,15 +88,14 @@ double bound_of(const Tree& tree, Unit unit) {
   const bool percent = (unit == Unit::kShare || unit == Unit::kRatio) && (rest == "%" || rest == " %");
   const bool whole = rest.empty() || percent || (unit == Unit::kRate && rest == "/s");
   if (parsed.ec != std::errc() || !whole || !std::isfinite(number) || number < 0) {
-    refuse(tree, fmt::format("{} must be a number of at least 0, not '{}'{}", tree.key, terminal_text(text),
-                             unit == Unit::kRatio ? ". With 'against', the bound is a ratio" : ""));
+    fail(tree, fmt::format("{} must be a number of at least 0, not '{}'{}", tree.key, terminal_text(text),
+                           unit == Unit::kRatio ? ". With 'against', the bound is a ratio" : ""));
   }
   if (percent) number /= 100;
   if (unit == Unit::kShare && number > 1)
-    refuse(tree,
-           fmt::format("{} is {}, but a share is at most 1. Write a percentage as 90%", tree.key, text));
+    fail(tree, fmt::format("{} is {}, but a share is at most 1. Write a percentage as 90%", tree.key, text));
   if (unit == Unit::kFlag && number != 0 && number != 1)
-    refuse(tree, fmt::format("{} must be 0 or 1, because a run is either invalid or not", tree.key));
+    fail(tree, fmt::format("{} must be 0 or 1, because a run is either invalid or not", tree.key));
   return number;
 }
 
@@ -122,8 +103,8 @@ std::uint32_t rounds_of(const Tree& tree) {
   const std::string text = text_of(tree);
   const Result<std::uint64_t> rounds = parse_whole_number(text);
   if (!rounds.ok() || *rounds < kMedianSamplesMin || *rounds > kSimulatedRunsMax) {
-    refuse(tree, fmt::format("runs.{} must be a whole number from {} to {}, not '{}'", tree.key,
-                             kMedianSamplesMin, kSimulatedRunsMax, terminal_text(text)));
+    fail(tree, fmt::format("runs.{} must be a whole number from {} to {}, not '{}'", tree.key,
+                           kMedianSamplesMin, kSimulatedRunsMax, terminal_text(text)));
   }
   return static_cast<std::uint32_t>(*rounds);
 }
@@ -150,7 +131,7 @@ Measure read_measure(const Tree& tree, bool control) {
   const std::string_view what = control ? "a control" : "a check";
   Words names;
   for (const MeasureKind& kind : measure_kinds()) names.push_back(kind.name);
-  items_of(tree, Kind::kMap, what);
+  members_of(tree, what);
   Measure measure{&measure_kinds()[choice_of(required(tree, "measure", what), names)]};
   Words keys = filters_of(*measure.kind);
   keys.insert(keys.begin(), {"measure", "least", "most", "label", "with", "against"});
@@ -159,14 +140,12 @@ Measure read_measure(const Tree& tree, bool control) {
 
   if (const Tree* from = tree.find("from")) measure.from = duration_of(*from);
   if (const Tree* to = tree.find("to")) measure.to = duration_of(*to);
-  if (measure.to && *measure.to <= measure.from) refuse(tree, "'to' must be later than 'from'");
+  if (measure.to && *measure.to <= measure.from) fail(tree, "'to' must be later than 'from'");
   if (const Tree* f = tree.find("f")) measure.f = names_of(*f);
   if (const Tree* nodes = tree.find("node")) {
     const std::string text =
         nodes->kind == Kind::kList ? fmt::format("{}", fmt::join(names_of(*nodes), ",")) : text_of(*nodes);
-    const Result<std::vector<NodeId>> named = parse_node_list(text);
-    if (!named.ok()) refuse(*nodes, "node: " + named.error().message);
-    measure.nodes = *named;
+    measure.nodes = value_or_fail(parse_node_list(text), *nodes, "node");
   }
   measure.checker = optional_text(tree, "checker");
   if (measure.kind->name == "count") measure.counter = text_of(required(tree, "counter", what));
@@ -174,8 +153,7 @@ Measure read_measure(const Tree& tree, bool control) {
 }
 
 std::vector<Tree> changes_of(const Tree& rule, std::string_view key) {
-  const Tree* changes = rule.find(key);
-  return changes == nullptr ? std::vector<Tree>() : items_of(*changes, Kind::kMap, key);
+  return members_of(rule.at(key), key);
 }
 
 std::string changes_words(const std::vector<Tree>& changes) {
@@ -191,17 +169,17 @@ Rule read_rule(const Tree& tree, bool control) {
   rule.control = control;
   rule.ratio = tree.find("against") != nullptr;
   if (rule.ratio && rule.measure.kind->unit == Unit::kFlag)
-    refuse(tree, "'invalid' is 1 or 0, so it has no ratio. Use a factor in place of 'against'");
+    fail(tree, "'invalid' is 1 or 0, so it has no ratio. Use a factor in place of 'against'");
   rule.label = optional_text(tree, "label");
   rule.with = changes_words(changes_of(tree, "with"));
   rule.against = changes_words(changes_of(tree, "against"));
   if (const Tree* least = tree.find("least")) rule.least = bound_of(*least, rule.unit());
   if (const Tree* most = tree.find("most")) rule.most = bound_of(*most, rule.unit());
-  if (!rule.least && !rule.most) refuse(tree, "a bound is missing. Give 'least', 'most' or both");
-  if (rule.least && rule.most && *rule.least > *rule.most) refuse(tree, "'least' is greater than 'most'");
+  if (!rule.least && !rule.most) fail(tree, "a bound is missing. Give 'least', 'most' or both");
+  if (rule.least && rule.most && *rule.least > *rule.most) fail(tree, "'least' is greater than 'most'");
   const bool at_most_one = rule.unit() == Unit::kShare || rule.unit() == Unit::kFlag;
   if (rule.admits(0) && (!rule.most || (at_most_one && rule.admits(1))))
-    refuse(tree, "every possible value is within these bounds, so they test nothing");
+    fail(tree, "every possible value is within these bounds, so they test nothing");
   if (control) rule.scope = Scope::kAll;
   if (const Tree* in = tree.find("in"))
     rule.scope = static_cast<Scope>(choice_of(*in, {"median", "all", "some"}));
@@ -220,30 +198,29 @@ using Levels = std::vector<Level>;
 
 Levels read_factor(const Tree& factor) {
   if (factor.items.empty())
-    refuse(factor, fmt::format("the factor {} needs a list of values, or a map of named levels", factor.key));
+    fail(factor, fmt::format("the factor {} needs a list of values, or a map of named levels", factor.key));
   Levels levels;
   for (Tree item : factor.items) {
     if (factor.kind == Kind::kMap) {
       const std::string what = fmt::format("the level '{}' (write {{}} for no change)", item.key);
-      levels.push_back({factor.key, item.key, item.key, items_of(item, Kind::kMap, what)});
+      levels.push_back({factor.key, item.key, item.key, members_of(item, what)});
       continue;
     }
     item.key = factor.key;
     const std::string name = tree_words(item);
     if (std::any_of(levels.begin(), levels.end(), [&](const Level& level) { return level.name == name; }))
-      refuse(item, fmt::format("the factor {} has the value {} twice", factor.key, name));
+      fail(item, fmt::format("the factor {} has the value {} twice", factor.key, name));
     levels.push_back({factor.key, name, changes_words({item}), {item}});
   }
   return levels;
 }
 
 /// The levels of each cell. The last factor changes fastest.
-std::vector<Levels> cross_factors(const Tree* factors) {
+std::vector<Levels> cross_factors(const Tree& factors) {
   std::vector<Levels> cells(1);
-  if (factors == nullptr) return cells;
-  for (const Tree& factor : items_of(*factors, Kind::kMap, "factors")) {
+  for (const Tree& factor : members_of(factors, "factors")) {
     if (cells.size() * factor.items.size() > kCellsMax)
-      refuse(factor, fmt::format("the factors make more than {} cells. Split the experiment", kCellsMax));
+      fail(factor, fmt::format("the factors make more than {} cells. Split the experiment", kCellsMax));
     const Levels levels = read_factor(factor);
     std::vector<Levels> crossed;
     for (const Levels& cell : cells) {
@@ -274,13 +251,13 @@ void read_heading(const Tree& root, Experiment& experiment) {
   experiment.name = text_of(name);
   constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
   if (name.text.find_first_not_of(kLetters) != std::string::npos || name.text.size() > kNameLengthMax)
-    refuse(name, fmt::format("name may have up to {} letters, digits, '-' and '_'", kNameLengthMax));
+    fail(name, fmt::format("name may have up to {} letters, digits, '-' and '_'", kNameLengthMax));
   if (name.text == "experiments" || name.text == "latest")
-    refuse(name, fmt::format("the store uses the name '{}' itself. Choose another", name.text));
+    fail(name, fmt::format("the store uses the name '{}' itself. Choose another", name.text));
   experiment.setup = optional_text(root, "setup");
   const Tree* claim = root.find("claim");
   if ((claim == nullptr) == (root.find("question") == nullptr))
-    refuse(root, "give either 'question' or 'claim'");
+    fail(root, "give either 'question' or 'claim'");
   experiment.statement = optional_text(root, "question");
   if (claim == nullptr) return;
   allow_keys(*claim, "claim", {"episodes", "says", "context", "theory", "expect"});
@@ -292,17 +269,16 @@ void read_heading(const Tree& root, Experiment& experiment) {
 }
 
 void read_rounds(const Tree& root, Experiment& experiment) {
-  if (const Tree* runs = root.find("runs")) {
-    allow_keys(*runs, "runs", {"sim", "real"});
-    if (const Tree* simulated = runs->find("sim")) experiment.simulated_rounds = rounds_of(*simulated);
-    if (const Tree* real = runs->find("real")) experiment.real_rounds = rounds_of(*real);
-  }
+  const Tree& runs = root.at("runs");
+  allow_keys(runs, "runs", {"sim", "real"});
+  if (const Tree* simulated = runs.find("sim")) experiment.simulated_rounds = rounds_of(*simulated);
+  if (const Tree* real = runs.find("real")) experiment.real_rounds = rounds_of(*real);
   const Tree* environments = root.find("environments");
   if (environments == nullptr) return;
   std::vector<bool> named(2);
-  for (const Tree& item : items_of(*environments, Kind::kList, "environments"))
+  for (const Tree& item : items_of(*environments, "environments"))
     named[choice_of(item, {"sim", "real"})] = true;
-  if (environments->items.empty()) refuse(*environments, "environments is empty. Name sim, real or both");
+  if (environments->items.empty()) fail(*environments, "environments is empty. Name sim, real or both");
   if (!named[0]) experiment.simulated_rounds = 0;
   if (!named[1]) experiment.real_rounds = 0;
 }
@@ -314,21 +290,19 @@ class Expander {
 
   void expand() {
     read_base();
-    cells_ = cross_factors(root_.find("factors"));
+    cells_ = cross_factors(root_.at("factors"));
     for (const Levels& levels : cells_) {
       Cell& cell = experiment_.cells.emplace_back();
       for (const Level& level : levels) cell.levels.push_back(level.words);
     }
     const Tree& checks = required(root_, "checks", "the experiment");
-    for (const Tree& check : items_of(checks, Kind::kList, "checks")) add_rule(check, false);
+    for (const Tree& check : items_of(checks, "checks")) add_rule(check, false);
     for (std::size_t cell = 0; cell < cells_.size(); ++cell) {
       const auto in_cell = [&](const Trial& trial) { return trial.cell == cell; };
       if (std::none_of(experiment_.trials.begin(), experiment_.trials.end(), in_cell))
-        refuse(checks, "no check applies" + in_words(cell));
+        fail(checks, "no check applies" + in_words(cell));
     }
-    if (const Tree* controls = root_.find("controls")) {
-      for (const Tree& control : items_of(*controls, Kind::kList, "controls")) add_rule(control, true);
-    }
+    for (const Tree& control : items_of(root_.at("controls"), "controls")) add_rule(control, true);
     check_measures();
     check_size(experiment_.simulated_rounds, kSimulatedRunsMax, "simulated");
     check_size(experiment_.real_rounds, kRealRunsMax, "real");
@@ -340,8 +314,8 @@ class Expander {
     const Tree& plan = required(root_, "plan", "the experiment");
     base_ = plan;
     if (plan.kind != Kind::kMap) {
-      Result<Tree> named = surroundings_.read_plan(text_of(plan), plan.file);
-      if (!named.ok()) refuse(plan, named.error().message);
+      Result<Tree> named = surroundings_.read_plan(text_of(plan), plan.file.name());
+      if (!named.ok()) fail(plan, named.error().message);
       base_ = *std::move(named);
     }
     const auto set = [&](const char* key, const std::string& text) {
@@ -354,7 +328,7 @@ class Expander {
 
   static void change(Tree& plan, const std::vector<Tree>& changes) {
     for (const Tree& one : changes) {
-      if (one.key == "seed") refuse(one, "the experiment chooses the seeds. Use 'runs' to get more of them");
+      if (one.key == "seed") fail(one, "the experiment chooses the seeds. Use 'runs' to get more of them");
       // `system: etcd` is short for `system: {folder: etcd}`.
       const Tree* system = plan.find("system");
       if (one.key.starts_with("system.") && system != nullptr && system->kind == Kind::kScalar) {
@@ -363,7 +337,7 @@ class Expander {
         change(plan, {Tree{Kind::kMap, "system", "", {folder}, folder.file, folder.line}});
       }
       if (const Status changed = apply_change(plan, one); !changed.ok())
-        throw Refusal{changed.error().message};
+        throw FieldError{changed.error().message};
     }
   }
 
@@ -380,7 +354,7 @@ class Expander {
     std::size_t line = 0;
     const char* rest = std::from_chars(message.data() + 1, message.data() + message.size(), line).ptr;
     line = std::clamp<std::size_t>(line, 1, printed.places.size());
-    throw Refusal{printed.places[line - 1] + rest + in_words(cell)};
+    throw FieldError{printed.places[line - 1] + rest + in_words(cell)};
   }
 
   std::size_t add_plan(const Tree& tree, std::size_t cell, std::string label, const Measure& measure) {
@@ -391,13 +365,13 @@ class Expander {
       const Tree& system = *tree.find("system");
       const Tree& folder = system.kind == Kind::kMap ? *system.find("folder") : system;
       Result<std::string> loaded =
-          surroundings_.load_system(plan, folder.file, tree.find("nodes") != nullptr);
-      if (!loaded.ok()) refuse(system, loaded.error().message + in_words(cell));
+          surroundings_.load_system(plan, folder.file.name(), tree.find("nodes") != nullptr);
+      if (!loaded.ok()) fail(system, loaded.error().message + in_words(cell));
       description = *std::move(loaded);
     }
     if (!system_kind(plan).can_be_simulated && experiment_.simulated_rounds > 0) {
       if (const Tree* environments = root_.find("environments"))
-        refuse(*environments, "the simulator cannot run an external system. Write 'environments: [real]'");
+        fail(*environments, "the simulator cannot run an external system. Write 'environments: [real]'");
       experiment_.simulated_rounds = 0;
     }
     std::vector<Variant>& plans = experiment_.plans;
@@ -428,15 +402,15 @@ class Expander {
       extend("baseline with", rule.against);
       trial.baseline = add_plan(plan, cell, label, rule.measure);
       if (trial.baseline == trial.plan)
-        refuse(*tree.find("against"),
-               "'against' changes nothing, so the run would be its own baseline" + in_words(cell));
+        fail(*tree.find("against"),
+             "'against' changes nothing, so the run would be its own baseline" + in_words(cell));
     }
     experiment_.trials.push_back(trial);
   }
 
   void add_rule(const Tree& tree, bool control) {
     if (experiment_.rules.size() == kRulesMax)
-      refuse(tree, fmt::format("an experiment has at most {} checks and controls", kRulesMax));
+      fail(tree, fmt::format("an experiment has at most {} checks and controls", kRulesMax));
     experiment_.rules.push_back(read_rule(tree, control));
     rule_trees_.push_back(&tree);
     const std::size_t before = experiment_.trials.size();
@@ -444,8 +418,7 @@ class Expander {
       if (applies_to(tree, cells_[cell])) add_trial(tree, cell);
     }
     if (experiment_.trials.size() == before)
-      refuse(*tree.find("where"),
-             "'where' matches no cell. Write the name of a factor and one of its levels");
+      fail(*tree.find("where"), "'where' matches no cell. Write the name of a factor and one of its levels");
   }
 
   /// After all plans, because any of them may rule out the simulator.
@@ -455,7 +428,7 @@ class Expander {
         const std::string why =
             why_unmeasurable(experiment_.rules[trial.rule].measure, experiment_.plans[plan].plan,
                              experiment_.simulated_rounds > 0);
-        if (!why.empty()) refuse(*rule_trees_[trial.rule], why + in_words(trial.cell));
+        if (!why.empty()) fail(*rule_trees_[trial.rule], why + in_words(trial.cell));
       }
     }
   }
@@ -464,9 +437,9 @@ class Expander {
     const std::uint64_t runs = planned_runs(experiment_, rounds);
     if (runs <= limit) return;
     const Tree* where = root_.find("runs");
-    refuse(where != nullptr ? *where : root_,
-           fmt::format("the experiment needs {} {} runs, and the limit is {}. Use fewer runs or fewer levels",
-                       runs, kind, limit));
+    fail(where != nullptr ? *where : root_,
+         fmt::format("the experiment needs {} {} runs, and the limit is {}. Use fewer runs or fewer levels",
+                     runs, kind, limit));
   }
 
   [[nodiscard]] std::string hash() const {
@@ -502,18 +475,14 @@ std::string Cell::label() const {
 
 Result<Experiment> parse_experiment(std::string_view text, const std::string& file,
                                     const Surroundings& surroundings) {
-  const Result<Tree> root = read_tree(text, file);
-  if (!root.ok()) return root.error();
-  Experiment experiment;
-  experiment.text = text;
-  try {
-    read_heading(*root, experiment);
-    read_rounds(*root, experiment);
-    Expander(*root, surroundings, experiment).expand();
-  } catch (const Refusal& refusal) {
-    return invalid_argument(refusal.message);
-  }
-  return experiment;
+  return yaml::read_document(read_tree(text, file), [&](const Tree& root) {
+    Experiment experiment;
+    experiment.text = text;
+    read_heading(root, experiment);
+    read_rounds(root, experiment);
+    Expander(root, surroundings, experiment).expand();
+    return experiment;
+  });
 }
 
 }  // namespace ordeal::experiments

@@ -2,7 +2,7 @@
 
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
-#include "common/yaml/document.h"
+#include "common/yaml/fields.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -15,22 +15,13 @@ namespace {
 
 constexpr int kTreeDepthMax = 32;
 
-Result<Tree> convert(const YamlNode& node, const std::string& file) {
-  Tree tree{.key = node.key, .text = node.text, .file = file, .line = node.line};
-  tree.kind = node.is_scalar() ? Tree::Kind::kScalar
-              : node.is_list() ? Tree::Kind::kList
-              : node.is_map()  ? Tree::Kind::kMap
-                               : Tree::Kind::kNull;
-  if (!is_utf8(node.key) || !is_utf8(node.text))
-    return invalid_argument(tree.place() + ": this text is not UTF-8. Save the file as UTF-8.");
-  for (const YamlNode& item : node.items) {
-    Result<Tree> inner = convert(item, file);
-    if (!inner.ok()) return inner;
-    if (node.is_map() && item.key.empty())
-      return invalid_argument(inner->place() + ": a key must not be empty");
-    tree.items.push_back(*std::move(inner));
+void check_texts(const Tree& tree) {
+  if (!is_utf8(tree.key) || !is_utf8(tree.text))
+    yaml::fail(tree, "this text is not UTF-8. Save the file as UTF-8.");
+  for (const Tree& item : tree.items) {
+    check_texts(item);
+    if (tree.is_map() && item.key.empty()) yaml::fail(item, "a key must not be empty");
   }
-  return tree;
 }
 
 /// The position of a step of a path among the items. One past the last item if it is not there yet.
@@ -109,23 +100,11 @@ void print_items(const Tree& tree, const std::string& indent, std::string lead, 
 
 }  // namespace
 
-const Tree* Tree::find(std::string_view name) const {
-  if (kind != Kind::kMap) return nullptr;
-  const auto found =
-      std::find_if(items.begin(), items.end(), [&](const Tree& item) { return item.key == name; });
-  return found == items.end() ? nullptr : &*found;
-}
-
-std::string Tree::place() const {
-  return fmt::format("{}:{}", file, line);
-}
-
 Result<Tree> read_tree(std::string_view text, const std::string& file) {
-  const Result<YamlNode> root = load_yaml(text, file);
-  if (!root.ok()) return root.error();
-  if (root->is_map()) return convert(*root, file);
-  return invalid_argument(
-      fmt::format("{}:1: the file must be one YAML map that begins with 'version: 1'", file));
+  return yaml::read_document(load_yaml_map(text, file), [](const Tree& root) {
+    check_texts(root);
+    return root;
+  });
 }
 
 Status apply_change(Tree& root, const Tree& change) {

@@ -1,31 +1,16 @@
 #pragma once
-// A YAML document that can be changed and printed again. Unlike YamlTree it keeps the order of keys, which
-// gives the order of cells, and each node keeps its file and line when it is moved into another document.
+// Changes a YAML document and prints it again. Each node keeps the file and the line that it came from.
 
 #include "common/result.h"
+#include "common/yaml/document.h"
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace ordeal::experiments {
 
-struct Tree {
-  enum class Kind : std::uint8_t { kNull, kScalar, kList, kMap };
-
-  Kind kind = Kind::kNull;
-  std::string key = {};   ///< in the map that holds it; empty in a list
-  std::string text = {};  ///< of a scalar
-  std::vector<Tree> items = {};
-  std::string file = {};
-  int line = 1;
-
-  /// Null when this is not a map, or has no such member.
-  [[nodiscard]] const Tree* find(std::string_view name) const;
-  /// "file:line".
-  [[nodiscard]] std::string place() const;
-};
+using Tree = YamlNode;
 
 /// The document must be one map. kInvalidArgument: "FILE:7: ...".
 [[nodiscard]] Result<Tree> read_tree(std::string_view text, const std::string& file);

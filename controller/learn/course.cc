@@ -2,7 +2,7 @@
 
 #include "checkers/formats/json_text.h"
 #include "common/prng.h"
-#include "controller/learn/fields.h"
+#include "common/yaml/fields.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -42,12 +42,12 @@ fs::path find_course(const fs::path& from) {
 }
 
 Result<Student> read_student(const fs::path& course) {
-  const Result<Fields> fields = Fields::read(course / kStudentFile, course / kStudentFile);
-  if (!fields.ok()) return fields.error();
-  fields->require({"name"});
-  Student student{fields->text("name"), fields->text("ordeal")};
-  if (!fields->status().ok()) return fields->status().error();
-  return student;
+  return yaml::read_document(load_yaml_file(course / kStudentFile), [](const YamlNode& root) {
+    if (root.at("name").is_null()) yaml::fail(root, "name is missing");
+    const YamlNode& version = root.at("ordeal");
+    return Student{yaml::read_text(root.at("name"), "name"),
+                   version.is_null() ? "" : yaml::read_text(version, "ordeal")};
+  });
 }
 
 Status write_student(const fs::path& course, const Student& student) {
@@ -68,13 +68,14 @@ Work work_of(const Syllabus& syllabus, const Lesson& lesson, const fs::path& cou
 }
 
 Progress read_progress(const fs::path& course) {
-  const Result<Fields> fields = Fields::read(course / kProgressFile, kProgressFile);
-  if (!fields.ok()) return {};
-  Progress progress{fields->text("lessons"), static_cast<std::uint32_t>(fields->number("current")), {}};
-  for (const Fields& row : fields->maps("started")) {
-    progress.by_lesson[static_cast<std::uint32_t>(row.number("lesson"))] = {row.number("steps_passed"),
-                                                                            row.number("hints_shown")};
-  }
+  const Result<YamlNode> root = load_yaml_file(course / kProgressFile);
+  if (!root.ok()) return {};
+  const auto number = [](const YamlNode& node) { return parse_small_number(node.text).value_or(0); };
+  Progress progress{root->at("lessons").text, number(root->at("current")), {}};
+  if (!root->at("started").is_list()) return progress;
+  for (const YamlNode& row : root->at("started").items)
+    progress.by_lesson[number(row.at("lesson"))] = {number(row.at("steps_passed")),
+                                                    number(row.at("hints_shown"))};
   return progress;
 }
 

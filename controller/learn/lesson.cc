@@ -1,7 +1,8 @@
 #include "controller/learn/lesson.h"
 
 #include "checkers/driver/models.h"
-#include "controller/learn/fields.h"
+#include "common/yaml/fields.h"
+#include "os/files.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -14,146 +15,187 @@ namespace ordeal::learn {
 namespace {
 
 namespace fs = std::filesystem;
+using yaml::fail, yaml::Field, yaml::list_field, yaml::map_field, yaml::read_text, yaml::read_texts,
+    yaml::text_field, yaml::value_field;
 using Task = decltype(Step::task);
 
-/// A file name that stays inside the folder that it is joined to.
-void check_name(const Fields& fields, const std::string& key, const std::string& name) {
-  if (name.empty() || name.front() == '.' || name.find('/') != std::string::npos)
-    fields.refuse(key, "must be a file name without a folder");
+/// Names the line of the member, or else of the map that lacks it.
+[[noreturn]] void refuse(const YamlNode& map, const std::string& path, std::string_view key,
+                         std::string_view why) {
+  fail(map.find(key) != nullptr ? map.at(key) : map,
+       fmt::format("{}{}{} {}", path, path.empty() ? "" : ".", key, why));
 }
 
-/// With `folder`, the file must exist there.
-std::string read_name(const Fields& fields, const std::string& key, const fs::path& folder = {}) {
-  fields.require({key});
-  std::string name = fields.text(key);
-  check_name(fields, key, name);
+/// Unlike read_map, it skips a key without a value, and it reads in the order of `fields`, so that a field
+/// may depend on those before it.
+void read_keys(const YamlNode& node, const std::string& path, const std::vector<std::string_view>& required,
+               const std::vector<Field>& fields) {
+  std::vector<std::string_view> keys;
+  keys.reserve(fields.size());
+  for (const Field& field : fields) keys.push_back(field.first);
+  for (const YamlNode& member : yaml::members_of(node, path)) {
+    if (std::find(keys.begin(), keys.end(), member.key) == keys.end())
+      refuse(node, path, member.key, fmt::format("is not a known key. Allowed: {}", fmt::join(keys, ", ")));
+  }
+  for (const std::string_view key : required) {
+    if (node.at(key).is_null()) refuse(node, path, key, "is missing");
+  }
+  for (const auto& [key, read] : fields) {
+    const YamlNode& member = node.at(key);
+    if (!member.is_null()) read(member, path.empty() ? member.key : path + "." + member.key);
+  }
+}
+
+/// A file name that stays inside the folder that it is joined to. With `folder`, the file must exist there.
+std::string read_name(const YamlNode& node, const std::string& path, const fs::path& folder) {
+  const std::string& name = read_text(node, path);
+  if (name.empty() || name.front() == '.' || name.find('/') != std::string::npos)
+    fail(node, path + " must be a file name without a folder");
   if (std::error_code ignored; !folder.empty() && !fs::is_regular_file(folder / name, ignored))
-    fields.refuse(key, fmt::format("names {}, which is not in {}/", name, folder.filename().string()));
+    fail(node, fmt::format("{} names {}, which is not in {}/", path, name, folder.filename().string()));
   return name;
 }
 
-std::vector<std::string> read_names(const Fields& fields, const std::string& key) {
-  std::vector<std::string> names = fields.texts(key);
-  for (const std::string& name : names) check_name(fields, key, name);
-  return names;
+std::vector<std::string> read_names(const YamlNode& node, const std::string& path) {
+  if (!node.is_list()) return {read_name(node, path, {})};
+  for (const YamlNode& item : node.items) read_name(item, path, {});
+  return read_texts(node, path);
 }
 
-std::string read_model(const Fields& fields, const std::string& key) {
-  std::string model = fields.text(key);
-  if (fields.has(key) && !make_model_checker(model).ok())
-    fields.refuse(key, "is not a model. `ordeal list models` shows them");
-  return model;
+std::string read_model(const YamlNode& node, const std::string& path) {
+  if (!make_model_checker(read_text(node, path)).ok())
+    fail(node, path + " is not a model. `ordeal list models` shows them");
+  return node.text;
 }
 
-std::uint64_t read_count(const Fields& fields, const std::string& key, std::uint64_t absent) {
-  const std::uint64_t count = fields.number(key, absent);
-  if (count == 0) fields.refuse(key, "must be at least 1");
+std::uint32_t read_number(const YamlNode& node, const std::string& path) {
+  const std::optional<std::uint32_t> number = node.is_null() ? 0 : parse_small_number(node.text);
+  if (!number) fail(node, path + " must be a whole number from 0 to 1000000");
+  return *number;
+}
+
+std::uint32_t read_count(const YamlNode& node, const std::string& path) {
+  const std::uint32_t count = read_number(node, path);
+  if (count == 0) fail(node, path + " must be at least 1");
   return count;
 }
 
-report::RunVerdict read_expected(const Fields& fields) {
-  const std::string verdict = fields.text("is");
-  if (verdict != "valid" && verdict != "invalid") fields.refuse("is", "must be valid or invalid");
-  return verdict == "valid" ? report::RunVerdict::kValid : report::RunVerdict::kInvalid;
+std::string read_text_or_nothing(const YamlNode& node, const std::string& path) {
+  return node.is_null() ? "" : read_text(node, path);
 }
 
-StudentPlan read_student_plan(const Fields& fields, const Lesson& lesson) {
-  const bool has_start = fields.has("may_change");
-  return {read_name(fields, "plan", has_start ? lesson.folder / "start" : fs::path()),
-          fields.texts("may_change")};
+report::RunVerdict read_expected(const YamlNode& node, const std::string& path) {
+  if (node.text != "valid" && node.text != "invalid") fail(node, path + " must be valid or invalid");
+  return node.text == "valid" ? report::RunVerdict::kValid : report::RunVerdict::kInvalid;
 }
 
-Task read_predict(const Fields& fields, const Lesson& /*lesson*/) {
-  fields.allow({"answer", "choices", "outcome"});
-  fields.require({"answer", "choices"});
-  return PredictStep{fields.text("answer"), fields.texts("choices"), fields.text("outcome")};
+/// Where the plan of a step must be: in start/ if the student may change only a part of it.
+fs::path plan_folder(const YamlNode& task, const Lesson& lesson) {
+  return task.at("may_change").is_null() ? fs::path() : lesson.folder / "start";
 }
 
-Task read_answers(const Fields& fields, const Lesson& /*lesson*/) {
-  fields.allow({"expect", "choices"});
-  AnswersStep step{{}, fields.texts("choices")};
-  const Fields expect = fields.map("expect");
-  expect.require(expect.keys());
-  for (const std::string& key : expect.keys()) step.expect[key] = expect.texts(key);
-  if (step.expect.empty()) fields.refuse("expect", "must name at least one answer");
+Task read_predict(const YamlNode& node, const std::string& path, const Lesson& /*lesson*/) {
+  PredictStep step;
+  read_keys(node, path, {"answer", "choices"},
+            {text_field("answer", step.answer), value_field("choices", step.choices, read_texts),
+             text_field("outcome", step.outcome)});
   return step;
 }
 
-Task read_order(const Fields& fields, const Lesson& lesson) {
-  fields.allow({"answer", "history"});
-  fields.require({"answer"});
-  return OrderStep{fields.text("answer"), read_name(fields, "history", lesson.folder / "start")};
+Task read_answers(const YamlNode& node, const std::string& path, const Lesson& /*lesson*/) {
+  AnswersStep step;
+  read_keys(node, path, {},
+            {map_field("expect", step.expect, read_texts), value_field("choices", step.choices, read_texts)});
+  if (step.expect.empty()) refuse(node, path, "expect", "must name at least one answer");
+  return step;
 }
 
-Task read_verdict_step(const Fields& fields, const Lesson& lesson) {
-  fields.allow({"expect", "labels", "part_of", "operations_min", "operations_max"});
-  VerdictStep step{{},
-                   fields.pairs("labels"),
-                   fields.text("part_of"),
-                   fields.number("operations_min"),
-                   fields.number("operations_max")};
-  for (const Fields& row : fields.maps("expect")) {
-    row.allow({"history", "model", "is"});
-    row.require({"model"});
-    step.expect.push_back(
-        {read_name(row, "history", step.labels.empty() ? fs::path() : lesson.folder / "start"),
-         read_model(row, "model"), read_expected(row)});
-  }
-  if (step.expect.empty()) fields.refuse("expect", "must list at least one verdict");
+Task read_order(const YamlNode& node, const std::string& path, const Lesson& lesson) {
+  OrderStep step;
+  read_keys(node, path, {"answer", "history"},
+            {text_field("answer", step.answer),
+             value_field("history", step.history, read_name, lesson.folder / "start")});
+  return step;
+}
+
+ExpectedVerdict read_verdict_row(const YamlNode& node, const std::string& path, const fs::path& folder) {
+  ExpectedVerdict row;
+  read_keys(node, path, {"history", "model", "is"},
+            {value_field("history", row.history, read_name, folder),
+             value_field("model", row.model, read_model), value_field("is", row.verdict, read_expected)});
+  return row;
+}
+
+Task read_verdict_step(const YamlNode& node, const std::string& path, const Lesson& lesson) {
+  VerdictStep step;
+  const fs::path folder = node.at("labels").items.empty() ? fs::path() : lesson.folder / "start";
+  read_keys(node, path, {},
+            {map_field("labels", step.labels, read_text_or_nothing),
+             list_field("expect", step.expect, read_verdict_row, folder), text_field("part_of", step.part_of),
+             value_field("operations_min", step.operations_min, read_number),
+             value_field("operations_max", step.operations_max, read_number)});
+  if (step.expect.empty()) refuse(node, path, "expect", "must list at least one verdict");
   const auto named = [&](const Sample& sample) { return sample.name == step.part_of; };
   if (!step.part_of.empty() && std::none_of(lesson.samples.begin(), lesson.samples.end(), named))
-    fields.refuse("part_of", "is not the name of a sample");
+    refuse(node, path, "part_of", "is not the name of a sample");
   return step;
 }
 
-Task read_separates(const Fields& fields, const Lesson& lesson) {
-  fields.allow({"plan", "may_change", "plant", "seeds", "found_min", "faults_max", "operations_max"});
-  fields.require({"plant"});
-  SweepStep step{read_student_plan(fields, lesson), fields.text("plant")};
-  step.seeds = fields.text("seeds") == "own" ? 0 : read_count(fields, "seeds", 20);
-  const std::uint64_t runs = std::max<std::uint64_t>(step.seeds, 1);
-  step.found_min = read_count(fields, "found_min", runs);
-  if (step.found_min > runs) fields.refuse("found_min", "must not exceed the number of seeds");
-  step.faults_max = fields.number("faults_max");
-  step.operations_max = fields.number("operations_max");
-  return step;
-}
-
-Task read_holds(const Fields& fields, const Lesson& lesson) {
-  fields.allow({"plan", "may_change", "seeds"});
-  return SweepStep{read_student_plan(fields, lesson), "", read_count(fields, "seeds", 20)};
-}
-
-Task read_agrees(const Fields& fields, const Lesson& lesson) {
-  fields.allow({"command", "files", "plan", "model", "histories"});
-  fields.require({"command", "files", "model"});
-  if (fields.texts("command").empty()) fields.refuse("command", "must name a program");
-  return AgreesStep{fields.texts("command"), read_names(fields, "files"),
-                    read_name(fields, "plan", lesson.folder / "given"), read_model(fields, "model"),
-                    read_count(fields, "histories", 40)};
-}
-
-Task read_runs(const Fields& fields, const Lesson& lesson) {
-  fields.allow({"plan", "may_change", "files", "set", "is", "runs", "faults_min", "ok_min", "fail_min"});
-  const auto counts = [&fields](const std::string& key) {
-    const Fields least = fields.map(key);
-    std::map<std::string, std::uint64_t> result;
-    for (const std::string& name : least.keys()) result[name] = least.number(name);
-    return result;
+Task read_separates(const YamlNode& node, const std::string& path, const Lesson& lesson) {
+  SweepStep step{{}, "", 20};
+  const auto read_seeds = [](const YamlNode& seeds, const std::string& inner) {
+    return seeds.text == "own" ? 0 : read_count(seeds, inner);
   };
-  return RunsStep{{read_name(fields, "plan", lesson.folder / "start"), fields.texts("may_change")},
-                  read_names(fields, "files"),
-                  fields.pairs("set"),
-                  read_expected(fields),
-                  read_count(fields, "runs", 3),
-                  fields.number("faults_min"),
-                  counts("ok_min"),
-                  counts("fail_min")};
+  read_keys(
+      node, path, {"plant", "plan"},
+      {value_field("plan", step.plan.file, read_name, plan_folder(node, lesson)),
+       value_field("may_change", step.plan.may_change, read_texts), text_field("plant", step.plant),
+       value_field("seeds", step.seeds, read_seeds), value_field("found_min", step.found_min, read_count),
+       value_field("faults_max", step.faults_max, read_number),
+       value_field("operations_max", step.operations_max, read_number)});
+  const std::uint64_t runs = std::max<std::uint64_t>(step.seeds, 1);
+  if (step.found_min == 0) step.found_min = runs;
+  if (step.found_min > runs) refuse(node, path, "found_min", "must not exceed the number of seeds");
+  return step;
+}
+
+Task read_holds(const YamlNode& node, const std::string& path, const Lesson& lesson) {
+  SweepStep step{{}, "", 20};
+  read_keys(node, path, {"plan"},
+            {value_field("plan", step.plan.file, read_name, plan_folder(node, lesson)),
+             value_field("may_change", step.plan.may_change, read_texts),
+             value_field("seeds", step.seeds, read_count)});
+  return step;
+}
+
+Task read_agrees(const YamlNode& node, const std::string& path, const Lesson& lesson) {
+  AgreesStep step{{}, {}, "", "", 40};
+  read_keys(
+      node, path, {"command", "files", "model", "plan"},
+      {value_field("command", step.command, read_texts), value_field("files", step.files, read_names),
+       value_field("plan", step.plan, read_name, lesson.folder / "given"),
+       value_field("model", step.model, read_model), value_field("histories", step.histories, read_count)});
+  if (step.command.empty()) refuse(node, path, "command", "must name a program");
+  return step;
+}
+
+Task read_runs(const YamlNode& node, const std::string& path, const Lesson& lesson) {
+  RunsStep step;
+  step.runs = 3;
+  read_keys(
+      node, path, {"plan", "is"},
+      {value_field("plan", step.plan.file, read_name, lesson.folder / "start"),
+       value_field("may_change", step.plan.may_change, read_texts),
+       value_field("files", step.files, read_names), map_field("set", step.options, read_text_or_nothing),
+       value_field("is", step.verdict, read_expected), value_field("runs", step.runs, read_count),
+       value_field("faults_min", step.faults_min, read_number), map_field("ok_min", step.ok_min, read_number),
+       map_field("fail_min", step.fail_min, read_number)});
+  return step;
 }
 
 struct TaskReader {
   const char* key;
-  Task (*read)(const Fields& fields, const Lesson& lesson);
+  Task (*read)(const YamlNode& node, const std::string& path, const Lesson& lesson);
 };
 
 constexpr std::array kTaskReaders = {
@@ -162,77 +204,98 @@ constexpr std::array kTaskReaders = {
     TaskReader{"separates", read_separates}, TaskReader{"holds", read_holds},
     TaskReader{"agrees", read_agrees},       TaskReader{"runs", read_runs}};
 
-Advice read_advice(const Fields& fields) {
-  fields.allow({"name", "problem", "shows", "answer", "is", "say"});
-  fields.require({"name", "say"});
-  if (fields.has("answer") || fields.has("is")) fields.require({"answer", "is"});
-  return {fields.text("name"),   fields.text("problem"), fields.text("shows"),
-          fields.text("answer"), fields.text("is"),      fields.text("say")};
+Advice read_advice(const YamlNode& node, const std::string& path) {
+  Advice advice;
+  std::vector<std::string_view> required = {"name", "say"};
+  if (!node.at("answer").is_null() || !node.at("is").is_null())
+    required.insert(required.end(), {"answer", "is"});
+  read_keys(node, path, required,
+            {text_field("name", advice.name), text_field("problem", advice.problem),
+             text_field("shows", advice.shows), text_field("answer", advice.answer),
+             text_field("is", advice.is), text_field("say", advice.say)});
+  return advice;
 }
 
-Step read_step(const Fields& fields, const Lesson& lesson) {
-  std::vector<std::string> keys;
-  keys.reserve(kTaskReaders.size());
-  for (const TaskReader& reader : kTaskReaders) keys.emplace_back(reader.key);
-  const std::string kinds = fmt::format("{}", fmt::join(keys, ", "));
-  keys.insert(keys.end(), {"title", "points", "seconds", "needs_previous", "hints", "advice"});
-  fields.allow(keys);
-  fields.require({"title"});
+Step read_step(const YamlNode& node, const std::string& path, const Lesson& lesson) {
+  const auto has = [&](std::string_view key) { return !node.at(key).is_null(); };
   Step step;
-  int tasks = 0;
+  step.points = has("predict") ? 0 : 1;
+  std::uint32_t limit = has("runs") ? 180 : 60;
+  std::string needs_previous;
+  std::vector<Field> fields;
+  std::vector<std::string_view> kinds;
   for (const TaskReader& reader : kTaskReaders) {
-    if (!fields.has(reader.key)) continue;
-    step.task = reader.read(fields.map(reader.key), lesson);
-    ++tasks;
+    fields.push_back(value_field(reader.key, step.task, reader.read, std::cref(lesson)));
+    kinds.emplace_back(reader.key);
   }
-  if (tasks != 1) fields.refuse("title", fmt::format("needs exactly one of these beside it: {}", kinds));
-  step.title = fields.text("title");
-  if (fields.has("predict") && fields.has("points"))
-    fields.refuse("points", "cannot be given to a prediction");
-  step.points = fields.number("points", fields.has("predict") ? 0 : 1);
-  step.time_limit =
-      seconds(static_cast<std::int64_t>(read_count(fields, "seconds", fields.has("runs") ? 180 : 60)));
-  step.needs_previous = fields.text("needs_previous") == "true";
-  if (fields.has("needs_previous") && (!step.needs_previous || lesson.steps.empty()))
-    fields.refuse("needs_previous", "must be true or left out, and cannot be on the first step");
-  step.hints = fields.texts("hints");
-  for (const Fields& advice : fields.maps("advice")) step.advice.push_back(read_advice(advice));
+  fields.insert(
+      fields.end(),
+      {text_field("title", step.title), value_field("points", step.points, read_number),
+       value_field("seconds", limit, read_count), text_field("needs_previous", needs_previous),
+       value_field("hints", step.hints, read_texts), list_field("advice", step.advice, read_advice)});
+  read_keys(node, path, {"title"}, fields);
+  if (std::count_if(kinds.begin(), kinds.end(), has) != 1)
+    refuse(node, path, "title",
+           fmt::format("needs exactly one of these beside it: {}", fmt::join(kinds, ", ")));
+  if (has("predict") && has("points")) refuse(node, path, "points", "cannot be given to a prediction");
+  step.time_limit = seconds(limit);
+  step.needs_previous = has("needs_previous");
+  if (step.needs_previous && (needs_previous != "true" || lesson.steps.empty()))
+    refuse(node, path, "needs_previous", "must be true or left out, and cannot be on the first step");
   return step;
 }
 
+Sample read_sample(const YamlNode& node, const std::string& path, const fs::path& given) {
+  Sample sample;
+  read_keys(node, path, {"name", "plan"},
+            {value_field("name", sample.name, read_name, fs::path()),
+             value_field("plan", sample.plan, read_name, given), text_field("violation", sample.violation),
+             value_field("violates", sample.violates, read_model),
+             value_field("satisfies", sample.satisfies, read_model)});
+  return sample;
+}
+
 Result<Lesson> load_lesson(const fs::path& folder, std::uint32_t number) {
-  const Result<Fields> fields = Fields::read(folder / "lesson.yaml", folder / "lesson.yaml");
-  if (!fields.ok()) return fields.error();
-  if (fields->text("version") != "1") fields->refuse("version", "must be 1");
-  fields->allow({"version", "title", "samples", "steps"});
-  fields->require({"title"});
-  Lesson lesson{folder, number, fields->text("title"), {}, {}};
-  for (const Fields& sample : fields->maps("samples")) {
-    sample.allow({"name", "plan", "violation", "violates", "satisfies"});
-    lesson.samples.push_back({read_name(sample, "name"), read_name(sample, "plan", folder / "given"),
-                              sample.text("violation"), read_model(sample, "violates"),
-                              read_model(sample, "satisfies")});
-  }
-  for (const Fields& step : fields->maps("steps")) lesson.steps.push_back(read_step(step, lesson));
-  if (lesson.steps.empty()) fields->refuse("steps", "must list at least one step");
-  if (!fields->status().ok()) return fields->status().error();
-  if (std::error_code ignored; !fs::is_regular_file(folder / "lesson.md", ignored))
+  Result<Lesson> loaded =
+      yaml::read_document(load_yaml_file(folder / "lesson.yaml"), [&](const YamlNode& root) {
+        if (root.at("version").text != "1") refuse(root, "", "version", "must be 1");
+        Lesson lesson{folder, number, "", {}, {}};
+        std::string version;
+        read_keys(root, "", {"title"},
+                  {text_field("version", version), text_field("title", lesson.title),
+                   list_field("samples", lesson.samples, read_sample, folder / "given"),
+                   list_field("steps", lesson.steps, read_step, std::cref(lesson))});
+        if (lesson.steps.empty()) refuse(root, "", "steps", "must list at least one step");
+        return lesson;
+      });
+  if (std::error_code ignored; loaded.ok() && !fs::is_regular_file(folder / "lesson.md", ignored))
     return invalid_argument(
         fmt::format("{} has no lesson.md. Write the lesson's text there.", folder.string()));
-  return lesson;
+  return loaded;
 }
 
 Result<std::string> read_course_name(const fs::path& file) {
   if (std::error_code ignored; !fs::exists(file, ignored)) return std::string();
-  const Result<Fields> fields = Fields::read(file, file);
-  if (!fields.ok()) return fields.error();
-  fields->allow({"name"});
-  std::string name = fields->text("name");
-  if (!fields->status().ok()) return fields->status().error();
-  return name;
+  return yaml::read_document(load_yaml_file(file), [](const YamlNode& root) {
+    std::string name;
+    read_keys(root, "", {}, {text_field("name", name)});
+    return name;
+  });
 }
 
 }  // namespace
+
+Result<YamlNode> load_yaml_file(const fs::path& file) {
+  const Result<std::string> text = os::read_file(file, YamlLimits().bytes);
+  return text.ok() ? load_yaml_map(*text, file.string()) : text.error();
+}
+
+std::optional<std::uint32_t> parse_small_number(const std::string& text) {
+  std::uint32_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size() || number > 1'000'000) return std::nullopt;
+  return number;
+}
 
 Result<const Lesson*> Syllabus::find(std::uint32_t number) const {
   std::vector<std::uint32_t> numbers;

@@ -3,11 +3,13 @@
 
 #include "common/result.h"
 #include "common/time.h"
+#include "common/yaml/document.h"
 #include "controller/store/run_info.h"
 
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -135,5 +137,10 @@ struct Syllabus {
 
 /// Reads every folder `NUMBER-name` in `folder`. Errors name file and line.
 [[nodiscard]] Result<Syllabus> load_syllabus(const std::filesystem::path& folder);
+
+/// A YAML file of a lesson or of a course folder. It must be a map.
+[[nodiscard]] Result<YamlNode> load_yaml_file(const std::filesystem::path& file);
+/// A number in such a file: only digits, and at most a million.
+[[nodiscard]] std::optional<std::uint32_t> parse_small_number(const std::string& text);
 
 }  // namespace ordeal::learn

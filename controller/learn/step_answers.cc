@@ -1,4 +1,4 @@
-#include "controller/learn/fields.h"
+#include "common/yaml/fields.h"
 #include "controller/learn/step.h"
 
 #include <fmt/format.h>
@@ -34,22 +34,26 @@ bool is_among(const std::string& answer, const std::vector<std::string>& accepte
 
 Result<std::string> read_answer(const Work& work, const std::string& key,
                                 const std::vector<std::string>& choices) {
-  if (const Result<std::string> there = read_work_file(work, kAnswersFile); !there.ok()) return there.error();
-  const Result<Fields> fields = Fields::read(work.folder / kAnswersFile, kAnswersFile);
-  if (!fields.ok()) {
+  const Result<std::string> text = read_work_file(work, kAnswersFile);
+  if (!text.ok()) return text.error();
+  const Result<YamlNode> loaded = load_yaml_map(*text, kAnswersFile);
+  if (!loaded.ok()) {
     return invalid_argument(fmt::format(
-        "{}\nWrite each answer as `key: value`, with a space after the colon.", fields.error().message));
+        "{}\nWrite each answer as `key: value`, with a space after the colon.", loaded.error().message));
   }
-  std::string answer = fmt::format("{}", fmt::join(fields->texts(key), " "));
   const std::string offer =
       choices.empty() ? "" : fmt::format(" Write one of: {}.", fmt::join(choices, ", "));
-  if (answer_words(answer).empty()) {
-    fields->refuse(key, "has no answer yet." + offer);
-  } else if (!choices.empty() && !is_among(answer, choices, {})) {
-    fields->refuse(key, fmt::format("is '{}'.{}", answer, offer));
-  }
-  if (!fields->status().ok()) return fields->status().error();
-  return answer;
+  return yaml::read_document(loaded, [&](const YamlNode& root) {
+    const YamlNode& entry = root.at(key);
+    std::string answer =
+        entry.is_null() ? "" : fmt::format("{}", fmt::join(yaml::read_texts(entry, key), " "));
+    if (answer_words(answer).empty())
+      yaml::fail(root.find(key) != nullptr ? entry : YamlNode{.file = root.file},
+                 key + " has no answer yet." + offer);
+    if (!choices.empty() && !is_among(answer, choices, {}))
+      yaml::fail(entry, fmt::format("{} is '{}'.{}", key, answer, offer));
+    return answer;
+  });
 }
 
 Result<StepResult> run_step(const PredictStep& step, const StepContext& context) {

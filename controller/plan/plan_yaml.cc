@@ -1,4 +1,4 @@
-// The keys of a plan (docs/formats/plan.md). The fields throw FieldError, and parse_plan catches it.
+// The keys of a plan (docs/formats/plan.md).
 
 #include "common/quantity.h"
 #include "common/user_text.h"
@@ -46,10 +46,13 @@ Field figure_field(const Figure& figure, Figures& into) {
           }};
 }
 
+[[noreturn]] void fail_at(const YamlNode& root, std::string_view path, std::string_view message) {
+  fail({.file = root.file, .line = find_in_yaml(root, path).line}, message);
+}
+
 [[noreturn]] void refuse_option(const YamlNode& node, const OptionProblem& problem) {
-  const YamlNode parent{.kind = YamlNode::Kind::kMap, .items = {node}};
-  throw FieldError{find_in_yaml(parent, problem.path).line,
-                   problem.whole ? problem.message : problem.path + " " + problem.message};
+  fail_at({.kind = YamlNode::Kind::kMap, .items = {node}, .file = node.file}, problem.path,
+          problem.whole ? problem.message : problem.path + " " + problem.message);
 }
 
 void read_maelstrom(const YamlNode& node, const std::string& path, Plan& plan) {
@@ -142,16 +145,11 @@ void read_random(const YamlNode& node, const std::string& path, RandomFaults& ra
   random.kinds = {"partition", "kill", "pause"};
   random.shapes = {"isolate-one", "halves", "majority-ring", "bridge", "one-way", "random"};
   random.targets = {"leader", "follower", "minority", "one"};
-  const auto read_targets = [&](const YamlNode& targets, const std::string& inner) {
-    random.targets.clear();
-    read_list(targets, inner, [&](const YamlNode& target, const std::string& at) {
-      random.targets.push_back(read_target(target, at));
-    });
-  };
-  read_map(node, path,
-           {texts_field("kinds", random.kinds), texts_field("shapes", random.shapes),
-            Field("targets", read_targets), range_field("gap", random.gap_min, random.gap_max),
-            range_field("duration", random.duration_min, random.duration_max)});
+  read_map(
+      node, path,
+      {list_field("kinds", random.kinds, read_text), list_field("shapes", random.shapes, read_text),
+       list_field("targets", random.targets, read_target), range_field("gap", random.gap_min, random.gap_max),
+       range_field("duration", random.duration_min, random.duration_max)});
 }
 
 void read_when(const YamlNode& node, const std::string& path, NodeEventKind& into) {
@@ -165,13 +163,13 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
   FaultTrigger trigger;
   std::vector<Field> fields = {duration_field("at", event.at),
                                part_field("when", trigger.kind, read_when),
-                               target_field("node", trigger.node),
+                               value_field("node", trigger.node, read_target),
                                integer_field("count", trigger.count),
                                duration_field("after", trigger.after),
                                duration_field("for", event.length),
                                text_field("fault", event.request.fault),
                                text_field("shape", event.request.shape),
-                               target_field("target", event.request.target),
+                               value_field("target", event.request.target, read_target),
                                duration_field("every", event.every),
                                duration_field("rolling", event.rolling)};
   for (const Figure& figure : all_figures()) fields.push_back(figure_field(figure, event.request.figures));
@@ -195,7 +193,7 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
 FaultRequest read_standing(const YamlNode& node, const std::string& path) {
   FaultRequest request;
   std::vector<Field> fields = {text_field("fault", request.fault), text_field("shape", request.shape),
-                               target_field("target", request.target)};
+                               value_field("target", request.target, read_target)};
   for (const Figure& figure : all_figures()) fields.push_back(figure_field(figure, request.figures));
   read_map(node, path, fields);
   if (node.find("fault") == nullptr)
@@ -204,25 +202,10 @@ FaultRequest read_standing(const YamlNode& node, const std::string& path) {
 }
 
 void read_faults(const YamlNode& node, const std::string& path, Plan& plan) {
-  const auto read_events = [&](const YamlNode& events, const std::string& inner) {
-    read_list(events, inner, [&](const YamlNode& event, const std::string& at) {
-      plan.fault_events.push_back(read_event(event, at));
-    });
-  };
-  const auto read_all_standing = [&](const YamlNode& faults, const std::string& inner) {
-    read_list(faults, inner, [&](const YamlNode& fault, const std::string& at) {
-      plan.standing_faults.push_back(read_standing(fault, at));
-    });
-  };
   read_map(node, path,
-           {part_field("random", plan.random_faults, read_random), Field("events", read_events),
-            Field("standing", read_all_standing)});
-}
-
-/// Flags by name: rules about which there are come later, with the line of each.
-void read_node_flags(const YamlNode& node, const std::string& path, Plan& plan) {
-  for (const YamlNode& flag : members_of(node, path))
-    plan.node_flags[flag.key] = read_text(flag, path + "." + flag.key);
+           {part_field("random", plan.random_faults, read_random),
+            list_field("events", plan.fault_events, read_event),
+            list_field("standing", plan.standing_faults, read_standing)});
 }
 
 void read_sim(const YamlNode& node, const std::string& path, SimPlan& sim) {
@@ -232,8 +215,8 @@ void read_sim(const YamlNode& node, const std::string& path, SimPlan& sim) {
        choice_field("delays", sim.exponential, "exponential", "uniform"), share_field("slow", sim.slow, 1000),
        duration_field("slow_max", sim.slow_max), share_field("loss", sim.loss, 1000),
        share_field("duplicates", sim.duplicates, 1000), boolean_field("overtaking", sim.overtaking),
-       size_field("bandwidth", sim.bandwidth), share_field("kept_by_cuts", sim.kept_by_cuts, 1000),
-       range_field("sync", sim.sync_min, sim.sync_max),
+       value_field("bandwidth", sim.bandwidth, read_size),
+       share_field("kept_by_cuts", sim.kept_by_cuts, 1000), range_field("sync", sim.sync_min, sim.sync_max),
        range_field("client_delay", sim.client_delay_min, sim.client_delay_max),
        share_field("client_loss", sim.client_loss, 1000)});
 }
@@ -262,9 +245,7 @@ void read_version(const YamlNode& node, const std::string& path) {
 }
 
 void read_time_limit(const YamlNode& node, const std::string& path, Duration& into) {
-  const Result<Duration> limit = parse_time_limit(read_text(node, path));
-  if (!limit.ok()) fail(node, fmt::format("{}: {}", path, limit.error().message));
-  into = *limit;
+  into = value_or_fail(parse_time_limit(read_text(node, path)), node, path);
 }
 
 void read_expect(const YamlNode& node, const std::string& path, Plan& plan) {
@@ -276,6 +257,7 @@ void read_expect(const YamlNode& node, const std::string& path, Plan& plan) {
 
 Plan read_plan(const YamlNode& root) {
   if (root.is_null()) fail(root, "the plan is empty; write at least 'version: 1'");
+  members_of(root, "the plan");  // The root has no path that a message could name.
   Plan plan;
   read_map(root, "",
            {{"version", read_version},
@@ -292,8 +274,9 @@ Plan read_plan(const YamlNode& root) {
             part_field("client", plan.client, read_client),
             part_field("lock", plan.lock, read_lock),
             part_field("faults", plan, read_faults),
-            part_field("node", plan, read_node_flags),
-            texts_field("plants", plan.plants),
+            // Rules about which flags there are come later, with the line of each.
+            map_field("node", plan.node_flags, read_text),
+            list_field("plants", plan.plants, read_text),
             part_field("sim", plan.sim, read_sim),
             part_field("expect", plan, read_expect)});
   if (root.find("version") == nullptr) fail(root, "the plan lacks 'version: 1'");
@@ -306,9 +289,8 @@ Plan complete_plan(const YamlNode& root, std::string_view system) {
   if (!system_kind(plan).has_folder) plan.system.folder = system;
   const auto written = [&](std::string_view path) { return find_in_yaml(root, path).found; };
   if (plan.maelstrom && written("workload")) {
-    throw FieldError{
-        find_in_yaml(root, "workload").line,
-        "a plan for Maelstrom nodes names its workload in maelstrom.workload. Remove this section"};
+    fail_at(root, "workload",
+            "a plan for Maelstrom nodes names its workload in maelstrom.workload. Remove this section");
   }
   if (const ProtocolRow* protocol = find_protocol(plan.protocol);
       protocol != nullptr && !written("workload") && !plan.maelstrom)
@@ -317,10 +299,8 @@ Plan complete_plan(const YamlNode& root, std::string_view system) {
     plan.expect_operations = operations_expected(plan, plan.expect_operations);
   if (!written("expect.faults")) plan.expect_faults = faults_expected(plan);
   if (!written("expect.recovery")) plan.expect_recovery = recovery_expected(plan);
-  if (const auto problem = find_problem(plan)) {
-    throw FieldError{find_in_yaml(root, problem->path).line,
-                     terminal_text(fmt::format("{} {}", problem->path, problem->message), 2000)};
-  }
+  if (const auto problem = find_problem(plan))
+    fail_at(root, problem->path, terminal_text(fmt::format("{} {}", problem->path, problem->message), 2000));
   return plan;
 }
 
@@ -339,13 +319,8 @@ Result<Plan> parse_plan(std::string_view text, std::string_view name) {
 }
 
 Result<Plan> parse_plan_for(std::string_view text, std::string_view name, std::string_view system) {
-  const Result<YamlNode> root = load_yaml(text, name);
-  if (!root.ok()) return root.error();
-  try {
-    return plan_yaml::complete_plan(*root, system);
-  } catch (const yaml::FieldError& error) {
-    return invalid_argument(fmt::format("{}:{}: {}", name, error.line, error.message));
-  }
+  return yaml::read_document(load_yaml(text, name),
+                             [&](const YamlNode& root) { return plan_yaml::complete_plan(root, system); });
 }
 
 int line_in_plan(std::string_view text, std::string_view path) {

@@ -54,10 +54,8 @@ YamlPlace find_in_yaml(const YamlNode& root, std::string_view path) {
 }
 
 Result<YamlTree> read_yaml(std::string_view text, std::string_view name) {
-  Result<YamlNode> loaded = load_yaml(text, name);
+  Result<YamlNode> loaded = load_yaml_map(text, name);
   if (!loaded.ok()) return loaded.error();
-  if (!loaded->is_map())
-    return invalid_argument(fmt::format("{}:1: must be one map, such as 'version: 1' and more keys", name));
   const auto root = std::make_shared<const YamlNode>(*std::move(loaded));
   return YamlTree{yaml_value(*root),
                   [root](const std::string& path) { return find_in_yaml(*root, path).line; }};

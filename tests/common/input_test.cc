@@ -110,6 +110,15 @@ TEST(YamlLoader, OwnKeysOutrankMergedOnesAndEarlierMapsOutrankLaterOnes) {
   EXPECT_THAT(loaded("a: 1\n<<: 1"), StartsWith("f:2: << must name a map"));
 }
 
+TEST(YamlLoader, GivesEveryNodeItsFileAndLine) {
+  const YamlNode root = load_yaml("a: &x [1]\nb: *x\nc:\n", "f").value();
+  EXPECT_EQ(root.at("a").items.at(0).place(), "f:1");
+  EXPECT_EQ(root.at("b").place(), "f:2");
+  EXPECT_EQ(root.at("c").place(), "f:3");
+  EXPECT_TRUE(root.at("d").at("e").is_null());
+  EXPECT_EQ(load_yaml("", "empty")->place(), "empty:1");
+}
+
 TEST(YamlLoader, JoinsNodesOnlyWhereAColonIsMissing) {
   EXPECT_EQ(load_yaml("{a: n1,n2, n3, b: n2}", "f")->items.at(0).text, "n1,n2,n3");
   EXPECT_EQ(loaded("{a: n1, n2: ~}"), "{a:n1,n2:~}");

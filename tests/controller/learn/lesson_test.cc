@@ -45,6 +45,36 @@ TEST(Lesson, RefusesAStepThatAnyWorkWouldPass) {
               HasSubstr("to a prediction"));
 }
 
+TEST(Lesson, IgnoresAKnownKeyWithoutAValue) {
+  EXPECT_EQ(error_of_step("{title: T, points: ~, holds: ~, predict: {answer: a, choices: x, outcome: ~}}"),
+            "");
+  EXPECT_THAT(error_of_step("{title: ~, answers: {expect: {a: 1}}}"),
+              HasSubstr(":4: steps[0].title is missing"));
+  EXPECT_THAT(error_of_step("{title: T, pints: ~, answers: {expect: {a: 1}}}"), HasSubstr("not a known key"));
+}
+
+TEST(Lesson, TakesOnlyPlainDigitsAsANumber) {
+  for (const std::string points : {"+1", "0x1", "1_0", "1000001", "''", "[1]"}) {
+    EXPECT_THAT(error_of_step("{title: T, points: " + points + ", answers: {expect: {a: 1}}}"),
+                HasSubstr("must be a whole number"))
+        << points;
+  }
+}
+
+TEST(Lesson, FindsASampleThatIsWrittenAfterItsStep) {
+  const test::TemporaryDirectory root;
+  std::filesystem::create_directories(root.path() + "/01-a/given");
+  (void)root.write("01-a/lesson.md", "# A\n");
+  (void)root.write("01-a/given/p.yaml", "version: 1\n");
+  (void)root.write(
+      "01-a/lesson.yaml",
+      "version: 1\ntitle: A\n"
+      "steps: [{title: T, verdict: {part_of: s, expect: [{history: h, model: register, is: valid}]}}]\n"
+      "samples: [{name: s, plan: p.yaml}]\n");
+  const Result<Syllabus> syllabus = load_syllabus(root.path());
+  EXPECT_TRUE(syllabus.ok()) << syllabus.error().message;
+}
+
 TEST(Lesson, RefusesAFolderWithoutLessons) {
   const test::TemporaryDirectory root;
   EXPECT_THAT(load_syllabus(root.path()).error().message, HasSubstr("Found no lessons"));
