@@ -59,6 +59,22 @@ Verdict worst(Verdict a, Verdict b) {
   return std::max(a, b);
 }
 
+std::string_view anomaly_of(const Finding& finding) {
+  if (finding.verdict != Verdict::kInvalid) return {};
+  return finding.witnesses.empty() ? finding.anomaly : finding.witnesses.front().anomaly;
+}
+
+std::string anomaly_code(std::string_view name) {
+  const auto lower = [&](std::size_t i) { return i < name.size() && name[i] >= 'a' && name[i] <= 'z'; };
+  std::string code;
+  for (std::size_t i = 0; i < name.size(); ++i) {
+    const bool upper = name[i] >= 'A' && name[i] <= 'Z';
+    if (upper && i > 0 && (lower(i - 1) || lower(i + 1))) code += '-';
+    code += upper ? static_cast<char>(name[i] - 'A' + 'a') : name[i] == ' ' ? '-' : name[i];
+  }
+  return code;
+}
+
 Value to_value(const Finding& finding) {
   Value::List witnesses;
   for (const Witness& witness : finding.witnesses) {
@@ -67,14 +83,17 @@ Value to_value(const Finding& finding) {
                     {"state", witness.state},
                     {"stuck", steps_value(witness.stuck)}};
     if (!witness.why.empty()) item["why"] = witness.why;
+    if (!witness.anomaly.empty()) item["anomaly"] = witness.anomaly;
     if (!witness.edges.empty()) item["edges"] = edges_value(witness.edges);
     witnesses.emplace_back(std::move(item));
   }
-  return Value::Map{{"checker", finding.checker},
-                    {"verdict", to_text(finding.verdict)},
-                    {"why", finding.why},
-                    {"witnesses", std::move(witnesses)},
-                    {"details", finding.details}};
+  Value::Map out{{"checker", finding.checker},
+                 {"verdict", to_text(finding.verdict)},
+                 {"why", finding.why},
+                 {"witnesses", std::move(witnesses)},
+                 {"details", finding.details}};
+  if (!anomaly_of(finding).empty()) out["anomaly"] = anomaly_of(finding);
+  return out;
 }
 
 }  // namespace ordeal

@@ -73,6 +73,8 @@ struct Witness {
       stuck;  ///< the guilty, and why they have no place; then who else is needed to tell of them
   std::vector<WitnessEdge> edges;  ///< of transactions: the dependencies that cannot all hold
   std::string why;                 ///< what is wrong, in a sentence; empty: the finding's `why` says it
+  std::string summary = {};        ///< `why` without the anomaly's name, for headlines; it is not stored
+  std::string anomaly = {};        ///< a code of docs/formats/store.md: "lost", "g-single-realtime", ...
 };
 
 struct Finding {
@@ -81,7 +83,14 @@ struct Finding {
   std::string why;                 ///< a sentence for people; for unknown the reason and what was spent
   std::vector<Witness> witnesses;  ///< one per violated key, at most a handful
   Value details;                   ///< figures: keys, operations, states visited
+  std::string summary = {};        ///< as in Witness, for an invalid finding that has none
+  std::string anomaly = {};        ///< the same; read it with anomaly_of
 };
+
+/// The code of the first witness, or else the finding's own. Empty unless the finding is invalid.
+[[nodiscard]] std::string_view anomaly_of(const Finding& finding);
+/// The code for an anomaly's name in the literature: "g1a" for "G1a", "write-co-read" for "WriteCORead".
+[[nodiscard]] std::string anomaly_code(std::string_view name);
 
 /// The finding as a run's verdict.json has it: docs/formats/store.md.
 [[nodiscard]] Value to_value(const Finding& finding);

@@ -119,6 +119,7 @@ Finding KeyedChecker::combine(const std::vector<KeySlice>& slices,
   ORDEAL_CHECK(slices.size() == findings.size());
   Finding finding{
       .checker = std::string(name()), .verdict = Verdict::kValid, .why = {}, .witnesses = {}, .details = {}};
+  finding.anomaly = fmt::format("non-{}", name());  // "non-linearizable"
   Tally tally;
   for (const std::size_t i : by_violation(findings)) {
     tally.add(slices[i], findings[i]);
@@ -126,6 +127,7 @@ Finding KeyedChecker::combine(const std::vector<KeySlice>& slices,
     if (!findings[i].witness || finding.witnesses.size() == kWitnessesMax) continue;
     finding.witnesses.push_back(*findings[i].witness);
     finding.witnesses.back().key = slices[i].key;
+    if (findings[i].witness->anomaly.empty()) finding.witnesses.back().anomaly = finding.anomaly;
   }
   finding.why = explain(tally, slices.size());
   finding.details = Value::Map{{"keys", static_cast<std::int64_t>(slices.size())},

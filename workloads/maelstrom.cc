@@ -102,7 +102,11 @@ std::unique_ptr<Checker> after_final_reads(std::string_view name, Check check) {
       if (history.extra(operation.invoke, "final") && outcome_of(history, operation) == OpType::kOk)
         return check(history, budget);
     }
-    return Finding{std::string(name), Verdict::kUnknown, "no final read was answered", {}, {}};
+    return Finding{std::string(name),
+                   Verdict::kUnknown,
+                   "no final read was answered",
+                   {},
+                   Value::Map{{std::string(kNoFinalRead), true}}};
   };
   return std::make_unique<ComposedChecker>(name, std::move(guarded));
 }

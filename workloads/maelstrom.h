@@ -27,6 +27,8 @@ struct MaelstromWorkloadOptions {
 /// The name of the finding of a checker that is stricter than Maelstrom's. Its details have the member
 /// `violated` if that checker found a violation.
 inline constexpr std::string_view kSecondOpinion = "second-opinion";
+/// A member of the details of a finding that is unknown because no final read was answered.
+inline constexpr std::string_view kNoFinalRead = "no-final-read";
 
 [[nodiscard]] const std::vector<std::string_view>& maelstrom_workload_names();
 /// Whether the workload ends with reads through every client, after the nodes had time to recover.

@@ -232,6 +232,7 @@ class Recorded {
 Witness witness_of(const TransactionAnomaly& anomaly, const Names& names) {
   Witness witness;
   witness.why = fmt::format("{}: {}", anomaly.name, anomaly.text);
+  witness.anomaly = anomaly_code(anomaly.name);
   if (anomaly.key) witness.key = names.key(*anomaly.key);
   for (const DependencyEdge& edge : anomaly.edges) {
     const bool has_key = edge.kind < Dependency::kProcess;
@@ -275,19 +276,18 @@ void tell_isolation(std::pair<IsolationLevel, SessionOrder> level, const Isolati
         "possible orders. Read all keys at the end of the test";
 }
 
-/// The name that people know a pattern by, beside the one of the papers on causal consistency.
+/// The name that people know a pattern by, beside the one of the papers on causal consistency. Empty: none.
 std::string name_of(const Violation& violation) {
-  if (violation.pattern == to_text(ReadFault::kAborted)) return "G1a (AbortedRead)";
-  if (violation.pattern == to_text(ReadFault::kIntermediate)) return "G1b (IntermediateRead)";
+  if (violation.pattern == to_text(ReadFault::kAborted)) return "G1a";
+  if (violation.pattern == to_text(ReadFault::kIntermediate)) return "G1b";
   std::vector<DependencyEdge> circle;
   for (const OrderStep& step : violation.steps) {
     const bool known = step.relation == Relation::kSession || step.relation == Relation::kReads;
-    if (!known || violation.reader) return std::string(violation.pattern);
+    if (!known || violation.reader) return "";
     const Dependency kind = step.relation == Relation::kReads ? Dependency::kWr : Dependency::kProcess;
     circle.push_back({.from = step.from, .to = step.to, .kind = kind, .key = step.key});
   }
-  return circle.empty() ? std::string(violation.pattern)
-                        : fmt::format("{} ({})", circle_name(circle), violation.pattern);
+  return circle.empty() ? "" : circle_name(circle);
 }
 
 /// `name`: of the violation; empty: that of its pattern.
@@ -303,8 +303,10 @@ void tell_level(const TransactionTable& table, const LevelFinding& found, std::s
   }
   if (!found.violation) return;
   finding.witnesses.push_back(tell(table, *found.violation));
-  finding.why =
-      name.empty() ? name_of(*found.violation) : fmt::format("{} ({})", name, found.violation->pattern);
+  const std::string usual = name.empty() ? name_of(*found.violation) : std::string(name);
+  const std::string pattern(found.violation->pattern);
+  finding.witnesses.back().anomaly = anomaly_code(usual.empty() ? pattern : usual);
+  finding.why = usual.empty() ? pattern : fmt::format("{} ({})", usual, pattern);
   const std::vector<WitnessStep>& steps = finding.witnesses.front().stuck;
   finding.why +=
       ": " + (steps.empty() ? "no order of the transactions explains their reads" : steps.front().text);

@@ -29,6 +29,8 @@ void FindingBuilder::accuse(std::string_view name, Witness witness, const std::s
   add(name, 1);
   finding_.verdict = Verdict::kInvalid;
   witness.why = fmt::format("{} ({})", why, name);
+  witness.summary = why;
+  witness.anomaly = anomaly_code(name);
   if (!key_.is_nil()) witness.key = key_;
   std::vector<Witness>& kept = finding_.witnesses;
   const auto place = std::ranges::upper_bound(kept, shown_at(witness), {},

@@ -22,7 +22,7 @@ class FindingBuilder {
   /// From now on everything concerns this key; nil: none in particular.
   void about(Value key) { key_ = std::move(key); }
   /// Something is wrong, shown by these operations. Only the first few in time are kept, and the first of
-  /// them is the finding's reason; all are counted under `name`.
+  /// them is the finding's reason; all are counted under `name`, which also gives the anomaly's code.
   void accuse(std::string_view name, Witness witness, const std::string& why);
   /// A figure of `details`; one that is 0 is there too.
   void count(std::string_view name, std::int64_t number) { details_[std::string(name)] = number; }

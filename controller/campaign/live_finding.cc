@@ -25,6 +25,7 @@ std::optional<Finding> live_finding(const RunSummary& summary, const std::vector
     return finding;
   }
   finding.verdict = Verdict::kInvalid;
+  finding.anomaly = "non-linearizable";
   if (summary.stopped_at_violation) {
     finding.why = fmt::format("the load was stopped after {} because of a violation at {}",
                               to_text(summary.progress.elapsed), to_text(*violation));

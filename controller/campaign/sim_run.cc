@@ -92,6 +92,8 @@ std::optional<Finding> own_finding(const sim::SimResult& result) {
   finding.checker = result.kind;
   finding.verdict = Verdict::kInvalid;
   finding.why = result.why;
+  finding.summary = result.broken_text;
+  finding.anomaly = result.kind;
   // Invariants are looked at after every event, and the run ends with the one that broke them.
   if (result.outcome == sim::Outcome::kInvariant)
     finding.details = Value::Map{{"time_ns", result.length.ns()}};

@@ -121,7 +121,8 @@ class Conclusion {
     Story story = part_of(network_, "failure").is_nil() ? judge_load(results) : judge_failure();
     if (!complaints_.empty()) {
       const std::string all = fmt::format("{}", fmt::join(complaints_, "\n"));
-      add(kProtocolFinding, plan_.maelstrom->workload.strict ? Verdict::kInvalid : Verdict::kValid, all);
+      add(kProtocolFinding, plan_.maelstrom->workload.strict ? Verdict::kInvalid : Verdict::kValid,
+          "protocol-error", all);
       if (plan_.maelstrom->workload.strict && story.headline.text.empty() && count_invalid() == 1)
         story.headline = headline_of("protocol error", complaints_.front());
     }
@@ -135,7 +136,7 @@ class Conclusion {
     results["valid?"] = validity(verdict == report::RunVerdict::kValid     ? Verdict::kValid
                                  : verdict == report::RunVerdict::kInvalid ? Verdict::kInvalid
                                                                            : Verdict::kUnknown);
-    add(kResultsFinding, Verdict::kValid, figures(results), results);
+    add(kResultsFinding, Verdict::kValid, "", figures(results), results);
     if (!story.headline.text.empty()) input_.headline = story.headline;
     input_.diagram = report::with_node_names(draw_messages(story, history_, plan_), input_.info.node_names);
     const Status written =
@@ -144,8 +145,9 @@ class Conclusion {
   }
 
  private:
-  void add(std::string_view name, Verdict verdict, std::string why, Value details = {}) {
-    input_.findings.push_back({std::string(name), verdict, std::move(why), {}, std::move(details)});
+  void add(std::string_view name, Verdict verdict, std::string anomaly, std::string why, Value details = {}) {
+    input_.findings.push_back(
+        {std::string(name), verdict, std::move(why), {}, std::move(details), {}, std::move(anomaly)});
   }
   [[nodiscard]] Finding* find(std::string_view name) const {
     const auto found = std::ranges::find(input_.findings, name, &Finding::checker);
@@ -279,7 +281,8 @@ class Conclusion {
       const std::string cause = cause_in(run_ / env::pipes::kLogFolder / (text_in(failure, "node") + ".log"));
       if (!cause.empty()) text += " Its log says: " + terminal_text(cause);
     }
-    add(kNodesFinding, of_node ? Verdict::kInvalid : Verdict::kUnknown, text, failure);
+    add(kNodesFinding, of_node ? Verdict::kInvalid : Verdict::kUnknown,
+        anomaly_code(text_in(failure, "kind")), text, failure);
     Story story = tell_end(run_);
     story.headline = headline_of(text_in(failure, "kind"), text);
     return story;
@@ -327,9 +330,8 @@ class Conclusion {
 
   /// Gives the reason to a checker that has no final read to judge.
   void explain_missing_final_reads() {
-    const auto finding = std::ranges::find_if(input_.findings, [](const Finding& each) {
-      return each.why.starts_with("no final read was answered");
-    });
+    const auto finding = std::ranges::find_if(
+        input_.findings, [](const Finding& each) { return each.details.find(kNoFinalRead) != nullptr; });
     if (finding == input_.findings.end()) return;
     for (const OperationRow& read : history_.operations()) {
       if (!history_.extra(read.invoke, "final")) continue;
@@ -351,7 +353,7 @@ class Conclusion {
     if (story && doubted) opinion->why = story->headline.text;
     const bool unanswered =
         invalid != nullptr && (invalid->checker == "availability" ||
-                               (invalid->checker == "echo" && !invalid->why.ends_with("(changed)")));
+                               (invalid->checker == "echo" && anomaly_of(*invalid) != "changed"));
     if (!story && unanswered && total_.first_miss) {
       const OperationRow& miss = *total_.first_miss;
       story = tell_operations(run_, history_, plan_, {miss});
@@ -370,11 +372,8 @@ class Conclusion {
 
   /// Falls back on the report's usual headline, and follows the witness that this is about.
   Story tell_by_witness(Finding& finding) const {
-    report::Headline usual = report::make_headline(history_, {finding}, {}, plan_.nodes);
     // Here keys are numbers, as values are.
-    const std::string key = " of " + report::value_words(usual.key) + " at ";
-    if (const std::size_t at = usual.text.find(key); at < usual.text.find(':'))
-      usual.text.insert(at + 4, "key ");
+    report::Headline usual = report::make_headline(history_, {finding}, {}, plan_.nodes, "key ");
     const auto witness = std::ranges::find(finding.witnesses, usual.key, &Witness::key);
     if (witness != finding.witnesses.end() && witness != finding.witnesses.begin()) {
       std::iter_swap(finding.witnesses.begin(), witness);
@@ -415,7 +414,7 @@ class Conclusion {
           fmt::format(". The host itself was up to {} ms late, so run it again on an idle machine", late_ms);
     if (verdict == Verdict::kInvalid && count_invalid() == 0)
       story.headline = headline_of("missed mark", why + ".");
-    add(kMarksFinding, verdict, std::move(why));
+    add(kMarksFinding, verdict, "missed-mark", std::move(why));
   }
 
   const Plan& plan_;

@@ -379,17 +379,18 @@ Story tell_finding(const std::filesystem::path& run, const HistoryTable& history
                           static_cast<std::uint32_t>(step.complete.value_or(OperationRow::kOpen))});
   }
   Story story = tell_operations(run, history, plan, operations);
-  const auto own_words = [&] { return witness.why.substr(0, witness.why.rfind(" (")) + "."; };
-  if (witness.why.ends_with("(unread)"))
+  const std::string own_words = witness.summary + ".";
+  if (witness.anomaly == "unread")
     story.headline = headline_of("failed final read", explain_miss(history, operations.front(), plan));
-  if (finding.checker == "echo") story.headline = headline_of("wrong echo", own_words());
+  if (finding.checker == "echo") story.headline = headline_of("wrong echo", own_words);
   if (finding.checker == "maelstrom-counter")
-    story.headline = headline_of("wrong sum", own_words() + hint_at_stale_read(history, story.flights));
-  if (finding.checker.starts_with("kafka-") && witness.why.ends_with("(unseen)"))
+    story.headline = headline_of("wrong sum", own_words + hint_at_stale_read(history, story.flights));
+  if (finding.checker.starts_with("kafka-") && witness.anomaly == "unseen")
     story.headline = headline_of("lost message", tell_unseen(history, operations.front(), plan));
   if (finding.checker.starts_with("maelstrom-read-")) {
-    const std::string name = witness.why.substr(witness.why.rfind(" (") + 2);
-    story.headline = headline_of("anomaly " + name.substr(0, name.size() - 1), own_words());
+    std::string name = witness.anomaly;
+    if (name == "g0" || name.starts_with("g1")) name[0] = 'G';  // As Adya and Maelstrom write it.
+    story.headline = headline_of("anomaly " + name, own_words);
   }
   if (finding.checker == "unique-ids" && operations.size() == 2) {
     story.headline =

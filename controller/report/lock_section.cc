@@ -26,7 +26,7 @@ const Witness* lock_witness(const std::vector<Finding>& findings) {
   for (const Finding& finding : findings) {
     if (!finding.checker.starts_with("lock-")) continue;
     for (const Witness& witness : finding.witnesses) {
-      if (witness.why.ends_with("(harm)")) return &witness;
+      if (witness.anomaly == "harm") return &witness;
       if (chosen == nullptr) chosen = &witness;
     }
   }
@@ -40,7 +40,7 @@ LockScene scene_of_witness(const HistoryTable& history, const Witness& witness) 
   for (const WitnessStep& step : witness.stuck) {
     scene.from = std::min(scene.from, history.time(step.invoke));
     scene.to = std::max(scene.to, history.time(step.complete.value_or(step.invoke)));
-    const bool lost = witness.why.ends_with("(harm)") && history.f_text(step.invoke) == "update";
+    const bool lost = witness.anomaly == "harm" && history.f_text(step.invoke) == "update";
     scene.labels[step.invoke] = !lost                   ? "✗"
                                 : step.complete == last ? "✗ overwrites the update"
                                                         : "this update is lost";

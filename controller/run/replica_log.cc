@@ -53,21 +53,23 @@ class ReplicaChecker final : public Checker {
         // A calm that is shorter decides nothing.
         const bool late = std::min(nodes[node].value_or(calm), calm) > *log_->allowed;
         if (!late && (nodes[node] || !heal.last)) continue;
-        return invalid(heal.healed, fmt::format("{} still lacked earlier updates more than {} after a heal",
-                                                replica_name(node), to_text(*log_->allowed)));
+        return invalid("not-converged", heal.healed,
+                       fmt::format("{} still lacked earlier updates more than {} after a heal",
+                                   replica_name(node), to_text(*log_->allowed)));
       }
       if (const auto time = log_->converged(heal)) times.push_back(*time);
     }
     if (const auto other = log_->dissenter())
       return invalid(
-          log_->heals.back().calm_until,
+          "diverged", log_->heals.back().calm_until,
           fmt::format("n1 and {} received all updates, but their final states differ", replica_name(*other)));
     return valid(std::move(times));
   }
 
  private:
-  [[nodiscard]] Finding invalid(Duration at, std::string why) const {
-    return {std::string(name()), Verdict::kInvalid, std::move(why), {}, Value::Map{{"time_ns", at.ns()}}};
+  [[nodiscard]] Finding invalid(std::string anomaly, Duration at, std::string why) const {
+    return {std::string(name()), Verdict::kInvalid, std::move(why), {}, Value::Map{{"time_ns", at.ns()}}, {},
+            std::move(anomaly)};
   }
 
   [[nodiscard]] Finding valid(std::vector<Duration> times) const {

@@ -71,8 +71,10 @@ void take_marks(const Marks& marks, const ProtocolRow& protocol, SimResult& resu
 void excuse(const Plan& plan, SimResult& result) {
   if (result.outcome == Outcome::kHistory && !result.beyond_promise)
     result.beyond_promise = why_beyond_promise(plan, result.findings);
-  if (result.bad() && result.beyond_promise)
-    result.why += note_beyond_promise(*result.beyond_promise, result.findings);
+  if (!result.bad() || !result.beyond_promise) return;
+  const std::string note = note_beyond_promise(*result.beyond_promise, result.findings);
+  result.why += note;
+  if (!result.broken_text.empty()) result.broken_text += note;
 }
 
 }  // namespace
@@ -146,8 +148,9 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
   if (world.broken()) {
     result.outcome = world.broken()->refused_by ? Outcome::kNode : Outcome::kInvariant;
     result.kind = world.broken()->violation.invariant;
+    result.broken_text = world.broken()->violation.text;
     result.why = fmt::format("after event {}, at {}: {}", world.broken()->event,
-                             to_text(world.broken()->at - MonotonicTime()), world.broken()->violation.text);
+                             to_text(world.broken()->at - MonotonicTime()), result.broken_text);
     result.broken_at = world.broken()->at;
   }
   result.history = world.history();

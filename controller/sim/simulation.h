@@ -42,8 +42,9 @@ struct SimOptions {
 struct SimResult {
   std::uint64_t seed = 0;
   Outcome outcome = Outcome::kGood;
-  std::string kind;  ///< which invariant, checker, "liveness" or "node-refused"; empty when good
-  std::string why;   ///< in a sentence
+  std::string kind;         ///< which invariant, checker, "liveness" or "node-refused"; empty when good
+  std::string why;          ///< in a sentence
+  std::string broken_text;  ///< of an invariant: `why` without the event and the time
   std::optional<MonotonicTime> broken_at;  ///< none: only the history shows it
 
   RunSummary summary;

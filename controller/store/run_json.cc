@@ -181,10 +181,16 @@ Result<Finding> read_finding(const Value::Map& map) {
   finding.verdict = *verdict;
   finding.why = text_member(map, "why");
   finding.details = any_member(map, "details");
+  finding.anomaly = text_member(map, "anomaly");
   for (const Value::Map& witness : maps_member(map, "witnesses")) {
-    finding.witnesses.push_back({any_member(witness, "key"), read_steps(witness, "longest"),
-                                 text_member(witness, "state"), read_steps(witness, "stuck"),
-                                 read_edges(witness), text_member(witness, "why")});
+    finding.witnesses.push_back({any_member(witness, "key"),
+                                 read_steps(witness, "longest"),
+                                 text_member(witness, "state"),
+                                 read_steps(witness, "stuck"),
+                                 read_edges(witness),
+                                 text_member(witness, "why"),
+                                 {},
+                                 text_member(witness, "anomaly")});
   }
   return finding;
 }

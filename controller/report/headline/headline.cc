@@ -88,10 +88,12 @@ std::string keys_of(const Witness& witness) {
 
 class Writer {
  public:
-  Writer(const HistoryTable& history, const std::vector<LeaderInterval>& leaders, std::uint32_t nodes)
+  Writer(const HistoryTable& history, const std::vector<LeaderInterval>& leaders, std::uint32_t nodes,
+         std::string_view key_noun)
       : history_(history),
         leaders_(leaders),
         nodes_(nodes),
+        key_noun_(key_noun),
         faults_(faults_of(history)),
         situation_(faults_, leaders_, nodes,
                    history.empty() ? Duration() : history.time(history.size() - 1)) {}
@@ -209,24 +211,26 @@ class Writer {
   }
 
   void write_named(const Subject& subject) {
-    const std::string& why = subject.witness != nullptr && !subject.witness->why.empty()
-                                 ? subject.witness->why
-                                 : subject.finding->why;
-    NamedSentence sentence = split_name(why);
-    NamedKind known =
-        named_kind(sentence.name, subject.witness == nullptr ? 0 : subject.witness->edges.size());
-    if (known.kind.empty()) known = named_kind(subject.finding->checker);
-    if (known.kind.empty()) sentence.text = why;
-    headline_.kind = known.kind.empty() ? subject.finding->checker + " violation" : std::string(known.kind);
+    const Finding& finding = *subject.finding;
+    const Witness* witness = subject.witness;
+    NamedKind known = witness == nullptr ? named_kind(finding.anomaly)
+                                         : named_kind(witness->anomaly, witness->edges.size());
+    if (known.kind.empty()) known = named_kind(finding.checker);
+    // Where each key is a database, only the checker's sentence tells the database from the keys within it.
+    if (detail_of(finding, "invalid-keys") != nullptr) known = {};
+    const std::string& why = witness != nullptr && !witness->why.empty() ? witness->why : finding.why;
+    const std::string& summary = witness == nullptr ? finding.summary : witness->summary;
+    const std::string& sentence = known.kind.empty() || summary.empty() ? why : summary;
+    headline_.kind = known.kind.empty() ? finding.checker + " violation" : std::string(known.kind);
     if (subject.shown < history_.size()) {
       place(subject.shown);
-    } else if (const Value* time = detail_of(*subject.finding, "time_ns");
+    } else if (const Value* time = detail_of(finding, "time_ns");
                time != nullptr && time->as_int() != nullptr) {
       place(nanoseconds(*time->as_int()));
     }
-    std::string tale = known.tale.empty() ? sentence.text : std::string(known.tale);
-    if (known.with_detail) tale += " (" + sentence.text + ")";
-    compose(subject.witness == nullptr ? "" : keys_of(*subject.witness), {.text = tale, .told = {}});
+    std::string tale = known.tale.empty() ? sentence : std::string(known.tale);
+    if (known.with_detail) tale += " (" + sentence + ")";
+    compose(witness == nullptr ? "" : keys_of(*witness), {.text = tale, .told = {}});
   }
 
   /// When and where the answer was given, and what was broken then.
@@ -262,7 +266,7 @@ class Writer {
 
   void compose_sentence(const std::string& key, const std::string& tale) {
     std::string text = capitalised(headline_.kind);
-    if (!key.empty()) text += " of " + key;
+    if (!key.empty()) text += fmt::format(" of {}{}", headline_.key.is_nil() ? "" : key_noun_, key);
     if (headline_.time) text += " at " + short_moment(*headline_.time);
     headline_.text = printable(text + ": " + tale);
     // Keys and values may have any.
@@ -274,6 +278,7 @@ class Writer {
   const HistoryTable& history_;
   const std::vector<LeaderInterval>& leaders_;
   const std::uint32_t nodes_;
+  const std::string_view key_noun_;
   const std::vector<FaultRecord> faults_;
   const Situation situation_;
   Headline headline_;
@@ -282,10 +287,11 @@ class Writer {
 }  // namespace
 
 Headline make_headline(const HistoryTable& history, const std::vector<Finding>& findings,
-                       const std::vector<LeaderInterval>& leaders, std::uint32_t nodes) {
+                       const std::vector<LeaderInterval>& leaders, std::uint32_t nodes,
+                       std::string_view key_noun) {
   const std::optional<Subject> subject = choose(findings);
   if (!subject) return {};
-  return Writer(history, leaders, nodes).write(*subject);
+  return Writer(history, leaders, nodes, key_noun).write(*subject);
 }
 
 }  // namespace ordeal::report

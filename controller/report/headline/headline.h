@@ -12,8 +12,9 @@ namespace ordeal::report {
 
 /// Of the finding that came to light first; what a checker saw in the answers goes before an outage. `nodes`:
 /// how many there are, 0 when not known. `history` may be empty: then the sentence is made of the findings
-/// alone.
+/// alone. `key_noun` goes before the key: "key ", where keys look like values.
 [[nodiscard]] Headline make_headline(const HistoryTable& history, const std::vector<Finding>& findings,
-                                     const std::vector<LeaderInterval>& leaders, std::uint32_t nodes);
+                                     const std::vector<LeaderInterval>& leaders, std::uint32_t nodes,
+                                     std::string_view key_noun = "");
 
 }  // namespace ordeal::report

@@ -76,8 +76,7 @@ std::string tell_lost_update(const LockHold& late, const LockHold& other, Durati
 
 std::optional<LockTale> tell_of_lock(const HistoryTable& history, const Witness& witness,
                                      const std::vector<FaultRecord>& faults, bool by_consensus) {
-  if (witness.why.ends_with("(fencing)"))
-    return LockTale{"bad fencing token", witness.why.substr(0, witness.why.rfind(" ("))};
+  if (witness.anomaly == "fencing") return LockTale{"bad fencing token", witness.summary};
   if (witness.stuck.size() != 2 || !history.has_times()) return std::nullopt;
   const auto [first, last] = std::ranges::minmax(witness.stuck, {}, &WitnessStep::complete);
   const LockHistory locks = read_locks(history);
@@ -85,7 +84,7 @@ std::optional<LockTale> tell_of_lock(const HistoryTable& history, const Witness&
   const LockHold* later = hold_behind(locks, last.invoke);
   if (earlier == nullptr || later == nullptr || !last.complete) return std::nullopt;
   const Duration at = history.time(*last.complete);
-  if (witness.why.ends_with("(overlap)")) {
+  if (witness.anomaly == "overlap") {
     const Duration since(earlier->from.ns);
     return LockTale{"double lock",
                     fmt::format("process {} got the lock that process {} had held since {}{}", later->process,

@@ -19,7 +19,7 @@ namespace {
 std::optional<LostWrite> lost_set_element(const HistoryTable& history, const Finding& finding,
                                           const Witness& witness) {
   const std::vector<WitnessStep>& steps = witness.stuck;
-  if (!witness.why.ends_with("(lost)") || steps.size() < 2 || !steps[0].complete) return std::nullopt;
+  if (witness.anomaly != "lost" || steps.size() < 2 || !steps[0].complete) return std::nullopt;
   LostWrite loss;
   loss.key = witness.key;
   loss.element = history.pool().value(history.value(steps[1].invoke));

@@ -13,8 +13,7 @@ struct Row {
 
 constexpr std::string_view kMissed = "a transaction missed a write that had completed before it began";
 constexpr std::string_view kOwnMissed = "a session missed a value that it had already written or read";
-constexpr std::string_view kUncommitted =
-    "a transaction read a value that an aborted transaction had written";
+constexpr std::string_view kOwnWrite = "a transaction contradicted its own earlier read or write";
 
 constexpr std::string_view kAnomaly = "serialization anomaly";
 constexpr std::string_view kNoOrder =
@@ -25,35 +24,30 @@ constexpr std::array kRows = {
     Row{"lost-update",
         {"lost update",
          "two transactions read the same value and both overwrote it, so one update was lost"}},
-    Row{"G0", {"dirty write", "transactions overwrote each other's uncommitted writes"}},
-    Row{"G1a", {"dirty read", kUncommitted}},
-    Row{"AbortedRead", {"dirty read", kUncommitted}},
-    Row{"G1b", {"dirty read", "a transaction read an intermediate value of another transaction"}},
-    Row{"IntermediateRead",
-        {"dirty read", "a transaction read an intermediate value of another transaction"}},
+    Row{"g0", {"dirty write", "transactions overwrote each other's uncommitted writes"}},
+    Row{"g1a", {"dirty read", "a transaction read a value that an aborted transaction had written"}},
+    Row{"g1b", {"dirty read", "a transaction read an intermediate value of another transaction"}},
     Row{"dirty-update",
         {"dirty write", "a transaction updated a value that an aborted transaction had written"}},
-    Row{"G1c", {"circular reads", "transactions read from each other in a cycle"}},
-    Row{"G-single",
+    Row{"g1c", {"circular reads", "transactions read from each other in a cycle"}},
+    Row{"g-single",
         {"read skew", "a transaction saw some writes of other transactions but missed an earlier one"}},
-    Row{"G-single-realtime", {"stale read", kMissed}},
-    Row{"G-single-process", {"stale read", kOwnMissed}},
-    Row{"G2-item", {"write skew", "two transactions each read a value that the other one then changed"}},
-    Row{"G-nonadjacent", {kAnomaly, kNoOrder}},
+    Row{"g-single-realtime", {"stale read", kMissed}},
+    Row{"g-single-process", {"stale read", kOwnMissed}},
+    Row{"g2-item", {"write skew", "two transactions each read a value that the other one then changed"}},
+    Row{"g-nonadjacent", {kAnomaly, kNoOrder}},
     Row{"non-repeatable-read",
         {"non-repeatable read", "a transaction read a key twice and found two values"}},
     Row{"long-fork", {"long fork", "two readers saw two writes in opposite orders"}},
     Row{"thin-air-read", {"thin-air read", "a read returned a value that no client had written"}},
-    Row{"ThinAirRead", {"thin-air read", "a read returned a value that no client had written"}},
     Row{"future-read", {"future read", "a transaction read a value before writing it"}},
-    Row{"FutureRead", {"future read", "a transaction read a value before writing it"}},
-    Row{"internal", {"own write missed", "a transaction contradicted its own earlier read or write"}},
-    Row{"NotMyOwnWrite", {"own write missed", "a transaction contradicted its own earlier read or write"}},
-    Row{"NotMyLastWrite", {"own write missed", "a transaction contradicted its own earlier read or write"}},
+    Row{"internal", {"own write missed", kOwnWrite}},
+    Row{"not-my-own-write", {"own write missed", kOwnWrite}},
+    Row{"not-my-last-write", {"own write missed", kOwnWrite}},
     Row{"duplicate-elements", {"duplicate write", "an element that was appended once appears twice"}},
     Row{"incompatible-order", {"diverged reads", "two readers saw the same writes in different orders"}},
-    Row{"ReadNotYourWrite", {"own write missed", "a session did not see its own earlier write"}},
-    Row{"NonMonotonicRead", {"non-monotonic read", "a session saw a newer value and then an older one"}},
+    Row{"read-not-your-write", {"own write missed", "a session did not see its own earlier write"}},
+    Row{"non-monotonic-read", {"non-monotonic read", "a session saw a newer value and then an older one"}},
     // One object: checkers/simple. Their sentences name the elements.
     Row{"lost", {"lost write", ""}},
     Row{"lost-write", {"lost write", ""}},
@@ -99,29 +93,11 @@ const Row* find_row(std::string_view name) {
 
 NamedKind named_kind(std::string_view name, std::size_t dependencies) {
   const Row* row = find_row(name);
-  // "G1c-realtime" is a G1c that takes real time to see.
+  // "g1c-realtime" is a G1c that takes real time to see.
   if (row == nullptr) row = find_row(name.substr(0, name.rfind('-')));
   if (row == nullptr) return {};
   // Write skew is between two; a longer cycle has no name of its own.
-  return row->name == "G2-item" && dependencies > 2 ? NamedKind{kAnomaly, kNoOrder} : row->what;
-}
-
-NamedSentence split_name(std::string_view why) {
-  // The simulator's: "after event 23406, at 5.980s: n2 leads ...".
-  if (why.starts_with("after event ")) return {"", std::string(why.substr(why.find(": ") + 2))};
-  constexpr std::string_view kWeaker = "which is weaker: ";
-  if (const std::size_t at = why.find(kWeaker); at != std::string_view::npos)
-    why.remove_prefix(at + kWeaker.size());
-  if (const std::size_t at = why.rfind(" ("); at != std::string_view::npos && why.ends_with(')')) {
-    const std::string_view name = why.substr(at + 2, why.size() - at - 3);
-    if (find_row(name) != nullptr) return {std::string(name), std::string(why.substr(0, at))};
-  }
-  const std::size_t colon = why.find(": ");
-  if (colon == std::string_view::npos) return {"", std::string(why)};
-  // "G1a (AbortedRead): ..."
-  const std::string_view name = why.substr(0, std::min(colon, why.find(" (")));
-  if (name.find(' ') != std::string_view::npos) return {"", std::string(why)};
-  return {std::string(name), std::string(why.substr(colon + 2))};
+  return row->name == "g2-item" && dependencies > 2 ? NamedKind{kAnomaly, kNoOrder} : row->what;
 }
 
 }  // namespace ordeal::report
