@@ -108,9 +108,10 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
     // Another checker may clear a run whose reasons for being vacuous were dropped when it was found invalid.
     if (!system.empty() && record->verdict == report::RunVerdict::kInvalid)
       input.summary.vacuous.emplace_back(
+          "expectations-unrecorded",
           "the run was invalid, so it did not record whether it met the plan's expectations. Repeat the run");
     if (auto missing = find_missing_operations(*record, file->history))
-      input.summary.vacuous.push_back(*std::move(missing));
+      input.summary.vacuous.emplace_back("history-incomplete", *std::move(missing));
   }
   if (as_planned && !file->transactions) {
     for (Finding& finding : judge_cluster(*run, file->history)) file->findings.push_back(std::move(finding));

@@ -33,7 +33,7 @@ std::vector<report::PhaseSpan> phase_spans(const RunSummary& summary) {
 
 /// `availability` does not hold such an outage against the system, and the run has then not tested it.
 void blame_hung_clients(const Plan& plan, const std::vector<Finding>& findings,
-                        std::vector<std::string>& vacuous) {
+                        std::vector<VacuousReason>& vacuous) {
   std::set<std::int64_t> clients;
   for (const Finding& finding : findings) {
     const Value* hung = finding.details.find("hung-clients");
@@ -46,7 +46,9 @@ void blame_hung_clients(const Plan& plan, const std::vector<Finding>& findings,
       "usable answer. Their logs are in nodes/clients. A client program must answer info when timeout_ms has "
       "passed",
       fmt::join(clients, ", client-"));
-  if (std::ranges::find(vacuous, reason) == vacuous.end()) vacuous.insert(vacuous.begin(), std::move(reason));
+  // A stored run that is checked again has the reason already, though perhaps without its code.
+  if (std::ranges::find(vacuous, reason, &VacuousReason::text) == vacuous.end())
+    vacuous.emplace(vacuous.begin(), "clients-hung", std::move(reason));
 }
 
 Status write_result(const report::RunDirectory& run, report::ReportInput& input,

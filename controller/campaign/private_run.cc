@@ -46,7 +46,7 @@ RunProgress masked(RunProgress progress, const env::Secrets& secrets) {
 
 RunSummary masked(RunSummary summary, const env::Secrets& secrets) {
   summary.progress = masked(std::move(summary.progress), secrets);
-  for (std::string& reason : summary.vacuous) reason = masked(reason, secrets);
+  for (VacuousReason& reason : summary.vacuous) reason.text = masked(reason.text, secrets);
   return summary;
 }
 

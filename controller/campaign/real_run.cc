@@ -85,7 +85,7 @@ report::EffectsNeeded effects_needed(const CampaignOptions& options) {
 }
 
 /// A system's own fault may be declined each time, for example because its verify command always succeeds.
-void require_own_faults(const Plan& plan, const HistoryTable& history, std::vector<std::string>& vacuous) {
+void require_own_faults(const Plan& plan, const HistoryTable& history, std::vector<VacuousReason>& vacuous) {
   std::map<std::string, std::string> last_error;
   const std::vector<report::FaultRecord> faults = report::faults_of(history);
   for (const report::FaultRecord& fault : faults) {
@@ -95,7 +95,7 @@ void require_own_faults(const Plan& plan, const HistoryTable& history, std::vect
     if (fault.began) last_error.erase(fault.kind);
   }
   for (const auto& [kind, error] : last_error)
-    vacuous.push_back(fmt::format("the fault {} was never verified: {}", kind, error));
+    vacuous.emplace_back("fault-unverified", fmt::format("the fault {} was never verified: {}", kind, error));
 }
 
 /// Faults that end before the election timeout never test a failover, and the verdict does not show that.
@@ -202,7 +202,7 @@ class Campaign {
     summary_ = masked(loop.summary(), secrets_);
     if (connection->workload_shortfall) {
       if (auto reason = connection->workload_shortfall())
-        summary_.vacuous.insert(summary_.vacuous.begin(), *std::move(reason));
+        summary_.vacuous.emplace(summary_.vacuous.begin(), "final-operations-unsent", *std::move(reason));
     }
     options_.system->keep_logs(plan, folders_, **cluster);
     for (const std::string& left : (*cluster)->stop()) observer_.note(NoteKind::kCleanup, left);
@@ -275,7 +275,7 @@ class Campaign {
     input.history = *std::move(history);
     input.findings = check_history(input.history, checkers_, limits);
     input.summary = summary_;
-    for (std::string& reason :
+    for (VacuousReason& reason :
          report::missing_effects(report::faults_of(input.history), effects_needed(options_)))
       input.summary.vacuous.push_back(std::move(reason));
     require_own_faults(options_.plan, input.history, input.summary.vacuous);

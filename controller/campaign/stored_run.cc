@@ -61,19 +61,20 @@ std::optional<Plan> executed_plan(const fs::path& run) {
   return plan.ok() ? std::optional(*std::move(plan)) : std::nullopt;
 }
 
-std::vector<std::string> vacuous_reasons(const fs::path& run) {
+std::vector<VacuousReason> vacuous_reasons(const fs::path& run) {
   const fs::path file = run / report::file_names::kVerdict;
   const Result<std::string> text = os::read_file(file);
   if (!text.ok() && text.error().code == ErrorCode::kNotFound) {
     std::error_code ignored;  // Ignored: what cannot be asked about is no run.
     if (!fs::exists(run / report::file_names::kRunInfo, ignored)) return {};
-    return {
-        "the run has no verdict, because it is still running or its controller was killed. Checking the "
-        "history recorded so far"};
+    return {{"unfinished",
+             "the run has no verdict, because it is still running or its controller was killed. Checking the "
+             "history recorded so far"}};
   }
-  if (!text.ok()) return {text.error().message};
+  if (!text.ok()) return {{"verdict-unreadable", text.error().message}};
   const Result<report::VerdictRecord> record = report::parse_verdict(*text);
-  if (!record.ok()) return {fmt::format("{}: {}", file.string(), record.error().message)};
+  if (!record.ok())
+    return {{"verdict-unreadable", fmt::format("{}: {}", file.string(), record.error().message)}};
   return record->vacuous;
 }
 

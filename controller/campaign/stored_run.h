@@ -24,7 +24,7 @@ namespace ordeal::campaign {
 /// Why the run proves nothing, in its own words; that it did not come to its verdict is a reason, too. Its
 /// verdict may be of other checkers than those asked for now, so only this is taken from it. Empty when no
 /// run is described there.
-[[nodiscard]] std::vector<std::string> vacuous_reasons(const std::filesystem::path& run);
+[[nodiscard]] std::vector<VacuousReason> vacuous_reasons(const std::filesystem::path& run);
 
 /// With the options that the run's plan gave them; empty without a plan.
 [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers_of_workload(const std::filesystem::path& run);

@@ -289,23 +289,24 @@ class Conclusion {
   }
 
   Story judge_load(const Value::Map& results) {
-    std::vector<std::string>& vacuous = input_.summary.vacuous;
+    std::vector<VacuousReason>& vacuous = input_.summary.vacuous;
     if (plan_.load.rate == 0)
-      vacuous = {"--rate 0 sends no requests, so nothing was checked. See the nodes' logs"};
-    std::vector<std::string> never;
+      vacuous = {{"no-requests", "--rate 0 sends no requests, so nothing was checked. See the nodes' logs"}};
+    std::vector<VacuousReason> never;
     for (const auto& [f, tally] : by_f_) {
       // A few compare-and-sets may all be refused by chance.
       const bool by_chance = tally.info == 0 && tally.count() < 10 && plan_.workload.name == "lin-kv" &&
                              error_of(history_, tally.first_miss.value_or(OperationRow())) != "timeout";
       if (tally.ok > 0 || f == "crash" || by_chance) continue;
-      never.push_back(fmt::format("No {} succeeded. {}", f, explain(*tally.first_miss)));
+      never.emplace_back(VacuousReason::kNeverOk,
+                         fmt::format("No {} succeeded. {}", f, explain(*tally.first_miss)));
     }
     if (const auto poll = first_poll_if_no_commit_succeeded())
-      never.push_back("No commit_offsets succeeded. " + explain(*poll));
+      never.emplace_back(VacuousReason::kNeverOk, "No commit_offsets succeeded. " + explain(*poll));
     if (!never.empty()) {
       // The run loop says the same, without the reason.
-      std::erase_if(vacuous, [](const std::string& text) {
-        return text.find("operations succeeded") != std::string::npos;
+      std::erase_if(vacuous, [](const VacuousReason& reason) {
+        return reason.code == VacuousReason::kNeverOk || reason.code == VacuousReason::kTooFewOperations;
       });
       vacuous.insert(vacuous.begin(), never.begin(), never.end());
     }

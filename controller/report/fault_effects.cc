@@ -138,15 +138,15 @@ std::string effects_text(const std::vector<FaultRecord>& faults, std::uint32_t n
   return text;
 }
 
-std::vector<std::string> missing_effects(const std::vector<FaultRecord>& faults, EffectsNeeded needed) {
-  std::vector<std::string> reasons;
-  const auto add = [&](std::optional<std::string> reason) {
-    if (reason) reasons.push_back(*std::move(reason));
+std::vector<VacuousReason> missing_effects(const std::vector<FaultRecord>& faults, EffectsNeeded needed) {
+  std::vector<VacuousReason> reasons;
+  const auto add = [&](std::string_view code, std::optional<std::string> reason) {
+    if (reason) reasons.emplace_back(code, *std::move(reason));
   };
-  if (needed.peer_traffic) add(missing_traffic(faults));
+  if (needed.peer_traffic) add("no-peer-traffic", missing_traffic(faults));
   if (needed.data_files) {
-    add(surviving_writes(faults));
-    add(missing_files(faults));
+    add("unsynced-writes-kept", surviving_writes(faults));
+    add("no-data-files", missing_files(faults));
   }
   return reasons;
 }

@@ -4,6 +4,7 @@
 // simulator's, has no effects to show and none that are missing.
 
 #include "controller/report/faults.h"
+#include "controller/run/vacuous_reason.h"
 
 #include <cstdint>
 #include <string>
@@ -22,7 +23,7 @@ struct EffectsNeeded {
   bool data_files = false;    ///< the nodes keep their data where a power loss reaches it
 };
 /// The reasons why the run is vacuous although its probes saw the faults.
-[[nodiscard]] std::vector<std::string> missing_effects(const std::vector<FaultRecord>& faults,
-                                                       EffectsNeeded needed);
+[[nodiscard]] std::vector<VacuousReason> missing_effects(const std::vector<FaultRecord>& faults,
+                                                         EffectsNeeded needed);
 
 }  // namespace ordeal::report

@@ -94,7 +94,7 @@ std::string assemble(const ReportFacts& facts, std::string data) {
 void use_node_names(const std::vector<std::string>& names, VerdictRecord& record) {
   const auto rename = [&](std::string& text) { text = with_node_names(text, names); };
   rename(record.headline.text);
-  for (std::string& reason : record.vacuous) rename(reason);
+  for (VacuousReason& reason : record.vacuous) rename(reason.text);
   for (Finding& finding : record.findings) {
     rename(finding.why);
     for (Witness& witness : finding.witnesses) {

@@ -117,7 +117,7 @@ std::string says(const ReportFacts& facts, std::string_view meaning) {
 }
 
 std::string vacuous_reasons(const ReportFacts& facts) {
-  const std::vector<std::string>& reasons = facts.input.summary.vacuous;
+  const std::vector<std::string> reasons = texts_of(facts.input.summary.vacuous);
   if (reasons.empty()) return "";
   std::string items;
   for (const std::string& reason : reasons)

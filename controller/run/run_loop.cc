@@ -91,7 +91,7 @@ void RunLoop::State::on(const NodeObservation& observation) {
 
 void RunLoop::State::on(const Trouble& trouble) {
   std::string what = fmt::format("{}: {}", node_name(trouble.node), trouble.what);
-  tally.blame(what);
+  tally.blame("environment-failed", what);
   output->notes.push_back(std::move(what));
 }
 
@@ -108,7 +108,7 @@ void RunLoop::State::on(const NodeDeath& death) {
   recorder.append(std::move(op), now.monotonic, *output);
   std::string what = fmt::format("{} {} with {}", node_name(death.node),
                                  death.outside ? "was killed from outside" : "crashed", death.how);
-  if (death.outside) tally.blame(what);
+  if (death.outside) tally.blame("killed-from-outside", what);
   output->notes.push_back(std::move(what));
 }
 
@@ -116,7 +116,7 @@ void RunLoop::State::on(const NodeDeath& death) {
 void RunLoop::State::on(const Interrupt&) {
   output->notes.push_back("interrupted");
   hurried = interrupted;
-  if (!interrupted) tally.blame(fmt::format("interrupted in phase {}", to_text(phase)));
+  if (!interrupted) tally.blame("interrupted", fmt::format("interrupted in phase {}", to_text(phase)));
   interrupted = true;
   // Maelstrom's checks count a missing answer against the node, so they must know that nobody waited.
   const bool cuts_a_wait = plan.maelstrom || (in_final_reads() && answers.waits_for_replicas());
@@ -162,8 +162,9 @@ bool RunLoop::State::run_starting() {
   if (readiness.ready()) {
     if (!standing.run_due(now.monotonic, cluster.view(), *output)) return false;
     if (!standing.failure()) return begin_load(), true;
-    tally.blame("the load did not begin, because a standing fault did not take effect: " +
-                *standing.failure());
+    tally.blame(
+        "standing-fault-failed",
+        "the load did not begin, because a standing fault did not take effect: " + *standing.failure());
     begin_healing();
     return true;
   }
@@ -172,6 +173,7 @@ bool RunLoop::State::run_starting() {
                                 ? ""
                                 : fmt::format(", although {} is the leader", node_name(cluster.leader()));
   tally.blame(
+      "not-ready",
       may_serve()
           ? fmt::format("no operation was answered within {}{}{}", to_text(plan.system.start_timeout), leads,
                         readiness.refusal().empty() ? "" : ". The last error was: " + readiness.refusal())
@@ -285,7 +287,7 @@ bool RunLoop::State::run_final_reads() {
   const bool worth_probing =
       tally.recovered() && faults.heal_verified() == true && !interrupted && !violation;
   if (worth_probing && !probes.run_last(now, *output)) return false;
-  if (probes.failure()) tally.blame(*probes.failure());
+  if (probes.failure()) tally.blame("probes-failed", *probes.failure());
   begin_done();
   return true;
 }
@@ -295,7 +297,8 @@ void RunLoop::State::end_final_reads() {
   abandon_operations();
   probes.begin_last(now.monotonic, *output);
   if (!tally.recovered() || !system_kind(plan).takes_extra_requests) return;
-  if (auto reason = answers.unanswered(now.monotonic - plan.expect_recovery)) tally.blame(*std::move(reason));
+  if (auto reason = answers.unanswered(now.monotonic - plan.expect_recovery))
+    tally.blame("keys-unread", *std::move(reason));
 }
 
 void RunLoop::State::begin_done() {
@@ -415,7 +418,7 @@ RunSummary RunLoop::summary() const {
   summary.phases.push_back({state.phase, state.recorder.since_start(state.phase_start),
                             state.recorder.since_start(state.now.monotonic)});
   if (state.phase != RunPhase::kDone) {
-    summary.vacuous.emplace_back("the run has not ended");
+    summary.vacuous.emplace_back("unfinished", "the run has not ended");
   } else if (!state.load_began) {
     summary.vacuous = state.tally.blames();
   } else {

@@ -14,6 +14,7 @@
 #include "common/prng.h"
 #include "common/time.h"
 #include "controller/plan/plan.h"
+#include "controller/run/vacuous_reason.h"
 #include "workloads/workload.h"
 
 #include <cstdint>
@@ -119,9 +120,9 @@ struct ReplicaLog;
 /// What is judged about the run itself, beside the history.
 struct RunSummary {
   RunProgress progress;
-  bool healed = false;                ///< the final heal was verified
-  bool stopped_at_violation = false;  ///< the load ended before its time, as the plan asked
-  std::vector<std::string> vacuous;   ///< reasons why the run proves nothing; empty: it counts
+  bool healed = false;                 ///< the final heal was verified
+  bool stopped_at_violation = false;   ///< the load ended before its time, as the plan asked
+  std::vector<VacuousReason> vacuous;  ///< reasons why the run proves nothing; empty: it counts
   /// Which replica had what, and when. Null unless the nodes merge their states.
   std::shared_ptr<const ReplicaLog> replicas = {};
   std::vector<PhaseTime> phases = {};  ///< in order and without gaps; the last ends with the latest step

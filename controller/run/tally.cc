@@ -67,8 +67,8 @@ Tally::Count Tally::total() const {
   return total;
 }
 
-std::vector<std::string> Tally::vacuous(const Plan& plan, const FaultRunner& runner, bool healed) const {
-  std::vector<std::string> reasons = blames_;
+std::vector<VacuousReason> Tally::vacuous(const Plan& plan, const FaultRunner& runner, bool healed) const {
+  std::vector<VacuousReason> reasons = blames_;
   judge_operations(plan, reasons);
   const FaultRunner::Counts& faults = runner.counts();
   const bool asked = has_faults(plan);
@@ -78,50 +78,56 @@ std::vector<std::string> Tally::vacuous(const Plan& plan, const FaultRunner& run
     return count - std::min<std::uint64_t>(count, plan.standing_faults.size());
   };
   if (asked && without_standing(faults.verified) < plan.expect_faults) {
-    reasons.push_back(fmt::format("only {} of {} faults took effect, but the plan expects at least {}",
-                                  without_standing(faults.verified), without_standing(faults.asked),
-                                  plan.expect_faults));
+    reasons.emplace_back(
+        "too-few-faults",
+        fmt::format("only {} of {} faults took effect, but the plan expects at least {}",
+                    without_standing(faults.verified), without_standing(faults.asked), plan.expect_faults));
   } else if (faults.verified + faults.skipped < faults.asked) {
-    reasons.push_back(fmt::format("{} of {} faults were injected but did not take effect",
-                                  faults.asked - faults.skipped - faults.verified, faults.asked));
+    reasons.emplace_back("fault-unverified",
+                         fmt::format("{} of {} faults were injected but did not take effect",
+                                     faults.asked - faults.skipped - faults.verified, faults.asked));
   }
   const auto rolls = [](const FaultEvent& event) { return event.rolling.has_value(); };
   if (faults.asked < plan.expect_faults &&
       std::any_of(plan.fault_events.begin(), plan.fault_events.end(), rolls))
     reasons.emplace_back(
+        "rolling-fault-unfinished",
         "each step of a rolling fault waits until the previous node is back. If all nodes came back, raise "
         "time_limit");
   if (all_listed) {
     for (const std::string& missed : runner.missed())
-      reasons.push_back("a fault in the plan did not occur: " + missed);
+      reasons.emplace_back("fault-missed", "a fault in the plan did not occur: " + missed);
   }
   if (faults.healed < faults.verified) {
-    reasons.push_back(fmt::format("{} of {} active faults were not verified as healed",
-                                  faults.verified - faults.healed, faults.verified));
+    reasons.emplace_back("heal-unverified", fmt::format("{} of {} active faults were not verified as healed",
+                                                        faults.verified - faults.healed, faults.verified));
   }
-  if (!healed) reasons.push_back("the final heal was not verified" + runner.heal_problem());
+  if (!healed)
+    reasons.emplace_back("final-heal-unverified", "the final heal was not verified" + runner.heal_problem());
   if (final_.ok == 0 && system_kind(plan).takes_extra_requests)
-    reasons.emplace_back("no final read was answered");
+    reasons.emplace_back(VacuousReason::kFinalReadsUnanswered, "no final read was answered");
   return reasons;
 }
 
 /// A cause that the nodes told comes before what came of it.
-void Tally::judge_operations(const Plan& plan, std::vector<std::string>& reasons) const {
+void Tally::judge_operations(const Plan& plan, std::vector<VacuousReason>& reasons) const {
   if (disk_full_ > 0 && !strikes_disks(plan)) {
-    reasons.push_back(fmt::format(
-        "nodes refused {} operations because their disk is full. Free some space on the store's file system",
-        disk_full_));
+    reasons.emplace_back("disk-full", fmt::format("nodes refused {} operations because their disk is full. "
+                                                  "Free some space on the store's file system",
+                                                  disk_full_));
   }
   std::uint64_t ok = 0;
   for (const auto& [f, count] : load_) {
     ok += count.ok;
     if (plan.maelstrom && f == "crash") continue;  // The kafka workload asks its clients to.
     if (count.invoked >= kNeverOkMin && count.ok == 0)
-      reasons.push_back(fmt::format("none of {} {} operations succeeded", count.invoked, f));
+      reasons.emplace_back(VacuousReason::kNeverOk,
+                           fmt::format("none of {} {} operations succeeded", count.invoked, f));
   }
   if (ok < plan.expect_operations) {
-    reasons.push_back(fmt::format("only {} operations succeeded, but the plan expects at least {}", ok,
-                                  plan.expect_operations));
+    reasons.emplace_back(VacuousReason::kTooFewOperations,
+                         fmt::format("only {} operations succeeded, but the plan expects at least {}", ok,
+                                     plan.expect_operations));
   }
 }
 

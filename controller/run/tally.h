@@ -23,22 +23,22 @@ class Tally {
   void invoked(const Op& op, bool final);
   void completed(const Op& op, bool final);
   /// The run as a whole went wrong: no leader, interrupted, an agent lost.
-  void blame(std::string reason) { blames_.push_back(std::move(reason)); }
+  void blame(std::string_view code, std::string text) { blames_.emplace_back(code, std::move(text)); }
 
-  [[nodiscard]] const std::vector<std::string>& blames() const { return blames_; }
+  [[nodiscard]] const std::vector<VacuousReason>& blames() const { return blames_; }
   [[nodiscard]] Count total() const;
   /// Empty: the run counts. Requires: the load began and the run is over.
-  [[nodiscard]] std::vector<std::string> vacuous(const Plan& plan, const FaultRunner& faults,
-                                                 bool healed) const;
+  [[nodiscard]] std::vector<VacuousReason> vacuous(const Plan& plan, const FaultRunner& faults,
+                                                   bool healed) const;
   /// A final read was answered.
   [[nodiscard]] bool recovered() const { return final_.ok > 0; }
 
  private:
-  void judge_operations(const Plan& plan, std::vector<std::string>& reasons) const;
+  void judge_operations(const Plan& plan, std::vector<VacuousReason>& reasons) const;
 
   std::map<std::string, Count> load_;  ///< by f
   Count final_;
-  std::vector<std::string> blames_;
+  std::vector<VacuousReason> blames_;
   std::uint64_t disk_full_ = 0;  ///< so often a node refused for want of space
 };
 

@@ -135,7 +135,7 @@ std::string live_html(const LiveRecord& record) {
 
 std::string verdict_html(const VerdictRecord& verdict) {
   std::string reasons;
-  for (const std::string& reason : verdict.vacuous) reasons += "<li>" + escape_html(reason) + "</li>";
+  for (const VacuousReason& reason : verdict.vacuous) reasons += "<li>" + escape_html(reason.text) + "</li>";
   for (const Finding& finding : verdict.findings) {
     reasons += fmt::format("<li>{} {}: {}</li>", tag(to_text(finding.verdict)), escape_html(finding.checker),
                            escape_html(finding.why));

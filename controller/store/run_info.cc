@@ -65,7 +65,7 @@ int exit_code(RunVerdict verdict) {
   return 2;
 }
 
-RunVerdict judge(const std::vector<Finding>& findings, const std::vector<std::string>& vacuous) {
+RunVerdict judge(const std::vector<Finding>& findings, const std::vector<VacuousReason>& vacuous) {
   if (any_is(findings, Verdict::kInvalid)) return RunVerdict::kInvalid;
   if (findings.empty() || any_is(findings, Verdict::kUnknown)) return RunVerdict::kUnknown;
   return vacuous.empty() ? RunVerdict::kValid : RunVerdict::kVacuous;

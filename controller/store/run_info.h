@@ -7,6 +7,7 @@
 #include "common/ids.h"
 #include "common/result.h"
 #include "common/time.h"
+#include "controller/run/vacuous_reason.h"
 
 #include <cstdint>
 #include <map>
@@ -96,7 +97,8 @@ enum class RunVerdict : std::uint8_t { kValid, kVacuous, kUnknown, kInvalid };
 [[nodiscard]] int exit_code(RunVerdict verdict);
 /// Invalid by any finding; else unknown by any finding or for lack of one; else vacuous by any reason; else
 /// valid.
-[[nodiscard]] RunVerdict judge(const std::vector<Finding>& findings, const std::vector<std::string>& vacuous);
+[[nodiscard]] RunVerdict judge(const std::vector<Finding>& findings,
+                               const std::vector<VacuousReason>& vacuous);
 
 /// Client operations by outcome. `open` never completed: nobody knows, as for info.
 struct OutcomeCounts {
@@ -137,7 +139,7 @@ struct VerdictRecord {
   RunVerdict verdict = RunVerdict::kUnknown;
   int exit_code = 2;
   Headline headline;
-  std::vector<std::string> vacuous;
+  std::vector<VacuousReason> vacuous;
   OutcomeCounts operations;
   FaultCounts faults;
   bool healed = false;  ///< the final heal was verified

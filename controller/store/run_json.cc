@@ -267,11 +267,17 @@ Result<RunInfo> parse_run_info(std::string_view text) {
 std::string print_verdict(const VerdictRecord& record) {
   Value::List findings;
   for (const Finding& finding : record.findings) findings.push_back(to_value(finding));
-  Value::Map document{
-      {"verdict", to_text(record.verdict)},     {"exit_code", record.exit_code},
-      {"vacuous", texts_value(record.vacuous)}, {"operations", outcomes_value(record.operations)},
-      {"faults", faults_value(record.faults)},  {"healed", record.healed},
-      {"length_ns", record.length.ns()},        {"findings", std::move(findings)}};
+  Value::List codes;
+  for (const VacuousReason& reason : record.vacuous) codes.emplace_back(reason.code);
+  Value::Map document{{"verdict", to_text(record.verdict)},
+                      {"exit_code", record.exit_code},
+                      {"vacuous", texts_value(texts_of(record.vacuous))},
+                      {"operations", outcomes_value(record.operations)},
+                      {"faults", faults_value(record.faults)},
+                      {"healed", record.healed},
+                      {"length_ns", record.length.ns()},
+                      {"findings", std::move(findings)},
+                      {"vacuous_codes", std::move(codes)}};
   if (!record.gray_failures.empty()) document["gray_failures"] = texts_value(record.gray_failures);
   if (!record.headline.text.empty()) {
     document["headline"] = record.headline.text;
@@ -294,7 +300,11 @@ Result<VerdictRecord> parse_verdict(std::string_view text) {
   VerdictRecord record;
   record.verdict = *verdict;
   record.exit_code = static_cast<int>(int_member(document, "exit_code"));
-  record.vacuous = texts_member(document, "vacuous");
+  const std::vector<std::string> codes = texts_member(document, "vacuous_codes");
+  for (std::string& reason : texts_member(document, "vacuous")) {
+    const std::size_t i = record.vacuous.size();
+    record.vacuous.emplace_back(i < codes.size() ? codes[i] : VacuousReason::kUnrecorded, std::move(reason));
+  }
   record.gray_failures = texts_member(document, "gray_failures");
   record.headline = read_headline(document);
   const Value::Map operations = map_member(document, "operations");

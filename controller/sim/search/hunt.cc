@@ -40,7 +40,7 @@ void HuntTally::add(const SimResult& result) {
   if (!result.bad() && !result.summary.vacuous.empty()) {
     ++vacuous_;
     if (first_vacuous_.empty())
-      first_vacuous_ = fmt::format("seed {}: {}", result.seed, result.summary.vacuous.front());
+      first_vacuous_ = fmt::format("seed {}: {}", result.seed, result.summary.vacuous.front().text);
   }
   if (result.outcome != Outcome::kGood)
     ++kinds_[fmt::format("{} {}{}", to_text(result.outcome), result.kind,
