@@ -181,7 +181,8 @@ int check_one(const CheckCommandOptions& options) {
   fmt::print("{}", result.text);
   fmt::print("{} operations as {}, model {}, {:.3f} s ({:.3f} s for reading)\n", file.operations,
              to_text(file.format), file.model, file.seconds, file.seconds_reading);
-  for (const std::string& reason : verdict.vacuous) fmt::print("vacuous: {}\n", terminal_text(reason, 2000));
+  for (const std::string& reason : texts_of(verdict.vacuous))
+    fmt::print("vacuous: {}\n", terminal_text(reason, 2000));
   fmt::print("verdict: {}\n", report::to_text(verdict.verdict));
   std::fflush(stdout);  // The verdict stands, whatever becomes of the files.
   const Status written = write_outputs(options, *checked);

@@ -141,7 +141,7 @@ std::string text_of(const Finding& finding, const std::string& shown) {
 void print_result(const campaign::RunResult& result) {
   const report::VerdictRecord& verdict = result.verdict;
   std::string out = verdict.headline.text.empty() ? "\n" : headline_text(verdict.headline);
-  for (const std::string& reason : verdict.vacuous) out += fmt::format("vacuous: {}\n", reason);
+  for (const std::string& reason : texts_of(verdict.vacuous)) out += fmt::format("vacuous: {}\n", reason);
   for (const Finding& finding : verdict.findings) out += text_of(finding, out);
   out += fmt::format(
       "logs: {}\nreport: {}\nverdict: {}\n", (result.directory / env::pipes::kLogFolder).string(),

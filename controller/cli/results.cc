@@ -193,7 +193,7 @@ CommandResult result_of(const report::RunInfo& info, const report::VerdictRecord
     result.text += finding_text(finding);
     if (result.summary.empty() && finding.verdict != Verdict::kValid) result.summary = finding.why;
   }
-  for (const std::string& reason : verdict.vacuous) {
+  for (const std::string& reason : texts_of(verdict.vacuous)) {
     result.text += fmt::format("vacuous: {}\n", reason);
     if (result.summary.empty()) result.summary = reason;
   }

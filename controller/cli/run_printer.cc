@@ -86,7 +86,8 @@ void print_run_result(const campaign::RunResult& result) {
   if (result.driver) print_lateness(*result.driver);
   for (const std::string& gray : verdict.gray_failures)
     fmt::print("gray failure: {}\n", terminal_text(gray, 2000));
-  for (const std::string& reason : verdict.vacuous) fmt::print("vacuous: {}\n", terminal_text(reason, 2000));
+  for (const std::string& reason : texts_of(verdict.vacuous))
+    fmt::print("vacuous: {}\n", terminal_text(reason, 2000));
   fmt::print("verdict: {}\n", report::to_text(verdict.verdict));
   fmt::print("report: {}\n", (result.directory / report::file_names::kReport).string());
   std::fflush(stdout);

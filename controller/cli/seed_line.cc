@@ -93,7 +93,7 @@ Value print_seed_line(const sim::SimResult& result, MarkNames& names) {
   Value::Map rest;
   if (!result.kind.empty()) rest["kind"] = result.kind;
   if (!result.why.empty()) rest["why"] = result.why;
-  if (!result.summary.vacuous.empty()) rest["vacuous"] = result.summary.vacuous.front();
+  if (!result.summary.vacuous.empty()) rest["vacuous"] = result.summary.vacuous.front().text;
   if (result.beyond_promise && result.outcome != sim::Outcome::kGood)
     rest["beyond_guarantees"] = *result.beyond_promise;
   MarkNames own;
@@ -135,7 +135,8 @@ Result<sim::SimResult> parse_seed_line(const Value& line, MarkNames& names) {
   result.liveness_checked = (*items)[kLivenessColumn] == Value(true);
   result.kind = report::text_member(*rest, "kind");
   result.why = report::text_member(*rest, "why");
-  if (rest->contains("vacuous")) result.summary.vacuous.push_back(report::text_member(*rest, "vacuous"));
+  if (rest->contains("vacuous"))
+    result.summary.vacuous.emplace_back(VacuousReason::kUnrecorded, report::text_member(*rest, "vacuous"));
   if (rest->contains("beyond_guarantees"))
     result.beyond_promise = report::text_member(*rest, "beyond_guarantees");
   return result;

@@ -62,7 +62,7 @@ int run_one(const SimCommandOptions& options, const Plan& given, std::uint64_t s
   ending.verdict = report::to_text(seen->verdict.verdict);
   print_result(*result, ending.verdict, wall_seconds_since(begin));
   fmt::print("{}", headline_text(seen->verdict.headline));
-  for (const std::string& reason : seen->verdict.vacuous) fmt::print("vacuous: {}\n", reason);
+  for (const std::string& reason : texts_of(seen->verdict.vacuous)) fmt::print("vacuous: {}\n", reason);
   int code =
       worst_exit(seen->verdict.exit_code, store_seed(options, plan, seed, /*explain=*/false, ending.report));
   CommandResult outcome = result_of(seen->info, seen->verdict, "");

@@ -64,7 +64,7 @@ Result<StepResult> sweep_correct(const SweepStep& step, Plan plan, std::uint64_t
         fmt::format("With seed {}{}, the run is {}", run.info.seed,
                     step.plant.empty() ? "" : " and no planted bug", to_text(record.verdict));
     if (record.verdict == report::RunVerdict::kVacuous) {
-      result = failed("vacuous", fmt::format("{}: {}.", which, fmt::join(record.vacuous, "; ")));
+      result = failed("vacuous", fmt::format("{}: {}.", which, fmt::join(texts_of(record.vacuous), "; ")));
     } else {
       result =
           failed(std::string(to_text(record.verdict)), fmt::format("{}.\n{}", which, record.headline.text));

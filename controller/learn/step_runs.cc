@@ -26,7 +26,8 @@ std::uint64_t count_outcomes(const HistoryTable& history, OpType type, const std
 std::optional<StepResult> find_flaw(const RunsStep& step, const campaign::RunResult& run) {
   const report::VerdictRecord& record = run.verdict;
   if (record.verdict == report::RunVerdict::kVacuous)
-    return failed("vacuous", fmt::format("The run is vacuous: {}.", fmt::join(record.vacuous, "; ")));
+    return failed("vacuous",
+                  fmt::format("The run is vacuous: {}.", fmt::join(texts_of(record.vacuous), "; ")));
   if (record.verdict != report::RunVerdict::kValid) {
     return failed(std::string(to_text(record.verdict)),
                   fmt::format("The run is {}. {}", to_text(record.verdict), record.headline.text),

@@ -33,18 +33,17 @@ const std::string& machine_words() {
 
 /// A plan that expects no operations asks what happens in an outage. Replacing the runs in which nobody was
 /// served would leave only the good ones. A verdict still needs answers.
-bool is_a_measured_outage(const Variant& plan, std::string_view reason) {
+bool is_a_measured_outage(const Variant& plan, const VacuousReason& reason) {
   const auto of_verdict = [](const Measure& measure) { return measure.kind->source == Source::kVerdict; };
   if (plan.plan.expect_operations > 0 || std::ranges::any_of(plan.measures, of_verdict)) return false;
-  return reason == "no final read was answered" ||
-         (reason.starts_with("none of ") && reason.ends_with(" operations succeeded"));
+  return reason.code == VacuousReason::kFinalReadsUnanswered || reason.code == VacuousReason::kNeverOk;
 }
 
 RunRecord record_of(const Variant& plan, const campaign::RunResult& result) {
   RunRecord record;
   const RunMeter meter(plan.plan, result.info, result.verdict, result.history);
-  for (const std::string& reason : result.verdict.vacuous) {
-    if (record.vacuous.empty() && !is_a_measured_outage(plan, reason)) record.vacuous = reason;
+  for (const VacuousReason& reason : result.verdict.vacuous) {
+    if (record.vacuous.empty() && !is_a_measured_outage(plan, reason)) record.vacuous = reason.text;
   }
   for (const Measure& measure : plan.measures) {
     const Result<double> value = meter.take(measure);
