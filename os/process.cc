@@ -102,10 +102,9 @@ SpawnOptions tied_child(const std::string& name, const std::vector<std::string>&
 }
 
 std::string end_text(int status) {
-  if (WIFSIGNALED(status)) return fmt::format("signal {}", WTERMSIG(status));
+  if (WIFSIGNALED(status)) return kEndedBySignal + std::to_string(WTERMSIG(status));
   const int code = WEXITSTATUS(status);
-  if (code == kCannotExec) return "exit code 127: it could not be executed";
-  return fmt::format("exit code {}", code);
+  return exit_code_text(code) + (code == kCannotExec ? ": it could not be executed" : "");
 }
 
 Error no_program(std::string_view name) {

@@ -13,6 +13,13 @@
 
 namespace ordeal::os {
 
+/// How the two answers of Process::ended begin. A number follows.
+inline constexpr const char* kEndedBySignal = "signal ";
+inline constexpr const char* kEndedWithCode = "exit code ";
+[[nodiscard]] inline std::string exit_code_text(int code) {
+  return kEndedWithCode + std::to_string(code);
+}
+
 /// A long-lived child. It is killed with this object, and by the kernel when this process dies.
 class Process {
  public:

@@ -170,7 +170,7 @@ Measured measure(const Target& target, double length, std::uint32_t rate) {
   hooks.on_observation = [](const NodeObservation&) {};
   hooks.on_progress = [&](const RunProgress&) {};
   hooks.on_note = [&](const std::string& note) {
-    if (note != "load ended; healing" || !began) return;
+    if (note != kNoteLoadEnded || !began) return;
     const auto finished = static_cast<double>(done);
     measured.rate = finished / (os::monotonic_now() - began->first).seconds();
     measured.per_core = finished / (own_seconds() - began->second);

@@ -7,6 +7,7 @@
 #include "checkers/simple/finding_builder.h"
 #include "checkers/simple/outages.h"
 #include "checkers/simple/service.h"
+#include "common/op_errors.h"
 
 #include <fmt/format.h>
 
@@ -391,8 +392,8 @@ class AvailabilityRun {
     for (const OperationRow& operation : operations) {
       if (!ends_within(operation, time) || was_served(operation)) continue;
       const std::string error = error_of(operation);
-      if (error.starts_with(kClientProgram)) hung.insert(history_.process(operation.invoke).value());
-      if (error != kRunEnded) lead += error.starts_with(kClientProgram) ? 1 : -1;
+      if (error.starts_with(kErrorClientProgram)) hung.insert(history_.process(operation.invoke).value());
+      if (error != kErrorRunEnded) lead += error.starts_with(kErrorClientProgram) ? 1 : -1;
     }
     if (lead <= 0) return false;
     builder_.note("hung-clients", Value::List(hung.begin(), hung.end()));
@@ -453,7 +454,7 @@ class AvailabilityRun {
     if (outcome_of(history_, probe.row) != OpType::kFail || probe.row.invoke < calm.begin) return;
     const Duration length = history_.time(probe.row.complete) - history_.time(probe.row.invoke);
     const std::string told = error_of(probe.row);
-    if (length < recovery_limit() || told == kDiskFull || told.starts_with(kClientProgram)) return;
+    if (length < recovery_limit() || told == kDiskFull || told.starts_with(kErrorClientProgram)) return;
     const std::string why =
         probe.node.empty()
             ? fmt::format(
@@ -510,9 +511,7 @@ class AvailabilityRun {
   static constexpr std::int64_t kRefusalsMin = 10;
   static constexpr std::int64_t kSilentRefusalsMin = 3;
   /// How errors begin that say nothing of a node's health.
-  static constexpr std::string_view kClientProgram = "the client program";
   static constexpr std::string_view kNotLeader = "not_leader";
-  static constexpr std::string_view kRunEnded = "the run ended";
   /// What a node answers when the machine gives it no room: none of its own failures.
   static constexpr std::string_view kDiskFull = "disk_full";
   static constexpr const char* kNobodyAsked = "the history has no client operations";

@@ -1,5 +1,7 @@
 #include "checkers/simple/service.h"
 
+#include "common/op_errors.h"
+
 #include <algorithm>
 #include <array>
 #include <limits>
@@ -79,8 +81,8 @@ constexpr Duration kNoLimit = Duration(std::numeric_limits<std::int64_t>::max())
 /// What clients see of a service that is gone, whatever the reason; anything else that they are told outranks
 /// it.
 bool is_symptom(const std::string& error) {
-  constexpr std::array<std::string_view, 6> kSymptoms = {"no_leader",       "not_leader", "timeout",
-                                                         "connection lost", "not sent",   "the run ended"};
+  constexpr std::array<std::string_view, 6> kSymptoms = {"no_leader",          "not_leader",  "timeout",
+                                                         kErrorConnectionLost, kErrorNotSent, kErrorRunEnded};
   return std::any_of(kSymptoms.begin(), kSymptoms.end(),
                      [&](std::string_view symptom) { return error.starts_with(symptom); });
 }

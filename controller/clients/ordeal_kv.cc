@@ -1,5 +1,6 @@
 #include "controller/clients/ordeal_kv.h"
 
+#include "common/op_errors.h"
 #include "controller/clients/kv_vocabulary.h"
 #include "controller/clients/kv_wire.h"
 
@@ -92,7 +93,7 @@ void OrdealKv::reply(Now now, Rng& rng, const WireReply& input, ClientOutput& ou
 void OrdealKv::closed(Now now, Rng& rng, const WireClosed& input, ClientOutput& output) {
   if (open_->flight != input.id) return;
   open_->flight.reset();
-  open_->error = fmt::format("{}: {}", input.sent ? "connection lost" : "not sent", input.reason);
+  open_->error = fmt::format("{}: {}", input.sent ? kErrorConnectionLost : kErrorNotSent, input.reason);
   if (input.sent) open_->may_have_happened = true;
   try_failed(now, rng, true, next_node(open_->endpoint), output);
 }

@@ -2,6 +2,7 @@
 
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
+#include "common/op_errors.h"
 #include "common/user_text.h"
 
 #include <fmt/format.h>
@@ -106,7 +107,7 @@ ClientOutput ProgramClient::on(Now now, Rng& rng, const ClientInput& input) {
       end(now, without_answer(closed->sent ? OpType::kInfo : OpType::kFail, closed->reason), output);
   } else if (std::get<TimerFired>(input).id == open_->deadline) {
     output.cancels.push_back(open_->line);
-    end(now, without_answer(OpType::kInfo, kProgramSilent), output);
+    end(now, without_answer(OpType::kInfo, client_program_error("did not answer in time")), output);
   }
   return output;
 }
@@ -164,11 +165,11 @@ ClientOutcome ProgramClient::answer(const WireReply& reply) const {
              (options_.verbatim || asks_for_value(open_->op))) {
     // Taking it for null would accuse the database of losing what the client only failed to pass on.
     outcome.type = OpType::kInfo;
-    outcome.error = R"(the client program answered ok without "value"; for nothing, say "value":null)";
+    outcome.error = client_program_error(R"(answered ok without "value"; for nothing, say "value":null)");
   } else if (type == "ok" && (open_->op.f == "cas" || open_->op.f == "transfer") &&
              says_not_applied(*parsed)) {
     outcome.type = OpType::kInfo;
-    outcome.error = R"(the client program answered ok and false; for a mismatch, say "type":"fail")";
+    outcome.error = client_program_error(R"(answered ok and false; for a mismatch, say "type":"fail")");
   } else if (type == "ok") {
     outcome.type = OpType::kOk;
     const Value* value = parsed->find("value");
@@ -186,7 +187,7 @@ ClientOutcome ProgramClient::answer(const WireReply& reply) const {
   } else {
     outcome.type = OpType::kInfo;
     outcome.error = type == "info" ? error_in_answer(*parsed)
-                                   : fmt::format("the client program answered {}", terminal_text(reply.body));
+                                   : client_program_error("answered " + terminal_text(reply.body));
   }
   // Who had to ask another node, such as the primary, says which.
   const NodeId told = parsed.ok() ? parse_node_name(text_member(*parsed, "node")) : kNoNode;

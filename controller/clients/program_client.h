@@ -31,9 +31,6 @@ struct ProgramClientOptions {
   bool verbatim = false;
 };
 
-/// The error of an operation that its program did not answer, not even with `info`.
-inline constexpr const char* kProgramSilent = "the client program did not answer in time";
-
 /// Many databases answer with text: "12" is 12, also within lists.
 [[nodiscard]] Value numbers_of(Value value);
 /// An answer's `error`, shortened. One that is not a text becomes its JSON. Empty if there is none.

@@ -109,8 +109,8 @@ void FaultRunner::stop(MonotonicTime now, RunOutput& output) {
     for (const FaultEvent& event : schedule_->waiting()) {
       missed_.push_back(fmt::format("the trigger {} never fired, so the {} fault was not injected",
                                     describe(*event.trigger), event.request.fault));
-      output.notes.push_back(fmt::format("never came: {}, the trigger of the {} fault",
-                                         describe(*event.trigger), event.request.fault));
+      output.notes.push_back(kNoteNeverCame + fmt::format("{}, the trigger of the {} fault",
+                                                          describe(*event.trigger), event.request.fault));
     }
   }
   stopped_ = true;
@@ -251,7 +251,7 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
   }
   ++counts_.verified;
   fault.verified = true;
-  output.notes.push_back("injected: " + fault.text);
+  output.notes.push_back(kNoteInjected + fault.text);
   if (stopped_) {
     remove(id, fault, now, output);
     return;
@@ -265,7 +265,7 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
   record_result(verb("stop", fault.due), fault.value, result, now, output);
   if (result.outcome == EnvironmentOutcome::kVerified) {
     if (fault.verified) ++counts_.healed;
-    output.notes.push_back("healed: " + fault.text);
+    output.notes.push_back(kNoteHealed + fault.text);
     // A rolling event ends at a node that does not come back: going on would take down two at once.
     if (fault.due.then) schedule_->follow(*fault.due.then, now - load_start_);
     end(id, now);
@@ -350,7 +350,8 @@ void FaultRunner::record_skipped(const DueFault& due, std::string_view reason, M
          output);
   ++counts_.asked;
   ++counts_.skipped;
-  output.notes.push_back(fmt::format("skipped: {} {}: {}", due.request.fault, due.request.target, reason));
+  output.notes.push_back(kNoteSkipped +
+                         fmt::format("{} {}: {}", due.request.fault, due.request.target, reason));
   miss(due, fmt::format("{} {}", due.request.fault, due.request.target), reason);
   if (due.then) schedule_->follow(*due.then, now - load_start_);
   if (due.random) schedule_->random_ended(now - load_start_);

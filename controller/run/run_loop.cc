@@ -1,6 +1,7 @@
 #include "controller/run/run_loop.h"
 
 #include "checkers/final_reads.h"
+#include "common/op_errors.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/parts.h"
 #include "controller/run/run_state.h"
@@ -223,7 +224,7 @@ void RunLoop::State::begin_healing() {
         fmt::format("the open loop was {} behind its schedule when the load ended", to_text(late)));
   }
   faults.stop(now.monotonic, *output);
-  output->notes.push_back(load_began ? "load ended; healing" : "healing");
+  output->notes.push_back(load_began ? kNoteLoadEnded : "healing");
 }
 
 /// First each fault by itself, so that the history says when it was gone; then everything; then until the
@@ -314,7 +315,7 @@ void RunLoop::State::abandon_operations() {
     if (!clients.busy(slot)) continue;
     Op op = clients.abandon(slot, *output);
     op.type = OpType::kInfo;
-    op.error = "the run ended";
+    op.error = kErrorRunEnded;
     tally.completed(op, final_ops.contains(slot));
     record(std::move(op));
   }

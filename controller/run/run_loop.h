@@ -71,6 +71,13 @@ struct Call {
   std::string target;
   Bytes body;
 };
+/// How those notes begin that a driver picks out.
+inline constexpr const char* kNoteInjected = "injected: ";
+inline constexpr const char* kNoteHealed = "healed: ";
+inline constexpr const char* kNoteSkipped = "skipped: ";
+inline constexpr const char* kNoteNeverCame = "never came: ";
+inline constexpr const char* kNoteLoadEnded = "load ended; healing";
+
 struct RunOutput {
   /// To be appended and flushed, in order, before anything else in this output is done.
   std::vector<Op> history;

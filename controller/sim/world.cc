@@ -213,7 +213,7 @@ void World::step_loop(const RunInput& input) {
     history_.push_back(std::move(op));
   }
   for (std::string& note : output.notes) {
-    if (note.starts_with("never came") || note.starts_with("skipped")) notes_.push_back(std::move(note));
+    if (note.starts_with(kNoteNeverCame) || note.starts_with(kNoteSkipped)) notes_.push_back(std::move(note));
   }
   for (Call& call : output.calls) place_call(std::move(call));
   for (EnvironmentRequest& request : output.environment) environment(std::move(request));

@@ -1,6 +1,7 @@
 #include "controller/clients/lock/wire.h"
 
 #include "checkers/formats/json_text.h"
+#include "common/op_errors.h"
 #include "controller/clients/kv_wire.h"
 #include "controller/clients/program_client.h"
 
@@ -87,7 +88,7 @@ Bytes to_line(const Request& request, NodeId node, Duration timeout) {
 
 Vote read_program_answer(std::string_view line) {
   const Result<Value> said = parse_json(line);
-  if (!said.ok()) return {.error = "the client program answered no JSON"};
+  if (!said.ok()) return {.error = client_program_error("answered no JSON")};
   Vote vote{.value = bytes_in(said->find("value")), .error = error_in_answer(*said)};
   if (vote.error.empty()) vote.error = "no reason given";
   const auto type = bytes_in(said->find("type"));

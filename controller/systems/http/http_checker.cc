@@ -4,6 +4,7 @@
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/service.h"
 #include "common/duration.h"
+#include "common/op_errors.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -156,7 +157,7 @@ class HttpCheck {
   [[nodiscard]] bool is_evidence(const OperationRow& row) const {
     if (!row.completed()) return false;
     const std::string error = error_at(row.complete);
-    return !error.starts_with("the client program") && !error.starts_with("the run ended");
+    return !error.starts_with(kErrorClientProgram) && !error.starts_with(kErrorRunEnded);
   }
 
   void read_requests() {
