@@ -80,7 +80,7 @@ class Printer final : public campaign::Observer {
 
  private:
   static constexpr std::array<std::pair<std::string_view, std::string_view>, 2> kShown = {
-      {{"injected: ", "Injected: "}, {"healed: ", "Healed: "}}};
+      {{kNoteInjected, "Injected: "}, {kNoteHealed, "Healed: "}}};
 
   static void show(const std::string& line) {
     fmt::print("{}\n", printable(line));

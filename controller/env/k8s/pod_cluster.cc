@@ -208,8 +208,9 @@ void PodCluster::note_end(const Member& member, const Pod& pod, const std::strin
   if (!outside && stopped.empty() && !options_.attach.empty() && may_be_stopped_unseen(api_, pod, container))
     stopped = "a crash or the liveness probe (the pod's events are incomplete and do not say which)";
   outside = outside || !stopped.empty() || node.end_reason == "StartError";
-  const std::string code =
-      node.end_reason == kEndNotKept ? "an unknown exit code" : fmt::format("exit code {}", node.exit_code);
+  const std::string code = node.end_reason == kEndNotKept
+                               ? "an unknown exit code"
+                               : os::exit_code_text(static_cast<int>(node.exit_code));
   const std::string how = fmt::format("{} ({})", code, stopped.empty() ? node.end_reason : stopped);
   deaths_.push_back({member.node, fmt::format("container {} of {} ended with {}", container, member.pod, how),
                      NodeDeath{member.node, how, "", outside}});

@@ -210,8 +210,8 @@ class StartedCluster final : public PodCluster {
       const std::vector<Death> ended = deaths();
       if (ended.empty()) return {};
       const Death& death = ended.front();
-      const bool settings = death.replica && death.replica->how.starts_with(fmt::format(
-                                                 "exit code {}", options_.system.bad_settings_exit_code));
+      const bool settings = death.replica && death.replica->how.starts_with(
+                                                 os::exit_code_text(options_.system.bad_settings_exit_code));
       return Error{settings ? ErrorCode::kInvalidArgument : ErrorCode::kUnavailable,
                    fmt::format("{} {}; {}", node_name(death.node),
                                settings ? "rejected its settings (see `node` in the plan)" : "has exited",

@@ -267,7 +267,7 @@ Status LocalCluster::start_agent(Member& member) {
 }
 
 Status LocalCluster::find_dead() {
-  const std::string refusal = fmt::format("exit code {}", options_.system.bad_settings_exit_code);
+  const std::string refusal = os::exit_code_text(options_.system.bad_settings_exit_code);
   for (Member& member : members_) {
     for (Child& child : member.children) {
       const auto how = child.process.ended();
@@ -305,7 +305,7 @@ std::vector<Cluster::Death> LocalCluster::deaths() {
       const auto how = child.told ? std::nullopt : child.process.ended();
       if (!how) continue;
       child.told = true;
-      if (child.agent && how->starts_with("signal")) agent_killed = true;
+      if (child.agent && how->starts_with(os::kEndedBySignal)) agent_killed = true;
       found.push_back(
           {node, fmt::format("{} ended with {}; {}", child.process.name(), *how, log_end(child.process))});
     }

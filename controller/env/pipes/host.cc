@@ -319,7 +319,7 @@ void Host::inspect(Node& node) {
   if (end && node.stage != Stage::kLastChance) {
     const char* when = node.stage == Stage::kInit ? ", before it answered init" : "";
     const char* hint =
-        *end == "exited with code 0" ? " A node must keep reading its input until it is killed." : "";
+        node.program->exited_with_zero() ? " A node must keep reading its input until it is killed." : "";
     return fail(&node, "crash",
                 fmt::format("{} {} at {:.2f} s{}.{}", name(node), *end, now_.seconds(), when, hint));
   }

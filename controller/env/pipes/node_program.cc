@@ -132,6 +132,11 @@ bool NodeProgram::stopped() const {
   return peek_child(pid_, WSTOPPED).si_pid != 0;
 }
 
+bool NodeProgram::exited_with_zero() const {
+  const siginfo_t info = peek_child(pid_, WEXITED);
+  return info.si_code == CLD_EXITED && info.si_status == 0;
+}
+
 std::optional<std::string> NodeProgram::ended() const {
   const siginfo_t info = peek_child(pid_, WEXITED);
   if (info.si_pid == 0) return std::nullopt;

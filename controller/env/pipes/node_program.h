@@ -33,6 +33,7 @@ class NodeProgram {
   [[nodiscard]] bool stopped() const;
   /// "exited with code 1", "was killed by signal 11 (Segmentation fault)". None while it runs.
   [[nodiscard]] std::optional<std::string> ended() const;
+  [[nodiscard]] bool exited_with_zero() const;
 
   // Our ends. None of them blocks.
   os::Fd input;
