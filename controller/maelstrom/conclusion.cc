@@ -298,11 +298,11 @@ class Conclusion {
       const bool by_chance = tally.info == 0 && tally.count() < 10 && plan_.workload.name == "lin-kv" &&
                              error_of(history_, tally.first_miss.value_or(OperationRow())) != "timeout";
       if (tally.ok > 0 || f == "crash" || by_chance) continue;
-      never.emplace_back(VacuousReason::kNeverOk,
+      never.emplace_back("request-never-ok",
                          fmt::format("No {} succeeded. {}", f, explain(*tally.first_miss)));
     }
     if (const auto poll = first_poll_if_no_commit_succeeded())
-      never.emplace_back(VacuousReason::kNeverOk, "No commit_offsets succeeded. " + explain(*poll));
+      never.emplace_back("request-never-ok", "No commit_offsets succeeded. " + explain(*poll));
     if (!never.empty()) {
       // The run loop says the same, without the reason.
       std::erase_if(vacuous, [](const VacuousReason& reason) {
