@@ -34,11 +34,11 @@ class CheckOfARun : public testing::Test {
         "{\"index\":1,\"time\":2,\"process\":0,\"type\":\"ok\",\"f\":\"write\",\"key\":\"x\","
         "\"value\":\"1\"}\n"));
   }
-  void write_verdict(std::vector<std::string> vacuous) {
+  void write_verdict(const std::vector<std::string>& vacuous) {
     report::VerdictRecord record;
     record.verdict = report::RunVerdict::kValid;
     record.exit_code = kExitValid;
-    record.vacuous = std::move(vacuous);
+    for (const std::string& text : vacuous) record.vacuous.emplace_back("too-few-faults", text);
     static_cast<void>(directory_.write("verdict.json", report::print_verdict(record)));
   }
   void write_run_info() {

@@ -506,7 +506,7 @@ TEST_F(Cluster3, EndsSoonWhenInterrupted) {
     const RunReport report = drive(loop, cluster, hooks);
     EXPECT_TRUE(report.finished);
     EXPECT_TRUE(loop.summary().healed);
-    EXPECT_THAT(loop.summary().vacuous, testing::Contains(HasSubstr("interrupted")));
+    EXPECT_THAT(texts_of(loop.summary().vacuous), testing::Contains(HasSubstr("interrupted")));
   });
 }
 
