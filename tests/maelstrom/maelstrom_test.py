@@ -18,6 +18,7 @@ from concurrent.futures import ThreadPoolExecutor
 HERE = pathlib.Path(__file__).resolve().parent
 EXAMPLES = HERE.parents[1] / "docs/examples/maelstrom"
 ORDEAL = os.path.abspath(os.environ["ORDEAL"])
+DOCUMENTED = set(re.findall("`([a-z0-9-]+)`", (HERE.parents[1] / "docs/formats/store.md").read_text()))
 ODD = HERE / "odd_node.py"
 # A version manager's wrapper around python3 can take longer than a whole run.
 ENVIRONMENT = os.environ | {"PYTHONDONTWRITEBYTECODE": "1", "PYTHONUNBUFFERED": "",
@@ -44,7 +45,16 @@ class Case(unittest.TestCase):
         """`node` is an example and its arguments, or a mode of odd_node.py."""
         program = EXAMPLES / node if ".py" in node else f"{ODD} {node}"
         usual = "--node-count 2 --time-limit 1 --rate 100 --final-wait 0.1 --seed 1"
-        return self.ordeal(f"maelstrom test {usual} --bin {program} {flags}", code, *says)
+        output = self.ordeal(f"maelstrom test {usual} --bin {program} {flags}", code, *says)
+        if code in (1, 2):
+            self.expect_documented_codes(json.loads((self.last / "verdict.json").read_text()))
+        return output
+
+    def expect_documented_codes(self, verdict):
+        self.assertEqual(len(verdict["vacuous_codes"]), len(verdict["vacuous"]))
+        anomalies = [found["anomaly"] for found in verdict["findings"] if found["verdict"] == "invalid"]
+        for code in verdict["vacuous_codes"] + anomalies:
+            self.assertIn(re.sub("-(process|realtime)$", "", code), DOCUMENTED)
 
     def received(self, node):
         """What odd_node.py read."""

@@ -66,6 +66,7 @@ TEST(Databases, AViolationIsToldWithItsKey) {
         check("strict-serializable", serial({{0, 1, {write}}, {0, 2, {write}}, {1, 2, {kReadNothing}}}));
     EXPECT_EQ(finding.verdict, Verdict::kInvalid);
     EXPECT_THAT(finding.why, StartsWith("key 2: G-single-realtime: T"));
+    EXPECT_EQ(anomaly_of(finding), "g-single-realtime");
     ASSERT_EQ(finding.witnesses.size(), 1);
     EXPECT_EQ(finding.witnesses.front().key, Value(2));
     EXPECT_EQ(finding.witnesses.front().stuck.back().invoke, 4);

@@ -12,6 +12,7 @@
 
 #include "checkers/consistency/consistency.h"
 #include "common/prng.h"
+#include "tests/checkers/anomaly_codes.h"
 #include "tests/checkers/consistency/good_excerpts.h"
 #include "tests/checkers/fuzz_range.h"
 #include "tests/checkers/transactions/brute_force.h"
@@ -141,8 +142,11 @@ TEST(RegisterLevels, NoLevelForbidsWhatAStrongerOneAllows) {
     const TransactionTable table = random_table(rng);
     const History history = Recording(table, rng, rng.chance(1, 3)).history();
     std::map<std::string, Verdict> verdicts;
-    for (const ConsistencyLevelInfo& level : list_consistency_levels())
-      verdicts.emplace(level.name, make_consistency_checker(level.name)->check(history, {}).verdict);
+    for (const ConsistencyLevelInfo& level : list_consistency_levels()) {
+      const Finding found = make_consistency_checker(level.name)->check(history, {});
+      ASSERT_TRUE(has_its_codes(found)) << level.name << ", history " << i << ": " << found.why;
+      verdicts.emplace(level.name, found.verdict);
+    }
     for (const auto& [strong, weak] : kImplied) {
       ASSERT_NE(verdicts[strong], Verdict::kUnknown) << strong << ", history " << i << ": " << print(table);
       ASSERT_FALSE(verdicts[strong] == Verdict::kValid && verdicts[weak] != Verdict::kValid)
@@ -171,6 +175,7 @@ TEST(RegisterLevels, AgreeWithTheirDefinitionsWhoeverWritesBlindly) {
       const Finding found = check(level, table);
       ASSERT_EQ(found.verdict, expected) << level << ", seed " << range.seed << ", history " << i << ": "
                                          << print(table) << ": " << found.why;
+      ASSERT_TRUE(has_its_codes(found)) << level << ", history " << i << ": " << found.why;
       if (expected == Verdict::kInvalid) ++invalid[level];
     }
   }

@@ -16,6 +16,7 @@
 
 #include "checkers/consistency/consistency.h"
 #include "common/prng.h"
+#include "tests/checkers/anomaly_codes.h"
 #include "tests/checkers/fuzz_range.h"
 
 namespace ordeal::testing {
@@ -364,6 +365,7 @@ TEST(ListLevels, AgreeWithTheirDefinitions) {
     for (const auto& [level, definition] : levels) {
       const Finding found = make_consistency_checker(level)->check(history, {});
       ++count[{level, found.verdict}];
+      ASSERT_TRUE(has_its_codes(found)) << level << ", history " << i << ": " << found.why;
       const bool needs_one_order = level == "read-atomic" || level == "causal-convergence";
       if (found.verdict == Verdict::kUnknown && !needs_one_order) continue;
       ASSERT_EQ(found.verdict, holds(txns, definition) ? Verdict::kValid : Verdict::kInvalid)

@@ -230,6 +230,23 @@ TEST(Stories, HaveTheNamesThatPeopleKnow) {
   }
 }
 
+TEST(Stories, HaveTheirNamesAsCodes) {
+  const std::vector<std::array<std::string, 3>> cases = {
+      {"sequential", "wx1 wx2 | rx2 rx1", "g-single-process"},
+      {"serializable", "[wx1 wy1 rz0] | [rx0 wy2] | [ry2 wz1]", "g2-item"},
+      {"strict-serializable", "wx1! | rx1", "g1a"},
+      {"read-committed", "wx1! | rx1", "g1a"},
+      {"read-committed", "[wx1 wx2] | rx1", "g1b"},
+      {"read-committed", "[wx1 ry1] | [wy1 rx1]", "g1c"},
+      {"read-committed", "rx1", "thin-air-read"},
+      {"causal", "wx1 | rx1 wx2 rx1", "write-co-read"},
+      {"causal", "wx1 rx0", "write-co-init-read"},
+      {"read-your-writes", "wx1 rx0", "read-not-your-write"},
+  };
+  for (const auto& [level, text, code] : cases)
+    EXPECT_EQ(anomaly_of(judge(level, text)), code) << level << ": " << text;
+}
+
 TEST(Stories, AStaleReadInRealTimeNamesItsSource) {
   const History history = Recorder().add("write", "x", 1, 1).add("write", "x", 2, 2).add("read", "x", {}, 1);
   const Finding finding = judge("strict-serializable", history);

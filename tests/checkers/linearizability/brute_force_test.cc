@@ -1,6 +1,7 @@
 // The checker against its naive twin on random small histories: the same verdict on each.
 
 #include "tests/checkers/linearizability/brute_force.h"
+#include "tests/checkers/anomaly_codes.h"
 
 #include <gtest/gtest.h>
 
@@ -40,6 +41,7 @@ TEST(LinearizableAgainstBruteForce, AgreesOnRandomHistories) {
     const History history = random_history(rng, shape);
     const bool expected = has_an_order(history, semantics);
     const Finding finding = make_linearizable_register_checker(semantics)->check(history, {});
+    ASSERT_TRUE(has_its_codes(finding)) << finding.why;
     ASSERT_EQ(finding.verdict, expected ? Verdict::kValid : Verdict::kInvalid)
         << "seed " << range.seed << ", history " << i << '\n'
         << print_jsonl(history);

@@ -116,6 +116,7 @@ TEST(CrdtSet, AnElementThatWasAddedAgainAfterItsRemovalStays) {
   for (const char* f : {"add", "remove", "add"}) does(history, 0, f, 7, 7);
   for (const int process : {0, 1}) does(history, process, "read", {}, elements({}));
   EXPECT_THAT(check_crdt_set(history).why, HasSubstr("added again after its last removal (lost)"));
+  EXPECT_EQ(anomaly_of(check_crdt_set(history)), "lost");
   does(history, 1, "remove", 7, 7);
   for (const int process : {0, 1}) does(history, process, "read", {}, elements({}));
   EXPECT_EQ(check_crdt_set(history).verdict, Verdict::kValid);

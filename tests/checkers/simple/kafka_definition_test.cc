@@ -3,6 +3,7 @@
 #include "checkers/formats/jsonl.h"
 #include "checkers/simple/kafka_log.h"
 #include "common/prng.h"
+#include "tests/checkers/anomaly_codes.h"
 #include "tests/checkers/fuzz_range.h"
 #include "tests/checkers/history_builder.h"
 #include "tests/checkers/simple/told_history.h"
@@ -345,6 +346,7 @@ TEST(KafkaAgainstDefinition, AgreesOnRandomHistories) {
       violated |= number > 0 && name != "unseen" && name != "int-send-skip";
     }
     ASSERT_EQ(finding.verdict == Verdict::kInvalid, violated);
+    ASSERT_TRUE(::ordeal::testing::has_its_codes(finding)) << finding.why;
     seen["any"] += violated ? 1 : 0;
   }
   EXPECT_GT(seen["any"], range.histories / 4);

@@ -4,6 +4,7 @@
 
 #include "checkers/formats/jsonl.h"
 #include "common/prng.h"
+#include "tests/checkers/anomaly_codes.h"
 #include "tests/checkers/fuzz_range.h"
 #include "tests/checkers/history_builder.h"
 #include "tests/checkers/simple/told_history.h"
@@ -265,6 +266,7 @@ TEST(LocksAgainstDefinition, AgreeOnRandomHistories) {
       all += number;
     }
     ASSERT_EQ(finding.verdict == Verdict::kInvalid, all > 0);
+    ASSERT_TRUE(::ordeal::testing::has_its_codes(finding)) << finding.why;
     invalid["any"] += all > 0 ? 1 : 0;
   }
   EXPECT_GT(invalid["any"], range.histories / 4);

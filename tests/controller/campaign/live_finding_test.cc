@@ -45,6 +45,7 @@ TEST(LiveFinding, WhatWasSeenCountsWhenNoCheckerGotSoFar) {
   const auto finding = live_finding(summary, {found(Verdict::kUnknown)});
   ASSERT_TRUE(finding);
   EXPECT_EQ(finding->verdict, Verdict::kInvalid);
+  EXPECT_EQ(anomaly_of(*finding), "non-linearizable");
   EXPECT_EQ(finding->why, "the live checker found a violation at 12.300s: stale read of key r4");
 }
 

@@ -155,6 +155,8 @@ TEST_F(StoredSimRun, EndsWithTheInvariantThatBroke) {
   EXPECT_EQ(result_.why, failing.result.why);
   EXPECT_EQ(time_of(messages().back()), failing.result.broken_at->ns());
   EXPECT_THAT(read(report::file_names::kReport), HasSubstr("leads"));
+  const report::VerdictRecord verdict = report::parse_verdict(read(report::file_names::kVerdict)).value();
+  EXPECT_EQ(anomaly_of(verdict.findings.at(0)), failing.result.kind);
 }
 
 TEST_F(StoredSimRun, IsJudgedAsTheConsoleJudgedIt) {

@@ -7,6 +7,7 @@ namespace ordeal::report {
 namespace {
 
 using testing::ElementsAre;
+using testing::FieldsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
@@ -25,7 +26,7 @@ TEST(FaultEffects, CutsThatHitNothingCountOnlyIfTheNodesUseThoseAddresses) {
   const FaultRecord idle = fault_with_totals("partition", {{"system_packets", 0}}, 4);
   const FaultRecord hit = fault_with_totals("packets", {{"system_packets", 1200}});
   EXPECT_THAT(missing_effects({missed, missed}, {.peer_traffic = true}),
-              ElementsAre(HasSubstr("2 network faults hit none")));
+              ElementsAre(FieldsAre("no-peer-traffic", HasSubstr("2 network faults hit none"))));
   EXPECT_THAT(missing_effects({missed}, {}), IsEmpty());
   EXPECT_THAT(missing_effects({missed, idle}, {.peer_traffic = true}), IsEmpty());
   EXPECT_THAT(missing_effects({missed, hit}, {.peer_traffic = true}), IsEmpty());
@@ -39,9 +40,10 @@ TEST(FaultEffects, APowerLossMayTakeNothingButMustReachTheData) {
   };
   EXPECT_THAT(reasons({{"own_disk", 1}, {"written_files", 2}, {"lost_bytes", 0}}), IsEmpty());
   EXPECT_THAT(reasons({{"own_disk", 1}, {"written_files", 0}, {"lost_bytes", 0}}),
-              ElementsAre(HasSubstr("found no file in {{data}}")));
+              ElementsAre(FieldsAre("no-data-files", HasSubstr("found no file in {{data}}"))));
   EXPECT_THAT(reasons({{"own_disk", 0}, {"written_files", 1}, {"kept_bytes", 4096}, {"kept_file", "wal"}}),
-              ElementsAre(HasSubstr("could not discard the unsynced writes to wal on n2")));
+              ElementsAre(FieldsAre("unsynced-writes-kept",
+                                    HasSubstr("could not discard the unsynced writes to wal on n2"))));
 }
 
 TEST(FaultEffects, AKillOnKubernetesSaysHowLongEachNodeWasDown) {

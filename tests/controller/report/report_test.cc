@@ -94,7 +94,7 @@ TEST(Report, GroupsFailuresByWhatWentWrongAndNamesTheNodes) {
 
 TEST(Report, GivesTheReasonsOfAVacuousRun) {
   ReportInput input = make_sample({.length = seconds(1)});
-  input.summary.vacuous = {"no fault was seen in force"};
+  input.summary.vacuous = {{"too-few-faults", "no fault was seen in force"}};
   const std::string html = render_report(input).value();
   EXPECT_THAT(html, HasSubstr(testid("verdict", "Vacuous")));
   EXPECT_THAT(html, HasSubstr(testid("vacuous", "no fault was seen in force")));
@@ -132,7 +132,7 @@ TEST(Report, NamesTheModelsThatHeld) {
   input.findings = {{"crdt-set", Verdict::kValid, "", {}, {}}, {"replicas", Verdict::kValid, "", {}, {}}};
   EXPECT_THAT(top_of(input), HasSubstr("satisfies the <strong>crdt-set</strong> check and <strong>replica "
                                        "convergence</strong>."));
-  input.summary.vacuous = {"too few operations"};
+  input.summary.vacuous = {{"too-few-operations", "too few operations"}};
   EXPECT_THAT(top_of(input), Not(HasSubstr("satisfies")));
 }
 
@@ -195,7 +195,7 @@ TEST(Report, OfReplicasBeginsWithTheirConvergence) {
 
 TEST(Report, AnInvalidRunThatIsAlsoVacuousStaysInvalid) {
   ReportInput input = make_sample({.violation = true});
-  input.summary.vacuous = {"too few operations"};
+  input.summary.vacuous = {{"too-few-operations", "too few operations"}};
   const std::string html = render_report(input).value();
   EXPECT_THAT(html, HasSubstr(testid("verdict", "Invalid")));
   EXPECT_THAT(html, HasSubstr("too few operations"));
@@ -266,7 +266,7 @@ ReportInput hostile_input() {
   input.plan_text = input.info.workload = kHostile;
   input.options = input.plant_texts = {{kHostile, kHostile}};
   input.files = {kHostile, "javascript:alert(1)"};
-  input.summary.vacuous = {kHostile};
+  input.summary.vacuous = {{"unfinished", kHostile}};
   Finding& finding = input.findings[0];
   finding.checker = finding.why = kHostile;
   finding.details = Value::Map{{kHostile, kHostile}};

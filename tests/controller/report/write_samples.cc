@@ -77,8 +77,9 @@ int main(int argc, char** argv) {
     return write(directory / "million.html", million) ? 0 : 1;
   }
   ReportInput vacuous = make_sample({.clients = 3, .length = ordeal::seconds(8), .faults = false});
-  vacuous.summary.vacuous = {"0 faults were seen in force, the plan expects at least 1: see the faults below",
-                             "the agent of n2 stopped answering after 3.2 s"};
+  vacuous.summary.vacuous = {
+      {"too-few-faults", "0 faults were seen in force, the plan expects at least 1: see the faults below"},
+      {"environment-failed", "the agent of n2 stopped answering after 3.2 s"}};
   ReportInput unknown = make_sample({.seed = 3});
   unknown.findings[0].verdict = ordeal::Verdict::kUnknown;
   unknown.findings[0].why =

@@ -58,7 +58,9 @@ TEST(StandingFaults, OneWithoutEffectPreventsTheLoadWhateverThePlanExpects) {
   Plan plan = plan_with_standing_faults();
   plan.expect_faults = plan.expect_operations = 0;
   const Ran ran = drive(plan, 1, script);
-  EXPECT_THAT(ran.summary.vacuous, ::testing::ElementsAre(::testing::HasSubstr("a standing fault did not")));
+  EXPECT_THAT(ran.summary.vacuous,
+              ::testing::ElementsAre(::testing::FieldsAre("standing-fault-failed",
+                                                          ::testing::HasSubstr("a standing fault did not"))));
   EXPECT_EQ(phase_names(ran), "starting;healing;final reads;done;");
   EXPECT_EQ(count(ran.history, "stop-packets", OpType::kOk), 1U);
   EXPECT_TRUE(ran.summary.healed);
@@ -67,7 +69,7 @@ TEST(StandingFaults, OneWithoutEffectPreventsTheLoadWhateverThePlanExpects) {
 TEST(StandingFaults, ATransferMustChangeTheLeader) {
   Plan plan = short_plan();
   plan.standing_faults = {{"transfer", "", "follower"}};  // The fake cluster agrees, and keeps its leader.
-  EXPECT_THAT(drive(plan, 1).summary.vacuous,
+  EXPECT_THAT(texts_of(drive(plan, 1).summary.vacuous),
               ::testing::ElementsAre(::testing::HasSubstr("did not become leader")));
 }
 

@@ -14,6 +14,7 @@ namespace {
 
 using ::testing::Contains;
 using ::testing::ElementsAre;
+using ::testing::FieldsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
@@ -23,14 +24,14 @@ TEST(RunLoop, AListedFaultThatDoesNotComeMakesTheRunVacuousUnlessThePlanSaysOthe
   plan.fault_events = {event(seconds(1), seconds(9), {"kill", "", "n1"}),
                        event(seconds(2), seconds(1), {"pause", "", "n1"})};
   plan.expect_faults = 2;
-  EXPECT_THAT(drive(plan, 1).summary.vacuous,
+  EXPECT_THAT(texts_of(drive(plan, 1).summary.vacuous),
               Contains(HasSubstr("a fault in the plan did not occur: pause n1: ")));
   plan.expect_faults = 1;
   EXPECT_THAT(drive(plan, 1).summary.vacuous, IsEmpty());
   plan.fault_events[1].trigger = FaultTrigger{NodeEventKind::kLeaderElected};
   plan.fault_events[1].request.target = "that-node";
   plan.expect_faults = 2;
-  EXPECT_THAT(drive(plan, 1).summary.vacuous,
+  EXPECT_THAT(texts_of(drive(plan, 1).summary.vacuous),
               Contains(HasSubstr("never fired, so the pause fault was not injected")));
 }
 
@@ -43,13 +44,16 @@ TEST(RunLoop, AListedFaultThatWaitsForATargetUntilTheEndIsMissed) {
   const Ran ran = drive(plan, 1);
   expect_well_formed(ran.history);
   EXPECT_EQ(count(ran.history, "start-pause", OpType::kInfo), 1U);
-  EXPECT_THAT(ran.summary.vacuous, Contains(HasSubstr("did not occur: pause n1: the load ended before")));
+  EXPECT_THAT(
+      ran.summary.vacuous,
+      Contains(FieldsAre("fault-missed", HasSubstr("did not occur: pause n1: the load ended before"))));
 }
 
 TEST(RunLoop, ARunBelowItsPlansExpectationIsVacuous) {
   Plan plan = short_plan();
   plan.expect_operations = 5000;
-  EXPECT_THAT(drive(plan, 1).summary.vacuous, ElementsAre(HasSubstr("the plan expects at least 5000")));
+  EXPECT_THAT(drive(plan, 1).summary.vacuous,
+              ElementsAre(FieldsAre("too-few-operations", HasSubstr("the plan expects at least 5000"))));
 }
 
 // --- Whether the cluster serves ---------------------------------------------------------------------------
@@ -93,7 +97,8 @@ TEST(RunLoop, ReadsAKeyAgainUntilItAnswersAndNamesOneThatNeverDoes) {
                  }));
   };
   EXPECT_THAT(run(seconds(12)).summary.vacuous, IsEmpty());
-  EXPECT_THAT(run(seconds(99)).summary.vacuous, ElementsAre(HasSubstr(R"(no final read of "r1" succeeded)")));
+  EXPECT_THAT(run(seconds(99)).summary.vacuous,
+              ElementsAre(FieldsAre("keys-unread", HasSubstr(R"(no final read of "r1" succeeded)"))));
 }
 
 TEST(RunLoop, AsksForWritesAfterTheLastFaultUntilTheyHaveHadTheirTime) {
@@ -182,7 +187,9 @@ TEST(RunLoop, ANodeThatSomebodyElseKilledMakesTheRunVacuous) {
   Script script;
   script.at_ms[2000] = {NodeDeath{NodeId(3), "signal 9 (SIGKILL)", "", true}};
   const Ran ran = drive(short_plan(), 1, script);
-  EXPECT_THAT(ran.summary.vacuous, ElementsAre("n3 was killed from outside with signal 9 (SIGKILL)"));
+  EXPECT_THAT(
+      ran.summary.vacuous,
+      ElementsAre(FieldsAre("killed-from-outside", "n3 was killed from outside with signal 9 (SIGKILL)")));
   EXPECT_EQ(ran.recovery.verdict, Verdict::kValid);
 }
 
@@ -199,7 +206,8 @@ TEST(RunLoop, AFullDiskIsTheReasonAndNotWhatCameOfIt) {
   script.full_from = milliseconds(400);
   const Ran ran = drive(short_plan(), 1, script);
   ASSERT_THAT(ran.summary.vacuous, ::testing::Not(IsEmpty()));
-  EXPECT_THAT(ran.summary.vacuous.front(), HasSubstr("because their disk is full"));
+  EXPECT_THAT(ran.summary.vacuous.front().text, HasSubstr("because their disk is full"));
+  EXPECT_EQ(ran.summary.vacuous.front().code, "disk-full");
   EXPECT_EQ(ran.recovery.verdict, Verdict::kValid);
 }
 
@@ -217,7 +225,7 @@ TEST(RunLoop, WithoutALeaderItGivesUp) {
   script.has_leader = false;
   const Ran ran = drive(short_plan(), 1, script);
   EXPECT_THAT(ran.history, IsEmpty());
-  EXPECT_THAT(ran.summary.vacuous, ElementsAre("no leader within 30.000s"));
+  EXPECT_THAT(ran.summary.vacuous, ElementsAre(FieldsAre("not-ready", "no leader within 30.000s")));
   EXPECT_LE(ran.took, seconds(31));
 }
 
@@ -225,7 +233,7 @@ TEST(RunLoop, WithALeaderThatAnswersNobodyItGivesUp) {
   Script script;
   script.silent_from = Duration();
   const Ran ran = drive(short_plan(), 1, script);
-  EXPECT_THAT(ran.summary.vacuous,
+  EXPECT_THAT(texts_of(ran.summary.vacuous),
               ElementsAre(HasSubstr("no operation was answered within 30.000s, although n1 is the leader")));
 }
 

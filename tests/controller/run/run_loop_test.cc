@@ -16,6 +16,7 @@ namespace {
 
 using ::testing::Contains;
 using ::testing::ElementsAre;
+using ::testing::FieldsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
@@ -144,7 +145,8 @@ TEST(RunLoop, ASilentClusterGivesInfoForWritesAndFailForReads) {
   expect_well_formed(ran.history);
   EXPECT_EQ(count(ran.history, "read", OpType::kInfo), 0U);
   EXPECT_GT(count(ran.history, "write", OpType::kInfo), 5U);
-  EXPECT_THAT(ran.summary.vacuous, ::testing::Contains(HasSubstr("no final read was answered")));
+  EXPECT_THAT(ran.summary.vacuous, ::testing::Contains(FieldsAre("final-reads-unanswered",
+                                                                 HasSubstr("no final read was answered"))));
   EXPECT_LE(ran.open_calls_max, 11U);
 }
 
@@ -155,7 +157,7 @@ TEST(RunLoop, RefusalsDoNotSpin) {
   script.refuse_of_1000 = 1000;
   script.at_ms[100] = {};
   const Ran none = drive(plan, 1, script);
-  EXPECT_THAT(none.summary.vacuous, ElementsAre(HasSubstr("no operation was answered within")));
+  EXPECT_THAT(texts_of(none.summary.vacuous), ElementsAre(HasSubstr("no operation was answered within")));
   script.refuse_of_1000 = 900;
   const Ran ran = drive(plan, 1, script);
   expect_well_formed(ran.history);
@@ -265,7 +267,7 @@ TEST(RunLoop, AFaultThatIsNotVerifiedIsTakenAwayAndNotCounted) {
   EXPECT_EQ(ran.summary.progress.faults_asked, 1U);
   EXPECT_EQ(ran.summary.progress.faults_verified, 0U);
   EXPECT_EQ(ran.summary.progress.faults_healed, 0U);
-  EXPECT_THAT(ran.summary.vacuous,
+  EXPECT_THAT(texts_of(ran.summary.vacuous),
               ElementsAre("only 0 of 1 faults took effect, but the plan expects at least 1",
                           HasSubstr("the script says no")));
 }
@@ -288,7 +290,7 @@ TEST(RunLoop, AFaultThatTheClusterDeclinesIsTakenAwayAndHeldAgainstNobody) {
   EXPECT_EQ(ran.summary.progress.faults_verified, 1U);
   EXPECT_THAT(ran.summary.vacuous, IsEmpty());
   plan.expect_faults = 2;
-  EXPECT_THAT(drive(plan, 1, script).summary.vacuous,
+  EXPECT_THAT(texts_of(drive(plan, 1, script).summary.vacuous),
               ElementsAre("only 1 of 2 faults took effect, but the plan expects at least 2",
                           HasSubstr("a fault in the plan did not occur: transfer to ")));
 }
@@ -355,7 +357,9 @@ TEST(RunLoop, AHealThatIsNeverVerifiedMakesTheRunVacuous) {
   const Ran ran = drive(short_plan(), 1, script);
   EXPECT_FALSE(ran.summary.healed);
   EXPECT_EQ(count(ran.history, "heal", OpType::kInvoke), 4U);
-  EXPECT_THAT(ran.summary.vacuous, ElementsAre("the final heal was not verified: the script says no"));
+  EXPECT_THAT(
+      ran.summary.vacuous,
+      ElementsAre(FieldsAre("final-heal-unverified", "the final heal was not verified: the script says no")));
 }
 
 TEST(RunLoop, AnEnvironmentThatNeverAnswersDoesNotHangTheRun) {
@@ -453,7 +457,8 @@ TEST(RunLoop, AnInterruptHealsReadsAndFinishes) {
   EXPECT_TRUE(ran.summary.healed);
   EXPECT_GE(ran.summary.progress.faults_verified, 1U);
   EXPECT_EQ(ran.summary.progress.faults_healed, ran.summary.progress.faults_verified);
-  EXPECT_THAT(ran.summary.vacuous, ::testing::Contains("interrupted in phase load"));
+  EXPECT_THAT(ran.summary.vacuous,
+              ::testing::Contains(FieldsAre("interrupted", "interrupted in phase load")));
   EXPECT_EQ(ran.history.back().f, "read");
 }
 
@@ -462,7 +467,7 @@ TEST(RunLoop, AnInterruptBeforeTheLoadEndsTheRun) {
   script.at_ms[50] = {Interrupt{}};
   const Ran ran = drive(short_plan(), 1, script);
   EXPECT_THAT(ran.history, IsEmpty());
-  EXPECT_THAT(ran.summary.vacuous, ElementsAre("interrupted in phase starting"));
+  EXPECT_THAT(texts_of(ran.summary.vacuous), ElementsAre("interrupted in phase starting"));
 }
 
 TEST(RunLoop, ASecondInterruptLeavesTheReadsOut) {
@@ -472,7 +477,7 @@ TEST(RunLoop, ASecondInterruptLeavesTheReadsOut) {
   const Ran ran = drive(short_plan(), 1, script);
   expect_well_formed(ran.history);
   EXPECT_TRUE(ran.summary.healed) << "but never the heal";
-  EXPECT_THAT(ran.summary.vacuous, ::testing::Contains(HasSubstr("no final read")));
+  EXPECT_THAT(texts_of(ran.summary.vacuous), ::testing::Contains(HasSubstr("no final read")));
 }
 
 TEST(RunLoop, ALostAgentMakesTheRunVacuousButDoesNotEndIt) {
@@ -480,7 +485,8 @@ TEST(RunLoop, ALostAgentMakesTheRunVacuousButDoesNotEndIt) {
   script.at_ms[2000] = {Trouble{NodeId(4), "its agent was lost: connection refused"}};
   const Ran ran = drive(short_plan(), 1, script);
   EXPECT_EQ(ran.summary.progress.elapsed, seconds(5));
-  EXPECT_THAT(ran.summary.vacuous, ElementsAre("n4: its agent was lost: connection refused"));
+  EXPECT_THAT(ran.summary.vacuous,
+              ElementsAre(FieldsAre("environment-failed", "n4: its agent was lost: connection refused")));
 }
 
 TEST(RunLoop, StrayInputsAreIgnored) {

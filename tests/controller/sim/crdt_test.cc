@@ -126,6 +126,7 @@ TEST(CrdtReport, ShowsEachHealAndTwoReplicasFromOppositeSides) {
 TEST(CrdtReport, ShowsReplicasThatStayedApartAndEscapesTheirKeys) {
   SimResult result = from_outside(shipped("plants/C10"));
   EXPECT_THAT(finding_of(result, "replicas").why, HasSubstr("their final states differ"));
+  EXPECT_EQ(finding_of(result, "replicas").anomaly, "diverged");
   for (Op& op : result.history) {
     if (const std::string* key = op.key.as_string()) op.key = "<i>" + *key;
   }

@@ -98,6 +98,16 @@ TEST(Locks, NaiveTokensGoBack) {
   EXPECT_THAT(result.why, HasSubstr("exceeds the system's guarantees: naive tokens"));
 }
 
+TEST(Locks, TheHeadlineAndTheFigureDoNotDependOnTheCheckersWords) {
+  report::ReportInput input = report_of(shipped("locks/pause"));
+  for (Finding& finding : input.findings) {
+    finding.why = "in other words (fencing)";
+    for (Witness& witness : finding.witnesses) witness.why = finding.why;
+  }
+  EXPECT_EQ(report::make_verdict(input).headline.kind, "lost update");
+  EXPECT_THAT(report::render_report(input).value(), HasSubstr("this update is lost"));
+}
+
 TEST(Locks, RegisterAndLeaseAreValidInASwarm) {
   for (const SwarmOptions& options : {SwarmOptions{"redlock", {}, seconds(20), "register"},
                                       SwarmOptions{"multipaxos", {}, seconds(20), "lock"}}) {
@@ -171,7 +181,7 @@ TEST(ClientFaults, OneThatCatchesNobodyMakesTheRunVacuous) {
   Plan plan = shipped("locks/pause");
   plan.fault_events.push_back({Duration(), plan.time_limit, {"partition", "isolate-one", "clients"}});
   plan.expect_faults = 2;
-  EXPECT_THAT(simulate(plan, 1, {})->summary.vacuous,
+  EXPECT_THAT(texts_of(simulate(plan, 1, {})->summary.vacuous),
               ::testing::Contains(HasSubstr("no client reached the targeted lock state")));
 }
 

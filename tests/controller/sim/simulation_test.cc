@@ -168,7 +168,7 @@ TEST(Simulation, DoesNotCountWhatTheClusterDeclines) {
   const SimResult result = run(plan, 1);
   EXPECT_FALSE(result.bad()) << result.why;
   EXPECT_EQ(result.summary.progress.faults_verified, 2U);
-  EXPECT_THAT(result.summary.vacuous, ::testing::Contains(HasSubstr("faults")));
+  EXPECT_THAT(texts_of(result.summary.vacuous), ::testing::Contains(HasSubstr("faults")));
 }
 
 TEST(Simulation, TakesATransferToWhoLeadsForDone) {

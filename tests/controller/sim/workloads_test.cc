@@ -47,7 +47,7 @@ TEST_P(EachWorkload, IsValidOnRaftUnderTheUsualFaults) {
   plan.expect_faults = 2;
   const SimResult result = run_plan(plan, 1);
   EXPECT_EQ(result.outcome, Outcome::kGood) << result.why;
-  EXPECT_TRUE(result.summary.vacuous.empty()) << result.summary.vacuous.front();
+  EXPECT_TRUE(result.summary.vacuous.empty()) << result.summary.vacuous.front().text;
 }
 
 TEST_P(EachWorkload, IsValidInASwarm) {

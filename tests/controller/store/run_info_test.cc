@@ -20,18 +20,18 @@ Finding finding_of(Verdict verdict) {
 }
 
 TEST(Judge, AnyInvalidFindingDecides) {
-  EXPECT_EQ(judge({finding_of(Verdict::kUnknown), finding_of(Verdict::kInvalid)}, {"no load"}),
+  EXPECT_EQ(judge({finding_of(Verdict::kUnknown), finding_of(Verdict::kInvalid)}, {{"never-ok", "no load"}}),
             RunVerdict::kInvalid);
 }
 
 TEST(Judge, UnknownIsNeverValidNorHiddenByVacuity) {
   EXPECT_EQ(judge({finding_of(Verdict::kValid), finding_of(Verdict::kUnknown)}, {}), RunVerdict::kUnknown);
-  EXPECT_EQ(judge({finding_of(Verdict::kUnknown)}, {"no load"}), RunVerdict::kUnknown);
+  EXPECT_EQ(judge({finding_of(Verdict::kUnknown)}, {{"never-ok", "no load"}}), RunVerdict::kUnknown);
   EXPECT_EQ(judge({}, {}), RunVerdict::kUnknown);
 }
 
 TEST(Judge, AVacuousRunIsNotValid) {
-  EXPECT_EQ(judge({finding_of(Verdict::kValid)}, {"no load"}), RunVerdict::kVacuous);
+  EXPECT_EQ(judge({finding_of(Verdict::kValid)}, {{"never-ok", "no load"}}), RunVerdict::kVacuous);
   EXPECT_EQ(judge({finding_of(Verdict::kValid)}, {}), RunVerdict::kValid);
 }
 
@@ -75,7 +75,8 @@ TEST(RunJson, RunInfoGoesThereAndBack) {
 
 TEST(RunJson, VerdictGoesThereAndBack) {
   VerdictRecord record = make_verdict(make_sample({.violation = true}));
-  record.vacuous = {"a reason with \xff in it"};
+  record.vacuous = {{"unfinished", "a reason with \xff in it"}, {"never-ok", "another"}};
+  record.findings.at(0).witnesses.at(0).anomaly = "g-single";
   record.findings.at(0).witnesses.at(0).edges = {
       {.from = 3, .to = 7, .reason = OrderReason::kObserved, .key = "x", .observer = 9}};
   const VerdictRecord back = parse_verdict(print_verdict(record)).value();
@@ -88,7 +89,34 @@ TEST(RunJson, VerdictGoesThereAndBack) {
   ASSERT_EQ(back.findings[0].witnesses.size(), 1U);
   EXPECT_EQ(back.findings[0].witnesses[0].stuck[0].invoke, record.findings[0].witnesses[0].stuck[0].invoke);
   EXPECT_EQ(back.findings[0].witnesses[0].edges.at(0).observer, 9U);
+  EXPECT_EQ(back.findings[0].witnesses[0].anomaly, "g-single");
+  EXPECT_EQ(back.vacuous, record.vacuous);
   EXPECT_EQ(print_verdict(back), print_verdict(record));
+}
+
+TEST(RunJson, CodesStandBesideTheSentences) {
+  VerdictRecord record;
+  record.vacuous = {{"never-ok", "no load"}};
+  record.findings = {finding_of(Verdict::kInvalid), finding_of(Verdict::kUnknown)};
+  for (Finding& finding : record.findings) finding.anomaly = "diverged";
+  const std::string text = print_verdict(record);
+  EXPECT_THAT(text, HasSubstr(R"("vacuous": ["no load"])"));
+  EXPECT_THAT(text, HasSubstr(R"("vacuous_codes": ["never-ok"])"));
+  const VerdictRecord back = parse_verdict(text).value();
+  EXPECT_EQ(back.findings.at(0).anomaly, "diverged");
+  EXPECT_EQ(back.findings.at(1).anomaly, "") << "only an invalid finding has one";
+}
+
+TEST(RunJson, AVerdictWithoutCodesKeepsItsSentences) {
+  const VerdictRecord old = parse_verdict(R"json({"format": 1, "verdict": "invalid", "vacuous": ["no load"],
+      "headline": "Lost write: 7.", "violation": {"kind": "lost write"},
+      "findings": [{"verdict": "invalid", "witnesses": [{"why": "7 (lost)"}]}]})json")
+                                .value();
+  EXPECT_THAT(old.vacuous, ElementsAre(VacuousReason("unrecorded", "no load")));
+  EXPECT_EQ(old.headline.text, "Lost write: 7.");
+  EXPECT_EQ(old.headline.kind, "lost write");
+  EXPECT_EQ(old.findings.at(0).witnesses.at(0).why, "7 (lost)");
+  EXPECT_EQ(anomaly_of(old.findings.at(0)), "");
 }
 
 TEST(RunJson, RefusesOtherFormatsWithTheReason) {

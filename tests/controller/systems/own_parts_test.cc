@@ -131,6 +131,8 @@ TEST(ProgramChecker, ReadsTheHistoryAndNamesOperations) {
   ASSERT_EQ(finding.witnesses.size(), 1U);
   ASSERT_EQ(finding.witnesses[0].stuck.size(), 1U);
   EXPECT_EQ(finding.witnesses[0].stuck[0].invoke, 1U);
+  EXPECT_EQ(anomaly_of(finding), "system-invariant");
+  EXPECT_EQ(anomaly_of(read_checker_answer(R"({"verdict":"invalid"})", one_booking())), "system-invariant");
   EXPECT_EQ(finding_of_script(R"(echo '{"verdict":"valid"}')").verdict, Verdict::kValid);
 }
 
@@ -151,6 +153,7 @@ TEST(ProgramChecker, AProgramThatFailsAfterSayingValidIsUnknown) {
   const Finding failed = finding_of_script(valid + "echo oops >&2; exit 1");
   EXPECT_EQ(failed.verdict, Verdict::kUnknown);
   EXPECT_THAT(failed.why, testing::HasSubstr("oops"));
+  EXPECT_THAT(finding_of_script(valid + "exit 1").why, testing::HasSubstr("must exit with 0"));
   int asked = 0;
   Budget budget;
   budget.stop = [&asked] { return ++asked > 5; };

@@ -317,11 +317,56 @@ TEST(Headline, NamesWhoHeldALockTwice) {
             "Double lock of lock at 0.00 s: process 2 got the lock while process 1 held it.");
 }
 
+/// Each sentence is replaced by one that names other anomalies, in the forms that the checkers use.
+Finding reworded(Finding finding) {
+  const std::string other = "G0: in other words (resurrected)";
+  finding.why = finding.summary = other;
+  for (Witness& witness : finding.witnesses) {
+    witness.why = witness.summary = other;
+    for (WitnessStep& step : witness.stuck) step.text = other;
+  }
+  return finding;
+}
+
+TEST(Headline, KeepsItsKindWhenTheSentencesAreReworded) {
+  const auto expect = [](const Checker& checker, const HistoryBuilder& story, std::string_view code,
+                         std::string_view kind) {
+    const Finding finding = checker.check(story.history(), {});
+    EXPECT_EQ(anomaly_of(finding), code);
+    EXPECT_EQ(make_headline(story.history(), {finding}, {}, 0).kind, kind);
+    EXPECT_EQ(make_headline(story.history(), {reworded(finding)}, {}, 0).kind, kind);
+  };
+  HistoryBuilder queue("q");
+  queue.invoke(1, "dequeue");
+  queue.ok(1, 7);
+  expect(*make_total_queue_checker(), queue, "unexpected", "thin-air read");
+
+  HistoryBuilder set;
+  set.invoke(1, "add", 7);
+  set.ok(1);
+  set.read(2, Value::List{});
+  expect(*make_set_full_checker(StaleReads::kForbidden), set, "lost", "lost write");
+
+  HistoryBuilder made_up;
+  made_up.read(2, 1);
+  expect(*make_linearizable_register_checker(), made_up, "non-linearizable", "thin-air read");
+
+  HistoryBuilder aborted{Value()};
+  aborted.invoke(0, "txn", transaction({micro("w", "x", 1)}));
+  aborted.fail(0);
+  aborted.invoke(1, "txn", transaction({micro("r", "x", {})}));
+  aborted.ok(1, transaction({micro("r", "x", 1)}));
+  for (const char* level : {"read-committed", "causal", "strict-serializable"})
+    expect(*make_consistency_checker(level), aborted, "g1a", "dirty read");
+}
+
 Finding outage() {
   Finding finding;
   finding.checker = "availability";
   finding.verdict = Verdict::kInvalid;
   finding.why = "no request was served for 20s (recovery-too-long)";
+  finding.summary = "no request was served for 20s";
+  finding.anomaly = "recovery-too-long";
   return finding;
 }
 
