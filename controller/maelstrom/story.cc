@@ -388,8 +388,9 @@ Story tell_finding(const std::filesystem::path& run, const HistoryTable& history
   if (finding.checker.starts_with("kafka-") && witness.anomaly == "unseen")
     story.headline = headline_of("lost message", tell_unseen(history, operations.front(), plan));
   if (finding.checker.starts_with("maelstrom-read-")) {
-    // All of these are Adya's, whose names begin with a capital: G0, G1a.
-    story.headline = headline_of("anomaly G" + witness.anomaly.substr(1), own_words);
+    std::string name = witness.anomaly;
+    if (name == "g0" || name.starts_with("g1")) name[0] = 'G';  // As Adya and Maelstrom write it.
+    story.headline = headline_of("anomaly " + name, own_words);
   }
   if (finding.checker == "unique-ids" && operations.size() == 2) {
     story.headline =

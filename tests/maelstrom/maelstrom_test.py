@@ -119,7 +119,8 @@ class Workloads(Case):
         self.check("primary.py local", "-w txn-rw-register", 1, "strict-serializable: invalid")
         weak = "-w txn-rw-register --consistency-models read-uncommitted,read-committed"
         self.check("primary.py local", weak, 0, "This shows little")
-        self.check("plain", weak, 1, "read 12345 from key .*, which no transaction wrote")
+        self.check("plain", weak, 1, "read 12345 from key .*, which no transaction wrote",
+                   "Anomaly garbage-read: ")
 
     def test_kafka(self):
         self.check("primary.py", "-w kafka --concurrency 2n --rate 500", 0, "kafka-log-drained: valid")
