@@ -55,7 +55,8 @@ ReportInput judged(ReportInput input) {
 
 bool write(const std::filesystem::path& path, const ReportInput& input) {
   const auto html = ordeal::report::render_report(input);
-  const ordeal::Status status = html.ok() ? os::replace_file(path, *html) : ordeal::Status(html.error());
+  const ordeal::Status status =
+      html.ok() ? ordeal::os::replace_file(path, *html) : ordeal::Status(html.error());
   std::fprintf(stderr, "%s: %s\n", path.c_str(), status.ok() ? "written" : status.error().message.c_str());
   return status.ok();
 }
