@@ -44,7 +44,7 @@ TEST(Campaign, PausedLockHolderLosesAnUpdateUnlessItIsFenced) {
 
 TEST(Campaign, QuickPlanIsValidAndLeavesOnlyTheStore) {
   const TemporaryDirectory store;
-  const Machine before = look_at_machine();
+  const Leftovers leftovers;
   const Finished run =
       run_program({"ordeal", "run", "--plan", plan("quick.yaml"), "--store", store.path()}, seconds(180));
   EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
@@ -52,10 +52,7 @@ TEST(Campaign, QuickPlanIsValidAndLeavesOnlyTheStore) {
   EXPECT_THAT(run.out, HasSubstr("seed "));
   EXPECT_EQ(simulated("quick.yaml"), run.exit_code);
   EXPECT_THAT(processes_with(store.path()), IsEmpty());
-  const Machine after = look_at_machine();
-  EXPECT_EQ(before.mounts, after.mounts);
-  EXPECT_EQ(before.links, after.links);
-  EXPECT_EQ(before.network_namespaces, after.network_namespaces);
+  EXPECT_THAT(leftovers.list(), IsEmpty());
 
   const std::string latest = store.path() + "/latest";
   for (const char* file :

@@ -113,13 +113,10 @@ void expect_readable(const std::string& store) {
   EXPECT_THAT(check.out, HasSubstr("verdict: "));
 }
 
-void expect_nothing_left(const std::string& store, const Machine& before) {
+void expect_nothing_left(const std::string& store, const Leftovers& leftovers) {
   EXPECT_TRUE(eventually(15, [&] { return processes_with(store).empty(); }));
-  EXPECT_TRUE(
-      eventually(15, [&] { return look_at_machine().network_namespaces == before.network_namespaces; }));
-  const Machine after = look_at_machine();
-  EXPECT_EQ(before.mounts, after.mounts);
-  EXPECT_EQ(before.links, after.links);
+  EXPECT_TRUE(eventually(15, [&] { return leftovers.list().empty(); }))
+      << ::testing::PrintToString(leftovers.list());
 }
 
 class DeadMan : public ::testing::Test {
@@ -129,8 +126,26 @@ class DeadMan : public ::testing::Test {
   }
 };
 
+TEST_F(DeadMan, AnOrphanInANamespaceAMountAndAnInterfaceAreLeftovers) {
+  const Leftovers leftovers;
+  const TemporaryDirectory folder;
+  const auto shell = [&](const std::string& script) {
+    const Finished done = run_program({"/bin/sh", "-ec", script, folder.path()});
+    EXPECT_EQ(done.exit_code, 0) << done.err;
+  };
+  shell(R"(mkdir "$0/mounted" && mount -t tmpfs tmpfs "$0/mounted"
+           ip link add left0 type bridge
+           mkfifo "$0/pid"
+           unshare --net setsid sh -c 'echo $$ >"$0/pid"; exec sleep 60' "$0" >/dev/null 2>&1 &
+           cat "$0/pid" >"$0/orphan")");
+  EXPECT_THAT(leftovers.list(), ::testing::ElementsAre(HasSubstr("process "), "interface left0",
+                                                       HasSubstr(folder.path() + "/mounted")));
+  shell(R"sh(kill "$(cat "$0/orphan")"; ip link del left0; umount "$0/mounted")sh");
+  expect_nothing_left(folder.path(), leftovers);
+}
+
 TEST_F(DeadMan, ControllerKilled) {
-  const Machine before = look_at_machine();
+  const Leftovers leftovers;
   RunInPartition run("2m");
   ASSERT_TRUE(run.partitioned());
   std::vector<HeldNamespace> held;
@@ -140,12 +155,12 @@ TEST_F(DeadMan, ControllerKilled) {
   run.run().wait(seconds(15));
   EXPECT_TRUE(eventually(15, [&] { return processes_with(run.store()).empty(); }));
   held.clear();
-  expect_nothing_left(run.store(), before);
+  expect_nothing_left(run.store(), leftovers);
   expect_readable(run.store());
 }
 
 TEST_F(DeadMan, OneAgentKilled) {
-  const Machine before = look_at_machine();
+  const Leftovers leftovers;
   RunInPartition run("25s");
   ASSERT_TRUE(run.partitioned());
   pid_t victim = 0;
@@ -161,12 +176,12 @@ TEST_F(DeadMan, OneAgentKilled) {
   const Finished finished = run.run().wait(seconds(180));
   EXPECT_EQ(finished.exit_code, 2) << finished.out << finished.err;
   EXPECT_THAT(finished.out, HasSubstr("agent"));
-  expect_nothing_left(run.store(), before);
+  expect_nothing_left(run.store(), leftovers);
   expect_readable(run.store());
 }
 
 TEST_F(DeadMan, AllAgentsKilled) {
-  const Machine before = look_at_machine();
+  const Leftovers leftovers;
   RunInPartition run("25s");
   ASSERT_TRUE(run.partitioned());
   std::vector<HeldNamespace> held;
@@ -179,7 +194,7 @@ TEST_F(DeadMan, AllAgentsKilled) {
   held.clear();
   const Finished finished = run.run().wait(seconds(180));
   EXPECT_EQ(finished.exit_code, 2) << finished.out << finished.err;
-  expect_nothing_left(run.store(), before);
+  expect_nothing_left(run.store(), leftovers);
   expect_readable(run.store());
 }
 

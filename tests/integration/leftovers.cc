@@ -1,5 +1,10 @@
 #include "tests/integration/leftovers.h"
 
+#include <net/if.h>
+#include <sched.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -27,33 +32,64 @@ std::string read_text(const std::string& path) {
   return text.str();
 }
 
-/// Whether a controller that lives is the process or one of its ancestors.
-bool is_of_a_run_that_goes_on(pid_t process) {
-  for (; process > 1; process = parent_of(process)) {
-    if (read_text("/proc/" + std::to_string(process) + "/comm") == "ordeal\n") return true;
+bool is_descendant(pid_t process) {
+  do {
+    process = parent_of(process);
+  } while (process > 1 && process != getpid());
+  return process == getpid();
+}
+
+/// Empty for a process that has ended, also before it is reaped.
+std::string namespaces_of(pid_t process) {
+  std::string names;
+  for (const char* kind : {"net", "mnt", "pid"}) {
+    std::error_code gone;
+    names += fs::read_symlink("/proc/" + std::to_string(process) + "/ns/" + kind, gone).string() + ' ';
+    if (gone) return "";
   }
-  return false;
+  return names;
+}
+
+bool enter_own_namespaces() {
+  if (unshare(CLONE_NEWNS | CLONE_NEWNET) != 0) return false;
+  // First cut off from the machine's mounts. Then shared again, as systemd has them, so that a mount shows
+  // here if a descendant forgets to make its own private. A chroot's root need not be a mount.
+  if (mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0)
+    mount("none", "/", nullptr, MS_REC | MS_SHARED, nullptr);
+  return true;
+}
+
+std::set<std::string> mounts_and_interfaces() {
+  std::set<std::string> all;
+  std::istringstream mounts(read_text("/proc/self/mounts"));
+  for (std::string line; std::getline(mounts, line);) all.insert("mount " + line);
+  struct if_nameindex* const interfaces = if_nameindex();
+  for (const auto* one = interfaces; one != nullptr && one->if_name != nullptr; ++one)
+    all.insert(std::string("interface ") + one->if_name);
+  if (interfaces != nullptr) if_freenameindex(interfaces);
+  return all;
 }
 
 }  // namespace
 
-Machine look_at_machine() {
-  Machine machine;
+Leftovers::Leftovers() : is_private_(enter_own_namespaces()), before_(mounts_and_interfaces()) {
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+}
+
+std::vector<std::string> Leftovers::list() const {
+  std::vector<std::string> left;
+  const std::string own = namespaces_of(getpid());
   for (const pid_t process : all_processes()) {
-    if (is_of_a_run_that_goes_on(process)) continue;
-    std::error_code gone;  // Ignored: the process has ended meanwhile.
-    const fs::path name = fs::read_symlink("/proc/" + std::to_string(process) + "/ns/net", gone);
-    if (!gone) machine.network_namespaces.insert(name);
+    if (!is_descendant(process)) continue;
+    const std::string names = namespaces_of(process);
+    if (!names.empty() && names != own) left.push_back("process " + std::to_string(process) + " in " + names);
   }
-  if (std::error_code none; fs::is_directory("/run/netns", none)) {
-    for (const auto& entry : fs::directory_iterator("/run/netns"))
-      machine.network_namespaces.insert(entry.path());
+  if (!is_private_) return left;
+  // Only what is new. The copy of a mount disappears when somebody else removes its folder.
+  for (const std::string& thing : mounts_and_interfaces()) {
+    if (!before_.contains(thing)) left.push_back(thing);
   }
-  std::istringstream mounts(read_text("/proc/self/mounts"));
-  for (std::string line; std::getline(mounts, line);) machine.mounts.insert(line);
-  for (const auto& entry : fs::directory_iterator("/sys/class/net"))
-    machine.links.insert(entry.path().filename());
-  return machine;
+  return left;
 }
 
 std::vector<pid_t> processes_with(const std::string& text) {

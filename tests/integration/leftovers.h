@@ -9,14 +9,23 @@
 
 namespace ordeal::test {
 
-/// A picture of the machine; two are equal when nothing came or went. Runs that go on are left out: others
-/// may be at work here too.
-struct Machine {
-  std::set<std::string> network_namespaces;  ///< of all processes, and those with a name
-  std::set<std::string> mounts;              ///< of this process's mount namespace
-  std::set<std::string> links;               ///< network interfaces of this process's network namespace
+/// Watches what this process and its descendants leave behind. Other work on the machine does not show.
+///
+/// From its construction until it ends, the process adopts the orphans among its descendants. If it may, it
+/// also moves into mount and network namespaces of its own, which nobody else changes. If it may not, its
+/// descendants cannot mount anything or make an interface in its namespaces either.
+class Leftovers {
+ public:
+  Leftovers();
+
+  /// One line for each descendant in another network, mount or process namespace, and for each mount and
+  /// network interface that is new since the construction. A namespace with a name is a mount.
+  [[nodiscard]] std::vector<std::string> list() const;
+
+ private:
+  bool is_private_;
+  std::set<std::string> before_;
 };
-[[nodiscard]] Machine look_at_machine();
 
 /// Processes whose command line holds the text, this process and its ancestors left out.
 [[nodiscard]] std::vector<pid_t> processes_with(const std::string& text);

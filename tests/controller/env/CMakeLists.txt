@@ -5,7 +5,7 @@ ordeal_test(env_docker_test SOURCES container/archive_test.cc docker/context_tes
             DEPS ordeal::env ordeal::test_support)
 ordeal_test(env_agents_test SOURCES faults/agents_test.cc faults/agents_return_test.cc DEPS ordeal::env LABEL integration)
 ordeal_test(env_transport_test SOURCES wire/transport_test.cc DEPS ordeal::env LABEL integration)
-ordeal_test(env_namespaces_test SOURCES namespaces_test.cc DEPS ordeal::env LABEL integration)
+ordeal_test(env_namespaces_test SOURCES namespaces_test.cc DEPS ordeal::env ordeal::integration_support LABEL integration)
 ordeal_test(env_doctor_test SOURCES doctor_test.cc DEPS ordeal::env ordeal::test_support LABEL integration)
 if(TARGET ordeal-node AND TARGET ordeal-agent)
   ordeal_test(env_cluster_test SOURCES local/cluster_test.cc DEPS ordeal::systems ordeal::test_support LABEL integration TIMEOUT 300

@@ -1,11 +1,11 @@
-// Private namespaces come, and go without a trace, however the run ends. Processes are told by the namespaces
-// that they are in, so that other work on the machine does not disturb.
+// Private namespaces come, and go without a trace, however the run ends.
 
 #include "controller/env/namespaces.h"
 
 #include "os/clocks.h"
 #include "os/fd.h"
 #include "os/process.h"
+#include "tests/integration/leftovers.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -18,7 +18,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <fstream>
@@ -39,25 +38,6 @@ constexpr const char* kKinds[] = {"net", "pid", "mnt"};
 std::string namespace_of(const std::string& pid, const std::string& kind) {
   std::error_code error;
   return fs::read_symlink("/proc/" + pid + "/ns/" + kind, error).string();
-}
-
-std::set<std::string> namespaces_in_use() {
-  std::set<std::string> all;
-  std::error_code error;
-  for (const auto& entry : fs::directory_iterator("/proc", error)) {
-    const std::string name = entry.path().filename();
-    if (name.find_first_not_of("0123456789") != std::string::npos) continue;
-    for (const char* kind : kKinds) all.insert(namespace_of(name, kind));
-  }
-  all.erase("");
-  return all;
-}
-
-std::string mounts() {
-  std::ifstream file("/proc/self/mountinfo");
-  std::stringstream text;
-  text << file.rdbuf();
-  return text.str();
 }
 
 struct Pipe {
@@ -138,21 +118,6 @@ std::set<std::string> words(const std::string& line) {
   return result;
 }
 
-bool any_in_use(const std::set<std::string>& names) {
-  const auto all = namespaces_in_use();
-  return std::any_of(names.begin(), names.end(), [&](const std::string& name) { return all.contains(name); });
-}
-
-/// The kernel takes a moment to tear a namespace down; what is left for good is left after ten seconds too.
-bool gone(const std::set<std::string>& names) {
-  const MonotonicTime limit = os::monotonic_now() + seconds(10);
-  while (any_in_use(names)) {
-    if (os::monotonic_now() > limit) return false;
-    ::poll(nullptr, 0, 10);
-  }
-  return true;
-}
-
 /// A descendant of `pid` as seen from here: init is outer's child, inside is init's.
 pid_t first_child(pid_t pid) {
   std::ifstream file("/proc/" + std::to_string(pid) + "/task/" + std::to_string(pid) + "/children");
@@ -168,19 +133,22 @@ class Namespaces : public testing::Test {
     if (!status.ok()) GTEST_SKIP() << "NOT TESTED, namespaces are forbidden here: " << status.error().message;
   }
 
-  /// Starts a run that stays, and gives the namespaces it is in.
-  std::set<std::string> where(const ChildRun& run) {
+  /// For a run that stays.
+  void expect_in_own_namespaces(const ChildRun& run) const {
     const std::set<std::string> names = words(run.line());
-    EXPECT_EQ(names.size(), 3u);
-    EXPECT_TRUE(any_in_use(names));
+    ASSERT_EQ(names.size(), 3u);
     for (const char* kind : kKinds) EXPECT_FALSE(names.contains(namespace_of("self", kind))) << kind;
-    return names;
+    EXPECT_THAT(leftovers_.list(), testing::Contains(HasSubstr(*names.begin())));
   }
-  void expect_no_trace(const std::set<std::string>& names) {
-    EXPECT_TRUE(gone(names)) << "a process is left in one of them";
-    for (const std::string& name : names)
-      EXPECT_EQ(mounts().find(name), std::string::npos) << "mounted: " << name;
+  /// Not by the namespaces' names, which the kernel gives to the next ones that anybody makes. It takes a
+  /// moment to tear a namespace down; what is left for good is left after ten seconds too.
+  void expect_no_trace() const {
+    EXPECT_TRUE(test::eventually(10, [&] { return leftovers_.list().empty(); }))
+        << testing::PrintToString(leftovers_.list());
   }
+
+ private:
+  test::Leftovers leftovers_;
 };
 
 TEST_F(Namespaces, GiveTheExitCodeOfTheInside) {
@@ -215,32 +183,32 @@ TEST_F(Namespaces, AreGoneWhenTheInsideReturns) {
   const auto names = words(run.line());
   run.wait();
   EXPECT_EQ(names.size(), 3u);
-  expect_no_trace(names);
+  expect_no_trace();
 }
 
 TEST_F(Namespaces, AreGoneWhenTheOuterProcessIsKilled) {
   ChildRun run(settle);
-  const auto names = where(run);
+  expect_in_own_namespaces(run);
   ::kill(run.pid(), SIGKILL);
   run.wait();
-  expect_no_trace(names);
+  expect_no_trace();
 }
 
 TEST_F(Namespaces, AreGoneWhenTheFirstProcessInThemIsKilled) {
   ChildRun run(settle);
-  const auto names = where(run);
+  expect_in_own_namespaces(run);
   ::kill(first_child(run.pid()), SIGKILL);
   EXPECT_THAT(run.line(), HasSubstr("killed by signal 9"));
   EXPECT_EQ(WEXITSTATUS(run.wait()), 99);
-  expect_no_trace(names);
+  expect_no_trace();
 }
 
 TEST_F(Namespaces, AreGoneWhenTheInsideIsKilled) {
   ChildRun run(settle);
-  const auto names = where(run);
+  expect_in_own_namespaces(run);
   ::kill(first_child(first_child(run.pid())), SIGKILL);
   EXPECT_EQ(WEXITSTATUS(run.wait()), 128 + SIGKILL);
-  expect_no_trace(names);
+  expect_no_trace();
 }
 
 TEST_F(Namespaces, HandTwoInterruptsOnAndKillAtTheThird) {
