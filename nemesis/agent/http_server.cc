@@ -13,6 +13,7 @@
 #include <boost/beast/http.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <charconv>
 #include <chrono>
 #include <optional>
@@ -36,7 +37,7 @@ struct Shared {
   std::optional<std::string> open_target;
   HttpServer::Handler handler;
   HttpLimits limits;
-  std::size_t connections = 0;  // of the I/O thread
+  std::atomic<std::size_t> connections = 0;  // A reply on the worker thread may be the last to hold one.
 };
 
 std::string_view to_std(beast::string_view text) {
