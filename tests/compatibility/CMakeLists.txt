@@ -4,7 +4,7 @@ if(ORDEAL_ROCKSDB)
   ordeal_test(compatibility_test
     SOURCES commands_test.cc stored_test.cc
     DEPS ordeal::host_cluster
-    LABEL integration TIMEOUT 300 RUN_SERIAL)
+    LABEL integration TIMEOUT 300)
   add_dependencies(compatibility_test ordeal ordeal-node ordeal-agent ordeal-supervisor ordeal-verify)
   if(TARGET ordeal-shim)
     add_dependencies(compatibility_test ordeal-shim)
@@ -12,9 +12,10 @@ if(ORDEAL_ROCKSDB)
 
   # These need the programs that compatibility_test depends on. Exit code 77: kubectl is not installed.
   foreach(name system k8s_controller k8s_overlays)
+    string(COMPARE EQUAL ${name} system alone) # it starts five clusters at a time
     add_test(NAME compatibility_${name}_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
     set_tests_properties(compatibility_${name}_test PROPERTIES
-      ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
+      ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300 RUN_SERIAL ${alone} SKIP_RETURN_CODE 77)
   endforeach()
   foreach(name results metrics)
     add_test(NAME compatibility_${name}_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
