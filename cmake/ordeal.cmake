@@ -45,9 +45,57 @@ endfunction()
 # A failure or a sanitizer's report would follow these lines, so it never matches.
 set(ORDEAL_ALL_SKIPPED "  PASSED  . 0 tests.\n(.  SKIPPED [^\n]*\n)+$")
 
+# ordeal_share_program(raft_tests raft_test raft_trace_test): in a quick build, these tests are compiled as one program. Each
+# keeps its target, its ctest entry and its path, where a script runs the cases that its own sources define. Requires: it is
+# called before ordeal_test, and none of the tests is PLAIN or has a main function.
+function(ordeal_share_program program)
+  if(ORDEAL_QUICK_BUILD)
+    foreach(name ${ARGN})
+      set_property(GLOBAL PROPERTY ORDEAL_PROGRAM_OF_${name} ${program})
+    endforeach()
+  endif()
+endfunction()
+
+# ordeal_test_program(program PLAIN MAIN): a GoogleTest program, still without sources. MAIN is the library with its main function.
+function(ordeal_test_program program plain main)
+  add_executable(${program})
+  target_link_libraries(${program} PRIVATE ${main} GTest::gmock GTest::gtest)
+  target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_BINARY_DIR}/generated)
+  ordeal_compile_options(${program})
+  if(NOT plain)
+    # Optimising a test's assertions takes longer than running them. The libraries under test stay optimised.
+    target_compile_options(${program} PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
+    if(ORDEAL_QUICK_BUILD)
+      target_link_libraries(${program} PRIVATE fmt::fmt)
+      target_precompile_headers(${program} REUSE_FROM ordeal_test_headers)
+    endif()
+  endif()
+endfunction()
+
+# ordeal_join_program(program name SOURCE...): makes the test `name` a part of a shared program. See tests/support/shared_main.cc.
+function(ordeal_join_program program name)
+  set(path ${CMAKE_BINARY_DIR}/tests/shared/${program})
+  if(NOT TARGET ${program})
+    ordeal_test_program(${program} OFF ordeal::shared_main)
+    set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/shared)
+    file(GENERATE OUTPUT ${path}.sources CONTENT "$<TARGET_PROPERTY:${program},ORDEAL_OWNERS>")
+  endif()
+  foreach(source ${ARGN})
+    cmake_path(ABSOLUTE_PATH source NORMALIZE)
+    cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
+    set_property(TARGET ${program} APPEND_STRING PROPERTY ORDEAL_OWNERS "${name} ${source}\n")
+  endforeach()
+  file(CONFIGURE OUTPUT ${name} @ONLY CONTENT "#!/bin/sh\nexec '${path}' '${path}.sources' ${name} \"$@\"\n")
+  file(CHMOD ${CMAKE_CURRENT_BINARY_DIR}/${name} PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE
+                                                             WORLD_READ WORLD_EXECUTE)
+  add_custom_target(${name})
+  add_dependencies(${name} ${program})
+endfunction()
+
 # ordeal_test(raft_test SOURCES log_test.cc DEPS ordeal::raft [LABEL integration] [TIMEOUT 60] [RUN_SERIAL] [THREADS] [PLAIN]):
 # one GoogleTest program, one ctest entry. The default label is unit. THREADS: what it tests has threads, so ThreadSanitizer runs
 # it; the pure folders have none. PLAIN: also worth running without sanitizers, which leave it out or look at a tenth.
+# RUN_SERIAL is for a test that measures a fault's strength or depends on punctual processes; no other test runs beside it.
 # LABEL long is for tests that only `./test --long` runs. Unit tests of the folders below the controller also get the label
 # `core`, which CI runs under AddressSanitizer. PLAIN tests run too long for that, and the agent and the host compile too long.
 function(ordeal_test name)
@@ -58,14 +106,23 @@ function(ordeal_test name)
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 120)
   endif()
+  set(is_long OFF)
+  if(ARG_TIMEOUT GREATER_EQUAL 600)
+    set(is_long ON)
+  endif()
   math(EXPR ARG_TIMEOUT "2 * ${ARG_TIMEOUT}") # it only ends a test that hangs, and must spare one on a slow machine
   if(ORDEAL_SANITIZE)
     math(EXPR ARG_TIMEOUT "5 * ${ARG_TIMEOUT}") # instrumented code is several times slower
   endif()
-  add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE ${ARG_DEPS} GTest::gmock GTest::gtest GTest::gtest_main)
-  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_BINARY_DIR}/generated)
-  ordeal_compile_options(${name})
+  get_property(program GLOBAL PROPERTY ORDEAL_PROGRAM_OF_${name})
+  if(program)
+    ordeal_join_program(${program} ${name} ${ARG_SOURCES})
+  else()
+    set(program ${name})
+    ordeal_test_program(${name} ${ARG_PLAIN} GTest::gtest_main)
+  endif()
+  target_sources(${program} PRIVATE ${ARG_SOURCES})
+  target_link_libraries(${program} PRIVATE ${ARG_DEPS})
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR}/tests ${CMAKE_CURRENT_SOURCE_DIR})
   if(ARG_LABEL STREQUAL "unit" AND NOT ARG_PLAIN AND NOT folder STREQUAL "node/host"
      AND folder MATCHES "^(common|os|checkers|workloads|controller/clients|nemesis/faults|node)(/|$)")
@@ -76,13 +133,6 @@ function(ordeal_test name)
   endif()
   if(ARG_PLAIN)
     list(APPEND ARG_LABEL plain)
-  else()
-    # Optimising a test's assertions takes longer than running them. The libraries under test stay optimised.
-    target_compile_options(${name} PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
-    if(ORDEAL_QUICK_BUILD)
-      target_link_libraries(${name} PRIVATE fmt::fmt)
-      target_precompile_headers(${name} REUSE_FROM ordeal_test_headers)
-    endif()
   endif()
   foreach(label ${ARG_LABEL})
     if(NOT TARGET tests_${label})
@@ -90,9 +140,16 @@ function(ordeal_test name)
     endif()
     add_dependencies(tests_${label} ${name})
   endforeach()
-  add_test(NAME ${name} COMMAND ${name})
+  set(command ${CMAKE_CURRENT_BINARY_DIR}/${name})
+  if(ORDEAL_SANITIZE STREQUAL "thread")
+    list(PREPEND command ${PROJECT_SOURCE_DIR}/tests/support/without_races)
+  endif()
+  add_test(NAME ${name} COMMAND ${command})
   set_tests_properties(${name} PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT} RUN_SERIAL ${ARG_RUN_SERIAL}
                                           SKIP_REGULAR_EXPRESSION "${ORDEAL_ALL_SKIPPED}")
+  if(is_long)
+    set_tests_properties(${name} PROPERTIES COST 1000) # ctest starts it early, also in a new build where it knows no times
+  endif()
 endfunction()
 
 # Warnings, sanitizers and the floating point rule of docs/ARCHITECTURE.md, section 4, for one target.

@@ -1,3 +1,6 @@
+ordeal_library(shared_main SOURCES shared_main.cc DEPS GTest::gtest)
+target_compile_options(ordeal_shared_main PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
+
 # What tests of whole programs share.
 ordeal_library(test_support
   HEADERS program.h

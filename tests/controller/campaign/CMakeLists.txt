@@ -1,10 +1,11 @@
 ordeal_test(campaign_parts_test
   SOURCES child_channel_test.cc live_finding_test.cc recorder_test.cc sim_run_test.cc
   DEPS ordeal::campaign ordeal::test_support)
+ordeal_test(sim_hunt_test SOURCES sim_hunt_test.cc DEPS ordeal::campaign THREADS)
 ordeal_test(campaign_policies_test SOURCES policies_test.cc DEPS ordeal::campaign fmt::fmt LABEL sim TIMEOUT 300)
 
 if(TARGET ordeal-node AND TARGET ordeal-agent)
   ordeal_test(campaign_library_test SOURCES campaign_test.cc DEPS ordeal::campaign ordeal::test_support
-              LABEL integration TIMEOUT 300 RUN_SERIAL)
+              LABEL integration TIMEOUT 300)
   add_dependencies(campaign_library_test ordeal-node ordeal-agent)
 endif()

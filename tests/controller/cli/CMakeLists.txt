@@ -18,10 +18,11 @@ endif()
 
 set(shards_test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shards_test.py)
 add_test(NAME shards_test COMMAND ${shards_test} Sim Experiments)
-set_tests_properties(shards_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 600)
+set_tests_properties(shards_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 600 COST 1000)
 if(ORDEAL_ROCKSDB)
   add_test(NAME shards_run_test COMMAND ${shards_test} Real)
-  set_tests_properties(shards_run_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 400)
+  set_tests_properties(shards_run_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 400
+                       PROCESSORS 2)
 endif()
 
 # The program against a mock API server and a mock Docker engine.

@@ -1,9 +1,10 @@
 ordeal_test(experiments_test
   SOURCES decision_test.cc experiment_file_test.cc measure_test.cc
   DEPS ordeal::experiment_pages ordeal::experiments)
+ordeal_test(experiment_runner_test SOURCES runner/runner_test.cc DEPS ordeal::experiment_runner ordeal::test_support THREADS)
 
 # The program itself, in the simulator and on real processes.
 ordeal_test(experiment_program_test SOURCES experiment_program_test.cc DEPS ordeal::test_support LABEL sim TIMEOUT 600)
 add_dependencies(experiment_program_test ordeal)
-ordeal_test(real_experiment_test SOURCES real_experiment_test.cc DEPS ordeal::test_support LABEL integration TIMEOUT 300 RUN_SERIAL)
+ordeal_test(real_experiment_test SOURCES real_experiment_test.cc DEPS ordeal::test_support LABEL integration TIMEOUT 300)
 add_dependencies(real_experiment_test ordeal ordeal-node ordeal-agent)

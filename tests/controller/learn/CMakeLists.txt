@@ -2,6 +2,7 @@ ordeal_test(learn_test SOURCES grade_formats_test.cc lesson_test.cc DEPS ordeal:
 
 ordeal_library(lesson_trial HEADERS lesson_trial.h SOURCES lesson_trial.cc DEPS ordeal::learn ordeal::test_support GTest::gmock)
 target_include_directories(ordeal_lesson_trial PRIVATE ${CMAKE_BINARY_DIR}/generated)
+target_compile_options(ordeal_lesson_trial PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
 
 ordeal_test(lessons_test SOURCES command_test.cc lessons_test.cc DEPS ordeal::lesson_trial ordeal::formats LABEL sim TIMEOUT 300)
 ordeal_test(lessons_class_test SOURCES class_test.cc DEPS ordeal::lesson_trial LABEL long TIMEOUT 1800)
@@ -13,7 +14,7 @@ set(system_python ENVIRONMENT_MODIFICATION PATH=path_list_prepend:/usr/bin)
 set_tests_properties(lessons_test lessons_class_test PROPERTIES ${system_python})
 
 if(TARGET ordeal-agent AND TARGET ordeal-supervisor)
-  ordeal_test(lessons_run_test SOURCES real_lessons_test.cc DEPS ordeal::lesson_trial LABEL integration TIMEOUT 600 RUN_SERIAL)
+  ordeal_test(lessons_run_test SOURCES real_lessons_test.cc DEPS ordeal::lesson_trial LABEL integration TIMEOUT 600)
   add_dependencies(lessons_run_test ordeal ordeal-agent ordeal-supervisor)
   set_tests_properties(lessons_run_test PROPERTIES ${system_python})
 endif()

@@ -4,11 +4,11 @@ ordeal_test(systems_test SOURCES client_programs_test.cc description_test.cc gui
 add_test(NAME systems_shipped_clients_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shipped_clients_test.py)
 set_tests_properties(systems_shipped_clients_test PROPERTIES LABELS unit TIMEOUT 60)
 if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
-  ordeal_test(systems_run_test SOURCES run_test.cc DEPS ordeal::test_support LABEL integration TIMEOUT 600 RUN_SERIAL)
+  ordeal_test(systems_run_test SOURCES run_test.cc DEPS ordeal::test_support LABEL integration TIMEOUT 600)
   add_dependencies(systems_run_test ordeal ordeal-agent ordeal-supervisor)
   add_test(NAME systems_folders_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/folders_test.py)
   add_test(NAME systems_extending_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/extending_test.py)
   add_test(NAME systems_http_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/http_test.py)
   set_tests_properties(systems_folders_test systems_extending_test systems_http_test PROPERTIES
-    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600 RUN_SERIAL TRUE)
+    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600 COST 1000)
 endif()

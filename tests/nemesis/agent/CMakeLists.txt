@@ -1,10 +1,13 @@
 ordeal_test(agent_test SOURCES api_test.cc chain_test.cc line_test.cc mechanisms_test.cc parts_test.cc reconciler_test.cc bit_flip_test.cc
             DEPS ordeal::agent ordeal::test_support)
 
-# A stand-in for ordeal-node --supervised, so that the agent is tested without one.
+# A stand-in for ordeal-node --supervised, so that the agent is tested without one. A sanitizer would add a thread to it.
 add_executable(agent_dummy_node dummy_node.cc)
 target_link_libraries(agent_dummy_node PRIVATE fmt::fmt Threads::Threads)
-ordeal_compile_options(agent_dummy_node)
+block()
+  set(ORDEAL_SANITIZE "")
+  ordeal_compile_options(agent_dummy_node)
+endblock()
 set_target_properties(agent_dummy_node PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 ordeal_library(agent_test_support
@@ -12,19 +15,20 @@ ordeal_library(agent_test_support
   SOURCES cluster.cc meter.cc sandbox.cc
   DEPS ordeal::agent ordeal::test_support GTest::gtest)
 target_include_directories(ordeal_agent_test_support PRIVATE ${CMAKE_BINARY_DIR}/generated)
+target_compile_options(ordeal_agent_test_support PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
 
 ordeal_test(agent_http_test SOURCES http_server_test.cc DEPS ordeal::agent_test_support LABEL integration)
 
 ordeal_test(agent_integration_test
   SOURCES agent_integration_test.cc attach_test.cc
   DEPS ordeal::agent_test_support
-  LABEL integration TIMEOUT 300 RUN_SERIAL)
+  LABEL integration TIMEOUT 300 THREADS)
 add_dependencies(agent_integration_test ordeal-agent agent_dummy_node)
 
 # The same as an ordinary user, inside a user namespace.
 add_test(NAME agent_integration_test_rootless COMMAND agent_integration_test)
 set_tests_properties(agent_integration_test_rootless PROPERTIES
-  LABELS integration TIMEOUT 300 RUN_SERIAL TRUE ENVIRONMENT "ORDEAL_SANDBOX_USER=65534"
+  LABELS integration TIMEOUT 300 ENVIRONMENT "ORDEAL_SANDBOX_USER=65534"
   SKIP_REGULAR_EXPRESSION "${ORDEAL_ALL_SKIPPED}")
 
 ordeal_test(agent_links_test

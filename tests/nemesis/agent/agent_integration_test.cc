@@ -243,6 +243,17 @@ TEST_F(Agents, PauseStopsEveryThreadAndItsClock) {
   EXPECT_EQ(cluster().ask_process(1).at("threads_stopped"), false);
 }
 
+TEST_F(Agents, CpuLimitIsObservedWhileItRunsAndEndsWithItsFault) {
+  cluster().ask(1, "PUT", "/faults/c", R"({"kind":"cpu","share_percent":1,"ttl_ms":60000})");
+  const auto periods = [&] {
+    return cluster().ask(1, "GET", "/faults").at("faults").at(0).at("periods").to_number<int>();
+  };
+  const int first = periods();
+  EXPECT_TRUE(wait_until([&] { return periods() >= first + 3; }, seconds(30)));
+  EXPECT_EQ(cluster().ask(1, "DELETE", "/faults/c").at("state"), "absent");
+  EXPECT_EQ(cluster().ask_process(1).at("threads_stopped"), false);
+}
+
 TEST_F(Agents, KillKeepsTheReplicaDownAndRemovalRestartsIt) {
   const auto before = cluster().ask_process(1);
   EXPECT_EQ(cluster().ask(1, "PUT", "/faults/k", replica_fault("kill")).at("state"), "in-force");

@@ -14,17 +14,23 @@ if(ORDEAL_ROCKSDB)
     LABEL storage TIMEOUT 900)
 endif()
 
-# Real processes on loopback. Without RocksDB the program keeps nothing, so only the inputs are tried.
+# Real processes on loopback.
 ordeal_library(host_cluster HEADERS cluster.h SOURCES cluster.cc
   DEPS ordeal::test_support Boost::headers
   PRIVATE_DEPS Boost::json fmt::fmt GTest::gtest)
+target_compile_options(ordeal_host_cluster PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
 ordeal_test(host_http_test SOURCES http_server_test.cc DEPS ordeal::host ordeal::host_cluster Boost::headers
   LABEL integration TIMEOUT 60)
+# Alone, because it relies on a leader that stays, with an election timeout of 300 ms.
+ordeal_test(host_cluster_test SOURCES cluster_test.cc DEPS ordeal::host_cluster
+  LABEL integration TIMEOUT 300 RUN_SERIAL THREADS)
+add_dependencies(host_cluster_test ordeal-node)
 if(ORDEAL_ROCKSDB)
-  ordeal_test(host_cluster_test SOURCES cluster_test.cc DEPS ordeal::host_cluster
-    LABEL integration TIMEOUT 300 RUN_SERIAL)
-  ordeal_test(host_hostile_test SOURCES hostile_test.cc DEPS ordeal::host ordeal::host_cluster
-    LABEL integration TIMEOUT 300 RUN_SERIAL)
-  add_dependencies(host_cluster_test ordeal-node)
+  ordeal_test(host_hostile_test SOURCES hostile_test.cc DEPS ordeal::host ordeal::host_cluster LABEL integration TIMEOUT 300)
   add_dependencies(host_hostile_test ordeal-node)
+else()
+  target_compile_definitions(ordeal_host_cluster PRIVATE ORDEAL_MEMORY_ONLY)
+  # These cases restart a node and expect its data.
+  set_tests_properties(host_cluster_test PROPERTIES ENVIRONMENT
+    GTEST_FILTER=-*.AcknowledgedWritesSurvive*:*.NodeThatWasAway*:*.KilledReplicaStartsAgain*)
 endif()

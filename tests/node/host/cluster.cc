@@ -7,6 +7,7 @@
 #include <boost/beast/http.hpp>
 #include <boost/json.hpp>
 
+#include <algorithm>
 #include <csignal>
 #include <thread>
 
@@ -101,7 +102,11 @@ std::int64_t number_at(const std::string& body, const std::vector<std::string>& 
 }
 
 Cluster::Cluster(std::size_t nodes, std::vector<std::string> flags)
-    : size_(nodes), flags_(std::move(flags)), ports_(free_ports(2 * nodes)), programs_(nodes) {}
+    : size_(nodes), flags_(std::move(flags)), ports_(free_ports(2 * nodes)), programs_(nodes) {
+#ifdef ORDEAL_MEMORY_ONLY
+  if (std::ranges::count(flags_, "--storage") == 0) flags_.insert(flags_.end(), {"--storage", "memory"});
+#endif
+}
 
 std::vector<std::string> Cluster::command(std::size_t node, const std::vector<std::string>& more) const {
   std::vector<std::string> words = {"ordeal-node",
