@@ -151,12 +151,16 @@ ordeal_build() {
   fi
 }
 
+# ordeal_compilers_fitting: how many fit into the memory. One takes 1.5 GB for the largest unity files.
+ordeal_compilers_fitting() {
+  awk '/^MemTotal:/ { print int($2 / 2000000) }' /proc/meminfo 2>/dev/null || nproc
+}
+
 ordeal_jobs() {
   local jobs fitting
   jobs=$(nproc 2>/dev/null || echo 1)
   [ "$jobs" -gt 2 ] && jobs=$((jobs / 2))
-  # A compiler takes 1.5 GB for the largest unity files.
-  fitting=$(awk '/^MemTotal:/ { print int($2 / 2000000) }' /proc/meminfo 2>/dev/null || true)
+  fitting=$(ordeal_compilers_fitting)
   if [ "${fitting:-$jobs}" -lt "$jobs" ]; then jobs=$((fitting > 1 ? fitting : 1)); fi
   echo "$jobs"
 }

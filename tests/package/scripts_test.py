@@ -1,6 +1,7 @@
 """Tests ./test, .ci/run and cmake/packages.sh in a copy, with stand-ins for the build tools and for apt."""
 
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -101,9 +102,22 @@ class TestScript(Checkout):
         self.assertLess(self.calls.rindex("--build build/dev"), self.calls.index("renice"))
 
     def test_a_background_process_that_dies_fails_the_run(self):
-        self.stand_in("tests/style", 'kill "$(cat "$CALLS.background")"')
-        self.stand_in("tools/renice", 'echo "$4" >"$CALLS.background"')
-        self.assertIn("FAILED: the parts style tsan, which ended", self.shell("./test k8s style tsan", 1))
+        self.stand_in("tests/style", 'kill $(cat "$CALLS.background")')
+        self.stand_in("tools/renice", 'echo "$4" >>"$CALLS.background"')
+        self.assertIn("FAILED: the parts style bench, which ended", self.shell("./test k8s style bench", 1))
+
+    def test_each_part_runs_once_and_has_a_line_in_the_summary(self):
+        summary = self.shell("./test --deep").split("=== time\n")[1]
+        for name, call in [("style", "style"), ("bench", "run --check"), ("archive", "use_archive"),
+                           ("slow", "causal_test"), ("threads, TSan", "-L ^threads$"),
+                           ("core, ASan+UBSan", "-L ^core$"), ("build tests", "cmake --build build/dev")]:
+            self.assertEqual(self.calls.count(call), 1, call)
+            self.assertRegex(summary, rf"(?m)^{re.escape(name)}( +\d+:\d\d){{4}}$")
+
+    def test_a_target_is_built_again_only_if_its_build_failed(self):
+        self.shell("./test")
+        self.assertEqual(self.calls.count("tests_unit"), 1)
+        self.assertIn("FAILED: build unit", self.shell("./test", 1, FAIL="tests_unit"))
 
     def test_a_failure_anywhere_fails_ci_and_stops_no_other_part(self):
         for failing in ["-L ^unit$", "style", "tests_integration", "-L ^docker$", "-L ^threads$"]:
@@ -130,6 +144,18 @@ class TestScript(Checkout):
 
     def test_long_passes_without_long_tests(self):
         self.assertIn("No test has the label long", self.shell("./test --long"))
+
+
+class Races(unittest.TestCase):
+    def exit_code(self, script):
+        return subprocess.run([SOURCE / "tests/support/without_races", "sh", "-c", script],
+                              stdout=subprocess.DEVNULL).returncode
+
+    def test_a_report_of_any_process_fails_a_test_that_passed(self):
+        self.assertEqual(self.exit_code('echo "data race" >"${TSAN_OPTIONS##*log_path=}.7"'), 1)
+
+    def test_without_a_report_the_exit_code_is_that_of_the_test(self):
+        self.assertEqual([self.exit_code("exit 0"), self.exit_code("exit 3")], [0, 3])
 
 
 class Packages(Checkout):
