@@ -2,8 +2,6 @@
 
 #include "controller/campaign/sim_hunt.h"
 
-#include "controller/sim/search/swarm.h"
-
 #include <gtest/gtest.h>
 
 #include <set>
@@ -12,10 +10,21 @@
 namespace ordeal::campaign {
 namespace {
 
-/// The trace hashes of twelve random plans, by seed. `threads` gets those that ran a seed.
+/// Short, because ThreadSanitizer makes the simulator many times slower.
+Plan short_plan(std::uint64_t seed) {
+  const std::string text = R"(version: 1
+nodes: 3
+time_limit: 2s
+load: {concurrency: 3, rate: 30}
+faults: {events: [{at: 1s, for: 300ms, fault: kill, target: n1}]}
+protocol: )";
+  return parse_plan(text + (seed <= 6 ? "raft" : "multipaxos"), "plan").value();
+}
+
+/// The trace hashes of twelve seeds. `threads` gets those that ran a seed.
 std::vector<std::uint64_t> hashes_with(std::uint32_t jobs, std::set<std::thread::id>& threads) {
   HuntOptions options;
-  options.plan_of = [](std::uint64_t seed) { return sim::draw_plan({}, seed); };
+  options.plan_of = short_plan;
   options.jobs = jobs;
   options.on_seed = [&](const sim::SimResult&, const sim::HuntTally&) {
     threads.insert(std::this_thread::get_id());
