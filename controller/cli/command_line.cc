@@ -2,8 +2,8 @@
 
 #include "common/quantity.h"
 #include "common/user_text.h"
-#include "controller/cli/exit_code.h"
-#include "controller/cli/shipped_files.h"
+#include "controller/campaign/exit_code.h"
+#include "controller/campaign/shipped_files.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

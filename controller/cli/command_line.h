@@ -2,7 +2,7 @@
 // What all commands have in common on the command line: `help`, the flags for CI, how numbers are read, and
 // what is said about a mistake.
 
-#include "controller/cli/plan_options.h"
+#include "controller/campaign/make_plan.h"
 #include "controller/cli/results.h"
 
 #include <CLI/CLI.hpp>

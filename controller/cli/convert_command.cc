@@ -2,8 +2,8 @@
 
 #include "checkers/driver/load_history.h"
 #include "checkers/formats/output_formats.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/cli/check_command.h"
-#include "controller/cli/exit_code.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/output_file.h"
 #include "controller/cli/results.h"

@@ -1,7 +1,7 @@
 #include "controller/cli/doctor_command.h"
 
 #include "common/user_text.h"
-#include "controller/cli/exit_code.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/env/docker/context.h"
 #include "controller/env/docker/engine.h"
 #include "controller/env/doctor.h"

@@ -1,11 +1,11 @@
 #include "controller/cli/experiment_command.h"
 
-#include "controller/cli/claims_command.h"
+#include "controller/campaign/shipped_files.h"
 #include "controller/cli/experiment_run.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
-#include "controller/cli/shipped_files.h"
 #include "controller/env/places.h"
+#include "controller/experiments/runner/claim_folder.h"
 #include "controller/statistics/intervals.h"
 
 #include <memory>

@@ -1,11 +1,9 @@
 #include "controller/cli/experiment_run.h"
 
 #include "checkers/formats/json_text.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/cli/confirmation.h"
-#include "controller/cli/exit_code.h"
-#include "controller/cli/experiment_shards.h"
-#include "controller/cli/parallel_commands.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
 #include "controller/env/k8s/place.h"
@@ -15,6 +13,8 @@
 #include "controller/experiments/words.h"
 #include "controller/report/encode.h"
 #include "controller/report/experiments/experiment_page.h"
+#include "controller/shards/experiment_shards.h"
+#include "controller/shards/parallel_commands.h"
 #include "controller/store/store.h"
 #include "os/clocks.h"
 

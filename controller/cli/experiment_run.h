@@ -2,10 +2,10 @@
 // Runs experiments for `ordeal experiment` and `ordeal claims run`: chooses the environments, shows progress,
 // writes the report and prints the verdict.
 
-#include "controller/cli/experiment_files.h"
 #include "controller/cli/parallel_options.h"
-#include "controller/cli/shards.h"
 #include "controller/env/k8s/settings.h"
+#include "controller/experiments/runner/experiment_files.h"
+#include "controller/shards/shards.h"
 
 #include <cstdint>
 #include <optional>

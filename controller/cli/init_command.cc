@@ -1,9 +1,9 @@
 #include "controller/cli/init_command.h"
 
 #include "common/user_text.h"
-#include "controller/cli/exit_code.h"
+#include "controller/campaign/exit_code.h"
+#include "controller/campaign/shipped_files.h"
 #include "controller/cli/results.h"
-#include "controller/cli/shipped_files.h"
 #include "controller/store/store.h"
 #include "os/files.h"
 #include "workloads/options.h"

@@ -1,6 +1,6 @@
 #include "controller/cli/job_store.h"
 
-#include "controller/cli/exit_code.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/cli/results.h"
 #include "controller/env/k8s/job.h"
 #include "controller/env/k8s/manifests.h"

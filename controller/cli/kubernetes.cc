@@ -1,7 +1,7 @@
 #include "controller/cli/kubernetes.h"
 
+#include "controller/campaign/exit_code.h"
 #include "controller/campaign/stored_run.h"
-#include "controller/cli/exit_code.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/pod_options.h"
 #include "controller/cli/results.h"

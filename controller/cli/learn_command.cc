@@ -1,10 +1,10 @@
 #include "controller/cli/learn_command.h"
 
-#include "controller/cli/exit_code.h"
+#include "controller/campaign/exit_code.h"
+#include "controller/campaign/shipped_files.h"
 #include "controller/cli/learn_grade.h"
 #include "controller/cli/learn_student.h"
 #include "controller/cli/numbers.h"
-#include "controller/cli/shipped_files.h"
 #include "controller/learn/grade_formats.h"
 
 #include <fmt/format.h>

@@ -1,8 +1,8 @@
 #include "controller/cli/learn_grade.h"
 
-#include "controller/cli/exit_code.h"
+#include "controller/campaign/exit_code.h"
+#include "controller/campaign/shipped_files.h"
 #include "controller/cli/output_file.h"
-#include "controller/cli/shipped_files.h"
 #include "controller/learn/grade_formats.h"
 
 #include <fmt/format.h>

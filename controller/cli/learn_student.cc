@@ -1,7 +1,7 @@
 #include "controller/cli/learn_student.h"
 
-#include "controller/cli/exit_code.h"
-#include "controller/cli/shipped_files.h"
+#include "controller/campaign/exit_code.h"
+#include "controller/campaign/shipped_files.h"
 #include "controller/learn/check.h"
 #include "controller/learn/grade_formats.h"
 #include "controller/learn/start.h"

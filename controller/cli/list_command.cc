@@ -5,7 +5,7 @@
 #include "checkers/formats/output_formats.h"
 #include "common/check.h"
 #include "common/node_event.h"
-#include "controller/cli/shipped_files.h"
+#include "controller/campaign/shipped_files.h"
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/traits.h"
 #include "node/host/duties/storage_plants.h"

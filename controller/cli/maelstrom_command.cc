@@ -2,10 +2,9 @@
 
 #include "common/byte_text.h"
 #include "controller/campaign/campaign.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
-#include "controller/cli/exit_code.h"
 #include "controller/cli/maelstrom_flags.h"
-#include "controller/cli/metrics_export.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_table.h"
@@ -17,6 +16,7 @@
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/node_names.h"
+#include "controller/serve/metrics_export.h"
 #include "controller/store/store.h"
 #include "os/files.h"
 

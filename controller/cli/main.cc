@@ -1,10 +1,10 @@
 // The `ordeal` program: parses the command line and calls one command.
 
+#include "controller/campaign/exit_code.h"
 #include "controller/cli/check_command.h"
 #include "controller/cli/command_line.h"
 #include "controller/cli/convert_command.h"
 #include "controller/cli/doctor_command.h"
-#include "controller/cli/exit_code.h"
 #include "controller/cli/experiment_command.h"
 #include "controller/cli/init_command.h"
 #include "controller/cli/job_store.h"
@@ -16,10 +16,10 @@
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_command.h"
-#include "controller/cli/shard_pod.h"
 #include "controller/cli/sim_command.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/serve/serve.h"
+#include "controller/shards/shard_pod.h"
 #include "controller/systems/holder_process.h"
 #include "controller/systems/http/http_command.h"
 

@@ -1,13 +1,13 @@
 #include "controller/cli/merge_command.h"
 
-#include "controller/cli/exit_code.h"
-#include "controller/cli/experiment_shards.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
-#include "controller/cli/run_shards.h"
-#include "controller/cli/shard_set.h"
-#include "controller/cli/shards.h"
 #include "controller/cli/sim_shards.h"
+#include "controller/shards/experiment_shards.h"
+#include "controller/shards/run_shards.h"
+#include "controller/shards/shard_set.h"
+#include "controller/shards/shards.h"
 
 #include <fmt/format.h>
 

@@ -2,9 +2,9 @@
 
 #include "checkers/formats/json_text.h"
 #include "common/user_text.h"
-#include "controller/cli/exit_code.h"
+#include "controller/campaign/exit_code.h"
+#include "controller/campaign/shipped_files.h"
 #include "controller/cli/output_file.h"
-#include "controller/cli/shipped_files.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/report/encode.h"
 #include "controller/store/run_json.h"

@@ -1,11 +1,11 @@
 #pragma once
 // `ordeal run`: a plan on a cluster of real processes, from the flags to the report.
 
-#include "controller/cli/metrics_export.h"
+#include "controller/campaign/make_plan.h"
 #include "controller/cli/parallel_options.h"
-#include "controller/cli/plan_options.h"
-#include "controller/cli/shards.h"
 #include "controller/env/k8s/settings.h"
+#include "controller/serve/metrics_export.h"
+#include "controller/shards/shards.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,7 +1,7 @@
 #include "controller/cli/run_table.h"
 
 #include "common/byte_text.h"
-#include "controller/cli/exit_code.h"
+#include "controller/campaign/exit_code.h"
 
 #include <fmt/format.h>
 

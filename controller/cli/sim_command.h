@@ -1,9 +1,9 @@
 #pragma once
 // `ordeal sim`: one seed with everything it shows, or a hunt over many.
 
+#include "controller/campaign/make_plan.h"
 #include "controller/cli/parallel_options.h"
-#include "controller/cli/plan_options.h"
-#include "controller/cli/shards.h"
+#include "controller/shards/shards.h"
 
 #include <CLI/CLI.hpp>
 

@@ -2,8 +2,8 @@
 
 #include "common/user_text.h"
 #include "controller/campaign/campaign.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
-#include "controller/cli/exit_code.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
 #include "controller/cli/sim_flags.h"

@@ -1,13 +1,13 @@
 #include "controller/cli/sim_shards.h"
 
 #include "common/byte_text.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
-#include "controller/cli/exit_code.h"
 #include "controller/cli/results.h"
-#include "controller/cli/seed_line.h"
 #include "controller/cli/sim_flags.h"
 #include "controller/cli/sim_search.h"
 #include "controller/cli/sim_seed.h"
+#include "controller/shards/seed_line.h"
 #include "controller/store/document.h"
 
 #include <fmt/format.h>

@@ -4,8 +4,8 @@
 // same summary. Both return the exit code.
 
 #include "controller/campaign/sim_hunt.h"
-#include "controller/cli/shard_set.h"
 #include "controller/cli/sim_command.h"
+#include "controller/shards/shard_set.h"
 
 namespace ordeal::cli {
 

@@ -2,7 +2,7 @@
 
 #include "controller/cli/check_command.h"
 
-#include "controller/cli/exit_code.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/store/run_json.h"
 #include "os/files.h"
 #include "tests/support/program.h"

@@ -2,7 +2,7 @@
 
 #include "controller/cli/convert_command.h"
 
-#include "controller/cli/exit_code.h"
+#include "controller/campaign/exit_code.h"
 #include "os/files.h"
 #include "tests/support/program.h"
 

@@ -1,4 +1,4 @@
-#include "controller/cli/plan_options.h"
+#include "controller/campaign/make_plan.h"
 
 #include "tests/support/program.h"
 

@@ -1,4 +1,4 @@
-#include "controller/cli/shard_record.h"
+#include "controller/shards/shard_record.h"
 
 #include <gtest/gtest.h>
 

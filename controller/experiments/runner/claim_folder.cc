@@ -1,7 +1,7 @@
-#include "controller/cli/claims_command.h"
+#include "controller/experiments/runner/claim_folder.h"
 
-#include "controller/cli/exit_code.h"
-#include "controller/cli/shipped_files.h"
+#include "controller/campaign/exit_code.h"
+#include "controller/campaign/shipped_files.h"
 #include "controller/experiments/runner/result_folder.h"
 #include "controller/report/encode.h"
 #include "controller/report/experiments/claims_index.h"

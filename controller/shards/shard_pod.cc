@@ -1,12 +1,12 @@
-#include "controller/cli/shard_pod.h"
+#include "controller/shards/shard_pod.h"
 
 #include "common/quantity.h"
-#include "controller/cli/exit_code.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/cli/results.h"
-#include "controller/cli/shards.h"
 #include "controller/env/k8s/shard_job.h"
 #include "controller/env/k8s/store_transfer.h"
 #include "controller/env/namespaces.h"
+#include "controller/shards/shards.h"
 #include "controller/store/machine.h"
 #include "os/clocks.h"
 

@@ -1,4 +1,4 @@
-#include "controller/cli/seed_line.h"
+#include "controller/shards/seed_line.h"
 
 #include "controller/store/document.h"
 

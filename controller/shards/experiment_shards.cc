@@ -1,4 +1,4 @@
-#include "controller/cli/experiment_shards.h"
+#include "controller/shards/experiment_shards.h"
 
 #include "common/byte_text.h"
 #include "controller/env/places.h"

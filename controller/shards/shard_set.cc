@@ -1,4 +1,4 @@
-#include "controller/cli/shard_set.h"
+#include "controller/shards/shard_set.h"
 
 #include "checkers/formats/json_text.h"
 #include "os/files.h"

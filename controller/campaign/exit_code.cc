@@ -1,4 +1,4 @@
-#include "controller/cli/exit_code.h"
+#include "controller/campaign/exit_code.h"
 
 #include <algorithm>
 #include <array>

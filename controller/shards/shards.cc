@@ -1,6 +1,6 @@
-#include "controller/cli/shards.h"
+#include "controller/shards/shards.h"
 
-#include "controller/cli/shard_record.h"
+#include "controller/shards/shard_record.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "controller/cli/metrics_export.h"
+#include "controller/serve/metrics_export.h"
 
 #include "common/user_text.h"
 #include "controller/campaign/interrupt.h"

@@ -1,9 +1,9 @@
-#include "controller/cli/plan_options.h"
+#include "controller/campaign/make_plan.h"
 
 #include "common/user_text.h"
 #include "common/yaml/document.h"
+#include "controller/campaign/shipped_files.h"
 #include "controller/cli/numbers.h"
-#include "controller/cli/shipped_files.h"
 #include "controller/plan/expectations.h"
 #include "controller/plan/plan_rules.h"
 #include "controller/plan/protocol_rules.h"

@@ -2,7 +2,7 @@
 // The shards that `ordeal merge` finds in some stores: whether they belong together, which of them are
 // missing, and their logs in the order of the unsharded command.
 
-#include "controller/cli/shard_record.h"
+#include "controller/shards/shard_record.h"
 
 #include <cstdint>
 #include <filesystem>

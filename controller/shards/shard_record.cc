@@ -1,9 +1,9 @@
-#include "controller/cli/shard_record.h"
+#include "controller/shards/shard_record.h"
 
 #include "checkers/formats/json_text.h"
 #include "common/prng.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
-#include "controller/cli/exit_code.h"
 #include "controller/cli/results.h"
 #include "controller/store/document.h"
 #include "controller/store/machine.h"

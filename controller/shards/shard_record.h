@@ -6,7 +6,7 @@
 #include "common/result.h"
 #include "common/time.h"
 #include "common/value.h"
-#include "controller/cli/shards.h"
+#include "controller/shards/shards.h"
 #include "controller/store/store.h"
 
 #include <cstdint>

@@ -1,6 +1,6 @@
-#include "controller/cli/experiment_files.h"
+#include "controller/experiments/runner/experiment_files.h"
 
-#include "controller/cli/shipped_files.h"
+#include "controller/campaign/shipped_files.h"
 #include "controller/store/document.h"
 #include "controller/store/machine.h"
 #include "controller/systems/catalog.h"

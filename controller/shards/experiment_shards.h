@@ -4,7 +4,7 @@
 // and judges them.
 
 #include "controller/cli/experiment_run.h"
-#include "controller/cli/shard_set.h"
+#include "controller/shards/shard_set.h"
 
 #include <cstdint>
 #include <vector>

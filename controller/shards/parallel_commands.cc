@@ -1,11 +1,11 @@
-#include "controller/cli/parallel_commands.h"
+#include "controller/shards/parallel_commands.h"
 
-#include "controller/cli/exit_code.h"
-#include "controller/cli/parallel.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/cli/parallel_options.h"
 #include "controller/cli/results.h"
 #include "controller/env/k8s/pod_settings.h"
 #include "controller/plan/system_kind.h"
+#include "controller/shards/parallel.h"
 #include "controller/systems/external/system_folder.h"
 #include "os/files.h"
 

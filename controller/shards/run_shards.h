@@ -4,7 +4,7 @@
 #include "controller/campaign/campaign.h"
 #include "controller/cli/run_command.h"
 #include "controller/cli/run_table.h"
-#include "controller/cli/shard_set.h"
+#include "controller/shards/shard_set.h"
 
 #include <string>
 

@@ -1,8 +1,8 @@
-#include "controller/cli/parallel_state.h"
+#include "controller/shards/parallel_state.h"
 
 #include "common/prng.h"
 #include "common/quantity.h"
-#include "controller/cli/shards.h"
+#include "controller/shards/shards.h"
 #include "os/files.h"
 
 #include <fmt/format.h>

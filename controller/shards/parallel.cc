@@ -1,12 +1,10 @@
-#include "controller/cli/parallel.h"
+#include "controller/shards/parallel.h"
 
 #include "common/byte_text.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/cli/confirmation.h"
-#include "controller/cli/exit_code.h"
-#include "controller/cli/parallel_state.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
-#include "controller/cli/shard_pod.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/briefing.h"
 #include "controller/env/k8s/image.h"
@@ -14,6 +12,8 @@
 #include "controller/env/k8s/pod_settings.h"
 #include "controller/env/k8s/pods.h"
 #include "controller/env/namespaces.h"
+#include "controller/shards/parallel_state.h"
+#include "controller/shards/shard_pod.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>

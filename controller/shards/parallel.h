@@ -2,8 +2,8 @@
 // `--parallel N`: the shards of one command run in N pods, and are merged here (docs/guides/scaling-out.md).
 // parallel_commands.h says what each command's pods do.
 
-#include "controller/cli/shards.h"
 #include "controller/env/k8s/shard_job.h"
+#include "controller/shards/shards.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,4 +1,4 @@
-#include "controller/cli/shipped_files.h"
+#include "controller/campaign/shipped_files.h"
 
 #include "common/user_text.h"
 #include "controller/systems/external/system_folder.h"
