@@ -1,8 +1,5 @@
 #include "node/crdt/plants.h"
 
-#include <fmt/format.h>
-
-#include <algorithm>
 #include <array>
 
 namespace ordeal::crdt {
@@ -46,27 +43,6 @@ constexpr std::array<Plant, 14> kPlants = {{
 }};
 
 }  // namespace
-
-Result<PlantSet> PlantSet::parse(const std::vector<std::string>& ids) {
-  PlantSet set;
-  for (const std::string& id : ids) {
-    const auto found = std::ranges::find(kPlants, id, &Plant::id);
-    if (found == kPlants.end()) {
-      return invalid_argument(
-          fmt::format("crdt has no planted bug {}; allowed: C1 to C{}", id, kPlants.size()));
-    }
-    set.bits_ |= mask(static_cast<Bug>(found - kPlants.begin()));
-  }
-  return set;
-}
-
-std::vector<Plant> PlantSet::active() const {
-  std::vector<Plant> on;
-  for (std::size_t i = 0; i < kPlants.size(); ++i) {
-    if (has(static_cast<Bug>(i))) on.push_back(kPlants[i]);
-  }
-  return on;
-}
 
 std::span<const Plant> all_plants() {
   return kPlants;

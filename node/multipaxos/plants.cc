@@ -79,29 +79,4 @@ std::span<const Plant> all_plants() {
   return kPlants;
 }
 
-Result<PlantSet> PlantSet::parse(const std::vector<std::string>& ids) {
-  PlantSet set;
-  for (const std::string& id : ids) {
-    bool known = false;
-    for (std::size_t i = 0; i < kPlants.size(); ++i) {
-      if (kPlants[i].id != id) continue;
-      set.bits_ |= mask(static_cast<Bug>(i));
-      known = true;
-    }
-    if (known) continue;
-    std::string message = "multipaxos has no planted bug " + id + "; allowed:";
-    for (const Plant& plant : kPlants) message += " " + std::string(plant.id);
-    return Error{ErrorCode::kInvalidArgument, message};
-  }
-  return set;
-}
-
-std::vector<Plant> PlantSet::active() const {
-  std::vector<Plant> on;
-  for (std::size_t i = 0; i < kPlants.size(); ++i) {
-    if (has(static_cast<Bug>(i))) on.push_back(kPlants[i]);
-  }
-  return on;
-}
-
 }  // namespace ordeal::multipaxos

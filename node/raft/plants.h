@@ -3,12 +3,9 @@
 // Rn`: in one place, or in the few that the wrong idea would have touched.
 
 #include "common/plant.h"
-#include "common/result.h"
 
 #include <cstdint>
 #include <span>
-#include <string>
-#include <vector>
 
 namespace ordeal::raft {
 
@@ -40,21 +37,8 @@ enum class Bug : std::uint8_t {
   kR25
 };
 
-class PlantSet {
- public:
-  /// kInvalidArgument, listing what there is, when an id is unknown.
-  [[nodiscard]] static Result<PlantSet> parse(const std::vector<std::string>& ids);
-
-  [[nodiscard]] bool has(Bug bug) const { return (bits_ & mask(bug)) != 0; }
-  /// Those that are on, in the order of the list.
-  [[nodiscard]] std::vector<Plant> active() const;
-
- private:
-  static constexpr std::uint32_t mask(Bug bug) { return 1U << static_cast<std::uint8_t>(bug); }
-  std::uint32_t bits_ = 0;
-};
-
 /// In the order of `Bug`.
 [[nodiscard]] std::span<const Plant> all_plants();
+using PlantSet = PlantSetOf<Bug, all_plants>;
 
 }  // namespace ordeal::raft
