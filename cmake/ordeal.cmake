@@ -169,7 +169,7 @@ function(ordeal_compile_options target)
     set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
     # These folders mostly wait for sockets and processes, or run once. Optimising them takes minutes and saves seconds.
     file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
-    if(folder MATCHES "^(controller/(campaign|cli|env|experiments|learn|report|serve|systems)|nemesis/agent|node/supervisor)$")
+    if(folder MATCHES "^(controller/(campaign|cli|env|experiments|learn|report|serve|shards|systems)|nemesis/agent|node/supervisor)$")
       target_compile_options(${target} PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
     endif()
   endif()

@@ -41,6 +41,7 @@ struct Invoke {
   Op op;                                ///< an invoke
   std::optional<Attempt> attempt = {};  ///< none: the client chooses the node and the timeout
   bool final = false;                   ///< a read after the heal
+  Duration timeout_min = {};            ///< for a client program, whatever the other timeouts say
 };
 /// An answer to a request, with its HTTP status.
 struct WireReply {

@@ -20,12 +20,6 @@ std::string_view without_blanks(std::string_view text) {
   return text.substr(0, text.find_last_not_of(" \t") + 1);
 }
 
-std::string ascii_lower(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return lower;
-}
-
 Error refuse_quantity(std::string_view text, std::string_view why) {
   return invalid_argument(fmt::format("'{}' {}", terminal_text(text), why));
 }

@@ -84,6 +84,12 @@ void append_code_point(std::uint32_t code, std::string& out) {
 
 }  // namespace
 
+std::string ascii_lower(std::string_view text) {
+  std::string lower(text);
+  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  return lower;
+}
+
 std::string terminal_text(std::string_view text, std::size_t bytes_max) {
   std::string out;
   std::size_t at = 0;

@@ -16,6 +16,8 @@ namespace ordeal {
 /// printable().
 [[nodiscard]] std::string terminal_text(std::string_view text, std::size_t bytes_max = 200);
 
+[[nodiscard]] std::string ascii_lower(std::string_view text);
+
 /// The name that `word` most likely is a misspelling of. None if no name is close.
 [[nodiscard]] std::optional<std::string_view> nearest_name(std::string_view word,
                                                            const std::vector<std::string_view>& names);

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace ordeal::os {
 
@@ -21,6 +22,12 @@ enum class Pipes : std::uint8_t {
 [[nodiscard]] Result<std::string> read_file(const std::filesystem::path& path,
                                             std::uint64_t bytes_max = 64 * 1024 * 1024,
                                             Pipes pipes = Pipes::kDoNotWait);
+/// What is in a folder, sorted, without hidden names. A folder that cannot be read has nothing.
+[[nodiscard]] std::vector<std::filesystem::path> list_folder(const std::filesystem::path& folder);
+/// With the folders above it.
+[[nodiscard]] Status make_folder(const std::filesystem::path& folder);
+/// Returns 0, or the errno of the write that failed.
+[[nodiscard]] int write_all(int descriptor, std::string_view content);
 /// All that a descriptor gives before its end or its first error.
 [[nodiscard]] std::string read_to_end(int descriptor);
 

@@ -83,4 +83,7 @@ struct CommandOutput {
 /// The folder of the running program.
 [[nodiscard]] std::string program_folder();
 
+/// Of this process's environment. Empty if it is not set. Requires: no other thread sets any.
+[[nodiscard]] std::string variable(const char* name);
+
 }  // namespace ordeal::os

@@ -138,7 +138,7 @@ class AvailabilityRun {
   [[nodiscard]] std::string waits_text() const {
     if (waits_.total() == Duration()) return {};
     return fmt::format(
-        "; this leaves out {:.3f}s of waiting for Kubernetes to restart a node, with {} operations",
+        "; this leaves out {:.3f}s of waiting for the orchestrator to restart a node, with {} operations",
         waits_.total().seconds(), in_waits_);
   }
 
@@ -238,7 +238,8 @@ class AvailabilityRun {
 
   void judge_fraction() {
     if (!limits_.ok_fraction || all_.ok_fraction() >= *limits_.ok_fraction) return;
-    if (all_.all() == 0) return builder_.give_up("all operations ran while Kubernetes delayed a restart");
+    if (all_.all() == 0)
+      return builder_.give_up("all operations ran while the orchestrator delayed a restart");
     std::vector<WitnessStep> steps;
     for (const OperationRow& operation : not_ok_)
       steps.push_back(step(

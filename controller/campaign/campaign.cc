@@ -3,7 +3,6 @@
 #include "controller/campaign/child_run.h"
 #include "controller/campaign/sim_run.h"
 #include "controller/env/pipes/pipes.h"
-#include "controller/env/places.h"
 #include "controller/plan/system_kind.h"
 #include "controller/sim/settings.h"
 #include "controller/systems/catalog.h"
@@ -16,12 +15,6 @@
 
 namespace ordeal::campaign {
 namespace {
-
-/// Nodes that run already, or from an image, have what they need.
-bool runs_local_programs(const CampaignOptions& options) {
-  const bool in_containers = options.place->name != env::places().front().name;
-  return options.attach.empty() && !options.place->remote && !(in_containers && options.system->has_image());
-}
 
 Status check_faults(const CampaignOptions& options) {
   const env::Place& place = *options.place;
@@ -42,12 +35,11 @@ Status guard_secrets(CampaignOptions& options) {
                       "from the plan, "
                       "and use the variable or the file that system.yaml names.",
                       option));
-    if (options.place->remote && options.attach.empty())
+    if (options.place->keeps_output && options.attach.empty())
       return invalid_argument(
-          fmt::format("the option '{}' is secret, but Kubernetes keeps what the nodes print, where Ordeal "
-                      "cannot mask it. "
-                      "Use --attach, or another --env.",
-                      option));
+          fmt::format("the option '{}' is secret, but the environment {} keeps what the nodes print, where "
+                      "Ordeal cannot mask it. Use --attach, or another --env.",
+                      option, options.place->name));
   }
   for (std::string& argument : options.argv) argument = secrets.mask_whole(argument);
   options.plan_given = secrets.mask_whole(options.plan_given);
@@ -55,6 +47,12 @@ Status guard_secrets(CampaignOptions& options) {
 }
 
 }  // namespace
+
+bool runs_local_programs(const CampaignOptions& options) {
+  const env::Place& place = *options.place;
+  return options.attach.empty() && place.runs_local_programs &&
+         !(place.uses_images && options.system->has_image());
+}
 
 Status load_system(CampaignOptions& options) {
   ORDEAL_CHECK(options.place != nullptr);
@@ -67,9 +65,14 @@ Status load_system(CampaignOptions& options) {
   // Here, where the path means what it means to the caller: in namespaces of its own a program in a chroot
   // sees its path from the machine's root.
   if (options.programs.empty()) options.programs = os::program_folder();
-  auto system = env::load_system_under_test(options.plan, options.secrets);
-  if (!system.ok()) return system.error();
-  options.system = *std::move(system);
+  if (!options.system) {
+    // Here its plan in system.yaml would be ignored.
+    if (system_kind(options.plan).has_folder)
+      return Error{ErrorCode::kInternal, "the plan of an external system did not come from make_plan"};
+    auto system = env::load_system_under_test(options.plan);
+    if (!system.ok()) return system.error();
+    options.system = *std::move(system);
+  }
   if (!options.attach.empty() && !options.system->can_attach())
     return invalid_argument(
         "--attach needs --system FOLDER, which provides the client program for the running nodes. For a web "
@@ -79,13 +82,13 @@ Status load_system(CampaignOptions& options) {
     const std::vector<std::string> missing = options.system->missing_needs(options.plan);
     if (!missing.empty()) return Error{ErrorCode::kUnsupported, fmt::format("{}", fmt::join(missing, "\n"))};
   }
-  // There the clients may run in a Job.
-  return options.place->remote ? Status() : options.system->check_clients(options.plan);
+  // There the clients may run on another machine.
+  return options.place->hand_over ? Status() : options.system->check_clients(options.plan);
 }
 
 Result<env::FaultSupport> ask_faults(const CampaignOptions& options) {
   Result<env::FaultSupport> support = options.place->ask_faults(options.programs);
-  if (support.ok()) support->runs_commands = options.place->name == env::places().front().name;
+  if (support.ok()) support->runs_commands = options.place->runs_commands;
   if (support.ok() && runs_local_programs(options))
     support->limit_to_programs(options.system->programs(options.plan));
   return support;
@@ -104,6 +107,7 @@ Status prepare_campaign(CampaignOptions& options) {
 }
 
 Result<RunResult> run_campaign(CampaignOptions options, Observer& observer) {
+  options.plan.seed = options.seed();
   if (options.place == nullptr) return run_simulated(options, observer);
   if (options.store.empty()) return invalid_argument("a real run needs a store for its history and logs");
   if (!options.system) {

@@ -10,6 +10,8 @@
 #include "controller/systems/system_under_test.h"
 
 #include <cstdint>
+#include <filesystem>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -17,9 +19,8 @@
 namespace ordeal::campaign {
 
 struct CampaignOptions {
-  Plan plan;               ///< stored as it is, so set `plan.seed` too if the stored plan is to name it
-  std::string plan_given;  ///< text of the plan file; empty: none
-  std::uint64_t seed = 0;
+  Plan plan;
+  std::string plan_given;             ///< text of the plan file; empty: none
   const env::Place* place = nullptr;  ///< from env/places.h; null: the simulator
   /// Empty keeps nothing, which only the simulator can do.
   std::string store = "store";
@@ -27,20 +28,24 @@ struct CampaignOptions {
 
   // Real runs only.
   std::string attach;  ///< what runs there already; empty: nothing
-  /// Null: run_campaign calls prepare_campaign.
+  /// From make_plan, if the plan names a folder. Null: run_campaign calls prepare_campaign.
   std::shared_ptr<const env::SystemUnderTest> system;
-  env::SecretValues secrets;   ///< for load_system; they outrank the variables and files of system.yaml
   std::string programs;        ///< folder of ordeal-node and ordeal-agent; empty: that of this program
   double check_seconds = 120;  ///< for the checkers together
 
   // Simulated runs only.
   bool for_real_nodes = false;  ///< judged by the history alone
+
+  [[nodiscard]] std::uint64_t seed() const { return plan.seed.value_or(1); }
 };
 
-/// Loads the system of a real run and checks that this machine has what it needs. Starts no node.
-/// kInvalidArgument, kNotFound: the plan or the system is wrong. kUnsupported: something is not installed.
-/// Requires: options.place is set.
+/// Loads the system of a real run, unless make_plan has, and checks that this machine has what it needs.
+/// Starts no node. kInvalidArgument, kNotFound: the plan or the system is wrong. kUnsupported: something is
+/// not installed. Requires: options.place is set.
 [[nodiscard]] Status load_system(CampaignOptions& options);
+
+/// Nodes that run already, or from an image, have what they need. Requires: load_system.
+[[nodiscard]] bool runs_local_programs(const CampaignOptions& options);
 
 /// The faults that the environment can inject into this system's programs. Requires: load_system.
 [[nodiscard]] Result<env::FaultSupport> ask_faults(const CampaignOptions& options);
@@ -56,5 +61,13 @@ struct CampaignOptions {
 /// heal and end, and make interrupted() true (interrupt.h).
 [[nodiscard]] Result<RunResult> run_campaign(CampaignOptions options, Observer& observer);
 [[nodiscard]] Result<RunResult> run_campaign(CampaignOptions options);
+
+/// Hands `count` runs to a controller on another machine, in an environment that needs one. `runs` has only
+/// the command's own settings and on_line, and the rest is taken from `options`. `on_run` gets the folder of
+/// each run that has arrived. Gives null if the runs are this process's. Requires: load_system, and that
+/// `options` outlives the result.
+[[nodiscard]] Result<env::RemoteRuns> hand_over(
+    const CampaignOptions& options, std::uint32_t count, env::HandOver runs,
+    const std::function<void(const std::filesystem::path&)>& on_run);
 
 }  // namespace ordeal::campaign

@@ -1,9 +1,11 @@
 #include "controller/campaign/exit_code.h"
 
+#include "controller/campaign/interrupt.h"
+
 #include <algorithm>
 #include <array>
 
-namespace ordeal::cli {
+namespace ordeal {
 
 int worst_exit(int a, int b) {
   static constexpr std::array kRank = {kExitValid, kExitUnknown, kExitInternal, kExitInvalid, kExitArguments};
@@ -14,4 +16,12 @@ int worst_exit(int a, int b) {
   return std::max(rank(a), rank(b)) == rank(a) ? a : b;
 }
 
-}  // namespace ordeal::cli
+int exit_code_of(const Error& error, Stage stage) {
+  if (error.code == ErrorCode::kInvalidArgument) return kExitArguments;
+  if (stage == Stage::kRun)
+    return error.code == ErrorCode::kUnavailable && campaign::interrupted() ? kExitUnknown : kExitInternal;
+  const bool lacking = error.code == ErrorCode::kUnsupported && stage == Stage::kBeforeRun;
+  return lacking || error.code == ErrorCode::kInternal ? kExitInternal : kExitArguments;
+}
+
+}  // namespace ordeal

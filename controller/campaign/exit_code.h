@@ -1,7 +1,11 @@
 #pragma once
 // Exit codes of the `ordeal` program (docs/ARCHITECTURE.md, section 7).
 
-namespace ordeal::cli {
+#include "common/result.h"
+
+#include <cstdint>
+
+namespace ordeal {
 
 inline constexpr int kExitValid = 0;
 inline constexpr int kExitInvalid = 1;
@@ -13,4 +17,12 @@ inline constexpr int kExitInternal = 255;
 /// all: nothing was run.
 [[nodiscard]] int worst_exit(int a, int b);
 
-}  // namespace ordeal::cli
+/// Where an error came up. That decides whether it is the user's input or the machine that has to change.
+enum class Stage : std::uint8_t {
+  kNoRun,      ///< in a command that needs nothing of the machine: all but an internal error is the input's
+  kBeforeRun,  ///< the same, but what is unsupported is missing on the machine
+  kRun,        ///< the input was accepted, so only an invalid argument is the input's
+};
+[[nodiscard]] int exit_code_of(const Error& error, Stage stage);
+
+}  // namespace ordeal

@@ -3,39 +3,43 @@
 #include "common/user_text.h"
 #include "common/yaml/document.h"
 #include "controller/campaign/shipped_files.h"
-#include "controller/cli/numbers.h"
 #include "controller/plan/expectations.h"
 #include "controller/plan/plan_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/sim/settings.h"
 #include "controller/store/store.h"
+#include "controller/systems/catalog.h"
 #include "controller/systems/external/system_folder.h"
 #include "controller/systems/external/system_plan.h"
 #include "os/files.h"
+
+#include <unistd.h>
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <cstring>
 #include <filesystem>
+#include <random>
 #include <sstream>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 namespace {
 
 /// Until its description is read, which may say another number.
 constexpr std::uint32_t kSystemNodes = 3;
 
-Result<std::string> read_text(const std::string& path) {
+Result<std::string> read_plan_text(const std::string& path) {
   if (std::error_code ignored; std::filesystem::is_directory(path, ignored))
-    return Error{ErrorCode::kNotFound, fmt::format("cannot read plan {}: it is a directory", path)};
+    return invalid_argument(fmt::format("cannot read plan {}: it is a directory", path));
+  if (::access(path.c_str(), R_OK) != 0)
+    return invalid_argument(
+        fmt::format("cannot read plan {}: {}", path, std::generic_category().message(errno)));
   Result<std::string> text = os::read_file(path, YamlLimits().bytes, os::Pipes::kWait);
   if (text.ok()) return text;
-  if (!text.error().message.starts_with("cannot read"))
-    return invalid_argument("plan " + text.error().message);
-  std::string message = text.error().message;  // "cannot read PATH: REASON"
-  return Error{ErrorCode::kNotFound, message.insert(std::string_view("cannot read").size(), " plan")};
+  return invalid_argument((text.error().code == ErrorCode::kResourceExhausted ? "plan " : "") +
+                          text.error().message);
 }
 
 std::vector<std::string> split_commas(const std::string& text) {
@@ -92,13 +96,6 @@ void adapt_expectations(const PlanOptions& options, const std::string& given, Pl
   }
 }
 
-/// A folder that a plan names is found from the plan's own, or it is one that comes with Ordeal.
-std::string folder_in_plan(const std::string& named, const std::string& plan_file) {
-  namespace fs = std::filesystem;
-  const fs::path beside = fs::path(plan_file).parent_path() / named;
-  return env::find_system_file(beside) ? beside.string() : find_system(named);
-}
-
 /// A plan's name has stricter rules than a folder's.
 std::string plan_name_of_folder(const std::string& folder) {
   constexpr std::size_t kNameBytesMax = 64;
@@ -108,117 +105,40 @@ std::string plan_name_of_folder(const std::string& folder) {
 }
 
 /// --system and --set, or what the plan says; the folder becomes absolute, since the run works elsewhere.
-Status choose_system(const PlanOptions& options, Plan& plan) {
+Status choose_system(const PlanOptions& options, const std::string& given, Plan& plan) {
   if (!options.system.empty()) {
     plan.system = {options.system, {}};
   } else if (system_kind(plan).has_folder) {
-    plan.system.folder = folder_in_plan(plan.system.folder, options.plan_file);
+    const Result<std::string> found =
+        find_system_beside(plan.system.folder, options.beside.value_or(options.plan_file));
+    if (!found.ok()) return found.error();
+    plan.system.folder = *found;
   }
   for (const std::string& setting : options.settings) {
     const std::size_t sign = setting.find('=');
     if (!system_kind(plan).has_folder)
-      return Error{ErrorCode::kInvalidArgument,
-                   "--set changes an option of an external system. Add --system, or remove --set"};
+      return invalid_argument("--set changes an option of an external system. Add --system, or remove --set");
     if (sign == std::string::npos || sign == 0)
-      return Error{ErrorCode::kInvalidArgument, fmt::format("--set {}: write NAME=VALUE", setting)};
+      return invalid_argument(fmt::format("--set {}: write NAME=VALUE", setting));
     plan.system.options[setting.substr(0, sign)] = setting.substr(sign + 1);
   }
   if (!system_kind(plan).has_folder) return {};
   const std::filesystem::path folder = std::filesystem::absolute(plan.system.folder) / "";
   plan.system.folder = folder.lexically_normal().parent_path().string();
-  if (options.plan_file.empty()) {
+  if (given.empty()) {
     plan.name = plan_name_of_folder(plan.system.folder);
     plan.nodes = kSystemNodes;
   }
   return {};
 }
 
-void add_load_options(CLI::App& command, PlanOptions& options) {
-  command
-      .add_option("--concurrency", options.concurrency,
-                  "Run N clients. The number of keys grows to fit them, unless the plan sets workload.keys. "
-                  "Default: 20.")
-      ->check(whole_number(0, UINT32_MAX));
-  command
-      .add_option("--rate", options.rate,
-                  "Send N operations per second across all clients. 0 means no limit. Default: 500.")
-      ->check(whole_number(0, UINT32_MAX));
-  command.add_flag("--open-loop", options.open_loop,
-                   "Start operations as Poisson arrivals at --rate, without waiting for earlier ones. "
-                   "Latency counts from the intended start.");
-  command
-      .add_option("--time-limit", options.time_limit,
-                  "Run the load for this long, such as 90s or 5m. A bare number means seconds. Default: 60s.")
-      ->type_name("TIME");
-}
-
-}  // namespace
-
-void add_plan_options(CLI::App& command, PlanOptions& options) {
-  command
-      .add_option("--plan", options.plan_file,
-                  "Use this plan file, or an included plan such as partition or plants/R5. See `ordeal list "
-                  "plans`. Other flags override the plan.")
-      ->type_name("PLAN")
-      ->transform(find_plan);
-  command
-      .add_option("--name", options.name,
-                  "Name the run and its folder in the store. Default: the plan's name.")
-      ->type_name("NAME");
-  command
-      .add_option(
-          "--protocol", options.protocol,
-          fmt::format("Test this built-in protocol: {}. Default: {}.", protocol_names(), Plan().protocol))
-      ->type_name("NAME");
-  command
-      .add_option("--system", options.system,
-                  "Test an external system with `ordeal run`. Give a folder with a system.yaml, or an "
-                  "included system such as etcd. See `ordeal list systems`.")
-      ->type_name("SYSTEM")
-      ->transform(find_system);
-  command
-      .add_option("--set", options.settings,
-                  "Set an option of the external system, such as reads=serializable. May be repeated.")
-      ->type_name("KEY=VALUE");
-  command
-      .add_option("--nodes", options.nodes,
-                  "Start N nodes, from 1 to 25. Default: 5, or the external system's own number.")
-      ->check(whole_number(0, UINT32_MAX));
-  add_load_options(command, options);
-  command.add_flag("--stop-at-violation", options.stop_at_violation, "End the load at the first violation.");
-  command
-      .add_option("--seed", options.seed,
-                  "Seed all random choices. Default: a random seed, which is printed.")
-      ->check(whole_number(0));
-  command
-      .add_option("--workload", options.workload,
-                  "Run this workload. See `ordeal list workloads`. Default: register, or the protocol's own "
-                  "workload.")
-      ->type_name("NAME");
-  command
-      .add_option(
-          "--fencing", options.fencing,
-          "Choose the fencing tokens of the lock workload: none, naive or majority. Default: majority.")
-      ->type_name("MODE");
-  command
-      .add_option("--nemesis", options.nemesis,
-                  "Replace the plan's faults with random faults of these comma-separated kinds, or with "
-                  "none. See `ordeal list faults`. Default: partition,kill,pause.")
-      ->type_name("KINDS");
-  command
-      .add_option("--plant", options.plants,
-                  "Switch on a planted bug, such as R5. See `ordeal list bugs`. May be repeated. The value "
-                  "none switches off the plan's bugs.")
-      ->type_name("ID");
-}
-
-Result<MadePlan> make_plan(const PlanOptions& options) {
-  MadePlan made{.plan = default_plan(), .given = {}};
+Result<MadePlan> read_given_plan(const PlanOptions& options) {
+  MadePlan made{.plan = default_plan()};
   Plan& plan = made.plan;
   const ProtocolRow* protocol = options.protocol ? find_protocol(*options.protocol) : nullptr;
   if (protocol != nullptr) plan = default_plan_of(*protocol);
-  if (!options.plan_file.empty()) {
-    Result<std::string> text = read_text(options.plan_file);
+  if (options.text || !options.plan_file.empty()) {
+    Result<std::string> text = options.text ? *options.text : read_plan_text(options.plan_file);
     if (!text.ok()) return text.error();
     Result<Plan> parsed = parse_plan(*text, options.plan_file);
     // The plan may name faults or a workload that only this system declares.
@@ -228,9 +148,10 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     plan = *std::move(parsed);
     made.given = *std::move(text);
   }
-  if (Status status = choose_system(options, plan); !status.ok()) return status.error();
-  const Result<std::string> system_plan = env::apply_system_plan(made.given, options.nodes.value_or(0), plan);
-  if (!system_plan.ok()) return system_plan.error();
+  return made;
+}
+
+Status apply_overrides(const PlanOptions& options, Plan& plan) {
   if (options.name) plan.name = *options.name;
   if (options.protocol) plan.protocol = *options.protocol;
   if (options.nodes) plan.nodes = *options.nodes;
@@ -244,8 +165,7 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
   if (options.nemesis) choose_nemesis(*options.nemesis, plan);
   const auto none = std::find(options.plants.begin(), options.plants.end(), "none");
   if (none != options.plants.end() && options.plants.size() > 1)
-    return Error{ErrorCode::kInvalidArgument,
-                 "--plant none cannot be combined with another --plant. Remove one of them"};
+    return invalid_argument("--plant none cannot be combined with another --plant. Remove one of them");
   if (none != options.plants.end()) {
     plan.plants.clear();
   } else if (!options.plants.empty()) {
@@ -256,10 +176,69 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     if (!limit.ok()) return Error{limit.error().code, "--time-limit: " + limit.error().message};
     plan.time_limit = *limit;
   }
-  adapt_expectations(options, made.given.empty() ? *system_plan : made.given, plan);
-  adapt_keys(options, made.given, plan);
+  return {};
+}
+
+/// The plan gets the system's number of nodes where nobody says another.
+Status load_system_of(const PlanOptions& options, MadePlan& made) {
+  Plan& plan = made.plan;
+  if (const auto problem = env::find_undeclared_fault(plan)) {
+    const std::string place = place_in_plan(options, made, problem->path);
+    return invalid_argument(
+        fmt::format("{}{}{} {}", place, place.empty() ? "" : ": ", problem->path, problem->message));
+  }
+  auto system = env::load_system_under_test(plan, options.secrets);
+  if (!system.ok()) return system.error();
+  made.system = *std::move(system);
+  if (!options.nodes && (made.given.empty() || !plan_says(made.given, "nodes")))
+    plan.nodes = made.system->usual_nodes().value_or(plan.nodes);
+  return check_plan(plan);
+}
+
+}  // namespace
+
+Result<MadePlan> make_plan(const PlanOptions& options) {
+  Result<MadePlan> made = read_given_plan(options);
+  if (!made.ok()) return made;
+  Plan& plan = made->plan;
+  if (Status status = choose_system(options, made->given, plan); !status.ok()) return status.error();
+  const Result<std::string> system_plan =
+      env::apply_system_plan(made->given, options.nodes.value_or(0), plan);
+  if (!system_plan.ok()) return system_plan.error();
+  if (Status status = apply_overrides(options, plan); !status.ok()) return status.error();
+  adapt_expectations(options, made->given.empty() ? *system_plan : made->given, plan);
+  adapt_keys(options, made->given, plan);
   if (Status status = check_plan(plan); !status.ok()) return status.error();
+  if (options.simulated) {
+    if (const auto settings = sim::Settings::read(plan); !settings.ok()) return settings.error();
+  } else if (system_kind(plan).has_folder || !options.secrets.empty()) {
+    if (Status status = load_system_of(options, *made); !status.ok()) return status.error();
+  }
   return made;
 }
 
-}  // namespace ordeal::cli
+std::string place_in_plan(const PlanOptions& options, const MadePlan& made, const std::string& path) {
+  // What flags brought in has no line.
+  if (options.plan_file.empty() || options.nemesis) return "";
+  return fmt::format("{}:{}", options.plan_file, line_in_plan(made.given, path));
+}
+
+Result<std::string> system_identity(const MadePlan& made, bool with_version, const std::string& besides) {
+  if (!system_kind(made.plan).has_folder) return std::string();
+  const auto is_foreign = [&](const std::filesystem::path& path) {
+    std::error_code missing;
+    return report::is_store_entry(path) || std::filesystem::equivalent(path, besides, missing);
+  };
+  Result<std::string> identity =
+      env::describe_system(made.plan.system.folder, made.system->secrets(), is_foreign);
+  if (!identity.ok()) return identity;
+  for (const auto& [name, value] : made.plan.system.options) *identity += fmt::format("{}={}\n", name, value);
+  if (with_version) *identity += made.system->version(made.plan);
+  return identity;
+}
+
+std::uint64_t draw_seed() {
+  return std::random_device()() % 1'000'000'000;  // Short enough to be typed again.
+}
+
+}  // namespace ordeal::campaign

@@ -8,7 +8,6 @@
 #include "controller/env/doctor.h"
 #include "controller/env/driver/driver.h"
 #include "controller/env/namespaces.h"
-#include "controller/env/places.h"
 #include "controller/maelstrom/conclusion.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
@@ -21,6 +20,7 @@
 #include "controller/store/machine.h"
 #include "controller/systems/holders.h"
 #include "os/clocks.h"
+#include "os/files.h"
 
 #include <fmt/format.h>
 
@@ -36,7 +36,7 @@ namespace {
 std::vector<std::string> repeat_command(const CampaignOptions& options, const std::filesystem::path& run) {
   std::vector<std::string> command = {"ordeal", "run",
                                       "--plan", run / report::file_names::kPlanExecuted,
-                                      "--seed", std::to_string(options.seed)};
+                                      "--seed", std::to_string(options.seed())};
   if (system_kind(options.plan).runs_on_pipes) {
     command[1] = "test";
     command.insert(command.begin() + 1, "maelstrom");
@@ -47,7 +47,7 @@ std::vector<std::string> repeat_command(const CampaignOptions& options, const st
     command.insert(command.end(), {"--attach", options.attach});
   else if (!options.attach.empty())
     command.insert(command.end(), {"--attach", place + options.place->separator + options.attach});
-  else if (place != env::places().front().name)
+  else if (place != env::kDefaultPlace)
     command.insert(command.end(), {"--env", place});
   command.insert(command.end(), options.place->flags.begin(), options.place->flags.end());
   return command;
@@ -56,7 +56,7 @@ std::vector<std::string> repeat_command(const CampaignOptions& options, const st
 report::RunInfo describe(const CampaignOptions& options, const std::filesystem::path& run) {
   report::RunInfo info;
   info.name = options.plan.name;
-  info.seed = options.seed;
+  info.seed = options.seed();
   info.started = os::now().wall;
   info.command = options.argv;
   info.repeat = repeat_command(options, run);
@@ -66,7 +66,7 @@ report::RunInfo describe(const CampaignOptions& options, const std::filesystem::
   info.nodes = options.plan.nodes;
   info.plants = options.plan.plants;
   info.versions = report::build_versions();
-  if (options.attach.empty() && !options.place->remote) {
+  if (options.attach.empty() && options.place->runs_local_programs) {
     const std::string version = options.system->version(options.plan);
     if (!version.empty()) info.versions[info.protocol] = version;
   }
@@ -149,17 +149,10 @@ class Campaign {
   }
 
   Result<std::unique_ptr<env::Cluster>> start_cluster() {
-    std::error_code error;
-    std::filesystem::create_directories(folders_.logs(), error);
-    if (error)
-      return Error{ErrorCode::kPermissionDenied,
-                   fmt::format("cannot create {}: {}", folders_.logs().string(), error.message())};
+    if (Status made = os::make_folder(folders_.logs()); !made.ok()) return made.error();
     const Plan& plan = options_.plan;
     env::ClusterOptions cluster_options;
-    Plan seeded = plan;
-    seeded.seed = options_.seed;
-    if (Status described = options_.system->describe_nodes(seeded, folders_, cluster_options);
-        !described.ok())
+    if (Status described = options_.system->describe_nodes(plan, folders_, cluster_options); !described.ok())
       return described.error();
     cluster_options.nodes = plan.nodes;
     cluster_options.plan = &plan;
@@ -177,7 +170,6 @@ class Campaign {
     if (!cluster.ok()) return cluster.error();
     for (const std::string& note : (*cluster)->notes()) observer_.note(NoteKind::kSetup, "note: " + note);
     Plan plan = options_.plan;
-    plan.seed = options_.seed;
     // A cluster that runs already may hold what an earlier run wrote.
     if (!options_.attach.empty())
       plan.system.key_prefix = fmt::format("{}-", os::now().wall.ns() / 1'000'000);
@@ -194,7 +186,7 @@ class Campaign {
     if (!writer.ok()) return writer.error();
 
     const MonotonicTime start = os::monotonic_now();
-    RunLoop loop(plan, options_.seed, *std::move(workload), connection->make_client, start, *hosting);
+    RunLoop loop(plan, options_.seed(), *std::move(workload), connection->make_client, start, *hosting);
     recorder_.emplace(*std::move(writer), run_.path(), start);
     if (connection->on_start) connection->on_start(start);
     watch(loop, *connection, **cluster);

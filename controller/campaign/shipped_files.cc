@@ -1,19 +1,23 @@
 #include "controller/campaign/shipped_files.h"
 
 #include "common/user_text.h"
+#include "controller/store/store.h"
 #include "controller/systems/external/system_folder.h"
+#include "os/files.h"
+#include "workloads/options.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <CLI/CLI.hpp>
 
 #include <algorithm>
+#include <climits>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <set>
 #include <string_view>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 namespace {
 
 namespace fs = std::filesystem;
@@ -59,6 +63,27 @@ std::string listed_line(const std::string& name, const fs::path& file) {
   return fmt::format("{:<27}{}\n", name, comment);
 }
 
+/// By their names. All are read first, so that a broken installation leaves no half of a folder.
+Result<std::map<std::string, std::string>> read_starter(const std::string& name) {
+  const fs::path starter = shipped_folder("systems") / "starter";
+  std::map<std::string, std::string> files;
+  std::error_code error;
+  for (fs::directory_iterator at(starter, error), end; !error && at != end; at.increment(error)) {
+    if (std::error_code ignored; !at->is_regular_file(ignored)) continue;
+    Result<std::string> text = os::read_file(at->path());
+    if (!text.ok()) return text.error();
+    files[at->path().filename().string()] = *std::move(text);
+  }
+  constexpr std::string_view kNameLine = "\nname: starter\n";
+  std::string& description = files["system.yaml"];
+  const std::size_t line = description.find(kNameLine);
+  if (line == std::string::npos)
+    return Error{ErrorCode::kInternal,
+                 fmt::format("the template in {} is missing. Install Ordeal again", starter.string())};
+  description.replace(line, kNameLine.size(), fmt::format("\nname: {}\n", quoted_yaml(name)));
+  return files;
+}
+
 }  // namespace
 
 std::vector<std::string> shipped_plans() {
@@ -77,13 +102,10 @@ std::vector<std::string> shipped_plans() {
 
 std::vector<std::string> shipped_systems() {
   std::vector<std::string> names;
-  std::error_code error;
-  for (fs::directory_iterator at(shipped_folder("systems") / "", error), end; !error && at != end;
-       at.increment(error)) {
-    if (std::error_code ignored; fs::exists(at->path() / "system.yaml", ignored))
-      names.push_back(at->path().filename().string());
+  for (const fs::path& folder : os::list_folder(shipped_folder("systems"))) {
+    if (std::error_code ignored; fs::exists(folder / "system.yaml", ignored))
+      names.push_back(folder.filename());
   }
-  std::sort(names.begin(), names.end());
   return names;
 }
 
@@ -126,7 +148,7 @@ std::string with_manual_paths(std::string text) {
   return text;
 }
 
-std::string find_system(const std::string& given) {
+Result<std::string> find_system(const std::string& given) {
   std::error_code error;
   const fs::path around = fs::path(given).parent_path() / ".";
   if (const auto file = env::find_system_file(around); file && fs::equivalent(*file, given, error))
@@ -136,12 +158,17 @@ std::string find_system(const std::string& given) {
   if (fs::exists(folder / given / "system.yaml", error)) return (folder / given).string();
   const std::vector<std::string> names = shipped_systems();
   if (names.empty()) return given;
-  throw CLI::ValidationError(fmt::format(
+  return invalid_argument(fmt::format(
       "'{}' is neither a folder with a system.yaml nor an included system. Included systems: {}{}", given,
       fmt::join(names, ", "), did_you_mean(given, {names.begin(), names.end()})));
 }
 
-std::string find_plan(const std::string& given) {
+Result<std::string> find_system_beside(const std::string& name, const std::string& file) {
+  const std::string beside = fs::path(file).parent_path() / name;
+  return env::find_system_file(beside) ? beside : find_system(name);
+}
+
+Result<std::string> find_plan(const std::string& given) {
   std::error_code error;
   const fs::file_type type = fs::status(given, error).type();
   if (!is_name(given) || (type != fs::file_type::not_found && type != fs::file_type::directory)) return given;
@@ -149,9 +176,29 @@ std::string find_plan(const std::string& given) {
   if (fs::is_regular_file(shipped, error)) return shipped.string();
   const std::vector<std::string> names = shipped_plans();
   if (type == fs::file_type::directory || names.empty()) return given;
-  throw CLI::ValidationError(fmt::format("'{}' is neither a file nor an included plan. Included plans: {}{}",
-                                         given, fmt::join(names, ", "),
-                                         did_you_mean(given, {names.begin(), names.end()})));
+  return invalid_argument(fmt::format("'{}' is neither a file nor an included plan. Included plans: {}{}",
+                                      given, fmt::join(names, ", "),
+                                      did_you_mean(given, {names.begin(), names.end()})));
 }
 
-}  // namespace ordeal::cli
+Status write_starter(const fs::path& folder) {
+  std::error_code error;
+  const auto occupied = [&] {
+    return fs::exists(folder, error) && (!fs::is_directory(folder, error) || !fs::is_empty(folder, error));
+  };
+  const std::string refusal = fmt::format("{} exists and is not an empty folder. Choose another name",
+                                          terminal_text(folder.string(), PATH_MAX));
+  if (occupied()) return invalid_argument(refusal);
+  const fs::path whole = (fs::absolute(folder, error) / "").lexically_normal().parent_path();
+  const auto files = read_starter(report::directory_name(whole.filename().string()));
+  if (!files.ok()) return files.error();
+  fs::create_directories(folder, error);
+  if (error) return os::path_error("create", folder, error.value());
+  if (occupied()) return invalid_argument(refusal);  // A path such as new/../old resolves only now.
+  for (const auto& [name, text] : *files) {
+    if (Status written = os::replace_file(folder / name, text); !written.ok()) return written;
+  }
+  return {};
+}
+
+}  // namespace ordeal::campaign

@@ -2,18 +2,26 @@
 // What comes with Ordeal and is found by name: plans, systems and claims. It lies beside the programs, in
 // ../share/ordeal, both where a package put it and in a build, where it leads to the sources.
 
+#include "common/result.h"
+
+#include <filesystem>
 #include <string>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 
 /// The plan that was meant: a file as it was given, or one that comes with Ordeal, such as `partition` or
 /// `plants/R5`. A file of the caller's outranks a name. What is neither comes back as it was given, for its
-/// reader to refuse. Throws CLI::ValidationError, with the names that there are, when it can only be a name.
-[[nodiscard]] std::string find_plan(const std::string& given);
+/// reader to refuse. kInvalidArgument, with the names that there are, when it can only be a name.
+[[nodiscard]] Result<std::string> find_plan(const std::string& given);
 
 /// The same for the folder of a system: `etcd`.
-[[nodiscard]] std::string find_system(const std::string& given);
+[[nodiscard]] Result<std::string> find_system(const std::string& given);
+/// For a name that is written in `file`. It looks beside that file first.
+[[nodiscard]] Result<std::string> find_system_beside(const std::string& name, const std::string& file);
+
+/// Copies the template of a system into a folder that is new or empty.
+[[nodiscard]] Status write_starter(const std::filesystem::path& folder);
 
 /// Names of the plans that come with Ordeal, in order; empty when they are not installed.
 [[nodiscard]] std::vector<std::string> shipped_plans();
@@ -35,4 +43,4 @@ namespace ordeal::cli {
 /// stays as it is, because it may quote a user's own files. Requires: it is empty or ends with a line break.
 [[nodiscard]] std::string with_manual_paths(std::string text);
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

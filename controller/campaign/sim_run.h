@@ -3,11 +3,16 @@
 // the diagram of its messages; a failing run also leaves the log of all that happened before it failed.
 
 #include "controller/campaign/campaign.h"
+#include "controller/plan/plan.h"
 
 namespace ordeal::campaign {
 
 /// A run that is stored is simulated twice: once to learn what went wrong and when, and once to draw it.
 /// Errors: those of simulate and of the store.
 [[nodiscard]] Result<RunResult> run_simulated(const CampaignOptions& options, Observer& observer);
+
+/// kInvalidArgument: the history of this plan would not fit into the memory that this process may use. The
+/// message gives a time limit that fits.
+[[nodiscard]] Status check_sim_memory(const Plan& plan, bool with_report);
 
 }  // namespace ordeal::campaign

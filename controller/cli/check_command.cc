@@ -6,7 +6,6 @@
 #include "controller/campaign/check_run.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/shipped_files.h"
-#include "controller/cli/check_outputs.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/verdict_text.h"
@@ -18,9 +17,7 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <filesystem>
 #include <map>
-#include <optional>
 #include <vector>
 
 namespace ordeal::cli {
@@ -58,8 +55,7 @@ Finding with_numbers_of_file(const campaign::CheckedRun& checked, Finding findin
 }
 
 int refused(const Error& error) {
-  print_error("check", error.message);
-  return exit_of_error(error);
+  return exit_with("check", error, Stage::kNoRun);
 }
 
 }  // namespace
@@ -75,80 +71,50 @@ std::uint64_t usual_memory_mb() {
   return std::clamp(bytes >> 20, kLeast, kMost);
 }
 
-int exit_of_error(const Error& error) {
-  switch (error.code) {
-    case ErrorCode::kInvalidArgument:
-    case ErrorCode::kUnsupported:
-    case ErrorCode::kNotFound:
-    case ErrorCode::kPermissionDenied:
-    case ErrorCode::kResourceExhausted:
-    case ErrorCode::kCorruption:
-      return kExitArguments;
-    default:
-      return kExitInternal;
-  }
-}
-
 std::string history_path(const std::string& path, const std::string& format) {
   if (path == "-") return "/dev/stdin";
   const Result<HistoryFormat> named = parse_format_name(format);
   return named.ok() && is_folder_format(*named) ? path : find_history(path);
 }
 
-void add_check_options(CLI::App& command, CheckCommandOptions& options) {
+void add_history_path(CLI::App& command, std::string& path) {
   command
-      .add_option("path", options.path,
+      .add_option("path", path,
                   "Read the history from this path. It is a file (plain or gzip), the folder of an Ordeal or "
                   "Jepsen run, an etcd robustness report, or a folder of logs with --format cobra. The path "
                   "- is standard input.")
       ->required();
+}
+
+void add_check_options(CLI::App& command, CheckCommandOptions& options) {
+  add_history_path(command, options.path);
   command.add_option("more", options.more_paths, "Also check these histories, each by itself.");
-  command
-      .add_option("--model", options.model,
-                  "Check against this model. See `ordeal list models`. Default: the model of the stored run, "
-                  "or one chosen from the history.")
-      ->type_name("MODEL");
-  command
-      .add_option("--system", options.system,
-                  "Run the checker program of the system in this folder on a stored run. Without this flag, "
-                  "no program runs.")
-      ->type_name("FOLDER")
-      ->check(not_empty())
-      ->transform(find_system);
-  command
-      .add_option("--format", options.format,
-                  "Read this format. See `ordeal list formats`. Default: detected from the content.")
-      ->type_name("FORMAT");
+  add_value(command, "--model", "MODEL", options.model,
+            "Check against this model. See `ordeal list models`. Default: the model of the stored run, "
+            "or one chosen from the history.");
+  add_text(command, "--system", "FOLDER", options.system,
+           "Run the checker program of the system in this folder on a stored run. Without this flag, "
+           "no program runs.")
+      ->transform(found_by(campaign::find_system));
+  add_value(command, "--format", "FORMAT", options.format,
+            "Read this format. See `ordeal list formats`. Default: detected from the content.");
   command.add_option("--seconds", options.seconds, "Give up after this time. 0 means no limit. Default: 60.")
-      ->capture_default_str()
       ->transform(seconds_from(0));
   command
       .add_option("--memory", options.memory_mb,
                   "Give up at N MiB of memory. Default: a quarter of the RAM, from 256 to 4096.")
-      ->capture_default_str()
       ->transform(mebibytes())
       ->check(whole_number(1, 1 << 20));
-  command
-      .add_option("--steps", options.steps,
-                  "Give up after N search states for one key. Default: 0, which means no limit.")
-      ->check(whole_number(0));
-  command
-      .add_option(
-          "--certificate", options.certificate,
-          "Write a proof of the verdict to FILE, which ordeal-verify can check. This doubles the checking "
-          "time. It is available for linearizable models, and for snapshot-isolation and stronger levels.")
-      ->type_name("FILE")
-      ->check(not_empty());
-  command
-      .add_option("--minimise,--minimize", options.minimise,
-                  "Reduce an invalid history to a minimal counterexample, and write it to FILE. This is not "
-                  "available for availability, bank-transfers, convergence, crdt-*, echo, kafka-* or "
-                  "maelstrom-*.")
-      ->type_name("FILE")
-      ->check(not_empty());
-  command.add_option("--report", options.report, "Write an HTML report to FILE.")
-      ->type_name("FILE")
-      ->check(not_empty());
+  add_number(command, "--steps", {0}, options.steps,
+             "Give up after N search states for one key. Default: 0, which means no limit.");
+  add_text(command, "--certificate", "FILE", options.certificate,
+           "Write a proof of the verdict to FILE, which ordeal-verify can check. This doubles the checking "
+           "time. It is available for linearizable models, and for snapshot-isolation and stronger levels.");
+  add_text(command, "--minimise,--minimize", "FILE", options.minimise,
+           "Reduce an invalid history to a minimal counterexample, and write it to FILE. This is not "
+           "available for availability, bank-transfers, convergence, crdt-*, echo, kafka-* or "
+           "maelstrom-*.");
+  add_text(command, "--report", "FILE", options.report, "Write an HTML report to FILE.");
 }
 
 namespace {

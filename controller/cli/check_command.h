@@ -1,7 +1,9 @@
 #pragma once
 // `ordeal check PATH`: judges a history that is already there, ours or another tool's.
+// `ordeal convert` writes it for another tool.
 
 #include "common/result.h"
+#include "controller/campaign/check_run.h"
 
 #include <CLI/CLI.hpp>
 
@@ -31,11 +33,30 @@ struct CheckCommandOptions {
 /// The history of a run, if the path is its directory; else the path itself. A folder is no run when `format`
 /// names one that has folders.
 [[nodiscard]] std::string history_path(const std::string& path, const std::string& format);
-/// What the program ends with when a history could not be read or written.
-[[nodiscard]] int exit_of_error(const Error& error);
 
+void add_history_path(CLI::App& command, std::string& path);
 void add_check_options(CLI::App& command, CheckCommandOptions& options);
 /// Prints the verdict. Returns the exit code.
 [[nodiscard]] int check_command(const CheckCommandOptions& options);
+
+/// Whether the report, the certificate and the minimised history can be written, as far as that can be seen
+/// before a check that may take long. The error names the option and says what to do. No output may replace
+/// the history, or another output.
+[[nodiscard]] Status check_outputs(const CheckCommandOptions& options, const std::string& history);
+
+/// Writes those that were asked for, and says so.
+[[nodiscard]] Status write_outputs(const CheckCommandOptions& options, const campaign::CheckedRun& checked);
+
+struct ConvertCommandOptions {
+  std::string path;  ///< a history, or a run's directory in the store
+  std::string format;
+  std::string to;
+  std::string output;
+  std::uint64_t memory_mb = 4096;
+};
+
+void add_convert_options(CLI::App& command, ConvertCommandOptions& options);
+/// Writes the file, or says what the format cannot express. Returns the exit code.
+[[nodiscard]] int convert_command(const ConvertCommandOptions& options);
 
 }  // namespace ordeal::cli

@@ -1,4 +1,4 @@
-#include "controller/cli/check_outputs.h"
+#include "controller/cli/check_command.h"
 
 #include "checkers/formats/certificate.h"
 #include "checkers/formats/jsonl.h"
@@ -79,9 +79,8 @@ Status check_outputs(const CheckCommandOptions& options, const std::string& hist
     if (output->empty()) continue;
     if (Status writable = check_output_file(option, *output, history); !writable.ok()) return writable;
     if (!outputs.insert(place_of_output(*output)).second) {
-      return Error{
-          ErrorCode::kInvalidArgument,
-          fmt::format("{} {}: another flag writes to the same file. Name another file", option, *output)};
+      return invalid_argument(
+          fmt::format("{} {}: another flag writes to the same file. Name another file", option, *output));
     }
   }
   return {};

@@ -4,6 +4,7 @@
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/shipped_files.h"
+#include "controller/cli/numbers.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -98,8 +99,7 @@ void finish_command(CLI::App& command, bool gives_verdict, ResultOptions& result
   if (!gives_verdict || !inner.empty() || name == "list" || name == "report") return;
   command.add_flag("--json", results.json,
                    "Print the result as JSON, and send all other output to standard error.");
-  command.add_option("--junit", results.junit, "Write the result to FILE as JUnit XML.")
-      ->type_name("FILE")
+  add_value(command, "--junit", "FILE", results.junit, "Write the result to FILE as JUnit XML.")
       ->check([](const std::string& text) { return text.empty() ? "is empty" : ""; });
 }
 
@@ -172,7 +172,7 @@ void take_plan_word(const CLI::App& command, PlanOptions& options) {
   if (words.empty()) return;
   if (!options.plan_file.empty())
     throw CLI::ValidationError(fmt::format("'{}' and --plan both name a plan. Give only one", words.front()));
-  options.plan_file = find_plan(words.front());
+  options.plan_file = found_by(campaign::find_plan)(words.front());
 }
 
 void parse_words(CLI::App& app, std::vector<std::string> words) {
@@ -191,7 +191,7 @@ int explain_parse_error(CLI::App& app, const CLI::ParseError& error) {
   if (error.get_exit_code() == 0) {
     std::ostringstream help;
     const int code = app.exit(error, help);
-    std::fputs(with_manual_paths(help.str()).c_str(), stdout);  // main reports a failed write.
+    std::fputs(campaign::with_manual_paths(help.str()).c_str(), stdout);  // main reports a failed write.
     return code;
   }
   if (app.get_subcommands().empty()) return refuse_command(app);

@@ -12,13 +12,19 @@
 
 namespace ordeal::cli {
 
+using campaign::MadePlan;
+using campaign::PlanOptions;
+
+/// Adds the flags to a command, in Jepsen's words where it has one.
+void add_plan_options(CLI::App& command, PlanOptions& options);
+
 /// Call it after all commands are added. Whole numbers are then read as parse_whole_number reads them.
 /// Commands that give a verdict get --json and --junit, and refuse empty values. All get one layout of help.
 void finish_options(CLI::App& app, ResultOptions& results);
 
 /// Lets `ordeal run FILE` stand for `ordeal run --plan FILE`. Call take_plan_word in the command's callback.
 void add_plan_word(CLI::App& command);
-/// Throws CLI::ValidationError as find_plan does.
+/// Throws CLI::ValidationError if there is no such plan.
 void take_plan_word(const CLI::App& command, PlanOptions& options);
 
 /// `words` lacks the program's name. `ordeal help run` stands for `ordeal run --help`. Throws as CLI11 does.

@@ -68,14 +68,6 @@ void print_warnings(const env::Place& place) {
   std::fflush(stdout);
 }
 
-void pin_location(const env::Place& place, env::k8s::Settings& settings) {
-  if (!place.remote) return;
-  for (const auto& [name, value] : place.location) {
-    if (name == "context") settings.context = value;
-    if (name == "namespace") settings.name_space = value;
-  }
-}
-
 std::string planned_faults_text(const Plan& plan) {
   std::vector<std::string> random;
   if (plan.random_faults) {

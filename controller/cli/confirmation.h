@@ -1,7 +1,6 @@
 #pragma once
 // What `ordeal` shows before it touches a cluster, and the question that it asks before it attaches to one.
 
-#include "controller/env/k8s/settings.h"
 #include "controller/env/place.h"
 #include "controller/plan/plan.h"
 
@@ -15,10 +14,6 @@ namespace ordeal::cli {
 void print_location(const env::Place& place);
 /// Prints Place::warnings.
 void print_warnings(const env::Place& place);
-
-/// Makes `settings` name the context and the namespace that print_location shows. Code that reads the
-/// kubeconfig again then stays there, even after a `kubectl config use-context` in another terminal.
-void pin_location(const env::Place& place, env::k8s::Settings& settings);
 
 /// "partition, kill at random; pause as scheduled", or "none".
 [[nodiscard]] std::string planned_faults_text(const Plan& plan);

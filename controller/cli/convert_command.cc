@@ -1,4 +1,3 @@
-#include "controller/cli/convert_command.h"
 
 #include "checkers/driver/load_history.h"
 #include "checkers/formats/output_formats.h"
@@ -60,36 +59,22 @@ Status convert(const ConvertCommandOptions& options) {
 }  // namespace
 
 void add_convert_options(CLI::App& command, ConvertCommandOptions& options) {
-  command
-      .add_option("path", options.path,
-                  "Read the history from this path. It is a file (plain or gzip), the folder of an Ordeal or "
-                  "Jepsen run, an etcd robustness report, or a folder of logs with --format cobra. The path "
-                  "- is standard input.")
+  add_history_path(command, options.path);
+  add_value(command, "--format", "FORMAT", options.format,
+            "Read this format. See `ordeal list formats`. Default: detected from the content.");
+  add_value(command, "--to", "FORMAT", options.to,
+            "Write this format. See `ordeal list output-formats`. Required.")
       ->required();
-  command
-      .add_option("--format", options.format,
-                  "Read this format. See `ordeal list formats`. Default: detected from the content.")
-      ->type_name("FORMAT");
-  command.add_option("--to", options.to, "Write this format. See `ordeal list output-formats`. Required.")
-      ->type_name("FORMAT")
+  add_text(command, "--output", "FILE", options.output,
+           "Write this file, replacing it if it exists. It cannot be the input. For cobra, name a new "
+           "folder. Required.")
       ->required();
-  command
-      .add_option("--output", options.output,
-                  "Write this file, replacing it if it exists. It cannot be the input. For cobra, name a new "
-                  "folder. Required.")
-      ->type_name("FILE")
-      ->required()
-      ->check(not_empty());
-  command
-      .add_option("--memory", options.memory_mb, "Give up if the input is larger than N MiB. Default: 4096.")
-      ->check(whole_number(1, 1 << 20));
+  add_number(command, "--memory", {1, 1 << 20}, options.memory_mb,
+             "Give up if the input is larger than N MiB. Default: 4096.");
 }
 
 int convert_command(const ConvertCommandOptions& options) {
-  const Status converted = convert(options);
-  if (converted.ok()) return kExitValid;
-  print_error("convert", converted.error().message);
-  return exit_of_error(converted.error());
+  return exit_with("convert", convert(options), Stage::kNoRun);
 }
 
 }  // namespace ordeal::cli

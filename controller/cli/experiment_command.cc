@@ -1,11 +1,9 @@
-#include "controller/cli/experiment_command.h"
 
 #include "controller/campaign/shipped_files.h"
 #include "controller/cli/experiment_run.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
 #include "controller/env/places.h"
-#include "controller/experiments/runner/claim_folder.h"
 #include "controller/statistics/intervals.h"
 
 #include <memory>
@@ -25,38 +23,33 @@ struct ExperimentFlags {
 };
 
 void add_store_flag(CLI::App& command, ExperimentOptions& options) {
-  command.add_option("--store", options.store, "Keep runs and results in this folder. Default: store")
-      ->type_name("FOLDER")
-      ->check(not_empty());
+  add_text(command, "--store", "FOLDER", options.store,
+           "Keep runs and results in this folder. Default: store");
 }
 
 void add_running_flags(CLI::App& command, ExperimentOptions& options) {
   std::vector<std::string> environments = {experiments::kSimulator};
   for (const env::Place& place : env::places()) environments.emplace_back(place.name);
-  command
-      .add_option("--env", options.environment,
-                  "Use only this environment: sim, or one that `ordeal run --env` accepts. Default: sim and "
-                  "then local, unless the file excludes one")
-      ->type_name("ENV")
+  add_value(command, "--env", "ENV", options.command.environment,
+            "Use only this environment: sim, or one that `ordeal run --env` accepts. Default: sim and "
+            "then local, unless the file excludes one")
       ->check(one_of(environments));
   CLI::Option* dry = command.add_flag(
       "--dry-run", options.dry_run,
       "Check every plan, and list the runs with an estimate of their time, without running them");
-  command
-      .add_option("--runs", options.runs,
-                  "Run each plan at most N times. The report says that runs are missing")
-      ->check(whole_number(kMedianSamplesMin, experiments::kSimulatedRunsMax));
+  add_number(command, "--runs", {kMedianSamplesMin, experiments::kSimulatedRunsMax}, options.command.runs,
+             "Run each plan at most N times. The report says that runs are missing");
   CLI::Option* shard = add_shard_option(
       command, options.shard,
       "Run only the rounds whose number is I modulo N. Afterwards, combine the stores with `ordeal merge`",
       /*from_zero=*/true);
   command.add_flag("--judge", options.judge, "Decide from the runs in the store, without starting new ones")
       ->excludes(dry, shard);
-  command.add_option("--jobs", options.jobs, "Simulate N runs at once. Default: one for each core")
-      ->check(whole_number(1, 1024));
+  add_number(command, "--jobs", {1, 1024}, options.jobs,
+             "Simulate N runs at once. Default: one for each core");
   add_store_flag(command, options);
   add_parallel_option(command, options.parallel, "the runs, simulated (--env sim) or real (--env k8s),");
-  add_kubernetes_options(command, options.kubernetes);
+  add_kubernetes_options(command, options.places);
   command.footer(kExperimentExitCodes);
 }
 
@@ -72,32 +65,26 @@ void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& 
   CLI::App* report = claims->add_subcommand("report", "Write an index page of the results in the store");
   for (CLI::App* command : {claims, list, run, report}) {
     if (command != run) add_store_flag(*command, flags->run);
-    command
-        ->add_option("--folder", flags->claims.folder,
-                     "Read the claims from this folder. Default: those that come with Ordeal")
-        ->type_name("FOLDER")
+    add_value(*command, "--folder", "FOLDER", flags->claims.folder,
+              "Read the claims from this folder. Default: those that come with Ordeal")
         ->check(CLI::ExistingDirectory);
   }
   CLI::Option* names = run->add_option("name", flags->claims.names, "Test these claims");
-  CLI::Option* episode =
-      run->add_option("--episode", flags->claims.episode, "Test the claims of this episode, such as S1.E12")
-          ->type_name("ID");
+  CLI::Option* episode = add_value(*run, "--episode", "ID", flags->claims.episode,
+                                   "Test the claims of this episode, such as S1.E12");
   episode->check(not_empty());
   run->add_flag("--all", flags->claims.all, "Test all claims")->excludes(names, episode);
   add_running_flags(*run, flags->run);
   report->add_flag(
-      "--other-builds", flags->claims.other_builds,
+      "--other-builds", flags->run.other_builds,
       "Use the results of another build of Ordeal for each claim that this build has not measured");
-  report
-      ->add_option("--markdown", flags->claims.markdown,
-                   "Also write the index to FILE.md, and its plots to the folder FILE")
-      ->type_name("FILE.md")
-      ->check(not_empty());
+  add_text(*report, "--markdown", "FILE.md", flags->claims.markdown,
+           "Also write the index to FILE.md, and its plots to the folder FILE");
   claims->callback([flags, run, report, &chosen] {
     const auto command = run->parsed()      ? run_claims_command
                          : report->parsed() ? report_claims_command
                                             : list_claims_command;
-    flags->run.command = "claims";
+    flags->run.command.name = "claims";
     chosen = [flags, command] { return command(flags->claims, flags->run); };
   });
 }
@@ -107,23 +94,24 @@ void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& 
 void add_experiment_commands(CLI::App& app, const std::vector<std::string>& argv,
                              std::function<int()>& chosen) {
   const auto flags = std::make_shared<ExperimentFlags>();  // The callbacks keep it.
-  flags->run.argv = argv;
+  flags->run.command.argv = argv;
   CLI::App* command = app.add_subcommand(
       "experiment", "Run a plan many times with some settings changed, and decide a question");
   command
       ->add_option("file", flags->file.path,
                    "Read the experiment from this file. See docs/formats/experiment.md")
       ->required();
-  command->add_option("--system", flags->file.system, "Test this external system in place of the plan's")
-      ->type_name("SYSTEM")
-      ->check(not_empty())
-      ->transform(find_system);
-  command
-      ->add_option("--set", flags->file.settings,
-                   "Set an option of the external system, such as reads=serializable. May be repeated")
-      ->type_name("KEY=VALUE")
+  add_text(*command, "--system", "SYSTEM", flags->file.system,
+           "Test this external system in place of the plan's")
+      ->transform(found_by(campaign::find_system));
+  add_value(*command, "--set", "KEY=VALUE", flags->file.settings,
+            "Set an option of the external system, such as reads=serializable. May be repeated")
       ->allow_extra_args(false);
   add_running_flags(*command, flags->run);
+  command
+      ->add_flag("--other-builds", flags->run.other_builds,
+                 "With --judge, use the results of another build of Ordeal if this build has none")
+      ->needs("--judge");
   command->callback(
       [flags, &chosen] { chosen = [flags] { return experiment_command(flags->file, flags->run); }; });
   add_claims_commands(app, flags, chosen);

@@ -1,22 +1,19 @@
 #include "controller/cli/experiment_run.h"
 
 #include "checkers/formats/json_text.h"
-#include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/cli/confirmation.h"
+#include "controller/cli/kubernetes.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
-#include "controller/env/k8s/place.h"
 #include "controller/env/places.h"
 #include "controller/experiments/result_json.h"
 #include "controller/experiments/runner/runner.h"
 #include "controller/experiments/words.h"
 #include "controller/report/encode.h"
 #include "controller/report/experiments/experiment_page.h"
-#include "controller/shards/experiment_shards.h"
 #include "controller/shards/parallel_commands.h"
 #include "controller/store/store.h"
-#include "os/clocks.h"
 
 #include <fmt/format.h>
 
@@ -40,57 +37,32 @@ std::string time_words(double seconds) {
   return seconds < 6000 ? fmt::format("{:.0f} min", seconds / 60) : fmt::format("{:.1f} h", seconds / 3600);
 }
 
-/// Rewritten in place on a terminal. Elsewhere, one line every few seconds.
-class RunsLine {
- public:
-  /// `later_seconds`: of the runs that come after those of this runner.
-  RunsLine(std::string environment, double later_seconds)
-      : environment_(std::move(environment)), later_seconds_(later_seconds) {}
-  RunsLine(const RunsLine&) = delete;
-  RunsLine& operator=(const RunsLine&) = delete;
-  ~RunsLine() {
-    if (in_place_) std::fputs("\r\x1b[K", stdout);
-  }
-
-  void show(const experiments::RunnerProgress& progress) {
-    const MonotonicTime now = os::monotonic_now();
-    if (progress.done > 0 && now - last_ < (in_place_ ? milliseconds(200) : seconds(5))) return;
-    if (progress.done == 0 && !in_place_) return;
-    last_ = now;
-    std::string text = fmt::format("  {}: {} of {} runs, about {} left", environment_, progress.done,
-                                   progress.done + progress.left, time_words(progress.seconds_left));
-    if (later_seconds_ > 0)
-      text += fmt::format(" ({} in all)", time_words(progress.seconds_left + later_seconds_));
-    // Not fmt::print, which throws in the runner's thread when the disk is full.
-    std::fputs((in_place_ ? "\r\x1b[K" + text : text + "\n").c_str(), stdout);
-    std::fflush(stdout);
-  }
-
- private:
-  std::string environment_;
-  double later_seconds_;
-  bool in_place_ = rewrites_lines(stdout);
-  MonotonicTime last_ = os::monotonic_now();
-};
-
 Result<env::Place> real_place(const ExperimentOptions& options) {
-  const bool named = !options.environment.empty() && options.environment != experiments::kSimulator;
-  env::Place place = named ? *env::find_place(options.environment) : env::places().front();
-  env::k8s::Settings here = options.kubernetes;
-  here.controller = "here";  // An experiment that goes on has no Job.
-  if (place.configure != nullptr) place.configure(place, here, "");
-  if (!place.remote && options.kubernetes != env::k8s::Settings())
-    return invalid_argument("--image, --namespace and the other flags for Kubernetes need --env k8s");
-  if (!place.remote || options.judge) return place;
+  const std::string& asked = options.command.environment;
+  env::Place place =
+      *env::find_place(asked.empty() || asked == experiments::kSimulator ? env::kDefaultPlace : asked);
+  env::PlaceSettings settings = options.places;
+  // An experiment goes on after each run, so its controller stays here.
+  if (place.configure != nullptr) place.configure(place, settings, "", /*here=*/true);
+  if (Status fit = check_kubernetes_options(settings, place, std::nullopt); !fit.ok()) return fit.error();
+  if (options.judge) return place;
   print_location(place);
   if (options.dry_run) return place;
   print_warnings(place);
-  const Result<bool> unreachable = env::k8s::needs_job(options.kubernetes, "");
-  if (!unreachable.ok()) return unreachable.error();
-  if (!*unreachable) return place;
-  return Error{ErrorCode::kUnsupported,
-               "An experiment cannot run as a Job. Run it from a machine that can reach the pods, such as a "
-               "pod or a node of the cluster."};
+  if (Status reached = place.check_reach ? place.check_reach() : Status(); !reached.ok())
+    return reached.error();
+  return place;
+}
+
+int experiments_in_pods(const std::vector<ChosenExperiment>& chosen, const ExperimentOptions& options) {
+  if (const Status fit = check_parallel_flags(options.parallel); !fit.ok()) return experiment_failed(fit);
+  MergeOptions merge{.stores = {}, .store = options.store, .argv = options.command.argv};
+  for (const ChosenExperiment& one : chosen) merge.commands[one.experiment->name] = one.command;
+  return run_in_pods(options.command.name, options.parallel, options.places, merge,
+                     [&](shards::ParallelWork& work, shards::Observer& observer) {
+                       work.dry_run = options.dry_run;
+                       return shards::add_experiments(work, chosen, options.command, options.jobs, observer);
+                     });
 }
 
 /// One experiment, in the environments that were asked for.
@@ -139,8 +111,12 @@ class ExperimentWork {
   }
 
   /// Returns the exit code. `later_seconds`: of the experiments after this one. `shard` may be null.
-  [[nodiscard]] Result<int> run(double later_seconds, ShardWriter* shard) {
+  [[nodiscard]] Result<int> run(double later_seconds, shards::ShardWriter* shard) {
     say(fmt::format("{}: {}", name(), experiment_.statement));
+    if (std::error_code ignored;
+        !exists(folder_.path(), ignored) && exists(folder_.path().parent_path(), ignored))
+      say("  note: the stored results are of other plans, another build, or other files in the system's "
+          "folder. To leave a file out, list it in .ordealignore");
     if (options_.dry_run) print_plans();
     for (Runner& runner : runners_) {
       for (const std::string& note : runner.damaged()) say("  note: " + note);
@@ -167,11 +143,14 @@ class ExperimentWork {
  private:
   void add_runner(const env::Place* place, std::string_view environment) {
     const std::uint32_t planned = experiment_.rounds_in(environment);
-    if (planned == 0 || (!options_.environment.empty() && options_.environment != environment)) return;
-    const std::uint32_t rounds = options_.runs == 0 ? planned : std::min(planned, options_.runs);
+    if (planned == 0 ||
+        (!options_.command.environment.empty() && options_.command.environment != environment))
+      return;
+    const std::uint32_t rounds =
+        options_.command.runs == 0 ? planned : std::min(planned, options_.command.runs);
     runners_.emplace_back(experiment_, folder_,
                           experiments::RunnerOptions{place, rounds, options_.shard.value_or(Shard()),
-                                                     options_.jobs, options_.argv});
+                                                     options_.jobs, options_.command.argv});
   }
 
   void print_plans() const {
@@ -184,14 +163,21 @@ class ExperimentWork {
 
   Status run_missing(Runner& runner, double later_seconds) const {
     Status status = folder_.create();
-    RunsLine line(runner.environment(), later_seconds < 1 ? 0 : later_seconds);
-    if (status.ok())
-      status = runner.run([&](const experiments::RunnerProgress& progress) { line.show(progress); });
+    ProgressLine line(stdout, seconds(5), /*at_once=*/rewrites_lines(stdout));
+    const auto show = [&](const experiments::RunnerProgress& progress) {
+      if (!line.is_due()) return;
+      const double left = progress.seconds_left;
+      line.show(fmt::format(
+          "  {}: {} of {} runs, about {} left{}", runner.environment(), progress.done,
+          progress.done + progress.left, time_words(left),
+          later_seconds < 1 ? "" : fmt::format(" ({} in all)", time_words(left + later_seconds))));
+    };
+    if (status.ok()) status = runner.run(show);
     return status.ok() ? runner.store_examples() : status;
   }
 
-  Status run_missing_of_shard(Runner& runner, ShardWriter& shard) const {
-    const ShardProgress before = shard.progress();
+  Status run_missing_of_shard(Runner& runner, shards::ShardWriter& shard) const {
+    const shards::ShardProgress before = shard.progress();
     const std::uint64_t elsewhere = before.total - runner.missing().size();
     Status status = folder_.create();
     if (status.ok()) {
@@ -295,14 +281,14 @@ int prepare_all(std::list<ExperimentWork>& all, const ExperimentOptions& options
   if (!any) {
     return experiment_failed(invalid_argument(
         fmt::format("{} cannot run with --env {}. Its 'environments' or its system rule that out.",
-                    all.front().name(), options.environment)));
+                    all.front().name(), options.command.environment)));
   }
   int worst = kExitValid;
   for (ExperimentWork& work : all) {
     if (!work.applies()) {
-      work.set_outcome("skipped: not for --env " + options.environment);
+      work.set_outcome("skipped: not for --env " + options.command.environment);
     } else if (const Status prepared = work.prepare(); !prepared.ok()) {
-      worst = worst_exit(worst, experiment_failed(prepared.error()));
+      worst = worst_exit(worst, experiment_failed(prepared.error(), Stage::kRun));
       work.set_outcome("cannot run here");
     }
   }
@@ -311,16 +297,18 @@ int prepare_all(std::list<ExperimentWork>& all, const ExperimentOptions& options
 
 }  // namespace
 
-int experiment_failed(const Error& error) {
-  print_error("", error.message);
-  return error.code == ErrorCode::kInvalidArgument || error.code == ErrorCode::kNotFound ? kExitArguments
-                                                                                         : kExitInternal;
+int experiment_failed(const Status& status, Stage stage) {
+  return exit_with("", status, stage);
+}
+
+void print_other_build(const Experiment& experiment) {
+  say(experiment.name + ": measured by another build of Ordeal");
 }
 
 int run_experiments(const std::vector<ChosenExperiment>& chosen, const ExperimentOptions& options) {
   if (options.parallel.pods > 0) return experiments_in_pods(chosen, options);
   const Result<env::Place> real = real_place(options);
-  if (!real.ok()) return experiment_failed(real.error());
+  if (!real.ok()) return experiment_failed(real.error(), Stage::kRun);
   std::list<ExperimentWork> all;  // Runners refer to their folders, so nothing may move.
   for (const ChosenExperiment& one : chosen) all.emplace_back(one, options, *real);
   int worst = prepare_all(all, options);
@@ -330,12 +318,14 @@ int run_experiments(const std::vector<ChosenExperiment>& chosen, const Experimen
   const double total = later;
 
   campaign::end_at_next_chance();
-  std::optional<ShardWriter> shard;
+  ShardPrinter printer;
+  std::optional<shards::ShardWriter> shard;
   if (options.shard && !options.dry_run) {
     std::uint64_t runs = 0;
     for (const ExperimentWork& work : all) runs += is_ready(work) ? work.runs_left() : 0;
-    Result<ShardWriter> begun = begin_experiment_shard(chosen, options, runs);
-    if (!begun.ok()) return experiment_failed(begun.error());
+    Result<shards::ShardWriter> begun =
+        begin_experiment_shard(chosen, options.command, options.store, *options.shard, runs, printer);
+    if (!begun.ok()) return experiment_failed(begun.error(), Stage::kRun);
     shard.emplace(*std::move(begun));
   }
   for (ExperimentWork& work : all) {
@@ -343,11 +333,11 @@ int run_experiments(const std::vector<ChosenExperiment>& chosen, const Experimen
     later -= work.seconds_left();
     const Result<int> code = work.run(later, shard ? &*shard : nullptr);
     if (!code.ok()) work.set_outcome("error");
-    worst = worst_exit(worst, code.ok() ? *code : experiment_failed(code.error()));
+    worst = worst_exit(worst, code.ok() ? *code : experiment_failed(code.error(), Stage::kRun));
     if (all.size() > 1) say("");
   }
   // An error concerns one experiment, whose runs a merge then finds missing. The others keep their verdicts.
-  if (shard) worst = shard->finish(ShardState::kFinished, worst, recorded_errors());
+  if (shard) worst = finish_shard(*shard, shards::ShardState::kFinished, worst, recorded_errors());
   if (campaign::interrupted()) {
     print_error("", "Interrupted. The finished runs are kept. Repeat the command to resume.");
     return worst_exit(worst, kExitUnknown);
@@ -368,9 +358,14 @@ std::string experiment_command_line(const ExperimentFile& file, const std::strin
 }
 
 int experiment_command(const ExperimentFile& file, const ExperimentOptions& options) {
-  const Result<Experiment> experiment = load_experiment(file);
+  Result<Experiment> experiment = load_experiment(file);
   if (!experiment.ok()) return experiment_failed(experiment.error());
-  return run_experiments({{&*experiment, experiment_command_line(file, options.environment), file}}, options);
+  if (options.other_builds &&
+      experiments::ResultFolder(options.store, *experiment).read_results().leading() == nullptr &&
+      adopt_other_build(file, *experiment, options.store))
+    print_other_build(*experiment);
+  return run_experiments({{&*experiment, experiment_command_line(file, options.command.environment), file}},
+                         options);
 }
 
 }  // namespace ordeal::cli

@@ -2,22 +2,26 @@
 // Runs experiments for `ordeal experiment` and `ordeal claims run`: chooses the environments, shows progress,
 // writes the report and prints the verdict.
 
+#include "controller/campaign/exit_code.h"
 #include "controller/cli/parallel_options.h"
-#include "controller/env/k8s/settings.h"
-#include "controller/experiments/runner/experiment_files.h"
-#include "controller/shards/shards.h"
+#include "controller/cli/shard_printer.h"
+#include "controller/shards/experiment_shards.h"
 
+#include <CLI/CLI.hpp>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 namespace ordeal::cli {
 
+using experiments::ChosenExperiment;
+using experiments::ExperimentFile;
+
 struct ExperimentOptions {
-  std::string environment;  ///< empty: those of the file
+  shards::ExperimentCommand command;
   std::string store = "store";
-  std::uint32_t runs = 0;  ///< of each plan, at most; 0: as the file says
   std::uint32_t jobs = 0;  ///< 0: one for each core
   std::optional<Shard> shard;
   ParallelOptions parallel;
@@ -25,16 +29,9 @@ struct ExperimentOptions {
   bool judge = false;
   /// With `judge`: the runs are those of shards, which store no examples.
   bool merged = false;
-  bool shards_missing = false;         ///< no verdict counts, whatever runs the store has
-  std::string command = "experiment";  ///< or claims
-  env::k8s::Settings kubernetes;
-  std::vector<std::string> argv;
-};
-
-struct ChosenExperiment {
-  const experiments::Experiment* experiment;
-  std::string command;  ///< that repeats it, for its report
-  ExperimentFile file = {};
+  bool shards_missing = false;  ///< no verdict counts, whatever runs the store has
+  bool other_builds = false;    ///< results that this build lacks are taken from another
+  env::PlaceSettings places;
 };
 
 /// Checks all of them before the first run. Of several, one that cannot run is reported and the others go on.
@@ -48,6 +45,24 @@ struct ChosenExperiment {
 [[nodiscard]] int experiment_command(const ExperimentFile& file, const ExperimentOptions& options);
 
 /// Prints the error, and returns its exit code.
-[[nodiscard]] int experiment_failed(const Error& error);
+[[nodiscard]] int experiment_failed(const Status& status, Stage stage = Stage::kBeforeRun);
+void print_other_build(const experiments::Experiment& experiment);
+
+struct ClaimsOptions {
+  std::string folder;  ///< empty: the claims that come with Ordeal
+  std::vector<std::string> names;
+  std::string episode;
+  bool all = false;
+  std::string markdown;  ///< empty: none is written
+};
+
+[[nodiscard]] int list_claims_command(const ClaimsOptions& claims, const ExperimentOptions& options);
+[[nodiscard]] int run_claims_command(const ClaimsOptions& claims, const ExperimentOptions& options);
+/// Also writes the page of each measured claim again, so that it has the file's present texts.
+[[nodiscard]] int report_claims_command(const ClaimsOptions& claims, const ExperimentOptions& options);
+
+/// Adds both commands. The one that is parsed leaves its work in `chosen`. `argv`: as typed.
+void add_experiment_commands(CLI::App& app, const std::vector<std::string>& argv,
+                             std::function<int()>& chosen);
 
 }  // namespace ordeal::cli

@@ -1,10 +1,10 @@
 #pragma once
-// What the command line has for Kubernetes: flags of `ordeal run`, a run that is handed to a Job, and
-// `ordeal image`.
+// The flags for Kubernetes, and the commands that exist only for it.
 
-#include "controller/cli/run_command.h"
-#include "controller/env/k8s/secret_sources.h"
-#include "controller/systems/secrets.h"
+#include "controller/env/k8s/settings.h"
+#include "controller/env/place.h"
+
+#include <CLI/CLI.hpp>
 
 #include <optional>
 #include <string>
@@ -14,16 +14,10 @@ namespace ordeal::cli {
 
 /// The flags that choose a cluster and a namespace in it.
 std::vector<CLI::Option*> add_namespace_options(CLI::App& command, env::k8s::Settings& settings);
-void add_kubernetes_options(CLI::App& command, env::k8s::Settings& settings);
-/// kInvalidArgument: a flag would do nothing where this run takes place.
-[[nodiscard]] Status check_kubernetes_options(const RunCommandOptions& options, bool on_kubernetes);
-
-/// Where the controller has to run in the cluster, has it run there and gives its exit code; none: the run
-/// is this process's. `attach`: as ClusterOptions::attach. `secrets`: of the system, as loaded with
-/// `sources`.
-[[nodiscard]] Result<std::optional<int>> hand_to_job(const RunCommandOptions& options, const Plan& plan,
-                                                     const std::string& attach, const env::Secrets& secrets,
-                                                     const std::vector<env::k8s::SecretSource>& sources);
+void add_kubernetes_options(CLI::App& command, env::PlaceSettings& all);
+/// kInvalidArgument: a flag would do nothing in this place. `attaches`: none if the command has no --attach.
+[[nodiscard]] Status check_kubernetes_options(env::PlaceSettings all, const env::Place& place,
+                                              std::optional<bool> attaches);
 
 /// `ordeal doctor --clean` with one of those flags. Without, it speaks to no cluster: the current one may be
 /// any.
@@ -38,5 +32,15 @@ struct ImageCommandOptions {
 };
 void add_image_options(CLI::App& command, ImageCommandOptions& options);
 [[nodiscard]] int image_command(const ImageCommandOptions& options);
+
+/// --requests, --limits, --toleration, --node-selector, --pull-secret, --pod-label and --pod-annotation.
+/// add_kubernetes_options calls this.
+std::vector<CLI::Option*> add_pod_options(CLI::App& command, env::k8s::PodSettings& settings);
+/// --secret.
+void add_secret_option(CLI::App& command, env::PlaceSettings& all);
+
+/// The container beside a controller in a Job. It outlives the controller, hands the store to `ordeal run`
+/// through its log, and serves the metrics. Runs until SIGTERM, and returns the exit code.
+[[nodiscard]] int job_store_command();
 
 }  // namespace ordeal::cli

@@ -1,4 +1,4 @@
-#include "controller/cli/learn_student.h"
+#include "controller/cli/learn_command.h"
 
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/shipped_files.h"
@@ -64,7 +64,8 @@ Result<OpenCourse> open_course(const LearnCommandOptions& options) {
   course.progress = learn::read_progress(course.folder);
   std::string& lessons = course.progress.lessons;
   if (!options.lessons.empty()) lessons = std::filesystem::absolute(options.lessons);
-  Result<learn::Syllabus> syllabus = learn::load_syllabus(lessons.empty() ? shipped_lessons() : lessons);
+  Result<learn::Syllabus> syllabus =
+      learn::load_syllabus(lessons.empty() ? campaign::shipped_lessons() : lessons);
   if (!syllabus.ok()) return syllabus.error();
   course.syllabus = *std::move(syllabus);
   course.student = {options.name.empty() ? login_name() : options.name, options.version};

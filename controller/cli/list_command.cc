@@ -1,4 +1,4 @@
-#include "controller/cli/list_command.h"
+#include "controller/cli/small_commands.h"
 
 #include "checkers/driver/models.h"
 #include "checkers/formats/formats.h"
@@ -118,9 +118,9 @@ const std::map<std::string, Printer>& printers() {
       {"formats", [] { return table(list_formats()); }},
       {"models", [] { return table(list_models()); }},
       {"output-formats", [] { return table(list_output_formats()); }},
-      {"plans", shipped_plans_text},
+      {"plans", campaign::shipped_plans_text},
       {"protocols", protocols},
-      {"systems", shipped_systems_text},
+      {"systems", campaign::shipped_systems_text},
       {"workloads", workloads},
   };
   return all;
@@ -137,7 +137,7 @@ std::vector<std::string> list_topics() {
 std::string list_text(const std::string& topic) {
   const auto it = printers().find(topic);
   ORDEAL_CHECK(it != printers().end());
-  return with_manual_paths(it->second());
+  return campaign::with_manual_paths(it->second());
 }
 
 }  // namespace ordeal::cli

@@ -4,10 +4,11 @@
 #include "controller/campaign/campaign.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/campaign/make_plan.h"
 #include "controller/cli/maelstrom_flags.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
-#include "controller/cli/run_table.h"
+#include "controller/cli/run_printer.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/env/pipes/host.h"
 #include "controller/env/pipes/pipes.h"
@@ -16,18 +17,13 @@
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/node_names.h"
-#include "controller/serve/metrics_export.h"
 #include "controller/store/store.h"
-#include "os/files.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <memory>
-#include <random>
-#include <sstream>
 
 namespace ordeal::cli {
 namespace maelstrom_cli {
@@ -112,10 +108,11 @@ std::string log_text(const Finding& failure) {
 /// Leaves out the complaints that `shown` has already.
 std::string complaints_text(const Finding& finding, const std::string& shown) {
   std::string out;
-  std::istringstream lines(finding.why);
-  for (std::string line; std::getline(lines, line);) {
-    const std::string without_count = line.ends_with(" times)") ? line.substr(0, line.rfind(" (")) : line;
-    if (shown.find(without_count) == std::string::npos) out += fmt::format("protocol error: {}\n", line);
+  for (const Value& complaint : *finding.details.find("complaints")->as_list()) {
+    const std::string& text = *complaint.find("first")->as_string();
+    const std::int64_t count = *complaint.find("count")->as_int();
+    if (shown.find(text) != std::string::npos) continue;
+    out += fmt::format("protocol error: {}{}\n", text, count == 1 ? "" : fmt::format(" ({} times)", count));
   }
   return out;
 }
@@ -159,28 +156,26 @@ Result<MaelstromTest> read_test(const Options& options, std::string& text) {
   const auto bin = flags.values.extract("bin");
   if (!flags.values.empty() || !flags.nodes.empty() || !flags.args.empty())
     return invalid_argument("--plan describes the whole test. Only --bin and --seed can change it");
-  Result<std::string> read = os::read_file(options.plan_file, os::kNoSizeLimit, os::Pipes::kWait);
-  if (!read.ok()) return invalid_argument(read.error().message);
-  text = *std::move(read);
-  Result<Plan> plan = parse_plan(text, options.plan_file);
-  if (!plan.ok()) return plan.error();
-  if (!plan->maelstrom)
+  Result<campaign::MadePlan> made = campaign::make_plan({.plan_file = options.plan_file});
+  if (!made.ok()) return invalid_argument(made.error().message);
+  text = made->given;
+  if (!made->plan.maelstrom)
     return invalid_argument("the plan has no section maelstrom. Run it with `ordeal run --plan`");
-  if (!bin.empty()) plan->maelstrom->bin = bin.mapped();
-  return MaelstromTest{*std::move(plan), {}};
+  if (!bin.empty()) made->plan.maelstrom->bin = bin.mapped();
+  return MaelstromTest{std::move(made->plan), {}};
 }
 
 /// `number` counts the runs of this command from 0.
 Result<campaign::RunResult> run_once(const Options& options, std::uint64_t drawn_seed, std::uint32_t number,
                                      MetricsExport& metrics) {
   campaign::CampaignOptions run;
-  run.seed = options.seed.value_or(drawn_seed) + number;
-  Result<MaelstromTest> test = options.plan_file.empty() ? make_maelstrom_test(options.flags, run.seed)
+  const std::uint64_t seed = options.seed.value_or(drawn_seed) + number;
+  Result<MaelstromTest> test = options.plan_file.empty() ? make_maelstrom_test(options.flags, seed)
                                                          : read_test(options, run.plan_given);
   if (!test.ok()) return test.error();
   run.plan = test->plan;
-  if (!options.seed && !options.plan_file.empty()) run.seed = run.plan.seed.value_or(drawn_seed) + number;
-  run.plan.seed = run.seed;
+  const bool plan_has_seed = !options.seed && !options.plan_file.empty() && run.plan.seed;
+  run.plan.seed = plan_has_seed ? run.seed() + number : seed;
   run.place = env::find_place(env::pipes::kPlaceName);
   run.store = options.store;
   run.argv = options.argv;
@@ -195,12 +190,10 @@ Result<campaign::RunResult> run_once(const Options& options, std::uint64_t drawn
 
 int run_tests(const Options& options) {
   MetricsExport metrics;
-  if (const Status started = metrics.start(options.metrics, options.store); !started.ok()) {
-    print_error("maelstrom", started.error().message);
-    return started.error().code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
-  }
+  if (const Status started = start_metrics(metrics, options.metrics, options.store); !started.ok())
+    return exit_with("maelstrom", started, Stage::kRun);
   campaign::end_at_next_chance();
-  const std::uint64_t drawn_seed = std::random_device()() % 1'000'000'000;
+  const std::uint64_t drawn_seed = campaign::draw_seed();
   int worst = kExitValid;
   std::vector<TableRow> rows;
   while (rows.size() < options.test_count) {
@@ -209,22 +202,15 @@ int run_tests(const Options& options) {
             ? Result<campaign::RunResult>(Error{ErrorCode::kUnavailable, "interrupted"})
             : run_once(options, drawn_seed, static_cast<std::uint32_t>(rows.size()), metrics);
     if (!result.ok()) {
-      print_error("maelstrom", result.error().message);
-      const bool of_user = result.error().code == ErrorCode::kInvalidArgument;
-      worst = worst_exit(worst, of_user                   ? kExitArguments
-                                : campaign::interrupted() ? kExitUnknown
-                                                          : kExitInternal);
+      worst = worst_exit(worst, exit_with("maelstrom", result.error(), Stage::kRun));
       break;
     }
-    record_result(result_of(result->info, result->verdict, result->directory));
+    rows.push_back(record_run(*result));
     print_result(*result);
-    const report::VerdictRecord& verdict = result->verdict;
-    rows.push_back({result->info.seed, verdict.exit_code, std::string(report::to_text(verdict.verdict)),
-                    verdict.headline.text, result->directory / report::file_names::kReport});
-    worst = worst_exit(worst, verdict.exit_code);
+    worst = worst_exit(worst, rows.back().exit_code);
   }
   fmt::print("{}", run_table(std::move(rows)));
-  metrics.finish();
+  finish_metrics(metrics);
   return worst;
 }
 
@@ -288,19 +274,14 @@ void add_flags(CLI::App& command, Options& options) {
       command.add_option_function<std::string>(names, set, flag.help)->type_name(flag.type)->take_last();
     }
   }
-  command.add_option("-n,--node", options.flags.nodes, "Add a node of this name")
-      ->type_name("NAME")
+  add_value(command, "-n,--node", "NAME", options.flags.nodes, "Add a node of this name")
       ->allow_extra_args(false);
-  command.add_option("--test-count", options.test_count, "Run N tests, with consecutive seeds. Default: 1")
-      ->check(whole_number(1, 10'000));
-  command
-      .add_option("--seed", options.seed,
-                  "Seed the operations and faults, to repeat an earlier test. Default: a random seed")
-      ->check(whole_number(0));
-  command.add_option("--plan", options.plan_file, "Run a plan, such as plan.yaml of an earlier test")
-      ->type_name("FILE");
-  command.add_option("--store", options.store, "Keep the runs in this folder. Default: store")
-      ->type_name("FOLDER");
+  add_number(command, "--test-count", {1, 10'000}, options.test_count,
+             "Run N tests, with consecutive seeds. Default: 1");
+  add_number(command, "--seed", {0}, options.seed,
+             "Seed the operations and faults, to repeat an earlier test. Default: a random seed");
+  add_value(command, "--plan", "FILE", options.plan_file, "Run a plan, such as plan.yaml of an earlier test");
+  add_value(command, "--store", "FOLDER", options.store, "Keep the runs in this folder. Default: store");
   add_metrics_options(command, options.metrics);
   command.add_option("args", options.flags.args,
                      "Pass these arguments to the node. Put -- before any that starts with a hyphen");

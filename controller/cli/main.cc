@@ -3,20 +3,16 @@
 #include "controller/campaign/exit_code.h"
 #include "controller/cli/check_command.h"
 #include "controller/cli/command_line.h"
-#include "controller/cli/convert_command.h"
-#include "controller/cli/doctor_command.h"
-#include "controller/cli/experiment_command.h"
-#include "controller/cli/init_command.h"
-#include "controller/cli/job_store.h"
+#include "controller/cli/experiment_run.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/learn_command.h"
-#include "controller/cli/list_command.h"
 #include "controller/cli/maelstrom_command.h"
 #include "controller/cli/merge_command.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_command.h"
 #include "controller/cli/sim_command.h"
+#include "controller/cli/small_commands.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/serve/serve.h"
 #include "controller/shards/shard_pod.h"
@@ -47,23 +43,7 @@ int serve_command(const report::ServeOptions& options, const report::ServeLimits
         std::fflush(stdout);
       },
       limits);
-  if (status.ok()) return kExitValid;
-  print_error("serve", status.error().message);
-  return status.error().code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
-}
-
-int holder_command() {
-  const Status status = env::run_holder(fileno(stdin));
-  if (status.ok()) return kExitValid;
-  print_error("holder", status.error().message);
-  return status.error().code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
-}
-
-int http_system_command(const std::vector<std::string>& words) {
-  const Status status = http_system::run_program(words);
-  if (status.ok()) return kExitValid;
-  print_error(http_system::kCommand, status.error().message);
-  return kExitArguments;
+  return exit_with("serve", status, Stage::kRun);
 }
 
 /// Adds every command; the chosen one leaves what is to be done in `chosen`.
@@ -152,9 +132,8 @@ struct Commands {
     CLI::App* command = app.add_subcommand("doctor",
                                            "Check this machine, and say what to install. It looks for "
                                            "Docker's socket and a kubeconfig, but connects to neither.");
-    command->add_option("--store", store, "Measure the disk that holds this folder. Default: store.")
-        ->type_name("FOLDER")
-        ->check(not_empty());
+    add_text(*command, "--store", "FOLDER", store,
+             "Measure the disk that holds this folder. Default: store.");
     CLI::Option* cleans = command->add_flag("--clean", clean,
                                             "Skip the checks, and remove whatever killed runs left behind. "
                                             "To clean up on Kubernetes, add --namespace.");
@@ -189,14 +168,11 @@ struct Commands {
     CLI::App* command = app.add_subcommand("serve", "Browse stored runs and their reports in a web browser.");
     command->footer("Exit codes: 0 stopped, 254 bad arguments, 255 cannot listen.");
     serve.store = "store";
-    command->add_option("--store", serve.store, "Serve the runs in this folder. Default: store.")
-        ->type_name("FOLDER")
-        ->check(not_empty());
-    command->add_option("--address", serve.address, "Listen on this IP address. Default: 127.0.0.1.")
-        ->type_name("ADDRESS");
-    command
-        ->add_option("--port", serve.port, "Listen on port N, or on any free port if N is 0. Default: 8080.")
-        ->check(whole_number(0, 65'535));
+    add_text(*command, "--store", "FOLDER", serve.store, "Serve the runs in this folder. Default: store.");
+    add_value(*command, "--address", "ADDRESS", serve.address,
+              "Listen on this IP address. Default: 127.0.0.1.");
+    add_number(*command, "--port", {0, 65'535}, serve.port,
+               "Listen on port N, or on any free port if N is 0. Default: 8080.");
     command->add_flag(
         "--allow-remote", serve.allow_remote,
         "Allow an address other than loopback. Anyone who reaches it can read the whole store.");
@@ -213,11 +189,16 @@ struct Commands {
 
 int run_program(int argc, char** argv) {
   // Only a run starts these, so the help does not list them.
-  if (argc == 2 && std::string(argv[1]) == env::kHolderCommand) return holder_command();
+  if (argc == 2 && std::string(argv[1]) == env::kHolderCommand)
+    return exit_with("holder", env::run_holder(fileno(stdin)), Stage::kRun);
   if (argc >= 2 && std::string(argv[1]) == http_system::kCommand)
-    return http_system_command(std::vector<std::string>(argv + 2, argv + argc));
+    return exit_with(http_system::kCommand, http_system::run_program({argv + 2, argv + argc}), Stage::kNoRun);
   if (argc == 2 && std::string(argv[1]) == env::k8s::kJobStoreCommand) return job_store_command();
-  if (argc > 1 && std::string(argv[1]) == kShardPodCommand) return shard_pod_command({argv + 2, argv + argc});
+  if (argc > 1 && std::string(argv[1]) == shards::kShardPodCommand) {
+    ShardPrinter printer;
+    const Result<int> code = shards::shard_pod_command({argv + 2, argv + argc}, printer);
+    return code.ok() ? *code : exit_with(shards::kShardPodCommand, code.error(), Stage::kRun);
+  }
   CLI::App app(
       "Test a distributed system by injecting faults and checking its history for consistency violations.",
       "ordeal");
@@ -267,9 +248,9 @@ int main(int argc, char** argv) {
         stderr,
         "ordeal: could not write to standard output. Is the disk full? The exit code would have been {}.\n",
         code);
-    return ordeal::cli::kExitInternal;
+    return ordeal::kExitInternal;
   } catch (const std::exception& error) {
     std::fprintf(stderr, "ordeal: internal error: %s\n", error.what());  // fmt::print may throw again
-    return ordeal::cli::kExitInternal;
+    return ordeal::kExitInternal;
   }
 }

@@ -71,4 +71,12 @@ CLI::Validator not_empty() {
       [](const std::string& text) { return text.empty() ? std::string("is empty") : std::string(); }, "NAME");
 }
 
+std::function<std::string(std::string)> found_by(Result<std::string> (*find)(const std::string&)) {
+  return [find](const std::string& name) {
+    Result<std::string> path = find(name);
+    if (!path.ok()) throw CLI::ValidationError(path.error().message);
+    return *std::move(path);
+  };
+}
+
 }  // namespace ordeal::cli

@@ -2,7 +2,8 @@
 
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
-#include "controller/cli/pod_options.h"
+#include "controller/cli/results.h"
+#include "controller/cli/shard_printer.h"
 
 #include <fmt/format.h>
 
@@ -54,6 +55,33 @@ Status check_parallel_environment(const CLI::App& command) {
       "nodes");
 }
 
+/// A cluster that does not answer is not the input's fault. A refusal is.
+int pods_failed(std::string_view command, const Status& status) {
+  const bool silent = !status.ok() && status.error().code == ErrorCode::kUnavailable;
+  return exit_with(command, status, silent ? Stage::kRun : Stage::kBeforeRun);
+}
+
+/// The shards that were fetched may hold a violation, which must be shown.
+int conclude_unfinished(std::string_view command, MergeOptions merge, std::uint32_t pods,
+                        const shards::ParallelState& state, const Status& collected) {
+  merge.hashes.reset();
+  merge.shrink.reset();
+  const int found = merge.stores.empty() ? kExitUnknown : merge_shards(merge);
+  const int code = worst_exit(kExitUnknown, pods_failed(command, collected));
+  if (!collected.ok() && collected.error().code == ErrorCode::kUnavailable) {
+    print_error(command,
+                "the Job was kept. To continue, repeat the command. To remove the Job, run `ordeal doctor "
+                "--clean` with --namespace");
+  } else if (!merge.stores.empty()) {
+    print_error(command, fmt::format("{} of {} shards are kept in {}. To run the others, repeat the command",
+                                     merge.stores.size(), pods, state.folder().string()));
+  } else {
+    if (collected.ok()) print_error(command, "interrupted before any shard had finished");
+    state.remove();
+  }
+  return found == kExitInvalid ? kExitInvalid : worst_exit(found, code);
+}
+
 }  // namespace
 
 void add_parallel_option(CLI::App& command, ParallelOptions& options, const std::string& work) {
@@ -69,17 +97,16 @@ void add_parallel_option(CLI::App& command, ParallelOptions& options, const std:
       ->group(kClusterGroup);
 }
 
-void add_sim_parallel_options(CLI::App& command, ParallelOptions& options, env::k8s::Settings& settings) {
+void add_sim_parallel_options(CLI::App& command, ParallelOptions& options, env::PlaceSettings& all) {
+  auto& settings = all.of<env::k8s::Settings>();
   add_parallel_option(command, options, "the seeds");
   std::vector<CLI::Option*> added = {
       command
           .add_option("--env", "Run the simulations of --parallel in this environment, which must be k8s.")
           ->type_name("ENV")
           ->check(one_of({"k8s"})),
-      command
-          .add_option("--image", settings.image,
-                      "Use this image of Ordeal's programs, which `ordeal image` creates.")
-          ->type_name("IMAGE")};
+      add_value(command, "--image", "IMAGE", settings.image,
+                "Use this image of Ordeal's programs, which `ordeal image` creates.")};
   for (CLI::Option* option : add_namespace_options(command, settings)) added.push_back(option);
   for (CLI::Option* option : add_pod_options(command, settings.pods)) added.push_back(option);
   for (CLI::Option* option : added) option->group(kClusterGroup)->needs("--parallel");
@@ -108,18 +135,39 @@ std::vector<std::string> given_flags(const CLI::App& command, const std::vector<
 
 std::vector<std::string> without_cluster_flags(const CLI::App& command,
                                                const std::vector<std::string>& argv) {
-  std::vector<std::string> words;
-  for (std::size_t i = 0; i < argv.size(); ++i) {
-    const std::string& word = argv[i];
-    const std::string flag = word.substr(0, word.starts_with("--") ? word.find('=') : 2);
-    const CLI::Option* option = word.starts_with('-') ? command.get_option_no_throw(flag) : nullptr;
-    if (option == nullptr || option->get_group() != kClusterGroup) {
-      words.push_back(word);
-    } else if (flag == word) {
-      ++i;  // Each of them has one value.
-    }
+  std::set<std::string> flags;
+  for (const CLI::Option* option : command.get_options()) {
+    if (option->get_group() != kClusterGroup) continue;
+    flags.insert(option->get_name());
+    for (const std::string& letter : option->get_snames()) flags.insert("-" + letter);
   }
-  return words;
+  return shards::without_flags(argv, flags);
+}
+
+int run_in_pods(std::string_view command, const ParallelOptions& options, env::PlaceSettings settings,
+                const MergeOptions& merge,
+                const std::function<Status(shards::ParallelWork&, shards::Observer&)>& add) {
+  shards::ParallelWork work;
+  work.pods = options.pods;
+  work.pod.settings = settings.of<env::k8s::Settings>();
+  work.store = merge.store;
+  ShardPrinter printer;
+  if (const Status added = add(work, printer); !added.ok())
+    return exit_with(command, added, Stage::kBeforeRun);
+  printer.set_unit(work.unit);
+  const Result<int> code =
+      shards::run_parallel(work, printer, [&](const shards::ParallelState& state, const Status& collected) {
+        printer.erase();
+        MergeOptions fetched = merge;
+        fetched.stores = state.stores();
+        if (fetched.stores.size() < work.pods)
+          return conclude_unfinished(command, fetched, work.pods, state, collected);
+        const int merged = merge_shards(fetched);
+        // After an error of the merge, such as a full disk, the same command can merge again.
+        if (merged != kExitInternal && merged != kExitArguments) state.remove();
+        return merged;
+      });
+  return code.ok() ? *code : pods_failed(command, code.error());
 }
 
 }  // namespace ordeal::cli

@@ -1,6 +1,7 @@
 #include "controller/cli/progress_line.h"
 
 #include "common/byte_text.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -14,7 +15,6 @@ namespace ordeal::cli {
 namespace {
 
 constexpr Duration kTerminalPeriod = milliseconds(250);
-constexpr Duration kPlainPeriod = seconds(5);
 
 std::size_t columns(std::FILE* out) {
   winsize size{};
@@ -62,38 +62,35 @@ std::string fit_line(const std::string& text, std::size_t columns) {
   return line;
 }
 
-ProgressLine::ProgressLine(std::FILE* out, Duration time_limit)
-    : out_(out), time_limit_(time_limit), in_place_(rewrites_lines(out)) {}
+ProgressLine::ProgressLine(std::FILE* out, Duration period, bool at_once)
+    : out_(out),
+      in_place_(rewrites_lines(out)),
+      period_(in_place_ ? kTerminalPeriod : period),
+      next_(at_once ? Duration() : period_),
+      began_(os::monotonic_now()) {}
 
-ProgressLine::~ProgressLine() {
-  erase();
+Duration ProgressLine::age() const {
+  return os::monotonic_now() - began_;
 }
 
-void ProgressLine::show(const RunProgress& progress, MonotonicTime now) {
-  if (last_ && now - *last_ < (in_place_ ? kTerminalPeriod : kPlainPeriod)) return;
-  const double rate =
-      last_ ? static_cast<double>(progress.invoked - last_invoked_) / (now - *last_).seconds() : 0.0;
-  last_ = now;
-  last_invoked_ = progress.invoked;
-  const std::string text = progress_text(progress, time_limit_, rate);
-  if (!in_place_) {
-    fmt::print(out_, "{}\n", printable(text));
-  } else {
-    fmt::print(out_, "\r\x1b[K{}", fit_line(text, columns(out_)));
-    drawn_ = true;
-  }
-  std::fflush(out_);
+void ProgressLine::show(const std::string& text) {
+  next_ = age() + period_;
+  if (!in_place_) return note(text);
+  write(fit_line(text, columns(out_)), /*live=*/true);
 }
 
 void ProgressLine::note(const std::string& text) {
-  erase();
-  fmt::print(out_, "{}\n", printable(text));
-  std::fflush(out_);
+  write(printable(text) + "\n", /*live=*/false);
 }
 
 void ProgressLine::erase() {
-  if (drawn_) std::fputs("\r\x1b[K", out_);  // Unlike fmt::print, it does not throw in the destructor.
-  drawn_ = false;
+  if (drawn_) write("", /*live=*/false);
+}
+
+void ProgressLine::write(const std::string& text, bool live) {
+  std::fputs(((drawn_ || live ? "\r\x1b[K" : "") + text).c_str(), out_);
+  std::fflush(out_);
+  drawn_ = live;
 }
 
 }  // namespace ordeal::cli

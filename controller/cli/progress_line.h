@@ -1,11 +1,10 @@
 #pragma once
-// The live line of a run: rewritten in place on a terminal, one line every few seconds elsewhere.
+// The live line of a command: rewritten in place on a terminal, one line every few seconds elsewhere.
 
 #include "common/time.h"
 #include "controller/run/run_loop.h"
 
 #include <cstdio>
-#include <optional>
 #include <string>
 
 namespace ordeal::cli {
@@ -23,25 +22,31 @@ namespace ordeal::cli {
 class ProgressLine {
  public:
   /// Writes to `out`, in place when it is a terminal that can do that (TERM is neither empty nor dumb).
-  ProgressLine(std::FILE* out, Duration time_limit);
+  /// Elsewhere it writes a line every `period`, or none if that is zero. Without `at_once`, work that ends
+  /// within the first period shows nothing. It does not throw when the terminal has gone or the disk is full.
+  ProgressLine(std::FILE* out, Duration period, bool at_once);
   ProgressLine(const ProgressLine&) = delete;
   ProgressLine& operator=(const ProgressLine&) = delete;
-  ~ProgressLine();
+  ~ProgressLine() { erase(); }
 
-  /// Shows what has changed; cheap to call often.
-  void show(const RunProgress& progress, MonotonicTime now);
+  [[nodiscard]] Duration age() const;
+  /// Whether it is time to call `show`. Cheap to call often.
+  [[nodiscard]] bool is_due() const { return is_due(age()); }
+  [[nodiscard]] bool is_due(Duration age) const { return period_ > Duration() && age >= next_; }
+  void show(const std::string& text);
   /// A line of its own, above the live line.
   void note(const std::string& text);
-
- private:
   void erase();
 
+ private:
+  void write(const std::string& text, bool live);
+
   std::FILE* out_;
-  Duration time_limit_;
   bool in_place_;
+  Duration period_;
+  Duration next_;  ///< the age at which the next line is due
+  MonotonicTime began_;
   bool drawn_ = false;
-  std::optional<MonotonicTime> last_;
-  std::uint64_t last_invoked_ = 0;
 };
 
 }  // namespace ordeal::cli

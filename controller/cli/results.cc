@@ -229,7 +229,13 @@ void print_error(std::string_view command, std::string_view message) {
   const std::string& shown = result_record().errors.emplace_back(printable(message));
   // Not fmt::print, which throws when the terminal has gone.
   const std::string line = fmt::format("ordeal{}{}: {}\n", command.empty() ? "" : " ", command, shown);
-  std::fputs(with_manual_paths(line).c_str(), stderr);
+  std::fputs(campaign::with_manual_paths(line).c_str(), stderr);
+}
+
+int exit_with(std::string_view command, const Status& status, Stage stage) {
+  if (status.ok()) return kExitValid;
+  print_error(command, status.error().message);
+  return exit_code_of(status.error(), stage);
 }
 
 int run_with_results(std::string_view command, const ResultOptions& options,

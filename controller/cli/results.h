@@ -5,6 +5,7 @@
 
 #include "common/time.h"
 #include "common/value.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/store/run_info.h"
 
 #include <cstdint>
@@ -43,6 +44,9 @@ void rename_results(std::string command);
 [[nodiscard]] const std::vector<std::string>& recorded_errors();
 /// Prints "ordeal COMMAND: MESSAGE" to standard error, with control characters escaped, and records it.
 void print_error(std::string_view command, std::string_view message);
+
+/// Prints the error, if there is one, and returns its exit code. Otherwise 0.
+[[nodiscard]] int exit_with(std::string_view command, const Status& status, Stage stage);
 
 struct ResultOptions {
   bool json = false;

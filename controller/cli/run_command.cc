@@ -1,52 +1,26 @@
 #include "controller/cli/run_command.h"
 
 #include "controller/campaign/campaign.h"
-#include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/campaign/stored_run.h"
 #include "controller/cli/confirmation.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
-#include "controller/cli/pod_options.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_printer.h"
-#include "controller/cli/run_table.h"
 #include "controller/env/places.h"
-#include "controller/plan/plan_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/shards/parallel_commands.h"
 #include "controller/shards/run_shards.h"
-#include "controller/store/store.h"
 #include "os/clocks.h"
-#include "os/process.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <unistd.h>
 
-#include <random>
-
 namespace ordeal::cli {
 namespace {
-
-std::uint64_t draw_seed() {
-  std::random_device device;
-  return device() % 1'000'000'000;  // Short enough to be typed again.
-}
-
-/// The plan gets the system's number of nodes where nobody says another.
-Status load_system_of(const PlanOptions& options, campaign::CampaignOptions& run) {
-  if (Status loaded = campaign::load_system(run); !loaded.ok()) {
-    // Only the system can refuse the name of a fault, and it does not know the plan's file.
-    const std::string& message = loaded.error().message;
-    if (!message.starts_with("faults.") || run.plan_given.empty() || options.nemesis) return loaded;
-    const int line = line_in_plan(run.plan_given, message.substr(0, message.find(' ')));
-    return invalid_argument(fmt::format("{}:{}: {}", options.plan_file, line, message));
-  }
-  if (!options.nodes && (run.plan_given.empty() || !plan_says(run.plan_given, "nodes")))
-    run.plan.nodes = run.system->usual_nodes().value_or(run.plan.nodes);
-  return check_plan(run.plan);
-}
 
 /// Where a run is to take place.
 struct Where {
@@ -62,9 +36,9 @@ Result<Where> find_where(RunCommandOptions& options) {
                                                  : env::find_attachment(options.attach);
   if (!attachment.ok()) return attachment.error();
   env::Place place = *attachment->place;
-  if (place.configure != nullptr) place.configure(place, options.kubernetes, attachment->what);
-  if (Status fit = check_kubernetes_options(options, place.remote); !fit.ok()) return fit.error();
-  pin_location(place, options.kubernetes);
+  if (place.configure != nullptr) place.configure(place, options.places, attachment->what, /*here=*/false);
+  if (Status fit = check_kubernetes_options(options.places, place, !options.attach.empty()); !fit.ok())
+    return fit.error();
   if (options.attach.empty()) return Where{place, "", {}};
   const auto nodes = place.nodes_of(attachment->what);
   if (!nodes.ok()) return nodes.error();
@@ -89,7 +63,6 @@ void print_place(const env::FaultSupport& support, const std::vector<std::string
 Status check_place(const MadePlan& made, const RunCommandOptions& run,
                    const campaign::CampaignOptions& loaded, const std::vector<std::string>& nodes) {
   const env::Place& where = *loaded.place;
-  const PlanOptions& options = run.plan;
   const Result<env::FaultSupport> support = campaign::ask_faults(loaded);
   if (!support.ok()) return support.error();
   print_location(where);
@@ -103,25 +76,18 @@ Status check_place(const MadePlan& made, const RunCommandOptions& run,
   if (!problem) return where.check_plan ? where.check_plan(made.plan) : Status();
   const char* advice =
       system_kind(made.plan).can_be_simulated ? "; run the plan with `ordeal sim --plan`" : "";
-  // What flags brought in has no line.
-  const bool from_file = !made.given.empty() && !options.nemesis;
-  const std::string place =
-      from_file ? fmt::format("{}:{}", options.plan_file, line_in_plan(made.given, problem->path)) : "plan";
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("{}: {} {}{}", place, problem->path, problem->message, advice)};
+  const std::string place = campaign::place_in_plan(run.plan, made, problem->path);
+  return invalid_argument(
+      fmt::format("{}: {} {}{}", place.empty() ? "plan" : place, problem->path, problem->message, advice));
 }
 
 int refuse_run(const Error& error) {
-  print_error("run", error.message);
-  return error.code == ErrorCode::kUnsupported || error.code == ErrorCode::kInternal ? kExitInternal
-                                                                                     : kExitArguments;
+  return exit_with("run", error, Stage::kBeforeRun);
 }
 
 /// Says on standard error what went wrong.
 int failed(const Error& error) {
-  print_error("run", error.message);
-  if (error.code == ErrorCode::kUnavailable && campaign::interrupted()) return kExitUnknown;
-  return error.code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
+  return exit_with("run", error, Stage::kRun);
 }
 
 TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metrics) {
@@ -130,33 +96,24 @@ TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metr
     ExportingObserver observer(printer, metrics);
     return campaign::run_campaign(run, observer);
   }();
-  TableRow row;
-  row.seed = run.seed;
-  if (!result.ok()) {
-    row.exit_code = failed(result.error());
-    return row;
-  }
-  record_result(result_of(result->info, result->verdict, result->directory));
+  if (!result.ok()) return {run.seed(), failed(result.error()), "", "", ""};
+  TableRow row = record_run(*result);
   print_run_result(*result);
-  row.exit_code = result->agreement.ok() ? result->verdict.exit_code : failed(result->agreement.error());
-  row.verdict = report::to_text(result->verdict.verdict);
-  row.headline = result->verdict.headline.text;
-  row.report = result->directory / report::file_names::kReport;
+  if (!result->agreement.ok()) row.exit_code = failed(result->agreement.error());
   return row;
 }
 
 /// Makes all `count` runs, or those of `shard` if it is not null.
 int run_each_seed(campaign::CampaignOptions run, std::uint32_t count, MetricsExport& metrics,
-                  ShardWriter* shard) {
-  const std::uint64_t first = run.plan.seed ? *run.plan.seed : draw_seed();
+                  shards::ShardWriter* shard) {
+  const std::uint64_t first = run.plan.seed ? *run.plan.seed : campaign::draw_seed();
   const Shard part = shard != nullptr ? shard->shard() : Shard{1, 1};
-  const std::uint64_t share = share_of_shard(part, count - 1);
+  const std::uint64_t share = shards::share_of_shard(part, count - 1);
   int worst = kExitValid;
   std::vector<TableRow> rows;
   for (std::uint64_t done = 0; done < share; ++done) {
-    const std::uint64_t offset = offset_in_shard(part, done);
-    run.seed = first + offset;
-    run.plan.seed = run.seed;
+    const std::uint64_t offset = shards::offset_in_shard(part, done);
+    run.plan.seed = first + offset;
     if (campaign::interrupted()) {
       fmt::print("{}", run_table(std::move(rows)));
       print_error("run", fmt::format("interrupted after {} of {} runs", done, share));
@@ -168,8 +125,9 @@ int run_each_seed(campaign::CampaignOptions run, std::uint32_t count, MetricsExp
     rows.push_back(run_and_print(run, metrics));
     worst = worst_exit(worst, rows.back().exit_code);
     if (shard != nullptr)
-      log_run(*shard, rows.back(), recorded_errors().size() > errors ? recorded_errors().back() : "",
-              os::monotonic_now() - began);
+      shards::log_run(*shard, {run.seed(), rows.back().exit_code, shards::run_of_report(rows.back().report),
+                               recorded_errors().size() > errors ? recorded_errors().back() : "",
+                               os::monotonic_now() - began});
   }
   fmt::print("{}", run_table(std::move(rows)));
   return worst;
@@ -178,10 +136,43 @@ int run_each_seed(campaign::CampaignOptions run, std::uint32_t count, MetricsExp
 int run_here(campaign::CampaignOptions run, const RunCommandOptions& options, MetricsExport& metrics) {
   campaign::end_at_next_chance();  // between two runs
   if (!options.shard) return run_each_seed(std::move(run), options.test_count, metrics, nullptr);
-  Result<ShardWriter> shard = begin_run_shard(options, run);
+  ShardPrinter printer;
+  auto shard = shards::begin_run_shard(run, *options.shard, options.test_count, options.attach, printer);
   if (!shard.ok()) return failed(shard.error());
   const int code = run_each_seed(std::move(run), options.test_count, metrics, &*shard);
-  return shard->finish(ShardState::kFinished, code);
+  return finish_shard(*shard, shards::ShardState::kFinished, code);
+}
+
+int runs_in_pods(const campaign::CampaignOptions& run, const RunCommandOptions& options) {
+  const MergeOptions merge{.stores = {}, .store = options.store, .argv = options.argv};
+  return run_in_pods("run", options.parallel, options.places, merge,
+                     [&](shards::ParallelWork& work, shards::Observer& observer) {
+                       work.dry_run = options.dry_run;
+                       work.location_shown = true;
+                       return shards::add_runs(work, run, options.test_count, observer);
+                     });
+}
+
+/// Gives null if the runs are this process's.
+Result<env::RemoteRuns> hand_runs_over(const campaign::CampaignOptions& run,
+                                       const RunCommandOptions& options) {
+  env::HandOver runs;
+  runs.dry_run = options.dry_run;
+  runs.is_shard = options.shard.has_value();
+  runs.exports_metrics = !options.metrics.address.empty();
+  // Unlike fmt::print it does not throw when the terminal has gone: the store is still to be fetched then.
+  runs.on_line = [](const std::string& line) {
+    std::puts(line.c_str());
+    std::fflush(stdout);
+  };
+  return campaign::hand_over(run, options.test_count, std::move(runs),
+                             [](const std::filesystem::path& folder) {
+                               const Result<report::RunInfo> info = campaign::read_run_info(folder);
+                               const Result<report::VerdictRecord> verdict = campaign::read_verdict(folder);
+                               // Ignored: a run without a verdict shows in the controller's exit code.
+                               if (info.ok() && verdict.ok())
+                                 record_result(result_of(*info, *verdict, folder));
+                             });
 }
 
 }  // namespace
@@ -194,21 +185,15 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
     names.emplace_back(place.name);
     described.push_back(fmt::format("{} ({})", place.name, place.text));
   }
-  command
-      .add_option(
-          "--env", options.environment,
-          fmt::format("Run the nodes in this environment: {}. Default: local.", fmt::join(described, ", ")))
-      ->type_name("ENV")
+  add_value(command, "--env", "ENV", options.environment,
+            fmt::format("Run the nodes in this environment: {}. Default: local.", fmt::join(described, ", ")))
       ->check(one_of(names));
   std::vector<std::string> targets;
   for (const env::Place& place : env::attachments())
     targets.push_back(fmt::format("{}{}{}", place.name, place.separator, place.text));
-  command
-      .add_option("--attach", options.attach,
-                  fmt::format("Test a running cluster, which --system describes. TARGET is {}.",
-                              fmt::join(targets, ", or ")))
-      ->type_name("TARGET")
-      ->check(not_empty());
+  add_text(command, "--attach", "TARGET", options.attach,
+           fmt::format("Test a running cluster, which --system describes. TARGET is {}.",
+                       fmt::join(targets, ", or ")));
   command
       .add_option_function<std::string>(
           "-l,--selector", [&options](const std::string& selector) { options.attach = "pods/" + selector; },
@@ -222,11 +207,9 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
   command.add_flag(
       "--dry-run", options.dry_run,
       "Check the plan and list the faults that the environment supports, without starting a run.");
-  command.add_option("--store", options.store, "Save runs in this folder. Default: store.")
-      ->type_name("FOLDER")
-      ->check(not_empty());
-  command.add_option("--test-count", options.test_count, "Run N times, with consecutive seeds. Default: 1.")
-      ->check(whole_number(1, 10'000));
+  add_text(command, "--store", "FOLDER", options.store, "Save runs in this folder. Default: store.");
+  add_number(command, "--test-count", {1, 10'000}, options.test_count,
+             "Run N times, with consecutive seeds. Default: 1.");
   add_shard_option(
       command, options.shard,
       "Make only part I of N of the runs of --test-count. Requires --seed. Afterwards, combine the "
@@ -237,8 +220,8 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       ->transform(seconds_from(0, true));
   add_metrics_options(command, options.metrics);
   add_parallel_option(command, options.parallel, "the runs of --test-count");
-  add_kubernetes_options(command, options.kubernetes);
-  add_secret_option(command, options.kubernetes);
+  add_kubernetes_options(command, options.places);
+  add_secret_option(command, options.places);
   command.footer("A plan's settings replace the defaults above. See docs/formats/plan.md.\n" +
                  command.get_footer());
 }
@@ -248,7 +231,10 @@ int run_command(const RunCommandOptions& given) {
   if (Status fit = check_parallel_flags(options.parallel); !fit.ok()) return refuse_run(fit.error());
   const Result<Where> where = find_where(options);
   if (!where.ok()) return refuse_run(where.error());
-  Result<MadePlan> made = make_plan(options.plan);
+  const auto secrets = where->place.read_secrets ? where->place.read_secrets() : env::SecretValues();
+  if (!secrets.ok()) return refuse_run(secrets.error());
+  options.plan.secrets = *secrets;
+  const Result<MadePlan> made = campaign::make_plan(options.plan);
   if (!made.ok()) return refuse_run(made.error());
   if (options.shard && !made->plan.seed)
     return refuse_run(invalid_argument(
@@ -256,40 +242,37 @@ int run_command(const RunCommandOptions& given) {
   campaign::CampaignOptions run;
   run.plan = made->plan;
   run.plan_given = made->given;
+  run.system = made->system;
   run.place = &where->place;
   run.attach = where->attach;
   run.store = options.store;
   run.check_seconds = options.check_seconds;
   run.argv = options.argv;
-  const auto sources = env::k8s::read_secret_sources(options.kubernetes);
-  if (!sources.ok()) return refuse_run(sources.error());
-  for (const env::k8s::SecretSource& source : *sources) run.secrets[source.name] = source.value;
-  if (Status status = load_system_of(options.plan, run); !status.ok()) return refuse_run(status.error());
-  made->plan = run.plan;
+  if (Status status = campaign::load_system(run); !status.ok()) return refuse_run(status.error());
   if (Status status = check_place(*made, options, run, where->nodes); !status.ok())
     return refuse_run(status.error());
   print_warnings(where->place);
-  if (options.parallel.pods > 0) return run_in_pods(options, made->plan, !run.system->secrets().empty());
+  if (options.parallel.pods > 0) return runs_in_pods(run, options);
   if (!options.attach.empty() && !options.dry_run && !options.yes) {
     const AttachQuestion question{options.attach, where->attach, where->nodes, options.test_count};
     if (Status agreed = confirm_attach(where->place, made->plan, question, STDIN_FILENO); !agreed.ok())
       return refuse_run(agreed.error());
   }
-  if (where->place.remote) {
-    const Result<std::optional<int>> code =
-        hand_to_job(options, made->plan, where->attach, run.system->secrets(), *sources);
-    if (!code.ok()) return refuse_run(code.error());
-    if (*code) return **code;
+  const Result<env::RemoteRuns> remote = hand_runs_over(run, options);
+  if (!remote.ok()) return refuse_run(remote.error());
+  if (*remote) {
+    const Result<int> code = (*remote)();
+    return code.ok() ? *code : failed(code.error());
   }
   if (options.dry_run) return kExitValid;
   if (made->plan.sim != SimPlan())
     fmt::print(
         "note: the plan's section `sim` is ignored, because this run uses a real network and real disks\n");
   MetricsExport metrics;
-  if (Status started = metrics.start(options.metrics, run.store); !started.ok())
+  if (Status started = start_metrics(metrics, options.metrics, run.store); !started.ok())
     return refuse_run(started.error());
   const int code = run_here(std::move(run), options, metrics);
-  metrics.finish();
+  finish_metrics(metrics);
   return code;
 }
 

@@ -1,11 +1,10 @@
 #pragma once
 // `ordeal run`: a plan on a cluster of real processes, from the flags to the report.
 
-#include "controller/campaign/make_plan.h"
+#include "controller/cli/command_line.h"
 #include "controller/cli/parallel_options.h"
-#include "controller/env/k8s/settings.h"
-#include "controller/serve/metrics_export.h"
-#include "controller/shards/shards.h"
+#include "controller/cli/run_printer.h"
+#include "controller/cli/shard_printer.h"
 
 #include <cstdint>
 #include <optional>
@@ -16,11 +15,11 @@ namespace ordeal::cli {
 
 struct RunCommandOptions {
   PlanOptions plan;
-  std::string environment = "local";
+  std::string environment{env::kDefaultPlace};
   std::string attach;    ///< a cluster that runs already; empty: one is started
   bool dry_run = false;  ///< say what would be done, and start nothing
   bool yes = false;      ///< attach without asking
-  env::k8s::Settings kubernetes;
+  env::PlaceSettings places;
   std::string store = "store";
   std::uint32_t test_count = 1;
   std::optional<Shard> shard;  ///< of those runs; none: all

@@ -2,16 +2,50 @@
 
 #include "common/byte_text.h"
 #include "common/user_text.h"
+#include "controller/campaign/exit_code.h"
+#include "controller/campaign/interrupt.h"
+#include "controller/cli/numbers.h"
+#include "controller/cli/results.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/report/fault_effects.h"
 #include "controller/report/sides.h"
 #include "controller/store/store.h"
-#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+#include <map>
+
 namespace ordeal::cli {
+
+namespace {
+
+std::string verdict_of(const TableRow& row) {
+  return row.verdict.empty() ? fmt::format("no verdict (exit code {})", row.exit_code) : row.verdict;
+}
+
+bool is_worse(const TableRow& a, const TableRow& b) {
+  return a.exit_code != b.exit_code && worst_exit(a.exit_code, b.exit_code) == a.exit_code;
+}
+
+}  // namespace
+
+std::string run_table(std::vector<TableRow> rows) {
+  if (rows.size() < 2) return "";
+  std::stable_sort(rows.begin(), rows.end(),
+                   [](const TableRow& a, const TableRow& b) { return is_worse(b, a); });
+  std::map<std::string, int> counts;
+  for (const TableRow& row : rows) ++counts[verdict_of(row)];
+  std::string out = fmt::format("\n{} runs:", rows.size());
+  for (const auto& [verdict, count] : counts) out += fmt::format(" {} {}", count, verdict);
+  out += '\n';
+  for (const TableRow& row : rows) {
+    out += fmt::format("  seed {:<10} {:<8} {}\n", row.seed, verdict_of(row), row.report);
+    if (!row.headline.empty()) out += fmt::format("    {}\n", printable(row.headline));
+  }
+  return out + fmt::format("worst verdict: {}\n", verdict_of(rows.back()));
+}
 namespace {
 
 /// How late this program was itself: what is late here is late in every latency that the report shows.
@@ -43,7 +77,13 @@ void RunPrinter::started(const report::RunInfo& info, const std::filesystem::pat
 }
 
 void RunPrinter::progress(const RunProgress& progress) {
-  line().show(progress, os::monotonic_now());
+  if (!line().is_due()) return;
+  const Duration age = line().age();
+  const double rate =
+      shown_ ? static_cast<double>(progress.invoked - invoked_) / (age - *shown_).seconds() : 0.0;
+  shown_ = age;
+  invoked_ = progress.invoked;
+  line().show(progress_text(progress, plan_.time_limit, rate));
 }
 
 void RunPrinter::note(campaign::NoteKind kind, const std::string& text) {
@@ -66,7 +106,14 @@ void RunPrinter::checking(std::uint64_t events) {
 }
 
 ProgressLine& RunPrinter::line() {
-  return line_ ? *line_ : line_.emplace(stderr, plan_.time_limit);
+  return line_ ? *line_ : line_.emplace(stderr, seconds(5), /*at_once=*/true);
+}
+
+TableRow record_run(const campaign::RunResult& result, std::optional<Duration> length) {
+  const report::VerdictRecord& verdict = result.verdict;
+  record_result(result_of(result.info, verdict, result.directory), length);
+  return {result.info.seed, verdict.exit_code, std::string(report::to_text(verdict.verdict)),
+          verdict.headline.text, result.directory / report::file_names::kReport};
 }
 
 void print_run_result(const campaign::RunResult& result) {
@@ -91,6 +138,41 @@ void print_run_result(const campaign::RunResult& result) {
   fmt::print("verdict: {}\n", report::to_text(verdict.verdict));
   fmt::print("report: {}\n", (result.directory / report::file_names::kReport).string());
   std::fflush(stdout);
+}
+
+void add_metrics_options(CLI::App& command, MetricsOptions& options) {
+  const auto check = [](const std::string& text) {
+    const auto address = report::parse_metrics_address(text);
+    return address.ok() ? std::string() : address.error().message;
+  };
+  CLI::Option* metrics =
+      add_value(command, "--metrics", "[HOST:]PORT", options.address,
+                "Export Prometheus metrics on this port, or on any free port if it is 0. HOST is an IP "
+                "address of this machine, by default 127.0.0.1. See docs/guides/metrics.md.")
+          ->check(CLI::Validator(check, ""));
+  command
+      .add_option("--metrics-wait", options.wait_seconds,
+                  "After the last run, wait at most this long for a scrape of its verdict. Default: 70.")
+      ->transform(seconds_from(0))
+      ->needs(metrics);
+}
+
+Status start_metrics(MetricsExport& metrics, const MetricsOptions& options, const std::string& store) {
+  const Result<std::string> url = metrics.start(options, store);
+  if (!url.ok()) return url.error();
+  if (!url->empty()) fmt::print("metrics: {}\n", *url);
+  std::fflush(stdout);
+  return {};
+}
+
+void finish_metrics(MetricsExport& metrics) {
+  const auto tell = [](double seconds) {
+    // Not fmt::print, which throws when the terminal has gone. The exit code is the verdict's all the same.
+    std::fflush(stdout);
+    std::fprintf(stderr, "waiting up to %g s for a scrape of the verdict. Press Ctrl-C to skip this\n",
+                 seconds);
+  };
+  metrics.finish(tell, campaign::interrupted);
 }
 
 }  // namespace ordeal::cli

@@ -1,14 +1,31 @@
 #pragma once
-// What `ordeal run` shows in the terminal while a run goes on, and at its end.
+// What `ordeal run` shows in the terminal while a run goes on, and at its end, and what `--metrics` exports.
 
 #include "controller/campaign/observer.h"
+#include "controller/campaign/private_run.h"
 #include "controller/campaign/result.h"
 #include "controller/cli/progress_line.h"
 #include "controller/plan/plan.h"
+#include "controller/serve/metrics_export.h"
 
+#include <CLI/CLI.hpp>
+#include <cstdint>
 #include <optional>
+#include <string>
+#include <vector>
 
 namespace ordeal::cli {
+
+struct TableRow {
+  std::uint64_t seed = 0;
+  int exit_code = 0;
+  std::string verdict;   ///< valid, invalid, ...; empty: the run ended without one
+  std::string headline;  ///< empty: nothing was violated
+  std::string report;    ///< path
+};
+
+/// What several runs came to: a row for each, the worst last. Empty for fewer than two rows.
+[[nodiscard]] std::string run_table(std::vector<TableRow> rows);
 
 class RunPrinter final : public campaign::Observer {
  public:
@@ -25,8 +42,35 @@ class RunPrinter final : public campaign::Observer {
 
   const Plan& plan_;
   std::optional<ProgressLine> line_;  ///< while the cluster runs
+  std::optional<Duration> shown_;     ///< the line's age when it was last shown
+  std::uint64_t invoked_ = 0;         ///< by then
 };
 
+/// For --json and --junit. `length` as for record_result.
+[[nodiscard]] TableRow record_run(const campaign::RunResult& result, std::optional<Duration> length = {});
 void print_run_result(const campaign::RunResult& result);
+
+using report::MetricsExport;
+using report::MetricsOptions;
+
+void add_metrics_options(CLI::App& command, MetricsOptions& options);
+[[nodiscard]] Status start_metrics(MetricsExport& metrics, const MetricsOptions& options,
+                                   const std::string& store);
+void finish_metrics(MetricsExport& metrics);
+
+/// Adds the run that it observes to the export.
+class ExportingObserver final : public campaign::ForwardingObserver {
+ public:
+  ExportingObserver(campaign::Observer& next, MetricsExport& metrics)
+      : ForwardingObserver(next), metrics_(metrics) {}
+
+  void started(const report::RunInfo& info, const std::filesystem::path& directory) override {
+    metrics_.add(directory);
+    ForwardingObserver::started(info, directory);
+  }
+
+ private:
+  MetricsExport& metrics_;
+};
 
 }  // namespace ordeal::cli

@@ -1,15 +1,13 @@
 #include "controller/cli/sim_command.h"
 
 #include "controller/campaign/exit_code.h"
+#include "controller/campaign/sim_run.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
-#include "controller/cli/sim_flags.h"
 #include "controller/cli/sim_search.h"
 #include "controller/cli/sim_seed.h"
-#include "controller/cli/sim_shards.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/shards/parallel_commands.h"
-#include "controller/sim/settings.h"
 #include "controller/sim/simulation.h"
 #include "os/clocks.h"
 
@@ -24,8 +22,7 @@ constexpr std::uint64_t kJobsMax = 256;  ///< more threads than cores only wait 
 
 /// Of flags and plans: nothing was run.
 int refuse(const Error& error) {
-  print_error("sim", error.message);
-  return kExitArguments;
+  return exit_with("sim", error, Stage::kNoRun);
 }
 
 void print_result(const sim::SimResult& result, std::string_view verdict, double seconds) {
@@ -62,9 +59,10 @@ int run_one(const SimCommandOptions& options, const Plan& given, std::uint64_t s
   ending.verdict = report::to_text(seen->verdict.verdict);
   print_result(*result, ending.verdict, wall_seconds_since(begin));
   fmt::print("{}", headline_text(seen->verdict.headline));
+  const int stored = store_seed(options, plan, seed, /*explain=*/false, ending.report);
   for (const std::string& reason : texts_of(seen->verdict.vacuous)) fmt::print("vacuous: {}\n", reason);
   int code =
-      worst_exit(seen->verdict.exit_code, store_seed(options, plan, seed, /*explain=*/false, ending.report));
+      seen->verdict.exit_code == kExitInvalid ? kExitInvalid : worst_exit(seen->verdict.exit_code, stored);
   CommandResult outcome = result_of(seen->info, seen->verdict, "");
   outcome.report = ending.report;
   record_result(std::move(outcome));
@@ -85,45 +83,57 @@ int run_one(const SimCommandOptions& options, const Plan& given, std::uint64_t s
   return code;
 }
 
+int sim_in_pods(const SimCommandOptions& options, const MadePlan& made, campaign::SeedRange seeds) {
+  const CLI::App& command = *options.parallel.command;
+  const MergeOptions merge{{},
+                           options.store.value_or("store"),
+                           options.hashes,
+                           options.shrink,
+                           without_cluster_flags(command, options.argv)};
+  return run_in_pods("sim", options.parallel, options.places, merge,
+                     [&](shards::ParallelWork& work, shards::Observer& observer) {
+                       std::vector<std::string>& words = work.pod.orders.command;
+                       // The values of --plant may include the plan's file.
+                       words = given_flags(command, {"--plan", "--plant", "--jobs", "--store", "--hashes",
+                                                     "--shrink", "--json", "--junit"});
+                       words.insert(words.begin(), "sim");
+                       for (const std::string& plant : options.plan.plants)
+                         words.push_back("--plant=" + plant);
+                       shards::add_seeds(work, seeds, made.given, options.jobs.value_or(1), observer);
+                       return Status();
+                     });
+}
+
 }  // namespace
 
 void add_sim_options(CLI::App& command, SimCommandOptions& options) {
   add_plan_options(command, options.plan);
   command.get_option("--seed")->description("Run this seed. Default: 1.");
-  command.add_option("--seeds", options.seeds, "Run these seeds until one fails, such as 1..1000.")
-      ->type_name("FIRST..LAST");
-  command.add_option("--jobs", options.jobs, "Run N seeds at once. Default: 0, which means one per core.")
-      ->check(whole_number(0, kJobsMax));
+  add_value(command, "--seeds", "FIRST..LAST", options.seeds,
+            "Run these seeds until one fails, such as 1..1000.");
+  add_number(command, "--jobs", {0, kJobsMax}, options.jobs,
+             "Run N seeds at once. Default: 0, which means one per core.");
   command
       .add_option("--budget", options.budget_seconds,
                   "End the search after this time. With --campaigns, it counts CPU time per search. Default: "
                   "0, which means no limit.")
       ->transform(seconds_from(0, false));
-  command
-      .add_option("--campaigns", options.campaigns,
-                  "Repeat the search N times, and report how many seeds each took to find a failure.")
-      ->check(whole_number(1, 10'000));
-  command
-      .add_option("--store", options.store,
-                  "Save the single seed, or the first failing seed, in this folder. Default: store.")
-      ->type_name("FOLDER")
-      ->check(not_empty());
+  add_number(command, "--campaigns", {1, 10'000}, options.campaigns,
+             "Repeat the search N times, and report how many seeds each took to find a failure.");
+  add_text(command, "--store", "FOLDER", options.store,
+           "Save the single seed, or the first failing seed, in this folder. Default: store.");
   command.add_flag("--no-store", options.no_store, "Do not save a run or write a report.");
-  command
-      .add_option("--shrink", options.shrink,
-                  "Shrink the failing seed to a small plan that still fails, and write that plan to FILE.")
-      ->type_name("FILE");
+  add_value(command, "--shrink", "FILE", options.shrink,
+            "Shrink the failing seed to a small plan that still fails, and write that plan to FILE.");
   command.add_flag("--for-real-nodes", options.for_real_nodes,
                    "Check only the history, as a real run does. With --shrink, find a plan that `ordeal run` "
                    "accepts and that fails with many seeds.");
-  command
-      .add_option("--hashes", options.hashes,
-                  "Write one line per seed to FILE: the seed, trace hash, number of events and outcome.")
-      ->type_name("FILE");
+  add_value(command, "--hashes", "FILE", options.hashes,
+            "Write one line per seed to FILE: the seed, trace hash, number of events and outcome.");
   command.add_flag("--keep-going", options.keep_going, "Continue the search after a seed fails.");
   add_shard_option(command, options.shard,
                    "Run only part I of N of the seeds. Afterwards, combine the stores with `ordeal merge`.");
-  add_sim_parallel_options(command, options.parallel, options.kubernetes);
+  add_sim_parallel_options(command, options.parallel, options.places);
   command.footer(
       "The defaults above are those of `ordeal run`. A plan's settings, or those of the random plan,\n"
       "replace them. See docs/guides/simulator.md.\n" +
@@ -137,13 +147,13 @@ int sim_command(const SimCommandOptions& options) {
   PlanOptions plan = options.plan;
   // The swarm draws the faults: those of the default plan must not be held against a short --time-limit.
   if (plan.plan_file.empty()) plan.nemesis = "none";
-  const auto made = make_plan(plan);
+  plan.simulated = true;
+  const auto made = campaign::make_plan(plan);
   if (!made.ok()) return refuse(made.error());
-  const auto settings = sim::Settings::read(made->plan);
-  if (!settings.ok()) return refuse(settings.error());
   const Plan typical = plan_of_seed(options, made->plan, made->plan.seed.value_or(1));
   const bool with_report = !options.no_store && !options.seeds && !options.campaigns;
-  if (const Status fits = check_sim_memory(typical, with_report); !fits.ok()) return refuse(fits.error());
+  if (const Status fits = campaign::check_sim_memory(typical, with_report); !fits.ok())
+    return refuse(fits.error());
   if (options.campaigns) return run_campaigns(options, made->plan);
   if (!options.seeds) return run_one(options, made->plan, made->plan.seed.value_or(1));
   const auto seeds = parse_seeds(*options.seeds);

@@ -1,9 +1,10 @@
 #pragma once
 // `ordeal sim`: one seed with everything it shows, or a hunt over many.
 
-#include "controller/campaign/make_plan.h"
+#include "common/result.h"
+#include "controller/cli/command_line.h"
 #include "controller/cli/parallel_options.h"
-#include "controller/shards/shards.h"
+#include "controller/cli/shard_printer.h"
 
 #include <CLI/CLI.hpp>
 
@@ -31,11 +32,17 @@ struct SimCommandOptions {
   std::optional<std::string> hashes;  ///< of a hunt: where a line for each seed goes; none: nowhere
   std::optional<Shard> shard;         ///< of a hunt; none: all of its seeds
   ParallelOptions parallel;
-  env::k8s::Settings kubernetes;  ///< of the pods of --parallel
+  env::PlaceSettings places;  ///< of the pods of --parallel
 };
 
 void add_sim_options(CLI::App& command, SimCommandOptions& options);
 /// Returns the exit code: 1 when a seed failed.
 [[nodiscard]] int sim_command(const SimCommandOptions& options);
+
+/// kInvalidArgument names the flag that would mean nothing, why, and what to do.
+[[nodiscard]] Status check_sim_flags(const SimCommandOptions& options);
+
+/// The command as it was typed, quoted for a shell, without the flags that choose seeds or redirect results.
+[[nodiscard]] std::string sim_command_without_seeds(const std::vector<std::string>& argv);
 
 }  // namespace ordeal::cli

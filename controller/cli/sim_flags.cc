@@ -1,17 +1,10 @@
-#include "controller/cli/sim_flags.h"
+#include "controller/cli/sim_command.h"
 
-#include "common/quantity.h"
 #include "controller/report/encode.h"
-#include "controller/sim/simulation.h"
-#include "controller/store/machine.h"
-#include "os/files.h"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
-#include <algorithm>
-#include <array>
 #include <filesystem>
 #include <initializer_list>
 #include <optional>
@@ -29,7 +22,7 @@ struct Flag {
 
 Status refuse_any(std::initializer_list<Flag> flags, std::string_view why) {
   for (const Flag& flag : flags) {
-    if (flag.given) return Error{ErrorCode::kInvalidArgument, fmt::format("{} {}", flag.name, why)};
+    if (flag.given) return invalid_argument(fmt::format("{} {}", flag.name, why));
   }
   return {};
 }
@@ -84,74 +77,20 @@ Status check_writable(std::string_view flag, const std::optional<std::string>& p
   const bool good = there ? !std::filesystem::is_directory(file, ignored) && ::access(file.c_str(), W_OK) == 0
                           : !path->empty() && ::access(folder.c_str(), W_OK) == 0;
   if (good) return {};
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("{} cannot be written: '{}'. Give a file in a folder that exists and is writable",
-                           flag, *path)};
-}
-
-/// The least of the machine's memory, the container's limit and `ulimit -v`.
-std::uint64_t usable_memory() {
-  std::uint64_t bytes = report::describe_machine().memory_bytes;
-  if (rlimit limit{}; ::getrlimit(RLIMIT_AS, &limit) == 0)
-    bytes = std::min<std::uint64_t>(bytes, limit.rlim_cur);
-  for (const char* file : {"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"}) {
-    const Result<std::string> text = os::read_file(file);
-    const Result<std::uint64_t> limit =
-        parse_whole_number(text.ok() ? text->substr(0, text->find('\n')) : "");
-    if (limit.ok()) bytes = std::min(bytes, *limit);
-  }
-  return bytes;
-}
-
-/// Operations in a virtual second without faults. Clients in a closed loop may stay far below the plan's
-/// rate.
-double sample_rate(Plan plan) {
-  plan.time_limit = seconds(1);
-  plan.random_faults.reset();
-  plan.fault_events.clear();
-  plan.expect_faults = 0;
-  sim::SimOptions how;
-  how.liveness = false;
-  how.checker_steps_max = 1;
-  const Result<sim::SimResult> sample = sim::simulate(plan, 1, how);
-  // Ignored: a plan that cannot be cut to a second is taken at its word.
-  return sample.ok() ? static_cast<double>(sample->summary.progress.invoked) : plan.load.rate;
+  return invalid_argument(fmt::format(
+      "{} cannot be written: '{}'. Give a file in a folder that exists and is writable", flag, *path));
 }
 
 }  // namespace
 
-Status check_sim_memory(const Plan& plan, bool with_report) {
-  // At the end of a run, when the checkers and the report hold copies of the history (docs/measurements.md).
-  const double operation_bytes = with_report ? 4900 : 1600;
-  // Such a run may end long before its time limit. A script has only the operations that it lists.
-  if (plan.stop_at_violation || plan.workload.name == "script") return {};
-  const auto memory = static_cast<double>(usable_memory());
-  const double operations_max = memory / operation_bytes;
-  const double length = plan.time_limit.seconds();
-  if (length <= 10 || (plan.load.rate > 0 && plan.load.rate * length <= operations_max)) return {};
-  const double rate = plan.load.open ? plan.load.rate : sample_rate(plan);
-  if (rate * length <= operations_max) return {};
-  return invalid_argument(
-      fmt::format("a simulation of {} at about {:.0f} operations a second would take about {:.0f} MiB of "
-                  "memory, but only {:.0f} MiB are available. Use --time-limit {:.0f} or less, or a lower "
-                  "--rate. To cover more time, run more seeds with --seeds",
-                  print_duration(plan.time_limit), rate, rate * length * operation_bytes / (1 << 20),
-                  memory / (1 << 20), std::max(1.0, operations_max / rate / 2)));
-}
-
 std::string sim_command_without_seeds(const std::vector<std::string>& argv) {
-  constexpr std::array<std::string_view, 7> kWithValue = {"--seed",   "--seeds",  "--jobs", "--budget",
-                                                          "--hashes", "--shrink", "--junit"};
-  constexpr std::array<std::string_view, 3> kWithoutValue = {"--keep-going", "--json", "--no-store"};
   std::string command = "ordeal";
-  for (std::size_t i = 1; i < argv.size(); ++i) {
-    const std::string_view word = argv[i];
-    const std::string_view flag = word.substr(0, word.find('='));
-    if (std::find(kWithValue.begin(), kWithValue.end(), flag) != kWithValue.end()) {
-      if (flag == word) ++i;
-    } else if (std::find(kWithoutValue.begin(), kWithoutValue.end(), flag) == kWithoutValue.end()) {
+  for (const std::string& word : shards::without_flags(
+           {argv.begin() + (argv.empty() ? 0 : 1), argv.end()},
+           {"--seed", "--seeds", "--jobs", "--budget", "--hashes", "--shrink", "--junit"})) {
+    const std::string flag = word.substr(0, word.find('='));
+    if (flag != "--keep-going" && flag != "--json" && flag != "--no-store")
       command += " " + report::shell_word(word);
-    }
   }
   return command;
 }

@@ -7,8 +7,6 @@
 #include "controller/campaign/interrupt.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
-#include "controller/cli/sim_seed.h"
-#include "os/clocks.h"
 
 #include <fmt/format.h>
 
@@ -19,7 +17,6 @@
 namespace ordeal::cli {
 namespace {
 
-constexpr double kProgressSeconds = 1.0;
 constexpr std::uint64_t kSeedsOfACampaign = 1'000'000;
 constexpr std::uint64_t kSeedResultsMax = 100;  ///< failing seeds that --json and --junit list
 
@@ -27,23 +24,16 @@ constexpr std::uint64_t kSeedResultsMax = 100;  ///< failing seeds that --json a
 campaign::HuntResult search_and_show(const SimCommandOptions& options, const Plan& given,
                                      campaign::SeedRange seeds) {
   campaign::HuntOptions hunt = search_options(options, given);
-  const auto begin = os::monotonic_now();
-  double next_show = 0;
-  const auto erase = [&] {
-    if (next_show > 0) fmt::print(stderr, "\r\033[K");
-  };
+  ProgressLine line(stderr, Duration(), /*at_once=*/true);
   const auto show = [&](const sim::SimResult& result, const sim::HuntTally& tally) {
-    if (result.outcome != sim::Outcome::kGood) erase();
+    if (result.outcome != sim::Outcome::kGood) line.erase();
     list_seed(result, tally);
-    const double elapsed = wall_seconds_since(begin);
-    if (!rewrites_lines(stderr) || elapsed < next_show) return;
-    next_show = elapsed + kProgressSeconds;
-    fmt::print(stderr, "\r\033[K{} seeds, {} failed, {:.0f} s", tally.seeds(), tally.bad(), elapsed);
+    if (line.is_due())
+      line.show(
+          fmt::format("{} seeds, {} failed, {:.0f} s", tally.seeds(), tally.bad(), line.age().seconds()));
   };
   if (!options.quiet) hunt.on_seed = show;
-  campaign::HuntResult result = campaign::run_hunt_over(hunt, seeds);
-  erase();
-  return result;
+  return campaign::run_hunt_over(hunt, seeds);
 }
 
 /// A hunt none of whose seeds could have shown anything proves nothing, nor does one that was cut short. A
@@ -71,9 +61,8 @@ int conclude(const SimCommandOptions& options, const Plan& given, const campaign
   const std::uint64_t seed = *hunt.first_bad;
   const Plan plan = plan_of_seed(options, given, seed);
   // With --shrink, the shrunk run gives the explanation.
-  const int code =
-      worst_exit(kExitInvalid, store_seed(options, plan, seed, /*explain=*/!options.shrink, ending.report));
-  return worst_exit(code, follow_up_failure(options, plan, seed, ending));
+  store_seed(options, plan, seed, /*explain=*/!options.shrink, ending.report);
+  return worst_exit(kExitInvalid, follow_up_failure(options, plan, seed, ending));
 }
 
 /// Without its verdict.
@@ -106,8 +95,8 @@ Result<campaign::SeedRange> parse_seeds(const std::string& text) {
   const bool good = dots != std::string::npos && number(all.substr(0, dots), seeds.first) &&
                     number(all.substr(dots + 2), seeds.last) && seeds.first <= seeds.last;
   if (good) return seeds;
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("--seeds is '{}'. Write FIRST..LAST, such as 1..1000", terminal_text(text))};
+  return invalid_argument(
+      fmt::format("--seeds is '{}'. Write FIRST..LAST, such as 1..1000", terminal_text(text)));
 }
 
 campaign::HuntOptions search_options(const SimCommandOptions& options, const Plan& given) {
@@ -124,7 +113,9 @@ campaign::HuntOptions search_options(const SimCommandOptions& options, const Pla
 void list_seed(const sim::SimResult& result, const sim::HuntTally& tally) {
   if (result.outcome == sim::Outcome::kGood) return;
   const std::string why = fmt::format("{}: {}", result.kind, result.why);
-  std::puts(printable(fmt::format("seed {}: {}: {}", result.seed, to_text(result.outcome), why)).c_str());
+  std::puts(printable(fmt::format("{}{}: {}: {}", shards::kSeedLinePrefix, result.seed,
+                                  to_text(result.outcome), why))
+                .c_str());
   std::fflush(stdout);
   if (tally.bad() + tally.unknown() > kSeedResultsMax) return;
   const int code = result.bad() ? kExitInvalid : kExitUnknown;
@@ -143,11 +134,10 @@ int write_hashes(const SimCommandOptions& options, const std::vector<campaign::S
 }
 
 int conclude_search(const SimCommandOptions& options, const Plan& given, campaign::SeedRange seeds,
-                    const campaign::HuntResult& hunt, bool cut_short) {
+                    const campaign::HuntResult& hunt, bool cut_short, SimEnding ending) {
   fmt::print("{}", hunt.tally.text(hunt.seconds));
   const int written = write_hashes(options, hunt.traces);
   CommandResult result = result_of_hunt(seeds, hunt);
-  SimEnding ending;
   result.exit_code =
       worst_exit(conclude(options, given, hunt, ending), cut_short ? kExitUnknown : kExitValid);
   result.verdict = ending.verdict = verdict_of_exit(result.exit_code);

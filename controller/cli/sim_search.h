@@ -3,9 +3,11 @@
 // first and a merge the second. Functions that return an int return an exit code.
 
 #include "controller/campaign/sim_hunt.h"
+#include "controller/cli/merge_command.h"
 #include "controller/cli/sim_command.h"
+#include "controller/cli/sim_seed.h"
+#include "controller/shards/shard_set.h"
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -28,11 +30,17 @@ void list_seed(const sim::SimResult& result, const sim::HuntTally& tally);
 /// Prints the summary, stores the first failure, and records the result. `cut_short`: seeds that should have
 /// run did not, so the verdict cannot be valid.
 [[nodiscard]] int conclude_search(const SimCommandOptions& options, const Plan& given,
-                                  campaign::SeedRange seeds, const campaign::HuntResult& hunt,
-                                  bool cut_short);
+                                  campaign::SeedRange seeds, const campaign::HuntResult& hunt, bool cut_short,
+                                  SimEnding ending = {});
 
 [[nodiscard]] int run_search(const SimCommandOptions& options, const Plan& given, campaign::SeedRange seeds);
 /// How many runs a bug takes to be found: hunts with seeds of their own.
 [[nodiscard]] int run_campaigns(SimCommandOptions options, const Plan& given);
+
+/// A shard logs what the summary needs of each seed. The merge takes the seeds in ascending order, as one
+/// thread would, so it stops at the same failure and prints the same summary. Requires: options.shard.
+[[nodiscard]] int run_sim_shard(const SimCommandOptions& options, const Plan& given,
+                                campaign::SeedRange seeds);
+[[nodiscard]] int merge_sim_shards(const shards::ShardSet& set, const MergeOptions& options);
 
 }  // namespace ordeal::cli

@@ -6,7 +6,7 @@
 #include "controller/campaign/interrupt.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
-#include "controller/cli/sim_flags.h"
+#include "controller/cli/sim_command.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/env/fault_support.h"
 #include "controller/report/encode.h"
@@ -19,14 +19,13 @@
 
 #include <cstdio>
 #include <fstream>
-#include <optional>
 #include <sstream>
 
 namespace ordeal::cli {
 namespace {
 
 constexpr double kShrinkSeconds = 60;
-constexpr std::size_t kLineWidthMax = 79;  ///< of a line that is rewritten: it must not wrap
+constexpr Duration kWorkPeriod = seconds(10);
 
 std::string commented(const std::string& lines) {
   std::string comment;
@@ -35,55 +34,21 @@ std::string commented(const std::string& lines) {
   return comment;
 }
 
-/// Says that some work goes on: in one line that is rewritten on a terminal, by a line now and then
-/// elsewhere.
-class WorkLine {
- public:
-  WorkLine(std::FILE* out, std::string_view work)
-      : out_(out),
-        work_(work),
-        terminal_(rewrites_lines(out)),
-        period_(terminal_ ? 0.25 : 10),
-        next_(period_) {}
-  WorkLine(const WorkLine&) = delete;
-  WorkLine& operator=(const WorkLine&) = delete;
-  ~WorkLine() {
-    if (terminal_) fmt::print(out_, "\r\x1b[K");
-    std::fflush(out_);
-  }
-
-  void show(const std::string& text, double elapsed) {
-    if (elapsed < next_) return;
-    next_ = elapsed + period_;
-    std::string line = fmt::format("{}, {:.0f}s, {}", work_, elapsed, text);
-    if (terminal_) line = "\r\x1b[K" + line.substr(0, kLineWidthMax);
-    fmt::print(out_, "{}{}", line, terminal_ ? "" : "\n");
-    std::fflush(out_);
-  }
-
- private:
-  std::FILE* out_;
-  std::string_view work_;
-  bool terminal_;
-  double period_;  ///< seconds between two lines
-  double next_;    ///< what is over before needs no line
-};
-
 class SimulationProgress final : public campaign::Observer {
  public:
-  SimulationProgress(std::string_view work, Duration time_limit)
-      : line_(stderr, work), time_limit_(time_limit) {}
+  SimulationProgress(std::string_view work, Duration time_limit) : work_(work), time_limit_(time_limit) {}
 
   void progress(const RunProgress& progress) override {
-    line_.show(fmt::format("{:.0f}s of {:.0f}s virtual, {} operations", progress.elapsed.seconds(),
-                           time_limit_.seconds(), progress.invoked),
-               wall_seconds_since(begin_));
+    if (!line_.is_due()) return;
+    line_.show(fmt::format("{}, {:.0f}s, {:.0f}s of {:.0f}s virtual, {} operations", work_,
+                           line_.age().seconds(), progress.elapsed.seconds(), time_limit_.seconds(),
+                           progress.invoked));
   }
 
  private:
-  WorkLine line_;
+  ProgressLine line_{stderr, kWorkPeriod, /*at_once=*/false};
+  std::string_view work_;
   Duration time_limit_;
-  MonotonicTime begin_ = os::monotonic_now();
 };
 
 /// Writes the plan that remains, says what it is, and stores a run of it beside the original.
@@ -101,10 +66,12 @@ int shrink_to_file(const SimCommandOptions& options, const Plan& plan, std::uint
   campaign::end_at_next_chance();
   fmt::print("shrinking seed {}, for at most {:.0f}s\n", seed, kShrinkSeconds);
   std::fflush(stdout);
-  std::optional<WorkLine> line(std::in_place, stderr, "shrinking");
-  how.progress = [&](const std::string& text) { line->show(text, wall_seconds_since(begin)); };
+  ProgressLine line(stderr, kWorkPeriod, /*at_once=*/false);
+  how.progress = [&](const std::string& text) {
+    if (line.is_due()) line.show(fmt::format("shrinking, {:.0f}s, {}", line.age().seconds(), text));
+  };
   const auto shrunk = sim::shrink(plan, seed, how);
-  line.reset();
+  line.erase();
   if (!shrunk.ok()) return sim_failed(shrunk.error());
   const std::string text = sim::describe(*shrunk);
   fmt::print("shrunk in {} runs and {:.1f}s: {}\n{}", shrunk->runs, wall_seconds_since(begin),
@@ -122,9 +89,10 @@ int shrink_to_file(const SimCommandOptions& options, const Plan& plan, std::uint
   ending.next = options.for_real_nodes
                     ? fmt::format("to try it on real nodes, run: ordeal run --plan {} --test-count 10", path)
                     : fmt::format("to replay the shrunk plan, run: ordeal sim --plan {}", path);
-  if (ending.report.empty() || campaign::interrupted()) return kExitInvalid;
-  return store_seed(options, shrunk->plan, shrunk->plan.seed.value_or(seed), /*explain=*/true,
-                    ending.shrunk_report);
+  if (!ending.report.empty() && !campaign::interrupted())
+    store_seed(options, shrunk->plan, shrunk->plan.seed.value_or(seed), /*explain=*/true,
+               ending.shrunk_report);
+  return kExitInvalid;
 }
 
 }  // namespace
@@ -145,8 +113,7 @@ double wall_seconds_since(MonotonicTime begin) {
 }
 
 int sim_failed(const Error& error) {
-  print_error("sim", error.message);
-  return error.code == ErrorCode::kInvalidArgument ? kExitArguments : kExitInternal;
+  return exit_with("sim", error, Stage::kRun);
 }
 
 Plan plan_of_seed(const SimCommandOptions& options, const Plan& given, std::uint64_t seed) {
@@ -166,7 +133,7 @@ Result<campaign::RunResult> simulate_seed(const SimCommandOptions& options, cons
                                           std::uint64_t seed, const std::string& store) {
   campaign::CampaignOptions run;
   run.plan = plan;
-  run.seed = seed;
+  run.plan.seed = seed;
   run.store = store;
   run.argv = options.argv;
   run.for_real_nodes = options.for_real_nodes;

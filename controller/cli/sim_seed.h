@@ -31,9 +31,10 @@ void print_sim_ending(const SimEnding& ending);
 /// `store` empty: nothing is kept.
 [[nodiscard]] Result<campaign::RunResult> simulate_seed(const SimCommandOptions& options, const Plan& plan,
                                                         std::uint64_t seed, const std::string& store);
-/// Puts the run in the store, for somebody to look at. `explain` prints its headline.
-[[nodiscard]] int store_seed(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed,
-                             bool explain, std::string& report_path);
+/// Puts the run in the store, for somebody to look at. `explain` prints its headline. The exit code of a seed
+/// that failed outranks this one.
+int store_seed(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed, bool explain,
+               std::string& report_path);
 
 /// Shrinks the failing seed if that was asked for, and otherwise says how to.
 [[nodiscard]] int follow_up_failure(const SimCommandOptions& options, const Plan& plan, std::uint64_t seed,

@@ -117,7 +117,8 @@ void ProgramClient::invoke(Now now, Rng& rng, const Invoke& input, ClientOutput&
   NodeId node = input.attempt ? input.attempt->node : options_.home;
   if (!input.attempt && !options_.sticky)
     node = NodeId(static_cast<std::uint32_t>(1 + rng.below(options_.nodes)));
-  const Duration timeout = input.attempt ? input.attempt->timeout : options_.operation_timeout;
+  const Duration timeout =
+      std::max(input.timeout_min, input.attempt ? input.attempt->timeout : options_.operation_timeout);
   const std::uint32_t attempts_max = options_.retry && !input.attempt ? std::max(2U, options_.nodes) : 1;
   open_ = Operation{op, node, {}, {}, now.monotonic + timeout, attempts_max};
   send(now, output);

@@ -1,38 +1,47 @@
-ordeal_library(env
-  HEADERS addresses.h beside.h cluster.h doctor.h fault_support.h namespaces.h place.h places.h replica_end.h
+ordeal_library(env_core
+  HEADERS addresses.h beside.h cluster.h doctor.h fault_support.h namespaces.h place.h replica_end.h
           container/archive.h container/caretaker.h container/image.h container/run_owner.h
-          docker/agent_container.h docker/attached.h docker/cluster.h docker/container_runtime.h docker/containers.h
-          docker/context.h docker/engine_kind.h
-          docker/engine.h docker/image.h docker/leftovers.h docker/machine_files.h docker/targets.h
           driver/contact.h driver/counter_reader.h driver/driver.h driver/fault_injector.h driver/http_contact.h driver/observer.h
           faults/agent_injector.h faults/agents.h faults/cluster_state.h faults/link_probe.h faults/runtime.h
-          k8s/access.h k8s/api.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/leftovers.h k8s/log_stream.h
-          k8s/manifests.h k8s/place.h k8s/pod_cluster.h k8s/pods.h k8s/rights.h k8s/settings.h k8s/started.h k8s/target.h
-          k8s/attach_label.h k8s/briefing.h k8s/fault_events.h k8s/network_policy.h k8s/run_traffic.h
-          k8s/exec_plugin.h k8s/proxy.h
-          k8s/folder_lines.h k8s/obstacles.h k8s/pod_settings.h k8s/secret_sources.h k8s/store_transfer.h
-          k8s/shard_job.h
-          k8s/extra_agents.h k8s/succession.h k8s/target_pods.h
           local/local.h
           wire/agent_wire.h wire/async.h wire/line_channel.h wire/node_wire.h wire/reach.h wire/transport.h
-          pipes/envelope.h pipes/host.h pipes/network.h pipes/node_program.h pipes/pipes.h pipes/services.h
-  SOURCES addresses.cc beside.cc cluster.cc doctor.cc fault_support.cc namespaces.cc places.cc replica_end.cc
+  SOURCES addresses.cc beside.cc cluster.cc doctor.cc fault_support.cc namespaces.cc replica_end.cc
           container/archive.cc container/caretaker.cc container/image.cc container/run_owner.cc
-          docker/agent_container.cc docker/attached.cc docker/cluster.cc docker/container_runtime.cc docker/containers.cc
-          docker/context.cc docker/engine_kind.cc
-          docker/engine.cc docker/image.cc docker/leftovers.cc docker/machine_files.cc docker/targets.cc
           driver/counter_reader.cc driver/driver.cc driver/http_contact.cc driver/observer.cc
           faults/agent_injector.cc faults/agents.cc faults/agents_cluster.cc faults/agents_probe.cc faults/agents_return.cc
           faults/agents_runtime.cc faults/cluster_state.cc faults/link_probe.cc faults/runtime.cc
-          k8s/access.cc k8s/api.cc k8s/attached.cc k8s/bundle.cc k8s/image.cc k8s/job.cc k8s/leftovers.cc k8s/log_stream.cc
-          k8s/manifests.cc k8s/place.cc k8s/pod_cluster.cc k8s/pods.cc k8s/rights.cc k8s/started.cc k8s/target.cc
-          k8s/attach_label.cc k8s/briefing.cc k8s/fault_events.cc k8s/network_policy.cc k8s/run_traffic.cc
-          k8s/exec_plugin.cc k8s/proxy.cc
-          k8s/folder_lines.cc k8s/obstacles.cc k8s/pod_settings.cc k8s/secret_sources.cc k8s/store_transfer.cc
-          k8s/shard_job.cc k8s/shard_job_follow.cc
-          k8s/extra_agents.cc k8s/succession.cc k8s/target_pods.cc
           local/local.cc
           wire/agent_wire.cc wire/line_channel.cc wire/node_wire.cc wire/reach.cc wire/transport.cc
-          pipes/envelope.cc pipes/host.cc pipes/network.cc pipes/node_program.cc pipes/pipes.cc pipes/routing.cc pipes/services.cc
   DEPS ordeal::common ordeal::os ordeal::faults ordeal::run ordeal::shim
-  PRIVATE_DEPS ordeal::formats ordeal::os_json CURL::libcurl Boost::json ordeal::yaml ZLIB::ZLIB)
+  PRIVATE_DEPS ordeal::os_json CURL::libcurl Boost::json)
+
+ordeal_library(env_docker
+  HEADERS docker/agent_container.h docker/attached.h docker/cluster.h docker/container_runtime.h docker/containers.h
+          docker/context.h docker/engine_kind.h docker/engine.h docker/image.h docker/leftovers.h docker/machine_files.h docker/targets.h
+  SOURCES docker/agent_container.cc docker/attached.cc docker/cluster.cc docker/container_runtime.cc docker/containers.cc
+          docker/context.cc docker/engine_kind.cc docker/engine.cc docker/image.cc docker/leftovers.cc docker/machine_files.cc
+          docker/targets.cc
+  DEPS ordeal::env_core
+  PRIVATE_DEPS ordeal::os_json CURL::libcurl Boost::json)
+
+ordeal_library(env_k8s
+  HEADERS k8s/access.h k8s/api.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/leftovers.h k8s/log_stream.h
+          k8s/manifests.h k8s/place.h k8s/pod_cluster.h k8s/pods.h k8s/rights.h k8s/settings.h k8s/started.h k8s/target.h
+          k8s/attach_label.h k8s/briefing.h k8s/fault_events.h k8s/network_policy.h k8s/run_traffic.h k8s/exec_plugin.h k8s/proxy.h
+          k8s/folder_lines.h k8s/obstacles.h k8s/pod_settings.h k8s/secret_sources.h k8s/store_transfer.h
+          k8s/shard_job.h k8s/extra_agents.h k8s/succession.h k8s/target_pods.h
+  SOURCES k8s/access.cc k8s/api.cc k8s/attached.cc k8s/bundle.cc k8s/image.cc k8s/job.cc k8s/leftovers.cc k8s/log_stream.cc
+          k8s/manifests.cc k8s/place.cc k8s/pod_cluster.cc k8s/pods.cc k8s/rights.cc k8s/started.cc k8s/target.cc
+          k8s/attach_label.cc k8s/briefing.cc k8s/fault_events.cc k8s/network_policy.cc k8s/run_traffic.cc k8s/exec_plugin.cc k8s/proxy.cc
+          k8s/folder_lines.cc k8s/obstacles.cc k8s/pod_settings.cc k8s/secret_sources.cc k8s/store_transfer.cc
+          k8s/hand_over.cc k8s/shard_job.cc k8s/shard_job_follow.cc k8s/extra_agents.cc k8s/succession.cc k8s/target_pods.cc
+  DEPS ordeal::env_core
+  PRIVATE_DEPS ordeal::os_json CURL::libcurl Boost::json ordeal::yaml ZLIB::ZLIB)
+
+ordeal_library(env_pipes
+  HEADERS pipes/envelope.h pipes/host.h pipes/network.h pipes/node_program.h pipes/pipes.h pipes/services.h
+  SOURCES pipes/envelope.cc pipes/host.cc pipes/network.cc pipes/node_program.cc pipes/pipes.cc pipes/routing.cc pipes/services.cc
+  DEPS ordeal::env_core
+  PRIVATE_DEPS ordeal::formats ordeal::os_json Boost::json)
+
+ordeal_library(env HEADERS places.h SOURCES places.cc DEPS ordeal::env_docker ordeal::env_k8s ordeal::env_pipes)

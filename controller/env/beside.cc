@@ -52,19 +52,11 @@ Status not_in_time(const HealthCheck& sick, Duration limit) {
 /// In the order of the nodes.
 std::vector<HttpAnswer> ask_each_agent(const Cluster& cluster, const std::string& method,
                                        const std::string& path, const std::string& body = "") {
-  Transport transport;
-  std::vector<HttpAnswer> answers(cluster.endpoints().size());
-  std::size_t missing = answers.size();
-  for (std::size_t i = 0; i < answers.size(); ++i) {
-    HttpRequest request{method, cluster.endpoints()[i].agent_url() + path, body, cluster.token()};
-    request.timeout = kFirstLeaseLimit;
-    transport.start(std::move(request), [&, i](HttpAnswer answer) {
-      answers[i] = std::move(answer);
-      --missing;
-    });
-  }
-  while (missing > 0) transport.wait(os::monotonic_now() + kAskAgain);
-  return answers;
+  std::vector<HttpRequest> requests;
+  for (const Endpoint& endpoint : cluster.endpoints())
+    requests.emplace_back(HttpRequest{method, endpoint.agent_url() + path, body, cluster.token()}).timeout =
+        kFirstLeaseLimit;
+  return fetch_now(std::move(requests));
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "controller/env/doctor.h"
 
+#include "common/user_text.h"
 #include "controller/env/fault_support.h"
 #include "controller/env/namespaces.h"
 #include "controller/env/wire/agent_wire.h"
@@ -240,6 +241,11 @@ std::vector<DoctorCheck> examine_machine(const DoctorOptions& options) {
   checks.push_back(check_memory());
   checks.push_back(check_cores());
   return checks;
+}
+
+DoctorCheck optional_check(std::string name, const std::string& found, std::string remedy) {
+  const bool ok = remedy.empty();
+  return {std::move(name), Need::kOptional, ok, terminal_text(found, 4096), std::move(remedy)};
 }
 
 }  // namespace ordeal::env

@@ -19,6 +19,9 @@ struct DoctorCheck {
   std::string remedy;  ///< what to install or do; empty when ok
 };
 
+/// An empty remedy means that the check passed.
+[[nodiscard]] DoctorCheck optional_check(std::string name, const std::string& found, std::string remedy = "");
+
 struct DoctorOptions {
   std::string programs;        ///< folder of ordeal-node and ordeal-agent; empty: that of the running program
   std::string data_directory;  ///< where runs will keep their data; its disk is measured

@@ -114,7 +114,7 @@ Status FaultSupport::check(std::string_view fault, std::string_view shape) const
   const std::string_view carried_out_as = spec ? agents_kind(*spec) : fault;
   const auto kind = kinds.find(carried_out_as);
   if (kind == kinds.end() && fault_traits(fault).kind == FaultKind::kDeletePod)
-    return unsupported("it works only on attached Kubernetes pods, as with --attach deployment/NAME");
+    return unsupported("it works only on attached pods, as with --attach deployment/NAME");
   if (kind == kinds.end() || !is_for_real_nodes(fault, shape))
     return unsupported("it is not supported on real nodes");
   if (!kind->second.available) return unsupported(kind->second.detail);

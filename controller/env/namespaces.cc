@@ -231,9 +231,13 @@ unsigned interrupts() {
   return interrupt_count.load(std::memory_order_relaxed);
 }
 
-Result<int> run_in_these_namespaces(const std::function<int()>& inside) {
+void catch_interrupts() {
   expect_children();
   install_interrupt_handlers();
+}
+
+Result<int> run_in_these_namespaces(const std::function<int()>& inside) {
+  catch_interrupts();
   return inside();
 }
 

@@ -34,4 +34,7 @@ namespace ordeal::env {
 /// Whether this machine lets this user do it, tried in a short-lived child. kUnsupported as above.
 [[nodiscard]] Status try_private_namespaces();
 
+/// What run_in_these_namespaces does before it calls its argument.
+void catch_interrupts();
+
 }  // namespace ordeal::env

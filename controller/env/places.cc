@@ -1,8 +1,10 @@
 #include "controller/env/places.h"
 
+#include "common/user_text.h"
 #include "controller/env/docker/agent_container.h"
 #include "controller/env/docker/attached.h"
 #include "controller/env/docker/cluster.h"
+#include "controller/env/docker/context.h"
 #include "controller/env/k8s/place.h"
 #include "controller/env/local/local.h"
 #include "controller/env/namespaces.h"
@@ -11,7 +13,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 
 namespace ordeal::env {
 namespace {
@@ -22,47 +23,43 @@ Result<std::unique_ptr<Cluster>> start_local(ClusterOptions options) {
   return std::unique_ptr<Cluster>(*std::move(cluster));
 }
 
-void locate_engine(Place& place, const k8s::Settings& /*settings*/, const std::string& /*attach*/) {
+Place local_place() {
+  Place place{kDefaultPlace, "Linux namespaces on this machine", ask_agent_program, run_in_private_namespaces,
+              start_local};
+  place.runs_commands = true;
+  return place;
+}
+
+Place docker_place() {
+  Place place{"docker",
+              "containers in the local Docker engine",
+              docker::ask_agent_container,
+              run_in_these_namespaces,
+              docker::DockerCluster::start,
+              docker::clean};
+  place.uses_images = true;
+  place.look_for = docker::look_for_docker;
+  return place;
+}
+
+void locate_engine(Place& place, PlaceSettings& /*settings*/, const std::string& /*attach*/, bool /*here*/) {
   // Ignored if none answers: Place::nodes_of reports that.
   if (const auto engine = docker::Engine::find(); engine.ok())
     place.location.emplace_back("Docker engine", engine->description());
 }
 
-Place kubernetes_attachment(std::string_view kind, std::string_view text) {
-  return {kind, text, nullptr, run_in_these_namespaces, nullptr, nullptr, nullptr, k8s::configure_place, '/'};
-}
-
-/// Our name for a kind that is spelled in any way that kubectl takes or prints. Other words stay as they are.
-std::string usual_kind(std::string_view word) {
-  std::string kind(word);
-  for (char& letter : kind) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
-  for (const std::string_view group : {".apps", ".v1"}) {
-    if (kind.ends_with(group)) kind.resize(kind.size() - group.size());
-  }
-  if (kind == "sts" || kind == "statefulset" || kind == "statefulsets") return "statefulset";
-  if (kind == "deploy" || kind == "deployment" || kind == "deployments") return "deployment";
-  if (kind == "po" || kind == "pod" || kind == "pods") return "pods";
-  return std::string(word);
-}
-
 const Place* find_in(const std::vector<Place>& all, std::string_view name) {
-  const auto found =
-      std::find_if(all.begin(), all.end(), [&](const Place& place) { return place.name == name; });
+  const auto found = std::ranges::find_if(all, [&](const Place& place) {
+    return place.name == name || std::ranges::count(place.aliases, ascii_lower(name)) > 0;
+  });
   return found == all.end() ? nullptr : &*found;
 }
 
 }  // namespace
 
 const std::vector<Place>& places() {
-  static const std::vector<Place> all = {
-      {"local", "Linux namespaces on this machine", ask_agent_program, run_in_private_namespaces,
-       start_local},
-      {"docker", "containers in the local Docker engine", docker::ask_agent_container,
-       run_in_these_namespaces, docker::DockerCluster::start, docker::clean},
-      {"k8s", "pods in the Kubernetes cluster that kubectl uses", nullptr, run_in_these_namespaces, nullptr,
-       nullptr, nullptr, k8s::configure_place},
-      pipes::make_place(),
-  };
+  static const std::vector<Place> all = {local_place(), docker_place(), k8s::make_place(),
+                                         pipes::make_place()};
   return all;
 }
 
@@ -75,18 +72,17 @@ const std::vector<Place>& attachments() {
       {"compose", "PROJECT[:SERVICE,...] for Docker Compose", docker::ask_attached_faults,
        run_in_these_namespaces, docker::AttachedCluster::start, docker::clean, docker::name_targets,
        locate_engine},
-      kubernetes_attachment("statefulset", "NAME[:CONTAINER,...]"),
-      kubernetes_attachment("deployment", "NAME[:CONTAINER,...]"),
-      kubernetes_attachment("pods", "SELECTOR[:CONTAINER,...] for Kubernetes"),
+      k8s::make_attachment("statefulset", "sts", "NAME[:CONTAINER,...]"),
+      k8s::make_attachment("deployment", "deploy", "NAME[:CONTAINER,...]"),
+      k8s::make_attachment("pods", "po", "SELECTOR[:CONTAINER,...] for Kubernetes"),
   };
   return all;
 }
 
 Result<Attachment> find_attachment(std::string_view text) {
   const std::size_t colon = std::min(text.find_first_of(":/"), text.size());
-  const Place* place = find_in(attachments(), usual_kind(text.substr(0, colon)));
+  const Place* place = find_in(attachments(), text.substr(0, colon));
   if (place != nullptr && colon + 1 < text.size()) {
-    // The kinds of Kubernetes share one implementation, which needs to know the kind.
     const std::string kind = place->separator == '/' ? fmt::format("{}/", place->name) : "";
     return Attachment{place, kind + std::string(text.substr(colon + 1))};
   }

@@ -10,7 +10,6 @@
 
 namespace ordeal::env {
 
-/// The first is the default.
 [[nodiscard]] const std::vector<Place>& places();
 /// Null when there is none of this name.
 [[nodiscard]] const Place* find_place(std::string_view name);

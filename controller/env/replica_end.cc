@@ -1,11 +1,11 @@
 #include "controller/env/replica_end.h"
 
+#include "node/supervisor/pid_note.h"
 #include "os/files.h"
 #include "os/json.h"
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <array>
 #include <csignal>
 #include <fstream>
@@ -19,8 +19,8 @@ namespace json = boost::json;
 /// Signals by which people, shells and the kernel end a process that is well. A replica that obeys one of the
 /// others ends with exit code 0.
 bool is_from_outside(std::string_view how) {
-  constexpr std::array<std::string_view, 4> kPolite = {"exit code 0", "signal 1", "signal 2", "signal 15"};
-  return std::find(kPolite.begin(), kPolite.end(), how) != kPolite.end();
+  const auto is = [&](int signal) { return how == supervisor::kSignal + std::to_string(signal); };
+  return how == supervisor::kExitCode + std::string("0") || is(SIGHUP) || is(SIGINT) || is(SIGTERM);
 }
 
 /// "signal 11 (SIGSEGV)".
@@ -28,7 +28,7 @@ std::string with_name(const std::string& how) {
   for (const auto& [signal, name] :
        {std::pair(SIGSEGV, "SIGSEGV"), std::pair(SIGABRT, "SIGABRT"), std::pair(SIGBUS, "SIGBUS"),
         std::pair(SIGILL, "SIGILL"), std::pair(SIGFPE, "SIGFPE"), std::pair(SIGTERM, "SIGTERM")}) {
-    if (how == fmt::format("signal {}", signal)) return fmt::format("{} ({})", how, name);
+    if (how == supervisor::kSignal + std::to_string(signal)) return fmt::format("{} ({})", how, name);
   }
   return how;
 }
@@ -61,14 +61,16 @@ std::optional<ReplicaEnd> find_replica_end(NodeId node, const std::string& pid_f
 }
 
 std::optional<NodeDeath> replica_end_in_line(NodeId node, const std::string& line, const std::string& log) {
-  constexpr std::string_view kEnded = " ended with ";
+  constexpr std::string_view kEnded = supervisor::kEndedWith;
   const std::size_t at = line.find(kEnded);
   if (at == std::string::npos || at == 0) return std::nullopt;
   const std::string before_pid = line.substr(0, line.find_last_not_of("0123456789", at - 1) + 1);
-  if (before_pid != "ordeal-supervisor: replica " && !before_pid.ends_with("Z info replica "))
+  const std::string replica = supervisor::kReplica;
+  if (before_pid != supervisor::kLogPrefix + replica && !before_pid.ends_with("Z info " + replica))
     return std::nullopt;
   const std::string how = line.substr(at + kEnded.size());
-  if (how == "signal 9") return NodeDeath{node, "signal 9 (SIGKILL)", "", true};
+  if (how == supervisor::kSignal + std::to_string(SIGKILL))
+    return NodeDeath{node, "signal 9 (SIGKILL)", "", true};
   const bool outside = is_from_outside(how);
   return NodeDeath{node, with_name(how), outside ? "" : last_complaint(log), outside};
 }

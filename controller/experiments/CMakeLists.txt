@@ -5,7 +5,7 @@ ordeal_library(experiments
   PRIVATE_DEPS ordeal::formats ordeal::run)
 
 ordeal_library(experiment_runner
-  HEADERS runner/result_folder.h runner/runner.h
-  SOURCES runner/result_folder.cc runner/runner.cc
-  DEPS ordeal::campaign ordeal::experiments
+  HEADERS runner/claim_folder.h runner/experiment_files.h runner/result_folder.h runner/runner.h
+  SOURCES runner/claim_folder.cc runner/experiment_files.cc runner/result_folder.cc runner/runner.cc
+  DEPS ordeal::campaign ordeal::experiment_pages ordeal::experiments
   PRIVATE_DEPS Threads::Threads)

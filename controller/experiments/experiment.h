@@ -9,10 +9,15 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+namespace ordeal::env {
+class SystemUnderTest;
+}
 
 namespace ordeal::experiments {
 
@@ -69,6 +74,7 @@ struct Variant {
   std::string text;   ///< the YAML that it was parsed from
   std::string label;  ///< of the first trial that needs it
   std::vector<Measure> measures;
+  std::shared_ptr<const env::SystemUnderTest> system = nullptr;  ///< as campaign::make_plan gives it
 };
 
 /// A rule applied to a cell. Members are indexes into those of the Experiment.
@@ -77,6 +83,15 @@ struct Trial {
   std::size_t cell = 0;
   std::size_t plan = 0;
   std::optional<std::size_t> baseline;
+};
+
+/// A plan or a system that an experiment takes from elsewhere.
+struct NamedFile {
+  std::string name;    ///< as it is written
+  std::string beside;  ///< the file in which it is written
+  bool is_system = false;
+
+  friend bool operator==(const NamedFile&, const NamedFile&) = default;
 };
 
 struct Experiment {
@@ -92,20 +107,31 @@ struct Experiment {
   std::vector<Variant> plans;
   std::vector<Trial> trials;  ///< by rule, then by cell
 
-  std::string text;  ///< of the file
-  std::string hash;  ///< of everything that results depend on
+  std::vector<NamedFile> named;  ///< each once, the plan first
+  std::string named_plan;        ///< the text of that plan; empty: the file has its own
+  std::string text;              ///< of the file
+  std::string build;             ///< of Ordeal, that measures it
+  std::string flags;             ///< the changes from the command line, in words
+  std::string hash;              ///< of everything that results depend on
 
   [[nodiscard]] std::uint32_t rounds_in(std::string_view environment) const {
     return environment == kSimulator ? simulated_rounds : real_rounds;
   }
 };
 
+struct CompletedPlan {
+  Plan plan;
+  std::shared_ptr<const env::SystemUnderTest> system = nullptr;
+  std::string identity = {};  ///< changes when the system does
+};
+
 /// How the parser gets at other files. `beside` is the file in which a name is written.
 struct Surroundings {
   std::function<Result<Tree>(const std::string& name, const std::string& beside)> read_plan = nullptr;
-  /// Completes a plan that has a system. Returns a text that changes when the system's description does.
-  std::function<Result<std::string>(Plan& plan, const std::string& beside, bool nodes_given)> load_system =
-      nullptr;
+  /// Makes the plan that `ordeal run` would make of the text. `written`: the text alone, parsed.
+  std::function<Result<CompletedPlan>(const Plan& written, const std::string& text,
+                                      const std::string& beside)>
+      make_plan = nullptr;
   std::vector<Tree> changes = {};  ///< from the command line, applied before the factors
   std::string version = {};        ///< Ordeal's
 };

@@ -306,6 +306,8 @@ class Expander {
     check_measures();
     check_size(experiment_.simulated_rounds, kSimulatedRunsMax, "simulated");
     check_size(experiment_.real_rounds, kRealRunsMax, "real");
+    experiment_.build = surroundings_.version;
+    experiment_.flags = changes_words(surroundings_.changes);
     experiment_.hash = hash();
   }
 
@@ -317,6 +319,8 @@ class Expander {
       Result<Tree> named = surroundings_.read_plan(text_of(plan), plan.file.name());
       if (!named.ok()) fail(plan, named.error().message);
       base_ = *std::move(named);
+      experiment_.named.push_back({text_of(plan), plan.file.name()});
+      experiment_.named_plan = print_tree(base_);
     }
     const auto set = [&](const char* key, const std::string& text) {
       change(base_, {Tree{Kind::kScalar, key, text, {}, plan.file, plan.line}});
@@ -346,29 +350,19 @@ class Expander {
     return label.empty() ? "" : fmt::format(" (in the cell '{}')", label);
   }
 
-  /// The plan's own reader names a line of the printed text. The user needs the line that it came from.
-  [[nodiscard]] Plan parse(const PrintedTree& printed, std::size_t cell) const {
-    Result<Plan> plan = parse_plan(printed.text, "");
-    if (plan.ok()) return *std::move(plan);
-    const std::string& message = plan.error().message;
-    std::size_t line = 0;
-    const char* rest = std::from_chars(message.data() + 1, message.data() + message.size(), line).ptr;
-    line = std::clamp<std::size_t>(line, 1, printed.places.size());
-    throw FieldError{printed.places[line - 1] + rest + in_words(cell)};
-  }
-
   std::size_t add_plan(const Tree& tree, std::size_t cell, std::string label, const Measure& measure) {
-    const PrintedTree printed = print_tree(tree);
-    Plan plan = parse(printed, cell);
-    std::string description;
-    if (system_kind(plan).has_folder) {
-      const Tree& system = *tree.find("system");
-      const Tree& folder = system.kind == Kind::kMap ? *system.find("folder") : system;
-      Result<std::string> loaded =
-          surroundings_.load_system(plan, folder.file.name(), tree.find("nodes") != nullptr);
-      if (!loaded.ok()) fail(system, loaded.error().message + in_words(cell));
-      description = *std::move(loaded);
-    }
+    const std::string text = print_tree(tree);
+    // From the tree, whose nodes know the line that they came from.
+    const Result<Plan> written = parse_plan(tree);
+    if (!written.ok()) throw FieldError{written.error().message + in_words(cell)};
+    const Tree& system = system_kind(*written).has_folder ? *tree.find("system") : tree;
+    const Tree* folder = system.find("folder");
+    const NamedFile named{written->system.folder, (folder != nullptr ? *folder : system).file.name(), true};
+    if (!named.name.empty() && std::ranges::count(experiment_.named, named) == 0)
+      experiment_.named.push_back(named);
+    Result<CompletedPlan> made = surroundings_.make_plan(*written, text, named.beside);
+    if (!made.ok()) fail(system, made.error().message + in_words(cell));
+    Plan& plan = made->plan;
     if (!system_kind(plan).can_be_simulated && experiment_.simulated_rounds > 0) {
       if (const Tree* environments = root_.find("environments"))
         fail(*environments, "the simulator cannot run an external system. Write 'environments: [real]'");
@@ -378,9 +372,9 @@ class Expander {
     auto found =
         std::find_if(plans.begin(), plans.end(), [&](const Variant& other) { return other.plan == plan; });
     if (found == plans.end()) {
-      plans.push_back({std::move(plan), printed.text, std::move(label), {}});
+      plans.push_back({std::move(plan), text, std::move(label), {}, made->system});
       found = plans.end() - 1;
-      hashed_ += printed.text + description;
+      hashed_ += text + made->identity;
     }
     found->measures.push_back(measure);
     return static_cast<std::size_t>(found - plans.begin());

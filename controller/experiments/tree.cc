@@ -78,7 +78,7 @@ std::string yaml_scalar(const std::string& text) {
 }
 
 /// `lead` replaces the indentation of the first line, so that a map can begin beside the dash of its list.
-void print_items(const Tree& tree, const std::string& indent, std::string lead, PrintedTree& out) {
+void print_items(const Tree& tree, const std::string& indent, std::string lead, std::string& out) {
   for (const Tree& item : tree.items) {
     const std::string head = lead + (tree.kind == Tree::Kind::kMap ? yaml_scalar(item.key) + ":" : "-");
     lead = indent;
@@ -86,14 +86,13 @@ void print_items(const Tree& tree, const std::string& indent, std::string lead, 
       print_items(item, indent + "  ", head + " ", out);
       continue;
     }
-    out.text += head;
-    out.places.push_back(item.place());
+    out += head;
     if (item.kind == Tree::Kind::kScalar) {
-      out.text += " " + yaml_scalar(item.text);
+      out += " " + yaml_scalar(item.text);
     } else if (item.items.empty()) {
-      out.text += item.kind == Tree::Kind::kNull ? " ~" : item.kind == Tree::Kind::kList ? " []" : " {}";
+      out += item.kind == Tree::Kind::kNull ? " ~" : item.kind == Tree::Kind::kList ? " []" : " {}";
     }
-    out.text += '\n';
+    out += '\n';
     print_items(item, indent + "  ", indent + "  ", out);
   }
 }
@@ -114,8 +113,8 @@ Status apply_change(Tree& root, const Tree& change) {
       fmt::format("{}: cannot change {}: {}", change.place(), change.key, changed.error().message));
 }
 
-PrintedTree print_tree(const Tree& root) {
-  PrintedTree printed;
+std::string print_tree(const Tree& root) {
+  std::string printed;
   print_items(root, "", "", printed);
   return printed;
 }

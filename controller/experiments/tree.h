@@ -6,7 +6,6 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace ordeal::experiments {
 
@@ -19,11 +18,8 @@ using Tree = YamlNode;
 /// kInvalidArgument names the line of the change.
 [[nodiscard]] Status apply_change(Tree& root, const Tree& change);
 
-struct PrintedTree {
-  std::string text;                 ///< YAML with one value a line
-  std::vector<std::string> places;  ///< where each of its lines came from
-};
-[[nodiscard]] PrintedTree print_tree(const Tree& root);
+/// YAML with one value a line.
+[[nodiscard]] std::string print_tree(const Tree& root);
 
 /// On one line, for labels: "40", "[a, b]", "none".
 [[nodiscard]] std::string tree_words(const Tree& tree);

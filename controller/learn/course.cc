@@ -51,9 +51,7 @@ Result<Student> read_student(const fs::path& course) {
 }
 
 Status write_student(const fs::path& course, const Student& student) {
-  std::error_code error;
-  fs::create_directories(course, error);
-  if (error) return os::path_error("create", course, error.value());
+  if (Status made = os::make_folder(course); !made.ok()) return made;
   return os::replace_file(
       course / kStudentFile,
       fmt::format("# Your seeds depend on this name. Do not change it.\nname: {}\nordeal: {}\n",

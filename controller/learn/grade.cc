@@ -15,14 +15,11 @@ namespace fs = std::filesystem;
 
 /// Sorted, without hidden folders and the one that the zip program of macOS adds.
 std::vector<fs::path> folders_in(const fs::path& folder) {
-  std::vector<fs::path> folders;
-  std::error_code error;
-  for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
-    const std::string name = at->path().filename();
-    if (std::error_code ignored; name.front() != '.' && name != "__MACOSX" && at->is_directory(ignored))
-      folders.push_back(at->path());
-  }
-  std::sort(folders.begin(), folders.end());
+  std::vector<fs::path> folders = os::list_folder(folder);
+  std::error_code ignored;
+  std::erase_if(folders, [&](const fs::path& one) {
+    return one.filename() == "__MACOSX" || !fs::is_directory(one, ignored);
+  });
   return folders;
 }
 

@@ -2,6 +2,7 @@
 
 #include "checkers/driver/models.h"
 #include "controller/campaign/campaign.h"
+#include "controller/campaign/make_plan.h"
 #include "controller/report/report.h"
 #include "os/files.h"
 
@@ -32,16 +33,22 @@ bool fits_sample(const campaign::RunResult& run, const Sample& sample) {
 
 }  // namespace
 
+Result<Plan> simulated_plan(const std::string& text, const std::string& name) {
+  Result<campaign::MadePlan> made = campaign::make_plan({.plan_file = name, .text = text, .simulated = true});
+  if (!made.ok()) return made.error();
+  return std::move(made->plan);
+}
+
 Result<Plan> read_plan_file(const std::filesystem::path& file, const std::string& name) {
   const Result<std::string> text = os::read_file(file, 1 << 20);
   if (!text.ok()) return text.error();
-  return parse_plan(*text, name);
+  return simulated_plan(*text, name);
 }
 
 Result<campaign::RunResult> simulate_plan(const Plan& plan, std::uint64_t seed) {
   campaign::CampaignOptions options;
   options.plan = plan;
-  options.seed = seed;
+  options.plan.seed = seed;
   options.store.clear();
   options.for_real_nodes = true;
   return campaign::run_campaign(std::move(options));

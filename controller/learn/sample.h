@@ -13,7 +13,8 @@
 
 namespace ordeal::learn {
 
-/// `name` is the file's name in messages.
+/// Both for the simulator. `name` is the file's name in messages.
+[[nodiscard]] Result<Plan> simulated_plan(const std::string& text, const std::string& name);
 [[nodiscard]] Result<Plan> read_plan_file(const std::filesystem::path& file, const std::string& name);
 
 /// Judges by the history alone. Otherwise the simulator's invariants would report some planted bugs before

@@ -19,12 +19,6 @@ Status create_missing(const fs::path& file, const std::string& content, Copied& 
   return exists ? Status() : os::replace_file(file, content, os::Durable::kNo);
 }
 
-Status make_folder(const fs::path& folder) {
-  std::error_code error;
-  fs::create_directories(folder, error);
-  return error ? Status(os::path_error("create", folder, error.value())) : Status();
-}
-
 Status create_sample(const Work& work, const Sample& sample, Copied& copied) {
   const Result<campaign::RunResult> run = run_sample(work, sample);
   if (!run.ok()) return run.error();
@@ -38,7 +32,7 @@ Status create_sample(const Work& work, const Sample& sample, Copied& copied) {
 }  // namespace
 
 Result<Copied> copy_missing(const fs::path& from, const fs::path& to, const Variables& variables) {
-  if (Status made = make_folder(to); !made.ok()) return made.error();
+  if (Status made = os::make_folder(to); !made.ok()) return made.error();
   std::set<fs::path> files;
   std::error_code error;
   for (fs::directory_iterator at(from, error), end; !error && at != end; at.increment(error)) {
@@ -86,7 +80,7 @@ Result<std::vector<fs::path>> reveal_reports(const Work& work) {
     if (!run.ok()) return run.error();
     const Result<std::string> page = sample_report(*run, Spoilers::kShow);
     if (!page.ok()) return page.error();
-    if (Status made = make_folder(work.folder / "feedback"); !made.ok()) return made.error();
+    if (Status made = os::make_folder(work.folder / "feedback"); !made.ok()) return made.error();
     pages.push_back(work.folder / "feedback" / (sample.name + ".html"));
     if (Status written = os::replace_file(pages.back(), *page, os::Durable::kNo); !written.ok())
       return written.error();

@@ -69,8 +69,9 @@ struct StepContext {
 [[nodiscard]] Result<std::string> read_work_file(const Work& work, const std::string& name);
 /// Fills `context.scratch` with the lesson's start/, and the student's `files` in place of the lesson's.
 [[nodiscard]] Status assemble_files(const StepContext& context, const std::vector<std::string>& files);
-/// A failure if the student changed a setting that the lesson supplies. Otherwise passed, and `plan` is set.
+/// A failure if the student changed a setting that the lesson supplies. Otherwise passed, and `plan` is its
+/// text.
 [[nodiscard]] Result<StepResult> read_edited_plan(const StudentPlan& source, const StepContext& context,
-                                                  Plan& plan);
+                                                  std::string& plan);
 
 }  // namespace ordeal::learn

@@ -98,12 +98,12 @@ Result<StepResult> sweep_planted(const SweepStep& step, Plan plan, std::uint64_t
 
 }  // namespace
 
-Result<StepResult> read_edited_plan(const StudentPlan& source, const StepContext& context, Plan& plan) {
+Result<StepResult> read_edited_plan(const StudentPlan& source, const StepContext& context,
+                                    std::string& plan) {
   const Result<std::string> text = read_work_file(context.work, source.file);
   if (!text.ok()) return text.error();
-  Result<Plan> parsed = parse_plan(*text, source.file);
-  if (!parsed.ok()) return parsed.error();
-  plan = *std::move(parsed);
+  if (const Result<Plan> parsed = parse_plan(*text, source.file); !parsed.ok()) return parsed.error();
+  plan = *text;
   if (source.may_change.empty()) return passed();
 
   const std::filesystem::path original = context.work.lesson->folder / "start" / source.file;
@@ -126,9 +126,12 @@ Result<StepResult> read_edited_plan(const StudentPlan& source, const StepContext
 }
 
 Result<StepResult> run_step(const SweepStep& step, const StepContext& context) {
-  Plan plan;
-  Result<StepResult> result = read_edited_plan(step.plan, context, plan);
+  std::string text;
+  Result<StepResult> result = read_edited_plan(step.plan, context, text);
   if (!result.ok() || result->outcome != Outcome::kPassed) return result;
+  const Result<Plan> made = simulated_plan(text, step.plan.file);
+  if (!made.ok()) return made.error();
+  const Plan& plan = *made;
   if (auto excess = find_excess(step, plan)) return *std::move(excess);
   const std::uint64_t first = step.seeds == 0 ? *plan.seed : context.work.sweep_seed;
   const std::uint64_t count = std::max<std::uint64_t>(step.seeds, 1);

@@ -1,7 +1,8 @@
 #include "controller/campaign/campaign.h"
+#include "controller/campaign/make_plan.h"
 #include "controller/env/places.h"
-#include "controller/learn/sample.h"
 #include "controller/learn/step.h"
+#include "os/files.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -55,9 +56,9 @@ StepResult explain_refusal(const Error& error) {
 }
 
 StepResult run_real(const RunsStep& step, campaign::CampaignOptions options, bool kept) {
+  if (const Status fit = campaign::prepare_campaign(options); !fit.ok()) return explain_refusal(fit.error());
   const bool seeks_bug = step.verdict == report::RunVerdict::kInvalid;
-  for (std::uint64_t valid = 0, inconclusive = 0;; ++options.seed) {
-    options.plan.seed = options.seed;
+  for (std::uint64_t valid = 0, inconclusive = 0;; options.plan.seed = options.seed() + 1) {
     const Result<campaign::RunResult> run = campaign::run_campaign(options);
     if (!run.ok()) return explain_refusal(run.error());
     const bool invalid = run->verdict.verdict == report::RunVerdict::kInvalid;
@@ -79,22 +80,29 @@ Result<StepResult> run_step(const RunsStep& step, const StepContext& context) {
   StepContext system = context;
   system.scratch /= "system";
   if (Status assembled = assemble_files(system, step.files); !assembled.ok()) return assembled.error();
-  campaign::CampaignOptions options;
+  campaign::PlanOptions wanted{.plan_file = step.plan.file, .text = "", .system = system.scratch};
+  for (const auto& [name, value] : step.options) wanted.settings.push_back(fmt::format("{}={}", name, value));
   if (step.plan.may_change.empty()) {
-    Result<Plan> plan = read_plan_file(system.scratch / step.plan.file, step.plan.file);
-    if (!plan.ok()) return cannot_run(plan.error().message);
-    options.plan = *std::move(plan);
+    const Result<std::string> text = os::read_file(system.scratch / step.plan.file, 1 << 20);
+    if (!text.ok()) return cannot_run(text.error().message);
+    if (const auto plan = parse_plan(*text, step.plan.file); !plan.ok())
+      return cannot_run(plan.error().message);
+    wanted.text = *text;
   } else {
-    Result<StepResult> read = read_edited_plan(step.plan, context, options.plan);
+    Result<StepResult> read = read_edited_plan(step.plan, context, *wanted.text);
     if (!read.ok() || read->outcome != Outcome::kPassed) return read;
   }
+  const Result<campaign::MadePlan> made = campaign::make_plan(wanted);
+  if (!made.ok()) return explain_refusal(made.error());
+  campaign::CampaignOptions options;
+  options.plan = made->plan;
+  options.system = made->system;
   if (!options.plan.random_faults && options.plan.fault_events.size() < step.faults_min) {
     return failed("too-few-faults", fmt::format("{} lists {} faults. It needs at least {}.", step.plan.file,
                                                 options.plan.fault_events.size(), step.faults_min));
   }
-  options.plan.system = {system.scratch.string(), step.options};
-  options.seed = context.work.sweep_seed;
-  options.place = env::find_place("local");
+  options.plan.seed = context.work.sweep_seed;
+  options.place = env::find_place(env::kDefaultPlace);
   options.store = (context.keep.empty() ? context.scratch : context.keep) / "store";
   StepResult result = run_real(step, std::move(options), !context.keep.empty());
   if (std::error_code ignored; result.outcome == Outcome::kCannotRun &&

@@ -122,7 +122,7 @@ class Conclusion {
     if (!complaints_.empty()) {
       const std::string all = fmt::format("{}", fmt::join(complaints_, "\n"));
       add(kProtocolFinding, plan_.maelstrom->workload.strict ? Verdict::kInvalid : Verdict::kValid,
-          "protocol-error", all);
+          "protocol-error", all, Value::Map{{"complaints", counted_}});
       if (plan_.maelstrom->workload.strict && story.headline.text.empty() && count_invalid() == 1)
         story.headline = headline_of("protocol error", complaints_.front());
     }
@@ -247,6 +247,7 @@ class Conclusion {
 
   void gather_complaints() {
     const auto add_complaint = [&](std::string text, std::int64_t count) {
+      counted_.emplace_back(Value::Map{{"first", text}, {"count", count}});
       complaints_.push_back(count == 1 ? std::move(text) : fmt::format("{} ({} times)", text, count));
     };
     for (const Value& complaint : list_in(network_, "complaints"))
@@ -426,6 +427,7 @@ class Conclusion {
   Tally total_;
   std::map<std::string, Tally> by_f_;
   std::vector<std::string> complaints_;
+  Value::List counted_;  ///< the same, as data
 };
 
 }  // namespace

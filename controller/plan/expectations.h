@@ -17,4 +17,10 @@ namespace ordeal {
 /// Until somebody is served again after a fault: enough for a busy machine, and for slow elections.
 [[nodiscard]] Duration recovery_expected(const Plan& plan);
 
+/// For the requests beside the load. A plan that expects no operations may set a timeout that the system
+/// never meets, and its load must still begin and end.
+[[nodiscard]] inline Duration probe_timeout_min(const Plan& plan) {
+  return seconds(plan.expect_operations == 0 ? 1 : 0);
+}
+
 }  // namespace ordeal

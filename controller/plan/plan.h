@@ -21,6 +21,8 @@
 
 namespace ordeal {
 
+struct YamlNode;
+
 /// Read, checked and printed by the workload itself.
 using WorkloadPlan = WorkloadOptions;
 
@@ -115,6 +117,8 @@ struct Plan {
 
 /// Parses YAML. `name` is the file's name for messages: "plan.yaml:7: ...".
 [[nodiscard]] Result<Plan> parse_plan(std::string_view text, std::string_view name);
+/// The same for a document that is loaded already.
+[[nodiscard]] Result<Plan> parse_plan(const YamlNode& root);
 /// The same, with this folder as the system if the text names none.
 [[nodiscard]] Result<Plan> parse_plan_for(std::string_view text, std::string_view name,
                                           std::string_view system);

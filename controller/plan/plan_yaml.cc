@@ -318,6 +318,10 @@ Result<Plan> parse_plan(std::string_view text, std::string_view name) {
   return parse_plan_for(text, name, "");
 }
 
+Result<Plan> parse_plan(const YamlNode& root) {
+  return yaml::read_document(root, [](const YamlNode& node) { return plan_yaml::complete_plan(node, ""); });
+}
+
 Result<Plan> parse_plan_for(std::string_view text, std::string_view name, std::string_view system) {
   return yaml::read_document(load_yaml(text, name),
                              [&](const YamlNode& root) { return plan_yaml::complete_plan(root, system); });

@@ -71,4 +71,10 @@ std::string table_cell(std::string_view label, std::string_view html) {
   return fmt::format(R"(<td data-label="{}">{}</td>)", label, html.empty() ? "–" : html);
 }
 
+std::string command_words(const std::vector<std::string>& words) {
+  std::string line;
+  for (const std::string& word : words) line += (line.empty() ? "" : " ") + shell_word(word);
+  return line;
+}
+
 }  // namespace ordeal::report

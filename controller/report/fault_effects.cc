@@ -48,7 +48,7 @@ std::string downtime_effect(const FaultRecord& fault) {
   for (const NodeDowntime& down : fault.downtimes) {
     const bool late = down.to > down.due;
     text +=
-        fmt::format("{}{} was down for {:.1f} s, and Kubernetes started it {:.1f} s {} the heal",
+        fmt::format("{}{} was down for {:.1f} s, and the orchestrator started it {:.1f} s {} the heal",
                     text.empty() ? "" : "; ", node_name(down.node), (down.to - down.from).seconds(),
                     (late ? down.to - down.due : down.due - down.to).seconds(), late ? "after" : "before");
   }

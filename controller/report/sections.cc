@@ -321,9 +321,7 @@ SectionContent plan_section(const ReportFacts& facts) {
                          escape_html(file));
   }
   if (!files.empty()) files = "<h3>Files of this run</h3><ul class=\"files\">" + files + "</ul>";
-  std::string command;
-  for (const std::string& word : facts.input.info.command)
-    command += (command.empty() ? "" : " ") + shell_word(word);
+  std::string command = command_words(facts.input.info.command);
   if (facts.input.plan_text.empty() && files.empty()) return {};
   if (!command.empty()) command = "<p>Command: <code>" + escape_html(command) + "</code></p>";
   return {"Plan as executed", command + R"(<pre tabindex="0" data-testid="plan">)" +

@@ -154,12 +154,6 @@ std::string figures(const ReportFacts& facts) {
   return html + "</dl>";
 }
 
-std::string command_words(const std::vector<std::string>& words) {
-  std::string line;
-  for (const std::string& word : words) line += (line.empty() ? "" : " ") + shell_word(word);
-  return line;
-}
-
 /// Nothing where `html` is empty.
 std::string fact_html(std::string_view term, std::string_view id, const std::string& html) {
   if (html.empty()) return "";

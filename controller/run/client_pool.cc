@@ -1,5 +1,6 @@
 #include "controller/run/client_pool.h"
 
+#include "controller/plan/expectations.h"
 #include "controller/run/holder_link.h"
 #include "controller/run/parts.h"
 
@@ -45,7 +46,8 @@ ClientPool::Started ClientPool::invoke(Slot slot, const Op& op, Now now, RunOutp
   Started started;
   std::optional<Attempt> attempt;
   if (node != kNoNode) attempt = Attempt{node, plan_.client.operation_timeout};
-  started.ended = feed(slot, now, Invoke{op, attempt, final}, output);
+  const Duration timeout_min = final || !slots_[slot].of_load ? probe_timeout_min(plan_) : Duration();
+  started.ended = feed(slot, now, Invoke{op, attempt, final, timeout_min}, output);
   if (output.calls.size() == calls_before + 1 && !slots_[slot].placed)
     started.node = output.calls[calls_before].endpoint;
   if (traffic_ && started.ended) started.node = started.ended->outcome.node;  // that a policy has refused

@@ -1,8 +1,6 @@
 #include "controller/serve/metrics_export.h"
 
 #include "common/user_text.h"
-#include "controller/campaign/interrupt.h"
-#include "controller/cli/numbers.h"
 #include "controller/serve/run_metrics.h"
 #include "controller/serve/serve.h"
 #include "os/files.h"
@@ -28,7 +26,7 @@
 #include <exception>
 #include <utility>
 
-namespace ordeal::cli {
+namespace ordeal::report {
 namespace {
 
 constexpr int kExporterNiceness = 10;
@@ -42,7 +40,7 @@ std::vector<std::string> read_exported_runs(int file) {
        (got = ::pread(file, buffer.data(), buffer.size(), static_cast<off_t>(text.size()))) > 0;)
     text.append(buffer.data(), static_cast<std::size_t>(got));
   std::vector<std::string> ids;
-  while (text.ends_with('\n') && ids.size() <= report::kEndedRunsExportedMax) {
+  while (text.ends_with('\n') && ids.size() <= kEndedRunsExportedMax) {
     text.pop_back();
     const std::size_t begin = text.rfind('\n') + 1;  // 0 for the first line
     ids.push_back(text.substr(begin));
@@ -52,7 +50,7 @@ std::vector<std::string> read_exported_runs(int file) {
 }
 
 /// Writes its URL or an error to `answer`, and closes it.
-[[noreturn]] void be_exporter(const report::ServeOptions& options, pid_t parent, os::Fd answer) {
+[[noreturn]] void be_exporter(const ServeOptions& options, pid_t parent, os::Fd answer) {
   ::setpgid(0, 0);  // Ctrl-C ends the run, whose verdict is still to be exported.
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) ::_exit(1);  // it had died before that line
@@ -65,7 +63,7 @@ std::vector<std::string> read_exported_runs(int file) {
     answer.close();
   };
   try {
-    const Status served = report::serve(options, say);
+    const Status served = serve(options, say);
     if (!served.ok()) {
       const bool taken = served.error().code == ErrorCode::kResourceExhausted;
       say(taken ? "the port is in use. Choose another, or use 0 for any free one" : served.error().message);
@@ -99,40 +97,21 @@ Result<MetricsAddress> parse_metrics_address(std::string_view text) {
                   terminal_text(text)));
 }
 
-void add_metrics_options(CLI::App& command, MetricsOptions& options) {
-  const auto check = [](const std::string& text) {
-    const Result<MetricsAddress> address = parse_metrics_address(text);
-    return address.ok() ? std::string() : address.error().message;
-  };
-  CLI::Option* metrics =
-      command
-          .add_option("--metrics", options.address,
-                      "Export Prometheus metrics on this port, or on any free port if it is 0. HOST is an IP "
-                      "address of this machine, by default 127.0.0.1. See docs/guides/metrics.md.")
-          ->type_name("[HOST:]PORT")
-          ->check(CLI::Validator(check, ""));
-  command
-      .add_option("--metrics-wait", options.wait_seconds,
-                  "After the last run, wait at most this long for a scrape of its verdict. Default: 70.")
-      ->transform(seconds_from(0))
-      ->needs(metrics);
-}
-
 MetricsExport::~MetricsExport() {
   if (server_ < 0) return;
   ::kill(server_, SIGKILL);
   os::wait_for_child(server_);
 }
 
-Status MetricsExport::start(const MetricsOptions& options, const std::filesystem::path& store) {
-  if (options.address.empty()) return {};
+Result<std::string> MetricsExport::start(const MetricsOptions& options, const std::filesystem::path& store) {
+  if (options.address.empty()) return std::string();
   const Result<MetricsAddress> address = parse_metrics_address(options.address);
   if (!address.ok()) return address.error();
   runs_ = os::Fd(::memfd_create("ordeal-metrics", MFD_CLOEXEC));
   Result<os::Pipe> answer = os::make_pipe();
   if (!answer.ok()) return answer.error();
   wait_seconds_ = options.wait_seconds;
-  report::ServeOptions serve{store, address->host, address->port, true, options.wait_seconds};
+  ServeOptions serve{store, address->host, address->port, true, options.wait_seconds};
   serve.only_metrics_of = [this] { return read_exported_runs(runs_.get()); };
   std::fflush(nullptr);
   const pid_t parent = ::getpid();
@@ -146,9 +125,7 @@ Status MetricsExport::start(const MetricsOptions& options, const std::filesystem
   if (said.empty()) return Error{ErrorCode::kInternal, "the metrics server ended before it listened"};
   if (!said.starts_with("http://"))
     return invalid_argument(fmt::format("--metrics {}: {}", options.address, said));
-  fmt::print("metrics: {}metrics\n", said);
-  std::fflush(stdout);
-  return {};
+  return said + "metrics";
 }
 
 void MetricsExport::add(const std::filesystem::path& run) {
@@ -159,14 +136,11 @@ void MetricsExport::add(const std::filesystem::path& run) {
   has_runs_ = true;
 }
 
-void MetricsExport::finish() {
-  if (server_ < 0 || !has_runs_ || wait_seconds_ <= 0 || campaign::interrupted()) return;
-  // Not fmt::print, which throws when the terminal has gone. The exit code is the verdict's all the same.
-  std::fflush(stdout);
-  std::fprintf(stderr, "waiting up to %g s for a scrape of the verdict. Press Ctrl-C to skip this\n",
-               wait_seconds_);
+void MetricsExport::finish(const std::function<void(double)>& on_wait, const std::function<bool()>& stop) {
+  if (server_ < 0 || !has_runs_ || wait_seconds_ <= 0 || stop()) return;
+  on_wait(wait_seconds_);
   ::kill(server_, SIGTERM);
-  while (!campaign::interrupted()) {
+  while (!stop()) {
     if (::waitpid(server_, nullptr, WNOHANG) != 0) {
       server_ = -1;
       return;
@@ -175,4 +149,4 @@ void MetricsExport::finish() {
   }
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::report

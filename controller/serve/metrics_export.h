@@ -3,25 +3,23 @@
 // because a command that starts real runs may have no threads. It stays in the caller's network namespace,
 // which a local run leaves, and reads everything from the store.
 
-#include "controller/campaign/private_run.h"
+#include "common/result.h"
 #include "os/fd.h"
 
 #include <sys/types.h>
-#include <CLI/CLI.hpp>
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <string_view>
 
-namespace ordeal::cli {
+namespace ordeal::report {
 
 struct MetricsOptions {
   std::string address;  ///< [HOST:]PORT; empty: no metrics
   double wait_seconds = 70;
 };
-
-void add_metrics_options(CLI::App& command, MetricsOptions& options);
 
 struct MetricsAddress {
   std::string host;  ///< without the brackets of an IPv6 address
@@ -37,12 +35,14 @@ class MetricsExport {
   MetricsExport& operator=(const MetricsExport&) = delete;
   ~MetricsExport();
 
-  /// Prints the URL. kInvalidArgument: the address cannot be used. Requires: no other thread.
-  [[nodiscard]] Status start(const MetricsOptions& options, const std::filesystem::path& store);
+  /// Returns the URL, or nothing without an address. kInvalidArgument: the address cannot be used. Requires:
+  /// no other thread.
+  [[nodiscard]] Result<std::string> start(const MetricsOptions& options, const std::filesystem::path& store);
   /// Exports the run in this directory of the store from now on.
   void add(const std::filesystem::path& run);
-  /// Waits until the last verdict has been scraped, the time for that is over, or the user interrupts.
-  void finish();
+  /// Waits until the last verdict has been scraped, the time for that is over, or `stop` says so. `on_wait`
+  /// is told the seconds first, if there is anything to wait for.
+  void finish(const std::function<void(double seconds)>& on_wait, const std::function<bool()>& stop);
 
  private:
   pid_t server_ = -1;
@@ -51,19 +51,4 @@ class MetricsExport {
   bool has_runs_ = false;
 };
 
-/// Adds the run that it observes to the export.
-class ExportingObserver final : public campaign::ForwardingObserver {
- public:
-  ExportingObserver(campaign::Observer& next, MetricsExport& metrics)
-      : ForwardingObserver(next), metrics_(metrics) {}
-
-  void started(const report::RunInfo& info, const std::filesystem::path& directory) override {
-    metrics_.add(directory);
-    ForwardingObserver::started(info, directory);
-  }
-
- private:
-  MetricsExport& metrics_;
-};
-
-}  // namespace ordeal::cli
+}  // namespace ordeal::report

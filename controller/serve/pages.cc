@@ -154,8 +154,7 @@ std::string verdict_html(const VerdictRecord& verdict) {
 }
 
 std::string info_html(const RunInfo& info) {
-  std::string repeat;
-  for (const std::string& word : info.repeat) repeat += (repeat.empty() ? "" : " ") + shell_word(word);
+  const std::string repeat = command_words(info.repeat);
   return R"(<dl class="identity">)" + fact("Plan", escape_html(info.name)) +
          fact("Seed", fmt::format("{}", info.seed)) + fact("Protocol", escape_html(info.protocol)) +
          fact("Nodes", fmt::format("{}", info.nodes)) + fact("Environment", where_it_ran(info)) +

@@ -1,5 +1,6 @@
 #include "controller/serve/run_query.h"
 
+#include "common/user_text.h"
 #include "os/percent.h"
 
 #include <fmt/format.h>
@@ -13,13 +14,6 @@ namespace {
 
 constexpr std::array<std::string_view, 5> kOrders = {"time", "name", "verdict", "duration", "ops"};
 
-std::string lower(std::string text) {
-  for (char& c : text) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return text;
-}
-
 /// Everything a person might search for.
 std::string searchable(const RunEntry& entry) {
   std::string text = fmt::format("{} {}", entry.id, outcome_word(entry));
@@ -30,7 +24,7 @@ std::string searchable(const RunEntry& entry) {
     if (info.environment == "sim") text += " simulator";
     for (const std::string& plant : info.plants) text += " " + plant;
   }
-  return lower(std::move(text));
+  return ascii_lower(std::move(text));
 }
 
 bool matches(const RunEntry& entry, std::string_view words) {
@@ -110,7 +104,7 @@ std::string print_run_query(const RunQuery& query) {
 }
 
 std::vector<RunEntry> select_runs(std::vector<RunEntry> runs, const RunQuery& query) {
-  const std::string words = lower(query.text);
+  const std::string words = ascii_lower(query.text);
   std::erase_if(runs, [&](const RunEntry& entry) { return !matches(entry, words); });
   std::stable_sort(runs.begin(), runs.end(), [&](const RunEntry& a, const RunEntry& b) {
     return query.descending ? less(b, a, query.order) : less(a, b, query.order);

@@ -1,22 +1,18 @@
 #include "controller/shards/experiment_shards.h"
 
-#include "common/byte_text.h"
 #include "controller/env/places.h"
 #include "controller/experiments/runner/result_folder.h"
 #include "controller/store/document.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <list>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 namespace {
 
 /// Copies the records of the shard's own rounds. Its store may have others, of earlier commands.
 Status import_experiment_runs(const FoundShard& shard, const experiments::Experiment& experiment,
                               const std::string& environment, const experiments::ResultFolder& merged,
-                              const experiments::RunRecords& there) {
+                              const experiments::RunRecords& there, Observer& observer) {
   const Shard part = shard.record.shard;
   std::vector<std::string> notes;
   for (auto& [run, record] :
@@ -33,22 +29,21 @@ Status import_experiment_runs(const FoundShard& shard, const experiments::Experi
     }
     if (Status written = merged.write_record(environment, run, record); !written.ok()) return written;
   }
-  for (const std::string& note : notes) fmt::print(stderr, "note: {}\n", printable(note));
+  for (const std::string& note : notes) observer.warn("note: " + note);
   return {};
 }
 
 Status import_experiment(const ShardSet& set, const experiments::Experiment& experiment,
-                         const ExperimentOptions& options) {
-  std::vector<std::string> environments = {options.environment};
-  if (options.environment.empty())
-    environments = {experiments::kSimulator, std::string(env::places().front().name)};
-  const experiments::ResultFolder merged(options.store, experiment);
+                         const std::string& asked, const std::string& store, Observer& observer) {
+  std::vector<std::string> environments = {asked};
+  if (asked.empty()) environments = {experiments::kSimulator, std::string(env::kDefaultPlace)};
+  const experiments::ResultFolder merged(store, experiment);
   for (const std::string& environment : environments) {
     if (experiment.rounds_in(environment) == 0) continue;
     if (Status created = merged.create(); !created.ok()) return created;
     const experiments::RunRecords there = merged.read_records(environment);
     for (const FoundShard& shard : set.shards) {
-      if (Status imported = import_experiment_runs(shard, experiment, environment, merged, there);
+      if (Status imported = import_experiment_runs(shard, experiment, environment, merged, there, observer);
           !imported.ok())
         return imported;
     }
@@ -56,67 +51,54 @@ Status import_experiment(const ShardSet& set, const experiments::Experiment& exp
   return {};
 }
 
-Result<ExperimentOptions> merged_experiment_options(const ShardSet& set, const MergeOptions& merge) {
-  const Value::Map& details = set.first().details;
-  ExperimentOptions options;
-  options.command = set.first().command;
-  options.environment = report::text_member(details, "environment");
-  options.runs = static_cast<std::uint32_t>(
-      std::min(report::count_member(details, "runs"), experiments::kSimulatedRunsMax));
-  options.store = merge.store;
-  options.argv = merge.argv.empty() ? report::texts_member(details, "argv") : merge.argv;
-  options.judge = options.merged = true;
-  options.shards_missing = !set.gaps.empty();
-  const bool real = !options.environment.empty() && options.environment != experiments::kSimulator;
-  if ((real && env::find_place(options.environment) == nullptr) ||
-      report::maps_member(details, "experiments").empty())
-    return invalid_argument(
-        fmt::format("{} is damaged. Run the shard again", set.shards.front().file.string()));
-  return options;
-}
-
 }  // namespace
 
-Result<ShardWriter> begin_experiment_shard(const std::vector<ChosenExperiment>& chosen,
-                                           const ExperimentOptions& options, std::uint64_t runs) {
-  ShardRecord record{.command = options.command,
-                     .shard = *options.shard,
-                     .work = {{"--env", options.environment}, {"--runs", std::to_string(options.runs)}}};
+Result<ShardWriter> begin_experiment_shard(const std::vector<experiments::ChosenExperiment>& chosen,
+                                           const ExperimentCommand& command, const std::string& store,
+                                           Shard shard, std::uint64_t runs, Observer& observer) {
+  ShardRecord record{.command = command.name,
+                     .shard = shard,
+                     .work = {{"--env", command.environment}, {"--runs", std::to_string(command.runs)}}};
   Value::List all;
-  for (const ChosenExperiment& one : chosen) {
-    Result<Value::Map> packed = pack_experiment(one.file, *one.experiment);
-    if (!packed.ok()) return packed.error();
+  for (const experiments::ChosenExperiment& one : chosen) {
+    Value::Map packed = pack_experiment(one.file, *one.experiment);
     // Now, and not in a merge after all the work.
-    if (const auto unpacked = unpack_experiment(*packed); !unpacked.ok()) return unpacked.error();
-    (*packed)["command"] = one.command;
-    all.emplace_back(*std::move(packed));
+    if (const auto unpacked = experiments::unpack_experiment(packed); !unpacked.ok()) return unpacked.error();
+    packed["command"] = one.command;
+    all.emplace_back(std::move(packed));
     // The hash leaves out the texts, and the verdict that a claim expects.
     record.work["the experiment " + one.experiment->name] =
         work_digest(one.experiment->hash + one.experiment->text);
   }
   record.details = {{"experiments", std::move(all)},
-                    {"environment", options.environment},
-                    {"runs", report::count_value(options.runs)},
-                    {"argv", report::texts_value(unsharded_words(options.argv))}};
-  return ShardWriter::begin(options.store, std::move(record), runs);
+                    {"environment", command.environment},
+                    {"runs", report::count_value(command.runs)},
+                    {"argv", report::texts_value(unsharded_words(command.argv))}};
+  return ShardWriter::begin(store, std::move(record), runs, observer);
 }
 
-int merge_experiment_shards(const ShardSet& set, const MergeOptions& options) {
-  const Result<ExperimentOptions> how = merged_experiment_options(set, options);
-  if (!how.ok()) return experiment_failed(how.error());
-  std::list<experiments::Experiment> all;  // `chosen` points into it.
-  std::vector<ChosenExperiment> chosen;
-  for (const Value::Map& packed : report::maps_member(set.first().details, "experiments")) {
-    Result<experiments::Experiment> experiment = unpack_experiment(packed);
-    if (!experiment.ok()) return experiment_failed(experiment.error());
-    all.push_back(*std::move(experiment));
-    if (const Status imported = import_experiment(set, all.back(), *how); !imported.ok())
-      return experiment_failed(imported.error());
-    const auto command = options.commands.find(all.back().name);
-    chosen.push_back({&all.back(), command == options.commands.end() ? report::text_member(packed, "command")
-                                                                     : command->second});
+Result<MergedExperiments> import_experiments(const ShardSet& set, const std::string& store,
+                                             Observer& observer) {
+  const Value::Map& details = set.first().details;
+  const std::string environment = report::text_member(details, "environment");
+  const std::uint64_t runs = std::min(report::count_member(details, "runs"), experiments::kSimulatedRunsMax);
+  MergedExperiments merged{{set.first().command, environment, static_cast<std::uint32_t>(runs),
+                            report::texts_member(details, "argv")}};
+  const bool real = !environment.empty() && environment != experiments::kSimulator;
+  if ((real && env::find_place(environment) == nullptr) ||
+      report::maps_member(details, "experiments").empty())
+    return set.damaged();
+  for (const Value::Map& packed : report::maps_member(details, "experiments")) {
+    Result<experiments::Experiment> experiment = experiments::unpack_experiment(packed);
+    if (!experiment.ok()) return experiment.error();
+    experiment->build = set.first().build;
+    merged.chosen.push_back(
+        {&merged.all.emplace_back(*std::move(experiment)), report::text_member(packed, "command")});
+    if (const Status imported = import_experiment(set, merged.all.back(), environment, store, observer);
+        !imported.ok())
+      return imported.error();
   }
-  return run_experiments(chosen, *how);
+  return merged;
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

@@ -1,10 +1,8 @@
 #include "controller/shards/parallel.h"
 
-#include "common/byte_text.h"
+#include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
-#include "controller/cli/confirmation.h"
-#include "controller/cli/progress_line.h"
-#include "controller/cli/results.h"
+#include "controller/campaign/make_plan.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/briefing.h"
 #include "controller/env/k8s/image.h"
@@ -12,37 +10,31 @@
 #include "controller/env/k8s/pod_settings.h"
 #include "controller/env/k8s/pods.h"
 #include "controller/env/namespaces.h"
-#include "controller/shards/parallel_state.h"
 #include "controller/shards/shard_pod.h"
-#include "os/clocks.h"
+#include "controller/store/machine.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <map>
-#include <random>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 namespace {
 
 /// A Job that ends without a failure may still lack shards, if its pods got tired of waiting for us.
 constexpr int kJobsPerCommandMax = 3;
 
-/// The sum of the shards' progress: rewritten in place on a terminal, a line every few seconds elsewhere.
-class PodsLine {
+/// Sums up the shards' progress.
+class PodsTally {
  public:
-  explicit PodsLine(const ParallelWork& work) : work_(work) {}
-  PodsLine(const PodsLine&) = delete;
-  PodsLine& operator=(const PodsLine&) = delete;
-  ~PodsLine() { write(""); }
+  PodsTally(const ParallelWork& work, Observer& observer) : work_(work), observer_(observer) {}
 
-  void note(const std::string& text) const { write(printable(text) + "\n"); }
+  void note(const std::string& text) const { observer_.note(text); }
   void restart(std::uint32_t shard) { shards_.erase(shard); }
 
   void take(std::uint32_t shard, const std::string& line) {
     if (const std::optional<ShardProgress> progress = parse_shard_progress(line)) {
       shards_[shard] = *progress;
-    } else if (line.starts_with("seed ") && work_.unit == "seeds" && told_.insert(shard).second) {
+    } else if (line.starts_with(kSeedLinePrefix) && work_.unit == "seeds" && told_.insert(shard).second) {
       // The merge lists all failures, but that may be hours away.
       note(fmt::format("shard {} found {}", shard, line));
     }
@@ -58,34 +50,19 @@ class PodsLine {
   }
 
   void show(std::size_t running, std::size_t missing) {
-    const MonotonicTime now = os::monotonic_now();
-    if (now - shown_ < (in_place_ ? milliseconds(250) : seconds(5))) return;
-    shown_ = now;
     ShardProgress sum;
     for (const auto& [shard, progress] : shards_) {
       sum.done += progress.done;
       sum.total += progress.total;
       sum.failed += progress.failed;
     }
-    // The total is known once every shard has begun.
-    const std::string total = shards_.size() == work_.pods ? fmt::format(" of {}", sum.total) : "";
-    const std::string text = fmt::format("{:.0f}s, {}{} {}, {} failed; pods: {} running, {} waiting, {} done",
-                                         (now - began_).seconds(), sum.done, total, work_.unit, sum.failed,
-                                         running, missing - std::min(missing, running), work_.pods - missing);
-    write(in_place_ ? fit_line(text, 80) : text + "\n");
+    observer_.pods({sum, shards_.size() == work_.pods, running, missing - std::min(missing, running),
+                    work_.pods - missing});
   }
 
  private:
-  /// Not fmt::print, which throws when the terminal has gone. The Job is still to be removed then.
-  void write(const std::string& text) const {
-    std::fputs(((in_place_ ? "\r\x1b[K" : "") + text).c_str(), stdout);
-    std::fflush(stdout);
-  }
-
   const ParallelWork& work_;
-  bool in_place_ = rewrites_lines(stdout);
-  MonotonicTime began_ = os::monotonic_now();
-  MonotonicTime shown_ = began_;
+  Observer& observer_;
   std::map<std::uint32_t, ShardProgress> shards_;
   std::set<std::uint32_t> told_;  ///< shards whose first failure was shown
 };
@@ -93,7 +70,7 @@ class PodsLine {
 /// Two commands with the same text here may share their Job and their shards.
 std::string identity_of(const ParallelWork& work, const env::k8s::Access& access) {
   const env::k8s::Settings& settings = work.pod.settings;
-  std::vector<std::string> parts = {build_name(), access.server, access.name_space, settings.image,
+  std::vector<std::string> parts = {report::build_name(), access.server, access.name_space, settings.image,
                                     work.folder};
   for (const std::string& flag : env::k8s::pod_flags(settings.pods)) parts.push_back(flag);
   for (const std::string& word : work.pod.orders.command) parts.push_back(word);
@@ -107,7 +84,7 @@ env::k8s::ShardWork work_of_pods(const ParallelWork& work, const std::vector<std
   const std::vector<std::string> program = work.pod.settings.client_image.empty()
                                                ? std::vector<std::string>{"ordeal"}
                                                : env::k8s::copied_ordeal(env::k8s::kCopiedPrograms);
-  ShardPodOrders orders{build_name(), work.folder, env::k8s::kJobStore, work.pods, shards, program};
+  ShardPodOrders orders{report::build_name(), work.folder, env::k8s::kJobStore, work.pods, shards, program};
   for (const std::string& word : work.pod.orders.command) orders.command.push_back(word);
   env::k8s::ShardWork pod = work.pod;
   pod.orders.command = program;
@@ -120,8 +97,8 @@ env::k8s::ShardWork work_of_pods(const ParallelWork& work, const std::vector<std
 /// Brings the missing shards into the state, with as many Jobs as that takes.
 class ShardCollector {
  public:
-  ShardCollector(env::k8s::Api& api, const ParallelWork& work, const ParallelState& state)
-      : api_(api), work_(work), state_(state), line_(work), wanted_(state.missing()) {}
+  ShardCollector(env::k8s::Api& api, const ParallelWork& work, const ParallelState& state, Observer& observer)
+      : api_(api), work_(work), state_(state), line_(work, observer), wanted_(state.missing()) {}
 
   /// Also ok at an interrupt. kUnavailable: the Job was kept.
   Status collect() {
@@ -198,87 +175,51 @@ class ShardCollector {
   env::k8s::Api& api_;
   const ParallelWork& work_;
   const ParallelState& state_;
-  PodsLine line_;
+  PodsTally line_;
   std::set<std::uint32_t> wanted_;
 };
 
-int parallel_failed(const ParallelWork& work, const Error& error) {
-  print_error(work.command, error.message);
-  const bool of_input = error.code == ErrorCode::kInvalidArgument ||
-                        error.code == ErrorCode::kPermissionDenied || error.code == ErrorCode::kNotFound ||
-                        error.code == ErrorCode::kResourceExhausted;
-  return of_input ? kExitArguments : kExitInternal;
-}
-
-/// The shards that were fetched may hold a violation, which must be shown.
-int conclude_unfinished(const ParallelWork& work, const ParallelState& state, const Status& collected) {
-  MergeOptions merge = work.merge;
-  merge.stores = state.stores();
-  merge.hashes.reset();
-  merge.shrink.reset();
-  const int found = merge.stores.empty() ? kExitUnknown : merge_shards(merge);
-  const int code = collected.ok() ? kExitUnknown : parallel_failed(work, collected.error());
-  if (!collected.ok() && collected.error().code == ErrorCode::kUnavailable) {
-    print_error(work.command,
-                "the Job was kept. To continue, repeat the command. To remove the Job, run `ordeal doctor "
-                "--clean` with --namespace");
-  } else if (!merge.stores.empty()) {
-    print_error(work.command,
-                fmt::format("{} of {} shards are kept in {}. To run the others, repeat the command",
-                            merge.stores.size(), work.pods, state.folder().string()));
-  } else {
-    if (collected.ok()) print_error(work.command, "interrupted before any shard had finished");
-    state.remove();
-  }
-  return found == kExitInvalid ? kExitInvalid : worst_exit(found, code);
-}
-
 /// `room`: whether the quotas admit another pod.
-int collect_and_merge(env::k8s::Api& api, ParallelWork work, const Status& room) {
+Result<int> collect_and_merge(env::k8s::Api& api, ParallelWork work, const Status& room, Observer& observer,
+                              const MergeFetched& merge) {
   const Result<ParallelState> state =
-      ParallelState::open(work.merge.store, identity_of(work, api.access()), work.pods);
-  if (!state.ok()) return parallel_failed(work, state.error());
+      ParallelState::open(work.store, identity_of(work, api.access()), work.pods);
+  if (!state.ok()) return state.error();
   // The pods of an earlier start may be what fills the quota.
   if (!room.ok() && !state->job()) {
     state->remove();
-    return parallel_failed(work, room.error());
+    return room.error();
   }
   if (work.needs_seed) {
-    const Result<std::uint64_t> seed = state->keep_seed(std::random_device()() % 1'000'000'000);
-    if (!seed.ok()) return parallel_failed(work, seed.error());
+    const Result<std::uint64_t> seed = state->keep_seed(campaign::draw_seed());
+    if (!seed.ok()) return seed.error();
     work.pod.orders.command.push_back(fmt::format("--seed={}", *seed));
-    fmt::print("the first seed is {}\n", *seed);
+    observer.note(fmt::format("the first seed is {}", *seed));
   }
-  const Status collected = ShardCollector(api, work, *state).collect();
-  work.merge.stores = state->stores();
-  if (work.merge.stores.size() < work.pods) return conclude_unfinished(work, *state, collected);
-  const int code = merge_shards(work.merge);
-  // After an error of the merge, such as a full disk, the same command can merge again.
-  if (code != kExitInternal && code != kExitArguments) state->remove();
-  return code;
+  return merge(*state, ShardCollector(api, work, *state, observer).collect());
 }
 
 }  // namespace
 
-int run_parallel(ParallelWork work) {
+Result<int> run_parallel(ParallelWork work, Observer& observer, const MergeFetched& merge) {
   if (work.pod.settings.image.empty())
-    return parallel_failed(work, invalid_argument("--image is missing. Give an image of this build of Ordeal "
-                                                  "that the cluster can pull. `ordeal image` packs one"));
+    return invalid_argument(
+        "--image is missing. Give an image of this build of Ordeal "
+        "that the cluster can pull. `ordeal image` packs one");
   const Result<env::k8s::Access> access = env::k8s::find_access(work.pod.settings);
-  if (!access.ok()) return parallel_failed(work, access.error());
-  env::Place place{};
-  place.location = env::k8s::location_of(*access);
-  if (!work.location_shown) print_location(place);
+  if (!access.ok()) return access.error();
+  for (const auto& [name, value] : env::k8s::location_of(*access)) {
+    if (!work.location_shown) observer.note(fmt::format("{}: {}", name, terminal_text(value, 1000)));
+  }
   env::k8s::Api api(*access);
   const Status fit = env::k8s::check_shard_job(api, work_of_pods(work, {1}));
-  if (!fit.ok() && (work.dry_run || fit.error().code != ErrorCode::kResourceExhausted))
-    return parallel_failed(work, fit.error());
+  if (!fit.ok() && (work.dry_run || fit.error().code != ErrorCode::kResourceExhausted)) return fit.error();
   if (work.dry_run) {
-    fmt::print("the work would run in {} pods\n", work.pods);
+    observer.note(fmt::format("the work would run in {} pods", work.pods));
     return kExitValid;
   }
-  const Result<int> code = env::run_in_these_namespaces([&] { return collect_and_merge(api, work, fit); });
-  return code.ok() ? *code : parallel_failed(work, code.error());
+  env::catch_interrupts();
+  return collect_and_merge(api, std::move(work), fit, observer, merge);
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

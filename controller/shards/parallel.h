@@ -3,17 +3,17 @@
 // parallel_commands.h says what each command's pods do.
 
 #include "controller/env/k8s/shard_job.h"
+#include "controller/shards/parallel_state.h"
 #include "controller/shards/shards.h"
 
 #include <cstdint>
 #include <functional>
 #include <string>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 
 struct ParallelWork {
-  std::string command;  ///< "sim", for messages
-  std::string unit;     ///< of the progress: "seeds" or "runs"
+  std::string unit;  ///< of the progress: "seeds" or "runs"
   std::uint32_t pods = 0;
   /// Its command is what follows `ordeal`, without --shard and --store.
   env::k8s::ShardWork pod;
@@ -21,10 +21,14 @@ struct ParallelWork {
   bool needs_seed = false;       ///< the shards need one --seed, and the user gave none
   bool dry_run = false;          ///< only check the cluster
   bool location_shown = false;   ///< the command has printed its context, cluster and namespace
-  MergeOptions merge;            ///< without the shards' stores
+  std::string store;
 };
 
-/// Returns the exit code, which is 0 only if every shard was merged.
-[[nodiscard]] int run_parallel(ParallelWork work);
+/// Gets the shards that were fetched, and why the others were not. That status is ok after an interrupt, and
+/// kUnavailable if the Job was kept. Returns the exit code.
+using MergeFetched = std::function<int(const ParallelState& state, const Status& collected)>;
 
-}  // namespace ordeal::cli
+/// Returns the exit code of `merge`, or 0 for a dry run. After an error, no pod has started.
+[[nodiscard]] Result<int> run_parallel(ParallelWork work, Observer& observer, const MergeFetched& merge);
+
+}  // namespace ordeal::shards

@@ -1,32 +1,31 @@
 #include "controller/shards/parallel_commands.h"
 
-#include "controller/campaign/exit_code.h"
-#include "controller/cli/parallel_options.h"
-#include "controller/cli/results.h"
 #include "controller/env/k8s/pod_settings.h"
 #include "controller/plan/system_kind.h"
-#include "controller/shards/parallel.h"
 #include "controller/systems/external/system_folder.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <map>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 namespace {
+
+using experiments::ChosenExperiment;
+using experiments::ExperimentFile;
+using experiments::NamedFile;
 
 constexpr const char* kPlanInPod = "/data/plan.yaml";
 
 /// `last`: the number of seeds or rounds, less one.
-std::uint32_t pods_with_work(std::uint32_t pods, std::uint64_t last, std::string_view unit) {
-  if (last >= pods - 1) return pods;
-  fmt::print("note: --parallel {} is more than the number of {}, so {} is used\n", pods, unit, last + 1);
-  return static_cast<std::uint32_t>(last + 1);
+void limit_pods(ParallelWork& work, std::uint64_t last, std::string_view unit, Observer& observer) {
+  if (last >= work.pods - 1) return;
+  observer.note(fmt::format("note: --parallel {} is more than the number of {}, so {} is used", work.pods,
+                            unit, last + 1));
+  work.pods = static_cast<std::uint32_t>(last + 1);
 }
 
 /// The pods of real runs start their nodes as this process would.
@@ -45,18 +44,11 @@ void add_simulator_jobs(env::k8s::ShardWork& pod, std::uint32_t jobs) {
   pod.orders.command.push_back(fmt::format("--jobs={}", pod.cores));
 }
 
-/// By way of the store, so that a store in the system's folder is left out.
-Status add_system_to_pod(env::k8s::Orders& orders, const std::string& from, const std::string& to,
-                         const std::string& store) {
-  const std::filesystem::path copy = std::filesystem::absolute(store) / fmt::format(".system-{}", ::getpid());
-  std::error_code error;
-  std::filesystem::create_directories(copy, error);
-  if (error) return os::path_error("make the directory", copy, error.value());
-  std::filesystem::permissions(copy, std::filesystem::perms::owner_all, error);
-  Status added = env::copy_system_folder(from, copy);
-  if (added.ok()) added = env::k8s::add_folder(orders, copy, to);
-  std::filesystem::remove_all(copy, error);
-  return added;
+Status add_system_to_pod(ParallelWork& work, const std::string& from, const std::string& to) {
+  if (Status made = report::make_store_folder(work.store); !made.ok()) return made;
+  return env::with_system_copy(from, work.store, [&](const std::string& copy) {
+    return env::k8s::add_folder(work.pod.orders, copy, to);
+  });
 }
 
 Status check_client_image(const Plan& plan, const env::k8s::Settings& settings) {
@@ -77,28 +69,27 @@ std::filesystem::path mirrored(const std::filesystem::path& path) {
 Status add_experiment_to_pod(ParallelWork& work, const ChosenExperiment& one,
                              const std::filesystem::path& there) {
   namespace fs = std::filesystem;
-  const Result<std::vector<NamedFile>> named = files_named_by(one.file, *one.experiment);
-  if (!named.ok()) return named.error();
   env::k8s::Orders& orders = work.pod.orders;
   orders.files[there] = one.experiment->text;
   std::map<std::string, fs::path> folder_of = {{one.file.path, there.parent_path()}};
-  for (const NamedFile& file : *named) {
-    const bool from_here = fs::path(file.found).is_relative() &&
-                           fs::path(file.found) != fs::path(file.beside).parent_path() / file.name;
+  for (const NamedFile& file : one.experiment->named) {
+    const Result<std::string> found = find_named(file);
+    if (!found.ok()) return found.error();
+    const bool from_here =
+        fs::path(*found).is_relative() && fs::path(*found) != fs::path(file.beside).parent_path() / file.name;
     const fs::path base =
         from_here || !folder_of.contains(file.beside) ? fs::path(work.folder) : folder_of[file.beside];
     const fs::path place = (base / file.name).lexically_normal();
-    folder_of[file.found] = place.parent_path();
+    folder_of[*found] = place.parent_path();
     if (file.is_system) {
       if (!work.pod.starts_nodes) return invalid_argument("the simulator cannot run an external system");
       // A name may be that of system.yaml itself.
       const fs::path folder =
           fs::is_regular_file(fs::path(file.beside).parent_path() / file.name) ? place.parent_path() : place;
-      if (Status added = add_system_to_pod(orders, file.found, folder, work.merge.store); !added.ok())
-        return added;
+      if (Status added = add_system_to_pod(work, *found, folder); !added.ok()) return added;
       continue;
     }
-    Result<std::string> text = os::read_file(file.found);
+    Result<std::string> text = os::read_file(*found);
     if (!text.ok()) return text.error();
     orders.files[place] = *std::move(text);
   }
@@ -119,25 +110,29 @@ Status add_claims_to_pod(ParallelWork& work, const std::vector<ChosenExperiment>
 }
 
 /// With --env k8s the runs are real, as without --parallel. What can only be simulated is simulated.
-std::string environment_in_pods(const std::vector<ChosenExperiment>& chosen, const std::string& asked) {
+std::string environment_in_pods(const std::vector<ChosenExperiment>& chosen, const std::string& asked,
+                                Observer& observer) {
   const auto can_be_real = [](const ChosenExperiment& one) { return one.experiment->real_rounds > 0; };
   if (asked == experiments::kSimulator) return asked;
   if (std::none_of(chosen.begin(), chosen.end(), can_be_real)) {
-    fmt::print("the pods simulate the runs, because they are for the simulator only\n");
+    observer.note("the pods simulate the runs, because they are for the simulator only");
     return experiments::kSimulator;
   }
   const auto can_be_simulated = [](const ChosenExperiment& one) {
     return one.experiment->simulated_rounds > 0;
   };
-  fmt::print("each pod starts real nodes for its runs{}\n",
-             std::any_of(chosen.begin(), chosen.end(), can_be_simulated)
-                 ? ". To simulate the runs in the pods instead, use --env sim"
-                 : "");
+  observer.note(fmt::format("each pod starts real nodes for its runs{}",
+                            std::any_of(chosen.begin(), chosen.end(), can_be_simulated)
+                                ? ". To simulate the runs in the pods instead, use --env sim"
+                                : ""));
   return asked;
 }
 
-Result<ParallelWork> experiment_work(std::vector<ChosenExperiment> chosen, const ExperimentOptions& options) {
-  const std::string environment = environment_in_pods(chosen, options.environment);
+}  // namespace
+
+Status add_experiments(ParallelWork& work, std::vector<ChosenExperiment> chosen,
+                       const ExperimentCommand& command, std::uint32_t jobs, Observer& observer) {
+  const std::string environment = environment_in_pods(chosen, command.environment, observer);
   std::uint32_t rounds = 0;
   for (const ChosenExperiment& one : chosen)
     rounds = std::max(rounds, one.experiment->rounds_in(environment));
@@ -147,22 +142,16 @@ Result<ParallelWork> experiment_work(std::vector<ChosenExperiment> chosen, const
                     chosen.front().experiment->name, environment));
   std::erase_if(chosen, [&](const ChosenExperiment& one) {
     const bool skipped = one.experiment->rounds_in(environment) == 0;
-    if (skipped) fmt::print("{}: skipped: not for --env {}\n", one.experiment->name, environment);
+    if (skipped)
+      observer.note(fmt::format("{}: skipped: not for --env {}", one.experiment->name, environment));
     return skipped;
   });
-  ParallelWork work;
-  work.command = options.command;
   work.unit = "runs";
-  work.pods =
-      pods_with_work(options.parallel.pods, std::min(rounds, options.runs > 0 ? options.runs : rounds) - 1,
-                     "runs of each plan");
-  work.pod.settings = options.kubernetes;
+  limit_pods(work, std::min(rounds, command.runs > 0 ? command.runs : rounds) - 1, "runs of each plan",
+             observer);
   work.folder = mirrored(std::filesystem::current_path());
-  work.dry_run = options.dry_run;
-  work.merge.store = options.store;
-  work.merge.argv = options.argv;
   std::vector<std::string>& words = work.pod.orders.command;
-  if (options.command == "claims") {
+  if (command.name == "claims") {
     if (Status added = add_claims_to_pod(work, chosen); !added.ok()) return added.error();
   } else {
     const ExperimentFile& file = chosen.front().file;
@@ -170,83 +159,50 @@ Result<ParallelWork> experiment_work(std::vector<ChosenExperiment> chosen, const
     if (!file.system.empty()) words.push_back("--system=" + file.system);
     for (const std::string& setting : file.settings) words.push_back("--set=" + setting);
   }
-  if (options.runs > 0) words.push_back(fmt::format("--runs={}", options.runs));
+  if (command.runs > 0) words.push_back(fmt::format("--runs={}", command.runs));
   if (environment == experiments::kSimulator) {
     words.emplace_back("--env=sim");
-    add_simulator_jobs(work.pod, options.jobs);
+    add_simulator_jobs(work.pod, jobs);
   } else {
     add_node_flags(work.pod);
   }
   for (const ChosenExperiment& one : chosen) {
     if (Status added = add_experiment_to_pod(work, one, mirrored(one.file.path)); !added.ok())
       return added.error();
-    work.merge.commands[one.experiment->name] = one.command;
   }
-  return work;
+  return {};
 }
 
-}  // namespace
-
-int sim_in_pods(const SimCommandOptions& options, const MadePlan& made, campaign::SeedRange seeds) {
-  const CLI::App& command = *options.parallel.command;
-  ParallelWork work;
-  work.command = "sim";
+void add_seeds(ParallelWork& work, campaign::SeedRange seeds, const std::string& plan, std::uint32_t jobs,
+               Observer& observer) {
   work.unit = "seeds";
-  work.pods = pods_with_work(options.parallel.pods, seeds.last - seeds.first, "seeds");
-  work.pod.settings = options.kubernetes;
-  std::vector<std::string>& words = work.pod.orders.command;
-  // The values of --plant may include the plan's file.
-  words = given_flags(
-      command, {"--plan", "--plant", "--jobs", "--store", "--hashes", "--shrink", "--json", "--junit"});
-  words.insert(words.begin(), "sim");
-  for (const std::string& plant : options.plan.plants) words.push_back("--plant=" + plant);
-  if (!options.plan.plan_file.empty()) {
-    words.push_back(fmt::format("--plan={}", kPlanInPod));
-    work.pod.orders.files[kPlanInPod] = made.given;
+  limit_pods(work, seeds.last - seeds.first, "seeds", observer);
+  if (!plan.empty()) {
+    work.pod.orders.command.push_back(fmt::format("--plan={}", kPlanInPod));
+    work.pod.orders.files[kPlanInPod] = plan;
   }
-  add_simulator_jobs(work.pod, options.jobs.value_or(1));
-  work.merge.store = options.store.value_or("store");
-  work.merge.hashes = options.hashes;
-  work.merge.shrink = options.shrink;
-  work.merge.argv = without_cluster_flags(command, options.argv);
-  return run_parallel(std::move(work));
+  add_simulator_jobs(work.pod, jobs);
 }
 
-int run_in_pods(const RunCommandOptions& options, Plan plan, bool has_secrets) {
-  ParallelWork work;
-  work.command = "run";
+Status add_runs(ParallelWork& work, const campaign::CampaignOptions& run, std::uint32_t test_count,
+                Observer& observer) {
+  Plan plan = run.plan;
   work.unit = "runs";
-  work.pods = pods_with_work(options.parallel.pods, options.test_count - 1, "runs (--test-count)");
-  work.pod.settings = options.kubernetes;
+  limit_pods(work, test_count - 1, "runs (--test-count)", observer);
   work.pod.orders.command = {"run", fmt::format("--plan={}", kPlanInPod),
-                             fmt::format("--test-count={}", options.test_count),
-                             fmt::format("--check-seconds={}", options.check_seconds)};
+                             fmt::format("--test-count={}", test_count),
+                             fmt::format("--check-seconds={}", run.check_seconds)};
   add_node_flags(work.pod);
-  Status fit = check_client_image(plan, options.kubernetes);
-  if (has_secrets)
-    fit = invalid_argument("the system has a secret option, which --parallel cannot hand to its pods");
+  if (!run.system->secrets().empty())
+    return invalid_argument("the system has a secret option, which --parallel cannot hand to its pods");
+  Status fit = check_client_image(plan, work.pod.settings);
   if (fit.ok() && system_kind(plan).has_folder) {
-    const std::string folder = std::exchange(plan.system.folder, "/data/system");
-    fit = add_system_to_pod(work.pod.orders, folder, plan.system.folder, options.store);
-  }
-  if (!fit.ok()) {
-    print_error("run", fit.error().message);
-    return kExitArguments;
+    plan.system.folder = "/data/system";
+    fit = add_system_to_pod(work, run.plan.system.folder, plan.system.folder);
   }
   work.pod.orders.files[kPlanInPod] = print_plan(plan);
   work.needs_seed = !plan.seed;
-  work.dry_run = options.dry_run;
-  work.location_shown = true;
-  work.merge.store = options.store;
-  work.merge.argv = options.argv;
-  return run_parallel(std::move(work));
+  return fit;
 }
 
-int experiments_in_pods(const std::vector<ChosenExperiment>& chosen, const ExperimentOptions& options) {
-  if (const Status fit = check_parallel_flags(options.parallel); !fit.ok())
-    return experiment_failed(fit.error());
-  Result<ParallelWork> work = experiment_work(chosen, options);
-  return work.ok() ? run_parallel(*std::move(work)) : experiment_failed(work.error());
-}
-
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

@@ -1,21 +1,24 @@
 #pragma once
 // What the pods of each command run with `--parallel`: the command's words, and the files that they name.
-// Each function returns the exit code. Requires: check_parallel_flags said ok, and the input has been checked
-// as for one process.
+// Each function completes a work that has the flags' settings and number of pods. Requires: the input has
+// been checked as for one process.
 
+#include "controller/campaign/campaign.h"
 #include "controller/campaign/sim_hunt.h"
-#include "controller/cli/experiment_run.h"
-#include "controller/cli/run_command.h"
-#include "controller/cli/sim_command.h"
+#include "controller/shards/experiment_shards.h"
+#include "controller/shards/parallel.h"
 
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 
-[[nodiscard]] int sim_in_pods(const SimCommandOptions& options, const MadePlan& made,
-                              campaign::SeedRange seeds);
-[[nodiscard]] int run_in_pods(const RunCommandOptions& options, Plan plan, bool has_secrets);
-[[nodiscard]] int experiments_in_pods(const std::vector<ChosenExperiment>& chosen,
-                                      const ExperimentOptions& options);
+/// The work's command has the flags of `ordeal sim`, except for its plan and jobs. `plan`: text; empty: none.
+void add_seeds(ParallelWork& work, campaign::SeedRange seeds, const std::string& plan, std::uint32_t jobs,
+               Observer& observer);
+[[nodiscard]] Status add_runs(ParallelWork& work, const campaign::CampaignOptions& run,
+                              std::uint32_t test_count, Observer& observer);
+[[nodiscard]] Status add_experiments(ParallelWork& work, std::vector<experiments::ChosenExperiment> chosen,
+                                     const ExperimentCommand& command, std::uint32_t jobs,
+                                     Observer& observer);
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

@@ -3,6 +3,7 @@
 #include "common/prng.h"
 #include "common/quantity.h"
 #include "controller/shards/shards.h"
+#include "controller/store/store.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -14,16 +15,14 @@
 #include <cerrno>
 #include <sstream>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 
 Result<ParallelState> ParallelState::open(const std::filesystem::path& store, const std::string& identity,
                                           std::uint32_t count) {
   ParallelState state;
   state.folder_ = store / ".parallel" / fmt::format("{:016x}", stable_hash(identity, count));
   state.count_ = count;
-  std::error_code error;
-  std::filesystem::create_directories(state.folder_, error);
-  if (error) return os::path_error("make the directory", state.folder_, error.value());
+  if (Status made = report::make_store_folder(state.folder_); !made.ok()) return made.error();
   const std::filesystem::path lock = state.folder_ / "lock";
   state.lock_ = os::Fd(::open(lock.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
   if (!state.lock_.open()) return os::path_error("write", lock, errno);
@@ -106,4 +105,4 @@ std::filesystem::path ParallelState::store_of(std::uint32_t shard) const {
   return folder_ / fmt::format("shard-{}", shard);
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 
 class ParallelState {
  public:
@@ -49,4 +49,4 @@ class ParallelState {
   os::Fd lock_;
 };
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

@@ -6,9 +6,8 @@
 
 #include <algorithm>
 #include <charconv>
-#include <optional>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 namespace {
 
 /// The items of a line. A list takes half the bytes of an object.
@@ -142,4 +141,30 @@ Result<sim::SimResult> parse_seed_line(const Value& line, MarkNames& names) {
   return result;
 }
 
-}  // namespace ordeal::cli
+Status replay_seeds(const ShardSet& set, campaign::SeedRange seeds, bool keep_going,
+                    campaign::HuntResult& hunt,
+                    const std::function<void(const sim::SimResult&, const sim::HuntTally&)>& on_seed) {
+  // The shards ran side by side. One that was killed does not say for how long.
+  hunt.seconds = 0.001;
+  for (const FoundShard& shard : set.shards)
+    hunt.seconds = std::max(hunt.seconds, shard.record.length.seconds());
+  std::map<const FoundShard*, MarkNames> names;
+  Status replayed = replay_shard_logs(
+      set, [&](const FoundShard& shard, std::uint64_t offset, const Value& line) -> Result<bool> {
+        const Result<sim::SimResult> result = parse_seed_line(line, names[&shard]);
+        if (!result.ok()) return result.error();
+        if (result->seed != seeds.first + offset || result->seed > seeds.last)
+          return Error{ErrorCode::kCorruption, fmt::format("seed {} does not belong there", result->seed)};
+        hunt.add(*result);
+        on_seed(*result, hunt.tally);
+        return keep_going || !result->bad();
+      });
+  const auto budget = set.first().work.find("--budget");
+  const bool may_end_early = hunt.first_bad || (budget != set.first().work.end() && budget->second != "0");
+  if (replayed.ok() && set.gaps.empty() && !may_end_early &&
+      hunt.tally.seeds() != seeds.last - seeds.first + 1)
+    return Error{ErrorCode::kCorruption, "the logs of the shards lack some seeds. Run the shards again"};
+  return replayed;
+}
+
+}  // namespace ordeal::shards

@@ -2,13 +2,12 @@
 
 #include "common/quantity.h"
 #include "controller/campaign/exit_code.h"
-#include "controller/cli/results.h"
 #include "controller/env/k8s/shard_job.h"
 #include "controller/env/k8s/store_transfer.h"
 #include "controller/env/namespaces.h"
-#include "controller/shards/shards.h"
 #include "controller/store/machine.h"
 #include "os/clocks.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -22,26 +21,16 @@
 #include <cstring>
 #include <sstream>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 namespace {
 
 /// A night, for a command that was killed in the evening. The pod holds its cores meanwhile.
 constexpr Duration kStoreHeld = seconds(12 * 3600);
 
-std::string pod_variable(const char* name) {
-  const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): one thread
-  return value == nullptr ? "" : value;
-}
-
-void print_pod_line(const std::string& line) {
-  std::puts(line.c_str());
-  std::fflush(stdout);
-}
-
 /// None: these are not the words of shard_pod_words, or this is not a pod of an Indexed Job.
 std::optional<Shard> shard_of_this_pod(const std::string& count_word, const std::string& shards_word) {
   const Result<std::uint64_t> count = parse_whole_number(count_word);
-  const Result<std::uint64_t> index = parse_whole_number(pod_variable("JOB_COMPLETION_INDEX"));
+  const Result<std::uint64_t> index = parse_whole_number(os::variable("JOB_COMPLETION_INDEX"));
   if (!count.ok() || !index.ok() || *count > kShardsMax) return std::nullopt;
   std::istringstream shards(shards_word);
   std::string word;
@@ -54,13 +43,13 @@ std::optional<Shard> shard_of_this_pod(const std::string& count_word, const std:
 }
 
 /// Gives waitpid's status. As process 1, this passes SIGTERM on and reaps orphans.
-int run_shard_process(const std::string& folder, std::vector<std::string> command) {
+int run_shard_process(const std::string& folder, std::vector<std::string> command, Observer& observer) {
   std::vector<char*> words(command.size() + 1);
   for (std::size_t i = 0; i < command.size(); ++i) words[i] = command[i].data();
   const pid_t child = ::fork();
   if (child == 0) {
     if (::chdir(folder.c_str()) == 0) ::execvp(words[0], words.data());
-    print_error("", fmt::format("cannot run {} in {}: {}", command[0], folder, std::strerror(errno)));
+    observer.warn(fmt::format("cannot run {} in {}: {}", command[0], folder, std::strerror(errno)));
     ::_exit(kExitInternal);
   }
   int status = W_EXITCODE(kExitInternal, 0);
@@ -70,22 +59,19 @@ int run_shard_process(const std::string& folder, std::vector<std::string> comman
   return status;
 }
 
-int hold_store(const std::string& store) {
+Result<int> hold_store(const std::string& store, Observer& observer) {
   const auto access = env::k8s::find_access({});
-  if (!access.ok()) {
-    print_error("", access.error().message);
-    return kExitInternal;
-  }
+  if (!access.ok()) return Error{ErrorCode::kInternal, access.error().message};
   env::k8s::Api api(*access);
-  const std::string pod = pod_variable("POD");
-  env::k8s::StoreSender sender(api, pod, store, print_pod_line);
+  const std::string pod = os::variable("POD");
+  env::k8s::StoreSender sender(api, pod, store, [&](const std::string& line) { observer.note(line); });
   const std::string release = api.path("configmaps/" + pod + env::k8s::kShardReleaseEnding);
   const MonotonicTime began = os::monotonic_now();
   for (MonotonicTime next_line = began, now = began; now < began + kStoreHeld; now = os::monotonic_now()) {
     if (env::interrupts() > 0) return env::k8s::kShardDisturbed;
     // Repeated, because the kubelet may rotate the log before anybody has read it.
     if (now >= next_line) {
-      print_pod_line(env::k8s::kShardFinishedLine);
+      observer.note(env::k8s::kShardFinishedLine);
       next_line = now + seconds(15);
     }
     sender.answer();
@@ -95,27 +81,21 @@ int hold_store(const std::string& store) {
   return kExitValid;
 }
 
-int run_pod_shard(const std::string& folder, const std::string& store, Shard shard,
-                  std::vector<std::string> command) {
+Result<int> run_pod_shard(const std::string& folder, const std::string& store, Shard shard,
+                          std::vector<std::string> command, Observer& observer) {
   command.push_back(fmt::format("--shard={}/{}", shard.index, shard.count));
   command.push_back("--store=" + store);
-  const std::string owner = pod_variable("POD") + "/" + pod_variable("POD_UID");
+  const std::string owner = os::variable("POD") + "/" + os::variable("POD_UID");
   ::setenv(env::k8s::kOwnerPodVariable, owner.c_str(), 1);  // NOLINT(concurrency-mt-unsafe): one thread
-  const int status = run_shard_process(folder, std::move(command));
+  const int status = run_shard_process(folder, std::move(command), observer);
   if (env::interrupts() > 0) return env::k8s::kShardDisturbed;
-  if (shard_is_complete(store, shard)) return hold_store(store);
+  if (shard_is_complete(store, shard)) return hold_store(store, observer);
   if (WIFEXITED(status))
     return WEXITSTATUS(status) == kExitArguments ? env::k8s::kShardRefused : kExitInternal;
-  print_error("", fmt::format("the shard was killed by signal {}", WTERMSIG(status)));
-  return kExitInternal;
+  return Error{ErrorCode::kInternal, fmt::format("the shard was killed by signal {}", WTERMSIG(status))};
 }
 
 }  // namespace
-
-std::string build_name() {
-  std::map<std::string, std::string> versions = report::build_versions();
-  return versions["ordeal"] + (versions["commit"].empty() ? "" : " (" + versions["commit"] + ")");
-}
 
 std::vector<std::string> shard_pod_words(const ShardPodOrders& orders) {
   std::vector<std::string> words = {orders.build, orders.folder, orders.store, std::to_string(orders.count),
@@ -124,25 +104,20 @@ std::vector<std::string> shard_pod_words(const ShardPodOrders& orders) {
   return words;
 }
 
-int shard_pod_command(const std::vector<std::string>& words) {
+Result<int> shard_pod_command(const std::vector<std::string>& words, Observer& observer) {
+  static_assert(env::k8s::kShardRefused == kExitArguments,
+                "the Job must not retry after an invalid argument");
   constexpr std::size_t kCommandAt = 5;
-  if (!words.empty() && words[0] != build_name()) {
-    print_error("",
-                fmt::format("the image has Ordeal {}, but the command is Ordeal {}. Pack a new image with "
-                            "`ordeal image`, under a new tag",
-                            build_name(), words[0]));
-    return env::k8s::kShardRefused;
-  }
+  if (!words.empty() && words[0] != report::build_name())
+    return invalid_argument(
+        fmt::format("the image has Ordeal {}, but the command is Ordeal {}. Pack a new image with "
+                    "`ordeal image`, under a new tag",
+                    report::build_name(), words[0]));
   const std::optional<Shard> shard =
       words.size() > kCommandAt ? shard_of_this_pod(words[3], words[4]) : std::nullopt;
-  if (!shard) {
-    print_error(kShardPodCommand, "this command is for the pods of --parallel. Use --shard I/N instead");
-    return env::k8s::kShardRefused;
-  }
-  const Result<int> code = env::run_in_these_namespaces([&] {
-    return run_pod_shard(words[1], words[2], *shard, {words.begin() + kCommandAt, words.end()});
-  });
-  return code.ok() ? *code : kExitInternal;
+  if (!shard) return invalid_argument("this command is for the pods of --parallel. Use --shard I/N instead");
+  env::catch_interrupts();
+  return run_pod_shard(words[1], words[2], *shard, {words.begin() + kCommandAt, words.end()}, observer);
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

@@ -3,17 +3,16 @@
 // `ordeal` has fetched it (controller/env/k8s/shard_job.h). Its exit code tells the Job whether to retry. A
 // shard that is complete succeeds, whatever it found.
 
+#include "controller/shards/shards.h"
+
 #include <cstdint>
 #include <string>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 
 /// Only a Job starts this command, so the help does not list it.
 inline constexpr const char* kShardPodCommand = "shard-pod";
-
-/// This build's version and commit.
-[[nodiscard]] std::string build_name();
 
 struct ShardPodOrders {
   std::string build;   ///< that the pod must be
@@ -26,6 +25,6 @@ struct ShardPodOrders {
 /// What follows kShardPodCommand. The build comes first, and must in every later version too.
 [[nodiscard]] std::vector<std::string> shard_pod_words(const ShardPodOrders& orders);
 
-[[nodiscard]] int shard_pod_command(const std::vector<std::string>& words);
+[[nodiscard]] Result<int> shard_pod_command(const std::vector<std::string>& words, Observer& observer);
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

@@ -4,7 +4,6 @@
 #include "common/prng.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
-#include "controller/cli/results.h"
 #include "controller/store/document.h"
 #include "controller/store/machine.h"
 #include "os/clocks.h"
@@ -15,11 +14,10 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <cstdio>
 #include <fstream>
 #include <utility>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 namespace {
 
 constexpr std::array<std::string_view, 4> kShardStates = {"running", "finished", "interrupted", "failed"};
@@ -83,20 +81,16 @@ std::uint64_t share_of_shard(Shard shard, std::uint64_t last) {
   return number + (offset_in_shard(shard, number) - number * shard.count <= last % shard.count ? 1 : 0);
 }
 
-std::string shard_build() {
-  std::map<std::string, std::string> versions = report::build_versions();
-  return versions["ordeal"] + (versions["commit"].empty() ? "" : " " + versions["commit"]);
-}
-
 std::string work_digest(std::string_view text) {
   return fmt::format("{:016x}", stable_hash(text));
 }
 
-std::vector<std::string> unsharded_words(const std::vector<std::string>& argv) {
+std::vector<std::string> without_flags(const std::vector<std::string>& argv,
+                                       const std::set<std::string>& flags) {
   std::vector<std::string> words;
   for (std::size_t i = 0; i < argv.size(); ++i) {
-    const std::string flag = argv[i].substr(0, argv[i].find('='));
-    if (flag != "--shard" && flag != "--store") {
+    const std::string flag = argv[i].substr(0, argv[i].starts_with("--") ? argv[i].find('=') : 2);
+    if (!flags.contains(flag)) {
       words.push_back(argv[i]);
     } else if (flag == argv[i]) {
       ++i;
@@ -147,21 +141,21 @@ std::optional<std::string_view> ShardLogReader::next() {
 }
 
 ShardWriter::ShardWriter(std::filesystem::path path, ShardRecord record, report::HistoryWriter log,
-                         std::uint64_t total)
-    : path_(std::move(path)),
+                         std::uint64_t total, Observer& observer)
+    : observer_(&observer),
+      path_(std::move(path)),
       record_(std::move(record)),
       log_(std::move(log)),
       progress_{record_.shard, 0, total, 0},
       began_(os::monotonic_now()) {
-  print_progress();
+  report_progress();
 }
 
 Result<ShardWriter> ShardWriter::begin(const std::filesystem::path& store, ShardRecord record,
-                                       std::uint64_t total) {
+                                       std::uint64_t total, Observer& observer) {
   const std::filesystem::path path = shard_record_path(store, record.shard);
+  if (Status made = report::make_store_folder(path.parent_path()); !made.ok()) return made.error();
   std::error_code error;
-  std::filesystem::create_directories(path.parent_path(), error);
-  if (error) return os::path_error("make the directory", path.parent_path(), error.value());
   // In this order, a kill never leaves a record beside the log of another attempt.
   for (const std::filesystem::path& old : {path, shard_log_path(path)}) {
     std::filesystem::remove(old, error);
@@ -169,10 +163,10 @@ Result<ShardWriter> ShardWriter::begin(const std::filesystem::path& store, Shard
   }
   Result<report::HistoryWriter> log = report::HistoryWriter::open(shard_log_path(path));
   if (!log.ok()) return log.error();
-  record.build = shard_build();
+  record.build = report::build_name();
   if (const Status written = os::replace_file(path, print_shard_record(record)); !written.ok())
     return written.error();
-  return ShardWriter(path, std::move(record), *std::move(log), total);
+  return ShardWriter(path, std::move(record), *std::move(log), total, observer);
 }
 
 void ShardWriter::log(const Value& line) {
@@ -184,17 +178,15 @@ void ShardWriter::log(const Value& line) {
 
 void ShardWriter::show(std::uint64_t done, std::uint64_t total, std::uint64_t failed) {
   progress_ = {record_.shard, done, total, failed};
-  if (os::monotonic_now() - shown_ >= kShardProgressPeriod) print_progress();
+  if (os::monotonic_now() - shown_ >= kShardProgressPeriod) report_progress();
 }
 
-void ShardWriter::print_progress() {
+void ShardWriter::report_progress() {
   shown_ = os::monotonic_now();
-  // Not fmt::print, which throws in a worker's thread when the disk is full.
-  std::puts(print_shard_progress(progress_).c_str());
-  std::fflush(stdout);
+  observer_->progress(progress_);
 }
 
-int ShardWriter::finish(ShardState state, int exit_code, std::vector<std::string> errors) {
+Status ShardWriter::finish(ShardState state, int exit_code, std::vector<std::string> errors) {
   const bool cut_short = state == ShardState::kFinished && campaign::interrupted();
   record_.state = cut_short ? ShardState::kInterrupted : state;
   record_.exit_code = cut_short ? worst_exit(exit_code, kExitUnknown) : exit_code;
@@ -202,16 +194,8 @@ int ShardWriter::finish(ShardState state, int exit_code, std::vector<std::string
   record_.length = os::monotonic_now() - began_;
   Status written = logged_.ok() ? os::sync_file(shard_log_path(path_)) : logged_;
   if (written.ok()) written = os::replace_file(path_, print_shard_record(record_));
-  print_progress();
-  if (!written.ok()) {
-    print_error(record_.command, written.error().message);
-    return worst_exit(exit_code, kExitInternal);
-  }
-  fmt::print("shard {}/{} {}\n", record_.shard.index, record_.shard.count,
-             record_.state == ShardState::kFinished
-                 ? "is done. For the verdict, run `ordeal merge` on the stores of all shards."
-                 : "did not finish. Run it again before you merge.");
-  return record_.exit_code;
+  report_progress();
+  return written;
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

@@ -13,11 +13,12 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 
 /// The offset, from the first seed, of the shard's seed with this number. Both count from 0. A shard gets one
 /// of every N consecutive seeds, and its position among them rotates. With a fixed position, 2 of 100 shards
@@ -48,12 +49,14 @@ struct ShardRecord {
   std::uint64_t checksum = 0;
 };
 
-/// Ordeal's version and commit. Without the compiler, because results do not depend on it.
-[[nodiscard]] std::string shard_build();
 /// Stands for a long text in ShardRecord::work.
 [[nodiscard]] std::string work_digest(std::string_view text);
-/// The command without --shard and --store.
-[[nodiscard]] std::vector<std::string> unsharded_words(const std::vector<std::string>& argv);
+/// The command without these flags, each of which has one value.
+[[nodiscard]] std::vector<std::string> without_flags(const std::vector<std::string>& argv,
+                                                     const std::set<std::string>& flags);
+[[nodiscard]] inline std::vector<std::string> unsharded_words(const std::vector<std::string>& argv) {
+  return without_flags(argv, {"--shard", "--store"});
+}
 
 [[nodiscard]] std::filesystem::path shard_record_path(const std::filesystem::path& store, Shard shard);
 /// Also checks that the log beside it is the one that was written. kCorruption, or errors of reading.
@@ -76,13 +79,14 @@ class ShardLogReader {
   bool ended_ = false;
 };
 
-/// Writes the record and the log, and prints the progress lines. One thread at a time may use it.
+/// Writes the record and the log, and reports the progress. One thread at a time may use it.
 class ShardWriter {
  public:
   /// Replaces what an earlier attempt at this shard has left. `total`: its seeds or runs.
   [[nodiscard]] static Result<ShardWriter> begin(const std::filesystem::path& store, ShardRecord record,
-                                                 std::uint64_t total);
+                                                 std::uint64_t total, Observer& observer);
 
+  [[nodiscard]] const ShardRecord& record() const { return record_; }
   [[nodiscard]] Shard shard() const { return record_.shard; }
   [[nodiscard]] Value::Map& details() { return record_.details; }
   [[nodiscard]] const ShardProgress& progress() const { return progress_; }
@@ -91,14 +95,15 @@ class ShardWriter {
   void log(const Value& line);
   /// Cheap to call often.
   void show(std::uint64_t done, std::uint64_t total, std::uint64_t failed);
-  /// Returns `exit_code`, or a worse one if the record cannot be written. After a signal, kFinished becomes
-  /// kInterrupted.
-  [[nodiscard]] int finish(ShardState state, int exit_code, std::vector<std::string> errors = {});
+  /// After a signal, kFinished becomes kInterrupted, and the exit code at least 2.
+  [[nodiscard]] Status finish(ShardState state, int exit_code, std::vector<std::string> errors);
 
  private:
-  ShardWriter(std::filesystem::path path, ShardRecord record, report::HistoryWriter log, std::uint64_t total);
-  void print_progress();
+  ShardWriter(std::filesystem::path path, ShardRecord record, report::HistoryWriter log, std::uint64_t total,
+              Observer& observer);
+  void report_progress();
 
+  Observer* observer_;
   std::filesystem::path path_;
   ShardRecord record_;
   report::HistoryWriter log_;
@@ -108,4 +113,4 @@ class ShardWriter {
   MonotonicTime shown_;
 };
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

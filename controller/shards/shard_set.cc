@@ -5,26 +5,14 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <set>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 namespace {
 
 constexpr std::size_t kMissingShardsNamedMax = 20;
-
-std::set<std::filesystem::path> shard_record_files(const std::filesystem::path& store) {
-  std::set<std::filesystem::path> files;
-  std::error_code error;  // Ignored: the shards of a store that cannot be read are missing.
-  for (std::filesystem::directory_iterator at(store / kShardsFolder, error), end; !error && at != end;
-       at.increment(error)) {
-    if (at->path().extension() == ".json" && !at->path().filename().string().starts_with('.'))
-      files.insert(at->path());
-  }
-  return files;
-}
 
 /// In words. Empty: they are shards of the same command.
 std::string shard_difference(const ShardRecord& a, const ShardRecord& b) {
@@ -43,10 +31,11 @@ std::string shard_difference(const ShardRecord& a, const ShardRecord& b) {
 /// Requires: sorted by index.
 Status check_shards_belong_together(const std::vector<FoundShard>& shards) {
   for (const FoundShard& shard : shards) {
-    if (shard.record.build != shard_build())
-      return invalid_argument(fmt::format(
-          "{} was written by Ordeal {}, but this is {}. Run all shards and the merge with the same build",
-          shard.file.string(), shard.record.build, shard_build()));
+    if (shard.record.build != shards.front().record.build)
+      return invalid_argument(
+          fmt::format("{} was written by Ordeal {}, but {} by {}. Run all shards with the same build",
+                      shard.file.string(), shard.record.build, shards.front().file.string(),
+                      shards.front().record.build));
     if (const std::string words = shard_difference(shards.front().record, shard.record); !words.empty())
       return invalid_argument(
           fmt::format("{} and {} are not shards of the same command. They differ in: {}. Run the odd shard "
@@ -86,10 +75,8 @@ void add_shard_gaps(ShardSet& set) {
                                  missing > named.size() ? " and more" : ""));
 }
 
-/// Beside its place, so that a killed merge leaves no half of a run.
 Status copy_run_files(const std::filesystem::path& from, const std::filesystem::path& draft) {
   std::error_code error;
-  std::filesystem::remove_all(draft, error);
   for (const report::RunFile& file : report::list_files(from)) {
     std::filesystem::create_directories((draft / file.path).parent_path(), error);
     if (!error) std::filesystem::copy_file(from / file.path, draft / file.path, error);
@@ -98,22 +85,17 @@ Status copy_run_files(const std::filesystem::path& from, const std::filesystem::
   return {};
 }
 
-Status copy_run(const std::filesystem::path& from, const std::filesystem::path& to) {
-  const std::filesystem::path draft = to.parent_path() / fmt::format(".merge-{}", ::getpid());
-  Status copied = copy_run_files(from, draft);
-  std::error_code error;
-  if (copied.ok()) std::filesystem::rename(draft, to, error);
-  if (error) copied = os::path_error("create the directory", to, error.value());
-  std::filesystem::remove_all(draft, error);
-  return copied;
-}
-
 }  // namespace
+
+Error ShardSet::damaged() const {
+  return invalid_argument(fmt::format("{} is damaged. Run the shard again", shards.front().file.string()));
+}
 
 Result<ShardSet> collect_shards(const std::vector<std::string>& stores) {
   ShardSet set;
   for (const std::string& store : stores) {
-    for (const std::filesystem::path& file : shard_record_files(store)) {
+    for (const std::filesystem::path& file : os::list_folder(std::filesystem::path(store) / kShardsFolder)) {
+      if (file.extension() != ".json") continue;
       Result<ShardRecord> record = read_shard_record(file);
       if (record.ok()) {
         set.shards.push_back({store, file, *std::move(record)});
@@ -172,22 +154,12 @@ Result<std::string> import_run(const std::filesystem::path& from, const std::str
   const Result<report::RunEntry> entry = report::Store(from).find(id, WallTime());
   if (!entry.ok()) return Error{ErrorCode::kNotFound, fmt::format("{} lacks the run {}", from.string(), id)};
   const std::filesystem::path run = from / entry->id;
-  const Result<std::string> info = os::read_file(run / report::file_names::kRunInfo);
-  if (!info.ok()) return info.error();
-  const std::filesystem::path name = run.parent_path().filename();
-  std::string time = run.filename();
-  for (int number = 2;; time = fmt::format("{}-{:03}", run.filename().string(), number++)) {
-    if (std::error_code ignored; !std::filesystem::exists(store / name / time, ignored)) {
-      if (const Status copied = copy_run(run, store / name / time); !copied.ok()) return copied.error();
-      break;
-    }
-    const Result<std::string> other = os::read_file(store / name / time / report::file_names::kRunInfo);
-    if (other.ok() && *other == *info) break;
-  }
-  Status linked = os::replace_link(store / name / report::file_names::kLatest, time);
-  if (linked.ok()) linked = os::replace_link(store / report::file_names::kLatest, name / time);
-  if (!linked.ok()) return linked.error();
-  return (name / time).string();
+  if (const auto info = os::read_file(run / report::file_names::kRunInfo); !info.ok()) return info.error();
+  const auto ids = report::Store(store).import(
+      [&](const std::filesystem::path& folder) { return copy_run_files(run, folder / entry->id); });
+  if (!ids.ok()) return ids.error();
+  if (ids->empty()) return Error{ErrorCode::kNotFound, fmt::format("{} has no files", run.string())};
+  return ids->begin()->second;
 }
 
 std::string run_of_report(const std::filesystem::path& report) {
@@ -195,4 +167,4 @@ std::string run_of_report(const std::filesystem::path& report) {
   return run.empty() ? "" : (run.parent_path().filename() / run.filename()).string();
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

@@ -3,6 +3,7 @@
 // missing, and their logs in the order of the unsharded command.
 
 #include "controller/shards/shard_record.h"
+#include "controller/store/machine.h"
 
 #include <cstdint>
 #include <filesystem>
@@ -10,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 
 struct FoundShard {
   std::filesystem::path store;
@@ -25,9 +26,12 @@ struct ShardSet {
 
   /// For what all shards have in common.
   [[nodiscard]] const ShardRecord& first() const { return shards.front().record; }
+  /// This build can then report their results, but cannot repeat their runs.
+  [[nodiscard]] bool is_of_another_build() const { return first().build != report::build_name(); }
+  [[nodiscard]] Error damaged() const;
 };
 
-/// kInvalidArgument: the stores have no shard, or one twice, or one of another command or build.
+/// kInvalidArgument: the stores have no shard, or one twice, or shards of different commands or builds.
 [[nodiscard]] Result<ShardSet> collect_shards(const std::vector<std::string>& stores);
 
 /// Gets a line, and the offset of its seed from the first seed. Returns whether to go on.
@@ -42,4 +46,4 @@ using ShardLineVisitor = std::function<Result<bool>(const FoundShard&, std::uint
 /// The id of the run that has this report.
 [[nodiscard]] std::string run_of_report(const std::filesystem::path& report);
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

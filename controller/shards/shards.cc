@@ -6,7 +6,7 @@
 
 #include <charconv>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 namespace {
 
 /// Takes the label and the decimal number after it from the front of the text.
@@ -18,25 +18,15 @@ bool take_labelled(std::string_view& text, std::string_view label, Number& numbe
   return read.ec == std::errc();
 }
 
-Shard parse_shard_flag(std::string_view text, bool from_zero) {
+}  // namespace
+
+std::optional<Shard> parse_shard(std::string_view text, bool from_zero) {
   Shard shard;
   const bool read =
       take_labelled(text, "", shard.index) && take_labelled(text, "/", shard.count) && text.empty();
   if (from_zero && shard.index == 0) shard.index = shard.count;
   if (read && shard.index >= 1 && shard.index <= shard.count && shard.count <= kShardsMax) return shard;
-  throw CLI::ValidationError(
-      "--shard",
-      fmt::format("write I/N, such as 2/3. Number the shards from 1 to N. N can be at most {}", kShardsMax));
-}
-
-}  // namespace
-
-CLI::Option* add_shard_option(CLI::App& command, std::optional<Shard>& shard, const std::string& help,
-                              bool from_zero) {
-  const auto take = [&shard, from_zero](const std::string& text) {
-    shard = parse_shard_flag(text, from_zero);
-  };
-  return command.add_option_function<std::string>("--shard", take, help)->type_name("I/N");
+  return std::nullopt;
 }
 
 bool shard_is_complete(const std::filesystem::path& store, Shard shard) {
@@ -60,4 +50,4 @@ std::optional<ShardProgress> parse_shard_progress(std::string_view line) {
   return progress;
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

@@ -8,22 +8,18 @@
 // A shard that finds a violation exits with 1 and is complete, so the exit code does not say whether to
 // retry.
 //
-// All shards of `run` need the same --seed. `sim --shard` refuses --shrink and --no-store. The program that
-// merges must be the build that ran the shards.
+// All shards of `run` need the same --seed. `sim --shard` refuses --shrink and --no-store. All shards must be
+// of one build.
 
 #include "controller/experiments/schedule.h"
 
-#include <CLI/CLI.hpp>
-
 #include <cstdint>
 #include <filesystem>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 
 /// In this folder, `index` counts from 1 to `count`.
 using Shard = experiments::Shard;
@@ -31,9 +27,8 @@ inline constexpr std::uint32_t kShardsMax = 100'000;
 /// Below the store.
 inline constexpr const char* kShardsFolder = "shards";
 
-/// `from_zero`: 0/N is accepted too, and stands for N/N.
-CLI::Option* add_shard_option(CLI::App& command, std::optional<Shard>& shard, const std::string& help,
-                              bool from_zero = false);
+/// Of "I/N". `from_zero`: 0/N is accepted too, and stands for N/N.
+[[nodiscard]] std::optional<Shard> parse_shard(std::string_view text, bool from_zero);
 
 /// Whether the shard did all of its work, whatever it found, and its record and log are whole. Otherwise it
 /// has to run again.
@@ -53,21 +48,33 @@ struct ShardProgress {
 /// None: it is some other line.
 [[nodiscard]] std::optional<ShardProgress> parse_shard_progress(std::string_view line);
 
-struct MergeOptions {
-  std::vector<std::string> stores;         ///< of the shards, in any order; one may hold several shards
-  std::string store = "store";             ///< gets the reports
-  std::optional<std::string> hashes = {};  ///< as `sim --hashes`
-  std::optional<std::string> shrink = {};  ///< as `sim --shrink`
-  /// The unsharded command as the user would type it, for "to shrink the failure, run: ..." and run.json.
-  /// Empty: that of the shards.
-  std::vector<std::string> argv = {};
-  /// By an experiment's name, the command that repeats it, for its report. Default: that of the shards.
-  std::map<std::string, std::string> commands = {};
+/// How the line of a seed that is not valid begins, on the standard output of `ordeal sim`.
+inline constexpr std::string_view kSeedLinePrefix = "seed ";
+
+/// The shards of `--parallel`, summed up.
+struct PodsProgress {
+  ShardProgress sum;
+  bool all_began = false;  ///< only then is the total known
+  std::size_t running = 0;
+  std::size_t waiting = 0;
+  std::size_t done = 0;
 };
 
-/// Prints and records (results.h) what the unsharded command would have, and returns its exit code. It needs
-/// neither the plan, the system nor the experiment's file. The shards' stores may be deleted afterwards.
-/// A shard that is missing, unfinished or damaged turns 0 into 2. Duplicate or foreign shards give 254.
-[[nodiscard]] int merge_shards(const MergeOptions& options);
+/// Nothing in this folder prints. The texts may quote a user's own. This class itself ignores everything.
+class Observer {
+ public:
+  Observer() = default;
+  Observer(const Observer&) = delete;
+  Observer& operator=(const Observer&) = delete;
+  virtual ~Observer() = default;
 
-}  // namespace ordeal::cli
+  virtual void note(const std::string& /*text*/) {}
+  /// Something is lost or has failed.
+  virtual void warn(const std::string& /*text*/) {}
+  /// Of the shard that this process runs. One thread at a time calls it.
+  virtual void progress(const ShardProgress& /*progress*/) {}
+  /// A few times a second.
+  virtual void pods(const PodsProgress& /*progress*/) {}
+};
+
+}  // namespace ordeal::shards

@@ -226,7 +226,6 @@ class World : private NodeOutlet {
   void unclog(Cut link);
   /// What waited for the link goes on its way.
   void release(Cut link);
-  void damage_disk(NodeId node);
   [[nodiscard]] bool is_unreadable(NodeId node) const;
   void refresh_links(const std::vector<Cut>& links);
   void refresh_clock(NodeId node);

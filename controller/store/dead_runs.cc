@@ -3,6 +3,7 @@
 #include "common/ids.h"
 #include "controller/store/run_lock.h"
 #include "controller/store/store.h"
+#include "os/files.h"
 
 #include <fmt/format.h>
 
@@ -14,11 +15,6 @@ namespace {
 
 /// Where a run keeps secrets and private files while it lasts (controller/systems/system_under_test.h).
 constexpr const char* kWorkOfRun = ".work";
-
-bool is_plain_folder(const fs::path& path) {
-  std::error_code error;
-  return fs::symlink_status(path, error).type() == fs::file_type::directory;
-}
 
 /// Runs of earlier releases have no lock: what was not touched for a while is dead. The folder changes when a
 /// file in it is replaced, as live.json is every second.
@@ -33,7 +29,7 @@ bool is_old(const fs::path& run, WallTime now) {
 bool is_dead(const Store& store, const std::string& id, WallTime now) {
   const fs::path run = store.root() / id;
   // First: most runs have no data any more, and a folder that only looks like one is no run.
-  if (!is_plain_folder(run / file_names::kData) && !is_plain_folder(run / kWorkOfRun)) return false;
+  if (!is_plain_directory(run / file_names::kData) && !is_plain_directory(run / kWorkOfRun)) return false;
   const RunLock::Holder holder = RunLock::look(run);
   if (holder == RunLock::Holder::kLives || (holder == RunLock::Holder::kUnknown && !is_old(run, now)))
     return false;
@@ -58,14 +54,9 @@ std::uint64_t bytes_below(const fs::path& folder) {
 std::uint64_t remove_databases(const fs::path& data) {
   std::uint64_t removed = 0;
   std::error_code error;
-  std::vector<fs::path> ours;
-  for (auto it = fs::directory_iterator(data, error); !error && it != fs::directory_iterator();
-       it.increment(error)) {
-    const std::string name = it->path().filename();
-    if (name == "token" || (parse_node_name(name) != kNoNode && is_plain_folder(it->path())))
-      ours.push_back(it->path());
-  }
-  for (const fs::path& path : ours) {
+  for (const fs::path& path : os::list_folder(data)) {
+    const std::string name = path.filename();
+    if (name != "token" && (parse_node_name(name) == kNoNode || !is_plain_directory(path))) continue;
     const std::uint64_t bytes = bytes_below(path);
     fs::remove_all(path, error);
     if (!error) removed += bytes;
@@ -74,28 +65,17 @@ std::uint64_t remove_databases(const fs::path& data) {
   return removed;
 }
 
-std::vector<std::string> folders_in(const fs::path& folder) {
-  std::vector<std::string> names;
-  std::error_code error;
-  for (auto it = fs::directory_iterator(folder, error); !error && it != fs::directory_iterator();
-       it.increment(error)) {
-    const std::string name = it->path().filename();
-    if (name.front() != '.' && is_plain_folder(it->path())) names.push_back(name);
-  }
-  return names;
-}
-
 }  // namespace
 
 std::vector<SweptRun> sweep_dead_runs(const fs::path& store, WallTime now) {
   std::vector<SweptRun> swept;
-  for (const std::string& name : folders_in(store)) {
-    for (const std::string& time : folders_in(store / name)) {
+  for (const std::string& name : subdirectories(store)) {
+    for (const std::string& time : subdirectories(store / name)) {
       const std::string id = fmt::format("{}/{}", name, time);
       if (!is_dead(Store(store), id, now)) continue;
       const fs::path work = store / id / kWorkOfRun;
-      const std::uint64_t bytes =
-          remove_databases(store / id / file_names::kData) + (is_plain_folder(work) ? bytes_below(work) : 0);
+      const std::uint64_t bytes = remove_databases(store / id / file_names::kData) +
+                                  (is_plain_directory(work) ? bytes_below(work) : 0);
       std::error_code ignored;  // Ignored: the next run tries again.
       fs::remove_all(work, ignored);
       if (bytes > 0) swept.push_back({id, bytes});

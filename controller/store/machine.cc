@@ -54,4 +54,9 @@ std::map<std::string, std::string> build_versions() {
   return versions;
 }
 
+std::string build_name() {
+  std::map<std::string, std::string> versions = build_versions();
+  return versions["ordeal"] + (versions["commit"].empty() ? "" : " " + versions["commit"]);
+}
+
 }  // namespace ordeal::report

@@ -14,5 +14,7 @@ namespace ordeal::report {
 
 /// This build: ordeal's version, the commit where it is known, the compiler.
 [[nodiscard]] std::map<std::string, std::string> build_versions();
+/// Ordeal's version and commit. Without the compiler, because results do not depend on it.
+[[nodiscard]] std::string build_name();
 
 }  // namespace ordeal::report

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -26,29 +27,15 @@ std::string directory_time(WallTime started) {
   return text;
 }
 
-Status make_directories(const fs::path& path) {
-  std::error_code error;
-  fs::create_directories(path, error);
-  if (error) return os::path_error("create the directory", path, error.value());
-  return {};
+bool is_same_run(const fs::path& a, const fs::path& b) {
+  const Result<std::string> one = os::read_file(a / file_names::kRunInfo);
+  const Result<std::string> other = os::read_file(b / file_names::kRunInfo);
+  return one.ok() && other.ok() && *one == *other;
 }
 
-bool is_plain_directory(const fs::path& path) {
-  std::error_code error;
-  return fs::symlink_status(path, error).type() == fs::file_type::directory;
-}
-
-/// Subdirectories that are no symbolic links and not hidden, sorted.
-std::vector<std::string> subdirectories(const fs::path& path) {
-  std::vector<std::string> names;
-  std::error_code error;
-  for (auto it = fs::directory_iterator(path, error); !error && it != fs::directory_iterator();
-       it.increment(error)) {
-    const std::string name = it->path().filename().string();
-    if (name.front() != '.' && is_plain_directory(it->path())) names.push_back(name);
-  }
-  std::sort(names.begin(), names.end());
-  return names;
+Error store_error(const fs::path& path, int error_number) {
+  Error error = os::path_error("create the directory", path, error_number);
+  return error.code == ErrorCode::kResourceExhausted ? error : invalid_argument(error.message);
 }
 
 bool is_fresh(const fs::path& live, WallTime now) {
@@ -114,6 +101,40 @@ std::string directory_name(std::string_view name) {
   if (out.front() == '.') out.front() = '-';
   if (out == file_names::kLatest) out += "-run";
   return out;
+}
+
+bool is_plain_directory(const fs::path& path) {
+  std::error_code error;
+  return fs::symlink_status(path, error).type() == fs::file_type::directory;
+}
+
+std::vector<std::string> subdirectories(const fs::path& path) {
+  std::vector<std::string> names;
+  for (const fs::path& entry : os::list_folder(path)) {
+    if (is_plain_directory(entry)) names.push_back(entry.filename());
+  }
+  return names;
+}
+
+Status make_store_folder(const fs::path& path) {
+  std::error_code error;
+  fs::create_directories(path, error);
+  return error ? store_error(path, error.value()) : Status();
+}
+
+bool is_store_entry(const fs::path& path) {
+  const auto is = [](const char* pattern, const fs::path& text) {
+    return ::fnmatch(pattern, text.c_str(), 0) == 0;
+  };
+  std::error_code error;
+  const fs::path name = path.filename();
+  const fs::path target = name == file_names::kLatest ? fs::read_symlink(path, error).filename() : name;
+  if (is("[0-9]???????T??????Z*", target))
+    return fs::is_symlink(path.parent_path() / file_names::kLatest, error) ||
+           fs::exists(path / file_names::kRunInfo, error);
+  if (is("*/experiments/*/????????????", path)) return fs::is_directory(path / "runs", error);
+  return is("*/experiments/index.html", path) || is("*/shards/[0-9]*-of-[0-9]*.json*", path) ||
+         name == ".parallel" || is(".system-[0-9]*", name) || is(".import-[0-9]*", name);
 }
 
 std::string_view to_text(RunState state) {
@@ -212,23 +233,51 @@ Result<HistoryWriter> RunDirectory::open_messages() const {
 // --- Store ------------------------------------------------------------------------------------------------
 
 Result<RunDirectory> Store::create(std::string_view name, WallTime started) const {
-  const std::string directory = directory_name(name);
+  const Result<std::string> id = add(directory_name(name), directory_time(started), {});
+  if (!id.ok()) return id.error();
+  return RunDirectory(root_ / *id, *id, RunLock::take(root_ / *id));
+}
+
+Result<std::map<std::string, std::string>> Store::import(
+    const std::function<Status(const fs::path&)>& fill) const {
+  // In the store's file system, so that a killed process leaves no half of a run.
+  const fs::path drafts = root_ / fmt::format(".import-{}", ::getpid());
+  std::error_code ignored;  // Ignored: what stays is hidden, and is not a run.
+  fs::remove_all(drafts, ignored);
+  Status status = make_store_folder(drafts);
+  if (status.ok()) status = fill(drafts);
+  std::map<std::string, std::string> ids;
+  for (const std::string& name : subdirectories(drafts)) {
+    for (const std::string& time : subdirectories(drafts / name)) {
+      const Result<std::string> id = status.ok() ? add(name, time, drafts / name / time) : status.error();
+      status = id.ok() ? Status() : id.error();
+      if (id.ok()) ids[fs::path(name) / time] = *id;
+    }
+  }
+  fs::remove_all(drafts, ignored);
+  if (!status.ok()) return status.error();
+  return ids;
+}
+
+Result<std::string> Store::add(const std::string& directory, const std::string& time,
+                               const fs::path& draft) const {
   const fs::path parent = root_ / directory;
-  if (const Status status = make_directories(parent); !status.ok()) return status.error();
-  const std::string time = directory_time(started);
+  if (const Status status = make_store_folder(parent); !status.ok()) return status.error();
   constexpr int kSameSecondMax = 1000;
   for (int attempt = 1; attempt <= kSameSecondMax; ++attempt) {
     // "Z" sorts before "Z-002": the order of creation within a second is kept.
     const std::string leaf = attempt == 1 ? time : fmt::format("{}-{:03}", time, attempt);
     if (::mkdir((parent / leaf).c_str(), 0755) != 0) {
-      if (errno == EEXIST) continue;
-      return os::path_error("create the directory", parent / leaf, errno);
+      if (errno != EEXIST) return store_error(parent / leaf, errno);
+      if (draft.empty() || !is_same_run(draft, parent / leaf)) continue;
+    } else if (!draft.empty() && ::rename(draft.c_str(), (parent / leaf).c_str()) != 0) {
+      return store_error(parent / leaf, errno);
     }
     if (const Status status = os::replace_link(parent / file_names::kLatest, leaf); !status.ok())
       return status.error();
     const Status status = os::replace_link(root_ / file_names::kLatest, fs::path(directory) / leaf);
     if (!status.ok()) return status.error();
-    return RunDirectory(parent / leaf, directory + "/" + leaf, RunLock::take(parent / leaf));
+    return directory + "/" + leaf;
   }
   return Error{ErrorCode::kUnavailable,
                fmt::format("{} already holds {} runs that started in this second. Try again", parent.string(),

@@ -6,6 +6,8 @@
 #include "controller/store/run_lock.h"
 
 #include <filesystem>
+#include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -29,6 +31,18 @@ inline constexpr const char* kLatest = "latest";
 /// A name that is safe as one directory: [A-Za-z0-9._-], at most 100 of them, no leading dot, never "latest".
 /// Every other byte becomes '-'; two names may give the same directory, the true one is in run.json.
 [[nodiscard]] std::string directory_name(std::string_view name);
+
+/// Makes a folder of a store, and those above it. kResourceExhausted: the disk is full. kInvalidArgument: the
+/// store cannot be there.
+[[nodiscard]] Status make_store_folder(const std::filesystem::path& path);
+
+[[nodiscard]] bool is_plain_directory(const std::filesystem::path& path);
+/// Subdirectories that are no symbolic links and not hidden, sorted.
+[[nodiscard]] std::vector<std::string> subdirectories(const std::filesystem::path& path);
+
+/// Whether Ordeal wrote this file or folder into some store: a run, a link to one, or what an experiment or a
+/// shard keeps. A store may lie in any folder, also in that of a system.
+[[nodiscard]] bool is_store_entry(const std::filesystem::path& path);
 
 /// Appends to history.jsonl or messages.jsonl. Each batch is one write(2) to a file opened with O_APPEND, so
 /// a killed controller loses at most the end of its last batch, and all but the last line is whole.
@@ -108,8 +122,13 @@ class Store {
   [[nodiscard]] const std::filesystem::path& root() const { return root_; }
 
   /// Makes a directory for a run of this name and moves the symbolic links `latest` to it. Two runs that
-  /// start in one second get two directories. kResourceExhausted, kPermissionDenied with what to do.
+  /// start in one second get two directories. Errors as of make_store_folder.
   [[nodiscard]] Result<RunDirectory> create(std::string_view name, WallTime started) const;
+  /// Calls `fill` with an empty folder, and moves each NAME/TIME that it finds there afterwards into the
+  /// store, as the latest run. Returns their ids, each with its id in the store. The two differ if another
+  /// run began in the same second. A run that the store has already is dropped.
+  [[nodiscard]] Result<std::map<std::string, std::string>> import(
+      const std::function<Status(const std::filesystem::path& folder)>& fill) const;
 
   /// All runs, newest first. An absent root is an empty store. `now` decides which live.json is fresh.
   [[nodiscard]] Result<std::vector<RunEntry>> list(WallTime now) const;
@@ -118,6 +137,10 @@ class Store {
   [[nodiscard]] std::filesystem::path path_of(const RunEntry& entry) const { return root_ / entry.id; }
 
  private:
+  /// Makes the folder of a run, from `draft` unless that is empty, and returns its id.
+  [[nodiscard]] Result<std::string> add(const std::string& directory, const std::string& time,
+                                        const std::filesystem::path& draft) const;
+
   std::filesystem::path root_;
 };
 

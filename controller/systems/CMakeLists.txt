@@ -13,5 +13,5 @@ ordeal_library(systems
           external/commands.cc external/known_answers.cc external/program_contact.cc external/system_folder.cc external/system_plan.cc
           external/batch_program.cc external/command_faults.cc external/own_parts.cc external/program_checker.cc external/program_workload.cc
           maelstrom/maelstrom_system.cc
-  DEPS ordeal::common ordeal::env ordeal::http_system ordeal::run
+  DEPS ordeal::common ordeal::env_pipes ordeal::http_system ordeal::run
   PRIVATE_DEPS ordeal::clients ordeal::consistency ordeal::duties ordeal::formats ordeal::workloads Boost::json)

@@ -1,6 +1,7 @@
 // ordeal-supervisor: runs one node of any system. Static, so that it works in an image that has no shell.
 
 #include "node/supervisor/orders.h"
+#include "node/supervisor/pid_note.h"
 #include "node/supervisor/run_task.h"
 #include "node/supervisor/supervise.h"
 
@@ -63,7 +64,9 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "ordeal-supervisor: --task and --pid-file are required\n%s", kUsage);
     return kBadArguments;
   }
-  return ordeal::supervisor::supervise(
-      {pid_file, [&] { run(task); },
-       [](const std::string& line) { std::fprintf(stderr, "ordeal-supervisor: %s\n", line.c_str()); }});
+  return ordeal::supervisor::supervise({pid_file, [&] { run(task); },
+                                        [](const std::string& line) {
+                                          std::fprintf(stderr, "%s%s\n", ordeal::supervisor::kLogPrefix,
+                                                       line.c_str());
+                                        }});
 }

@@ -7,6 +7,13 @@
 
 namespace ordeal::supervisor {
 
+/// The words of "replica 7 ended with signal 9". The controller reads that line and `how` by them.
+inline constexpr const char* kLogPrefix = "ordeal-supervisor: ";
+inline constexpr const char* kReplica = "replica ";
+inline constexpr const char* kEndedWith = " ended with ";
+inline constexpr const char* kSignal = "signal ";
+inline constexpr const char* kExitCode = "exit code ";
+
 struct PidNote {
   std::int64_t supervisor = 0;
   std::int64_t replica = 0;       ///< 0: not running

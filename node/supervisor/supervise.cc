@@ -89,10 +89,10 @@ class Supervisor {
   void note_end(int status) {
     // What it had started is now ours, and must be gone before anybody believes that the node is down.
     end_children();
-    const std::string how = WIFSIGNALED(status) ? "signal " + std::to_string(WTERMSIG(status))
-                                                : "exit code " + std::to_string(WEXITSTATUS(status));
+    const std::string how = WIFSIGNALED(status) ? kSignal + std::to_string(WTERMSIG(status))
+                                                : kExitCode + std::to_string(WEXITSTATUS(status));
     // A controller that cannot read the pid file reads this line.
-    supervision_.log("replica " + std::to_string(note_.replica) + " ended with " + how);
+    supervision_.log(kReplica + std::to_string(note_.replica) + kEndedWith + how);
     note_.replica = 0;
     if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) {
       note_.killed = note_.incarnation;

@@ -102,26 +102,19 @@ class Outputs(Compared):
             with self.subTest(name):
                 self.assert_output(name, self.report(name, command), same_findings=False)
 
-    def test_shards_are_merged_rightly_or_refused_for_their_build(self):
+    def test_shards_are_merged_with_the_same_findings(self):
         for name, command in self.commands("merged", 4):
             with self.subTest(name):
                 finished = self.report(name, command)
-                if finished.returncode != BAD_ARGUMENTS:
-                    self.assert_output(name, finished)
-                    continue
-                refusal = json.loads(finished.stdout)
-                self.assertEqual(refusal["results"], [])
-                self.assertIn(BUILD, refusal["errors"][0])
+                self.assert_output(name, finished)
+                self.assertIn(f"written by Ordeal {BUILD}", finished.stderr)
 
-    def test_the_format_of_shards_is_still_read(self):
-        """The records get the name of this build, because a merge may refuse those of another."""
-        self.ordeal("sim", "inputs/quiet.yaml", "--seeds", "1..1", "--shard", "1/1", "--store", "own")
-        build = read_json(self.folder / "own/shards/1-of-1.json")["build"]
-        for record in self.folder.glob("shards/**/*-of-2.json"):
-            record.write_text(record.read_text().replace(json.dumps(BUILD), json.dumps(build)))
-        for name, command in self.commands("merged", 4):
-            with self.subTest(name):
-                self.assert_output(name, self.report(name, command))
+    def test_the_failure_in_old_shards_keeps_its_run_and_is_not_shrunk(self):
+        merge = "merge", "shards/sim/1", "shards/sim/2", "--store", "merged"
+        report = json.loads(self.ordeal(*merge, "--json", exit_code=1).stdout)["results"][-1]["report"]
+        stored = [page.read_text() for page in RELEASE.glob("shards/sim/*/latest/report.html")]
+        self.assertIn((self.folder / report).read_text(), stored)
+        self.ordeal(*merge, "--shrink", "small.yaml", exit_code=BAD_ARGUMENTS)
 
 
 class Runs(Compared):
@@ -178,6 +171,13 @@ class Experiments(Compared):
                 self.assert_values_kept(figures, plain_values(new))
                 self.assertTrue("supported" in (self.folder / folder / "report.html").read_text().lower())
                 self.assertIn(f"{folder.parent.name}/{folder.name}/report.html", index)
+
+    def test_an_experiment_of_another_build_is_judged_on_request(self):
+        folder = self.stored_folder("far-node")
+        judge = "experiment", "inputs/far-node.yaml", "--env", "sim", "--judge", "--json"
+        self.ordeal(*judge, exit_code=2)
+        result = json.loads(self.ordeal(*judge, "--other-builds").stdout)["results"][0]
+        self.assertEqual((result["verdict"], result["report"]), ("supported", f"{folder}/report.html"))
 
     def test_a_new_run_keeps_the_old_results_and_names_them(self):
         folder = self.stored_folder("far-node")

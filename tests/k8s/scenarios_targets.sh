@@ -35,7 +35,7 @@ target_refusals() {
   run 254 --attach deploy/web "${http[@]}"
   says 'has no Deployment web'
   run 254 --env k8s --plan plan.yaml
-  says 'works only on attached Kubernetes pods'
+  says 'works only on attached pods'
   start_web
   run 254 -l app=other "${http[@]}"
   says 'no pod in namespace .* matches'
@@ -90,8 +90,8 @@ slow_restart() {
   web_plan 25s 'at: 1s, for: 3s, fault: kill, target: n1' 'at: 9s, for: 1s, fault: kill, target: n1'
   run 0 --attach deploy/web "${http[@]}" --set availability=no --set recovery=5s
   all_verified 2
-  says 'n1 was down for [1-9][0-9]\.[0-9] s, and Kubernetes started it .* after the heal'
-  says 'leaves out .* of waiting for Kubernetes'
+  says 'n1 was down for [1-9][0-9]\.[0-9] s, and the orchestrator started it .* after the heal'
+  says 'leaves out .* of waiting for the orchestrator'
 }
 
 # The replacement cannot be scheduled until the run has stopped waiting for the first heal.

@@ -61,6 +61,10 @@ TEST(Layering, OnePlaceAsksWhetherASystemIsExternal) {
   for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_system_kind(file), IsEmpty());
 }
 
+TEST(Layering, SharedCodeDoesNotNameKubernetes) {
+  for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_environments(file), IsEmpty());
+}
+
 TEST(Layering, FilesAreShortAndFinished) {
   for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_text(file), IsEmpty());
 }
@@ -123,6 +127,14 @@ TEST(Rules, RefusesCoreThatIsNamedOutsideOfItsRow) {
   for (const std::string line : {"// as in Raft", "/* raft */ int x;", "const Path draft = beside(path);",
                                  "std::string protocol = \"raft\";"})
     EXPECT_THAT(check_cores({"controller/sim/world.cc", line}), IsEmpty()) << line;
+}
+
+TEST(Rules, RefusesKubernetesInSharedCode) {
+  for (const std::string line : {"void configure(const k8s::Settings&);", "fail(\"Kubernetes keeps it\");"}) {
+    EXPECT_THAT(check_environments({"controller/env/place.h", line}), ElementsAre(HasSubstr("place.h:1")));
+    EXPECT_THAT(check_environments({"controller/env/k8s/place.h", line}), IsEmpty());
+  }
+  EXPECT_THAT(check_environments({"controller/env/place.h", "// as on Kubernetes"}), IsEmpty());
 }
 
 TEST(Rules, RefusesLibraryThatTheTableForbids) {

@@ -79,10 +79,10 @@ const std::vector<Folder> kFolders = {
     {"controller/statistics", {}, {}, true},
     {"controller/env",
      {"common", "os", "nemesis/faults", "nemesis/shim", "controller/plan", "controller/run",
-      "controller/env/wire", "controller/env/faults"},
+      "controller/env/wire", "controller/env/faults", "node/supervisor/pid_note.h"},
      {"fmt", "Boost.JSON"},
      false},
-    {"controller/env/places.cc", {"controller/env"}, {"fmt"}, false},
+    {"controller/env/places.cc", {"common", "controller/env"}, {"fmt"}, false},
     {"controller/env/wire",
      {"common", "os", "nemesis/faults", "controller/env/cluster.h"},
      {"fmt", "curl", "Boost.JSON"},
@@ -149,7 +149,8 @@ const std::vector<Folder> kFolders = {
     {"controller/campaign",
      {"controller/maelstrom", "controller/env/pipes/pipes.h", "common", "os", "checkers", "controller/plan",
       "controller/run", "controller/sim", "controller/env/*", "controller/env/container/caretaker.h",
-      "controller/env/driver", "controller/systems", "controller/store", "controller/report"},
+      "controller/env/driver", "controller/systems", "controller/store", "controller/report",
+      "workloads/options.h"},
      {"fmt"},
      false},
     {"controller/learn",
@@ -164,13 +165,19 @@ const std::vector<Folder> kFolders = {
      true},
     {"controller/experiments/runner",
      {"common", "os", "controller/experiments", "controller/campaign", "controller/env/places.h",
-      "controller/store", "controller/report/*"},
+      "controller/plan", "controller/store", "controller/report/*", "controller/report/experiments"},
      {"fmt"},
      false},
     {"controller/report/experiments",
      {"common", "controller/experiments/*", "controller/report/*", "controller/store/store.h"},
      {"fmt"},
      true},
+    {"controller/shards",
+     {"common", "os", "checkers/formats", "controller/plan", "controller/sim", "controller/env/*",
+      "controller/env/container", "controller/env/k8s", "controller/systems", "controller/store",
+      "controller/campaign", "controller/experiments"},
+     {"fmt"},
+     false},
     {"controller/cli",
      {"common", "os", "checkers", "workloads", "nemesis/faults", "node/protocols", "node/kv",
       "node/host/duties", "controller"},
@@ -393,6 +400,25 @@ Faults check_system_kind(const SourceFile& file) {
     const bool by_id = line.find("SystemKind::Id") != std::string_view::npos;
     if (by_folder || (by_id && file.path != "controller/systems/catalog.cc"))
       faults.push_back(fmt::format("{}:{}: ask system_kind(plan) for a trait instead", file.path, number));
+  }
+  return faults;
+}
+
+Faults check_environments(const SourceFile& file) {
+  // Its folder, the registry, the pods of --parallel, the flags, and the titles of environments in reports.
+  for (const std::string_view own : {"controller/env/k8s", "controller/env/places.cc", "controller/shards",
+                                     "controller/cli", "controller/experiments/words.cc", "tests", "bench"}) {
+    if (in_folder(file.path, own)) return {};
+  }
+  Faults faults;
+  std::size_t number = 0;
+  bool in_comment = false;
+  for (const std::string_view line : lines_of(file.text)) {
+    ++number;
+    const std::string code = code_of(line, in_comment, /*with_strings=*/true);
+    if (names_core(code, "k8s") || names_core(code, "kube"))
+      faults.push_back(
+          fmt::format("{}:{}: names Kubernetes: give env::Place a trait instead", file.path, number));
   }
   return faults;
 }

@@ -30,6 +30,9 @@ using Faults = std::vector<std::string>;
 /// Code that asks whether a system is external, outside of controller/plan/system_kind.cc.
 [[nodiscard]] Faults check_system_kind(const SourceFile& file);
 
+/// Code that all environments share, and that names Kubernetes. Comments are free.
+[[nodiscard]] Faults check_environments(const SourceFile& file);
+
 /// Words that main refuses, and lines above `kFileLinesMax`.
 [[nodiscard]] Faults check_text(const SourceFile& file);
 inline constexpr std::size_t kFileLinesMax = 600;

@@ -9,6 +9,7 @@
 #include "controller/env/docker/machine_files.h"
 #include "controller/env/replica_end.h"
 #include "nemesis/shim/find_library.h"
+#include "os/files.h"
 #include "os/percent.h"
 #include "os/process.h"
 
@@ -37,12 +38,6 @@ std::vector<std::string> node_capabilities(const System& system) {
 /// A program of ours is elsewhere in the image.
 std::string in_image(const std::string& program, const std::string& programs) {
   return program.starts_with(programs + "/") ? kProgramFolder + program.substr(programs.size()) : program;
-}
-
-Error cannot_make(const std::string& folder, const std::error_code& error) {
-  return {ErrorCode::kPermissionDenied,
-          fmt::format("cannot create {}: {}. Choose another directory, or free some space", folder,
-                      error.message())};
 }
 
 }  // namespace
@@ -119,9 +114,7 @@ Status DockerCluster::make_network() {
 
 Status DockerCluster::make_folders() {
   for (const Member& member : members_) {
-    std::error_code error;
-    fs::create_directories(member.site.data, error);
-    if (error) return cannot_make(member.site.data, error);
+    if (Status made = os::make_folder(member.site.data); !made.ok()) return made;
     if (Status given = os::give_to(options_.system.user, member.site.data); !given.ok()) return given;
   }
   auto token = make_token(options_.data_directory + "/token");

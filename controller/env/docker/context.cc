@@ -4,13 +4,13 @@
 #include "controller/env/docker/engine.h"
 #include "os/files.h"
 #include "os/json.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 
 #include <pwd.h>
 #include <unistd.h>
 
-#include <cstdlib>
 #include <filesystem>
 
 namespace ordeal::env::docker {
@@ -25,10 +25,8 @@ boost::json::value read_docker_file(const std::filesystem::path& path) {
 
 /// Each context has a folder that is named after a hash of its name, and a file there that repeats the name.
 Result<std::string> host_of_context(const std::filesystem::path& folder, const std::string& context) {
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry(folder / "contexts/meta", error), end;
-       !error && entry != end; entry.increment(error)) {
-    const boost::json::value meta = read_docker_file(entry->path() / "meta.json");
+  for (const std::filesystem::path& entry : os::list_folder(folder / "contexts/meta")) {
+    const boost::json::value meta = read_docker_file(entry / "meta.json");
     std::string host = os::text_at(meta, "/Endpoints/docker/Host");
     if (os::text_at(meta, "/Name") == context && !host.empty()) return host;
   }
@@ -41,13 +39,10 @@ Result<std::string> host_of_context(const std::filesystem::path& folder, const s
 }  // namespace
 
 EngineVariables EngineVariables::read() {
-  const auto get = [](const char* name) {
-    const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets it
-    return std::string(value == nullptr ? "" : value);
-  };
-  EngineVariables variables{get("DOCKER_HOST"), get("DOCKER_CONTEXT"), get("DOCKER_CONFIG")};
+  EngineVariables variables{os::variable("DOCKER_HOST"), os::variable("DOCKER_CONTEXT"),
+                            os::variable("DOCKER_CONFIG")};
   if (!variables.folder.empty()) return variables;
-  std::string home = get("HOME");
+  std::string home = os::variable("HOME");
   if (home.empty()) {
     const passwd* user = ::getpwuid(::getuid());  // NOLINT(concurrency-mt-unsafe): there is one thread
     if (user != nullptr) home = user->pw_dir;
@@ -74,6 +69,24 @@ Result<EngineChoice> choose_engine(const EngineVariables& variables) {
                   "it connects to the containers and shares files with them. Run `ordeal` on that "
                   "host, or set DOCKER_CONTEXT=default",
                   terminal_text(context), terminal_text(*host))};
+}
+
+DoctorCheck look_for_docker() {
+  const auto choice = choose_engine(EngineVariables::read());
+  if (!choice.ok())
+    return optional_check("Docker", "no local engine is selected",
+                          "for --env docker: " + choice.error().message);
+  const std::string where = Engine(choice->socket, choice->context).description();
+  if (std::error_code ignored; !std::filesystem::is_socket(choice->socket, ignored))
+    return optional_check(
+        "Docker", "no socket at " + where,
+        os::find_program("dockerd")
+            ? "for --env docker, start the Docker engine, or set DOCKER_HOST"
+            : "for --env docker, install Docker (apt-get install docker.io), or set DOCKER_HOST");
+  if (::access(choice->socket.c_str(), R_OK | W_OK) != 0)
+    return optional_check("Docker", "no permission to use " + where,
+                          "for --env docker, run as root, or join the group of that file");
+  return optional_check("Docker", fmt::format("socket {} (not contacted)", where));
 }
 
 }  // namespace ordeal::env::docker

@@ -4,6 +4,7 @@
 // socket.
 
 #include "common/result.h"
+#include "controller/env/doctor.h"
 
 #include <string>
 
@@ -27,5 +28,8 @@ struct EngineChoice {
 /// Reads files, and contacts nothing. kInvalidArgument: the context does not exist or has no address.
 /// kUnsupported: the engine is not behind a local socket.
 [[nodiscard]] Result<EngineChoice> choose_engine(const EngineVariables& variables);
+
+/// As Place::look_for.
+[[nodiscard]] DoctorCheck look_for_docker();
 
 }  // namespace ordeal::env::docker

@@ -6,11 +6,11 @@
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/proxy.h"
 #include "os/files.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <cstdlib>
 #include <filesystem>
 #include <map>
 #include <sstream>
@@ -61,11 +61,6 @@ struct ConfigEntry {
   }
 };
 using ConfigEntries = std::map<std::string, ConfigEntry>;  ///< by "cluster NAME" and the like
-
-std::string variable(const char* name) {
-  const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets it
-  return value == nullptr ? "" : value;
-}
 
 json::value config_as_json(const YamlNode& node) {
   if (node.is_map()) {
@@ -189,12 +184,12 @@ Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& contex
 
 Result<Access> read_service_account() {
   const std::string folder = "/var/run/secrets/kubernetes.io/serviceaccount/";
-  const std::string host = variable("KUBERNETES_SERVICE_HOST");
+  const std::string host = os::variable("KUBERNETES_SERVICE_HOST");
   const auto authority = read_bytes(folder + "ca.crt");
   if (!authority.ok()) return authority.error();
   Access access;
   access.server = fmt::format("https://{}:{}", host.find(':') == std::string::npos ? host : "[" + host + "]",
-                              variable("KUBERNETES_SERVICE_PORT"));
+                              os::variable("KUBERNETES_SERVICE_PORT"));
   access.in_pod = true;
   access.authority = *authority;
   access.token_file = folder + "token";
@@ -241,15 +236,15 @@ Result<Access> read_kubeconfig(const std::vector<std::string>& files, std::strin
 }
 
 Result<Access> find_access(const Settings& settings) {
-  const std::string named = settings.kubeconfig.empty() ? variable("KUBECONFIG") : settings.kubeconfig;
-  std::istringstream paths(named.empty() ? variable("HOME") + "/.kube/config" : named);
+  const std::string named = settings.kubeconfig.empty() ? os::variable("KUBECONFIG") : settings.kubeconfig;
+  std::istringstream paths(named.empty() ? os::variable("HOME") + "/.kube/config" : named);
   std::vector<std::string> files;
   for (std::string path; std::getline(paths, path, ':');) {
     if (std::error_code error; fs::exists(path, error)) files.push_back(path);
   }
   // Who names a cluster that cannot be found must not get the one that this pod happens to be in.
   const bool chosen = !named.empty() || !settings.context.empty();
-  if (files.empty() && (chosen || variable("KUBERNETES_SERVICE_HOST").empty()))
+  if (files.empty() && (chosen || os::variable("KUBERNETES_SERVICE_HOST").empty()))
     return invalid_argument(fmt::format(
         "no kubeconfig was found at {}. Set KUBECONFIG or --kubeconfig to the file for your cluster",
         paths.str()));

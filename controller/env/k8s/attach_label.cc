@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <cctype>
 #include <deque>
 #include <map>
 #include <set>
@@ -22,11 +21,7 @@ struct LabelBearer {
   std::string name;
 
   /// As kubectl takes it: "statefulset/etcd".
-  [[nodiscard]] std::string text() const {
-    std::string lower = kind;
-    for (char& letter : lower) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
-    return terminal_text(lower + "/" + name, 400);
-  }
+  [[nodiscard]] std::string text() const { return terminal_text(ascii_lower(kind) + "/" + name, 400); }
 };
 
 std::string root_of_version(const std::string& version) {

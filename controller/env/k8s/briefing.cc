@@ -3,6 +3,7 @@
 #include "controller/env/addresses.h"
 #include "controller/env/k8s/attach_label.h"
 #include "controller/env/k8s/extra_agents.h"
+#include "controller/env/k8s/job.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/place.h"
@@ -18,14 +19,9 @@
 #include <unistd.h>
 
 #include <array>
-#include <cstdlib>
 
 namespace ordeal::env::k8s {
 namespace {
-
-bool was_briefed_outside() {
-  return std::getenv(kJobVariable) != nullptr;  // NOLINT(concurrency-mt-unsafe): nobody sets it
-}
 
 /// Our address on the way to `ipv4`. Connecting a datagram socket sends nothing. Empty: not known.
 std::string own_address_toward(const std::string& ipv4) {
@@ -125,7 +121,7 @@ Result<std::string> network_warning(Api& api, const Settings& settings, const Ta
 
 std::vector<std::pair<std::string, std::string>> location_of(const Access& access) {
   std::vector<std::pair<std::string, std::string>> location;
-  if (was_briefed_outside()) return location;
+  if (!name_of_this_job().empty()) return location;
   if (!access.context.empty()) location.emplace_back("context", access.context);
   const std::string server = without_login(access.server);
   location.emplace_back("cluster",
@@ -137,7 +133,7 @@ std::vector<std::pair<std::string, std::string>> location_of(const Access& acces
 std::vector<std::string> warnings_before_run(const Settings& settings, const Access& access,
                                              const Target* target, const std::string& attach) {
   std::vector<std::string> warnings;
-  if (was_briefed_outside()) return warnings;
+  if (!name_of_this_job().empty()) return warnings;
   Api api(access);
   const Result<std::string> network = network_warning(api, settings, target, attach);
   if (!network.ok()) {

@@ -265,9 +265,7 @@ Status FolderReceiver::unpack(const std::function<Status(const FolderFile& file)
 }
 
 Status FolderReceiver::unpack_into(const fs::path& folder) const {
-  std::error_code error;
-  fs::create_directories(folder, error);
-  if (error) return os::path_error("make the directory", folder, error.value());
+  if (Status made = os::make_folder(folder); !made.ok()) return made;
   return unpack([&](const FolderFile& file) {
     const fs::path path = folder / file.path;
     std::error_code ignored;  // Ignored: writing the file says why.

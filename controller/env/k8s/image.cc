@@ -4,6 +4,7 @@
 #include "controller/env/k8s/json.h"
 #include "nemesis/shim/find_library.h"
 #include "os/fd.h"
+#include "os/files.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -12,6 +13,7 @@
 #include <sys/auxv.h>
 #include <sys/mman.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -64,6 +66,23 @@ Result<std::string> make_image_archive(const std::string& tag, const docker::Ima
   if (done.ok()) done = archive.add_file("layer.tar", *layer);
   if (!done.ok()) return done.error();
   return std::move(archive).finish();
+}
+
+Result<std::size_t> write_image(const std::string& tag, const docker::ImageContent& content,
+                                const std::string& file) {
+  const std::size_t last = tag.find_last_of(":/");
+  const auto fits = [](unsigned char c) {
+    return std::isalnum(c) != 0 ||
+           std::string_view("._-:/").find(static_cast<char>(c)) != std::string_view::npos;
+  };
+  if (last == std::string::npos || last == 0 || tag[last] != ':' || last + 1 == tag.size() ||
+      !std::all_of(tag.begin(), tag.end(), fits))
+    return invalid_argument(fmt::format("--tag {}: write [REGISTRY/]NAME:VERSION", tag));
+  const auto archive = make_image_archive(tag, content);
+  if (!archive.ok()) return archive.error();
+  if (!(std::ofstream(file, std::ios::binary) << *archive << std::flush))
+    return os::path_error("write", file, errno);
+  return archive->size();
 }
 
 Status copy_programs(const std::string& folder) {

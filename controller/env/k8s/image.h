@@ -14,6 +14,10 @@ namespace ordeal::env::k8s {
 [[nodiscard]] Result<std::string> make_image_archive(const std::string& tag,
                                                      const docker::ImageContent& content);
 
+/// Checks the tag, writes that archive to `file`, and returns its size in bytes.
+[[nodiscard]] Result<std::size_t> write_image(const std::string& tag, const docker::ImageContent& content,
+                                              const std::string& file);
+
 /// Copies supervisor, shim and this program, with its libraries and their loader, to a folder. From there
 /// they run in any image. kPermissionDenied.
 [[nodiscard]] Status copy_programs(const std::string& folder);

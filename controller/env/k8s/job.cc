@@ -13,6 +13,7 @@
 #include "controller/env/k8s/target_pods.h"
 #include "controller/env/namespaces.h"
 #include "os/clocks.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 
@@ -21,7 +22,6 @@
 
 #include <csignal>
 #include <cstdio>
-#include <cstdlib>
 
 namespace ordeal::env::k8s {
 namespace {
@@ -41,24 +41,14 @@ bool pods_would_return(Api& api, const std::string& attach) {
 
 Status create_job(Api& api, const Owner& owner, const JobOptions& options) {
   const bool attaches = !options.attach.empty();
-  Rights rights = attaches ? rights_for_target(options.attach) : rights_to_start(options.settings);
-  const auto pass_on = [&](const Right& right) {
-    if (const auto missing = missing_rights(api, {right}); missing.ok() && missing->empty())
-      rights.push_back(right);
-  };
-  if (attaches && pods_would_return(api, options.attach)) pass_on({"pods", {"delete"}});
-  if (options.attach.starts_with("pods/")) pass_on({"daemonsets", {"get"}});
-  if (!attaches) pass_on({"events", {"list"}});  // to say why the nodes' pods are refused
-  if (Status added = add_safety_rights(api, attaches, rights); !added.ok()) return added;
-  rights.push_back({"configmaps", {"get"}});  // the interrupt, and any number of requests for the store
-  for (const auto& [kind, body] :
-       {std::pair("serviceaccounts", empty_manifest(owner)),
-        {"roles", role_manifest(owner, rights)},
-        {"rolebindings", binding_manifest(owner)},
-        {"jobs", job_manifest(owner, options.settings, options.limit, options.secrets)}}) {
-    if (const auto made = api.ask({"POST", api.path(kind), body}); !made.ok()) return made.error();
-  }
-  return {};
+  Rights wanted;
+  if (attaches && pods_would_return(api, options.attach)) wanted.push_back({"pods", {"delete"}});
+  if (options.attach.starts_with("pods/")) wanted.push_back({"daemonsets", {"get"}});
+  const Result<Rights> rights = rights_of_controller(api, options.settings, options.attach, wanted);
+  if (!rights.ok()) return rights.error();
+  const auto made = create_job_with_account(
+      api, owner, *rights, job_manifest(owner, options.settings, options.limit, options.secrets));
+  return made.ok() ? Status() : made.error();
 }
 
 /// Gives the pod when its controller has started and its store can be asked for.
@@ -119,7 +109,7 @@ Status follow_job(Api& api, PodWatch& watch, Pod& pod, const Owner& owner, const
 Status fetch_store(Api& api, const Owner& owner, const Pod& pod, const JobOptions& options) {
   if (!pod.runs(kStoreContainer)) return not_yet(pod.hindrance(kStoreContainer));
   const Result<FolderReceiver> store = receive_store(api, owner, pod, kStoreContainer);
-  return store.ok() ? store->unpack(options.on_file) : store.error();
+  return store.ok() ? options.on_store(*store) : store.error();
 }
 
 void clear_job(Api& api, const std::string& name, const JobOptions& options) {
@@ -154,38 +144,49 @@ Result<int> finish_job(Api& api, const Owner& owner, const JobOptions& options, 
 
 }  // namespace
 
-Status check_job_rights(const Settings& settings) {
-  const auto access = find_access(settings);
-  if (!access.ok()) return access.error();
-  Api api(*access);
-  return check_rights(api, rights_for_job(), "ordeal-job");
+Result<Rights> rights_of_controller(Api& api, const Settings& settings, const std::string& attach,
+                                    Rights wanted) {
+  Rights rights = attach.empty() ? rights_to_start(settings) : rights_for_target(attach);
+  if (attach.empty()) wanted.push_back({"events", {"list"}});  // to say why the nodes' pods are refused
+  for (const Right& right : wanted) {
+    if (const auto missing = missing_rights(api, {right}); missing.ok() && missing->empty())
+      rights.push_back(right);
+  }
+  if (Status added = add_safety_rights(api, !attach.empty(), rights); !added.ok()) return added.error();
+  return rights;
 }
 
-Status try_job(const Settings& settings, const std::vector<SecretSource>& secrets) {
-  const auto access = find_access(settings);
-  if (!access.ok()) return access.error();
-  Api api(*access);
+Result<std::string> create_job_with_account(Api& api, const Owner& owner, Rights rights,
+                                            const std::string& job) {
+  rights.push_back({"configmaps", {"get"}});  // the interrupt, and any number of requests for the store
+  for (const auto& [kind, body] : {std::pair("serviceaccounts", empty_manifest(owner)),
+                                   {"roles", role_manifest(owner, rights)},
+                                   {"rolebindings", binding_manifest(owner)}}) {
+    if (const auto made = api.ask({"POST", api.path(kind), body}); !made.ok()) return made.error();
+  }
+  return api.ask({"POST", api.path("jobs"), job});
+}
+
+Status try_job(Api& api, const Settings& settings, const std::vector<SecretSource>& secrets) {
   const Owner owner{docker::draw_run_name()};
   const std::string job = job_manifest(owner, settings, seconds(60), secrets);
   for (const auto& [kind, body] : {std::pair("jobs", job), {"configmaps", empty_manifest(owner)}}) {
     const auto made = api.ask({"POST", api.path(kind) + "?dryRun=All", body});
     if (!made.ok())
       return Error{made.error().code,
-                   fmt::format("namespace {} does not admit Ordeal's {}: {}", access->name_space, kind,
+                   fmt::format("namespace {} does not admit Ordeal's {}: {}", api.access().name_space, kind,
                                with_advice(made.error().message))};
   }
   return try_pods_of(api, job);
 }
 
-Result<int> run_job(JobOptions options) {
-  const auto access = find_access(options.settings);
-  if (!access.ok()) return access.error();
+Result<int> run_job(const Access& access, JobOptions options) {
   const std::vector<std::string> program = options.settings.client_image.empty()
                                                ? std::vector<std::string>{"ordeal"}
                                                : copied_ordeal(kCopiedPrograms);
   options.orders.command.insert(options.orders.command.begin(), program.begin(), program.end());
   const std::string name = docker::draw_run_name();
-  Api api(*access);
+  Api api(access);
   Bundle bundle;
   bundle.add_orders(kControllerContainer, options.orders);
   for (const SecretSource& source : options.secrets) {
@@ -195,27 +196,25 @@ Result<int> run_job(JobOptions options) {
   const auto owner = create_owner(api, name, bundle, "");
   if (!owner.ok()) return owner.error();
   const docker::Caretaker caretaker([&] {
-    Api own(*access);
+    Api own(access);
     static_cast<void>(finish_job(own, *owner, options, true).ok());  // Ignored: there is nobody left to tell.
   });
-  options.on_line(fmt::format("the controller runs as Job {} in namespace {}", name, access->name_space));
+  options.on_line(fmt::format("the controller runs as Job {} in namespace {}", name, access.name_space));
   const Status created = create_job(api, *owner, options);
   if (created.ok()) return finish_job(api, *owner, options, false);
   clear_job(api, name, options);
   return created.error();
 }
 
-Status relay_job_interrupt(const Settings& settings) {
+Status relay_job_interrupt(const Access& access) {
   const std::string name = name_of_this_job();
   if (name.empty()) return {};
-  const auto access = find_access(settings);
-  if (!access.ok()) return access.error();
   const pid_t controller = ::getpid();
   const pid_t relay = ::fork();
   if (relay < 0) return Error{ErrorCode::kInternal, "cannot start a process"};
   if (relay > 0) return {};
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  Api api(*access);
+  Api api(access);
   do {
     ::sleep(1);
   } while (!api.ask({"GET", api.path(fmt::format("configmaps/{}", name))}).ok());
@@ -244,8 +243,7 @@ Status start_store_sender() {
 }
 
 std::string name_of_this_job() {
-  const char* name = std::getenv(kJobVariable);  // NOLINT(concurrency-mt-unsafe): nobody sets it
-  return name == nullptr ? "" : name;
+  return os::variable(kJobVariable);
 }
 
 }  // namespace ordeal::env::k8s

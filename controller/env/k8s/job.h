@@ -5,6 +5,7 @@
 #include "common/time.h"
 #include "controller/env/k8s/bundle.h"
 #include "controller/env/k8s/folder_lines.h"
+#include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/secret_sources.h"
 #include "controller/env/k8s/settings.h"
 
@@ -20,22 +21,26 @@ struct JobOptions {
   Orders orders;       ///< the command is what follows `ordeal`
   Duration limit;      ///< after which Kubernetes ends it
   std::function<void(const std::string& line)> on_line;
-  /// For each file of the store, in the order of their paths, such as "name/time/report.html".
-  std::function<Status(const FolderFile& file)> on_file;
+  std::function<Status(const FolderReceiver& store)> on_store;
   std::vector<SecretSource> secrets = {};
 };
 
-/// kPermissionDenied, with the Role to apply.
-[[nodiscard]] Status check_job_rights(const Settings& settings);
+/// What a run needs, and those of `wanted` that we have. RBAC lets nobody grant more.
+[[nodiscard]] Result<Rights> rights_of_controller(Api& api, const Settings& settings,
+                                                  const std::string& attach, Rights wanted);
+/// For both kinds of Job. Returns the Job as the server has it.
+[[nodiscard]] Result<std::string> create_job_with_account(Api& api, const Owner& owner, Rights rights,
+                                                          const std::string& job);
+
 /// Whether the namespace admits the Job, its pod and the request for its store. Errors as of try_pods_of.
-[[nodiscard]] Status try_job(const Settings& settings, const std::vector<SecretSource>& secrets);
+[[nodiscard]] Status try_job(Api& api, const Settings& settings, const std::vector<SecretSource>& secrets);
 /// The controller's exit code, also if the store cannot be fetched. At an interrupt, and when this process is
 /// killed, the controller is interrupted; its store is fetched all the same. Then the Job goes.
-[[nodiscard]] Result<int> run_job(JobOptions options);
+[[nodiscard]] Result<int> run_job(const Access& access, JobOptions options);
 /// In such a Job, starts a process that passes that interrupt on to this one; elsewhere it does nothing.
 /// Kubernetes signals a container only by ending its pod, store and all, so the sign is a ConfigMap with the
 /// Job's name. Requires: no other thread.
-[[nodiscard]] Status relay_job_interrupt(const Settings& settings);
+[[nodiscard]] Status relay_job_interrupt(const Access& access);
 
 /// In such a Job, starts the process that hands over the store. Requires: no other thread.
 [[nodiscard]] Status start_store_sender();

@@ -14,15 +14,19 @@
 #include "controller/env/k8s/started.h"
 #include "controller/env/k8s/target.h"
 #include "controller/env/k8s/target_pods.h"
+#include "controller/env/namespaces.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <arpa/inet.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <cstdio>
+#include <sstream>
 
 namespace ordeal::env::k8s {
 namespace {
@@ -41,15 +45,6 @@ Status check_image_given(const Settings& settings) {
       "`ordeal image --help` to build one");
 }
 
-/// Errors as of try_pods_of.
-Status try_stateful_set(Api& api, const Settings& settings, std::uint32_t nodes) {
-  const std::string set = stateful_set_manifest({docker::draw_run_name()}, settings, System(), nodes);
-  if (Status admitted = try_pods_of(api, set, nodes); !admitted.ok())
-    return explain_policy(admitted.error(), api.access().name_space);
-  const Status admitted = try_dry(api, {"POST", api.path("statefulsets"), set});
-  return admitted.ok() ? admitted : Error{admitted.error().code, with_advice(admitted.error().message)};
-}
-
 Result<FaultSupport> examine_namespace(const Settings& settings, const Result<Access>& access) {
   if (!access.ok()) return access.error();
   Api api(*access);
@@ -58,7 +53,7 @@ Result<FaultSupport> examine_namespace(const Settings& settings, const Result<Ac
   if (fit.ok())
     fit = check_rights(api, rights_to_start(settings), "ordeal-run",
                        rights_for_safety(access->name_space, false));
-  if (fit.ok() && !borrows) fit = try_stateful_set(api, settings, 1);
+  if (fit.ok()) fit = try_nodes(api, settings, 1);
   // A run waits for a full quota, which may still count the pods of the run before.
   if (!fit.ok() && fit.error().code != ErrorCode::kResourceExhausted) return fit.error();
   if (borrows) {
@@ -132,26 +127,64 @@ Result<bool> scout_is_out_of_reach(Api& api, const Settings& settings, std::stri
   return !reached;
 }
 
-}  // namespace
-
-void configure_place(Place& place, const Settings& settings, const std::string& attach) {
-  for (const auto& [flag, value] : {std::pair("--context", settings.context),
-                                    {"--kubeconfig", settings.kubeconfig},
-                                    {"--namespace", settings.name_space},
-                                    {"--image", settings.image},
-                                    {"--client-image", settings.client_image},
-                                    {"--storage-class", settings.storage_class},
-                                    {"--statefulset", settings.stateful_set}}) {
-    if (!value.empty()) place.flags.push_back(fmt::format("{}={}", flag, value));
+/// Searches as find_access does. That function cannot be used, because it runs credential plugins.
+DoctorCheck look_for_kubernetes() {
+  const std::string named = os::variable("KUBECONFIG");
+  std::istringstream paths(named.empty() ? os::variable("HOME") + "/.kube/config" : named);
+  for (std::string path; std::getline(paths, path, ':');) {
+    if (std::error_code ignored;
+        std::filesystem::is_regular_file(path, ignored) && ::access(path.c_str(), R_OK) == 0)
+      return optional_check("Kubernetes", fmt::format("kubeconfig {} (cluster not contacted)", path));
   }
-  for (std::string& flag : pod_flags(settings.pods)) place.flags.push_back(std::move(flag));
-  for (const std::string& source : settings.secrets) place.flags.push_back("--secret=" + source);
-  place.remote = true;
+  if (named.empty() && !os::variable("KUBERNETES_SERVICE_HOST").empty())
+    return optional_check("Kubernetes", "running in a pod (cluster not contacted)");
+  return optional_check("Kubernetes", "no readable kubeconfig at " + paths.str(),
+                        "for --env k8s, set KUBECONFIG, or pass --kubeconfig to `ordeal run`");
+}
+
+void add_controller_hooks(Place& place, const Settings& settings, const Result<Access>& access,
+                          const std::string& attach) {
+  const auto sources = std::make_shared<std::vector<SecretSource>>();
+  place.read_secrets = [settings, sources]() -> Result<std::map<std::string, std::string>> {
+    auto read = read_secret_sources(settings);
+    if (!read.ok()) return read.error();
+    *sources = *std::move(read);
+    std::map<std::string, std::string> values;
+    for (const SecretSource& source : *sources) values[source.name] = source.value;
+    return values;
+  };
+  place.hand_over = [settings, access, attach, sources](const HandOver& runs) {
+    return hand_to_job(*access, settings, attach, *sources, runs);
+  };
+  place.check_reach = [settings, attach]() -> Status {
+    const Result<bool> unreachable = needs_job(settings, attach);
+    if (!unreachable.ok()) return unreachable.error();
+    if (!*unreachable) return {};
+    return Error{
+        ErrorCode::kUnsupported,
+        "An experiment cannot run as a Job. Run it from a machine that can reach the pods, such as a "
+        "pod or a node of the cluster."};
+  };
+}
+
+void configure_place(Place& place, PlaceSettings& all, const std::string& attach, bool here) {
+  auto& given = all.of<Settings>();
+  Settings settings = given;
+  if (here) settings.controller = "here";
+  for (const auto& [flag, value] :
+       {std::pair("--context=", settings.context), {"--kubeconfig=", settings.kubeconfig}}) {
+    if (!value.empty()) place.flags.push_back(flag + value);
+  }
+  for (std::string& flag : namespace_flags(settings)) place.flags.push_back(std::move(flag));
   // Read once: a `kubectl config use-context` during a series of runs must not send the next to another
   // cluster. Each start comes after an examination, which has refused an error.
   const Result<Access> access = find_access(settings);
   if (access.ok()) place.location = location_of(*access);
-  place.injector = PodCluster::injector;
+  for (const auto& [name, value] : place.location) {
+    if (name == "context") given.context = value;
+    if (name == "namespace") given.name_space = value;
+  }
+  add_controller_hooks(place, given, access, attach);
   if (attach.empty()) {
     place.warnings = [settings, access] {
       return access.ok() ? warnings_before_run(settings, *access, nullptr, "") : std::vector<std::string>();
@@ -186,10 +219,36 @@ void configure_place(Place& place, const Settings& settings, const std::string& 
   };
 }
 
-Status try_image(const Settings& settings, const std::string& attach) {
-  const auto access = find_access(settings);
-  if (!access.ok()) return access.error();
-  Api api(*access);
+}  // namespace
+
+Place make_place() {
+  Place place{"k8s", "pods in the Kubernetes cluster that kubectl uses", nullptr, run_in_these_namespaces,
+              nullptr};
+  place.configure = configure_place;
+  place.runs_local_programs = false;
+  place.keeps_output = true;
+  place.injector = PodCluster::injector;
+  place.look_for = look_for_kubernetes;
+  return place;
+}
+
+Place make_attachment(std::string_view kind, std::string_view brief, std::string_view text) {
+  Place place = make_place();
+  place.name = kind;
+  place.text = text;
+  place.separator = '/';
+  const std::string one(kind.substr(0, kind.size() - (kind.ends_with('s') ? 1 : 0)));
+  for (const std::string& name : {one, one + 's', std::string(brief)}) {
+    for (const char* group : {"", ".apps", ".v1", ".v1.apps"}) place.aliases.push_back(name + group);
+  }
+  return place;
+}
+
+bool is_kubernetes(const Place& place) {
+  return place.configure == configure_place;
+}
+
+Status try_image(Api& api, const Settings& settings, const std::string& attach) {
   const auto missing = missing_rights(api, {{"pods", {"create", "delete"}}});
   if (!missing.ok()) return missing.error();
   if (!missing->empty()) return {};
@@ -202,12 +261,13 @@ Status try_image(const Settings& settings, const std::string& attach) {
   return tried.ok() || tried.error().code != ErrorCode::kInvalidArgument ? Status() : tried.error();
 }
 
-Status try_nodes(const Settings& settings, std::uint32_t nodes) {
+Status try_nodes(Api& api, const Settings& settings, std::uint32_t nodes) {
   if (!settings.stateful_set.empty()) return {};
-  const auto access = find_access(settings);
-  if (!access.ok()) return access.error();
-  Api api(*access);
-  return try_stateful_set(api, settings, nodes);
+  const std::string set = stateful_set_manifest({docker::draw_run_name()}, settings, System(), nodes);
+  if (Status admitted = try_pods_of(api, set, nodes); !admitted.ok())
+    return explain_policy(admitted.error(), api.access().name_space);
+  const Status admitted = try_dry(api, {"POST", api.path("statefulsets"), set});
+  return admitted.ok() ? admitted : Error{admitted.error().code, with_advice(admitted.error().message)};
 }
 
 Result<bool> needs_job(const Settings& settings, const std::string& attach) {

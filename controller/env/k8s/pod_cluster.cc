@@ -312,20 +312,6 @@ std::vector<std::string> PodCluster::logs() const {
   return all;
 }
 
-std::vector<HttpAnswer> fetch_now(std::vector<HttpRequest> requests) {
-  Transport transport;
-  std::vector<HttpAnswer> answers(requests.size());
-  std::size_t missing = requests.size();
-  for (std::size_t i = 0; i < requests.size(); ++i) {
-    transport.start(std::move(requests[i]), [&, i](HttpAnswer answer) {
-      answers[i] = std::move(answer);
-      --missing;
-    });
-  }
-  while (missing > 0) transport.wait(os::monotonic_now() + milliseconds(100));
-  return answers;
-}
-
 HttpRequest to_pod_agent(const std::string& address, const std::string& token, const std::string& method,
                          const std::string& path, std::uint16_t port) {
   HttpRequest request;

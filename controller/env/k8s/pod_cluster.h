@@ -117,8 +117,6 @@ class PodCluster : public Cluster, public NodeRuntime {
   Succession succession_{std::map<std::string, Pod>()};
 };
 
-/// All at once; returns when each has ended.
-[[nodiscard]] std::vector<HttpAnswer> fetch_now(std::vector<HttpRequest> requests);
 [[nodiscard]] HttpRequest to_pod_agent(const std::string& address, const std::string& token,
                                        const std::string& method, const std::string& path,
                                        std::uint16_t port = kAgentPort);

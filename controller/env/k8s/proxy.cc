@@ -1,6 +1,7 @@
 #include "controller/env/k8s/proxy.h"
 
 #include "common/user_text.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 
@@ -11,7 +12,6 @@
 #include <cctype>
 #include <charconv>
 #include <cstdint>
-#include <cstdlib>
 #include <optional>
 #include <sstream>
 
@@ -25,17 +25,11 @@ struct ProxyUrl {
   std::string port;
 };
 
-std::string proxy_lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return lower;
-}
-
 /// A part that is missing stays empty. A bare IPv6 address is taken as a host.
 ProxyUrl split_proxy_url(std::string_view text) {
   ProxyUrl url;
   if (const std::size_t end = text.find("://"); end != std::string_view::npos) {
-    url.scheme = proxy_lower_case(text.substr(0, end));
+    url.scheme = ascii_lower(text.substr(0, end));
     text.remove_prefix(end + 3);
   }
   text = text.substr(0, text.find('/'));
@@ -49,7 +43,7 @@ ProxyUrl split_proxy_url(std::string_view text) {
     text = text.substr(0, colon);
   }
   if (text.starts_with('[') && text.ends_with(']')) text = text.substr(1, text.size() - 2);
-  url.host = proxy_lower_case(text);
+  url.host = ascii_lower(text);
   return url;
 }
 
@@ -126,11 +120,7 @@ Result<std::string> proxy_for_curl(const std::string& text, std::string_view sou
 
 ProxyVariables ProxyVariables::read() {
   const auto either = [](const char* upper, const char* lower) {
-    for (const char* name : {upper, lower}) {
-      const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets it
-      if (value != nullptr && *value != '\0') return std::string(value);
-    }
-    return std::string();
+    return os::variable(upper).empty() ? os::variable(lower) : os::variable(upper);
   };
   return {either("HTTPS_PROXY", "https_proxy"), either("HTTP_PROXY", "http_proxy"),
           either("NO_PROXY", "no_proxy")};

@@ -1,7 +1,7 @@
 #include "controller/env/k8s/shard_job.h"
 
 #include "controller/env/container/run_owner.h"
-#include "controller/env/k8s/briefing.h"
+#include "controller/env/k8s/job.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/pod_settings.h"
@@ -17,12 +17,6 @@ namespace {
 constexpr int kShardRetriesMax = 2;
 constexpr int kEndedJobSeconds = 600;
 constexpr int kNobody = 65532;
-
-Rights shard_pod_rights(const ShardWork& work) {
-  Rights rights = work.starts_nodes ? rights_to_start(work.settings) : Rights();
-  rights.push_back({"configmaps", {"get"}});
-  return rights;
-}
 
 /// A simulation then passes the Pod Security level `restricted`. Files outside the volume need root.
 bool shard_needs_root(const ShardWork& work) {
@@ -137,20 +131,11 @@ Status create_shard_job(Api& api, const ShardJob& job, const ShardWork& work) {
   bundle.add_orders(kShardContainer, work.orders);
   const auto owner = create_owner(api, job.name, bundle, docker::controller_name());
   if (!owner.ok()) return owner.error();
-  Rights rights = shard_pod_rights(work);
-  if (work.starts_nodes) {
-    // With it, a run can say why its nodes do not start. Nobody may grant what they lack.
-    const Right events{"events", {"list"}};
-    if (const auto lacking = missing_rights(api, {events}); lacking.ok() && lacking->empty())
-      rights.push_back(events);
-    if (Status added = add_safety_rights(api, /*attaches=*/false, rights); !added.ok()) return added;
-  }
-  for (const auto& [kind, body] : {std::pair("serviceaccounts", empty_manifest(*owner)),
-                                   {"roles", role_manifest(*owner, rights)},
-                                   {"rolebindings", binding_manifest(*owner)}}) {
-    if (const auto made = api.ask({"POST", api.path(kind), body}); !made.ok()) return made.error();
-  }
-  const auto made = api.ask({"POST", api.path("jobs"), shard_job_manifest(*owner, job.shards.size(), work)});
+  const Result<Rights> rights =
+      work.starts_nodes ? rights_of_controller(api, work.settings, "", {}) : Rights();
+  if (!rights.ok()) return rights.error();
+  const auto made =
+      create_job_with_account(api, *owner, *rights, shard_job_manifest(*owner, job.shards.size(), work));
   if (!made.ok()) return made.error();
   return tie_secret_to_job(api, job.name, text_at(read_json(*made), "/metadata/uid"));
 }

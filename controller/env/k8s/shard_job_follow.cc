@@ -218,12 +218,13 @@ class ShardFollower {
     const auto log = api_.ask(
         {"GET", api_.path(fmt::format("pods/{}/log?container={}&tailLines=15", pod.name, kShardContainer))});
     if (!log.ok() || log->empty()) return {};
-    if (log->starts_with("ordeal: unknown command"))
-      return " The image has an older build of Ordeal. Pack a new one with `ordeal image`, under a new tag.";
     std::string text = " Its last lines were:";
     std::istringstream lines(*log);
     for (std::string line; std::getline(lines, line);) text += "\n  " + printable(line);
-    return text;
+    if (pod.container(kShardContainer).exit_code != kShardRefused) return text;
+    return text +
+           "\nIf the image has an older build of Ordeal, pack a new one with `ordeal image`, under a new "
+           "tag.";
   }
 
   Api& api_;

@@ -5,6 +5,7 @@
 #include "controller/env/namespaces.h"
 #include "controller/env/replica_end.h"
 #include "nemesis/shim/find_library.h"
+#include "os/files.h"
 
 #include <fmt/format.h>
 
@@ -36,12 +37,6 @@ constexpr int kAgentsMax = 3;
 /// Of a node's own disk. Its image is sparse.
 constexpr std::uint64_t kDiskBytesMin = std::uint64_t{256} << 20U;
 constexpr std::uint64_t kDiskBytesMax = std::uint64_t{16} << 30U;
-
-Error no_directory(const std::string& path, const std::error_code& error) {
-  return {ErrorCode::kPermissionDenied,
-          fmt::format("cannot create {}: {}. Choose another directory, or free some space", path,
-                      error.message())};
-}
 
 /// A new network namespace, held by a descriptor alone; this process stays where it is.
 Result<os::Fd> make_network_namespace() {
@@ -129,9 +124,7 @@ Status LocalCluster::set_up() {
   if (Status status = make_data(); !status.ok()) return status;
   if (Status status = make_network(); !status.ok()) return status;
   for (Member& member : members_) {
-    std::error_code error;
-    fs::create_directories(member.site.data, error);
-    if (error) return no_directory(member.site.data, error);
+    if (Status made = os::make_folder(member.site.data); !made.ok()) return made;
     if (Status status = member.site.self.client ? start_client(member) : start_node(member); !status.ok())
       return status;
     if (Status status = start_agent(member); !status.ok()) return status;
@@ -140,9 +133,7 @@ Status LocalCluster::set_up() {
 }
 
 Status LocalCluster::make_data() {
-  std::error_code error;
-  fs::create_directories(options_.data_directory, error);
-  if (error) return no_directory(options_.data_directory, error);
+  if (Status made = os::make_folder(options_.data_directory); !made.ok()) return made;
   auto token = make_token(options_.data_directory + "/token");
   if (!token.ok()) return token.error();
   token_ = *std::move(token);
@@ -246,9 +237,7 @@ std::vector<Cluster::PlacedClient> LocalCluster::clients() const {
 
 Status LocalCluster::start_agent(Member& member) {
   const std::string state = member.site.data + "/agent";
-  std::error_code error;
-  fs::create_directories(state, error);
-  if (error) return no_directory(state, error);
+  if (Status made = os::make_folder(state); !made.ok()) return made;
   NodeProcess agent;
   agent.name = "agent";
   // Each node has its own tables: a lock of its own too, where the user may write.

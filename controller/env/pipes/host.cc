@@ -36,15 +36,6 @@ Result<os::Fd> create_file(const std::filesystem::path& path) {
   return file;
 }
 
-bool write_whole(const os::Fd& file, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t size = ::write(file.get(), bytes.data(), bytes.size());
-    if (size < 0 && errno != EINTR) return false;
-    if (size > 0) bytes.remove_prefix(static_cast<std::size_t>(size));
-  }
-  return true;
-}
-
 template <class Fault>
 bool targets_node(const std::map<FaultId, FaultSpec>& faults, Address address) {
   return std::any_of(faults.begin(), faults.end(), [&](const auto& entry) {
@@ -93,9 +84,7 @@ Status Host::start() {
   journal_ = *std::move(journal);
   for (Node& node : nodes_) {
     for (const std::filesystem::path& folder : {run_ / kLogFolder, data_ / name(node)}) {
-      std::error_code error;
-      std::filesystem::create_directories(folder, error);
-      if (error) return os::path_error("create", folder, error.value());
+      if (Status made = os::make_folder(folder); !made.ok()) return made.error();
     }
     Result<os::Fd> file = create_file(run_ / kLogFolder / (name(node) + ".log"));
     if (!file.ok()) return file.error();
@@ -368,10 +357,10 @@ void Host::read_errors(Node& node) {
   std::string_view bytes(buffer_.data(), static_cast<std::size_t>(size));
   // Ignored when they fail: a full disk also ends the run, through the history.
   if (node.logged <= kLogBytesMax) {
-    write_whole(node.log, bytes);
+    (void)os::write_all(node.log.get(), bytes);
     node.logged += bytes.size();
     if (node.logged > kLogBytesMax)
-      write_whole(node.log, "\n(Ordeal drops the rest: this log has 64 MiB.)\n");
+      (void)os::write_all(node.log.get(), "\n(Ordeal drops the rest: this log has 64 MiB.)\n");
   }
   node.log_tail += bytes.substr(bytes.size() - std::min(bytes.size(), kLogTailBytes));
   node.log_tail.erase(0, node.log_tail.size() - std::min(node.log_tail.size(), kLogTailBytes));
@@ -391,7 +380,7 @@ void Host::log(const std::string& line) {
 }
 
 void Host::store_journal() {
-  if (stored_.ok() && !write_whole(journal_, network_.journal()))
+  if (stored_.ok() && os::write_all(journal_.get(), network_.journal()) != 0)
     stored_ = os::path_error("write", run_ / "messages.jsonl", errno);
   network_.journal().clear();
 }

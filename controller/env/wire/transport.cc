@@ -5,7 +5,6 @@
 #include "os/fd.h"
 
 #include <curl/curl.h>
-#include <fmt/format.h>
 
 #include <sys/epoll.h>
 #include <sys/socket.h>
@@ -334,6 +333,20 @@ void Transport::wait(MonotonicTime until) {
 
 std::size_t Transport::open() const {
   return state_->transfers.size();
+}
+
+std::vector<HttpAnswer> fetch_now(std::vector<HttpRequest> requests) {
+  Transport transport;
+  std::vector<HttpAnswer> answers(requests.size());
+  std::size_t missing = requests.size();
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    transport.start(std::move(requests[i]), [&, i](HttpAnswer answer) {
+      answers[i] = std::move(answer);
+      --missing;
+    });
+  }
+  while (missing > 0) transport.wait(os::monotonic_now() + milliseconds(100));
+  return answers;
 }
 
 }  // namespace ordeal::env

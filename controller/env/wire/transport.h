@@ -11,6 +11,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace ordeal::env {
 
@@ -65,5 +66,8 @@ class Transport {
   struct State;
   std::unique_ptr<State> state_;
 };
+
+/// All at once; returns when each has ended.
+[[nodiscard]] std::vector<HttpAnswer> fetch_now(std::vector<HttpRequest> requests);
 
 }  // namespace ordeal::env

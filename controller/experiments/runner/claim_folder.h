@@ -1,25 +1,39 @@
 #pragma once
-// `ordeal claims`: lists, runs and reports the experiments of claims/.
+// A folder of claims, with their results in a store and the pages that show them.
 
-#include "controller/cli/experiment_run.h"
+#include "controller/experiments/runner/experiment_files.h"
+#include "controller/report/experiments/claims_index.h"
 
-#include <string>
-#include <vector>
+#include <algorithm>
+#include <filesystem>
+#include <functional>
 
-namespace ordeal::cli {
+namespace ordeal::experiments {
 
-struct ClaimsOptions {
-  std::string folder;  ///< empty: the claims that come with Ordeal
-  std::vector<std::string> names;
-  std::string episode;
-  bool all = false;
-  bool other_builds = false;
-  std::string markdown;  ///< empty: none is written
+struct ClaimFolder {
+  Series series;
+  std::vector<MeasuredClaim> claims;  ///< by name; without results until read_all_results
+  std::filesystem::path path;
+
+  [[nodiscard]] const Episode* find_episode(const std::string& id) const {
+    const auto found = std::find_if(series.episodes.begin(), series.episodes.end(),
+                                    [&](const Episode& episode) { return episode.id == id; });
+    return found == series.episodes.end() ? nullptr : &*found;
+  }
+  [[nodiscard]] ExperimentFile file_of(const MeasuredClaim& claim) const {
+    return {path / (claim.experiment.name + ".yaml")};
+  }
 };
 
-[[nodiscard]] int list_claims_command(const ClaimsOptions& claims, const ExperimentOptions& options);
-[[nodiscard]] int run_claims_command(const ClaimsOptions& claims, const ExperimentOptions& options);
-/// Also writes the page of each measured claim again, so that it has the file's present texts.
-[[nodiscard]] int report_claims_command(const ClaimsOptions& claims, const ExperimentOptions& options);
+[[nodiscard]] Result<ClaimFolder> read_claims(const std::filesystem::path& path);
+void read_all_results(ClaimFolder& folder, const std::string& store);
 
-}  // namespace ordeal::cli
+/// Writes the page of each measured claim, and the index, whose path it returns. `command_of` repeats a
+/// claim.
+[[nodiscard]] Result<std::filesystem::path> write_claim_pages(
+    const ClaimFolder& folder, const std::string& store,
+    const std::function<std::string(const MeasuredClaim&)>& command_of);
+/// Writes the index to `file`, and its plots to a folder of the same name.
+[[nodiscard]] Status write_markdown(const ClaimFolder& folder, const std::filesystem::path& file);
+
+}  // namespace ordeal::experiments

@@ -3,13 +3,13 @@
 
 #include "common/result.h"
 #include "common/value.h"
-#include "controller/experiments/experiment.h"
+#include "controller/experiments/decision.h"
 
-#include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::experiments {
 
 struct ExperimentFile {
   std::string path;
@@ -17,28 +17,27 @@ struct ExperimentFile {
   std::vector<std::string> settings = {};  ///< --set
 };
 
+struct ChosenExperiment {
+  const Experiment* experiment;
+  std::string command;  ///< that repeats it, for its report
+  ExperimentFile file = {};
+};
+
 /// kInvalidArgument, kNotFound: the message names the file, and the line where there is one.
-[[nodiscard]] Result<experiments::Experiment> load_experiment(const ExperimentFile& file);
+[[nodiscard]] Result<Experiment> load_experiment(const ExperimentFile& file);
 
 /// The experiment, which was loaded from `file`, with all that it took from other files. A machine that has
 /// none of them can then judge it. It holds no secret and no program of a system.
-[[nodiscard]] Result<Value::Map> pack_experiment(const ExperimentFile& file,
-                                                 const experiments::Experiment& experiment);
-/// Its plans cannot be run on an external system. Requires: the build that packed it.
-[[nodiscard]] Result<experiments::Experiment> unpack_experiment(const Value::Map& packed);
+[[nodiscard]] Value::Map pack_experiment(const ExperimentFile& file, const Experiment& experiment);
+/// Its plans cannot be run on an external system.
+[[nodiscard]] Result<Experiment> unpack_experiment(const Value::Map& packed);
 
-/// A plan or a system that an experiment takes from elsewhere.
-struct NamedFile {
-  std::string name;    ///< as it is written
-  std::string beside;  ///< the file in which it is written
-  std::string found;   ///< its path
-  bool is_system = false;
-};
-/// Each once, the plan first. The experiment was loaded from `file`.
-[[nodiscard]] Result<std::vector<NamedFile>> files_named_by(const ExperimentFile& file,
-                                                            const experiments::Experiment& experiment);
+/// The path to which the name leads.
+[[nodiscard]] Result<std::string> find_named(const NamedFile& file);
 
-/// A text that changes when the description or the client of the system in this folder does.
-[[nodiscard]] Result<std::string> describe_system(const std::filesystem::path& folder);
+/// The results of the newest other build that measured the same plans and bounds. The experiment, which was
+/// loaded from `file`, then has that build's hash. None: the store has no such results.
+[[nodiscard]] std::optional<Results> adopt_other_build(const ExperimentFile& file, Experiment& experiment,
+                                                       const std::string& store);
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::experiments

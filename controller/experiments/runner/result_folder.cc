@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <charconv>
 
 namespace ordeal::experiments {
@@ -34,16 +33,6 @@ std::optional<RunKey> run_named(const std::string& name, const std::string& envi
   return record_name(environment, run) == name ? std::optional(run) : std::nullopt;
 }
 
-/// In order. A folder that is not there has none.
-std::vector<std::string> names_in(const fs::path& folder) {
-  std::vector<std::string> names;
-  std::error_code error;
-  for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
-    names.push_back(at->path().filename());
-  std::sort(names.begin(), names.end());
-  return names;
-}
-
 }  // namespace
 
 ResultFolder::ResultFolder(const fs::path& store, const Experiment& experiment)
@@ -52,11 +41,10 @@ ResultFolder::ResultFolder(const fs::path& store, const Experiment& experiment)
       path_(store / kExperimentsFolder / experiment.name / experiment.hash) {}
 
 Status ResultFolder::create() const {
-  std::error_code error;
-  fs::create_directories(path_ / kRunsFolder, error);
-  if (error) return os::path_error("make the directory", path_ / kRunsFolder, error.value());
-  if (fs::exists(path_ / kExperimentCopy, error)) return {};
-  return os::replace_file(path_ / kExperimentCopy, experiment_.text);
+  if (Status made = report::make_store_folder(path_ / kRunsFolder); !made.ok()) return made;
+  if (std::error_code ignored; fs::exists(path_ / kExperimentCopy, ignored)) return {};
+  const Status written = os::replace_file(path_ / kOriginFile, experiment_.build + "\n" + experiment_.flags);
+  return written.ok() ? os::replace_file(path_ / kExperimentCopy, experiment_.text) : written;
 }
 
 Status ResultFolder::write_record(const std::string& environment, RunKey run, const RunRecord& record) const {
@@ -68,10 +56,9 @@ Status ResultFolder::write_record(const std::string& environment, RunKey run, co
 RunRecords ResultFolder::read_records(const std::string& environment,
                                       std::vector<std::string>* damaged) const {
   RunRecords records;
-  for (const std::string& name : names_in(path_ / kRunsFolder)) {
-    const std::optional<RunKey> run = run_named(name, environment);
+  for (const fs::path& file : os::list_folder(path_ / kRunsFolder)) {
+    const std::optional<RunKey> run = run_named(file.filename(), environment);
     if (!run || run->plan >= experiment_.plans.size()) continue;
-    const fs::path file = path_ / kRunsFolder / name;
     const Result<std::string> text = os::read_file(file);
     Result<RunRecord> record = text.ok() ? parse_record(*text, experiment_.plans[run->plan]) : text.error();
     if (record.ok()) {
@@ -91,10 +78,9 @@ Results ResultFolder::read_results() const {
     if (auto judgement = judge(experiment_, environment, read_records(environment)))
       results.environments.push_back(*std::move(judgement));
   }
-  for (const std::string& hash : names_in(path_.parent_path())) {
-    std::error_code error;
-    if (hash != experiment_.hash && fs::exists(path_.parent_path() / hash / kExperimentCopy, error))
-      results.other_versions.push_back(hash);
+  for (const fs::path& other : os::list_folder(path_.parent_path())) {
+    if (std::error_code error; other != path_ && fs::exists(other / kExperimentCopy, error))
+      results.other_versions.push_back(other.filename());
   }
   return results;
 }

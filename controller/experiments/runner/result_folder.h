@@ -15,6 +15,9 @@ namespace ordeal::experiments {
 /// Below the store.
 inline constexpr const char* kExperimentsFolder = "experiments";
 
+/// In that folder: the build that measured it, and on the next line the flags that changed its plans.
+inline constexpr const char* kOriginFile = "origin.txt";
+
 /// It refers to the experiment.
 class ResultFolder {
  public:

@@ -113,6 +113,7 @@ Status Runner::prepare() {
     options.plan = experiment_.plans[plan].plan;
     options.plan.stop_at_violation = false;  // Measures need the whole load.
     options.plan_given = experiment_.plans[plan].text;
+    options.system = experiment_.plans[plan].system;
     options.place = options_.place;
     options.argv = options_.argv;
     // An invariant would end a simulated run at a violation that clients cannot see yet.
@@ -128,14 +129,12 @@ Status Runner::prepare() {
 
 Result<RunRecord> Runner::run_one(RunKey run, bool stored) const {
   campaign::CampaignOptions options = prepared_[run.plan];
-  options.seed = run.seed;
   options.plan.seed = run.seed;
   options.store = stored ? folder_.store().string() : "";
   const Result<campaign::RunResult> result = campaign::run_campaign(std::move(options));
   if (result.ok() && result->agreement.ok()) return record_of(experiment_.plans[run.plan], *result);
   const Error& error = result.ok() ? result->agreement.error() : result.error();
-  // A program that is missing now is the machine's fault, not the command line's.
-  return Error{error.code == ErrorCode::kNotFound ? ErrorCode::kUnsupported : error.code,
+  return Error{error.code,
                fmt::format("seed {} of {}: {}", run.seed, plan_words(experiment_, run.plan), error.message)};
 }
 

@@ -5,33 +5,28 @@
 #include "common/quantity.h"
 #include "controller/systems/http/http_checker.h"
 #include "controller/systems/http/http_client.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
-#include <cstdlib>
 #include <iostream>
 #include <utility>
 
 namespace ordeal::http_system {
 namespace {
 
-std::string_view variable(const char* name) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? "" : value;
-}
-
 Result<std::uint64_t> number_in_variable(const char* name) {
-  Result<std::uint64_t> number = parse_whole_number(variable(name));
+  Result<std::uint64_t> number = parse_whole_number(os::variable(name));
   if (number.ok()) return number;
   return invalid_argument(fmt::format("the environment variable {} must be a whole number", name));
 }
 
 Status run_client(const std::vector<std::string>& options) {
   std::signal(SIGPIPE, SIG_IGN);  // A node that is killed may close a TLS connection while we write.
-  Client client(parse_settings(options, variable("ORDEAL_HTTP_HEADER")));
+  Client client(parse_settings(options, os::variable("ORDEAL_HTTP_HEADER")));
   for (std::string line; std::getline(std::cin, line);) {
     const Result<Value> request = parse_json(line);
     if (!request.ok() || request->find("id") == nullptr)

@@ -133,10 +133,12 @@ TEST(CApi, GivesTheWholeFindingAsJson) {
   const Opened bad = open(write_then_read("null"));
   const Checked checked = check(bad.history);
   const std::string json = ordeal_finding_json(checked.finding.get());
-  EXPECT_THAT(json, StartsWith("{\"checker\":\"linearizable\",\"details\":{"));
+  EXPECT_THAT(json,
+              StartsWith("{\"anomaly\":\"non-linearizable\",\"checker\":\"linearizable\",\"details\":{"));
   EXPECT_THAT(json, HasSubstr("\"verdict\":\"invalid\""));
   EXPECT_THAT(json, HasSubstr("\"why\":\"" + checked.why().substr(0, 3)));
-  EXPECT_THAT(json, HasSubstr("\"witnesses\":[{\"key\":\"x\",\"longest\":[{\"complete\":1,\"invoke\":0,"));
+  EXPECT_THAT(json, HasSubstr("\"witnesses\":[{\"anomaly\":\"non-linearizable\",\"key\":\"x\",\"longest\":[{"
+                              "\"complete\":1,\"invoke\":0,"));
   EXPECT_THAT(json, HasSubstr("\"stuck\":[{\"complete\":3,\"invoke\":2,\"text\":\"p1 read -> nil"));
 }
 

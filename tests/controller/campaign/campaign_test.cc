@@ -50,7 +50,7 @@ class CampaignLibrary : public testing::TestWithParam<std::string> {
   [[nodiscard]] CampaignOptions options_for(const std::string& text) const {
     CampaignOptions options;
     options.plan = parse_plan(text, "plan.yaml").value();
-    options.seed = 1;
+    options.plan.seed = 1;
     options.place = env::find_place(GetParam());
     options.store = store_.path();
     options.programs = ORDEAL_BINARY_DIR;

@@ -20,7 +20,7 @@ Plan plan_of(const std::string& text) {
 RunResult simulated(const Plan& plan, std::uint64_t seed = 1) {
   CampaignOptions options;
   options.plan = plan;
-  options.seed = seed;
+  options.plan.seed = seed;
   options.store.clear();
   return run_campaign(options).value();
 }

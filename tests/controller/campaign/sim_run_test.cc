@@ -64,7 +64,7 @@ class StoredSimRun : public testing::Test {
   void store(const Plan& plan, std::uint64_t seed, bool for_real_nodes = false) {
     CampaignOptions options;
     options.plan = plan;
-    options.seed = seed;
+    options.plan.seed = seed;
     options.store = directory_.path();
     options.for_real_nodes = for_real_nodes;
     auto stored = run_campaign(options);

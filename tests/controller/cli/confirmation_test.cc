@@ -1,7 +1,10 @@
 #include "controller/cli/confirmation.h"
 
+#include "controller/env/k8s/settings.h"
+#include "controller/env/places.h"
 #include "os/fd.h"
 #include "os/pipe.h"
+#include "tests/support/program.h"
 
 #include <gmock/gmock.h>
 
@@ -17,7 +20,6 @@ namespace {
 class Confirmation : public ::testing::Test {
  protected:
   Confirmation() {
-    place.remote = true;
     place.location.emplace_back("context", "prod\x1b[2K");
     place.location.emplace_back("namespace", "shop");
     place.nodes_of = [this](const std::string& /*what*/) { return nodes_now; };
@@ -69,9 +71,18 @@ TEST_F(Confirmation, WithoutATerminalNothingIsAskedOrRead) {
 }
 
 TEST_F(Confirmation, TheSettingsStayWithTheClusterThatWasShown) {
-  env::k8s::Settings settings;
-  pin_location(place, settings);
-  EXPECT_EQ(settings.context, place.location[0].second);
+  const test::TemporaryDirectory folder;
+  env::PlaceSettings all;
+  auto& settings = all.of<env::k8s::Settings>();
+  settings.kubeconfig = folder.write("config", R"(current-context: prod
+contexts: [{name: prod, context: {cluster: c, user: u, namespace: shop}}]
+clusters: [{name: c, cluster: {server: "http://127.0.0.1:1"}}]
+users: [{name: u, user: {token: t}}]
+)");
+  place = *env::find_place("k8s");
+  place.configure(place, all, "", /*here=*/false);
+  EXPECT_THAT(place.location, ::testing::Contains(::testing::Pair("context", "prod")));
+  EXPECT_EQ(settings.context, "prod");
   EXPECT_EQ(settings.name_space, "shop");
 }
 

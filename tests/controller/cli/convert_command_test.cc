@@ -1,6 +1,6 @@
 // `ordeal convert`: from a run's directory to another tool's file.
 
-#include "controller/cli/convert_command.h"
+#include "controller/cli/check_command.h"
 
 #include "controller/campaign/exit_code.h"
 #include "os/files.h"

@@ -18,5 +18,17 @@ TEST(ExitCode, UnknownCodeCountsAsInternalError) {
   EXPECT_EQ(worst_exit(137, kExitInvalid), kExitInvalid);
 }
 
+TEST(ExitCode, OfAnErrorDependsOnWhetherTheInputWasAccepted) {
+  const auto codes = [](ErrorCode code) {
+    const Error error{code, ""};
+    return std::vector{exit_code_of(error, Stage::kNoRun), exit_code_of(error, Stage::kBeforeRun),
+                       exit_code_of(error, Stage::kRun)};
+  };
+  EXPECT_EQ(codes(ErrorCode::kInvalidArgument), (std::vector{254, 254, 254}));
+  EXPECT_EQ(codes(ErrorCode::kNotFound), (std::vector{254, 254, 255}));
+  EXPECT_EQ(codes(ErrorCode::kUnsupported), (std::vector{254, 255, 255}));
+  EXPECT_EQ(codes(ErrorCode::kInternal), (std::vector{255, 255, 255}));
+}
+
 }  // namespace
 }  // namespace ordeal::cli

@@ -59,10 +59,14 @@ TEST(ProgressLine, WritesWholeLinesWhereThereIsNoTerminal) {
   std::FILE* out = std::tmpfile();
   ASSERT_NE(out, nullptr);
   {
-    ProgressLine line(out, seconds(60));
-    line.show({}, MonotonicTime(0));
-    line.show({}, MonotonicTime(1'000'000'000));  // too soon
-    line.show({}, MonotonicTime(6'000'000'000));
+    EXPECT_FALSE(ProgressLine(out, seconds(5), /*at_once=*/false).is_due(seconds(4)));
+    EXPECT_FALSE(ProgressLine(out, Duration(), /*at_once=*/true).is_due(seconds(60)));
+    ProgressLine line(out, seconds(5), /*at_once=*/true);
+    EXPECT_TRUE(line.is_due());
+    line.show("first");
+    EXPECT_FALSE(line.is_due(seconds(1)));  // too soon
+    EXPECT_TRUE(line.is_due(line.age() + seconds(6)));
+    line.show("second");
     line.note("leader n1");
   }
   std::rewind(out);

@@ -1,4 +1,4 @@
-#include "controller/cli/run_table.h"
+#include "controller/cli/run_printer.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "controller/cli/sim_flags.h"
+#include "controller/cli/sim_command.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -171,7 +171,7 @@ TEST(SimProgram, SaysWhenTheStoreCannotBeWritten) {
   const std::string plan = directory.write("sound.yaml", sound_plan(10));
   // Not even root can make a folder there.
   const Finished sound = run_sim({"--plan", plan, "--seed", "1", "--store", plan + "/store"});
-  EXPECT_EQ(sound.exit_code, kInternal) << sound.out << sound.err;
+  EXPECT_EQ(sound.exit_code, kArguments) << sound.out << sound.err;
   EXPECT_THAT(sound.err, HasSubstr(plan + "/store"));
   const Finished failing = run_sim({"--plant", "R5", "--seeds", "1..100", "--store", plan + "/store"});
   EXPECT_EQ(failing.exit_code, kInvalid) << "a failing seed outranks it: " << failing.out << failing.err;

@@ -89,6 +89,12 @@ TEST(Check, IsDecidedByOneCounterexampleOrOneWitness) {
 }
 
 /// Plans 0 and 1 are the cells, and plan 2 is the control. A negative value makes the run vacuous.
+Surroundings plans_as_written() {
+  return {.make_plan = [](const Plan& written, const std::string&, const std::string&) {
+    return Result<CompletedPlan>({written});
+  }};
+}
+
 class Decision : public ::testing::Test {
  protected:
   using ValueOf = std::function<double(RunKey)>;
@@ -117,7 +123,7 @@ factors: {size: {<b>small</b>: {nodes: 3}, large: {nodes: 5}}}
 checks: [{measure: goodput, least: 10}]
 controls: [{measure: goodput, least: 1, with: {nodes: 1}}]
 )",
-                                           "e.yaml", {})
+                                           "e.yaml", plans_as_written())
                               .value();
 };
 
@@ -210,7 +216,7 @@ factors: {nodes: [3, 5], load.rate: [10, 20]}
 checks: [{measure: goodput, least: 10}]
 controls: [{measure: goodput, least: 1, with: {nodes: 1}}]
 )",
-                                "e.yaml", {})
+                                "e.yaml", plans_as_written())
                    .value();
   RunRecords records = run_all([](RunKey) { return 20; });
   for (auto& run : records) run.second.goodput = {20, 20};

@@ -39,7 +39,9 @@ Result<Experiment> parse_example(const std::string& text) {
   surroundings.read_plan = [](const std::string& name, const std::string&) {
     return read_tree("version: 1\n\nnodez: 3\n", name + ".yaml");
   };
-  surroundings.load_system = [](Plan&, const std::string&, bool) { return Result<std::string>("a system"); };
+  surroundings.make_plan = [](const Plan& written, const std::string&, const std::string&) {
+    return Result<CompletedPlan>({written, nullptr, "a system"});
+  };
   return parse_experiment(text, "e.yaml", surroundings);
 }
 

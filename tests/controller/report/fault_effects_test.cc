@@ -51,8 +51,8 @@ TEST(FaultEffects, AKillOnKubernetesSaysHowLongEachNodeWasDown) {
   fault.downtimes = {{NodeId(1), seconds(1), seconds(4), milliseconds(1500)},
                      {NodeId(2), seconds(1), seconds(4), seconds(87)}};
   EXPECT_EQ(describe_effect(fault),
-            "n1 was down for 0.5 s, and Kubernetes started it 2.5 s before the heal; "
-            "n2 was down for 86.0 s, and Kubernetes started it 83.0 s after the heal");
+            "n1 was down for 0.5 s, and the orchestrator started it 2.5 s before the heal; "
+            "n2 was down for 86.0 s, and the orchestrator started it 83.0 s after the heal");
 }
 
 TEST(FaultEffects, NoneAreMissingWhereNobodyCounts) {

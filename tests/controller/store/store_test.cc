@@ -293,5 +293,24 @@ TEST(Files, ListsRegularFilesOnly) {
   EXPECT_EQ(files[1].path, "run.json");
 }
 
+TEST(Store, ImportsARunOnceAndBesideAnotherOfTheSameSecond) {
+  const TemporaryDirectory temporary;
+  const Store store(temporary.path());
+  const auto import = [&](const std::string& info, const Status& outcome = {}) {
+    return store.import([&](const fs::path& folder) {
+      fs::create_directories(folder / "far/20261125T062255Z");
+      EXPECT_TRUE(os::replace_file(folder / "far/20261125T062255Z/run.json", info).ok());
+      return outcome;
+    });
+  };
+  EXPECT_EQ(import("first")->at("far/20261125T062255Z"), "far/20261125T062255Z");
+  for (int again = 0; again < 2; ++again)
+    EXPECT_EQ(import("second")->at("far/20261125T062255Z"), "far/20261125T062255Z-002");
+  EXPECT_FALSE(import("half", invalid_argument("cut short")).ok());
+  EXPECT_EQ(*os::read_file(temporary.path() / "latest/run.json"), "second");
+  EXPECT_THAT(*store.list(kStarted), SizeIs(2));
+  EXPECT_EQ(std::distance(fs::directory_iterator(temporary.path()), {}), 2) << "no draft stays";
+}
+
 }  // namespace
 }  // namespace ordeal::report

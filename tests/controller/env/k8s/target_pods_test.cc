@@ -152,7 +152,7 @@ TEST(TargetPods, OtherEnvironmentsSayWhereAPodCanBeDeleted) {
   support.kinds["kill"].available = true;
   const Status possible = support.check("delete-pod", "");
   ASSERT_FALSE(possible.ok());
-  EXPECT_THAT(possible.error().message, HasSubstr("only on attached Kubernetes pods"));
+  EXPECT_THAT(possible.error().message, HasSubstr("only on attached pods"));
 }
 
 TEST(TargetPods, OnlyAPlanThatDuplicatesPacketsNeedsRawSockets) {

@@ -2,6 +2,7 @@
 
 #include "controller/experiments/runner/runner.h"
 
+#include "controller/experiments/runner/experiment_files.h"
 #include "tests/support/program.h"
 
 #include <gtest/gtest.h>
@@ -34,8 +35,8 @@ using Measured = std::map<RunKey, std::map<std::string, double>>;
 
 /// Makes all runs in a new store, and reads their measures back. `threads` gets those that took a run.
 Measured measure_with(std::uint32_t jobs, std::set<std::thread::id>& threads) {
-  const Experiment experiment = parse_experiment(kTwoProtocols, "e.yaml", {}).value();
   const test::TemporaryDirectory store;
+  const Experiment experiment = load_experiment({store.write("e.yaml", kTwoProtocols)}).value();
   const ResultFolder folder(store.path(), experiment);
   Runner runner(experiment, folder, {.rounds = experiment.simulated_rounds, .jobs = jobs});
   EXPECT_TRUE(folder.create().ok());

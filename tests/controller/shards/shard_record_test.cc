@@ -8,7 +8,7 @@
 
 #include "tests/support/program.h"
 
-namespace ordeal::cli {
+namespace ordeal::shards {
 namespace {
 
 TEST(ShardSplit, GivesEachSeedToExactlyOneShard) {
@@ -64,14 +64,16 @@ TEST(ShardLog, GivesLinesOfAnyLengthAndDropsATornOne) {
 TEST(ShardCompleteness, NeedsAFinishedRecordAndItsWholeLog) {
   const test::TemporaryDirectory store;
   const Shard shard{2, 3};
+  Observer nobody;
   const ShardRecord record{.command = "sim", .shard = shard, .work = {{"--seeds", "1..9"}}};
   EXPECT_FALSE(shard_is_complete(store.path(), shard));
   for (const ShardState state : {ShardState::kFinished, ShardState::kFailed, ShardState::kFinished}) {
-    Result<ShardWriter> writer = ShardWriter::begin(store.path(), record, 1);
+    Result<ShardWriter> writer = ShardWriter::begin(store.path(), record, 1, nobody);
     ASSERT_TRUE(writer.ok());
     writer->log(Value("a line"));
     EXPECT_FALSE(shard_is_complete(store.path(), shard));
-    EXPECT_EQ(writer->finish(state, 1), 1);
+    EXPECT_TRUE(writer->finish(state, 1, {}).ok());
+    EXPECT_EQ(writer->record().exit_code, 1);
     EXPECT_EQ(shard_is_complete(store.path(), shard), state == ShardState::kFinished);
   }
   EXPECT_FALSE(shard_is_complete(store.path(), {1, 3}));
@@ -80,4 +82,4 @@ TEST(ShardCompleteness, NeedsAFinishedRecordAndItsWholeLog) {
 }
 
 }  // namespace
-}  // namespace ordeal::cli
+}  // namespace ordeal::shards

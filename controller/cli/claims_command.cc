@@ -1,0 +1,118 @@
+#include "controller/cli/experiment_run.h"
+
+#include "common/byte_text.h"
+#include "controller/campaign/shipped_files.h"
+#include "controller/experiments/runner/claim_folder.h"
+#include "controller/report/encode.h"
+#include "controller/report/experiments/experiment_page.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+namespace ordeal::cli {
+namespace {
+
+using experiments::ClaimFolder;
+using experiments::MeasuredClaim;
+
+Result<ClaimFolder> read_claims(const ClaimsOptions& options) {
+  return experiments::read_claims(options.folder.empty() ? campaign::shipped_claims_folder()
+                                                         : options.folder);
+}
+
+std::string claim_command(const ClaimsOptions& options, const MeasuredClaim& claim) {
+  return fmt::format("ordeal claims run {}{}", claim.experiment.name,
+                     options.folder.empty() ? "" : " --folder " + report::shell_word(options.folder));
+}
+
+Result<std::vector<ChosenExperiment>> choose_claims(const ClaimFolder& folder, const ClaimsOptions& options) {
+  std::set<const MeasuredClaim*> wanted;
+  for (const std::string& name : options.names) {
+    const auto found =
+        std::find_if(folder.claims.begin(), folder.claims.end(),
+                     [&](const MeasuredClaim& claim) { return claim.experiment.name == name; });
+    if (found == folder.claims.end()) {
+      return invalid_argument(fmt::format(
+          "There is no claim '{}'. `ordeal claims` lists them. For a file, use `ordeal experiment FILE`.",
+          name));
+    }
+    wanted.insert(&*found);
+  }
+  if (!options.episode.empty()) {
+    const experiments::Episode* episode = folder.find_episode(options.episode);
+    if (episode == nullptr)
+      return invalid_argument(
+          fmt::format("There is no episode '{}'. `ordeal claims` lists them.", options.episode));
+    const std::vector<const MeasuredClaim*> claims = claims_of(*episode, folder.claims);
+    if (claims.empty())
+      return invalid_argument(
+          fmt::format("{} has no claim. {}", episode->id, untested_words(*episode, folder.claims)));
+    wanted.insert(claims.begin(), claims.end());
+  }
+  std::vector<ChosenExperiment> chosen;
+  for (const MeasuredClaim& claim : folder.claims) {
+    if (options.all || wanted.contains(&claim))
+      chosen.push_back({&claim.experiment, claim_command(options, claim), folder.file_of(claim)});
+  }
+  if (chosen.empty())
+    return invalid_argument("Name a claim, or give --episode or --all. `ordeal claims` lists the claims.");
+  return chosen;
+}
+
+}  // namespace
+
+int list_claims_command(const ClaimsOptions& claims, const ExperimentOptions& options) {
+  Result<ClaimFolder> folder = read_claims(claims);
+  if (!folder.ok()) return experiment_failed(folder.error());
+  read_all_results(*folder, options.store);
+  std::string text = folder->series.about + "\n\n";
+  for (const experiments::Episode& episode : folder->series.episodes) {
+    text += fmt::format("{}  {}\n", episode.id, episode.topic);
+    for (const MeasuredClaim* claim : claims_of(episode, folder->claims)) {
+      text += fmt::format("    {}: {}\n        {}\n", claim->experiment.name, status_words(claim->results),
+                          claim->experiment.statement);
+    }
+    const std::string untested = untested_words(episode, folder->claims);
+    if (!untested.empty()) text += fmt::format("    ({})\n", untested);
+  }
+  fmt::print("{}\nTo test one, run `ordeal claims run NAME`.\n", printable(text));
+  return kExitValid;
+}
+
+int run_claims_command(const ClaimsOptions& claims, const ExperimentOptions& options) {
+  const Result<ClaimFolder> folder = read_claims(claims);
+  if (!folder.ok()) return experiment_failed(folder.error());
+  const Result<std::vector<ChosenExperiment>> chosen = choose_claims(*folder, claims);
+  return chosen.ok() ? run_experiments(*chosen, options) : experiment_failed(chosen.error());
+}
+
+int report_claims_command(const ClaimsOptions& claims, const ExperimentOptions& options) {
+  if (!claims.markdown.empty() && std::filesystem::path(claims.markdown).extension() != ".md")
+    return experiment_failed(invalid_argument("--markdown needs a file name that ends in .md"));
+  Result<ClaimFolder> folder = read_claims(claims);
+  if (!folder.ok()) return experiment_failed(folder.error());
+  read_all_results(*folder, options.store);
+  for (MeasuredClaim& claim : folder->claims) {
+    if (!options.other_builds || claim.results.leading() != nullptr) continue;
+    if (auto results = adopt_other_build(folder->file_of(claim), claim.experiment, options.store)) {
+      claim.results = *std::move(results);
+      print_other_build(claim.experiment);
+    }
+  }
+  const auto measured = [](const MeasuredClaim& claim) { return claim.results.leading() != nullptr; };
+  // A mistyped --store must not replace a page of results with an empty one.
+  if (std::none_of(folder->claims.begin(), folder->claims.end(), measured)) {
+    return experiment_failed(invalid_argument(fmt::format(
+        "The store {} has no results of these claims. Run `ordeal claims run --all --env sim` first.",
+        options.store)));
+  }
+  const auto index = write_claim_pages(
+      *folder, options.store, [&](const MeasuredClaim& claim) { return claim_command(claims, claim); });
+  if (!index.ok()) return experiment_failed(index.error());
+  fmt::print("index: {}\n", printable(index->string()));
+  return claims.markdown.empty() ? kExitValid : experiment_failed(write_markdown(*folder, claims.markdown));
+}
+
+}  // namespace ordeal::cli
