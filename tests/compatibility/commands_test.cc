@@ -121,7 +121,8 @@ void expect_accepted(const std::string& plan, const Finished& finished) {
       (says("cannot be done here") && !says("not supported on real nodes")))
     return;
   EXPECT_THAT(finished.err, AllOf(HasSubstr("/dev/null/store"), Not(HasSubstr(plan)))) << plan;
-  EXPECT_NE(finished.exit_code, kBadArguments) << plan;
+  EXPECT_THAT(finished.err, HasSubstr("cannot create the directory")) << plan;
+  EXPECT_EQ(finished.exit_code, kBadArguments) << plan;
 }
 
 TEST_P(Offered, RealNodesTakeEveryPlan) {

@@ -73,7 +73,7 @@ def broken_links(page):
 
 class Links(unittest.TestCase):
     def test_all_links_have_a_target(self):
-        # The files of a release never change, and a student's copy of a lesson has links that start elsewhere.
+        # The files of a release never change, so their links cannot be repaired.
         pages = [page for page in markdown_files() if "tests/compatibility/0." not in str(page)]
         self.assertIn(ROOT / "README.md", pages)
         broken = [f"{page.relative_to(ROOT)}:{problem}" for page in pages for problem in broken_links(page)]

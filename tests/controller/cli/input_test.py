@@ -127,6 +127,12 @@ class Flags(Case):
     def test_an_empty_format_is_detected(self):
         self.ordeal("check", self.write("h", lines(history())), "--format", "", code=0, says="valid")
 
+    def test_an_unusable_store_is_a_wrong_argument_of_every_command(self):
+        experiment = ["experiment", self.write("e.yaml", EXPERIMENT), "--env", "sim"]
+        for words in (["sim", "plan.yaml"], ["sim", "plan.yaml", "--seeds", "1..2", "--shard", "1/2"],
+                      experiment, [*experiment, "--shard", "1/2"]):
+            self.ordeal(*words, "--store", "plan.yaml/store", code=REFUSED, says="plan.yaml/store")
+
     def test_the_simulator_refuses_an_external_system(self):
         self.ordeal("sim", "--system", "etcd", "--seeds", "1..2", code=REFUSED, says="only Ordeal's built-in")
 
