@@ -194,6 +194,8 @@ TEST_F(ExperimentProgram, ReportsResultsOfAnotherBuildOnlyWhenAskedAndForTheSame
   const auto report = [&] {
     return run_program({"ordeal", "claims", "report", "--other-builds", "--store", path("store")});
   };
+  EXPECT_EQ(report().exit_code, 254) << "these results are of this build, so something else has changed";
+  std::ofstream(versions / "0123456789ab/origin.txt") << "0.0.1\n";
   EXPECT_THAT(report().out, HasSubstr("pick-two: measured by another build"));
   EXPECT_THAT(read_file(path("store/experiments/index.html")), HasSubstr("pick-two/0123456789ab/"));
   std::ofstream(versions / "0123456789ab/experiment.yaml", std::ios::app) << "runs: 7\n";
