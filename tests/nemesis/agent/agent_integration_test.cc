@@ -3,6 +3,7 @@
 #include "nemesis/agent/proc.h"
 #include "nemesis/agent/wait.h"
 #include "os/clocks.h"
+#include "os/fd.h"
 #include "tests/nemesis/agent/cluster.h"
 
 #include <fmt/format.h>
@@ -10,6 +11,10 @@
 #include <gtest/gtest.h>
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
+
+#include <poll.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <ctime>
@@ -205,11 +210,14 @@ TEST_F(Agents, GuardianHealsWhenTheAgentHangs) {
 
 TEST_F(Agents, WithoutGuardianNoFaultStays) {
   cluster().ask(1, "PUT", "/faults/a", partition(R"("n2")"));
-  const auto stat = read_stat(cluster().guardian(1));
-  ASSERT_TRUE(stat.has_value());
-  const ProcessRef guardian{stat->pid, stat->start_ticks};
-  kill(guardian.pid, SIGKILL);
-  ASSERT_TRUE(wait_until([&] { return !is_alive(guardian); }, seconds(5)));
+  const pid_t guardian = cluster().guardian(1);
+  const os::Fd handle(static_cast<int>(syscall(SYS_pidfd_open, guardian, 0)));
+  ASSERT_TRUE(handle.open());
+  kill(guardian, SIGKILL);
+  // /proc shows a zombie once the first thread has ended. The socket stays open until the last one has, and
+  // ThreadSanitizer adds a thread.
+  pollfd ended{handle.get(), POLLIN, 0};
+  ASSERT_TRUE(wait_until([&] { return poll(&ended, 1, 0) == 1; }, seconds(5)));
   const HttpAnswer renewed = cluster().call(1, "POST", "/lease", R"({"ttl_ms":60000})");
   EXPECT_EQ(renewed.status, 500);
   EXPECT_THAT(renewed.body, HasSubstr("watchdog"));
