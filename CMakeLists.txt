@@ -14,6 +14,7 @@ option(ORDEAL_ONLY_CHECKERS "Build the checkers' library and nothing else: fmt, 
 option(ORDEAL_WERROR "Warnings are errors" OFF)
 option(ORDEAL_ROCKSDB "Build what loads RocksDB; off under ThreadSanitizer, which cannot see its locks" ON)
 option(ORDEAL_QUICK_BUILD "Compile faster: one unity file per target, precompiled headers, less optimisation" OFF)
+option(ORDEAL_PRECOMPILE "Precompile the standard headers for the libraries; only for a build without optimisation" OFF)
 option(ORDEAL_FUZZ "Build the fuzzers of the readers; clang only" OFF)
 option(ORDEAL_TIDY "Run clang-tidy with the compiler" OFF)
 set(ORDEAL_BENCH "" CACHE STRING "The benchmark to build: put, sim, checkers, harness")
@@ -64,6 +65,10 @@ add_subdirectory(nemesis)
 add_subdirectory(node)
 add_subdirectory(controller)
 add_subdirectory(checkers/verify)
+
+if(ORDEAL_PRECOMPILE)
+  ordeal_precompile_for_libraries()
+endif()
 
 if(ORDEAL_BENCH)
   add_subdirectory(bench)

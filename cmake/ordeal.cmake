@@ -17,6 +17,7 @@ function(ordeal_library name)
     set(scope PUBLIC)
     target_link_libraries(${target} PRIVATE ${ARG_PRIVATE_DEPS})
     ordeal_compile_options(${target})
+    set_property(GLOBAL APPEND PROPERTY ORDEAL_LIBRARIES ${target})
   else()
     add_library(${target} INTERFACE)
     set(scope INTERFACE)
@@ -26,6 +27,33 @@ function(ordeal_library name)
   target_compile_features(${target} ${scope} cxx_std_20)
   target_link_libraries(${target} ${scope} ${ARG_DEPS})
   set_target_properties(${target} PROPERTIES VERIFY_INTERFACE_HEADER_SETS ON)
+endfunction()
+
+# Without <filesystem>, whose std::quoted would take the place of our own function of that name.
+set(ORDEAL_COMMON_HEADERS <algorithm> <chrono> <deque> <functional> <map> <memory> <optional> <set> <span> <thread>
+                          <unordered_map> <variant> <fmt/format.h> <fmt/ranges.h>)
+
+# Parses the standard headers once for all libraries so far, where each would take three seconds. A precompiled header fits only
+# the flags that made it, so the checkers' position-independent code has one of its own.
+function(ordeal_precompile_for_libraries)
+  file(CONFIGURE OUTPUT empty.cc CONTENT "")
+  foreach(headers ordeal_headers ordeal_shared_headers)
+    add_library(${headers} OBJECT ${CMAKE_CURRENT_BINARY_DIR}/empty.cc)
+    target_link_libraries(${headers} PRIVATE fmt::fmt)
+    ordeal_compile_options(${headers})
+    target_precompile_headers(${headers} PRIVATE ${ORDEAL_COMMON_HEADERS})
+  endforeach()
+  set_target_properties(ordeal_shared_headers PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden)
+  get_property(libraries GLOBAL PROPERTY ORDEAL_LIBRARIES)
+  foreach(library ${libraries})
+    get_target_property(is_shared ${library} POSITION_INDEPENDENT_CODE)
+    target_link_libraries(${library} PRIVATE fmt::fmt)
+    if(is_shared)
+      target_precompile_headers(${library} REUSE_FROM ordeal_shared_headers)
+    else()
+      target_precompile_headers(${library} REUSE_FROM ordeal_headers)
+    endif()
+  endforeach()
 endfunction()
 
 # ordeal_program(ordeal-node SOURCES main.cc DEPS ordeal::host): an installed program.
@@ -185,9 +213,6 @@ function(ordeal_compile_options target)
     target_compile_options(${target} PRIVATE -fsanitize=${ORDEAL_SANITIZE} -fno-sanitize-recover=all
                                              -fno-omit-frame-pointer)
     target_link_options(${target} PRIVATE -fsanitize=${ORDEAL_SANITIZE})
-    if(ORDEAL_SANITIZE STREQUAL "thread" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-      target_compile_options(${target} PRIVATE -Wno-tsan) # Asio's fences; g++ warns on each
-    endif()
   endif()
   if(ORDEAL_TIDY)
     set_target_properties(${target} PROPERTIES CXX_CLANG_TIDY clang-tidy-14)

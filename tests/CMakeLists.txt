@@ -9,8 +9,7 @@ if(ORDEAL_QUICK_BUILD)
   ordeal_compile_options(ordeal_test_headers)
   target_compile_options(ordeal_test_headers PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
   target_precompile_headers(ordeal_test_headers PRIVATE
-    <algorithm> <chrono> <deque> <filesystem> <fstream> <functional> <map> <optional> <set> <span> <thread> <variant>
-    <fmt/format.h> <fmt/ranges.h> <gmock/gmock.h> <gtest/gtest.h>)
+    ${ORDEAL_COMMON_HEADERS} <filesystem> <fstream> <gmock/gmock.h> <gtest/gtest.h>)
 endif()
 
 # A program takes about five seconds to compile before its first test, so small tests share one. Names in anonymous namespaces
