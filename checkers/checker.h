@@ -77,6 +77,15 @@ struct Witness {
   std::string anomaly = {};        ///< a code of docs/formats/store.md: "lost", "g-single-realtime", ...
 };
 
+/// Something that a verdict does not cover: a code for programs, and a sentence for people.
+/// docs/formats/store.md lists the codes.
+struct Unchecked {
+  std::string code;
+  std::string text;
+
+  friend bool operator==(const Unchecked&, const Unchecked&) = default;
+};
+
 struct Finding {
   std::string checker;  ///< its name: linearizable, ...
   Verdict verdict = Verdict::kUnknown;
@@ -85,6 +94,7 @@ struct Finding {
   Value details;                   ///< figures: keys, operations, states visited
   std::string summary = {};        ///< as in Witness, for an invalid finding that has none
   std::string anomaly = {};        ///< the same; read it with anomaly_of
+  std::vector<Unchecked> unchecked = {};
 };
 
 /// The code of the first witness, or else the finding's own. Empty unless the finding is invalid.

@@ -58,6 +58,11 @@ bool is_marked_final(const HistoryTable& history, std::size_t position) {
   return mark && history.pool().value(*mark) == Value(true);
 }
 
+bool is_marked_examiner(const HistoryTable& history, std::size_t position) {
+  const std::optional<Cell> mark = history.extra(position, kExaminerMark);
+  return mark && history.pool().value(*mark) == Value(true);
+}
+
 void require_final_reads(const HistoryTable& history, Finding& finding) {
   // These say nothing about the data.
   if (finding.checker == "availability" || finding.checker == "replicas") return;

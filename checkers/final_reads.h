@@ -15,6 +15,9 @@ inline constexpr std::string_view kRecoveryProbe = "recovery-probe";
 /// The `f` of the nemesis's line that says that replicas did not get their time to converge.
 inline constexpr std::string_view kFinalReadsInterrupted = "final-reads-interrupted";
 
+/// The member that marks an operation as the examiner's, and not the load's.
+inline constexpr const char* kExaminerMark = "examiner";
+
 /// The operation's key, or the keys of a transaction's steps. Sorted, each once, and never empty.
 [[nodiscard]] std::vector<Value> keys_touched(const Value& key, const Value& argument);
 /// The operation's `f`, or "read" for a transaction that only reads.
@@ -24,6 +27,8 @@ inline constexpr std::string_view kFinalReadsInterrupted = "final-reads-interrup
 
 /// Whether the event has the member `final`, and it is true.
 [[nodiscard]] bool is_marked_final(const HistoryTable& history, std::size_t position);
+/// The same for the member kExaminerMark. Measures of the load leave such events out.
+[[nodiscard]] bool is_marked_examiner(const HistoryTable& history, std::size_t position);
 
 /// Makes a valid finding unknown if some key has final reads and none of them succeeded: the key's data may
 /// be gone. Requires: history.check_well_formed().

@@ -42,6 +42,7 @@ struct Invoke {
   std::optional<Attempt> attempt = {};  ///< none: the client chooses the node and the timeout
   bool final = false;                   ///< a read after the heal
   Duration timeout_min = {};            ///< for a client program, whatever the other timeouts say
+  bool examiner = false;                ///< it then takes none of the load's client programs
 };
 /// An answer to a request, with its HTTP status.
 struct WireReply {

@@ -61,6 +61,11 @@ class Workload {
   virtual void completed(const Op& invoke, const Op& completion) = 0;
   /// The next final read for this process, after the heal: read back what must still be there. None: no more.
   [[nodiscard]] virtual std::optional<Op> next_final(Rng& rng, ProcessId process) = 0;
+  /// Makes `next_final` cover every key that was used, or `keys_max` of them, where it would cover only the
+  /// latest. Returns how many keys it leaves out. Requires: `next_final` was not called yet.
+  virtual std::uint64_t read_back_all(std::size_t /*keys_max*/) { return 0; }
+  /// Whether a final operation that got this `ok` is to be sent again, as when a queue is not empty yet.
+  [[nodiscard]] virtual bool asks_again(const Op& /*answer*/) const { return false; }
   /// A final read has ended. `next_final` is asked again then, also when it had nothing more to give.
   virtual void completed_final(const Op& /*invoke*/, const Op& /*completion*/) {}
   /// Final reads of one key must agree, so no write may be open while they run.

@@ -33,6 +33,10 @@ class FindingBuilder {
   void note(std::string_view name, Value value) { details_[std::string(name)] = std::move(value); }
   /// Nothing can be said, and why; unless something is wrong. The first reason stays.
   void give_up(const std::string& why);
+  /// The verdict stands, but does not cover this.
+  void leave_unchecked(std::string code, std::string text) {
+    finding_.unchecked.push_back({std::move(code), std::move(text)});
+  }
 
   /// Valid with this sentence if nothing was wrong.
   [[nodiscard]] Finding finish(const std::string& valid_why) &&;

@@ -82,6 +82,8 @@ struct SystemPlan {
   Duration start_timeout = seconds(30);
   /// That time was already spent in vain before the run loop began. By who runs it.
   bool start_timed_out = false;
+  /// The nodes that need not answer requests, as arbiters and cold standbys do not. By system.yaml.
+  std::vector<NodeId> passive_nodes = {};
   /// The workload's own checkers, and the one that follows the load, judge another promise than the system's.
   [[nodiscard]] bool promises_other() const { return !level.empty() && level != "linearizable"; }
 

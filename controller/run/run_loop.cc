@@ -415,6 +415,7 @@ RunSummary RunLoop::summary() const {
   summary.healed = state.faults.heal_verified() == true;
   if (state.powers.merges) summary.replicas = state.agreement.log();
   summary.stopped_at_violation = state.stopped_at_violation;
+  summary.unchecked = state.tally.unchecked();
   summary.phases = state.past_phases;
   summary.phases.push_back({state.phase, state.recorder.since_start(state.phase_start),
                             state.recorder.since_start(state.now.monotonic)});

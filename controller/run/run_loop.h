@@ -6,6 +6,7 @@
 // Phases: wait for a leader and a first answered operation, then inject standing faults; load with faults;
 // heal everything; final reads; done.
 
+#include "checkers/checker.h"
 #include "checkers/linearizability/live_registers.h"
 #include "common/client.h"
 #include "common/environment.h"
@@ -132,7 +133,8 @@ struct RunSummary {
   std::vector<VacuousReason> vacuous;  ///< reasons why the run proves nothing; empty: it counts
   /// Which replica had what, and when. Null unless the nodes merge their states.
   std::shared_ptr<const ReplicaLog> replicas = {};
-  std::vector<PhaseTime> phases = {};  ///< in order and without gaps; the last ends with the latest step
+  std::vector<PhaseTime> phases = {};     ///< in order and without gaps; the last ends with the latest step
+  std::vector<Unchecked> unchecked = {};  ///< what the run left out, although it may count
 };
 
 using ClientFactory = std::unique_ptr<Client> (*)(ProcessId process, const Plan& plan);

@@ -25,6 +25,12 @@ class Tally {
   /// The run as a whole went wrong: no leader, interrupted, an agent lost.
   void blame(std::string_view code, std::string text) { blames_.emplace_back(code, std::move(text)); }
 
+  /// The run counts, but does not cover this.
+  void leave_unchecked(std::string code, std::string text) {
+    unchecked_.push_back({std::move(code), std::move(text)});
+  }
+
+  [[nodiscard]] const std::vector<Unchecked>& unchecked() const { return unchecked_; }
   [[nodiscard]] const std::vector<VacuousReason>& blames() const { return blames_; }
   [[nodiscard]] Count total() const;
   /// Empty: the run counts. Requires: the load began and the run is over.
@@ -39,6 +45,7 @@ class Tally {
   std::map<std::string, Count> load_;  ///< by f
   Count final_;
   std::vector<VacuousReason> blames_;
+  std::vector<Unchecked> unchecked_;
   std::uint64_t disk_full_ = 0;  ///< so often a node refused for want of space
 };
 
