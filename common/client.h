@@ -42,7 +42,7 @@ struct Invoke {
   std::optional<Attempt> attempt = {};  ///< none: the client chooses the node and the timeout
   bool final = false;                   ///< a read after the heal
   Duration timeout_min = {};            ///< for a client program, whatever the other timeouts say
-  bool examiner = false;                ///< it then takes none of the load's client programs
+  std::uint32_t examiner = 0;  ///< numbers the examiner's clients from 1, which have programs of their own
 };
 /// An answer to a request, with its HTTP status.
 struct WireReply {

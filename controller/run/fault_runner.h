@@ -53,6 +53,8 @@ class FaultRunner {
   void stop(MonotonicTime now, RunOutput& output);
   /// Nothing is in force or on its way.
   [[nodiscard]] bool quiet() const { return active_.empty() && waiting_.empty(); }
+  /// The same, except that a fault may be waiting for its target.
+  [[nodiscard]] bool none_active() const { return active_.empty(); }
   /// Asks for everything to be healed, a few times if need be. Requires: it was not called before.
   void heal_all(MonotonicTime now, RunOutput& output);
   /// Whether the probes saw everything healed; none as long as that is open.
