@@ -57,21 +57,26 @@ class Case:
         return problems + [f"says /{text}/" for text in self.header["never says"] if re.search(text, output)]
 
 
-def run(case, folder):
-    """Returns whether the case passed, and the text to print."""
-    if case.missing():
-        return True, f"skipped: {case.name} needs {' and '.join(case.missing())}"
+def launch(arguments, folder, wrapper=()):
+    """Runs `ordeal run` in the folder. The result's stdout has both outputs."""
     # Use this interpreter, because python3 on PATH may be a slow wrapper.
     path = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]
     # setpriv ends the run if this script is killed.
     command = ["setpriv", "--pdeathsig", "KILL", "timeout", "--foreground", "-k", "10", str(SECONDS_MAX),
-               *shlex.split(" ".join(case.header["wrapper"])),
-               "setpriv", "--pdeathsig", "KILL", os.path.abspath(os.environ["ORDEAL"]), "run",
-               "--plan", f"cases/{case.name}.yaml", "--store", f"store/{case.name}",
-               *shlex.split(" ".join(case.header["flags"]))]
+               *wrapper, "setpriv", "--pdeathsig", "KILL", os.path.abspath(os.environ["ORDEAL"]), "run",
+               *arguments]
+    return subprocess.run(command, cwd=folder, env={**os.environ, "PATH": path}, stdin=subprocess.DEVNULL,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
+
+
+def run(case, folder):
+    """Returns whether the case passed, and the text to print."""
+    if case.missing():
+        return True, f"skipped: {case.name} needs {' and '.join(case.missing())}"
+    arguments = ["--plan", f"cases/{case.name}.yaml", "--store", f"store/{case.name}",
+                 *shlex.split(" ".join(case.header["flags"]))]
     began = time.monotonic()
-    result = subprocess.run(command, cwd=folder, env={**os.environ, "PATH": path}, stdin=subprocess.DEVNULL,
-                            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
+    result = launch(arguments, folder, shlex.split(" ".join(case.header["wrapper"])))
     problems = case.problems(result.returncode, result.stdout)
     if problems:
         return False, f"FAILED {case.name}: {'; '.join(problems)}\n{result.stdout}"
