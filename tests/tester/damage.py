@@ -120,6 +120,7 @@ class Notes:
         self.notes = collections.defaultdict(list)
         for note in sorted(read_lines(folder / "outside/notes.jsonl"), key=lambda note: note["at"]):
             self.notes[note["what"]].append(note)
+        self.leave_out_last_probes()
         answers = {answer["name"]: answer for answer in self.notes["answer"]}
         self.steps = [step for request in self.notes["request"]
                       for step in steps_of(request, answers.get(request["name"]))]
@@ -128,6 +129,13 @@ class Notes:
             if step.f != "read":
                 self.writes[step.key].append(step)
         self.is_possible = IS_POSSIBLE[combination.workload]
+
+    def leave_out_last_probes(self):
+        """The writes that follow the final reads show that the store serves. They are not in the history."""
+        last = max((note["at"] for note in self.notes["request"] if note["final"]), default=math.inf)
+        end = min((note["at"] for note in self.notes["request"] if note["at"] > last), default=math.inf)
+        for what in "request", "data":
+            self.notes[what] = [note for note in self.notes[what] if note["at"] < end]
 
     def bug_acted(self):
         return bool(self.notes["acted"])

@@ -26,7 +26,7 @@ def send_and_note(op):
     if not is_in_history(op):
         return send(op)
     name = time.monotonic_ns()
-    note("request", name=name, f=op["f"], key=op["key"], value=op["value"])
+    note("request", name=name, f=op["f"], key=op["key"], value=op["value"], final=op.get("final"))
     answer = send(op)
     note("answer", name=name, type=answer["type"], value=answer.get("value"))
     return answer
