@@ -93,6 +93,10 @@ Value to_value(const Finding& finding) {
                  {"witnesses", std::move(witnesses)},
                  {"details", finding.details}};
   if (!anomaly_of(finding).empty()) out["anomaly"] = anomaly_of(finding);
+  Value::List unchecked;
+  for (const auto& [code, text] : finding.unchecked)
+    unchecked.emplace_back(Value::Map{{"code", code}, {"text", text}});
+  if (!unchecked.empty()) out["unchecked"] = std::move(unchecked);
   return out;
 }
 

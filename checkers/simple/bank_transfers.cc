@@ -138,6 +138,9 @@ class BankTransfers final : public Checker {
         BankTransfersRun(history, first_balance_, builder).judge(operations, reads->second);
     });
     const std::int64_t reads = builder.figure("reads");
+    if (reads == 0)
+      builder.leave_unchecked("balances-unread",
+                              "whether the balances match the transfers, because no final read succeeded");
     return std::move(builder).finish(
         reads == 0 ? "the history has no final reads, so no balance was compared with the transfers"
                    : fmt::format("{} final reads, each with balances that the transfers explain", reads));

@@ -86,6 +86,10 @@ class CrdtCounterRun {
       for (const OperationRow& operation : operations_) collect(operation);
       replay();
     }
+    if (too_many_sums_)
+      builder_.leave_unchecked("sums-undecided",
+                               "whether each final value is an exact sum, because too many updates have an "
+                               "unknown outcome. Only its bounds were checked");
     builder_.count("reads", reads_);
     builder_.count("keys", static_cast<std::int64_t>(finals.size()));
     if (problem_) builder_.give_up(*problem_);
@@ -203,9 +207,9 @@ class CrdtCounterRun {
   }
 
   /// Whether what was certain and some of what was not makes this sum; true when there are too many sums.
-  static bool can_be_sum(const OperationRow& read, const KnownThen& then, const CounterKey& key,
-                         std::int64_t value) {
-    if (then.too_many) return true;
+  bool can_be_sum(const OperationRow& read, const KnownThen& then, const CounterKey& key,
+                  std::int64_t value) {
+    if (then.too_many) return too_many_sums_ = true;
     OpenChanges open = then.open;
     std::int64_t count = 0;
     const auto during =
@@ -213,11 +217,11 @@ class CrdtCounterRun {
                          [](const Change& change, std::uint32_t at) { return change.operation.invoke < at; });
     for (auto next = during; next != key.changes.end() && next->operation.invoke < read.complete; ++next) {
       if (next->delta != 0) ++open[next->delta];
-      if (++count > kSumsMax) return true;
+      if (++count > kSumsMax) return too_many_sums_ = true;
     }
     std::vector<std::int64_t> sums = {then.certain.up + then.certain.down};
     for (const auto& [delta, times] : open) {
-      if (!widen(sums, delta, times)) return true;
+      if (!widen(sums, delta, times)) return too_many_sums_ = true;
     }
     return std::binary_search(sums.begin(), sums.end(), value);
   }
@@ -279,6 +283,7 @@ class CrdtCounterRun {
   std::map<Session, std::pair<std::int64_t, OperationRow>> last_read_;
   std::int64_t reads_ = 0;
   std::int64_t looks_ = 0;
+  bool too_many_sums_ = false;  ///< for some final read
   std::optional<std::string> problem_;
 };
 

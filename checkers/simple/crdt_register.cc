@@ -54,6 +54,8 @@ class CrdtRegisterRun {
       for (const FinalRead& read : reads) judge(key, read.operation);
       if (!reads.empty() && is_inverted(key, reads.front().operation)) ++inversions_;
     }
+    builder_.leave_unchecked("winning-write",
+                             "which write wins. Any value that was written may be the final one");
     builder_.count("reads", reads_);
     builder_.count("keys", static_cast<std::int64_t>(finals.size()));
     builder_.count("lww-inversions", inversions_);

@@ -64,6 +64,14 @@ class CrdtSetRun {
       element.removed = removal_of_all(element);
     }
     judge_all(finals);
+    const auto is_open = [](const CrdtElement& element) {
+      return !element.adds.empty() && !element.removes.empty() && !element.kept && !element.removed;
+    };
+    if (const auto open = std::ranges::count_if(elements_, is_open); open > 0)
+      builder_.leave_unchecked("elements-undecided",
+                               fmt::format("whether {} of the elements belong in the set, because their "
+                                           "additions and removals may have taken effect in either order",
+                                           open));
     builder_.count("elements", static_cast<std::int64_t>(elements_.size()));
     builder_.count("keys", static_cast<std::int64_t>(finals.size()));
     if (problem_) builder_.give_up(*problem_);

@@ -448,6 +448,11 @@ class LockSafetyRun {
     if (judged.empty() && !locks_.problem)
       builder_.give_up("the history has no operations that this model applies to: nothing was checked");
     const std::int64_t explained = builder_.figure("explained");
+    if (explained > 0 && excuses_ && excuses_->forgiven)
+      builder_.leave_unchecked(
+          "violations-excused",
+          fmt::format("{} while faults were active. Full fencing excuses the {} violations that they explain",
+                      fmt::join(judged, ", "), explained));
     return std::move(builder_).finish(fmt::format(
         "{} lock acquisitions; no violation of {}{}", holds_, fmt::join(judged, ", "),
         explained == 0 ? std::string() : fmt::format(" except {} that faults explain", explained)));

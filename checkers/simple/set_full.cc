@@ -276,6 +276,12 @@ class SetFull final : public Checker {
       builder.note("stable-latencies", stable_quantiles(std::move(latencies)));
     if (builder.figure("stable") + builder.figure("stale") == 0)
       builder.give_up("no read began after an element was known to be in the set: nothing was checked");
+    if (const std::int64_t unread = builder.figure("never-read"); unread > 0)
+      builder.leave_unchecked(
+          "elements-unread",
+          fmt::format(
+              "whether {} of the elements stayed in the set, because no read began after they were added",
+              unread));
     return std::move(builder).finish(fmt::format("{} elements, none lost", builder.figure("attempted")));
   }
 

@@ -120,6 +120,7 @@ Result<report::ReportInput> report_input(const RunResult& checked) {
   }
   input.beyond_promise = checked.beyond_promise;
   input.summary.vacuous = checked.verdict.vacuous;
+  input.summary.unchecked = checked.verdict.unchecked;
   input.headline = checked.verdict.headline;  // The times above may be made up.
   return input;
 }

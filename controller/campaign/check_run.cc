@@ -30,6 +30,19 @@ std::optional<std::string> find_missing_operations(const report::VerdictRecord& 
       found.invoked, found.ok, report::to_text(record.verdict), counted.invoked, counted.ok);
 }
 
+/// What the run itself left out, and what cannot be checked again. Its checkers speak for themselves.
+std::vector<Unchecked> unchecked_of_stored(const report::VerdictRecord& record, const report::RunInfo& info,
+                                           bool as_planned) {
+  std::vector<Unchecked> unchecked = record.unchecked;
+  for (const Unchecked& entry : report::gather_unchecked({}, record.findings)) std::erase(unchecked, entry);
+  if (!as_planned)
+    unchecked.push_back(
+        {"checker-left-out", "the run's own checks, such as its recovery, because --model replaces them"});
+  if (info.environment == "sim" && std::ranges::count(unchecked, "invariants", &Unchecked::code) == 0)
+    unchecked.push_back({"invariants", "the simulator's invariants, which a stored history does not show"});
+  return unchecked;
+}
+
 bool has_stored_program_finding(const std::filesystem::path& run) {
   const Result<report::VerdictRecord> record = read_verdict(run);
   return record.ok() && std::ranges::any_of(record->findings, [](const Finding& finding) {
@@ -117,6 +130,7 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
     for (Finding& finding : judge_cluster(*run, file->history)) file->findings.push_back(std::move(finding));
   }
   input.info = describe_checked(*file, history);
+  if (record.ok()) input.summary.unchecked = unchecked_of_stored(*record, input.info, as_planned);
   input.findings = file->findings;
   input.history = std::exchange(file->history, {});
   Result<RunResult> result = finish_run(std::move(input), {.plan = plan ? &*plan : nullptr});

@@ -47,6 +47,7 @@ RunProgress masked(RunProgress progress, const env::Secrets& secrets) {
 RunSummary masked(RunSummary summary, const env::Secrets& secrets) {
   summary.progress = masked(std::move(summary.progress), secrets);
   for (VacuousReason& reason : summary.vacuous) reason.text = masked(reason.text, secrets);
+  for (Unchecked& entry : summary.unchecked) entry.text = masked(entry.text, secrets);
   return summary;
 }
 

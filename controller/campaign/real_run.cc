@@ -4,6 +4,7 @@
 #include "controller/campaign/finish.h"
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/recorder.h"
+#include "controller/campaign/unchecked.h"
 #include "controller/env/beside.h"
 #include "controller/env/doctor.h"
 #include "controller/env/driver/driver.h"
@@ -98,25 +99,6 @@ void require_own_faults(const Plan& plan, const HistoryTable& history, std::vect
     vacuous.emplace_back("fault-unverified", fmt::format("the fault {} was never verified: {}", kind, error));
 }
 
-/// Faults that end before the election timeout never test a failover, and the verdict does not show that.
-std::optional<std::string> note_on_unchanged_leader(const Plan& plan, const report::ReportInput& input,
-                                                    Duration end) {
-  const std::vector<report::LeaderInterval>& leaders = input.info.leaders;
-  const auto is_first = [&](const report::LeaderInterval& led) { return led.node == leaders.front().node; };
-  if (!system_kind(plan).has_client_programs || plan.nodes == 1 || uses_locks(plan) || leaders.empty() ||
-      !std::ranges::all_of(leaders, is_first))
-    return std::nullopt;
-  Duration longest;
-  for (const report::FaultRecord& fault : report::faults_of(input.history)) {
-    if (fault.began) longest = std::max(longest, fault.to(end) - fault.from());
-  }
-  if (longest == Duration()) return std::nullopt;
-  return fmt::format(
-      "note: the leader never changed from {}, so no failover was tested. The longest fault lasted {:.1f} s. "
-      "If the election timeout is longer, use longer faults, as --plan failover does",
-      node_name(leaders.front().node), longest.seconds());
-}
-
 class Campaign {
  public:
   Campaign(const CampaignOptions& options, Observer& observer, report::RunDirectory run)
@@ -196,6 +178,8 @@ class Campaign {
       if (auto reason = connection->workload_shortfall())
         summary_.vacuous.emplace(summary_.vacuous.begin(), "final-operations-unsent", *std::move(reason));
     }
+    for (Unchecked& entry : unchecked_by_fitting(options_.plan, plan))
+      summary_.unchecked.push_back(std::move(entry));
     options_.system->keep_logs(plan, folders_, **cluster);
     for (const std::string& left : (*cluster)->stop()) observer_.note(NoteKind::kCleanup, left);
     report::remove_live(run_.path());
@@ -275,8 +259,8 @@ class Campaign {
     info_.leaders = recorder_->leaders(end_);
     info_.health = recorder_->health();
     input.info = info_;
-    if (const auto note = note_on_unchanged_leader(options_.plan, input, summary_.phases.back().to))
-      observer_.note(NoteKind::kSetup, *note);
+    for (Unchecked& entry : unchecked_by_plan(options_.plan, input))
+      input.summary.unchecked.push_back(std::move(entry));
     if (options_.plan.maelstrom) {
       if (Status concluded = maelstrom::conclude(options_.plan, run_.path(), input); !concluded.ok())
         return concluded.error();

@@ -4,6 +4,7 @@
 #include "controller/campaign/live_finding.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/simulation.h"
+#include "controller/store/run_info.h"
 
 #include <fmt/format.h>
 
@@ -13,6 +14,7 @@
 #include <ctime>
 #include <latch>
 #include <mutex>
+#include <set>
 #include <system_error>
 #include <thread>
 #include <vector>
@@ -148,6 +150,13 @@ void HuntResult::add(const sim::SimResult& result) {
   tally.add(result);
   if (is_repeated(result)) tally.repeated();
   traces.push_back({result.seed, result.trace_hash, result.events, result.outcome});
+  std::set<std::string> codes;
+  for (const Unchecked& entry : report::gather_unchecked(result.summary.unchecked, result.findings))
+    codes.insert(entry.code);
+  for (const std::string& code : codes) {
+    SeedsOfCode& seeds = unchecked[code];
+    seeds.lowest = seeds.count++ == 0 ? result.seed : std::min(seeds.lowest, result.seed);
+  }
   // The lowest, whoever was faster: those before it have all begun, and are waited for.
   if (result.bad() && (!first_bad || result.seed < *first_bad)) {
     first_bad = result.seed;

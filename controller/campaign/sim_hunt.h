@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -39,7 +40,13 @@ struct SeedTrace {
   sim::Outcome outcome = sim::Outcome::kGood;
 };
 
+struct SeedsOfCode {
+  std::uint64_t count = 0;
+  std::uint64_t lowest = 0;
+};
+
 struct HuntResult {
+  std::map<std::string, SeedsOfCode> unchecked;  ///< by the code of what those seeds left unchecked
   sim::HuntTally tally;
   double seconds = 0;                      ///< that it took; of a campaign those of the processor
   std::optional<std::uint64_t> first_bad;  ///< the lowest seed that failed

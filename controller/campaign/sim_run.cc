@@ -3,6 +3,7 @@
 #include "common/duration.h"
 #include "common/quantity.h"
 #include "controller/campaign/finish.h"
+#include "controller/campaign/unchecked.h"
 #include "controller/report/report.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/simulation.h"
@@ -157,12 +158,13 @@ Result<Watched> watch(const Plan& plan, std::uint64_t seed, const sim::SimResult
 }
 
 /// `input` has what only the caller knows: the info, and for a stored run the plan and the diagram.
-Result<RunResult> finish_simulated(report::ReportInput input, sim::SimResult simulated,
+Result<RunResult> finish_simulated(const Plan& plan, report::ReportInput input, sim::SimResult simulated,
                                    const report::RunDirectory* directory) {
   input.info.counts = simulated.counts_of_load;
   input.history = simulated.history;
   input.findings = simulated.findings;
   input.summary = simulated.summary;
+  for (Unchecked& entry : unchecked_by_plan(plan, input)) input.summary.unchecked.push_back(std::move(entry));
   // The simulator knows more ways to exceed the guarantee than the plan shows, and has marked its findings.
   input.beyond_promise = simulated.beyond_promise.has_value();
   Result<RunResult> result =
@@ -193,7 +195,7 @@ Result<RunResult> store_simulated(const CampaignOptions& options, report::Report
       !written.ok())
     return written.error();
   // A disk that has no room for the messages may have room for the verdict.
-  Result<RunResult> result = finish_simulated(std::move(input), std::move(simulated), &*run);
+  Result<RunResult> result = finish_simulated(plan, std::move(input), std::move(simulated), &*run);
   if (result.ok() && !watched->logged.ok()) return watched->logged.error();
   return result;
 }
@@ -209,7 +211,8 @@ Result<RunResult> run_simulated(const CampaignOptions& options, Observer& observ
   report::ReportInput input;
   input.info = describe_simulated(options);
   input.info.leaders = onlookers.leaders().intervals(simulated->length);
-  if (options.store.empty()) return finish_simulated(std::move(input), *std::move(simulated), nullptr);
+  if (options.store.empty())
+    return finish_simulated(options.plan, std::move(input), *std::move(simulated), nullptr);
   return store_simulated(options, std::move(input), *std::move(simulated), observer);
 }
 

@@ -149,7 +149,8 @@ int check_one(const CheckCommandOptions& options) {
              to_text(file.format), file.model, file.seconds, file.seconds_reading);
   for (const std::string& reason : texts_of(verdict.vacuous))
     fmt::print("vacuous: {}\n", terminal_text(reason, 2000));
-  fmt::print("verdict: {}\n", report::to_text(verdict.verdict));
+  result.text += unchecked_text(verdict.unchecked);
+  fmt::print("{}verdict: {}\n", unchecked_text(verdict.unchecked), report::to_text(verdict.verdict));
   std::fflush(stdout);  // The verdict stands, whatever becomes of the files.
   const Status written = write_outputs(options, *checked);
   if (written.ok()) result.report = options.report;

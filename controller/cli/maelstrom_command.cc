@@ -140,6 +140,7 @@ void print_result(const campaign::RunResult& result) {
   std::string out = verdict.headline.text.empty() ? "\n" : headline_text(verdict.headline);
   for (const std::string& reason : texts_of(verdict.vacuous)) out += fmt::format("vacuous: {}\n", reason);
   for (const Finding& finding : verdict.findings) out += text_of(finding, out);
+  out += unchecked_text(verdict.unchecked);
   out += fmt::format(
       "logs: {}\nreport: {}\nverdict: {}\n", (result.directory / env::pipes::kLogFolder).string(),
       (result.directory / report::file_names::kReport).string(), report::to_text(verdict.verdict));

@@ -197,6 +197,7 @@ CommandResult result_of(const report::RunInfo& info, const report::VerdictRecord
     result.text += fmt::format("vacuous: {}\n", reason);
     if (result.summary.empty()) result.summary = reason;
   }
+  result.text += unchecked_text(verdict.unchecked);
   result.seed = info.seed;
   if (!directory.empty()) result.report = directory / report::file_names::kReport;
   if (Result<Value> details = parse_json(report::print_verdict(verdict)); details.ok())

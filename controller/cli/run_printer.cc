@@ -135,7 +135,7 @@ void print_run_result(const campaign::RunResult& result) {
     fmt::print("gray failure: {}\n", terminal_text(gray, 2000));
   for (const std::string& reason : texts_of(verdict.vacuous))
     fmt::print("vacuous: {}\n", terminal_text(reason, 2000));
-  fmt::print("verdict: {}\n", report::to_text(verdict.verdict));
+  fmt::print("{}verdict: {}\n", unchecked_text(verdict.unchecked), report::to_text(verdict.verdict));
   fmt::print("report: {}\n", (result.directory / report::file_names::kReport).string());
   std::fflush(stdout);
 }

@@ -57,6 +57,7 @@ int run_one(const SimCommandOptions& options, const Plan& given, std::uint64_t s
   const sim::SimResult* const result = &seen->simulation.value();
   SimEnding ending;
   ending.verdict = report::to_text(seen->verdict.verdict);
+  ending.unchecked = seen->verdict.unchecked;
   print_result(*result, ending.verdict, wall_seconds_since(begin));
   fmt::print("{}", headline_text(seen->verdict.headline));
   const int stored = store_seed(options, plan, seed, /*explain=*/false, ending.report);

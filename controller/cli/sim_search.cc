@@ -7,6 +7,8 @@
 #include "controller/campaign/interrupt.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
+#include "controller/cli/verdict_text.h"
+#include "controller/store/run_json.h"
 
 #include <fmt/format.h>
 
@@ -65,19 +67,30 @@ int conclude(const SimCommandOptions& options, const Plan& given, const campaign
   return worst_exit(kExitInvalid, follow_up_failure(options, plan, seed, ending));
 }
 
+std::vector<Unchecked> unchecked_of_hunt(const campaign::HuntResult& hunt) {
+  std::vector<Unchecked> unchecked;
+  for (const auto& [code, seeds] : hunt.unchecked) {
+    unchecked.push_back({code, fmt::format("{} in {} of {} seeds. --seed {} shows why", code, seeds.count,
+                                           hunt.tally.seeds(), seeds.lowest)});
+  }
+  return unchecked;
+}
+
 /// Without its verdict.
 CommandResult result_of_hunt(campaign::SeedRange seeds, const campaign::HuntResult& hunt) {
   const sim::HuntTally& tally = hunt.tally;
   const auto count = [](std::uint64_t number) { return Value(static_cast<std::int64_t>(number)); };
+  const std::vector<Unchecked> unchecked = unchecked_of_hunt(hunt);
   return {.name = fmt::format("seeds {}..{}", seeds.first, seeds.last),
           .verdict = "",
           .summary = fmt::format("{} seeds ran: {} failed, {} unknown, {} vacuous", tally.seeds(),
                                  tally.bad(), tally.unknown(), tally.vacuous()),
-          .text = tally.text(hunt.seconds),
+          .text = tally.text(hunt.seconds) + unchecked_text(unchecked),
           .seed = hunt.first_bad,
           .details = Value::Map{{"seeds", count(tally.seeds())},
                                 {"failed", count(tally.bad())},
                                 {"unknown", count(tally.unknown())},
+                                {"unchecked", report::unchecked_value(unchecked)},
                                 {"vacuous", count(tally.vacuous())}}};
 }
 
@@ -142,6 +155,7 @@ int conclude_search(const SimCommandOptions& options, const Plan& given, campaig
       worst_exit(conclude(options, given, hunt, ending), cut_short ? kExitUnknown : kExitValid);
   result.verdict = ending.verdict = verdict_of_exit(result.exit_code);
   result.report = ending.report;
+  ending.unchecked = unchecked_of_hunt(hunt);
   print_sim_ending(ending);
   record_result(result);
   return worst_exit(written, result.exit_code);

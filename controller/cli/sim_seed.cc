@@ -101,6 +101,7 @@ void print_sim_ending(const SimEnding& ending) {
   const auto line = [](std::string_view label, const std::string& text) {
     if (!text.empty()) fmt::print("{}: {}\n", label, terminal_text(text, text.size()));
   };
+  fmt::print("{}", unchecked_text(ending.unchecked));
   line("verdict", ending.verdict);
   line("report", ending.report);
   line("shrunk report", ending.shrunk_report);

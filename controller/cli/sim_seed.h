@@ -14,6 +14,7 @@ namespace ordeal::cli {
 
 /// The last lines of the output, where a reader looks first. Empty members are left out.
 struct SimEnding {
+  std::vector<Unchecked> unchecked;
   std::string verdict;
   std::string report;
   std::string shrunk_report;

@@ -76,4 +76,11 @@ std::string finding_text(const Finding& finding) {
   return printable(out);
 }
 
+std::string unchecked_text(const std::vector<Unchecked>& unchecked) {
+  std::string out;
+  for (const Unchecked& entry : unchecked)
+    out += fmt::format("not checked: {}\n", terminal_text(entry.text, 2000));
+  return out;
+}
+
 }  // namespace ordeal::cli

@@ -15,4 +15,7 @@ namespace ordeal::cli {
 /// be built, the state it reached, and the guilty operations with the reason why none of them can come next.
 [[nodiscard]] std::string finding_text(const Finding& finding);
 
+/// One line for each entry, to stand just above the verdict.
+[[nodiscard]] std::string unchecked_text(const std::vector<Unchecked>& unchecked);
+
 }  // namespace ordeal::cli

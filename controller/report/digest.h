@@ -20,7 +20,8 @@ struct DigestOperation {
   std::optional<std::size_t> complete;
   Outcome outcome = Outcome::kInfo;
   std::uint32_t lane = 0;
-  Duration latency;  ///< from its planned start where there is one; zero when it did not complete
+  Duration latency;     ///< from its planned start where there is one; zero when it did not complete
+  bool of_load = true;  ///< false: the examiner's. Pictures show it, and figures leave it out.
 };
 
 /// Counts and latencies of the operations that completed in each slice of the run.

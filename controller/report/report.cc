@@ -95,8 +95,10 @@ void use_node_names(const std::vector<std::string>& names, VerdictRecord& record
   const auto rename = [&](std::string& text) { text = with_node_names(text, names); };
   rename(record.headline.text);
   for (VacuousReason& reason : record.vacuous) rename(reason.text);
+  for (Unchecked& entry : record.unchecked) rename(entry.text);
   for (Finding& finding : record.findings) {
     rename(finding.why);
+    for (Unchecked& entry : finding.unchecked) rename(entry.text);
     for (Witness& witness : finding.witnesses) {
       rename(witness.why);
       for (WitnessStep& step : witness.longest) rename(step.text);
@@ -118,6 +120,7 @@ VerdictRecord make_verdict(const ReportInput& input) {
   record.length = last_time(input.history);
   record.gray_failures = gray_failures(input.info, input.history);
   record.findings = input.findings;
+  record.unchecked = gather_unchecked(input.summary.unchecked, input.findings);
   if (record.verdict == RunVerdict::kInvalid)
     record.headline =
         input.headline ? *input.headline

@@ -128,6 +128,13 @@ std::string vacuous_reasons(const ReportFacts& facts) {
   return lead + "<ul class=\"reasons\">" + items + "</ul>";
 }
 
+std::string unchecked_list(const ReportFacts& facts) {
+  std::string items;
+  for (const Unchecked& entry : facts.verdict.unchecked)
+    items += fmt::format("<li data-testid=\"unchecked\">{}</li>", escape_html(entry.text));
+  return items.empty() ? "" : R"(<p class="why">Not checked:</p><ul class="reasons why">)" + items + "</ul>";
+}
+
 std::string figure(std::string_view id, std::string_view label, std::string_view number,
                    std::string_view note) {
   return fmt::format(
@@ -250,16 +257,20 @@ std::string limits(const ReportFacts& facts) {
 
 std::string verdict_section(const ReportFacts& facts) {
   const Words words = words_of(facts);
+  const bool is_invalid = facts.verdict.verdict == RunVerdict::kInvalid;
   return fmt::format(
       R"(<section class="verdict run {0}" aria-labelledby="verdict-word"><p class="stamp"><span class="mark" aria-hidden="true">{1}</span>)"
       R"(<span id="verdict-word" class="word" data-testid="verdict">{2}</span></p>)"
       R"(<div>{3}{4}{5}</div>{6}{7}</section>)",
       to_text(facts.verdict.verdict), words.mark, words.name, says(facts, words.says), deciding_why(facts),
-      vacuous_reasons(facts), plants(facts) + time_note(facts) + gray_notice(facts), system_html(facts));
+      vacuous_reasons(facts) + (is_invalid ? "" : unchecked_list(facts)),
+      plants(facts) + time_note(facts) + gray_notice(facts), system_html(facts));
 }
 
 SectionContent summary_section(const ReportFacts& facts) {
-  return {"Summary", figures(facts) + identity(facts) + limits(facts)};
+  // Under the headline, the list would push the picture of the violation off the first screen.
+  const std::string unchecked = facts.verdict.verdict == RunVerdict::kInvalid ? unchecked_list(facts) : "";
+  return {"Summary", figures(facts) + identity(facts) + unchecked + limits(facts)};
 }
 
 }  // namespace ordeal::report

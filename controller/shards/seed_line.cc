@@ -1,6 +1,7 @@
 #include "controller/shards/seed_line.h"
 
 #include "controller/store/document.h"
+#include "controller/store/run_info.h"
 
 #include <fmt/format.h>
 
@@ -84,6 +85,7 @@ sim::SimResult seed_outline(const sim::SimResult& result) {
   outline.kind = result.kind;
   outline.why = result.why;
   outline.summary.vacuous = result.summary.vacuous;
+  outline.summary.unchecked = report::gather_unchecked(result.summary.unchecked, result.findings);
   outline.beyond_promise = result.beyond_promise;
   return outline;
 }
@@ -95,6 +97,10 @@ Value print_seed_line(const sim::SimResult& result, MarkNames& names) {
   if (!result.summary.vacuous.empty()) rest["vacuous"] = result.summary.vacuous.front().text;
   if (result.beyond_promise && result.outcome != sim::Outcome::kGood)
     rest["beyond_guarantees"] = *result.beyond_promise;
+  Value::List codes;
+  for (const Unchecked& entry : report::gather_unchecked(result.summary.unchecked, result.findings))
+    codes.emplace_back(entry.code);
+  if (!codes.empty()) rest["unchecked"] = std::move(codes);
   MarkNames own;
   for (const auto& mark : result.own_marks) own.emplace_back(mark.first);
   if (own != names) rest["marks"] = report::texts_value(own);
@@ -136,6 +142,8 @@ Result<sim::SimResult> parse_seed_line(const Value& line, MarkNames& names) {
   result.why = report::text_member(*rest, "why");
   if (rest->contains("vacuous"))
     result.summary.vacuous.emplace_back(VacuousReason::kUnrecorded, report::text_member(*rest, "vacuous"));
+  for (std::string& code : report::texts_member(*rest, "unchecked"))
+    result.summary.unchecked.push_back({std::move(code), ""});
   if (rest->contains("beyond_guarantees"))
     result.beyond_promise = report::text_member(*rest, "beyond_guarantees");
   return result;

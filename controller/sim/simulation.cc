@@ -57,6 +57,23 @@ void note_overrun(const std::string& why, SimResult& result) {
   result.findings.push_back(std::move(finding));
 }
 
+void note_unchecked(const Plan& plan, const Settings& settings, const SimOptions& options,
+                    SimResult& result) {
+  std::vector<Unchecked>& unchecked = result.summary.unchecked;
+  if (!options.invariants)
+    unchecked.push_back(
+        {"invariants", "the simulator's invariants, because the run is judged as a real one"});
+  if (!settings.can_be_live()) {
+    unchecked.push_back({"liveness",
+                         "liveness and the time to recover, because the simulated network or disk is slower "
+                         "than the timeouts allow"});
+  } else if (!judges_recovery(plan, settings)) {
+    unchecked.push_back({"recovery-time",
+                         "the time to recover from a fault, because the simulated network or disk is too "
+                         "slow or loses too much"});
+  }
+}
+
 void take_marks(const Marks& marks, const ProtocolRow& protocol, SimResult& result) {
   for (std::size_t i = 0; i < kMarkCount; ++i) {
     const auto mark = static_cast<Mark>(i);
@@ -166,6 +183,7 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
   }
   if (world.overrun()) note_overrun(*world.overrun(), result);
   excuse(plan, result);
+  note_unchecked(plan, *settings, options, result);
   result.events = world.events();
   result.trace_hash = world.trace_hash();
   if (plan.workload.name == "register" && plan.workload.unique_values) marks.recorded(result.history);

@@ -71,6 +71,19 @@ RunVerdict judge(const std::vector<Finding>& findings, const std::vector<Vacuous
   return vacuous.empty() ? RunVerdict::kValid : RunVerdict::kVacuous;
 }
 
+std::vector<Unchecked> gather_unchecked(const std::vector<Unchecked>& of_run,
+                                        const std::vector<Finding>& findings) {
+  std::vector<Unchecked> all;
+  const auto add = [&](const std::vector<Unchecked>& entries) {
+    for (const Unchecked& entry : entries) {
+      if (std::ranges::find(all, entry) == all.end()) all.push_back(entry);
+    }
+  };
+  add(of_run);
+  for (const Finding& finding : findings) add(finding.unchecked);
+  return all;
+}
+
 OutcomeCounts count_outcomes(const HistoryTable& history) {
   OutcomeCounts counts;
   for (std::size_t i = 0; i < history.size(); ++i) {

@@ -42,6 +42,7 @@ struct LeaderInterval {
   Term term;
   Duration from;
   Duration to;
+  bool resumed = false;  ///< it said the same before, and only could not be asked in between
 
   friend bool operator==(const LeaderInterval&, const LeaderInterval&) = default;
 };
@@ -80,6 +81,9 @@ struct RunInfo {
   std::map<std::string, std::map<std::string, std::int64_t>> counts = {};
   /// What n1, n2 and so on of the history call themselves. Empty: the same.
   std::vector<std::string> node_names = {};
+  /// The stored history has masks in place of secrets in keys or values. The run's checkers saw the
+  /// originals.
+  bool history_masked = false;
 };
 
 /// Null if the load never began. The operations of the load are those invoked at or before its `to`.
@@ -146,7 +150,12 @@ struct VerdictRecord {
   Duration length;      ///< time of the history's last line
   std::vector<Finding> findings;
   std::vector<std::string> gray_failures = {};  ///< a sentence each; they do not change the verdict
+  std::vector<Unchecked> unchecked = {};        ///< of the run and of all its findings
 };
+
+/// The run's own entries, then those of the findings, each once.
+[[nodiscard]] std::vector<Unchecked> gather_unchecked(const std::vector<Unchecked>& of_run,
+                                                      const std::vector<Finding>& findings);
 
 /// "2026-11-25T06:22:55Z".
 [[nodiscard]] std::string to_iso_text(WallTime time);

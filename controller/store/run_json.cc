@@ -161,6 +161,13 @@ Headline read_headline(const Value::Map& document) {
   return headline;
 }
 
+std::vector<Unchecked> read_unchecked(const Value::Map& owner) {
+  std::vector<Unchecked> unchecked;
+  for (const Value::Map& entry : maps_member(owner, "unchecked"))
+    unchecked.push_back({text_member(entry, "code"), text_member(entry, "text")});
+  return unchecked;
+}
+
 std::optional<Verdict> parse_finding_verdict(std::string_view text) {
   for (const Verdict verdict : {Verdict::kValid, Verdict::kUnknown, Verdict::kInvalid}) {
     if (to_text(verdict) == text) return verdict;
@@ -182,6 +189,7 @@ Result<Finding> read_finding(const Value::Map& map) {
   finding.why = text_member(map, "why");
   finding.details = any_member(map, "details");
   finding.anomaly = text_member(map, "anomaly");
+  finding.unchecked = read_unchecked(map);
   for (const Value::Map& witness : maps_member(map, "witnesses")) {
     finding.witnesses.push_back({any_member(witness, "key"),
                                  read_steps(witness, "longest"),
@@ -264,6 +272,12 @@ Result<RunInfo> parse_run_info(std::string_view text) {
   return info;
 }
 
+Value unchecked_value(const std::vector<Unchecked>& unchecked) {
+  Value::List out;
+  for (const auto& [code, text] : unchecked) out.emplace_back(Value::Map{{"code", code}, {"text", text}});
+  return out;
+}
+
 std::string print_verdict(const VerdictRecord& record) {
   Value::List findings;
   for (const Finding& finding : record.findings) findings.push_back(to_value(finding));
@@ -277,6 +291,7 @@ std::string print_verdict(const VerdictRecord& record) {
                       {"healed", record.healed},
                       {"length_ns", record.length.ns()},
                       {"findings", std::move(findings)},
+                      {"unchecked", unchecked_value(record.unchecked)},
                       {"vacuous_codes", std::move(codes)}};
   if (!record.gray_failures.empty()) document["gray_failures"] = texts_value(record.gray_failures);
   if (!record.headline.text.empty()) {
@@ -306,6 +321,7 @@ Result<VerdictRecord> parse_verdict(std::string_view text) {
     record.vacuous.emplace_back(i < codes.size() ? codes[i] : VacuousReason::kUnrecorded, std::move(reason));
   }
   record.gray_failures = texts_member(document, "gray_failures");
+  record.unchecked = read_unchecked(document);
   record.headline = read_headline(document);
   const Value::Map operations = map_member(document, "operations");
   record.operations = {count_member(operations, "invoked"), count_member(operations, "ok"),

@@ -17,4 +17,7 @@ namespace ordeal::report {
 /// As parse_run_info.
 [[nodiscard]] Result<VerdictRecord> parse_verdict(std::string_view text);
 
+/// As the member `unchecked` of verdict.json.
+[[nodiscard]] Value unchecked_value(const std::vector<Unchecked>& unchecked);
+
 }  // namespace ordeal::report

@@ -123,9 +123,9 @@ class HttpCheck {
       give_up(
           "availability was not checked, because no fault left a node untouched and asked. Run more nodes or "
           "longer faults, or check only recovery with --set availability=no");
-    if (!unknown_.empty()) return {{"verdict", "unknown"}, {"reason", unknown_}};
-    return {{"verdict", "valid"},
-            {"reason", fmt::format("{}. Not checked: {}", checked_text(), unchecked_text())}};
+    return {{"verdict", unknown_.empty() ? "valid" : "unknown"},
+            {"reason", unknown_.empty() ? checked_text() : unknown_},
+            {"unchecked", unchecked()}};
   }
 
  private:
@@ -374,9 +374,8 @@ class HttpCheck {
     return text;
   }
 
-  [[nodiscard]] std::string unchecked_text() const {
-    std::vector<std::string> parts;
-    if (faults_.empty()) parts.emplace_back("behaviour under faults, because none was injected");
+  [[nodiscard]] Value::List unchecked() const {
+    Value::List parts;
     if (!settings_.checks_availability) {
       parts.emplace_back("availability (--set availability=no)");
     } else if (faults_checked() < faults_.size()) {
@@ -385,7 +384,7 @@ class HttpCheck {
     if (recoveries_cut_short_ > 0) parts.emplace_back("the recoveries that the next fault cut short");
     if (settings_.url.empty()) parts.emplace_back("requests through a Service or load balancer (--set url)");
     parts.emplace_back("other paths, writes, and the consistency of data");
-    return fmt::format("{}", fmt::join(parts, "; "));
+    return parts;
   }
 
   const HistoryTable& history_;

@@ -22,8 +22,8 @@
 
 namespace ordeal::http_system {
 
-/// What a checker program prints: `verdict`, `reason` and `operations`. The reason of a valid run says what
-/// was checked and what was not. Requires: history.check_well_formed().
+/// What a checker program prints: `verdict`, `reason`, `operations` and `unchecked`. The reason of a valid
+/// run says what was checked. Requires: history.check_well_formed().
 [[nodiscard]] Value::Map check(const HistoryTable& history, const Settings& settings, std::uint32_t nodes,
                                Duration recovery);
 

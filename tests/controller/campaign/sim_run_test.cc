@@ -193,5 +193,29 @@ TEST_F(StoredSimRun, OfAGoodRunShowsNothingOfTheLivenessPhase) {
   EXPECT_LE(last, result_.length.seconds() + 0.001);
 }
 
+std::vector<std::string> unchecked_codes(const std::string& plan, bool for_real_nodes = false) {
+  CampaignOptions options;
+  options.plan =
+      parse_plan("{version: 1, nodes: 3, time_limit: 2s, load: {rate: 20}, " + plan + "}", "plan").value();
+  options.store = "";
+  options.for_real_nodes = for_real_nodes;
+  const RunResult result = run_campaign(options).value();
+  std::vector<std::string> codes;
+  for (const Unchecked& entry : result.verdict.unchecked) codes.push_back(entry.code);
+  return codes;
+}
+
+TEST(SimRun, SaysWhatItDidNotCheck) {
+  using ::testing::ElementsAre;
+  EXPECT_THAT(unchecked_codes("name: calm"), ElementsAre("no-faults"));
+  EXPECT_THAT(unchecked_codes("name: calm", true), ElementsAre("invariants", "no-faults"));
+  const auto fault = [](const std::string& kind, const std::string& target) {
+    return "faults: {events: [{at: 100ms, for: 1500ms, fault: " + kind + ", target: " + target + "}]}";
+  };
+  EXPECT_THAT(unchecked_codes(fault("kill", "follower")), ElementsAre("no-failover", "durability"));
+  EXPECT_THAT(unchecked_codes(fault("power", "leader")), ElementsAre());
+  EXPECT_THAT(unchecked_codes("workload: {name: lock}, lock: {fencing: none}"), Contains("checker-left-out"));
+}
+
 }  // namespace
 }  // namespace ordeal::campaign

@@ -241,7 +241,13 @@ perform = lambda op: ask(op) if op["node"] == "n1" else {"type": "fail", "error"
     return {"type": "ok", "value": 1 if op["node"] == "n1" else None} if op["f"] == "status" else answer"""
         pause = {"at": "100ms", "for": "200ms", "fault": "pause", "target": "n1"}
         self.describe(code, nodes=2, plan={"time_limit": "2s", "faults": {"events": [pause]}})
-        self.finish(self.start_run(), 0, "the leader never changed from n1")
+        lines = ("not checked: failover, because the leader never changed from n1",
+                 "not checked: compare-and-set")
+        self.finish(self.start_run(), 0, *lines)
+        self.finish(self.start("check", "store/latest"), 0, *lines)
+        stored = json.loads((self.stored / "verdict.json").read_text())["unchecked"]
+        self.assertLessEqual({"no-cas", "no-failover"}, {entry["code"] for entry in stored})
+        self.assertIn('data-testid="unchecked">failover', (self.stored / "report.html").read_text())
 
 
 if __name__ == "__main__":

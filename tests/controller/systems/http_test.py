@@ -55,7 +55,8 @@ class Checker(unittest.TestCase):
         history = [{"index": i, "time": round(at * 1e9), **op} for i, (at, op) in enumerate(events)]
         answer = program("check", options, history, ORDEAL_NODES=str(nodes), ORDEAL_RECOVERY_MS="5000")[0]
         self.assertEqual(answer["verdict"], verdict, answer)
-        self.assertIn(phrase, answer["reason"])
+        unchecked = "".join(f"\nnot checked: {text}" for text in answer.get("unchecked", []))
+        self.assertIn(phrase, answer["reason"] + unchecked)
         for index in answer.get("operations", []):
             self.assertEqual(history[index]["type"], "invoke")
 
@@ -77,7 +78,7 @@ class Checker(unittest.TestCase):
         for verdict, phrase, options in (("invalid", "n1 failed 10 of 50 requests during", ()),
                                          ("invalid", "At least 81% must", ("success=81",)),
                                          ("valid", "at least 80%", ("success=80%",)),
-                                         ("valid", "Not checked: availability", ("availability=no",))):
+                                         ("valid", "not checked: availability", ("availability=no",))):
             self.expect(verdict, phrase, fault, lambda n, at: n == "n1" and 6 < at < 7, *options)
 
     def test_the_url_must_stay_available_while_a_node_is_left(self) -> None:
@@ -101,7 +102,7 @@ class Checker(unittest.TestCase):
                     lambda n, at: False)
         self.expect("unknown", "n4 got no request", [kill(5, 10, "n1")], lambda n, at: False, nodes=4)
         self.expect("unknown", "recovery of n1", [kill(20, 28, "n1")], lambda n, at: n == "n1" and at > 20)
-        self.expect("valid", "Not checked: behaviour under faults", [], lambda n, at: False)
+        self.expect("valid", "not checked: other paths", [], lambda n, at: False)
 
     def test_the_service_is_not_blamed_for_others(self) -> None:
         evicted = {"nodes": ["n1"], "measured": {"returned": [{"node": "n3", "planned": False}]}}
@@ -196,7 +197,7 @@ class Runs(FolderTest):
         self.environment["ORDEAL_HTTP_HEADER"] = "Authorization: Bearer quince-1234"
         self.finish(self.start("run", "--system", "http", "--plan", "plan.yaml", "--set", "timeout=20s",
                                "--set", "outage=20s"), 0, "during 1 of 1 faults (kill)",
-                    "Not checked: requests through")
+                    "not checked: requests through")
         for file in self.stored.resolve().rglob("*"):
             self.assertFalse(file.is_file() and b"quince-1234" in file.read_bytes(), file)
         self.finish(self.start("check", "store/latest", "--system", "http"), 0, "1 of 1 recoveries")

@@ -1,0 +1,90 @@
+#include "controller/campaign/unchecked.h"
+
+#include "controller/env/fault_support.h"
+#include "controller/plan/lock_rules.h"
+#include "controller/plan/system_kind.h"
+#include "controller/report/events.h"
+#include "controller/report/faults.h"
+#include "controller/run/parts.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ordeal::campaign {
+namespace {
+
+void add_dropped_checkers(const Plan& plan, std::vector<Unchecked>& unchecked) {
+  if (has_own_workload(plan)) return;
+  const auto workload = make_workload(plan);
+  if (!workload.ok()) return;  // Ignored: the run was made from this plan.
+  const auto used = make_checkers(**workload, plan);
+  for (const auto& checker : (*workload)->checkers()) {
+    if (std::ranges::any_of(used, [&](const auto& each) { return each->name() == checker->name(); }))
+      continue;
+    const std::string cause =
+        uses_locks(plan) ? "lock.fencing is none" : "system.yaml names the model " + plan.system.level;
+    unchecked.push_back(
+        {"checker-left-out", fmt::format("the workload's check {}, because {}", checker->name(), cause)});
+  }
+}
+
+/// Faults that end before the election timeout never test a failover.
+void add_unchanged_leader(const Plan& plan, const std::vector<report::LeaderInterval>& leaders,
+                          Duration longest_fault, std::vector<Unchecked>& unchecked) {
+  const auto is_first = [&](const report::LeaderInterval& led) { return led.node == leaders.front().node; };
+  if (plan.nodes == 1 || uses_locks(plan) || leaders.empty() || !std::ranges::all_of(leaders, is_first))
+    return;
+  std::string text =
+      fmt::format("failover, because the leader never changed from {}", node_name(leaders.front().node));
+  if (system_kind(plan).has_client_programs)
+    text += fmt::format(
+        ". The longest fault lasted {:.1f} s. If the election timeout is longer, use longer faults, as "
+        "--plan "
+        "failover does",
+        longest_fault.seconds());
+  unchecked.push_back({"no-failover", std::move(text)});
+}
+
+}  // namespace
+
+std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const report::ReportInput& input) {
+  std::vector<Unchecked> unchecked;
+  add_dropped_checkers(plan, unchecked);
+  std::vector<report::FaultRecord> faults = report::faults_of(input.history);
+  std::erase_if(faults, [](const report::FaultRecord& fault) { return !fault.began; });
+  if (faults.empty()) {
+    unchecked.push_back({"no-faults", "behaviour under faults, because no fault took effect"});
+    return unchecked;
+  }
+  Duration longest;
+  for (const report::FaultRecord& fault : faults)
+    longest = std::max(longest, fault.to(report::last_time(input.history)) - fault.from());
+  add_unchanged_leader(plan, input.info.leaders, longest, unchecked);
+  const auto had = [&](FaultKind kind) {
+    return std::ranges::any_of(faults, [&](const auto& fault) { return fault.traits().kind == kind; });
+  };
+  if (system_kind(plan).runs_on_pipes) {
+    unchecked.push_back(
+        {"recovery-time", "the time to recover from a fault, for which Maelstrom has no limit"});
+  } else if (had(FaultKind::kKill) && !had(FaultKind::kPower)) {
+    unchecked.push_back(
+        {"durability", "durability, because a kill keeps unsynced writes. The fault power drops them"});
+  }
+  return unchecked;
+}
+
+std::vector<Unchecked> unchecked_by_fitting(const Plan& asked, const Plan& fitted) {
+  std::vector<Unchecked> unchecked;
+  if (fitted.workload.cas_weight != asked.workload.cas_weight)
+    unchecked.push_back({"no-cas", "compare-and-set, because the client program does not support 'cas'"});
+  if (asked.random_faults && fitted.random_faults &&
+      fitted.random_faults->targets != asked.random_faults->targets)
+    unchecked.push_back(
+        {"no-status", "faults that target the leader, because the client program does not support 'status'"});
+  if (std::string text = env::left_out_text(fitted); !text.empty())
+    unchecked.push_back({"faults-left-out", std::move(text)});
+  return unchecked;
+}
+
+}  // namespace ordeal::campaign
