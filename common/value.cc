@@ -1,5 +1,7 @@
 #include "common/value.h"
 
+#include "common/long_number.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -73,6 +75,10 @@ class Printer {
     out_ += ']';
   }
   void operator()(const Value::Map& map) {
+    if (const std::string* digits = as_long_number(map)) {
+      out_ += full_ ? *digits : shown(*digits);
+      return;
+    }
     out_ += '{';
     print_items(map, ", ", [&](const auto& entry) {
       out_ += (full_ ? quoted(entry.first) : shown(entry.first)) + ": ";

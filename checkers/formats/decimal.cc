@@ -1,5 +1,7 @@
 #include "checkers/formats/decimal.h"
 
+#include "common/long_number.h"
+
 #include <fmt/format.h>
 
 #include <charconv>
@@ -92,12 +94,18 @@ std::string to_text(const Decimal& decimal) {
 std::optional<Value> parse_real(std::string_view text) {
   const std::optional<double> real = as_double(text);
   if (!real) return std::nullopt;
-  // Most are not whole. Of those that are the text says more digits than floating point has.
-  if (std::trunc(*real) != *real) return *real;
+  constexpr std::size_t kDigitsKept = 15;     // Floating point tells all such decimals apart.
+  constexpr std::size_t kDigitsPrinted = 17;  // So many identify any number of floating point.
+  if (text.size() <= kDigitsKept && std::trunc(*real) != *real) return *real;
   const std::optional<Decimal> decimal = parse_decimal(text);
-  if (const auto integer = decimal ? as_integer(*decimal) : std::nullopt) return Value(*integer);
-  constexpr double kIntegersEnd = 9223372036854775808.0;
-  return std::abs(*real) < kIntegersEnd ? Value(static_cast<std::int64_t>(*real)) : Value(*real);
+  if (!decimal) return *real;
+  if (const std::optional<std::int64_t> integer = as_integer(*decimal)) return Value(*integer);
+  // Programs print 0.1 as 0.1 or as 0.10000000000000001.
+  const std::size_t digits = decimal->digits.size();
+  const bool is_printed =
+      digits <= kDigitsPrinted && (parse_decimal(fmt::format("{}", *real)) == decimal ||
+                                   parse_decimal(fmt::format("{:.{}e}", *real, digits - 1)) == decimal);
+  return is_printed ? Value(*real) : long_number(to_text(*decimal));
 }
 
 std::optional<Value> parse_exact_decimal(std::string_view text) {

@@ -9,8 +9,8 @@
 
 namespace ordeal {
 
-/// A number of 64-bit floating point; one that is whole and fits into 64 bits is an integer, exactly. Nothing
-/// when the text is no number, or one too large or too small.
+/// An integer if it is whole and fits into 64 bits, floating point if that prints these digits, and else a
+/// long number (common/long_number.h). Nothing when the text is no number, or one too large or too small.
 [[nodiscard]] std::optional<Value> parse_real(std::string_view text);
 
 /// A number of any precision: the same where floating point prints the same digits, else its only text, such

@@ -1,5 +1,7 @@
 #include "checkers/formats/edn_print.h"
 
+#include "common/long_number.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -102,6 +104,8 @@ struct EdnPrinter {
   Status operator()(const std::string& text) const { return append_text(out, text); }
   Status operator()(const Value::List& list) const { return items('[', list, ']'); }
   Status operator()(const Value::Map& map) const {
+    if (const std::string* digits = as_long_number(map))
+      return put(*digits + (digits->find_first_of(".e") == std::string::npos ? "N" : "M"));
     if (map.size() == 1) {
       const auto& [key, value] = *map.begin();
       if (key == "#set" && value.as_list() != nullptr && is_set(*value.as_list())) {

@@ -9,6 +9,7 @@
 #include "checkers/formats/decimal.h"
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
+#include "common/long_number.h"
 
 namespace ordeal {
 namespace {
@@ -59,17 +60,16 @@ class Builder {
     text_.clear();
     return put(n);
   }
-  bool on_uint64(std::uint64_t n, json::string_view, ErrorCodeRef error) {
+  bool on_uint64(std::uint64_t n, json::string_view, ErrorCodeRef) {
     text_.clear();
-    if (open_.size() != 1 || open_.back().container.as_map() == nullptr) return refuse_range(error);
-    wide_.emplace(open_.back().key, n);
-    return put({});
+    if (open_.size() == 1 && open_.back().container.as_map() != nullptr) wide_.emplace(open_.back().key, n);
+    return put(long_number(std::to_string(n)));
   }
   /// The library's own conversion may be off by a bit, and takes integers of any size.
   bool on_double(double, json::string_view part, ErrorCodeRef error) {
     collect(part);
     const std::string token = std::exchange(text_, {});
-    if (token.find_first_of(".eE") == std::string::npos) return refuse_range(error);
+    if (token.find_first_of(".eE") == std::string::npos) return put(long_number(token));
     std::optional<Value> number = parse_real(token);
     if (!number) return refuse(error, "a number is too large or too small for 64-bit floating point");
     return put(*std::move(number));
@@ -120,9 +120,6 @@ class Builder {
     error = json::error::syntax;
     return false;
   }
-  bool refuse_range(ErrorCodeRef error) {
-    return refuse(error, "an integer does not fit into 64 bits; write it as a string");
-  }
 
   std::vector<Open> open_;
   std::string text_;  ///< parts of a string, key or number that came in pieces
@@ -153,11 +150,6 @@ Result<JsonDocument> read_json(std::string_view text) {
 Result<Value> parse_json(std::string_view text) {
   Result<JsonDocument> document = read_json(text);
   if (!document.ok()) return document.error();
-  if (!document->wide.empty()) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("the member \"{}\" does not fit into a signed 64-bit integer",
-                             document->wide.begin()->first)};
-  }
   return std::move(document->value);
 }
 

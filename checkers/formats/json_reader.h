@@ -14,8 +14,7 @@ namespace ordeal {
 
 struct JsonDocument {
   Value value;
-  /// Members of the outermost object that are integers above 2^63 - 1; their Value is nil. Deeper ones are
-  /// errors.
+  /// Members of the outermost object that are integers above 2^63 - 1; their Value is a long number.
   std::map<std::string, std::uint64_t, std::less<>> wide;
 };
 

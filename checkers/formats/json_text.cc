@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "common/byte_text.h"
+#include "common/long_number.h"
 
 namespace ordeal {
 namespace {
@@ -68,6 +69,10 @@ struct JsonPrinter {
     out += list.empty() ? "[]" : "]";
   }
   void operator()(const Value::Map& map) const {
+    if (const std::string* digits = as_long_number(map)) {
+      out += *digits;
+      return;
+    }
     char separator = '{';
     for (const auto& [key, item] : map) {
       out += std::exchange(separator, ',');

@@ -1,5 +1,5 @@
 #pragma once
-// JSON text to Value and back, exactly: integers are 64 bits and never become floating point, equal numbers
+// JSON text to Value and back, exactly: no number is rounded (common/long_number.h), equal numbers
 // are equal Values (decimal.h), text that is not UTF-8 is {"base64": "..."}, a duplicate key is an error,
 // nesting is bounded.
 

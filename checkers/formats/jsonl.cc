@@ -45,10 +45,6 @@ class OpReader {
     op.session = number("session");
     op.version = number("version");
     op.attempt = number("attempt");
-    for (const auto& [key, n] : wide_) {
-      fail({ErrorCode::kInvalidArgument,
-            fmt::format("\"{}\" is {}, which does not fit into a signed 64-bit integer", key, n)});
-    }
     op.extra = std::move(members_);
     if (problem_) return *problem_;
     return op;
@@ -74,17 +70,13 @@ class OpReader {
   std::int64_t integer(std::string_view key) { return integer(key, take_required(key, "an integer")); }
   std::int64_t integer(std::string_view key, const Value& value) {
     if (const std::int64_t* n = value.as_int()) return *n;
-    fail(expected(key, value, "an integer"));
+    fail(expected(key, value, wide_.contains(key) ? "an integer below 2^63" : "an integer"));
     return 0;
   }
 
   std::optional<std::uint64_t> number(std::string_view key) {
     const std::optional<Value> value = take(key);
-    if (const auto it = wide_.find(key); it != wide_.end()) {
-      const std::uint64_t n = it->second;
-      wide_.erase(it);
-      return n;
-    }
+    if (const auto it = wide_.find(key); it != wide_.end()) return it->second;
     if (!value || value->is_nil()) return std::nullopt;
     const std::int64_t* n = value->as_int();
     if (n != nullptr && *n >= 0) return static_cast<std::uint64_t>(*n);

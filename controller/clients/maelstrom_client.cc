@@ -80,23 +80,6 @@ Payload payload_of(std::string_view workload, std::string_view type) {
   return workload == "lin-kv" ? Payload{"value"} : Payload{"value", "an integer", is_integer};
 }
 
-/// Ids are often unsigned or 128 bits wide. A Value cannot hold those, so they become strings.
-std::string quote_wide_integers(std::string_view json) {
-  std::string out;
-  bool in_string = false;
-  for (std::size_t at = 0; at < json.size();) {
-    std::size_t end = at + (in_string && json[at] == '\\' ? 2 : 1);
-    if (json[at] == '"') in_string = !in_string;
-    if (!in_string) end = std::max(end, std::min(json.find_first_not_of("0123456789+-.eE", at), json.size()));
-    const std::string_view token = json.substr(at, end - at);
-    std::int64_t number = 0;
-    const auto parsed = std::from_chars(token.data(), token.data() + token.size(), number);
-    out += parsed.ec == std::errc::result_out_of_range ? fmt::format("\"{}\"", token) : std::string(token);
-    at = end;
-  }
-  return out;
-}
-
 /// Empty if `done` is `asked` with its reads filled in.
 std::string transaction_problem(const Value::List& asked, const Value& done, bool on_lists) {
   const std::size_t size = done.as_list() == nullptr ? 0 : done.as_list()->size();
@@ -160,8 +143,7 @@ class NodeClient final : public Client {
   void take(const WireReply& reply) {
     if (reply.id != WireId(step_)) return;
     if (op_.f == "ready") return end(OpType::kOk, {});
-    Result<Value> message = parse_json(reply.body);
-    if (!message.ok()) message = parse_json(quote_wide_integers(reply.body));
+    const Result<Value> message = parse_json(reply.body);
     if (!message.ok()) return malformed(message.error().message, reply.body);
     const Value* body = message->find("body");
     if (body == nullptr || body->as_map() == nullptr) return malformed("it has no body", reply.body);

@@ -38,26 +38,6 @@ bool asks_for_value(const Op& op) {
   return false;
 }
 
-/// The line with each integer beyond 64 signed bits written as a string. Ids are only compared, and many
-/// generators use all 64 bits or more.
-std::string with_wide_integers_quoted(std::string_view line) {
-  std::string out;
-  bool in_string = false;
-  for (std::size_t at = 0, length = 1; at < line.size(); at += length) {
-    const char first = line[at];
-    const bool number = !in_string && (first == '-' || (first >= '0' && first <= '9'));
-    length = number ? std::min(line.find_first_not_of("+-.0123456789eE", at), line.size()) - at
-                    : (in_string && first == '\\' ? 2 : 1);
-    if (first == '"') in_string = !in_string;
-    const std::string_view token = line.substr(at, length);
-    std::int64_t ignored = 0;
-    const auto [end, error] = std::from_chars(token.data(), token.data() + token.size(), ignored);
-    const bool wide = error == std::errc::result_out_of_range && end == token.data() + token.size();
-    out += wide ? fmt::format("\"{}\"", token) : std::string(token);
-  }
-  return out;
-}
-
 }  // namespace
 
 Value numbers_of(Value value) {
@@ -156,8 +136,7 @@ void ProgramClient::send(Now now, ClientOutput& output) {
 ClientOutcome ProgramClient::answer(const WireReply& reply) const {
   ClientOutcome outcome;
   outcome.node = open_->node;
-  const Result<Value> parsed = parse_json(
-      open_->op.f == "generate" && !options_.verbatim ? with_wide_integers_quoted(reply.body) : reply.body);
+  const Result<Value> parsed = parse_json(reply.body);
   const std::string type = parsed.ok() ? text_member(*parsed, "type") : std::string();
   if (type == "ok" && options_.verbatim && (parsed->find("value") != nullptr || open_->op.f != "read")) {
     outcome.type = OpType::kOk;

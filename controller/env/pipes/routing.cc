@@ -200,8 +200,8 @@ void Host::serve(const Message& message) {
       src != nullptr && src->as_string() != nullptr ? network_.find(*src->as_string()) : std::nullopt;
   if (body == nullptr || !caller) {
     return complain(message.from,
-                    "sent a service a request that it cannot store. Integers must fit into 64 bits with a "
-                    "sign, names must not repeat, and nesting must be less than 64 deep",
+                    "sent a service a request that it cannot store. Names must not repeat, and nesting must "
+                    "be less than 64 deep",
                     message.json);
   }
   const std::string& service = network_.name(message.to);

@@ -48,7 +48,7 @@ TEST(DbcopJson, NamesTheEventAndWhatWasExpected) {
   EXPECT_THAT(text_of(parse_dbcop_json(R"([[{"events":[["w",[],1]],"committed":true}]])")),
               HasSubstr("event 1: expected a variable that is an integer or a string"));
   EXPECT_THAT(text_of(parse_dbcop_json(R"([[{"events":[["w",1,18446744073709551616]],"committed":true}]])")),
-              HasSubstr("an integer does not fit into 64 bits"));
+              HasSubstr("expected a version that is a non-negative integer"));
 }
 
 TEST(DbcopText, ReadsSessionsAndTransactions) {

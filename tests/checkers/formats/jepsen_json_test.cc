@@ -73,7 +73,7 @@ TEST(JepsenJson, NamesTheLineAndWhatWasExpected) {
   EXPECT_EQ(jepsen_json_error(R"({"process":1,"type":"ok","value":3})"),
             "line 1: \"f\" is missing, expected a non-empty string");
   EXPECT_THAT(jepsen_json_error(R"({"process":18446744073709551615,"type":"ok","f":"read"})"),
-              HasSubstr("does not fit into a signed 64-bit integer"));
+              HasSubstr("is 18446744073709551615, expected"));
 }
 
 TEST(JsonObjects, BoundsNesting) {

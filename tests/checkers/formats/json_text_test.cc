@@ -68,10 +68,20 @@ TEST(JsonText, EqualNumbersAreEqualHoweverTheyAreWritten) {
   for (const char* text : {"0", "-0", "0.0", "-0.0e5"}) EXPECT_EQ(*parse_json(text), Value(0)) << text;
   EXPECT_EQ(*parse_json("9007199254740993.0"), Value(std::int64_t{9007199254740993}));
   EXPECT_EQ(*parse_json("-9223372036854775808.0"), Value(std::numeric_limits<std::int64_t>::min()));
-  EXPECT_EQ(*parse_json("9223372036854775808.0"), Value(9223372036854775808.0));
-  EXPECT_EQ(*parse_json("9007199254740992.5"), Value(std::int64_t{9007199254740992})) << "as it is rounded";
+  EXPECT_EQ(*parse_json("9223372036854775808.0"), *parse_json("9223372036854775808"));
+  EXPECT_EQ(*parse_json("0.10000000000000001"), Value(0.1)) << "as %.17g prints it";
   EXPECT_EQ(*parse_json("1e300"), Value(1e300));
   EXPECT_EQ(*parse_json("2.5"), *parse_json("25e-1"));
+}
+
+TEST(JsonText, KeepsEveryDigit) {
+  for (const char* text : {"9007199254740992.5", "0.12345678901234567891", "18446744073709551615",
+                           "-9223372036854775809", "340282366920938463463374607431768211456"}) {
+    EXPECT_EQ(print_json(*parse_json(text)), text);
+    EXPECT_EQ(to_text(*parse_json(text)), text);
+  }
+  const std::string forged = R"({"#number":"1,2"})";
+  EXPECT_EQ(print_json(*parse_json(forged)), forged);
 }
 
 TEST(JsonText, EscapesControlCharacters) {

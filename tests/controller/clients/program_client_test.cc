@@ -1,5 +1,7 @@
 #include "controller/clients/program_client.h"
 
+#include "checkers/formats/json_text.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -32,9 +34,9 @@ TEST(ProgramClient, TakesIdsOfAnySize) {
     return outcome_of_answer("generate", "x", {}, (R"({"type":"ok","value":)" + value + "}").c_str()).value;
   };
   EXPECT_EQ(id("9223372036854775807"), Value(INT64_MAX));
-  EXPECT_EQ(id("9223372036854775808"), Value("9223372036854775808"));
-  EXPECT_EQ(id("[1,-123456789012345678901234567890]"),
-            Value(Value::List{1, "-123456789012345678901234567890"}));
+  for (const char* text :
+       {"9223372036854775808", "[1,-123456789012345678901234567890]", "1700000000123456789.0000000001"})
+    EXPECT_EQ(print_json(id(text)), text);
   EXPECT_EQ(id(R"("a\"99999999999999999999")"), Value("a\"99999999999999999999"));
 }
 
