@@ -159,16 +159,35 @@ void add_model_note(CheckReport& report) {
   }
 }
 
-/// Such a history is valid by most models, as it is to Knossos, but it says nothing about the system.
-void add_success_note(CheckReport& report) {
-  if (report.transactions || report.operations == 0) return;
-  const HistoryTable& history = report.history;
+/// An operation that was never answered tests nothing. A history of only those is unknown, as it is to Elle.
+/// To Knossos, whose reading `cas-register` is, it is valid.
+void require_answers(const HistoryTable& history, std::string_view model, Finding& finding) {
+  if (finding.checker == "availability") return;    // It measures just that.
+  std::vector<std::optional<std::size_t>> invoked;  // by name: one of its invocations
+  std::vector<bool> answered;
   for (std::size_t i = 0; i < history.size(); ++i) {
-    if (history.type(i) == OpType::kOk && history.process(i) != kNemesisProcess) return;
+    if (history.process(i) == kNemesisProcess) continue;
+    const std::size_t f = history.f(i);
+    if (f >= invoked.size()) {
+      invoked.resize(f + 1);
+      answered.resize(f + 1);
+    }
+    invoked[f] = i;
+    if (!answered[f]) answered[f] = history.type(i) == OpType::kOk;
   }
-  report.notes.push_back(
+  std::vector<Value> never;
+  for (std::size_t f = 0; f < invoked.size(); ++f) {
+    if (invoked[f] && !answered[f]) never.emplace_back(history.f_text(*invoked[f]));
+  }
+  if (never.empty()) return;
+  finding.unchecked.push_back(
+      {"operation-never-ok", fmt::format("a successful {}, because the history has none", name_keys(never))});
+  if (finding.verdict != Verdict::kValid || model == "cas-register" || std::ranges::count(answered, true) > 0)
+    return;
+  finding.verdict = Verdict::kUnknown;
+  finding.why =
       fmt::format("none of the {} operations succeeded, so the history shows nothing about consistency",
-                  report.operations));
+                  history.operations().size());
 }
 
 /// The first answer of a register, if it is of what nobody had asked it to hold, and nothing else had been
@@ -353,6 +372,8 @@ Result<Finding> check_loaded(const LoadedHistory& loaded, const std::string& mod
   // Not check_history: what was loaded is known to be well-formed.
   Finding finding = judge(**checker, loaded.history, clock, thread_count(limits));
   require_final_reads(loaded.history, finding);
+  require_answers(loaded.history, name, finding);
+  finding.unchecked.insert(finding.unchecked.end(), loaded.unchecked.begin(), loaded.unchecked.end());
   return finding;
 }
 
@@ -413,7 +434,6 @@ Result<CheckReport> check_file(const std::string& path, const CheckOptions& opti
   }
   if (options.model.empty()) add_model_note(report);
   add_initial_note(report);
-  add_success_note(report);
   if (options.prove) {
     const Result<std::unique_ptr<Checker>> checker = make_model_checker(report.model);
     Result<std::vector<KeyProof>> proofs = prove_history(report.history, **checker, options.limits);

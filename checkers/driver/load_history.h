@@ -2,6 +2,7 @@
 // A history out of a file or out of memory, in any format, plain or gzip. Lines of our own format never exist
 // as text all at once; other formats are read whole.
 
+#include "checkers/checker.h"
 #include "checkers/formats/formats.h"
 #include "checkers/history_table.h"
 #include "common/result.h"
@@ -26,6 +27,7 @@ struct LoadedHistory {
   HistoryTable history;                          ///< well-formed
   std::optional<TransactionTable> transactions;  ///< instead of the history, of formats that have no more
   std::vector<std::string> notes;                ///< how it was read
+  std::vector<Unchecked> unchecked = {};         ///< what the files hold, and the history does not
 };
 
 /// The file that the directory of a run has, ours or Jepsen's; else the path itself.

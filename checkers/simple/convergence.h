@@ -3,12 +3,15 @@
 // data types", SSS 2011), as far as clients see it. The final reads of a key, one of each node, return the
 // same value.
 //
-// A read is final when it is ok and has the member `final`, true. When no read of the history has it, those
+// The verdict is unknown if a node was asked for a final read of a key and never answered one.
+//
+// A read is final when it has the member `final`, true. When no read of the history has it, those
 // are final that were invoked after the last event that is not a read's: the last write, and the last fault.
 // The run has to wait before it reads; a node that had no time to hear of everything is taken to differ. A
 // node's last final read counts; when nodes are not known, each process stands for one.
 //
-//   diverged         two final reads of one key differ;
+//   diverged         two final reads of one key differ, and no update with an unknown outcome can have
+//                    made the difference between them;
 //   digests-differ   at any time: two operations of one key tell the same version vector, the member `vv`,
 //                    and different `digest`s: their nodes had the same updates and not the same state.
 //

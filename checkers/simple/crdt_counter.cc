@@ -95,7 +95,7 @@ class CrdtCounterRun {
     if (problem_) builder_.give_up(*problem_);
     if (compared == 0 && !problem_) builder_.give_up("no key has two final reads, so nothing was compared");
     return std::move(builder_).finish(
-        fmt::format("{} reads were within bounds, and all nodes converged on the same sum", reads_));
+        fmt::format("{} reads were within bounds, and the final reads show no divergence", reads_));
   }
 
  private:

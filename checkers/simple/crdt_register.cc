@@ -61,7 +61,7 @@ class CrdtRegisterRun {
     builder_.count("lww-inversions", inversions_);
     if (compared == 0) builder_.give_up("no key has two final reads, so nothing was compared");
     return std::move(builder_).finish(
-        fmt::format("{} reads returned only written values, and all nodes converged", reads_));
+        fmt::format("{} reads returned only written values, and the final reads show no divergence", reads_));
   }
 
  private:

@@ -77,7 +77,7 @@ class CrdtSetRun {
     if (problem_) builder_.give_up(*problem_);
     if (compared == 0 && !problem_) builder_.give_up("no key has two final reads, so nothing was compared");
     return std::move(builder_).finish(
-        fmt::format("{} elements, and all nodes converged on the same set", elements_.size()));
+        fmt::format("{} elements, and the final reads show no divergence", elements_.size()));
   }
 
  private:

@@ -2,6 +2,7 @@
 
 #include "checkers/simple/finding_builder.h"
 #include "checkers/simple/kafka_history.h"
+#include "checkers/transactions/digraph.h"
 
 #include <fmt/format.h>
 
@@ -28,6 +29,7 @@ struct MessageStory {
   bool named = false;                   ///< as one that nobody sent
   bool sent = false;                    ///< for certain
   bool acknowledged = false;
+  bool sent_twice = false;            ///< several operations may have sent it
   std::optional<std::int64_t> first;  ///< the least offset in the log
   std::int64_t last = 0;              ///< the greatest
 };
@@ -61,7 +63,7 @@ class KafkaRun {
 
   Finding finish() && {
     for (const char* name :
-         {"inconsistent-offsets", "duplicate", "lost-write", "G1a", "unexpected", "precommitted-read",
+         {"inconsistent-offsets", "duplicate", "lost-write", "G1a", "G1c", "unexpected", "precommitted-read",
           "nonmonotonic-poll", "poll-skip", "nonmonotonic-send", "int-nonmonotonic-poll", "int-poll-skip",
           "int-nonmonotonic-send", "int-send-skip", "unseen"}) {
       figures_[name] = 0;
@@ -72,6 +74,7 @@ class KafkaRun {
     judge_log();
     for (std::uint32_t i = 0; i < kafka_.operations.size(); ++i) judge(i);
     judge_losses();
+    judge_cycle();
     return std::move(*this).conclude();
   }
 
@@ -88,6 +91,7 @@ class KafkaRun {
           story.failed = i;
         } else {
           if (story.first_sender == kNoOne) story.first_sender = i;
+          story.sent_twice |= story.first_sender != i;
           if (ok || story.sender == kNoOne) story.sender = i;
         }
         story.acknowledged |= ok;
@@ -312,6 +316,32 @@ class KafkaRun {
     }
   }
 
+  /// Adya's G1c: committed transactions that each polled what the one before sent.
+  void judge_cycle() {
+    std::vector<Digraph::Edge> edges;
+    for (std::uint32_t i = 0; i < kafka_.operations.size(); ++i) {
+      if (at(i).sends.empty() || !must_have_committed(at(i))) continue;
+      has_transactions_ |= at(i).sends.size() + at(i).polls.size() > 1;
+      for (const KafkaRecord& record : at(i).polls) {
+        const MessageStory& story = stories_[record.message];
+        if (story.sender != kNoOne && story.sender != i && !story.sent_twice)
+          edges.push_back({.from = story.sender, .to = i, .label = record.message});
+      }
+    }
+    const std::vector<Digraph::Edge> cycle =
+        Digraph(static_cast<std::uint32_t>(kafka_.operations.size()), std::move(edges)).find_circle();
+    if (cycle.empty()) return;
+    std::vector<WitnessStep> steps;
+    for (const Digraph::Edge& edge : cycle) {
+      steps.push_back(
+          step(edge.to, fmt::format("polled {} from key {}, which {} sent", text(edge.label),
+                                    kafka_.keys[kafka_.messages[edge.label].key], who(edge.from))));
+    }
+    const std::string why = fmt::format("{} transactions polled each other's messages in a cycle: {}",
+                                        cycle.size(), steps.front().text);
+    accuse("G1c", kafka_.messages[cycle.front().label].key, std::move(steps), why);
+  }
+
   [[nodiscard]] std::string who(std::uint32_t number) const {
     return who_and_when(history_, at(number).operation);
   }
@@ -343,6 +373,15 @@ class KafkaRun {
     for (const auto& [name, number] : figures_) builder_.count(name, number);
     builder_.count("messages", static_cast<std::int64_t>(kafka_.messages.size()));
     builder_.count("keys", static_cast<std::int64_t>(kafka_.keys.size()));
+    if (!drained_ && figures_["unseen"] > 0)
+      builder_.leave_unchecked("messages-unpolled",
+                               fmt::format("{} acknowledged messages that no poll returned. If the test "
+                                           "polls everything in the end, use kafka-log-drained",
+                                           figures_["unseen"]));
+    if (has_transactions_)
+      builder_.leave_unchecked(
+          "write-cycles",
+          "cycles of transactions that depend on the order of their sends, which Kafka allows");
     if (kafka_.problem) {
       builder_.give_up(*kafka_.problem);
     } else if (!any_polled_) {
@@ -363,6 +402,7 @@ class KafkaRun {
   LeftOffs last_sends_;
   std::map<std::string, std::int64_t> figures_;
   bool any_polled_ = false;
+  bool has_transactions_ = false;  ///< that send and have more than one step
 };
 
 class KafkaLog final : public Checker {

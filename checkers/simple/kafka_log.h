@@ -8,6 +8,7 @@
 //   duplicate              one value at two offsets;
 //   lost-write             sent for certain, at an offset below one that an ok polled, and polled by no ok;
 //   G1a                    an ok polled what had failed to be sent;
+//   G1c                    committed transactions polled each other's messages in a cycle;
 //   unexpected             polled, and nobody had begun to send it;
 //   precommitted-read      an operation polled what it sent itself;
 //   nonmonotonic-poll      a process polled again, or went back before, what its last poll of the key ended
@@ -19,8 +20,8 @@
 //
 // As in Jepsen, int-send-skip is only counted, and so are poll-skip and nonmonotonic-poll when anybody
 // subscribed, for a consumer may be rebalanced between two polls. Other than there: an unseen message is no
-// violation unless it is asked for, because nobody may have polled that far; and cycles of transactions are
-// not looked for.
+// violation unless it is asked for, because nobody may have polled that far; and the order of sends makes
+// no dependency.
 
 #include "checkers/checker.h"
 

@@ -169,6 +169,16 @@ TEST_F(CheckFile, SaysWhatIsWrongWithAFile) {
               HasSubstr("operation 3: its index is 7, expected 3"));
 }
 
+TEST_F(CheckFile, AHistoryWithoutASuccessIsUnknown) {
+  HistoryBuilder history{Value()};
+  history.invoke(0, "txn", Value::List{Value(Value::List{"append", "x", 1})});
+  history.fail(0);
+  CheckOptions options;
+  options.model = "serializable";
+  const Result<CheckReport> report = check_file(write("h.jsonl", print_jsonl(history.history())), options);
+  EXPECT_EQ(report.value().verdict(), Verdict::kUnknown);
+}
+
 TEST_F(CheckFile, ReadsTheFilesOfAFolder) {
   const std::string operation =
       R"({"ClientId":#,"Input":{"Type":"range","Range":{"Start":"a"}},"Call":1,"Return":2,)"
@@ -187,6 +197,7 @@ TEST_F(CheckFile, ReadsTheFilesOfAFolder) {
   EXPECT_EQ(report->operations, 2u);
   EXPECT_EQ(report->model, "register");
   EXPECT_EQ(report->verdict(), Verdict::kValid);
+  EXPECT_EQ(report->findings.front().unchecked.at(0).code, "etcd-watches");
   EXPECT_EQ(check_file((folder_ / "report").string(), {})->operations, 2U) << "the folder shows its format";
   EXPECT_THAT(error_of((folder_ / "report/client-1/operations.json").string()),
               HasSubstr("this file holds only one of 2 clients. Pass the folder that holds all of them"));

@@ -61,9 +61,11 @@ TEST(PublishedVerdicts, KnossosCasRegisterGood) {
   EXPECT_EQ(files.size(), 62u);
   for (const fs::path& file : files) {
     expect_verdict(file, "cas-register", Verdict::kValid);
-    // One has faults alone, so as any other register nothing was checked.
-    const bool faults = file.filename() == "mongodb-v0-ack-rollback-.edn";
-    expect_verdict(file, "", faults ? Verdict::kUnknown : Verdict::kValid);
+    // These have no successful operation, so as any other register nothing was checked.
+    bool empty = false;
+    for (const std::string number : {"", "9", "10", "11"})
+      empty = empty || file.filename() == "mongodb-v0-ack-rollback-" + number + ".edn";
+    expect_verdict(file, "", empty ? Verdict::kUnknown : Verdict::kValid);
   }
 }
 

@@ -87,6 +87,56 @@ TEST(Convergence, MarkedReadsAreFinalAndNoOthers) {
   EXPECT_EQ(converge(history).verdict, Verdict::kInvalid);
 }
 
+TEST(Convergence, AnUpdateOfUnknownOutcomeMayLandBetweenTheFinalReads) {
+  struct Case {
+    std::string f;
+    Value late, before, after, unexplained;
+  };
+  for (const Case& each : {Case{"write", "b", "a", "b", "c"}, Case{"add", 3, 10, 13, 14},
+                           Case{"add", 3, Value::List{1, 2}, Value::List{1, 2, 3}, Value::List{2, 3}},
+                           Case{"remove", 3, Value::List{1, 2, 3}, Value::List{1, 2}, Value::List{1, 3}}}) {
+    HistoryBuilder history;
+    history.invoke(7, each.f, each.late);
+    history.info(7);
+    at_node(history, 1, "read", {}, each.before);
+    const std::size_t second = at_node(history, 2, "read", {}, each.unexplained);
+    EXPECT_EQ(converge(history).verdict, Verdict::kInvalid) << each.f;
+    history[second + 1].value = each.after;
+    EXPECT_EQ(converge(history).verdict, Verdict::kValid) << each.f;
+    EXPECT_EQ(converge(history).unchecked.at(0).code, "late-update");
+    at_node(history, 1, "read", {}, each.before);
+    at_node(history, 2, "read", {}, each.after);
+    EXPECT_EQ(converge(history).verdict, Verdict::kInvalid) << "n1 lacks what n2 had shown before";
+  }
+}
+
+TEST(Convergence, AnUpdateThatWasSeenBeforeIsNotLate) {
+  HistoryBuilder history;
+  history.invoke(7, "add", 3);
+  history.info(7);
+  at_node(history, 2, "read", {}, Value::List{1, 3});
+  at_node(history, 1, "add", 2, 2);
+  at_node(history, 1, "read", {}, Value::List{1, 2});
+  at_node(history, 2, "read", {}, Value::List{1, 2, 3});
+  EXPECT_EQ(converge(history).verdict, Verdict::kInvalid);
+}
+
+TEST(Convergence, ANodeWithoutAFinalReadHasNotConverged) {
+  HistoryBuilder history;
+  for (const std::uint32_t node : {1, 2}) at_node(history, node, "read", {}, "a");
+  const std::size_t third = history.invoke(3, "read");
+  history[third].node = NodeId(3);
+  history.fail(3, "not_leader");
+  EXPECT_EQ(converge(history).verdict, Verdict::kValid);
+  EXPECT_EQ(converge(history).unchecked.at(0).code, "replicas-unread");
+  history[third + 1].error = "busy";
+  EXPECT_EQ(converge(history).verdict, Verdict::kUnknown);
+  at_node(history, 3, "read", {}, "a");
+  history[history.invoke(3, "read")].node = NodeId(3);
+  EXPECT_EQ(converge(history).verdict, Verdict::kValid);
+  EXPECT_TRUE(converge(history).unchecked.empty());
+}
+
 TEST(Convergence, SetsOfEdnHaveNoOrder) {
   HistoryBuilder history;
   at_node(history, 1, "read", {}, Value::Map{{"#set", Value::List{1, 2}}});

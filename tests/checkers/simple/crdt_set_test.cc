@@ -226,7 +226,15 @@ class SetByDefinition {
       const Value::List& list = *history_[*read.complete].value.as_list();
       states.insert({list.begin(), list.end()});
     }
-    out["diverged"] = states.size() > 1 ? 1 : 0;
+    // Updates of unknown outcome may have made the difference. convergence_test.cc says when.
+    std::set<std::set<Value>> certain;
+    for (std::set<Value> state : states) {
+      for (const Operation& update : operations_) {
+        if (outcome(update) == OpType::kInfo) state.erase(history_[update.invoke].value);
+      }
+      certain.insert(std::move(state));
+    }
+    if (certain.size() > 1 || states.size() <= 1) out["diverged"] = states.size() > 1 ? 1 : 0;
     return out;
   }
 
@@ -383,7 +391,7 @@ TEST(CrdtSetAgainstDefinition, AgreesOnRandomHistories) {
       seen[name] += number > 0 ? 1 : 0;
       all += number;
     }
-    ASSERT_EQ(finding.verdict == Verdict::kInvalid, all > 0);
+    ASSERT_EQ(finding.verdict == Verdict::kInvalid, all + figure(finding, "diverged") > 0);
     seen["any"] += all > 0 ? 1 : 0;
   }
   EXPECT_GT(seen["any"], range.histories / 4);

@@ -67,6 +67,21 @@ void expect_only(const Kafka& kafka, const std::string& name, const std::vector<
   EXPECT_EQ(named, guilty) << finding.why;
 }
 
+TEST(KafkaLog, TransactionsMustNotReadFromEachOtherInACycle) {
+  for (const bool closed : {true, false}) {
+    HistoryBuilder history{Value()};
+    for (int p = 0; p < 3; ++p) history.invoke(p, "txn");
+    for (int p = 0; p < 3; ++p) {
+      Value::List steps(1, Kafka::send(p, 0, 70 + p));
+      if (closed || p < 2) steps.push_back(Kafka::poll(std::to_string((p + 1) % 3), {{0, 70 + (p + 1) % 3}}));
+      history.ok(p, steps);
+    }
+    const Finding finding = check_kafka(history.history());
+    EXPECT_EQ(finding.verdict, closed ? Verdict::kInvalid : Verdict::kValid) << finding.why;
+    EXPECT_EQ(anomaly_of(finding), closed ? "g1c" : "");
+  }
+}
+
 TEST(KafkaLog, AGoodLogIsValid) {
   Kafka kafka;
   kafka.ok(0, "assign", {1});

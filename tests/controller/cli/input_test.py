@@ -278,7 +278,8 @@ class Files(Case):
 
     def test_a_history_without_a_success_says_so(self):
         events = [{**e, "type": "info"} if e["type"] == "ok" else e for e in history(None)]
-        self.ordeal("check", self.write("h", lines(events)), says="none of the 3 operations succeeded")
+        self.ordeal("check", self.write("h", lines(events)), code=2,
+                    says="none of the 3 operations succeeded")
 
     def test_a_run_that_was_copied_in_part_is_vacuous(self):
         self.ordeal("sim", "plan.yaml")
