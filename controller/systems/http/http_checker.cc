@@ -24,6 +24,8 @@ namespace {
 /// With fewer requests during a fault, nothing is known about availability.
 constexpr std::size_t kRequestsPerFaultMin = 5;
 constexpr std::size_t kOffendersMax = 5;
+/// A longer time without a request, as after the load, does not count as time in which a target answered.
+constexpr Duration kPauseMax = seconds(1);
 
 /// A time in which a target need not answer, and after which it has to recover.
 struct Hit {
@@ -153,6 +155,9 @@ class HttpCheck {
   [[nodiscard]] bool is_ok(const OperationRow& row) const {
     return history_.type(row.complete) == OpType::kOk;
   }
+  [[nodiscard]] bool is_of_load(const OperationRow& row) const {
+    return !is_marked_examiner(history_, row.invoke);
+  }
   /// A failure of Ordeal's own making says nothing about the service.
   [[nodiscard]] bool is_evidence(const OperationRow& row) const {
     if (!row.completed()) return false;
@@ -227,7 +232,7 @@ class HttpCheck {
       std::vector<OperationRow> during;
       std::ranges::copy_if(owed, std::back_inserter(during), meets);
       std::erase_if(outside, meets);
-      fault.judged += during.size();
+      fault.judged += std::ranges::count_if(during, [&](const OperationRow& row) { return is_of_load(row); });
       judge_share(target, during, "during " + fault.hit.what);
     }
     judge_share(target, outside, "while no fault was active");
@@ -312,10 +317,46 @@ class HttpCheck {
     return "while no fault was active";
   }
 
-  void judge_share(const Target& target, const std::vector<OperationRow>& rows, const std::string& when) {
+  /// Clients that wait send no more, so a count of requests makes a silence look short. A silence is proven
+  /// from one unanswered request to the next, and is possible for as long as one waits and no other is sent.
+  void judge_silence(const Target& target, const std::vector<OperationRow>& rows, const std::string& when) {
+    Duration all;
+    Duration proven;
+    Duration possible;
+    std::vector<OperationRow> failed;
+    for (const OperationRow& row : rows) {
+      const auto next = std::ranges::upper_bound(target.requests, row.invoke, {}, &OperationRow::invoke);
+      const bool last = next == target.requests.end();
+      const Duration waited = history_.time(row.complete) - history_.time(row.invoke);
+      const Duration gap = last ? waited : history_.time(next->invoke) - history_.time(row.invoke);
+      all += std::min(gap, waited + kPauseMax);
+      if (is_ok(row)) continue;
+      failed.push_back(row);
+      possible += std::min(gap, waited);
+      if (!last && !is_ok(*next) && next->invoke <= rows.back().invoke) proven += std::min(gap, waited);
+    }
+    const auto too_long = [&](Duration silence) {
+      return silence.ms() * kAllRequests > all.ms() * (kAllRequests - settings_.success);
+    };
+    if (!too_long(possible)) return;
+    const std::string what = fmt::format("{} left requests unanswered for {:.1f}s of {:.1f}s {}{}",
+                                         target.name, (too_long(proven) ? proven : possible).seconds(),
+                                         all.seconds(), when, errors_text(failed));
+    if (too_long(proven))
+      return accuse(target, failed.front().invoke, failed,
+                    fmt::format("{}. It must answer {} of the time (--set success)", what, success_text()));
+    give_up(what +
+            ". Its clients were all waiting, so it is not known whether it answered in that time. Lower "
+            "--set timeout, or raise --concurrency");
+  }
+
+  void judge_share(const Target& target, const std::vector<OperationRow>& asked, const std::string& when) {
+    std::vector<OperationRow> rows = asked;
+    std::erase_if(rows, [&](const OperationRow& row) { return !is_of_load(row); });
     std::vector<OperationRow> failed = rows;
     std::erase_if(failed, [&](const OperationRow& row) { return is_ok(row); });
-    if ((rows.size() - failed.size()) * kAllRequests >= rows.size() * settings_.success) return;
+    if ((rows.size() - failed.size()) * kAllRequests >= rows.size() * settings_.success)
+      return judge_silence(target, asked, when);
     accuse(target, failed.front().invoke, failed,
            fmt::format("{} failed {} of {} requests {}{}. At least {} must succeed (--set success)",
                        target.name, failed.size(), rows.size(), when, errors_text(failed), success_text()));

@@ -81,6 +81,18 @@ class Checker(unittest.TestCase):
                                          ("valid", "not checked: availability", ("availability=no",))):
             self.expect(verdict, phrase, fault, lambda n, at: n == "n1" and 6 < at < 7, *options)
 
+    def test_a_silence_is_weighed_by_time(self) -> None:
+        """Of 10 s, the clients wait from 4 s to 6 s for the requests that were lost."""
+        for lost, verdict in ((), "valid"), ((4, 4.01), "unknown"), ((4, 5.5), "invalid"):
+            sent = [(tick / 50, 0.001, "ok") for tick in range(500) if not 200 <= tick < 300]
+            sent += [(at, 2, "info") for at in lost]
+            events = sorted((at + wait, number, kind) for number, (at, length, end) in enumerate(sent)
+                            for wait, kind in ((0, "invoke"), (length, end)))
+            history = [{"index": i, "time": round(at * 1e9), "process": number, "type": kind, "f": "get",
+                        "node": "n1"} for i, (at, number, kind) in enumerate(events)]
+            answer = program("check", (), history, ORDEAL_NODES="1", ORDEAL_RECOVERY_MS="5000")[0]
+            self.assertEqual(answer["verdict"], verdict, answer)
+
     def test_the_url_must_stay_available_while_a_node_is_left(self) -> None:
         url = "url=http://web/"
         self.expect("invalid", "the URL failed", [kill(5, 10, "n1", "n2")],
