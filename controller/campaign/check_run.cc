@@ -43,6 +43,25 @@ std::vector<Unchecked> unchecked_of_stored(const report::VerdictRecord& record, 
   return unchecked;
 }
 
+/// Masks can hide a violation and can fake one. So a finding stands only if the run, which saw the originals,
+/// had the same, or if it is valid and the run did not make this check.
+void doubt_masked(const std::vector<Finding>& stored, report::ReportInput& input) {
+  input.summary.unchecked.push_back(
+      {"masked-history",
+       "the original keys and values, because the stored history has masks in place of secrets"});
+  for (Finding& finding : input.findings) {
+    const auto same = std::ranges::find(stored, finding.checker, &Finding::checker);
+    const Verdict original = same == stored.end() ? Verdict::kValid : same->verdict;
+    if (finding.verdict == original || finding.verdict == Verdict::kUnknown) continue;
+    finding.why = fmt::format(
+        "the stored history is {}, but its masks may be the cause. Repeat the run with a secret that does "
+        "not occur in its data",
+        to_text(finding.verdict));
+    finding.verdict = Verdict::kUnknown;
+    finding.witnesses.clear();
+  }
+}
+
 bool has_stored_program_finding(const std::filesystem::path& run) {
   const Result<report::VerdictRecord> record = read_verdict(run);
   return record.ok() && std::ranges::any_of(record->findings, [](const Finding& finding) {
@@ -132,6 +151,7 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   input.info = describe_checked(*file, history);
   if (record.ok()) input.summary.unchecked = unchecked_of_stored(*record, input.info, as_planned);
   input.findings = file->findings;
+  if (input.info.history_masked) doubt_masked(record.ok() ? record->findings : std::vector<Finding>(), input);
   input.history = std::exchange(file->history, {});
   Result<RunResult> result = finish_run(std::move(input), {.plan = plan ? &*plan : nullptr});
   if (!result.ok()) return result.error();

@@ -33,10 +33,44 @@ std::string masked(const std::string& message, const env::Secrets& secrets) {
   return text;
 }
 
-std::vector<Op> masked(std::span<const Op> operations, const env::Secrets& secrets) {
-  std::vector<Op> copies(operations.begin(), operations.end());
-  for (Op& op : copies) secrets.mask(op);
+std::vector<Op> HistoryMasks::mask(std::span<const Op> events, const env::Secrets& secrets) {
+  std::vector<Op> copies;
+  for (const Op& event : events) {
+    Op& copy = copies.emplace_back(event);
+    secrets.mask(copy);
+    const bool data = copy.key != event.key || copy.value != event.value || copy.extra != event.extra;
+    if (data || copy.error != event.error) originals_.emplace(events_, event);
+    hides_data_ = hides_data_ || data;
+    ++events_;
+  }
   return copies;
+}
+
+Result<HistoryTable> HistoryMasks::unmask(const HistoryTable& stored) const {
+  HistoryTable history;
+  history.reserve(stored.size());
+  for (std::size_t i = 0; i < stored.size(); ++i) {
+    const auto original = originals_.find(i);
+    const Status added = history.add(original == originals_.end() ? stored.op(i) : original->second);
+    if (!added.ok()) return added.error();
+  }
+  return history;
+}
+
+Finding masked(Finding finding, const env::Secrets& secrets) {
+  const auto mask = [&](std::string& text) { text = secrets.mask(text); };
+  mask(finding.why);
+  mask(finding.summary);
+  secrets.mask_texts(finding.details);
+  for (Unchecked& entry : finding.unchecked) mask(entry.text);
+  for (Witness& witness : finding.witnesses) {
+    secrets.mask_texts(witness.key);
+    for (std::string* text : {&witness.state, &witness.why, &witness.summary}) mask(*text);
+    for (WitnessStep& step : witness.longest) mask(step.text);
+    for (WitnessStep& step : witness.stuck) mask(step.text);
+    for (WitnessEdge& edge : witness.edges) secrets.mask_texts(edge.key);
+  }
+  return finding;
 }
 
 RunProgress masked(RunProgress progress, const env::Secrets& secrets) {

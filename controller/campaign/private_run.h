@@ -4,6 +4,7 @@
 #include "controller/campaign/observer.h"
 #include "controller/systems/system_under_test.h"
 
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -13,9 +14,26 @@ namespace ordeal::campaign {
 
 /// Paths in the work folder also become those that the files have in the store afterwards.
 [[nodiscard]] std::string masked(const std::string& message, const env::Secrets& secrets);
-[[nodiscard]] std::vector<Op> masked(std::span<const Op> operations, const env::Secrets& secrets);
+[[nodiscard]] Finding masked(Finding finding, const env::Secrets& secrets);
 [[nodiscard]] RunProgress masked(RunProgress progress, const env::Secrets& secrets);
 [[nodiscard]] RunSummary masked(RunSummary summary, const env::Secrets& secrets);
+
+/// Masks a history for the store, and keeps the originals in memory. Checkers must judge what happened.
+class HistoryMasks {
+ public:
+  /// The next events of the history.
+  [[nodiscard]] std::vector<Op> mask(std::span<const Op> events, const env::Secrets& secrets);
+  /// Whether any event was changed.
+  [[nodiscard]] bool any() const { return !originals_.empty(); }
+  /// Whether more than errors were changed.
+  [[nodiscard]] bool hides_data() const { return hides_data_; }
+  [[nodiscard]] Result<HistoryTable> unmask(const HistoryTable& stored) const;
+
+ private:
+  std::map<std::size_t, Op> originals_;  ///< by position
+  std::size_t events_ = 0;
+  bool hides_data_ = false;
+};
 
 /// Passes everything on to another observer, which must outlive it.
 class ForwardingObserver : public Observer {

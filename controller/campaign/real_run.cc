@@ -30,6 +30,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <utility>
 
 namespace ordeal::campaign {
 namespace {
@@ -173,7 +174,7 @@ class Campaign {
     if (connection->on_start) connection->on_start(start);
     watch(loop, *connection, **cluster);
     end_ = os::monotonic_now();
-    summary_ = masked(loop.summary(), secrets_);
+    summary_ = loop.summary();
     if (connection->workload_shortfall) {
       if (auto reason = connection->workload_shortfall())
         summary_.vacuous.emplace(summary_.vacuous.begin(), "final-operations-unsent", *std::move(reason));
@@ -217,7 +218,7 @@ class Campaign {
   void watch(RunLoop& loop, const env::Connection& connection, env::Cluster& cluster) {
     env::DriverHooks hooks;
     hooks.on_history = [&](std::span<const Op> operations) {
-      secrets_.empty() ? recorder_->append(operations) : recorder_->append(masked(operations, secrets_));
+      secrets_.empty() ? recorder_->append(operations) : recorder_->append(masks_.mask(operations, secrets_));
     };
     hooks.on_observation = [&](const NodeObservation& observation) {
       recorder_->observe(observation, os::monotonic_now());
@@ -248,7 +249,9 @@ class Campaign {
     limits.stop = [] { return env::interrupts() > 1; };
     Result<HistoryTable> history = recorder_->read_history();
     if (!history.ok()) return history.error();
-    input.history = *std::move(history);
+    Result<HistoryTable> original = masks_.any() ? masks_.unmask(*history) : std::exchange(*history, {});
+    if (!original.ok()) return original.error();
+    input.history = *std::move(original);
     input.findings = check_history(input.history, checkers_, limits);
     input.summary = summary_;
     for (VacuousReason& reason :
@@ -258,6 +261,7 @@ class Campaign {
     info_.ended = os::now().wall;
     info_.leaders = recorder_->leaders(end_);
     info_.health = recorder_->health();
+    info_.history_masked = masks_.hides_data();
     input.info = info_;
     for (Unchecked& entry : unchecked_by_plan(options_.plan, input))
       input.summary.unchecked.push_back(std::move(entry));
@@ -265,6 +269,9 @@ class Campaign {
       if (Status concluded = maelstrom::conclude(options_.plan, run_.path(), input); !concluded.ok())
         return concluded.error();
     }
+    if (masks_.any()) input.history = *std::move(history);
+    input.summary = masked(std::move(input.summary), secrets_);
+    for (Finding& finding : input.findings) finding = masked(std::move(finding), secrets_);
     Result<RunResult> result = finish_run(std::move(input), {.plan = &options_.plan, .directory = &run_});
     if (result.ok()) result->driver = driven_;
     return result;
@@ -274,6 +281,7 @@ class Campaign {
   Observer& observer_;
   report::RunDirectory run_;
   const env::Secrets& secrets_;
+  HistoryMasks masks_;
   env::RunFolders folders_;
   report::RunInfo info_;
   std::optional<Recorder> recorder_;

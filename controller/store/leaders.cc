@@ -1,6 +1,7 @@
 #include "controller/store/leaders.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace ordeal::report {
 
@@ -12,7 +13,10 @@ void LeaderLog::observe(Duration at, const NodeObservation& observation) {
     closed_.push_back(it->second);
     open_.erase(it);
   }
-  if (leads) open_[observation.node] = {observation.node, observation.term, at, at};
+  if (!observation.reachable) return;
+  const std::optional<Term> claim = leads ? std::optional(observation.term) : std::nullopt;
+  const bool resumed = std::exchange(last_claims_[observation.node], claim) == claim;
+  if (leads) open_[observation.node] = {observation.node, observation.term, at, at, resumed};
 }
 
 std::vector<LeaderInterval> LeaderLog::intervals(Duration end) const {

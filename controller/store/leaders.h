@@ -5,6 +5,7 @@
 #include "controller/store/run_info.h"
 
 #include <map>
+#include <optional>
 #include <vector>
 
 namespace ordeal::report {
@@ -21,6 +22,7 @@ class LeaderLog {
  private:
   std::vector<LeaderInterval> closed_;
   std::map<NodeId, LeaderInterval> open_;
+  std::map<NodeId, std::optional<Term>> last_claims_;  ///< in each node's latest answer
 };
 
 }  // namespace ordeal::report

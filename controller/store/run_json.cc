@@ -37,6 +37,7 @@ Value leaders_value(const std::vector<LeaderInterval>& leaders) {
                                 {"term", count_value(leader.term.value())},
                                 {"from_ns", leader.from.ns()},
                                 {"to_ns", leader.to.ns()}});
+    if (leader.resumed) out.back().as_map()->emplace("resumed", true);
   }
   return out;
 }
@@ -101,7 +102,8 @@ std::vector<LeaderInterval> read_leaders(const Value::Map& document) {
   std::vector<LeaderInterval> leaders;
   for (const Value::Map& leader : maps_member(document, "leaders")) {
     leaders.push_back({parse_node_name(text_member(leader, "node")), Term(count_member(leader, "term")),
-                       nanoseconds(int_member(leader, "from_ns")), nanoseconds(int_member(leader, "to_ns"))});
+                       nanoseconds(int_member(leader, "from_ns")), nanoseconds(int_member(leader, "to_ns")),
+                       bool_member(leader, "resumed")});
   }
   return leaders;
 }
@@ -235,6 +237,7 @@ std::string print_run_info(const RunInfo& info) {
   if (!info.health.empty()) document["health"] = health_value(info.health);
   if (!info.counts.empty()) document["counts"] = node_counts_value(info);
   if (!info.node_names.empty()) document["node_names"] = texts_value(info.node_names);
+  if (info.history_masked) document["history_masked"] = true;
   if (info.ended) document["ended"] = to_iso_text(*info.ended);
   return print_document(std::move(document));
 }
@@ -265,6 +268,7 @@ Result<RunInfo> parse_run_info(std::string_view text) {
   info.versions = read_versions(document);
   info.machine = read_machine(map_member(document, "machine"));
   info.phases = read_phases(document);
+  info.history_masked = bool_member(document, "history_masked");
   info.health = read_health(document);
   info.leaders = read_leaders(document);
   read_node_counts(document, info);

@@ -149,6 +149,7 @@ std::string Secrets::mask(std::string_view text) const {
 void Secrets::mask(Op& op) const {
   if (empty()) return;
   if (!is_protocol_word(op.error)) op.error = mask(op.error);
+  mask_texts(op.key);
   mask_texts(op.value);
   for (auto& [name, member] : op.extra) mask_texts(member);
 }
@@ -164,7 +165,7 @@ void Secrets::mask_texts(Value& value) const {
     }
     *map = std::move(masked);
   } else if (const std::string* text = value.as_string()) {
-    const bool is_number = text->find_first_not_of("-0123456789") == std::string::npos;
+    const bool is_number = text->find_first_not_of("-.0123456789") == std::string::npos;
     if (!is_number && !is_protocol_word(*text)) value = mask_whole(*text);
   }
 }

@@ -37,13 +37,12 @@ class Secrets {
   /// The same for messages and logs, which may quote a shortened text: it also masks the part of a value that
   /// is left next to an ellipsis.
   [[nodiscard]] std::string mask(std::string_view text) const;
-  /// Masks the error and the texts in the value. Numbers and the words of the client protocol stay, because
-  /// the verdict depends on them.
+  /// Masks the error and the texts in the key and the value. Numbers and the words of the client protocol
+  /// stay.
   void mask(Op& op) const;
-
- private:
   void mask_texts(Value& value) const;
 
+ private:
   std::vector<std::string> options_;
   SecretValues values_;
   std::vector<std::string> spellings_;

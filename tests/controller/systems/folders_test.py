@@ -120,6 +120,26 @@ class Secrets(FolderTest):
         self.assertIn("password=***", (self.stored / "run.json").read_text())
         self.assertFalse((self.stored / "system/key.txt").exists())
 
+    def test_checkers_see_the_history_without_masks(self):
+        self.write("generate.py", f"""import json, os
+for _ in range(int(os.environ["ORDEAL_COUNT"])):
+    print(json.dumps({{"f": "echo", "key": "{PASSWORD}", "value": 2**70}}))
+print(json.dumps({{"f": "echo", "key": "{PASSWORD}", "value": 2**70, "final": True}}))""")
+        self.write("check.py", f"""import json, sys
+done = [op for op in map(json.loads, sys.stdin) if op["type"] == "ok" and op["f"] == "echo"]
+right = done and all(op["value"] == [{len(PASSWORD)}, op["key"], 2**70 + 1] for op in done)
+right = right and len(done[0]["key"]) == {len(PASSWORD)}
+print(json.dumps({{"verdict": "valid" if right else "invalid", "unchecked": [done[0]["key"]]}}))""")
+        code = """def change(op, answer):
+    if op["f"] != "echo":
+        return answer
+    return {"type": "ok", "value": [len(op["key"]), op["key"], op["value"] + 1]}"""
+        programs = {role: ["python3", "-S", role + ".py"] for role in ("generate", "check")}
+        self.describe(code, {"workload": {"name": "echoes"}}, options=SECRETS, workloads={"echoes": programs})
+        self.assertNotIn(PASSWORD, self.finish(self.start_run(), 0, "not checked: ***"))
+        self.assertNotIn(PASSWORD, (self.stored / "history.jsonl").read_text())
+        self.finish(self.start("check", "store/latest", "--system", "toy"), 2, "its masks may be the cause")
+
     def test_the_message_of_a_failed_start_has_no_secret(self):
         self.describe_talkative("exit 3", plan={"time_limit": "60s"})
         self.write("client.py", CLIENT % 'change = lambda op, answer: {"type": "fail", "error": sys.argv[1]}')
