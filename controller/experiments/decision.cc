@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <limits>
 
 namespace ordeal::experiments {
@@ -99,17 +100,32 @@ Answer answer_of(const std::vector<Standing>& cells) {
                                                                     : Answer::kInconclusive;
 }
 
+/// Whether the result would be another if the replaced runs were invalid.
+bool hangs_on(const Rule& rule, const TrialResult& result, const std::vector<RunKey>& replaced) {
+  std::vector<Sample> samples = result.samples;
+  for (const RunKey& run : replaced) samples.push_back({run.seed, 1});
+  return decide_trial(rule, std::move(samples)).standing != result.standing;
+}
+
 void decide_trials(const Experiment& experiment, const RunRecords& records, Judgement& judgement) {
   judgement.cells.assign(experiment.cells.size(), Standing::kHolds);
   for (const Trial& trial : experiment.trials) {
     std::vector<Sample> samples;
+    std::vector<RunKey> suspects;
     for (std::uint32_t round = 1; round <= rounds_of_trial(experiment, trial, judgement.rounds); ++round) {
       const Draw draw = draw_runs(trial, round, records);
       keep_records(draw, records, judgement);
+      std::ranges::copy_if(draw.runs, std::back_inserter(suspects),
+                           [&](RunKey run) { return records.at(run).suspect; });
       samples.push_back({draw.seed, value_of(experiment, trial, draw.seed, records)});
     }
     const Rule& rule = experiment.rules[trial.rule];
     const TrialResult& result = judgement.trials.emplace_back(decide_trial(rule, std::move(samples)));
+    if (rule.measure.kind->source == Source::kVerdict && hangs_on(rule, result, suspects)) {
+      judgement.void_reasons.push_back(fmt::format(
+          "Seed {} of {} may hide a violation, so a spare seed cannot replace it: {}", suspects.front().seed,
+          plan_words(experiment, trial.plan), as_sentence(records.at(suspects.front()).vacuous, false)));
+    }
     if (result.standing == Standing::kHolds) continue;
     if (rule.control) {
       judgement.void_reasons.push_back(fmt::format("A control failed. {}: {}. Required: {}.",

@@ -231,6 +231,14 @@ std::vector<Levels> cross_factors(const Tree& factors) {
   return cells;
 }
 
+/// The change among `later` that replaces all of `change`, or null. A removal says what it means.
+const Tree* overwriter_of(const Tree& change, const std::vector<Tree>& later) {
+  const auto found = std::ranges::find_if(later, [&](const Tree& other) {
+    return other.kind != Kind::kNull && (change.key + ".").starts_with(other.key + ".");
+  });
+  return change.kind == Kind::kNull || found == later.end() ? nullptr : &*found;
+}
+
 bool applies_to(const Tree& check, const Levels& cell) {
   const std::vector<Tree> conditions = changes_of(check, "where");
   return std::all_of(conditions.begin(), conditions.end(), [&](const Tree& condition) {
@@ -301,6 +309,7 @@ class Expander {
       const auto in_cell = [&](const Trial& trial) { return trial.cell == cell; };
       if (std::none_of(experiment_.trials.begin(), experiment_.trials.end(), in_cell))
         fail(checks, "no check applies" + in_words(cell));
+      check_levels_run(cell);
     }
     for (const Tree& control : items_of(root_.at("controls"), "controls")) add_rule(control, true);
     check_measures();
@@ -413,6 +422,28 @@ class Expander {
     }
     if (experiment_.trials.size() == before)
       fail(*tree.find("where"), "'where' matches no cell. Write the name of a factor and one of its levels");
+  }
+
+  /// A cell's label must not name a level that none of its runs has. Requires: no control was added yet.
+  void check_levels_run(std::size_t cell) const {
+    const Levels& levels = cells_[cell];
+    for (auto level = levels.begin(); level != levels.end(); ++level) {
+      std::vector<Tree> later;
+      for (auto next = level + 1; next != levels.end(); ++next)
+        later.insert(later.end(), next->changes.begin(), next->changes.end());
+      for (const Tree& one : level->changes) {
+        if (const Tree* other = overwriter_of(one, later))
+          fail(*other, fmt::format("{} overwrites {} of the factor {}{}. Put that factor last", other->key,
+                                   one.key, level->factor, in_words(cell)));
+        const auto keeps = [&](const Trial& trial) {
+          return trial.cell == cell &&
+                 overwriter_of(one, changes_of(*rule_trees_[trial.rule], "with")) == nullptr;
+        };
+        if (std::ranges::none_of(experiment_.trials, keeps))
+          fail(one, fmt::format("the 'with' of every check overwrites {}{}. Remove one of them", one.key,
+                                in_words(cell)));
+      }
+    }
   }
 
   /// After all plans, because any of them may rule out the simulator.

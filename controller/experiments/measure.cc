@@ -1,5 +1,6 @@
 #include "controller/experiments/measure.h"
 
+#include "checkers/final_reads.h"
 #include "common/duration.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/parts.h"
@@ -44,15 +45,32 @@ Result<double> of_due(const RunMeter& run, const Measure& measure, Summarize sum
   return summarize(due);
 }
 
-double share_of(const std::vector<Request>& due, bool served) {
-  const auto count =
-      std::count_if(due.begin(), due.end(), [&](const Request& request) { return request.served == served; });
-  return static_cast<double>(count) / static_cast<double>(due.size());
+/// How often a client of a closed loop sends while it is served.
+Duration pace_of(const RunMeter& run) {
+  const LoadPlan& load = run.plan().load;
+  if (load.rate > 0) return seconds(load.concurrency) / load.rate;
+  std::vector<Duration> lengths = {microseconds(1)};
+  for (const Request& request : run.requests()) lengths.push_back(request.ended - request.due);
+  std::ranges::sort(lengths);
+  return std::max(lengths[lengths.size() / 2], microseconds(1));
 }
 
+/// A client of a closed loop sends nothing while it waits. So an operation also stands for those that its
+/// client would have sent in the meantime.
 template <bool Served>
 Result<double> take_share(const RunMeter& run, const Measure& measure) {
-  return of_due(run, measure, [](const std::vector<Request>& due) { return share_of(due, Served); });
+  return of_due(run, measure, [&](const std::vector<Request>& due) {
+    const double pace = pace_of(run).seconds();
+    double part = 0;
+    double all = 0;
+    for (const Request& request : due) {
+      const Duration waited = std::min(request.ended, run.window_end(measure)) - request.due;
+      const double weight = run.plan().load.open ? 1 : std::max(1.0, waited.seconds() / pace);
+      all += weight;
+      if (request.served == Served) part += weight;
+    }
+    return part / all;
+  });
 }
 
 template <std::size_t Percent>
@@ -155,11 +173,19 @@ Result<double> take_invalid(const RunMeter& run, const Measure& measure) {
 
 Result<double> take_elections(const RunMeter& run, const Measure& measure) {
   if (run.info().leaders.empty()) return invalid_argument("no node reported that it was the leader");
+  const std::vector<report::LeaderInterval>& leaders = run.info().leaders;
+  const bool has_terms =
+      std::ranges::any_of(leaders, [&](const auto& led) { return led.term != leaders.front().term; });
   std::set<std::pair<NodeId, Term>> seen;  // A leader that was not heard for a while has several intervals.
+  const report::LeaderInterval* previous = nullptr;
   double elections = 0;
-  for (const report::LeaderInterval& leader : run.info().leaders) {
+  for (const report::LeaderInterval& leader : leaders) {
     const Duration at = leader.from - run.load_start();
-    const bool is_new = seen.emplace(leader.node, leader.term).second;
+    const bool took_back =
+        previous != nullptr && previous->node != leader.node && previous->to <= leader.from;
+    const bool is_new =
+        has_terms ? seen.emplace(leader.node, leader.term).second : !leader.resumed || took_back;
+    previous = &leader;
     if (is_new && at >= measure.from && at < run.window_end(measure) && passes(measure.nodes, leader.node))
       ++elections;
   }
@@ -268,7 +294,7 @@ RunMeter::RunMeter(const Plan& plan, const report::RunInfo& info, const report::
   length_ = std::min(load->to - load->from, plan.time_limit);
   for (const OperationRow& row : history.operations()) {
     const Op invoke = history.op(row.invoke);
-    if (report::is_final_read(info, invoke.time)) continue;
+    if (report::is_final_read(info, invoke.time) || is_marked_examiner(history, row.invoke)) continue;
     Request request{invoke.intended.value_or(invoke.time) - start_,
                     length_,
                     history.f_text(row.invoke),
@@ -310,6 +336,17 @@ Duration RunMeter::window_end(const Measure& measure) const {
 Result<double> RunMeter::take(const Measure& measure) const {
   if (!problem_.empty()) return invalid_argument(problem_);
   if (window_end(measure) <= measure.from) return invalid_argument("the load ended before the window began");
+  // One name that matches nothing would be hidden by the others.
+  for (const std::string& f : measure.f) {
+    if (std::ranges::find(requests_, std::string_view(f), &Request::f) == requests_.end())
+      return invalid_argument(fmt::format("the load had no operation '{}'", f));
+  }
+  for (const NodeId node : measure.nodes) {
+    if (measure.kind->source == Source::kOperations &&
+        std::ranges::find(requests_, node, &Request::node) == requests_.end())
+      return invalid_argument(
+          fmt::format("the load sent nothing to {}. Raise load.concurrency", node_name(node)));
+  }
   return measure.kind->take(*this, measure);
 }
 

@@ -77,6 +77,7 @@ std::string print_record(const RunRecord& record) {
     faults.emplace_back(Value::Map{{"from", band.from}, {"to", band.to}, {"fault", band.fault}});
   return report::print_document({{"values", std::move(values)},
                                  {"vacuous", record.vacuous},
+                                 {"suspect", record.suspect},
                                  {"headline", record.headline},
                                  {"directory", record.directory},
                                  {"machine", record.machine},
@@ -90,6 +91,7 @@ Result<RunRecord> parse_record(std::string_view text, const Variant& plan) {
   if (!members.ok()) return members.error();
   RunRecord record;
   record.vacuous = report::text_member(*members, "vacuous");
+  record.suspect = report::bool_member(*members, "suspect");
   record.headline = report::text_member(*members, "headline");
   record.directory = report::text_member(*members, "directory");
   record.machine = report::text_member(*members, "machine");

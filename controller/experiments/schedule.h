@@ -39,6 +39,8 @@ struct RunRecord {
   std::string started;                   ///< ISO 8601
   std::vector<double> goodput;           ///< in equal parts of the load
   std::vector<FaultBand> faults;
+  /// It is vacuous for a reason that a violation may have caused, such as a checker that could not decide.
+  bool suspect = false;
 };
 using RunRecords = std::map<RunKey, RunRecord>;
 

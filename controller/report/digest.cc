@@ -1,5 +1,6 @@
 #include "controller/report/digest.h"
 
+#include "checkers/final_reads.h"
 #include "controller/report/events.h"
 
 #include <algorithm>
@@ -28,6 +29,7 @@ std::vector<DigestOperation> list_operations(const HistoryTable& history) {
   for (const OperationRow& row : rows) {
     DigestOperation& operation = operations.emplace_back();
     operation.invoke = row.invoke;
+    operation.of_load = !is_marked_examiner(history, row.invoke);
     if (!row.completed()) continue;
     const Op invoke = history.op(row.invoke);
     operation.complete = row.complete;
@@ -88,7 +90,7 @@ Slices slice(const HistoryTable& history, const std::vector<DigestOperation>& op
   slices.info.resize(count);
   std::vector<std::vector<std::int64_t>> latencies(count);
   for (const DigestOperation& operation : operations) {
-    if (!operation.complete) continue;
+    if (!operation.complete || !operation.of_load) continue;
     const Duration at = history.time(*operation.complete);
     const std::size_t index = static_cast<std::size_t>(at.ns() / slices.width.ns());
     if (operation.outcome == Outcome::kOk) ++slices.ok[index];
@@ -109,7 +111,7 @@ Slices slice(const HistoryTable& history, const std::vector<DigestOperation>& op
 LatencyFigures latency_figures(const std::vector<DigestOperation>& operations) {
   std::vector<std::int64_t> values;
   for (const DigestOperation& operation : operations) {
-    if (operation.outcome == Outcome::kOk) values.push_back(operation.latency.ns());
+    if (operation.of_load && operation.outcome == Outcome::kOk) values.push_back(operation.latency.ns());
   }
   if (values.empty()) return {};
   std::sort(values.begin(), values.end());

@@ -1,5 +1,6 @@
 #include "controller/report/sides.h"
 
+#include "checkers/final_reads.h"
 #include "controller/report/encode.h"
 #include "controller/report/events.h"
 #include "controller/report/faults.h"
@@ -48,7 +49,8 @@ void count_writes(const HistoryTable& history, Split& split) {
   for (std::size_t i = first_event_from(history, split.from);
        i < history.size() && history.time(i) < split.to; ++i) {
     if (history.type(i) == OpType::kInvoke) {
-      if (is_plain_write(history.op(i))) writing.insert(history.process(i));
+      if (!is_marked_examiner(history, i) && is_plain_write(history.op(i)))
+        writing.insert(history.process(i));
       continue;
     }
     if (writing.erase(history.process(i)) == 0) continue;

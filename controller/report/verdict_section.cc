@@ -146,11 +146,13 @@ std::string figures(const ReportFacts& facts) {
   const OutcomeCounts& ops = facts.verdict.operations;
   const FaultCounts& faults = facts.verdict.faults;
   const double length = facts.input.timed ? facts.digest.end.seconds() : 0;
+  const auto of_load = std::ranges::count(facts.digest.operations, true, &DigestOperation::of_load);
   std::string html = "<dl class=\"figures\">";
-  html += figure("operations", "Operations", count_words(ops.invoked),
-                 length > 0 ? fmt::format("{} a second", count_words(static_cast<std::uint64_t>(
-                                                             static_cast<double>(ops.invoked) / length)))
-                            : "");
+  html += figure(
+      "operations", "Operations", count_words(ops.invoked),
+      length > 0 ? fmt::format("{} a second",
+                               count_words(static_cast<std::uint64_t>(static_cast<double>(of_load) / length)))
+                 : "");
   html += figure("ok", "ok", count_words(ops.ok), "succeeded");
   html += figure("fail", "fail", count_words(ops.fail), "had no effect");
   html += figure("info", "info", count_words(ops.info + ops.open), "outcome unknown");

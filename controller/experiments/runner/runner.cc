@@ -39,6 +39,14 @@ bool is_a_measured_outage(const Variant& plan, const VacuousReason& reason) {
   return reason.code == VacuousReason::kFinalReadsUnanswered || reason.code == VacuousReason::kNeverOk;
 }
 
+/// Destroyed data can crash a checker, or leave nothing to read.
+bool may_hide_violation(const report::VerdictRecord& verdict) {
+  return verdict.verdict == report::RunVerdict::kUnknown ||
+         std::ranges::any_of(verdict.vacuous, [](const VacuousReason& reason) {
+           return reason.code == VacuousReason::kFinalReadsUnanswered || reason.code == "keys-unread";
+         });
+}
+
 RunRecord record_of(const Variant& plan, const campaign::RunResult& result) {
   RunRecord record;
   const RunMeter meter(plan.plan, result.info, result.verdict, result.history);
@@ -53,6 +61,7 @@ RunRecord record_of(const Variant& plan, const campaign::RunResult& result) {
       record.vacuous = fmt::format("'{}' has no value, because {}", measure.key(), value.error().message);
     }
   }
+  record.suspect = !record.vacuous.empty() && may_hide_violation(result.verdict);
   record.headline = result.verdict.headline.text;
   if (!result.directory.empty())
     record.directory = result.directory.parent_path().filename() / result.directory.filename();

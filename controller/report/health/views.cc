@@ -41,7 +41,7 @@ ClientView::ClientView(const HistoryTable& history, const Digest& digest,
   requests_.reserve(digest.operations.size());
   auto fault = faults.begin();  // the first that is not over
   for (const DigestOperation& operation : digest.operations) {
-    if (!operation.complete) continue;
+    if (!operation.complete || !operation.of_load) continue;
     const Duration asked = history.time(operation.invoke);
     const Duration answered = history.time(*operation.complete);
     const NodeId node = history.node(operation.invoke);
@@ -56,7 +56,7 @@ ClientView::ClientView(const HistoryTable& history, const Digest& digest,
   if (calm.size() >= kCalmRequestsMin) calm_p99_ = p99_of(calm);
   auto request = requests_.begin();
   for (const DigestOperation& operation : digest.operations) {
-    if (!operation.complete) continue;
+    if (!operation.complete || !operation.of_load) continue;
     // A refusal that is common in calm times is an answer: a conflict, a lock that is taken.
     const Cell error = history.error(*operation.complete);
     const bool ordinary =

@@ -145,6 +145,21 @@ TEST_F(Decision, IsVoidWhenASpareSeedWouldHideAViolation) {
   EXPECT_EQ(judge(experiment, "sim", records)->answer, Answer::kVoid);
 }
 
+TEST_F(Decision, IsVoidWhenItHangsOnARunThatNoCheckerCouldDecide) {
+  experiment = parse_experiment(
+                   "{version: 1, name: safe, question: Safe, plan: {}, runs: {sim: 8}, checks: [{measure: "
+                   "invalid, most: 0, in: all}]}",
+                   "e.yaml", plans_as_written())
+                   .value();
+  RunRecords records = run_all([](RunKey run) { return run.seed == 3 ? -1 : 0; });
+  for (auto& [run, record] : records) record.values["invalid"] = 0;
+  EXPECT_EQ(judge(experiment, "sim", records)->answer, Answer::kSupported);
+  records.at({0, 3}).suspect = true;
+  EXPECT_EQ(judge(experiment, "sim", records)->answer, Answer::kVoid);
+  records.at({0, 5}).values["invalid"] = 1;
+  EXPECT_EQ(judge(experiment, "sim", records)->answer, Answer::kRefuted);
+}
+
 TEST_F(Decision, ExitsWithZeroForTheExpectedVerdict) {
   EXPECT_EQ(exit_code(experiment, Answer::kDepends), 0);
   EXPECT_EQ(exit_code(experiment, Answer::kSupported), 1);

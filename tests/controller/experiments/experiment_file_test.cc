@@ -156,5 +156,12 @@ TEST(ExperimentFile, HasAHashThatFollowsPlansAndBoundsButNotWords) {
   EXPECT_NE(hash(edited("to: 500ms", "to: 600ms")), hash(kFile));
 }
 
+TEST(ExperimentFile, RefusesALevelThatNeverRuns) {
+  EXPECT_THAT(refusal_of(edited("protocol: [raft, multipaxos]", "faults.events.0.for: [1s, 3s]")),
+              HasSubstr("faults.events.0.for overwrites faults.events.0.for of the factor"));
+  EXPECT_THAT(refusal_of(edited("against: {nodes: 5}", "against: {nodes: 5}, with: {protocol: raft}")),
+              HasSubstr("the 'with' of every check overwrites protocol"));
+}
+
 }  // namespace
 }  // namespace ordeal::experiments

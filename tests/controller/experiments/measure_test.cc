@@ -14,6 +14,7 @@ class MeasuredRun : public ::testing::Test {
   MeasuredRun() {
     plan.nodes = 2;
     plan.time_limit = seconds(4);
+    plan.load.rate = 10;  // Each client sends once a second.
     info.phases = {{"starting", Duration(), seconds(1)}, {"load", seconds(1), seconds(5)}};
   }
 
@@ -105,6 +106,31 @@ TEST_F(MeasuredRun, CountsEachElectionDuringTheLoadOnce) {
                   {NodeId(2), Term(2), seconds(3), seconds(4)},
                   {NodeId(2), Term(2), milliseconds(4500), seconds(6)}};
   EXPECT_DOUBLE_EQ(*take("elections"), 1);
+}
+
+TEST_F(MeasuredRun, CountsElectionsOfASystemWithoutTerms) {
+  const auto led = [](std::uint32_t node, int from, int to, bool resumed = false) {
+    return report::LeaderInterval{NodeId(node), Term(1), milliseconds(from), milliseconds(to), resumed};
+  };
+  info.leaders = {led(1, 0, 1500),          led(2, 1500, 2000), led(1, 2000, 2500),
+                  led(1, 3000, 3500, true), led(2, 3600, 6000), led(1, 4000, 4100, true)};
+  EXPECT_DOUBLE_EQ(*take("elections"), 3);
+}
+
+TEST_F(MeasuredRun, WeighsTheWaitOfAClosedLoopByTime) {
+  plan.load = {.open = false, .concurrency = 1, .rate = 10};
+  for (int at = 0; at < 1000; at += 100) add(at, at + 1, OpType::kOk);
+  add(1000, 4500, OpType::kInfo);
+  EXPECT_NEAR(*take("served"), 0.25, 1e-9);
+}
+
+TEST_F(MeasuredRun, LeavesOutTheExaminerAndNeedsEveryNameOfAFilter) {
+  add(0, 100, OpType::kOk);
+  add(200, 300, OpType::kFail, "write", 2);
+  history[2].extra["examiner"] = true;
+  EXPECT_DOUBLE_EQ(*take("served"), 1);
+  EXPECT_FALSE(take("p50", {.f = {"read", "write"}}).ok());
+  EXPECT_FALSE(take("p50", {.nodes = {NodeId(1), NodeId(2)}}).ok());
 }
 
 }  // namespace
