@@ -48,8 +48,9 @@ def problem_of(combination, store, verdict, damage):
         return "no verdict"
     if store in ("correct", "dormant") and verdict == "invalid":
         return "false alarm"
+    # This includes a correct replica that still lags, because Ordeal then did not examine it.
     if damage and verdict == "valid":
-        return "missed bug"
+        return "missed damage"
     # Replicas may still differ when a run ends early.
     if store in ("correct", "dormant") and damage and combination.architecture != "gossip":
         return "damage without a bug"
