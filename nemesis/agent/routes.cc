@@ -66,8 +66,8 @@ boost::json::array interface_addresses(const PeerAddresses& known) {
       inet_ntop(family, &reinterpret_cast<const sockaddr_in*>(each->ifa_addr)->sin_addr, text.data(),
                 text.size());
     } else if (family == AF_INET6 && !known.ipv6.empty()) {
-      const in6_addr& address = reinterpret_cast<const sockaddr_in6*>(each->ifa_addr)->sin6_addr;
-      if (!IN6_IS_ADDR_LINKLOCAL(&address)) inet_ntop(family, &address, text.data(), text.size());
+      inet_ntop(family, &reinterpret_cast<const sockaddr_in6*>(each->ifa_addr)->sin6_addr, text.data(),
+                text.size());
     }
     if (text[0] != '\0') found.emplace_back(text.data());
   }
@@ -260,9 +260,11 @@ void Routes::connections(const HttpRequest& request, const HttpServer::Reply& re
   if (request.method != "GET") return reply(not_allowed(request, "GET"));
   answer(
       [this, members = probes_.peers()] {
-        return ok(boost::json::serialize(boost::json::object{
-            {"connections", count_peer_connections(read_sockets(), members, options_.node)},
-            {"addresses", interface_addresses(members.at(options_.node))}}));
+        const PeerConnections found = count_peer_connections(read_sockets(), members, options_.node);
+        boost::json::object body{{"connections", found.open},
+                                 {"addresses", interface_addresses(members.at(options_.node))}};
+        if (found.last_closed) body["last_closed_ms"] = found.last_closed->ms();
+        return ok(boost::json::serialize(body));
       },
       reply);
 }

@@ -16,6 +16,10 @@
 namespace ordeal::agent {
 namespace {
 
+/// Both are fixed in Linux: TCP_TIMEWAIT_LEN, and the unit of times in /proc.
+constexpr Duration kTimeWait = seconds(60);
+constexpr Duration kTimerTick = milliseconds(10);
+
 std::uint32_t hex_number(std::string_view text) {
   std::uint32_t number = 0;
   std::from_chars(text.data(), text.data() + text.size(), number, 16);
@@ -74,13 +78,19 @@ std::vector<SocketEntry> parse_sockets(std::string_view table, bool udp) {
   std::istringstream lines{std::string(table)};
   for (std::string line; std::getline(lines, line);) {
     std::istringstream words(line);
-    std::array<std::string, 9> word;  // slot, local, remote, state, and five that do not matter
+    std::array<std::string, 9> word;  // slot, local, remote, state, queues, timer, and three more
     SocketEntry socket;
     for (std::string& each : word) words >> each;
     if (!(words >> socket.inode)) continue;
     const std::string local = address_in(word[1]);
     if (local.empty()) continue;
-    socket.listens = static_cast<int>(hex_number(word[3])) == (udp ? TCP_CLOSE : TCP_LISTEN);
+    const int state = static_cast<int>(hex_number(word[3]));
+    socket.listens = state == (udp ? TCP_CLOSE : TCP_LISTEN);
+    socket.established = state == TCP_ESTABLISHED;
+    if (state == TCP_TIME_WAIT) {
+      const std::int64_t ticks_left = hex_number(word[5].substr(word[5].find(':') + 1));
+      socket.closed = std::max(kTimeWait - kTimerTick * ticks_left, Duration());
+    }
     socket.loopback = local == "::1" || local.starts_with("127.");
     socket.port = port_in(word[1]);
     socket.remote_port = port_in(word[2]);
@@ -101,15 +111,20 @@ std::vector<SocketEntry> read_sockets() {
   return all;
 }
 
-std::uint64_t count_peer_connections(const std::vector<SocketEntry>& sockets, const Peers& peers,
-                                     NodeId self) {
+PeerConnections count_peer_connections(const std::vector<SocketEntry>& sockets, const Peers& peers,
+                                       NodeId self) {
   std::set<std::string> addresses;
   for (const auto& [node, peer] : peers) {
     if (node == self) continue;
     for (const Family family : kFamilies) addresses.insert(peer.of(family).begin(), peer.of(family).end());
   }
-  return static_cast<std::uint64_t>(std::ranges::count_if(
-      sockets, [&](const SocketEntry& socket) { return addresses.contains(socket.remote); }));
+  PeerConnections found;
+  for (const SocketEntry& socket : sockets) {
+    if (!addresses.contains(socket.remote)) continue;
+    if (socket.established) ++found.open;
+    if (socket.closed) found.last_closed = std::min(*socket.closed, found.last_closed.value_or(kTimeWait));
+  }
+  return found;
 }
 
 std::vector<ProcessRef> serving_processes(const std::vector<ProcessRef>& family) {

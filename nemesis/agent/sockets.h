@@ -2,10 +2,12 @@
 // The sockets of the node's network namespace, as /proc shows them: which processes serve, and whether the
 // node talks to its peers by the addresses that link faults match.
 
+#include "common/time.h"
 #include "nemesis/agent/peers.h"
 #include "nemesis/agent/proc.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,15 +21,21 @@ struct SocketEntry {
   std::string remote;       ///< in canonical text; an IPv4-mapped address is given as IPv4
   std::uint64_t inode = 0;  ///< 0: no process has it any more, as in TIME_WAIT
   std::uint16_t remote_port = 0;
+  bool established = false;
+  std::optional<Duration> closed = {};  ///< in TIME_WAIT: how long ago the connection ended
 };
 
 /// Reads /proc/net/tcp, tcp6, udp or udp6. Lines of another form are skipped.
 [[nodiscard]] std::vector<SocketEntry> parse_sockets(std::string_view table, bool udp);
 [[nodiscard]] std::vector<SocketEntry> read_sockets();
 
-/// Connections to other members, including those that were closed in about the last minute.
-[[nodiscard]] std::uint64_t count_peer_connections(const std::vector<SocketEntry>& sockets,
-                                                   const Peers& peers, NodeId self);
+struct PeerConnections {
+  std::uint64_t open = 0;
+  std::optional<Duration> last_closed;  ///< how long ago; none: not within the last minute
+};
+/// Connections to other members.
+[[nodiscard]] PeerConnections count_peer_connections(const std::vector<SocketEntry>& sockets,
+                                                     const Peers& peers, NodeId self);
 
 /// Those of `family` that own a listening socket, or a connection that one has accepted. If some of the ports
 /// have connections, only those ports count, which leaves out an exporter that nobody asks.

@@ -70,11 +70,13 @@ Async<Nothing> Agents::serve(EnvironmentRequest request) {
     result = co_await apply(std::move(*apply_verb));
   } else if (const auto* remove_verb = std::get_if<RemoveFault>(&request.verb)) {
     Value totals = co_await read_totals(remove_verb->fault);
+    const auto known = faults_.find(remove_verb->fault);
+    const MonotonicTime since = known == faults_.end() ? os::monotonic_now() : known->second.active_since;
     result = co_await remove(remove_verb->fault);
     add_returns(result.measured);
     // Links may have been idle, or the nodes may talk by other addresses.
     Value connections;
-    if (met_no_packet(totals)) connections = co_await count_peer_connections();
+    if (met_no_packet(totals)) connections = co_await count_peer_connections(since);
     if (result.measured.is_nil() && !totals.is_nil()) result.measured = Value::Map();
     if (Value::Map* measured = result.measured.as_map()) {
       if (!totals.is_nil()) measured->emplace("totals", std::move(totals));
@@ -127,7 +129,10 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
     co_return result;
   }
   result.outcome = EnvironmentOutcome::kVerified;
-  if (const auto it = faults_.find(fault); it != faults_.end()) it->second.stage = Stage::kInForce;
+  if (const auto it = faults_.find(fault); it != faults_.end()) {
+    it->second.stage = Stage::kInForce;
+    it->second.active_since = result.latest;
+  }
   co_return result;
 }
 

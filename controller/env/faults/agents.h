@@ -57,6 +57,7 @@ class Agents final : public FaultInjector {
     std::map<NodeId, std::uint64_t> incarnations;  ///< of those killed, before
     std::set<NodeId> lapsed;                       ///< where it let go by itself; told
     std::map<NodeId, std::string> bodies = {};     ///< what the agents were asked for
+    MonotonicTime active_since = {};               ///< when its agents had injected it
   };
   /// Whether a node is there. Without a runtime it always is.
   struct Presence {
@@ -115,8 +116,9 @@ class Agents final : public FaultInjector {
   Async<Value> sample_links(std::map<Cut, PacketFault> expected, std::uint32_t sample);
   /// What the agents have counted over the whole life of the fault; nil where they count nothing.
   Async<Value> read_totals(FaultId fault);
-  /// The nodes' connections to each other by the addresses that link faults match. Nil if no agent says.
-  Async<Value> count_peer_connections();
+  /// The nodes' connections to each other by the addresses that link faults match. Nil if no agent says. One
+  /// that was closed before `since` does not count.
+  Async<Value> count_peer_connections(MonotonicTime since);
   /// Until the agents say that the nodes' programs have met the fault, or the time is over.
   Async<Probed> probe_states(FaultId fault, Duration limit = kInForceLimit);
   Async<Probed> probe_processes(FaultId fault, bool expected_in_force);

@@ -278,7 +278,7 @@ Async<Value> Agents::read_totals(FaultId fault) {
   co_return std::move(states.measured);
 }
 
-Async<Value> Agents::count_peer_connections() {
+Async<Value> Agents::count_peer_connections(MonotonicTime since) {
   std::vector<HttpRequest> requests;
   for (const Endpoint& present : present_endpoints()) {
     if (!present.client) requests.push_back(to_agent(present.node, "GET", "/connections", ""));
@@ -286,7 +286,8 @@ Async<Value> Agents::count_peer_connections() {
   const std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
   std::optional<std::int64_t> sum;
   for (const HttpAnswer& answer : answers) {
-    if (const auto count = parse_connections(answer)) sum = sum.value_or(0) + *count;
+    if (const auto count = parse_connections(answer, os::monotonic_now() - since))
+      sum = sum.value_or(0) + *count;
   }
   co_return sum ? Value(*sum) : Value();
 }

@@ -247,11 +247,13 @@ Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& a
   return states;
 }
 
-std::optional<std::int64_t> parse_connections(const HttpAnswer& answer) {
+std::optional<std::int64_t> parse_connections(const HttpAnswer& answer, Duration within) {
   const json::value root = os::read_json(answer.body);
   if (!answer.answered || answer.status != 200 || !os::part_at(root, "/connections").is_int64())
     return std::nullopt;
-  return os::number_at(root, "/connections");
+  const bool recent =
+      os::part_at(root, "/last_closed_ms").is_int64() && os::number_at(root, "/last_closed_ms") < within.ms();
+  return os::number_at(root, "/connections") + (recent ? 1 : 0);
 }
 
 Result<ProcessState> parse_process_state(const HttpAnswer& answer, NodeId node) {

@@ -61,7 +61,8 @@ struct FaultState {
                                                                            NodeId node);
 
 /// Of GET /connections. None: the agent did not say.
-[[nodiscard]] std::optional<std::int64_t> parse_connections(const HttpAnswer& answer);
+/// Closed ones add one if the last ended `within` that time.
+[[nodiscard]] std::optional<std::int64_t> parse_connections(const HttpAnswer& answer, Duration within);
 
 struct ProcessState {
   std::int64_t pid = 0;  ///< 0 when there is none

@@ -87,6 +87,7 @@ class Engine {
   std::unordered_map<std::string, NodeId> by_address_;
   std::multimap<MonotonicTime, Held> held_;  ///< those due at the same moment in the order in which they came
   std::vector<Held> stuck_;
+  std::map<std::string, std::int64_t> changed_;  ///< packets of the system, by active fault
   std::optional<MonotonicTime> next_deadline_;
   Lateness lateness_;
 };
@@ -124,8 +125,13 @@ void Engine::take(std::uint32_t id, std::span<const std::uint8_t> packet) {
   if (peer == by_address_.end()) return queue_.accept(id);
   const MonotonicTime now = os::monotonic_now();
   Peer& from = peers_.at(peer->second);
-  if (!from.faults.empty() && !is_datagram_to(packet, from.faults.front().probe_port)) ++from.system_packets;
   const Fate fate = from.line.pass(now, header->length, rng_);
+  if (!from.faults.empty() && !is_datagram_to(packet, from.faults.front().probe_port)) {
+    ++from.system_packets;
+    for (const LinkFault& link : from.faults) {
+      if (is_caused_by(fate, link.weather, now, header->length)) ++changed_[link.fault];
+    }
+  }
   Held held{peer->second, id, false, {}};
   if (fate.stuck) {
     stuck_.push_back(std::move(held));
@@ -195,6 +201,9 @@ Status Engine::set_links(std::vector<LinkFault> links) {
   if (doubles) {
     if (Status allowed = queue_.allow_copies(); !allowed) return allowed;
   }
+  std::erase_if(changed_, [&](const auto& count) {
+    return std::ranges::find(links, count.first, &LinkFault::fault) == links.end();
+  });
   for (auto& [id, peer] : peers_) peer.faults.clear();
   for (LinkFault& link : links) {
     for (const std::string& address : link.addresses) by_address_[address_bytes(address)] = link.peer;
@@ -211,7 +220,10 @@ std::string Engine::report() const {
     counts["of_system"] = peer.system_packets;
     links[node_name(id)] = std::move(counts);
   }
+  boost::json::object changed;
+  for (const auto& [fault, count] : changed_) changed[fault] = count;
   return boost::json::serialize(boost::json::object{{"links", std::move(links)},
+                                                    {"changed", std::move(changed)},
                                                     {"held", held_.size() + stuck_.size()},
                                                     {"lateness_us", to_json(lateness_)}});
 }

@@ -19,10 +19,16 @@ Result<LinkFault> read_link(const boost::json::value& value) {
   if (!deadline) return deadline.error();
   const auto probe_port = object->integer_or("probe_port", 0, UINT16_MAX, 0);
   if (!probe_port) return probe_port.error();
+  const auto fault = object->text("fault");
+  if (!fault) return fault.error();
   const auto weather = read_weather(*object);
   if (!weather) return weather.error();
-  return LinkFault{parse_node_name(*peer), *addresses, *weather, MonotonicTime(*deadline),
-                   static_cast<std::uint16_t>(*probe_port)};
+  return LinkFault{parse_node_name(*peer),
+                   *addresses,
+                   *weather,
+                   MonotonicTime(*deadline),
+                   static_cast<std::uint16_t>(*probe_port),
+                   *fault};
 }
 
 }  // namespace
@@ -37,6 +43,7 @@ std::string print_links(const std::vector<LinkFault>& links) {
     object["addresses"] = std::move(addresses);
     object["deadline_ns"] = link.deadline.ns();
     object["probe_port"] = link.probe_port;
+    object["fault"] = link.fault;
     array.emplace_back(std::move(object));
   }
   return boost::json::serialize(boost::json::object{{"links", std::move(array)}});

@@ -6,6 +6,7 @@
 //            exactly these are in force until their deadlines; without `links` nothing changes
 //   engine   {"links": {"n2": {"seen": 812, "lost": 3}}, "held": 4, "lateness_us": {"p50": 20, "p99": 80,
 //   "max": 95}}
+//            and "changed": {"f1": 3}, the system's packets that each fault delayed, lost or altered,
 //            or {"error": "..."}: it cannot do that, and did nothing
 
 #include "common/ids.h"
@@ -32,6 +33,7 @@ struct LinkFault {
   Weather weather;
   MonotonicTime deadline;
   std::uint16_t probe_port = 0;  ///< datagrams to it are the agents', and not the system's
+  std::string fault = {};        ///< its id, under which `changed` counts
 
   friend bool operator==(const LinkFault&, const LinkFault&) = default;
 };

@@ -4,6 +4,15 @@
 
 namespace ordeal::agent {
 
+bool is_caused_by(const Fate& fate, const Weather& part, MonotonicTime now, std::size_t bytes) {
+  if (fate.stuck) return part.clogged;
+  const bool narrow = part.bytes_per_second > 0;
+  if (!fate.at) return part.loss > 0 || narrow || (part.size_max > 0 && bytes > part.size_max);
+  const bool slow = narrow || part.delay > Duration() || part.jitter > Duration();
+  return (*fate.at > now && slow) || (fate.again && part.duplicates > 0) ||
+         (fate.corrupt && part.corrupt > 0);
+}
+
 void Line::set_weather(const Weather& weather) {
   if (weather == weather_) return;
   weather_ = weather;

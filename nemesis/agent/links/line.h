@@ -20,6 +20,10 @@ struct Fate {
   bool stuck = false;  ///< held until the weather changes; then `at` says nothing
 };
 
+/// Whether `part`, one of the weathers that make up a link's, may have given a packet of that size this fate.
+/// False for a packet that passes at `now` as it came.
+[[nodiscard]] bool is_caused_by(const Fate& fate, const Weather& part, MonotonicTime now, std::size_t bytes);
+
 /// Packets by what became of them, since the link was struck.
 struct LineCounts {
   std::uint64_t seen = 0;

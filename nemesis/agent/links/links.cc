@@ -73,7 +73,7 @@ Status Links::set(const std::vector<WantedFault>& faults, const Guard& guard) {
   for (const WantedFault& fault : faults) {
     note.deadline = std::max(note.deadline, fault.deadline);
     for (const NodeId peer : struck_peers(fault)) {
-      LinkFault link{peer, {}, weather_of(fault), fault.deadline, probe_port_};
+      LinkFault link{peer, {}, weather_of(fault), fault.deadline, probe_port_, fault.id};
       for (const Family family : kFamilies) {
         const auto& list = peers_.at(peer).of(family);
         link.addresses.insert(link.addresses.end(), list.begin(), list.end());
@@ -165,7 +165,12 @@ Result<std::map<std::string, FaultSeen>> Links::observe() {
       counters[member_name(peer)] = *counts;
       of_system += counts->as_object().at("of_system").as_int64();
     }
-    seen[fault.id] = {in_force, {{"packets", std::move(counters)}, {"system_packets", of_system}}};
+    const auto* changed =
+        report.contains("changed") ? report.at("changed").as_object().if_contains(fault.id) : nullptr;
+    seen[fault.id] = {in_force,
+                      {{"packets", std::move(counters)},
+                       {"system_packets", changed == nullptr ? std::int64_t{0} : changed->as_int64()},
+                       {"system_packets_seen", of_system}}};
     if (report.contains("lateness_us")) seen[fault.id].counters["lateness_us"] = report.at("lateness_us");
   }
   return seen;

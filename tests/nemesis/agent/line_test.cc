@@ -90,12 +90,28 @@ TEST(Weather, OfSeveralFaultsAddsUp) {
   EXPECT_EQ(combine({}, both), both);
 }
 
+TEST(Line, AFaultAnswersOnlyForThePacketsThatItChanged) {
+  Weather by_size;
+  by_size.size_max = 600;
+  Weather slow;
+  slow.delay = milliseconds(5);
+  Rng rng(1);
+  EXPECT_FALSE(is_caused_by(line_with(by_size).pass(kNow, 100, rng), by_size, kNow, 100));
+  Line both = line_with(combine(by_size, slow));
+  const Fate small = both.pass(kNow, 100, rng);
+  EXPECT_FALSE(is_caused_by(small, by_size, kNow, 100));
+  EXPECT_TRUE(is_caused_by(small, slow, kNow, 100));
+  const Fate large = both.pass(kNow, 601, rng);
+  EXPECT_TRUE(is_caused_by(large, by_size, kNow, 601));
+  EXPECT_FALSE(is_caused_by(large, slow, kNow, 601));
+}
+
 TEST(EngineWire, LinksReadBackAsTheyWerePrinted) {
   Weather weather;
   weather.delay = milliseconds(50);
   weather.jitter = microseconds(1);
   weather.overtaking = true;
-  const std::vector<LinkFault> links = {{NodeId(2), {"10.0.0.2", "fd00::2"}, weather, kNow}};
+  const std::vector<LinkFault> links = {{NodeId(2), {"10.0.0.2", "fd00::2"}, weather, kNow, 7, "f1"}};
   const auto read = parse_links(print_links(links));
   ASSERT_TRUE(read.ok());
   EXPECT_EQ(**read, links);
@@ -134,7 +150,7 @@ TEST(Packet, AProbeIsADatagramToItsPort) {
   EXPECT_FALSE(is_datagram_to(packet, 99));
 }
 
-TEST(Sockets, ConnectionsToPeersAreCountedAlsoAfterTheirEnd) {
+TEST(Sockets, AClosedConnectionToAPeerIsNotCountedButDated) {
   const std::vector<SocketEntry> sockets = parse_sockets(
       "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n"
       "   0: 00000000:1B9E 00000000:0000 0A 00000000:00000000 00:00000000 00000000 0 0 41 1\n"
@@ -149,7 +165,9 @@ TEST(Sockets, ConnectionsToPeersAreCountedAlsoAfterTheirEnd) {
   EXPECT_EQ(sockets[0].port, 7070);
   EXPECT_EQ(sockets[0].inode, 41U);
   const Peers peers = {{NodeId(1), {{"10.0.0.1"}, {}}}, {NodeId(2), {{"10.0.0.2"}, {}}}};
-  EXPECT_EQ(count_peer_connections(sockets, peers, NodeId(1)), 2U);
+  const PeerConnections found = count_peer_connections(sockets, peers, NodeId(1));
+  EXPECT_EQ(found.open, 1U);
+  EXPECT_EQ(found.last_closed, seconds(60) - milliseconds(0x1000 * 10));
 }
 
 TEST(Packet, AFlippedBitLeavesTheHeaderAlone) {
