@@ -29,6 +29,7 @@ class Reader {
       if (history_.process(i) == kNemesisProcess) follow(i);
     }
     std::erase_if(faults_, [](const Followed& fault) { return fault.never; });
+    std::ranges::stable_sort(faults_, {}, &Followed::start);
     return {faults_.begin(), faults_.end()};
   }
 
@@ -58,14 +59,20 @@ class Reader {
     if (history_.type(i) != OpType::kInvoke && open != nullptr) {
       open->never = value.find("skipped") != nullptr || value.find("unsupported") != nullptr;
       if (open->never) open->end = i;
+      if (value.find("came_back") != nullptr) date_back(*open, value.find("earliest"));
       return;
     }
     if (open != nullptr && id.empty()) return;  // Struck again, while it was in force.
     Followed fault;
     fault.id = id;
     fault.kind = kind;
-    fault.start = i;
+    fault.start = fault.line = i;
     faults_.push_back(std::move(fault));
+  }
+
+  void date_back(Followed& fault, const Value* earliest) const {
+    if (earliest == nullptr || earliest->as_int() == nullptr || !history_.has_times()) return;
+    while (fault.start > 0 && history_.time(fault.start) > nanoseconds(*earliest->as_int())) --fault.start;
   }
 
   void end(std::uint32_t i, const std::string& kind, bool all_else) {

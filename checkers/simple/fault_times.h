@@ -11,15 +11,17 @@
 
 namespace ordeal {
 
-/// A fault, from when it was asked for until it was seen gone: between the two it may be in force.
+/// A fault, from when it was asked for until it was seen gone: between the two it may be in force. One that
+/// came back after its heal is listed again, from when it was last seen gone.
 struct FaultTime {
   std::string id;                    ///< as the history names it; empty: it has none
   std::string kind;                  ///< partition, kill, ...; "fault" of a bare `start`
   std::uint32_t start = 0;           ///< position of the event that began it
   std::optional<std::uint32_t> end;  ///< of the last event that ended it; none: the history ended first
+  std::uint32_t line = 0;            ///< of the event that describes it: `start`, unless it came back
 };
 
-/// In the order of asking. Those that nobody was asked for in the end are left out.
+/// In the order of `start`. Those that nobody was asked for in the end are left out.
 [[nodiscard]] std::vector<FaultTime> fault_times(const HistoryTable& history);
 
 /// A time in which no fault may have been in force.

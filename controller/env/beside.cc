@@ -22,6 +22,7 @@
 #include <cstring>
 #include <filesystem>
 #include <map>
+#include <set>
 
 namespace ordeal::env {
 namespace {
@@ -140,30 +141,37 @@ Status make_data_durable(const Cluster& cluster) {
   return {};
 }
 
+Status fit_faults_to_node(FaultSupport support, NodeId node, Plan& plan) {
+  if (support.is_traced) {
+    // A system's own faults need no agent. The environment has accepted them before the nodes started.
+    support.runs_commands = true;
+    support.limit_to_traced("the program on " + node_name(node));
+    if (const auto problem = support.find_problem(plan))
+      return invalid_argument(fmt::format("{} {}", problem->path, problem->message));
+  }
+  support.leave_out_impossible(plan);
+  return {};
+}
+
 Result<std::string> fit_faults_to_nodes(const Cluster& cluster, Plan& plan) {
   const std::vector<HttpAnswer> answers = ask_each_agent(cluster, "GET", "/capabilities");
   for (std::size_t i = 0; i < answers.size(); ++i) {
     const NodeId node = cluster.endpoints()[i].node;
     auto support = parse_fault_support(answers[i].body);
     if (!support.ok()) return answer_error(answers[i], node);
-    if (support->is_traced) {
-      support->limit_to_traced("the program on " + node_name(node));
-      if (const auto problem = support->find_problem(plan))
-        return invalid_argument(fmt::format("{} {}", problem->path, problem->message));
-    }
-    support->leave_out_impossible(plan);
+    if (Status fits = fit_faults_to_node(*std::move(support), node, plan); !fits.ok()) return fits.error();
   }
   return left_out_text(plan);
 }
 
 Status cover_further_addresses(Cluster& cluster) {
   if (cluster.runtime() != nullptr) return {};
-  std::map<std::string, std::vector<std::size_t>> owners;
+  std::map<std::string, std::set<std::size_t>> owners;
   std::vector<HttpAnswer> answers = ask_each_agent(cluster, "GET", "/connections");
   for (std::size_t i = 0; i < answers.size(); ++i) {
     const boost::json::value root = os::read_json(answers[i].body);
     for (const boost::json::value& address : os::list_at(root, "/addresses"))
-      owners[os::text_at(address, "")].push_back(i);
+      owners[os::text_at(address, "")].insert(i);
   }
   std::vector<Endpoint> all = endpoints_with_clients(cluster);
   for (const Endpoint& endpoint : all) {
@@ -172,7 +180,7 @@ Status cover_further_addresses(Cluster& cluster) {
   // An address that several nodes have says nothing about who sent a packet.
   std::erase_if(owners, [](const auto& entry) { return entry.second.size() > 1; });
   if (owners.empty()) return {};
-  for (const auto& [address, nodes] : owners) all[nodes.front()].more_addresses.push_back(address);
+  for (const auto& [address, nodes] : owners) all[*nodes.begin()].more_addresses.push_back(address);
   answers = ask_each_agent(cluster, "PUT", "/peers", peers_body(all));
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (!answers[i].answered || answers[i].status != 200) return answer_error(answers[i], all[i].node);

@@ -3,6 +3,7 @@
 
 #include "common/result.h"
 #include "controller/env/cluster.h"
+#include "controller/env/fault_support.h"
 #include "controller/env/wire/transport.h"
 
 #include <functional>
@@ -44,9 +45,11 @@ struct AgentFiles {
 /// come from an image or a script. Gives a sentence on that, or nothing. kInvalidArgument: the plan cannot do
 /// without such a fault.
 [[nodiscard]] Result<std::string> fit_faults_to_nodes(const Cluster& cluster, Plan& plan);
+/// The same for one node, whose agent has answered with `support`.
+[[nodiscard]] Status fit_faults_to_node(FaultSupport support, NodeId node, Plan& plan);
 
-/// Has link faults match the further addresses that nodes have given themselves. Does nothing where a runtime
-/// may move the nodes, since it tells their addresses then.
+/// Has link faults match the further addresses that nodes have, link-local ones included. Does nothing where
+/// a runtime may move the nodes, since it tells their addresses then.
 [[nodiscard]] Status cover_further_addresses(Cluster& cluster);
 
 /// Something that must answer 200 before a cluster counts as started.

@@ -83,9 +83,14 @@ void FaultRunner::result(const EnvironmentResult& result, MonotonicTime now, Run
     healed(result, now, output);
     return;
   }
+  if (const auto before = may_come_back_.find(result.id); before != may_come_back_.end()) {
+    came_back(before->second.first, before->second.second, result, now, output);
+    return;
+  }
   for (auto& [id, fault] : active_) {
     if (fault.request != result.id) continue;
     if (fault.stage == Stage::kApplying) {
+      if (std::holds_alternative<CommandFault>(fault.spec)) may_come_back_.try_emplace(result.id, id, fault);
       applied(id, fault, result, now, output);
     } else if (fault.stage == Stage::kRemoving) {
       removed(id, fault, result, now, output);
@@ -279,6 +284,30 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
   }
   fault.stage = Stage::kRemoveAgain;
   fault.deadline = now + kRemoveAgain;
+}
+
+void FaultRunner::came_back(FaultId id, Active fault, const EnvironmentResult& result, MonotonicTime now,
+                            RunOutput& output) {
+  if (active_.contains(id) || result.measured.as_map() == nullptr) return;
+  std::vector<NodeId>& nodes = std::get<CommandFault>(fault.spec).nodes;
+  std::erase_if(nodes, [&](NodeId node) { return result.measured.find(node_name(node)) == nullptr; });
+  const Value described = to_value(fault.spec);
+  for (const auto& [name, member] : *described.as_map()) fault.value[name] = member;
+  fault.value.emplace("came_back", true);
+  fault.text = describe(fault.spec);
+  fault.verified = true;
+  // The schedule has moved on already.
+  fault.due.random = false;
+  fault.due.then.reset();
+  // Once the final heal has begun, nobody may be left to call `run_due` for another try.
+  fault.removals = heals_ > 0 ? kRemovalsMax - 1 : 0;
+  ++counts_.asked;
+  ++counts_.verified;
+  ++counts_.came_back;
+  record(verb("start", fault.due), OpType::kInvoke, fault.value, "", now, output);
+  record_result(verb("start", fault.due), fault.value, result, now, output);
+  output.notes.push_back("came back after its heal: " + fault.text);
+  remove(id, active_.emplace(id, std::move(fault)).first->second, now, output);
 }
 
 void FaultRunner::end(FaultId id, MonotonicTime now) {

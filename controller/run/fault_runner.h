@@ -5,7 +5,8 @@
 //   due -> waiting (nobody to strike yet) -> applying -> in force -> removing -> gone
 //
 // A fault is in force only after a probe saw it: its length counts from then. One that could not be verified
-// is taken away again and counts as asked, not as verified.
+// is taken away again and counts as asked, not as verified. A system's own fault may come back after it has
+// gone, which the environment tells by answering its ApplyFault again. It is then recorded and removed anew.
 
 #include "controller/run/client_faults.h"
 #include "controller/run/recorder.h"
@@ -16,6 +17,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace ordeal {
@@ -27,6 +29,7 @@ class FaultRunner {
     std::uint64_t verified = 0;  ///< seen in force
     std::uint64_t healed = 0;    ///< of these, seen gone
     std::uint64_t skipped = 0;   ///< of those asked: could not be and never begun, or declined by the cluster
+    std::uint64_t came_back = 0;  ///< of those asked and verified: nobody injected them again
   };
 
   /// `recorder` and `clients` are the run's and must outlive this.
@@ -102,6 +105,8 @@ class FaultRunner {
                RunOutput& output);
   void removed(FaultId id, Active& fault, const EnvironmentResult& result, MonotonicTime now,
                RunOutput& output);
+  void came_back(FaultId id, Active fault, const EnvironmentResult& result, MonotonicTime now,
+                 RunOutput& output);
   void end(FaultId id, MonotonicTime now);
   void miss(const DueFault& due, std::string_view what, std::string_view reason);
   void pass_deadlines(MonotonicTime now, RunOutput& output);
@@ -123,6 +128,8 @@ class FaultRunner {
   std::optional<FaultSchedule> schedule_;
   MonotonicTime load_start_;
   std::map<FaultId, Active> active_;
+  /// The system's own faults that were injected, by the request that did it. Only grows.
+  std::map<EnvironmentRequestId, std::pair<FaultId, Active>> may_come_back_;
   std::vector<Waiting> waiting_;
   bool stopped_ = false;
   EnvironmentRequestId last_request_;

@@ -74,8 +74,9 @@ std::vector<VacuousReason> Tally::vacuous(const Plan& plan, const FaultRunner& r
   const bool asked = has_faults(plan);
   const bool all_listed = plan.expect_faults >= faults_expected(plan) - (plan.random_faults ? 1 : 0);
   // A standing fault that fails stops the load, and one that works must not stand in for a missed event.
+  // Nor must a fault that came back.
   const auto without_standing = [&](std::uint64_t count) {
-    return count - std::min<std::uint64_t>(count, plan.standing_faults.size());
+    return count - std::min<std::uint64_t>(count, plan.standing_faults.size() + faults.came_back);
   };
   if (asked && without_standing(faults.verified) < plan.expect_faults) {
     reasons.emplace_back(

@@ -25,3 +25,4 @@ faults:
     target: leader
     inject: [python3, admin.py, step-down, "{{ip}}"]
     verify: [python3, admin.py, is-secondary, "{{ip}}"]
+    permanent: true

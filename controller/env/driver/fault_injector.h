@@ -21,7 +21,7 @@ enum class NodeApi : std::uint8_t { kOurs, kNone };
 class FaultInjector {
  public:
   struct Events {
-    std::function<void(EnvironmentResult)> result;  ///< once for each request
+    std::function<void(EnvironmentResult)> result;  ///< once for each request, but see command_faults.h
     /// An agent that is lost, at most once for each; a fault that let go by itself, at most once per node.
     std::function<void(Trouble)> trouble;
     /// From now on the node is to be asked there. Optional, as is the next.

@@ -200,7 +200,7 @@ class HttpCheck {
   void read_faults() {
     for (const FaultTime& fault : fault_times(history_)) {
       const std::set<std::string> names =
-          targeted_by(value_at(fault.start), static_cast<std::uint32_t>(nodes_.size()));
+          targeted_by(value_at(fault.line), static_cast<std::uint32_t>(nodes_.size()));
       const Hit hit{
           {fault.start, fault.end.value_or(size_)},
           fmt::format("the fault {}{}{}", fault.kind, names.empty() ? "" : " of ", fmt::join(names, ","))};

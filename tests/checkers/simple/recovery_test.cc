@@ -108,6 +108,24 @@ TEST(Recovery, AnOutageAfterAnyHealIsInvalidThoughTheLastOneWentWell) {
   EXPECT_EQ(told.judge(30).verdict, Verdict::kValid) << "a plan may allow it";
 }
 
+TEST(Recovery, AFaultThatCameBackWasActiveSinceItWasLastSeenGone) {
+  const auto verdict = [](Duration seen_gone) {
+    Timeline told;
+    told.asks(0, 5'000, kOk);
+    told.fault(1'000, 2'000, "drain");
+    told.asks(5'000, 30'000, kFail, "draining");
+    const Value value = Value::Map{{"fault", 1}, {"came_back", true}, {"earliest", seen_gone.ns()}};
+    for (const char* f : {"start-drain", "stop-drain"}) {
+      told.nemesis(30'000, f, OpType::kInvoke, value);
+      told.nemesis(30'000, f, kOk, value);
+    }
+    told.asks(30'100, 31'000, kOk);
+    return told.judge().verdict;
+  };
+  EXPECT_EQ(verdict(seconds(4)), Verdict::kValid);
+  EXPECT_EQ(verdict(seconds(29)), Verdict::kInvalid);
+}
+
 TEST(Recovery, ACalmShorterThanTheLimitDecidesNothing) {
   Timeline told;
   told.asks(0, 1'000, kOk);

@@ -2,6 +2,7 @@
 
 #include "controller/systems/external/own_parts.h"
 
+#include "controller/env/beside.h"
 #include "controller/env/fault_support.h"
 #include "controller/systems/external/command_faults.h"
 #include "controller/systems/external/program_checker.h"
@@ -13,6 +14,7 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <fstream>
 
 namespace ordeal::env {
 namespace {
@@ -25,6 +27,7 @@ Result<SystemDescription> declare(const std::string& lines) {
 TEST(OwnParts, RefusesIncompleteOrAmbiguousDeclarations) {
   const std::vector<std::pair<std::string, std::string>> cases = {
       {"workloads: {seats: {generate: [a]}}", "lacks 'check'"},
+      {"faults: {drain: {inject: [a], heal: [b], permanent: true}}", "cannot be permanent"},
       {"workloads: {seats: {check: [a]}}", "lacks 'generate'"},
       {"workloads: {set: {generate: [a], check: [b]}}", "is a built-in workload"},
       {"workloads: {Seats: {generate: [a], check: [b]}}", "cannot be the name"},
@@ -71,6 +74,15 @@ TEST(OwnParts, OnlyAnEnvironmentThatRunsCommandsTakesOwnFaults) {
   EXPECT_THAT(support.find_problem(*plan).value().message, testing::HasSubstr("only with --env local"));
   support.runs_commands = true;
   EXPECT_FALSE(support.find_problem(*plan).has_value());
+}
+
+TEST(OwnParts, AnAgentBesideAGoProgramDoesNotRefuseOwnFaults) {
+  Result<Plan> plan =
+      parse_plan("version: 1\nsystem: toy\nfaults: {random: {kinds: [drain]}}\n", "plan.yaml");
+  ASSERT_TRUE(plan.ok()) << plan.error().message;
+  FaultSupport support;
+  support.is_traced = true;
+  EXPECT_TRUE(fit_faults_to_node(support, NodeId(1), *plan).ok());
 }
 
 // --- Workloads ---
@@ -184,7 +196,7 @@ class AgreeableInjector final : public FaultInjector {
 class ScriptedFault {
  public:
   ScriptedFault(const std::string& inject, const std::string& verify, const std::string& heal,
-                Duration request_limit = seconds(30)) {
+                Duration request_limit = seconds(30), bool permanent = false) {
     const auto shell = [](const std::string& script) {
       return script.empty() ? std::vector<std::string>() : std::vector<std::string>{"sh", "-c", script};
     };
@@ -192,15 +204,16 @@ class ScriptedFault {
     options.nodes.resize(1);
     options.nodes[0].process.folder = folder_.path();
     options.nodes[0].process.log = folder_.path() + "/faults.log";
-    options.nodes[0].faults["drain"] = SystemFault{shell(inject), shell(verify), shell(heal)};
+    options.nodes[0].faults["drain"] = SystemFault{shell(inject), shell(verify), shell(heal), "", permanent};
     options.request_limit = request_limit;
-    options.verify_limit = Duration();
+    options.verify_limit = options.verify_again_limit = Duration();
+    options.watch_limit = request_limit;
     const FaultInjectorFactory others = [](Transport&,
                                            FaultInjector::Events events) -> std::unique_ptr<FaultInjector> {
       return std::make_unique<AgreeableInjector>(std::move(events));
     };
     FaultInjector::Events events;
-    events.result = [this](EnvironmentResult result) { last_ = std::move(result); };
+    events.result = [this](EnvironmentResult result) { last_ = told_.emplace_back(std::move(result)); };
     injector_ = with_command_faults(others, std::move(options))(transport_, std::move(events));
   }
 
@@ -212,6 +225,13 @@ class ScriptedFault {
   }
   EnvironmentOutcome remove() { return ask({EnvironmentRequestId(2), RemoveFault{FaultId(1)}}); }
   EnvironmentOutcome heal_all() { return ask({EnvironmentRequestId(3), HealAll{}}); }
+  void create_file(const std::string& name) const { std::ofstream(folder_.path() + "/" + name).flush(); }
+  /// Lets the injector run without a request until it answers the injection again.
+  void await_return() {
+    last_ = EnvironmentResult();
+    await(EnvironmentRequestId(1));
+  }
+  [[nodiscard]] const std::vector<EnvironmentResult>& told() const { return told_; }
   [[nodiscard]] const EnvironmentResult& last() const { return last_; }
   [[nodiscard]] bool has_file(const std::string& name) const {
     return std::filesystem::exists(folder_.path() + "/" + name);
@@ -221,7 +241,10 @@ class ScriptedFault {
   EnvironmentOutcome ask(const EnvironmentRequest& request) {
     last_ = EnvironmentResult();
     injector_->request(request);
-    while (last_.id != request.id) {
+    return await(request.id);
+  }
+  EnvironmentOutcome await(EnvironmentRequestId id) {
+    while (last_.id != id) {
       transport_.wait(injector_->next_due().value());
       injector_->run_due(os::monotonic_now());
     }
@@ -231,6 +254,7 @@ class ScriptedFault {
   test::TemporaryDirectory folder_;
   Transport transport_;
   EnvironmentResult last_;
+  std::vector<EnvironmentResult> told_;
   std::unique_ptr<FaultInjector> injector_;
 };
 
@@ -250,6 +274,42 @@ TEST(CommandFaults, IsNotVerifiedWithoutEvidence) {
   EXPECT_EQ(ScriptedFault("touch on; exit 1", "test -e on", "").apply(), EnvironmentOutcome::kUnverified);
   EXPECT_EQ(ScriptedFault("sleep 1000", "false", "", milliseconds(100)).apply(),
             EnvironmentOutcome::kUnverified);
+}
+
+TEST(CommandFaults, IsHealedOnlyWhenVerifyEndsAsItDidBefore) {
+  const auto heal = [](const std::string& verify, const std::string& command, bool permanent = false) {
+    ScriptedFault fault("touch on", verify, command, seconds(30), permanent);
+    fault.apply();
+    const EnvironmentOutcome outcome = fault.remove();
+    EXPECT_EQ(fault.heal_all(), outcome);
+    return outcome == EnvironmentOutcome::kVerified ? "healed" : fault.last().reason;
+  };
+  EXPECT_EQ(heal("test -e on || exit 3", "rm on"), "healed");
+  EXPECT_THAT(heal("test -e broken && exit 2; test -e on", "touch broken"),
+              testing::HasSubstr("exit code 2 after the fault, but with exit code 1 before it"));
+  EXPECT_THAT(heal("", "rm -f on"), testing::HasSubstr("no verify command"));
+  EXPECT_THAT(heal("test -e on", ""), testing::HasSubstr("`permanent: true`"));
+  EXPECT_EQ(heal("test -e on", "", /*permanent=*/true), "healed");
+  EXPECT_EQ(heal("rm on", ""), "healed") << "it ends by itself";
+}
+
+TEST(CommandFaults, AFaultThatComesBackIsReportedAndHealedAgain) {
+  ScriptedFault fault("touch on", "test -e on", "rm on");
+  ASSERT_EQ(fault.apply(), EnvironmentOutcome::kVerified);
+  ASSERT_EQ(fault.remove(), EnvironmentOutcome::kVerified);
+  const EnvironmentResult healed = fault.last();
+  fault.create_file("on");
+  fault.await_return();
+  EXPECT_GE(fault.last().earliest, healed.earliest);
+  EXPECT_LE(fault.last().earliest, healed.latest);
+  EXPECT_EQ(fault.remove(), EnvironmentOutcome::kVerified);
+  EXPECT_FALSE(fault.has_file("on"));
+
+  fault.create_file("on");
+  EXPECT_EQ(fault.heal_all(), EnvironmentOutcome::kUnverified);
+  EXPECT_EQ(fault.told().at(fault.told().size() - 2).id, EnvironmentRequestId(1));
+  EXPECT_EQ(fault.heal_all(), EnvironmentOutcome::kVerified);
+  EXPECT_FALSE(fault.has_file("on"));
 }
 
 TEST(CommandFaults, WhatWasDeclinedIsNotHealed) {
