@@ -10,6 +10,7 @@
 #include "controller/env/driver/driver.h"
 #include "controller/env/namespaces.h"
 #include "controller/maelstrom/conclusion.h"
+#include "controller/plan/expectations.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/fault_effects.h"
@@ -84,6 +85,22 @@ report::EffectsNeeded effects_needed(const CampaignOptions& options) {
   // Lock servers answer their clients independently.
   return {.peer_traffic = options.system->has_peer_traffic() && plan.nodes > 1 && !uses_locks(plan),
           .data_files = !system_kind(plan).takes_node_settings};
+}
+
+/// Only the faults that had an effect during the load count.
+void count_effects(const CampaignOptions& options, const HistoryTable& history, RunSummary& summary) {
+  const auto load = std::ranges::find(summary.phases, RunPhase::kLoad, &PhaseTime::phase);
+  if (load == summary.phases.end()) return;
+  const Plan& plan = options.plan;
+  // A random fault may well pick an idle link, so one with an effect is enough, however many the plan
+  // expects.
+  const report::FaultsExpected expected{load->from, load->to,
+                                        std::min<std::uint64_t>(plan.expect_faults, faults_expected(plan)),
+                                        effects_needed(options).peer_traffic};
+  const report::EffectsJudged judged =
+      report::judge_effects(report::faults_of(history), plan.nodes, expected);
+  summary.vacuous.insert(summary.vacuous.end(), judged.vacuous.begin(), judged.vacuous.end());
+  summary.unchecked.insert(summary.unchecked.end(), judged.unchecked.begin(), judged.unchecked.end());
 }
 
 /// A system's own fault may be declined each time, for example because its verify command always succeeds.
@@ -257,6 +274,7 @@ class Campaign {
     for (VacuousReason& reason :
          report::missing_effects(report::faults_of(input.history), effects_needed(options_)))
       input.summary.vacuous.push_back(std::move(reason));
+    count_effects(options_, input.history, input.summary);
     require_own_faults(options_.plan, input.history, input.summary.vacuous);
     info_.ended = os::now().wall;
     info_.leaders = recorder_->leaders(end_);

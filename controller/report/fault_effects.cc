@@ -1,5 +1,6 @@
 #include "controller/report/fault_effects.h"
 
+#include "common/byte_text.h"
 #include "controller/report/wording.h"
 
 #include <fmt/format.h>
@@ -55,12 +56,51 @@ std::string downtime_effect(const FaultRecord& fault) {
   return text;
 }
 
+/// The probe's own count covers only the first moments of the fault.
+std::optional<std::uint64_t> times_throttled(const FaultRecord& fault) {
+  return fault.measured_after.find("totals") != nullptr ? total_of(fault, "held") : std::nullopt;
+}
+
+bool is_idle_on_links(const FaultRecord& fault) {
+  return total_of(fault, "system_packets") == std::uint64_t{0};
+}
+
+/// Completes "the fault ...". None: it had an effect during the load, or nothing was counted.
+std::optional<std::string> why_without_effect(const FaultRecord& fault, Duration load_end) {
+  // The probe of these waits until the system meets them, which may be long after the injection.
+  const bool awaited = total_of(fault, "reads") || total_of(fault, "syncs") || total_of(fault, "refused") ||
+                       total_of(fault, "reset");
+  if (const Duration seen = awaited ? fault.probed : fault.began->latest; seen > load_end)
+    return fmt::format("was first seen at {}, after the load had ended", moment_words(seen));
+  if (is_idle_on_links(fault)) return "changed none of the system's packets";
+  if (times_throttled(fault) == std::uint64_t{0})
+    return "never throttled the system, which used less than its share";
+  return std::nullopt;
+}
+
+std::string fault_words(const FaultRecord& fault, std::uint32_t nodes) {
+  return fmt::format("the fault {} {}", printable(fault.kind), describe_targets(fault, nodes));
+}
+
+/// One entry for all, so that a long run does not bury its verdict.
+void add_unchecked(std::string code, const std::vector<std::string>& texts,
+                   std::vector<Unchecked>& unchecked) {
+  constexpr std::size_t kNamedMax = 3;
+  if (texts.empty()) return;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(texts.size(), kNamedMax); ++i) text += (i == 0 ? "" : "; ") + texts[i];
+  if (texts.size() > kNamedMax) text += fmt::format("; and {} more", texts.size() - kNamedMax);
+  unchecked.push_back({std::move(code), std::move(text)});
+}
+
 std::optional<std::string> missing_traffic(const std::vector<FaultRecord>& faults) {
   std::uint64_t idle = 0;
   for (const FaultRecord& fault : faults) {
     const auto connections = counter_in(fault.measured_after, "peer_connections");
     if (!fault.clients.empty()) continue;
-    if (total_of(fault, "system_packets").value_or(0) > 0 || connections.value_or(0) > 0) return std::nullopt;
+    if (total_of(fault, "system_packets").value_or(0) > 0 ||
+        total_of(fault, "system_packets_seen").value_or(0) > 0 || connections.value_or(0) > 0)
+      return std::nullopt;
     if (connections) ++idle;
   }
   if (idle == 0) return std::nullopt;
@@ -106,6 +146,7 @@ std::optional<std::string> missing_files(const std::vector<FaultRecord>& faults)
 }  // namespace
 
 std::string describe_effect(const FaultRecord& fault) {
+  if (fault.came_back) return "came back after its heal";
   if (!fault.downtimes.empty()) return downtime_effect(fault);
   if (const auto packets = total_of(fault, "system_packets"))
     return fmt::format("{} {} of the system's packets", fault.traits().cuts_links ? "dropped" : "affected",
@@ -121,6 +162,8 @@ std::string describe_effect(const FaultRecord& fault) {
     return fmt::format("refused {} for disk space", count_words(*refused, "request", "requests"));
   if (const auto reset = total_of(fault, "reset"))
     return fmt::format("reset {}", count_words(*reset, "request", "requests"));
+  if (const auto held = times_throttled(fault))
+    return fmt::format("throttled the system {}", count_words(*held, "time", "times"));
   return {};
 }
 
@@ -149,6 +192,56 @@ std::vector<VacuousReason> missing_effects(const std::vector<FaultRecord>& fault
     add("no-data-files", missing_files(faults));
   }
   return reasons;
+}
+
+EffectsJudged judge_effects(const std::vector<FaultRecord>& faults, std::uint32_t nodes,
+                            const FaultsExpected& expected) {
+  // If no traffic was found at all, missing_effects gives the better advice.
+  const bool links_must_hit = expected.peer_traffic && !missing_traffic(faults);
+  std::vector<std::string> without_effect;
+  std::vector<std::string> came_back;
+  std::string discounted;  // the first that does not count
+  std::uint64_t counted = 0;
+  bool any_effect = false;
+  for (const FaultRecord& fault : faults) {
+    if (!fault.began) continue;
+    if (fault.came_back) {
+      came_back.push_back(fmt::format("recovery from {} on, while {} may have been back after its heal",
+                                      moment_words(fault.from()), fault_words(fault, nodes)));
+      continue;
+    }
+    const bool standing = fault.asked < expected.load_start;
+    const std::optional<std::string> why = why_without_effect(fault, expected.load_end);
+    if (why)
+      without_effect.push_back(
+          fmt::format("{} at {} {}", fault_words(fault, nodes), moment_words(fault.asked), *why));
+    // A standing CPU limit describes the machine, which the system need not exhaust.
+    const bool excused =
+        is_idle_on_links(fault) && fault.began->latest <= expected.load_end ? !links_must_hit : standing;
+    if (why && !excused) {
+      if (discounted.empty()) discounted = without_effect.back();
+      continue;
+    }
+    any_effect = true;
+    if (!standing) ++counted;
+  }
+  EffectsJudged judged;
+  add_unchecked("fault-without-effect", without_effect, judged.unchecked);
+  add_unchecked("fault-came-back", came_back, judged.unchecked);
+  if (discounted.empty()) return judged;
+  if (counted < expected.count) {
+    judged.vacuous.emplace_back(
+        "fault-without-effect",
+        fmt::format("{}, so it does not count. Change the fault or the load. To accept such a run, add "
+                    "`expect: {{faults: {}}}` to the plan",
+                    discounted, counted));
+  } else if (!any_effect && std::ranges::all_of(faults, [&](const FaultRecord& fault) {
+               return fault.asked < expected.load_start;
+             })) {
+    judged.vacuous.emplace_back("fault-without-effect",
+                                discounted + ". Change it, or remove it from the plan");
+  }
+  return judged;
 }
 
 }  // namespace ordeal::report

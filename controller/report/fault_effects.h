@@ -3,6 +3,7 @@
 // mechanism works. Only these totals show that the system met it. A history without them, such as the
 // simulator's, has no effects to show and none that are missing.
 
+#include "checkers/checker.h"
 #include "controller/report/faults.h"
 #include "controller/run/vacuous_reason.h"
 
@@ -25,5 +26,20 @@ struct EffectsNeeded {
 /// The reasons why the run is vacuous although its probes saw the faults.
 [[nodiscard]] std::vector<VacuousReason> missing_effects(const std::vector<FaultRecord>& faults,
                                                          EffectsNeeded needed);
+
+struct FaultsExpected {
+  Duration load_start;  ///< on the history's clock
+  Duration load_end;
+  std::uint64_t count = 0;    ///< that must have an effect during the load, apart from standing faults
+  bool peer_traffic = false;  ///< as in EffectsNeeded; otherwise a network fault counts without an effect
+};
+struct EffectsJudged {
+  std::vector<VacuousReason> vacuous;
+  std::vector<Unchecked> unchecked;
+};
+/// Lists the verified faults that had no effect during the load, and those that came back after their heal.
+/// The run is vacuous if too few others are left.
+[[nodiscard]] EffectsJudged judge_effects(const std::vector<FaultRecord>& faults, std::uint32_t nodes,
+                                          const FaultsExpected& expected);
 
 }  // namespace ordeal::report

@@ -106,6 +106,8 @@ void follow_start(const Op& op, const std::string& kind, std::vector<FaultRecord
   if (fault == nullptr) return;
   read_targets(op.value, *fault);
   fault->measured = measured_of(op);
+  fault->probed = op.time;
+  fault->came_back = op.value.find("came_back") != nullptr;
   if (op.type == OpType::kOk) {
     fault->began = bounds_of(op);
   } else {

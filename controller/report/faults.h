@@ -40,6 +40,8 @@ struct FaultRecord {
   std::string clients = {};                  ///< struck instead of nodes: "process 3", "every client"
   std::vector<Cut> links = {};               ///< of a fault of packets
   std::vector<NodeDowntime> downtimes = {};  ///< of the nodes that Kubernetes restarted
+  Duration probed = {};                      ///< when the probe of its injection ended
+  bool came_back = false;                    ///< after its heal, without being injected again
 
   [[nodiscard]] const FaultTraits& traits() const { return fault_traits(kind); }
   [[nodiscard]] const ShapeTraits& shape_traits() const { return traits().shape(shape); }

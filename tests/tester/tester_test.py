@@ -23,6 +23,7 @@ SECONDS_MAX = 180
 REFUSED = 254
 NEEDS = {
     "root": lambda: os.geteuid() == 0,
+    "ipv6": lambda: os.path.exists("/proc/net/if_inet6"),
     "loop": lambda: os.access("/dev/loop-control", os.W_OK) and shutil.which("mkfs.ext4") is not None,
 }
 

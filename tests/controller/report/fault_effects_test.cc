@@ -34,6 +34,43 @@ TEST(FaultEffects, CutsThatHitNothingCountOnlyIfTheNodesUseThoseAddresses) {
   EXPECT_EQ(describe_effect(hit), "affected 1,200 of the system's packets");
 }
 
+EffectsJudged judge(const std::vector<FaultRecord>& faults, std::uint64_t count, bool peer_traffic = true) {
+  return judge_effects(faults, 3, {Duration(), seconds(10), count, peer_traffic});
+}
+
+TEST(FaultEffects, AFaultWithoutEffectIsListedAndDoesNotCount) {
+  const FaultRecord hit = fault_with_totals("partition", {{"system_packets", 9}});
+  FaultRecord late = fault_with_totals("drain", {});
+  late.began->latest = seconds(11);
+  FaultRecord met_late = fault_with_totals("disk", {{"syncs", 1}});
+  met_late.probed = seconds(11);
+  for (const FaultRecord& idle :
+       {fault_with_totals("partition", {{"system_packets", 0}}, 4),
+        fault_with_totals("gray", {{"system_packets", 0}, {"system_packets_seen", 38}}, 0),
+        fault_with_totals("cpu", {{"held", 0}}), late, met_late}) {
+    SCOPED_TRACE(idle.kind);
+    EXPECT_THAT(judge({idle}, 1).vacuous,
+                ElementsAre(FieldsAre("fault-without-effect", HasSubstr("`expect: {faults: 0}`"))));
+    const EffectsJudged among_others = judge({idle, hit}, 1);
+    EXPECT_THAT(among_others.vacuous, IsEmpty());
+    EXPECT_THAT(among_others.unchecked, ElementsAre(FieldsAre("fault-without-effect", HasSubstr(idle.kind))));
+  }
+}
+
+TEST(FaultEffects, NodesThatNeedNotTalkMayMissEveryNetworkFault) {
+  const EffectsJudged judged = judge({fault_with_totals("partition", {{"system_packets", 0}}, 0)}, 1, false);
+  EXPECT_THAT(judged.vacuous, IsEmpty());
+  EXPECT_EQ(judged.unchecked.size(), 1U);
+}
+
+TEST(FaultEffects, OneStandingFaultMustHaveAnEffect) {
+  FaultRecord idle = fault_with_totals("packets", {{"system_packets", 0}}, 4);
+  FaultRecord hit = fault_with_totals("packets", {{"system_packets", 1}});
+  idle.asked = hit.asked = seconds(-1);
+  EXPECT_EQ(judge({idle}, 0).vacuous.size(), 1U);
+  EXPECT_THAT(judge({idle, hit}, 0).vacuous, IsEmpty());
+}
+
 TEST(FaultEffects, APowerLossMayTakeNothingButMustReachTheData) {
   const auto reasons = [](Value::Map counters) {
     return missing_effects({fault_with_totals("power", std::move(counters))}, {.data_files = true});
