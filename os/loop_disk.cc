@@ -13,10 +13,13 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstring>
+#include <fstream>
 #include <functional>
+#include <sstream>
 #include <thread>
 
 namespace ordeal::os {
@@ -158,6 +161,21 @@ Status LoopDisk::unmount() const {
   if (!own.ok()) return own.error();
   if (!is_mounted(*this, *own) || ::umount2(folder.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) == 0) return {};
   return disk_error("unmount", folder);
+}
+
+std::optional<DiskCounts> LoopDisk::counts() const {
+  std::ifstream table("/proc/diskstats");
+  for (std::string line; std::getline(table, line);) {
+    std::istringstream words(line);
+    std::string name;
+    words >> name >> name >> name;
+    if ("/dev/" + name != device) continue;
+    // Fields 7 and 16 of the kernel's Documentation/admin-guide/iostats.rst. A sector has 512 bytes.
+    std::array<std::uint64_t, 16> fields{};
+    for (std::uint64_t& field : fields) words >> field;
+    if (words) return DiskCounts{fields[6] * 512, fields[15]};
+  }
+  return std::nullopt;
 }
 
 Status check_loop_disks() {

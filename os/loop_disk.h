@@ -10,9 +10,16 @@
 #include "os/fd.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 namespace ordeal::os {
+
+/// What a device was asked to do. Both only grow.
+struct DiskCounts {
+  std::uint64_t written_bytes = 0;
+  std::uint64_t flushes = 0;
+};
 
 struct LoopDisk {
   std::string image;
@@ -28,6 +35,8 @@ struct LoopDisk {
   [[nodiscard]] Status restore() const;
   /// Does nothing if it is not mounted.
   [[nodiscard]] Status unmount() const;
+  /// None: the kernel does not say.
+  [[nodiscard]] std::optional<DiskCounts> counts() const;
 };
 
 /// The kernel detaches the device once it is unmounted and `hold` is closed, however its users end.

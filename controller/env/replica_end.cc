@@ -16,8 +16,8 @@ namespace {
 
 namespace json = boost::json;
 
-/// Signals by which people, shells and the kernel end a process that is well. A replica that obeys one of the
-/// others ends with exit code 0.
+/// Signals by which people, shells and the kernel end a process that is well. A built-in node obeys them with
+/// exit code 0. Where a program does that by itself, its supervisor adds kUnasked.
 bool is_from_outside(std::string_view how) {
   const auto is = [&](int signal) { return how == supervisor::kSignal + std::to_string(signal); };
   return how == supervisor::kExitCode + std::string("0") || is(SIGHUP) || is(SIGINT) || is(SIGTERM);
@@ -73,6 +73,10 @@ std::optional<NodeDeath> replica_end_in_line(NodeId node, const std::string& lin
     return NodeDeath{node, "signal 9 (SIGKILL)", "", true};
   const bool outside = is_from_outside(how);
   return NodeDeath{node, with_name(how), outside ? "" : last_complaint(log), outside};
+}
+
+bool shows_crash(int exit_code) {
+  return supervisor::is_crash_exit_code(exit_code);
 }
 
 std::uint64_t count_memory_kills() {

@@ -26,6 +26,9 @@ struct ReplicaEnd {
 [[nodiscard]] std::optional<NodeDeath> replica_end_in_line(NodeId node, const std::string& line,
                                                            const std::string& log);
 
+/// Whether a container's exit code says that its program aborted or had a fault such as SIGSEGV.
+[[nodiscard]] bool shows_crash(int exit_code);
+
 /// Processes that the kernel has killed for want of memory since the machine started; 0 when it does not say.
 [[nodiscard]] std::uint64_t count_memory_kills();
 

@@ -37,11 +37,15 @@ std::optional<std::uint64_t> total_of(const FaultRecord& fault, std::string_view
 std::string power_effect(const FaultRecord& fault, std::uint64_t lost) {
   const std::uint64_t kept = total_of(fault, "kept_bytes").value_or(0);
   const bool real = total_of(fault, "own_disk") == totals_of(fault).size();
-  return fmt::format("{} and lost {} in {} written since the load began{}",
+  const auto size = total_of(fault, "written_file_bytes");
+  const bool closed = total_of(fault, "silent").value_or(totals_of(fault).size()) < totals_of(fault).size();
+  return fmt::format("{} and lost {}{}. The load had written to {}{}{}",
                      real ? "shut down the data file system" : "emulated the loss",
                      count_words(lost, "unsynced byte", "unsynced bytes"),
+                     kept == 0 ? "" : fmt::format(", but up to {} more survived", count_words(kept)),
                      count_words(total_of(fault, "written_files").value_or(0), "file", "files"),
-                     kept == 0 ? "" : fmt::format(", but up to {} more survived", count_words(kept)));
+                     size.value_or(0) == 0 ? "" : " of " + count_words(*size, "byte", "bytes"),
+                     closed ? ". Peers saw the connections close, because there is no packet filter" : "");
 }
 
 std::string downtime_effect(const FaultRecord& fault) {
@@ -115,6 +119,12 @@ std::optional<std::string> missing_traffic(const std::vector<FaultRecord>& fault
 std::optional<std::string> surviving_writes(const std::vector<FaultRecord>& faults) {
   for (const FaultRecord& fault : faults) {
     for (const auto& [node, counters] : totals_of(fault)) {
+      if (const auto bytes = counter_in(counters, "unflushed_bytes"))
+        return fmt::format(
+            "before the power loss at {}, {} wrote {} to its disk without a flush, as with O_DIRECT or "
+            "sync_file_range alone. A real disk can lose such writes, but Ordeal's cannot. Make the system "
+            "call fdatasync or use O_DSYNC. If it need not flush, use `fault: kill`",
+            moment_words(fault.asked), value_words(Value(node)), count_words(*bytes, "byte", "bytes"));
       const Value* file = counters.find("kept_file");
       if (file == nullptr) continue;
       return fmt::format(
@@ -138,8 +148,10 @@ std::optional<std::string> missing_files(const std::vector<FaultRecord>& faults)
   }
   if (losses == 0) return std::nullopt;
   return fmt::format(
-      "{} found no file in {{{{data}}}} that was written during the load, so durability was not tested. Keep "
-      "the system's files in {{{{data}}}}. If it has none, use the kill fault",
+      "{} found no file in {{{{data}}}} that was written during the load, so durability was not tested. What "
+      "a node writes while it starts does not count. Keep the system's files in {{{{data}}}}. If it has "
+      "none, "
+      "use `fault: kill`",
       count_words(losses, "power loss", "power losses"));
 }
 

@@ -7,7 +7,7 @@ ordeal_library(agent
           links/packet.h links/packet_queue.h links/queue_rules.h links/weather.h
           trace/tracee.h trace/tracer.h trace/tracer_process.h trace/vdso.h
           target_faults.h trace/holder.h
-          bit_flip.h memory_limit.h power_loss.h request_resets.h sockets.h
+          bit_flip.h memory_limit.h power_loss.h request_resets.h silence.h sockets.h write_watch.h
   SOURCES agent.cc api.cc capabilities.cc chain.cc command.cc cpu_limiter.cc family.cc guardian.cc http_server.cc json.cc
           mechanisms.cc metrics.cc options.cc packet_filter.cc partitions.cc peers.cc probe_port.cc probe_table.cc probe_timing.cc proc.cc program_faults.cc
           reconciler.cc replica.cc replica_faults.cc routes.cc service.cc shim_record.cc undo_file.cc unsynced_writes.cc wait.cc
@@ -15,7 +15,7 @@ ordeal_library(agent
           links/packet.cc links/packet_queue.cc links/queue_rules.cc links/weather.cc
           trace/tracee.cc trace/tracer.cc trace/tracer_process.cc trace/vdso.cc
           target_faults.cc trace/holder.cc
-          bit_flip.cc memory_limit.cc power_loss.cc request_resets.cc sockets.cc
+          bit_flip.cc memory_limit.cc power_loss.cc request_resets.cc silence.cc sockets.cc write_watch.cc
   DEPS ordeal::common ordeal::os ordeal::shim Boost::json
   PRIVATE_DEPS fmt::fmt spdlog::spdlog prometheus-cpp::core CLI11::CLI11 Threads::Threads)
 target_compile_definitions(ordeal_agent PRIVATE "ORDEAL_VERSION=\"${PROJECT_VERSION}\"")

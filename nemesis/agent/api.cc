@@ -159,7 +159,8 @@ std::string replica_body(const ReplicaObservation& observed) {
                                       {"threads_stopped", observed.threads_stopped},
                                       {"incarnation", observed.incarnation},
                                       {"cpu_ns", observed.cpu_ns},
-                                      {"start_ticks", observed.start_ticks}});
+                                      {"start_ticks", observed.start_ticks},
+                                      {"exited", observed.exited}});
 }
 
 std::string arrivals_body(std::string_view kind, const Arrivals& arrivals, std::optional<std::uint32_t> sent,

@@ -176,6 +176,9 @@ Status BitFlip::undo(std::string_view what) const {
     return invalid_argument("invalid undo record for a bit flip");
   const BitPlace place{*file, *offset, *fingerprint};
   const auto replica = replica_.find_replica();
+  if (replica && *down) {  // The agent may have died in the middle of the kill.
+    if (Status resumed = replica_.resume(*replica); !resumed) return resumed;
+  }
   if (replica && is_flipped(place)) {
     if (Status killed = replica_.kill(*replica); !killed) return killed;
   }

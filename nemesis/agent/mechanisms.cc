@@ -72,13 +72,16 @@ std::unique_ptr<Mechanism> make_links(const Options& options, const Capabilities
       options.probe_port);
 }
 
+std::string agent_port(const Options& options) {
+  return options.listen.substr(options.listen.rfind(':') + 1);
+}
+
 std::unique_ptr<Mechanism> make_request_resets(const Options& options, const Capabilities& capabilities) {
   Status possible;
   if (const Capability& expiry = capabilities.at(kKernelExpiry); !expiry.available)
     possible =
         Error{ErrorCode::kUnsupported, "its firewall rule could not expire automatically: " + expiry.detail};
-  return std::make_unique<RequestResets>(options.peers, options.clients,
-                                         options.listen.substr(options.listen.rfind(':') + 1),
+  return std::make_unique<RequestResets>(options.peers, options.clients, agent_port(options),
                                          needed_families(options, capabilities), std::move(possible));
 }
 
@@ -105,6 +108,14 @@ PowerLoss make_power_loss(const Options& options, const Status& shim) {
   if (options.disk_image.empty()) return PowerLoss(std::move(writes));
   return PowerLoss(std::move(writes),
                    os::LoopDisk{options.disk_image, options.disk_device, data_folder(options)});
+}
+
+Silence make_silence(const Options& options, const Capabilities& capabilities) {
+  std::vector<Family> families = needed_families(options, capabilities);
+  if (!std::ranges::all_of(families, [&](Family family) { return capabilities.has(filter_name(family)); }))
+    return {};
+  return Silence(
+      {std::move(families), capabilities.has(kKernelExpiry), agent_port(options), options.probe_port});
 }
 
 /// For a message: "partition, kill or pause".
@@ -146,7 +157,8 @@ Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilit
     return all;
   }
   const Status shim = find_shim(options);
-  all.push_back(std::make_unique<ReplicaFaults>(Replica(options.pid_file), make_power_loss(options, shim)));
+  all.push_back(std::make_unique<ReplicaFaults>(Replica(options.pid_file), make_power_loss(options, shim),
+                                                make_silence(options, capabilities)));
   all.push_back(std::make_unique<ProgramFaults>(options.shim_record, data_folder(options),
                                                 Replica(options.pid_file), shim));
   all.push_back(

@@ -3,12 +3,9 @@
 #include "common/byte_text.h"
 
 #include <fcntl.h>
-#include <sys/stat.h>
 #include <boost/json/value.hpp>
 
 #include <algorithm>
-#include <ctime>
-#include <functional>
 #include <map>
 
 namespace ordeal::agent {
@@ -17,10 +14,6 @@ namespace {
 /// The loss is measured by comparing files before and after it. Beyond this many bytes it is a lower bound.
 constexpr std::size_t kComparedBytesMax = 64 << 20;
 constexpr std::size_t kPieceBytes = 64 << 10;
-
-std::int64_t stamp_ns(const timespec& time) {
-  return std::int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
-}
 
 std::string read_piece(const os::Fd& file, off_t at) {
   std::string bytes(kPieceBytes, '\0');
@@ -65,32 +58,23 @@ void PowerLoss::begin() {
   if (!disk_) writes_.begin();
 }
 
-Status PowerLoss::make_durable() {
-  timespec now{};
-  clock_gettime(CLOCK_REALTIME_COARSE, &now);
-  durable_until_ns_ = stamp_ns(now);
-  if (disk_) return disk_->sync();
-  writes_.make_durable();
-  return {};
+Status PowerLoss::make_durable(const Replica& replica) {
+  durable_until_ns_ = file_time_now_ns();
+  if (!disk_) writes_.make_durable();
+  Status synced = disk_ ? disk_->sync() : Status();
+  watch_ = std::make_unique<WriteWatch>(replica, writes_.folder(), disk_);
+  return synced;
 }
 
-std::vector<std::string> PowerLoss::written_files() const {
-  std::multimap<std::int64_t, std::string, std::greater<>> by_time;
-  for (std::string& path : files_below(writes_.folder())) {
-    struct stat status {};
-    if (lstat(path.c_str(), &status) == 0 && stamp_ns(status.st_ctim) >= durable_until_ns_)
-      by_time.emplace(stamp_ns(status.st_ctim), std::move(path));
-  }
-  std::vector<std::string> files;
-  files.reserve(by_time.size());
-  for (auto& [time, path] : by_time) files.push_back(std::move(path));
-  return files;
+void PowerLoss::note_end() {
+  if (watch_) watch_->note_end();
 }
 
-Result<Loss> PowerLoss::cut_power(const std::vector<std::string>& written) const {
+Result<Loss> PowerLoss::cut_power() const {
   std::map<std::string, Pieces> before;
   std::size_t bytes_left = kComparedBytesMax;
-  for (const std::string& path : written) before[path] = read_pieces(path, bytes_left);
+  for (const ChangedFile& file : files_changed_since(writes_.folder(), durable_until_ns_))
+    before[file.path] = read_pieces(file.path, bytes_left);
   if (Status cut = disk_->cut_power(); !cut) return cut.error();
   if (Status restored = disk_->restore(); !restored) return restored.error();
   Loss loss;
@@ -99,11 +83,15 @@ Result<Loss> PowerLoss::cut_power(const std::vector<std::string>& written) const
 }
 
 Result<boost::json::object> PowerLoss::strike() const {
-  const std::vector<std::string> written = written_files();
-  const Result<Loss> loss = disk_ ? cut_power(written) : writes_.lose();
+  const Result<Loss> loss = disk_ ? cut_power() : writes_.lose();
   if (!loss) return loss.error();
+  // Without a load every file counts.
+  const WriteWatch::Seen seen =
+      watch_ ? watch_->seen() : WriteWatch::Seen{.files = files_below(writes_.folder()).size()};
   boost::json::object counters{
-      {"own_disk", disk_ ? 1 : 0}, {"written_files", written.size()}, {"lost_bytes", loss->lost_bytes}};
+      {"own_disk", disk_ ? 1 : 0}, {"written_files", seen.files}, {"lost_bytes", loss->lost_bytes}};
+  if (watch_) counters["written_file_bytes"] = seen.file_bytes;
+  if (seen.unflushed_bytes > 0) counters["unflushed_bytes"] = seen.unflushed_bytes;
   if (loss->kept_bytes > 0) {
     counters["kept_bytes"] = loss->kept_bytes;
     counters["kept_file"] = printable(loss->kept_file);

@@ -3,14 +3,14 @@
 // of its own the kernel does it (os/loop_disk.h). Without one it is emulated (unsynced_writes.h).
 
 #include "nemesis/agent/unsynced_writes.h"
+#include "nemesis/agent/write_watch.h"
 #include "os/loop_disk.h"
 
 #include <boost/json/object.hpp>
 
 #include <cstdint>
+#include <memory>
 #include <optional>
-#include <string>
-#include <vector>
 
 namespace ordeal::agent {
 
@@ -25,21 +25,22 @@ class PowerLoss {
   void begin();
   /// Before the node is killed. kUnsupported: nothing can be taken from it.
   [[nodiscard]] Status prepare() const { return disk_ ? Status() : writes_.watch(); }
-  /// No later loss takes what has been written so far.
-  [[nodiscard]] Status make_durable();
+  /// The load begins. No later loss takes what has been written so far.
+  [[nodiscard]] Status make_durable(const Replica& replica);
+  /// Before the node is ended by any fault.
+  void note_end();
   /// Gives the fault's counters. Requires: the node's processes are dead.
   [[nodiscard]] Result<boost::json::object> strike() const;
   /// Completes a strike that broke off. The node must not start before this has succeeded.
   [[nodiscard]] Status restore() const { return disk_ ? disk_->restore() : Status(); }
 
  private:
-  /// Those that have changed since make_durable(), the latest first.
-  [[nodiscard]] std::vector<std::string> written_files() const;
-  [[nodiscard]] Result<Loss> cut_power(const std::vector<std::string>& written) const;
+  [[nodiscard]] Result<Loss> cut_power() const;
 
   UnsyncedWrites writes_;
   std::optional<os::LoopDisk> disk_;
   std::int64_t durable_until_ns_ = 0;  ///< by the clock of the files' time stamps
+  std::unique_ptr<WriteWatch> watch_;  ///< since make_durable()
 };
 
 }  // namespace ordeal::agent

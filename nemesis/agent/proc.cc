@@ -21,6 +21,8 @@ namespace ordeal::agent {
 namespace {
 
 constexpr std::size_t kSmallFileMax = 64 * 1024;
+/// PF_FORKNOEXEC, in the flags of /proc/PID/stat.
+constexpr std::uint64_t kForkedWithoutExec = 0x40;
 
 template <class Number>
 std::optional<Number> parse_number(std::string_view text) {
@@ -59,7 +61,8 @@ std::optional<ProcessStat> parse_stat(std::string_view text) {
   const auto parent = parse_number<pid_t>(after[1]);
   const auto start = parse_number<std::uint64_t>(after[19]);
   if (!pid || !parent || !start) return std::nullopt;
-  return ProcessStat{*pid, after[0][0], *parent, *start};
+  const bool only_forked = (parse_number<std::uint64_t>(after[6]).value_or(0) & kForkedWithoutExec) != 0;
+  return ProcessStat{*pid, after[0][0], *parent, *start, only_forked};
 }
 
 Result<PidFile> parse_pid_file(std::string_view text) {
@@ -82,7 +85,16 @@ Result<PidFile> parse_pid_file(std::string_view text) {
 }
 
 std::optional<ProcessStat> read_stat(pid_t pid) {
-  return read_stat_file(fmt::format("/proc/{}/stat", pid));
+  std::optional<ProcessStat> stat = read_thread_stat(pid);
+  if (!stat || stat->alive()) return stat;
+  for (const char state : thread_states(pid)) {
+    if (!stat->alive()) stat->state = state;
+  }
+  return stat;
+}
+
+std::optional<ProcessStat> read_thread_stat(pid_t thread) {
+  return read_stat_file(fmt::format("/proc/{}/stat", thread));
 }
 
 std::vector<pid_t> threads_of(pid_t pid) {

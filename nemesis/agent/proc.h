@@ -27,6 +27,7 @@ struct ProcessStat {
   char state = '?';  ///< R, S, D, T, t, Z, X, I
   pid_t parent = 0;
   std::uint64_t start_ticks = 0;
+  bool only_forked = false;  ///< it has not executed a program of its own
 
   /// A zombie has ended: it only waits to be noticed.
   [[nodiscard]] bool alive() const { return state != 'Z' && state != 'X'; }
@@ -38,14 +39,20 @@ struct PidFile {
   pid_t replica = 0;  ///< 0: not running
   std::uint64_t incarnation = 0;
   std::uint64_t ended = 0;  ///< the last incarnation that ended otherwise than by SIGKILL; 0: none
+
+  /// The last replica has ended, and not by SIGKILL.
+  [[nodiscard]] bool has_exited() const { return replica == 0 && ended != 0 && ended == incarnation; }
 };
 
 /// Reads /proc/PID/stat or the same of a task. The name in it may hold spaces and brackets.
 [[nodiscard]] std::optional<ProcessStat> parse_stat(std::string_view text);
 [[nodiscard]] Result<PidFile> parse_pid_file(std::string_view text);
 
-/// None: there is no such process.
+/// None: there is no such process. Its state is that of its first living thread, because /proc shows a zombie
+/// as soon as the main thread has ended.
 [[nodiscard]] std::optional<ProcessStat> read_stat(pid_t pid);
+/// Of one thread alone.
+[[nodiscard]] std::optional<ProcessStat> read_thread_stat(pid_t thread);
 /// Sorted; empty when the process is gone.
 [[nodiscard]] std::vector<pid_t> threads_of(pid_t pid);
 /// States of all threads, sorted by thread id; empty when the process is gone.

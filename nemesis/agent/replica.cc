@@ -55,10 +55,8 @@ Result<ProcessRef> Replica::find_replica() const {
 }
 
 Status Replica::kill(const ProcessRef& replica) const {
-  if (Status sent = send_signal(replica, SIGKILL); !sent && sent.error().code != ErrorCode::kNotFound)
-    return sent;
-  if (!wait_until([&] { return !is_alive(replica); }, kDeathLimit))
-    return Error{ErrorCode::kInternal, fmt::format("process {} is still alive after SIGKILL", replica.pid)};
+  if (Status killed = kill_family(replica); !killed) return killed;
+  // The supervisor notes the death only when the kernel knows of no other child.
   const auto noticed = [&] {
     const auto file = read_pid_file();
     return file.ok() && file->replica != replica.pid;
@@ -75,19 +73,7 @@ void Replica::ask_to_end(const ProcessRef& replica) const {
 }
 
 Status Replica::stop(const ProcessRef& replica) const {
-  if (Status sent = send_signal(replica, SIGSTOP); !sent) {
-    const bool gone = sent.error().code == ErrorCode::kNotFound;
-    return gone ? Status(not_now(sent.error().message)) : sent;
-  }
-  // The signal only asks: a thread in a system call still runs when kill() has returned.
-  const auto stopped = [&] {
-    if (family_stopped(replica)) return true;
-    stop_family(replica);
-    return false;
-  };
-  if (wait_until(stopped, kStopLimit)) return {};
-  return Error{ErrorCode::kInternal, fmt::format("the threads of process {} did not stop within {}",
-                                                 replica.pid, to_text(kStopLimit))};
+  return stop_family(replica, kStopLimit);
 }
 
 Status Replica::resume(const ProcessRef& replica) const {
@@ -105,13 +91,19 @@ Status Replica::resume(const ProcessRef& replica) const {
 
 Status Replica::start() const {
   const MonotonicTime end = os::monotonic_now() + kStartLimit;
+  const auto before = read_pid_file();
+  // One that ended at once was started too. Starting it again and again would hide why it ended.
+  const auto started = [&] {
+    const auto file = read_pid_file();
+    return find_replica().ok() || (before && file && file->incarnation > before->incarnation);
+  };
   while (os::monotonic_now() < end) {
-    if (find_replica()) return {};
+    if (started()) return {};
     const auto supervisor = find_supervisor();
     if (!supervisor) return supervisor.error();
     // Sent again because a supervisor that has not yet noticed the death takes it for "runs already".
     if (Status sent = send_signal(*supervisor, SIGUSR1); !sent) return sent;
-    if (wait_until([&] { return find_replica().ok(); }, kStartAgain)) return {};
+    if (wait_until(started, kStartAgain)) return {};
   }
   return Error{ErrorCode::kInternal, fmt::format("the supervisor did not start the replica within {}: {}",
                                                  to_text(kStartLimit), find_replica().error().message)};
@@ -120,7 +112,7 @@ Status Replica::start() const {
 Result<bool> Replica::has_broken() const {
   const auto file = read_pid_file();
   if (!file) return file.error();
-  return file->replica == 0 && file->ended != 0 && file->ended == file->incarnation;
+  return file->has_exited();
 }
 
 Result<ReplicaObservation> Replica::observe() const {
@@ -128,6 +120,7 @@ Result<ReplicaObservation> Replica::observe() const {
   if (!file && target_.pid == 0) return file.error();
   ReplicaObservation observed;
   observed.incarnation = file ? file->incarnation : target_.start_ticks;
+  observed.exited = file && file->has_exited();
   const auto replica = find_replica();
   if (!replica) return observed;
   const auto stat = read_stat(replica->pid);

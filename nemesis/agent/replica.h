@@ -21,6 +21,7 @@ struct ReplicaObservation {
   std::uint64_t incarnation = 0;
   std::int64_t cpu_ns = 0;
   std::uint64_t start_ticks = 0;
+  bool exited = false;  ///< this incarnation has ended, and not by SIGKILL
 };
 
 class Replica {
@@ -34,7 +35,8 @@ class Replica {
   [[nodiscard]] Result<ProcessRef> find_supervisor() const;
   [[nodiscard]] Result<ProcessRef> find_replica() const;
 
-  /// SIGKILL; done when the process is gone and the supervisor has noticed.
+  /// Kills it and what it started as one unit; done when all are gone and the supervisor has noticed. They
+  /// are stopped first, so whoever undoes an unfinished kill must resume them.
   [[nodiscard]] Status kill(const ProcessRef& replica) const;
   /// SIGTERM; done when it has ended or its time for that is over.
   void ask_to_end(const ProcessRef& replica) const;
@@ -43,7 +45,7 @@ class Replica {
   [[nodiscard]] Status stop(const ProcessRef& replica) const;
   /// SIGCONT; done when no thread is stopped. A replica that is gone needs nothing.
   [[nodiscard]] Status resume(const ProcessRef& replica) const;
-  /// SIGUSR1 to the supervisor until a replica runs. One that runs already needs nothing.
+  /// SIGUSR1 to the supervisor until a replica has started. One that runs already needs nothing.
   [[nodiscard]] Status start() const;
 
   /// It has ended, and not by SIGKILL.

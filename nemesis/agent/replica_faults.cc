@@ -8,6 +8,7 @@
 #include <boost/json/value.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace ordeal::agent {
 namespace {
@@ -98,9 +99,9 @@ std::vector<ReplicaAction> plan_actions(ReplicaTarget in_force, ReplicaTarget wa
 
 std::string undo_text(const ReplicaUndo& undo) {
   return fmt::format(
-      "{{\"paused_pid\": {}, \"paused_start_ticks\": {}, \"supervisor_pid\": {}, \"supervisor_start_ticks\": "
-      "{}}}",
-      undo.paused.pid, undo.paused.start_ticks, undo.supervisor.pid, undo.supervisor.start_ticks);
+      R"({{"paused_pid": {}, "paused_start_ticks": {}, "supervisor_pid": {}, "supervisor_start_ticks": {}{}}})",
+      undo.paused.pid, undo.paused.start_ticks, undo.supervisor.pid, undo.supervisor.start_ticks,
+      undo.silenced ? R"(, "silenced": true)" : "");
 }
 
 Result<ReplicaUndo> parse_undo(std::string_view text) {
@@ -110,8 +111,10 @@ Result<ReplicaUndo> parse_undo(std::string_view text) {
   if (!paused) return paused.error();
   const auto supervisor = read_process(*object, "supervisor");
   if (!supervisor) return supervisor.error();
+  const auto silenced = object->flag_or("silenced", false);
+  if (!silenced) return silenced.error();
   if (Status finished = object->finish(); !finished) return finished.error();
-  return ReplicaUndo{*paused, *supervisor};
+  return ReplicaUndo{*paused, *supervisor, *silenced};
 }
 
 Result<boost::json::object> ReplicaFaults::read(std::string_view kind, JsonObject& body) const {
@@ -148,16 +151,40 @@ Status ReplicaFaults::set(const std::vector<WantedFault>& faults, const Guard& g
     if (share_ != 0) undo_.paused = {};
     share_ = 0;
   }
+  const bool power_off = std::ranges::any_of(faults, is_power);
+  if (undo_.silenced && !power_off) {
+    silent_until_.reset();
+    if (Status lifted = silence_.lift(); !lifted) return lifted;
+    undo_.silenced = false;
+  }
   for (const ReplicaAction action : plan_actions(in_force_, target)) {
     if (Status done = carry_out(action, guard); !done) return done;
   }
   // Also when another fault had killed the replica already.
-  if (!loss_ && std::any_of(faults.begin(), faults.end(), is_power)) {
-    auto loss = power_.strike();
-    if (!loss) return loss.error();
-    loss_ = *std::move(loss);
+  if (power_off) {
+    if (Status off = keep_power_off(guard); !off) return off;
   }
   return share != 0 ? limit(share, guard) : tell(guard);
+}
+
+Status ReplicaFaults::hold_silence(const Guard& guard) {
+  if (!silence_.possible() || silent_until_ == deadline_) return {};
+  undo_.silenced = true;
+  if (Status told = tell(guard); !told) return told;
+  if (Status held = silence_.hold(deadline_); !held) return held;
+  silent_until_ = deadline_;
+  return {};
+}
+
+Status ReplicaFaults::keep_power_off(const Guard& guard) {
+  if (Status held = hold_silence(guard); !held) return held;
+  if (loss_) return {};
+  silence_.forget_connections();
+  auto loss = power_.strike();
+  if (!loss) return loss.error();
+  loss_ = *std::move(loss);
+  (*loss_)["silent"] = undo_.silenced ? 1 : 0;
+  return {};
 }
 
 /// The limiter stops the replica again and again: whoever is left when the agent dies lets it go on.
@@ -184,6 +211,9 @@ Status ReplicaFaults::carry_out(ReplicaAction action, const Guard& guard) {
       undo_.paused = {};
       break;
     case ReplicaAction::kStart:
+      // A kill that failed may have left it stopped.
+      if (Status done = replica_.resume(undo_.paused); !done) return done;
+      undo_.paused = {};
       if (Status done = power_.restore(); !done) return done;
       loss_.reset();
       if (Status done = replica_.start(); !done) return done;
@@ -212,24 +242,32 @@ Status ReplicaFaults::kill(const Guard& guard) {
   if (!replica) return replica.error();
   const auto supervisor = replica_.find_supervisor();
   if (!supervisor) return supervisor.error();
-  if (std::any_of(wanted_.begin(), wanted_.end(), is_power)) {
+  const bool power_off = std::ranges::any_of(wanted_, is_power);
+  if (power_off) {
     if (!power_.has_own_disk() && find_traced(replica_))
       return Error{ErrorCode::kUnsupported,
                    "the node's program is statically linked or written in Go, so the agent cannot tell which "
                    "writes it has synced"};
     if (Status prepared = power_.prepare(); !prepared) return prepared;
   }
-  undo_.supervisor = *supervisor;
+  const ReplicaUndo before = std::exchange(undo_, {*replica, *supervisor, undo_.silenced});
   if (Status told = tell(guard); !told) {
-    undo_.supervisor = {};
+    undo_ = before;
     return told;
   }
-  // As above.
+  // As above. Until it is dead, it may be stopped.
   in_force_ = ReplicaTarget::kDead;
-  undo_.paused = {};
+  // Ignored when it fails: what does not stop is killed all the same.
+  if (power_off) static_cast<void>(replica_.stop(*replica));
+  power_.note_end();
+  if (power_off) {
+    if (Status held = hold_silence(guard); !held) return held;
+  }
   if (all_clean(wanted_)) replica_.ask_to_end(*replica);
   obeyed_ = !is_alive(*replica);
-  return replica_.kill(*replica);
+  if (Status killed = replica_.kill(*replica); !killed) return killed;
+  undo_.paused = {};
+  return {};
 }
 
 Status ReplicaFaults::tell(const Guard& guard) const {
@@ -261,12 +299,14 @@ Status ReplicaFaults::undo(std::string_view what) const {
   if (what.empty()) return {};
   const auto left = parse_undo(what);
   if (!left) return left.error();
+  const Status lifted = left->silenced ? silence_.lift() : Status();
   const Status resumed = resume_family(left->paused);
   // A node that started on a folder without its disk would seem to have lost everything.
   if (left->supervisor.pid != 0) {
     if (Status restored = power_.restore(); !restored) return restored;
   }
   const Status told = signal_if_there(left->supervisor, SIGUSR1);
+  if (!lifted) return lifted;
   return resumed ? told : resumed;
 }
 

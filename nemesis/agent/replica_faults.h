@@ -6,6 +6,7 @@
 #include "nemesis/agent/mechanism.h"
 #include "nemesis/agent/power_loss.h"
 #include "nemesis/agent/replica.h"
+#include "nemesis/agent/silence.h"
 
 #include <optional>
 #include <vector>
@@ -25,16 +26,20 @@ enum class ReplicaAction : std::uint8_t { kStart, kContinue, kStop, kKill };
 struct ReplicaUndo {
   ProcessRef paused;      ///< SIGCONT
   ProcessRef supervisor;  ///< SIGUSR1, so that it starts the killed replica
+  bool silenced = false;  ///< the rules of a power loss may be there
 
-  [[nodiscard]] bool empty() const { return paused.pid == 0 && supervisor.pid == 0; }
+  [[nodiscard]] bool empty() const { return paused.pid == 0 && supervisor.pid == 0 && !silenced; }
 };
 [[nodiscard]] std::string undo_text(const ReplicaUndo& undo);
 [[nodiscard]] Result<ReplicaUndo> parse_undo(std::string_view text);
 
 class ReplicaFaults : public Mechanism {
  public:
-  ReplicaFaults(Replica replica, PowerLoss power)
-      : replica_(replica), limiter_(std::move(replica)), power_(std::move(power)) {}
+  ReplicaFaults(Replica replica, PowerLoss power, Silence silence = {})
+      : replica_(replica),
+        limiter_(std::move(replica)),
+        power_(std::move(power)),
+        silence_(std::move(silence)) {}
 
   [[nodiscard]] std::string_view name() const override { return "replica"; }
   [[nodiscard]] std::vector<FaultKind> kinds() const override {
@@ -45,7 +50,7 @@ class ReplicaFaults : public Mechanism {
   [[nodiscard]] Status check(const WantedFault& fault, const std::vector<WantedFault>& others) const override;
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
-  [[nodiscard]] Status make_durable() override { return power_.make_durable(); }
+  [[nodiscard]] Status make_durable() override { return power_.make_durable(replica_); }
   [[nodiscard]] Status undo(std::string_view what) const override;
   /// A supervisor that has not noticed the death of its replica yet has nothing to start.
   [[nodiscard]] bool may_strike_late(std::string_view what) const override;
@@ -54,6 +59,10 @@ class ReplicaFaults : public Mechanism {
   [[nodiscard]] Status carry_out(ReplicaAction action, const Guard& guard);
   [[nodiscard]] Status stop(const Guard& guard);
   [[nodiscard]] Status kill(const Guard& guard);
+  /// Silences the node's network until the last deadline. Requires: none of its processes runs.
+  [[nodiscard]] Status hold_silence(const Guard& guard);
+  /// Requires: the replica is dead.
+  [[nodiscard]] Status keep_power_off(const Guard& guard);
   [[nodiscard]] Status tell(const Guard& guard) const;
   /// Requires: the replica runs.
   [[nodiscard]] Status limit(std::uint32_t share, const Guard& guard);
@@ -61,11 +70,13 @@ class ReplicaFaults : public Mechanism {
   Replica replica_;
   CpuLimiter limiter_;
   PowerLoss power_;
-  std::optional<boost::json::object> loss_;  ///< counters, from the loss of power until the replica starts
-  bool obeyed_ = false;                      ///< the last clean stop needed no SIGKILL
-  std::uint32_t share_ = 0;                  ///< of the limiter that runs; 0: none does
-  std::vector<WantedFault> wanted_;          ///< since the last set()
-  MonotonicTime deadline_;                   ///< the last of those
+  Silence silence_;
+  std::optional<MonotonicTime> silent_until_;  ///< by the rules that were written last
+  std::optional<boost::json::object> loss_;    ///< counters, from the loss of power until the replica starts
+  bool obeyed_ = false;                        ///< the last clean stop needed no SIGKILL
+  std::uint32_t share_ = 0;                    ///< of the limiter that runs; 0: none does
+  std::vector<WantedFault> wanted_;            ///< since the last set()
+  MonotonicTime deadline_;                     ///< the last of those
   ReplicaTarget in_force_ = ReplicaTarget::kRunning;
   ReplicaUndo undo_;
 };

@@ -7,10 +7,10 @@
 
 namespace ordeal::supervisor {
 
-/// Direct children that still run, as /proc shows them now.
-[[nodiscard]] std::vector<pid_t> living_children();
-/// SIGKILL to all children until none is left, orphans that become ours meanwhile included. Requires: this
-/// process is a subreaper (PR_SET_CHILD_SUBREAPER).
+/// Direct children, as /proc shows them now. Zombies count: one whose first thread has ended may still run.
+[[nodiscard]] std::vector<pid_t> list_children();
+/// Stops all descendants, so that none sees another die, and then kills them. Returns when the kernel knows
+/// of no child any more. Requires: this process is a subreaper (PR_SET_CHILD_SUBREAPER).
 void end_children();
 
 }  // namespace ordeal::supervisor

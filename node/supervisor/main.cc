@@ -64,9 +64,8 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "ordeal-supervisor: --task and --pid-file are required\n%s", kUsage);
     return kBadArguments;
   }
-  return ordeal::supervisor::supervise({pid_file, [&] { run(task); },
-                                        [](const std::string& line) {
-                                          std::fprintf(stderr, "%s%s\n", ordeal::supervisor::kLogPrefix,
-                                                       line.c_str());
-                                        }});
+  const auto log = [](const std::string& line) {
+    std::fprintf(stderr, "%s%s\n", ordeal::supervisor::kLogPrefix, line.c_str());
+  };
+  return ordeal::supervisor::supervise({pid_file, [&] { run(task); }, log, /*exits_when_asked=*/false});
 }

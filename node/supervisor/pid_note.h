@@ -2,6 +2,7 @@
 // The file in which a supervisor says which process is the replica, for the agent beside it and for whoever
 // started the node.
 
+#include <csignal>
 #include <cstdint>
 #include <string>
 
@@ -13,6 +14,18 @@ inline constexpr const char* kReplica = "replica ";
 inline constexpr const char* kEndedWith = " ended with ";
 inline constexpr const char* kSignal = "signal ";
 inline constexpr const char* kExitCode = "exit code ";
+/// Follows "exit code 0" when the replica ended although nobody had asked it to.
+inline constexpr const char* kUnasked = " without being asked to stop";
+
+/// Whether the signal is one by which a program's own failure ends it.
+[[nodiscard]] constexpr bool is_crash_signal(int signal) {
+  return signal == SIGABRT || signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE ||
+         signal == SIGTRAP || signal == SIGSYS;
+}
+/// Shells and container engines report such a signal as 128 plus its number.
+[[nodiscard]] constexpr bool is_crash_exit_code(int code) {
+  return is_crash_signal(code - 128);
+}
 
 struct PidNote {
   std::int64_t supervisor = 0;

@@ -1,6 +1,7 @@
 #include "node/supervisor/run_task.h"
 
 #include "node/supervisor/children.h"
+#include "node/supervisor/pid_note.h"
 #include "node/supervisor/spawn.h"
 
 #include <signal.h>
@@ -12,20 +13,21 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cstdio>
 #include <cstring>
 #include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <optional>
+#include <set>
 #include <system_error>
 
 namespace ordeal::supervisor {
 namespace {
 
 /// Less than a supervisor waits.
-constexpr time_t kStopSeconds = 8;
-constexpr int kStopped = -1;
+constexpr std::chrono::seconds kTimeToStop{8};
 
 std::string last_line(const std::string& log) {
   std::ifstream stream(log);
@@ -34,6 +36,11 @@ std::string last_line(const std::string& log) {
     if (!line.empty()) last = std::move(line);
   }
   return last;
+}
+
+/// Many programs answer the signal to stop with an exit code other than 0, so that alone is not a crash.
+bool is_crash(int status) {
+  return WIFSIGNALED(status) ? is_crash_signal(WTERMSIG(status)) : is_crash_exit_code(WEXITSTATUS(status));
 }
 
 class Runner {
@@ -49,15 +56,15 @@ class Runner {
       return refuse("the user " + task_.user + " does not exist on this node");
     if (const std::string problem = prepare(); !problem.empty()) return refuse(problem);
     const bool first = !task_.started_note.empty() && access(task_.started_note.c_str(), F_OK) != 0;
-    if (first && !take_steps(task_.before_first_start)) return end_all(kExitStepFailed);
+    if (first && !take_steps(task_.before_first_start)) return give_up_steps();
     for (const TaskProcess& process : task_.processes) {
       processes_.push_back({process.name, launch(launch_of(process.command, process.log)), process.log});
       if (processes_.back().process < 0) return refuse("cannot start " + process.name);
     }
-    if (first && !take_steps(task_.after_first_start)) return end_all(kExitStepFailed);
+    if (first && !take_steps(task_.after_first_start)) return give_up_steps();
     if (first) std::ofstream(task_.started_note) << "\n";
-    while (!ended_) wait_for_signal(nullptr);
-    return *ended_ == kStopped ? stop() : end_like_it();
+    while (!is_over()) wait_for_signal(nullptr);
+    return ended_ ? end_like(*ended_) : stop();
   }
 
  private:
@@ -66,6 +73,8 @@ class Runner {
     pid_t process;
     std::string log;
   };
+
+  [[nodiscard]] bool is_over() const { return asked_to_stop_ || ended_; }
 
   static int refuse(const std::string& why) {
     std::fprintf(stderr, "%s\n", why.c_str());
@@ -109,14 +118,14 @@ class Runner {
   }
 
   bool take(const Step& step) {
-    for (int tries = 0; tries < task_.step_seconds && !ended_; ++tries) {
+    for (int tries = 0; tries < task_.step_seconds && !is_over(); ++tries) {
       const pid_t process = launch(launch_of(step.command, task_.steps_log));
       step_ = process;
-      while (step_ == process && !ended_) wait_for_signal(nullptr);
-      if (ended_) return false;
+      while (step_ == process && !is_over()) wait_for_signal(nullptr);
+      if (is_over()) return false;
       if (step_status_ == 0) return true;
       const timespec second{1, 0};
-      for (int signal = 1; signal != 0 && !ended_;) signal = wait_for_signal(&second);
+      for (int signal = 1; signal != 0 && !is_over();) signal = wait_for_signal(&second);
     }
     std::fprintf(stderr, "%s kept failing for %d s. Its output is in %s\n", step.command.front().c_str(),
                  task_.step_seconds, task_.steps_log.c_str());
@@ -127,7 +136,7 @@ class Runner {
   int wait_for_signal(const timespec* limit) {
     const int signal =
         limit != nullptr ? sigtimedwait(&signals_, nullptr, limit) : sigwaitinfo(&signals_, nullptr);
-    if (signal == SIGTERM || signal == SIGINT) ended_ = kStopped;
+    if (signal == SIGTERM || signal == SIGINT) asked_to_stop_ = true;
     if (signal == SIGCHLD) reap();
     return std::max(0, signal);
   }
@@ -142,39 +151,48 @@ class Runner {
       }
       const auto it = std::find_if(processes_.begin(), processes_.end(),
                                    [&](const Running& running) { return running.process == gone; });
-      if (it == processes_.end()) continue;
-      if (!ended_) {
-        ended_ = status;
-        std::fprintf(stderr, "%s exited unexpectedly with %s %d\n", it->name.c_str(),
-                     WIFSIGNALED(status) ? "signal" : "exit code",
-                     WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
-        // Marked for who looks into our own log for the reason.
-        if (const std::string words = last_line(it->log); !words.empty())
-          std::fprintf(stderr, "[error] %s: %s\n", it->name.c_str(), words.c_str());
-      }
-      processes_.erase(it);
+      const bool listed = it != processes_.end();
+      if (!ended_ && (asked_to_stop_ ? is_crash(status) : listed))
+        note_unexpected(listed ? *it : Running{"a child process", gone, ""}, status);
+      if (listed) processes_.erase(it);
     }
   }
 
-  /// As asked: the processes get their signal and time.
+  void note_unexpected(const Running& running, int status) {
+    ended_ = status;
+    std::fprintf(stderr, "%s exited unexpectedly with %s %d\n", running.name.c_str(),
+                 WIFSIGNALED(status) ? "signal" : "exit code",
+                 WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+    // Marked for who looks into our own log for the reason.
+    if (const std::string words = last_line(running.log); !words.empty())
+      std::fprintf(stderr, "[error] %s: %s\n", running.name.c_str(), words.c_str());
+  }
+
+  /// Each process gets the signal once it is our child. A server stops its workers in its own order, but a
+  /// launcher may end without passing the signal on.
   int stop() {
-    for (const Running& running : processes_) kill(running.process, signal_number(task_.stop));
-    const timespec limit{kStopSeconds, 0};
-    while (!processes_.empty() && wait_for_signal(&limit) != 0) {
+    const auto deadline = std::chrono::steady_clock::now() + kTimeToStop;
+    // Nothing tells us of an orphan whose parent was not our child.
+    const timespec look_again{0, 100'000'000};
+    std::set<pid_t> asked;
+    while (std::chrono::steady_clock::now() < deadline) {
+      const std::vector<pid_t> children = list_children();
+      if (children.empty()) break;
+      for (const pid_t child : children) {
+        if (asked.insert(child).second) kill(child, signal_number(task_.stop));
+      }
+      wait_for_signal(&look_again);
     }
-    return end_all(0);
+    return end_like(ended_.value_or(W_EXITCODE(0, SIGTERM)));
   }
 
-  static int end_all(int code) {
-    end_children();
-    return code;
-  }
+  int give_up_steps() { return asked_to_stop_ ? stop() : end_like(W_EXITCODE(kExitStepFailed, 0)); }
 
-  /// So that whoever supervises us notes how it ended.
-  int end_like_it() {
+  /// Ends with this wait status, so that whoever supervises us notes it.
+  static int end_like(int status) {
     end_children();
-    if (!WIFSIGNALED(*ended_)) return WEXITSTATUS(*ended_);
-    const int signal = WTERMSIG(*ended_);
+    if (!WIFSIGNALED(status)) return WEXITSTATUS(status);
+    const int signal = WTERMSIG(status);
     const rlimit no_core{0, 0};
     setrlimit(RLIMIT_CORE, &no_core);
     sigset_t one;
@@ -191,7 +209,8 @@ class Runner {
   std::vector<Running> processes_;
   pid_t step_ = 0;
   int step_status_ = 0;
-  std::optional<int> ended_;  ///< kStopped, or how the first process ended
+  bool asked_to_stop_ = false;
+  std::optional<int> ended_;  ///< the wait status of the first process that ended unexpectedly
   sigset_t signals_{};
 };
 

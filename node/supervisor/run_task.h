@@ -7,6 +7,7 @@
 namespace ordeal::supervisor {
 
 /// Returns the exit code of this process, or ends it by the signal that ended one of the task's processes.
+/// When it is asked to stop, it ends by SIGTERM, unless a process crashes while it stops.
 /// Requires: no other thread runs; SIGTERM, SIGINT and SIGCHLD are as after a start.
 [[nodiscard]] int run_task(const Task& task);
 

@@ -89,8 +89,9 @@ class Supervisor {
   void note_end(int status) {
     // What it had started is now ours, and must be gone before anybody believes that the node is down.
     end_children();
-    const std::string how = WIFSIGNALED(status) ? kSignal + std::to_string(WTERMSIG(status))
-                                                : kExitCode + std::to_string(WEXITSTATUS(status));
+    std::string how = WIFSIGNALED(status) ? kSignal + std::to_string(WTERMSIG(status))
+                                          : kExitCode + std::to_string(WEXITSTATUS(status));
+    if (status == 0 && !supervision_.exits_when_asked) how += kUnasked;
     // A controller that cannot read the pid file reads this line.
     supervision_.log(kReplica + std::to_string(note_.replica) + kEndedWith + how);
     note_.replica = 0;

@@ -13,6 +13,8 @@ struct Supervision {
   /// Called in the new process; does not return.
   std::function<void()> become_replica;
   std::function<void(const std::string& line)> log;
+  /// True: the replica exits with 0 only when it is asked to stop. False: it ends by SIGTERM then.
+  bool exits_when_asked = true;
 };
 
 /// Returns the exit code of this process. Requires: no other thread runs.

@@ -6,6 +6,7 @@
 #include "controller/env/docker/agent_container.h"
 #include "controller/env/docker/engine_kind.h"
 #include "controller/env/docker/image.h"
+#include "controller/env/replica_end.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -164,7 +165,7 @@ std::vector<Cluster::Death> AttachedCluster::deaths() {
     if (target == targets_.end()) continue;
     NodeDeath death;
     death.node = endpoints_[static_cast<std::size_t>(target - targets_.begin())].node;
-    if (runtime_.explains_end(death.node)) continue;
+    if (runtime_.explains_end(death.node) && !shows_crash(static_cast<int>(end->exit_code))) continue;
     death.outside =
         end->exit_code == kKilledExitCode || end->exit_code == 128 + SIGTERM || end->exit_code == 0;
     death.how = end->exit_code == kKilledExitCode ? "signal 9 (SIGKILL)"

@@ -41,7 +41,7 @@ int interrupt_new_threads(const ProcessRef& program, std::set<pid_t>& held) {
         continue;
       }
       const int error = errno;
-      if (const auto stat = read_stat(thread); stat && stat->alive()) return error;
+      if (const auto stat = read_thread_stat(thread); stat && stat->alive()) return error;
     }
   }
   return held.empty() ? ESRCH : 0;
@@ -49,7 +49,7 @@ int interrupt_new_threads(const ProcessRef& program, std::set<pid_t>& held) {
 
 /// A thread that ended while it was traced stays a zombie until its tracer ends.
 bool stands_still(pid_t thread) {
-  const auto stat = read_stat(thread);
+  const auto stat = read_thread_stat(thread);
   return !stat || !stat->alive() || stat->state == 't';
 }
 

@@ -44,6 +44,13 @@ TEST_F(ReplicaEnds, ACrashIsStillToldWhenTheNextOneRuns) {
   EXPECT_EQ(end->incarnation, 3U);
 }
 
+TEST_F(ReplicaEnds, AnExitThatNobodyAskedForIsACrash) {
+  const auto end =
+      find(R"({"replica":0,"incarnation":1,"ended":1,"how":"exit code 0 without being asked to stop"})");
+  ASSERT_TRUE(end.has_value());
+  EXPECT_FALSE(end->death.outside);
+}
+
 TEST_F(ReplicaEnds, SignalsOfPeopleAndOfTheKernelComeFromOutside) {
   const auto killed = find(R"({"supervisor":1,"replica":0,"incarnation":4,"ended":3,"how":"exit code 3"})");
   ASSERT_TRUE(killed.has_value());

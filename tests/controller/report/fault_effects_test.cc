@@ -83,6 +83,20 @@ TEST(FaultEffects, APowerLossMayTakeNothingButMustReachTheData) {
                                     HasSubstr("could not discard the unsynced writes to wal on n2"))));
 }
 
+TEST(FaultEffects, APowerLossProvesNothingAboutWritesThatWereNeverFlushed) {
+  const FaultRecord loss = fault_with_totals("power", {{"own_disk", 1},
+                                                       {"written_files", 1},
+                                                       {"written_file_bytes", 9000},
+                                                       {"lost_bytes", 0},
+                                                       {"unflushed_bytes", 8192},
+                                                       {"silent", 1}});
+  EXPECT_THAT(missing_effects({loss}, {.data_files = true}),
+              ElementsAre(FieldsAre("unsynced-writes-kept", HasSubstr("n2 wrote 8,192 bytes to its disk"))));
+  EXPECT_EQ(describe_effect(loss),
+            "shut down the data file system and lost 0 unsynced bytes. The load had written to 1 file of "
+            "9,000 bytes");
+}
+
 TEST(FaultEffects, AKillOnKubernetesSaysHowLongEachNodeWasDown) {
   FaultRecord fault;
   fault.downtimes = {{NodeId(1), seconds(1), seconds(4), milliseconds(1500)},

@@ -93,11 +93,12 @@ TEST(ReplicaFaults, LetReplicaGoBeforeItIsStruckAgain) {
 }
 
 TEST(ReplicaFaults, NoteReadsBackAsItWasWritten) {
-  const ReplicaUndo undo{{12, 345}, {67, 890}};
+  const ReplicaUndo undo{{12, 345}, {67, 890}, true};
   const auto read = parse_undo(undo_text(undo));
   ASSERT_TRUE(read.ok());
   EXPECT_EQ(read->paused, undo.paused);
   EXPECT_EQ(read->supervisor, undo.supervisor);
+  EXPECT_TRUE(read->silenced);
   EXPECT_FALSE(parse_undo(R"({"paused_pid": -1})").ok());
 }
 

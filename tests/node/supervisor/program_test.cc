@@ -104,6 +104,29 @@ TEST_F(SupervisedSystem, StopsWithTheSignalThatTheSystemWants) {
   EXPECT_EQ(text("end"), "clean\n");
 }
 
+TEST_F(SupervisedSystem, AnExitWithZeroIsToldFromAStopThatWasAskedFor) {
+  start(R"({"folder": "DIR", "processes": [{"name": "one", "command":
+    ["sh", "-c", "test -e again || exec touch again; echo up > up; exec sleep 1000"]}]})");
+  ASSERT_TRUE(eventually([&] { return !text("pid").empty() && replica() == 0; }));
+  EXPECT_THAT(text("pid"), HasSubstr("exit code 0 without being asked to stop"));
+  program_->send(SIGUSR1);
+  ASSERT_TRUE(eventually([&] { return !text("up").empty() && replica() != 0; }));
+  kill(replica(), SIGTERM);
+  ASSERT_TRUE(eventually([&] { return replica() == 0; }));
+  EXPECT_THAT(text("pid"), HasSubstr("signal 15"));
+}
+
+TEST_F(SupervisedSystem, AServerBehindALauncherIsAskedToStopAndItsCrashIsNoted) {
+  const std::string server =
+      directory_.write("server", "trap 'kill -ABRT $$' TERM; echo up > up; while :; do sleep 0.05; done");
+  start(R"({"folder": "DIR", "processes": [{"name": "one", "command": ["sh", "-c", "sh )" + server +
+        R"( & wait"]}]})");
+  ASSERT_TRUE(eventually([&] { return !text("up").empty() && replica() != 0; }));
+  kill(replica(), SIGTERM);
+  ASSERT_TRUE(eventually([&] { return replica() == 0; }));
+  EXPECT_THAT(text("pid"), HasSubstr("signal 6"));
+}
+
 TEST(SupervisorProgram, SaysWhatIsWrongWithItsArguments) {
   EXPECT_EQ(run_program({"ordeal-supervisor"}).exit_code, 254);
   EXPECT_THAT(run_program({"ordeal-supervisor", "--task"}).err,

@@ -1,0 +1,137 @@
+#include "nemesis/agent/silence.h"
+
+#include "nemesis/agent/command.h"
+#include "nemesis/agent/packet_filter.h"
+#include "os/clocks.h"
+#include "os/fd.h"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <linux/sock_diag.h>
+
+#include <cstring>
+
+namespace ordeal::agent {
+namespace {
+
+constexpr std::string_view kSilenceChain = "ORDEAL_OUT";
+
+struct SilenceChain {
+  bool present = false;
+  bool jumped_to = false;
+};
+
+Result<SilenceChain> read_silence_chain(Family family) {
+  const auto listing =
+      run_command({family == Family::kIpv4 ? "iptables-save" : "ip6tables-save", "-t", "filter"});
+  if (!listing) return listing.error();
+  const auto has = [&](const std::string& part) { return listing->out.find(part) != std::string::npos; };
+  return SilenceChain{has(fmt::format("\n:{} ", kSilenceChain)),
+                      has(fmt::format("\n-A OUTPUT -j {}\n", kSilenceChain))};
+}
+
+Status remove_silence_chain(Family family) {
+  const auto chain = read_silence_chain(family);
+  if (!chain) return chain.error();
+  if (!chain->present) return {};
+  const std::string jump = chain->jumped_to ? fmt::format("-D OUTPUT -j {}\n", kSilenceChain) : "";
+  return restore_chain(family, fmt::format("*filter\n{0}-F {1}\n-X {1}\nCOMMIT\n", jump, kSilenceChain));
+}
+
+/// See sock_diag(7).
+bool ask_about_sockets(const os::Fd& link, std::uint16_t verb, int flags, const inet_diag_req_v2& sockets) {
+  struct {
+    nlmsghdr header;
+    inet_diag_req_v2 body;
+  } request{{sizeof request, verb, static_cast<std::uint16_t>(NLM_F_REQUEST | flags), 0, 0}, sockets};
+  return send(link.get(), &request, sizeof request, 0) == sizeof request;
+}
+
+std::vector<inet_diag_msg> list_tcp_sockets(const os::Fd& link, const inet_diag_req_v2& wanted) {
+  std::vector<inet_diag_msg> found;
+  if (!ask_about_sockets(link, SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, wanted)) return found;
+  std::vector<char> buffer(64 << 10);
+  for (ssize_t size = 0; (size = recv(link.get(), buffer.data(), buffer.size(), 0)) > 0;) {
+    nlmsghdr header{};
+    for (std::size_t at = 0; at + sizeof header <= static_cast<std::size_t>(size);
+         at += NLMSG_ALIGN(header.nlmsg_len)) {
+      std::memcpy(&header, &buffer[at], sizeof header);
+      if (header.nlmsg_type != SOCK_DIAG_BY_FAMILY) return found;  // The end, or an error.
+      std::memcpy(&found.emplace_back(), &buffer[at + sizeof header], sizeof(inet_diag_msg));
+    }
+  }
+  return found;
+}
+
+}  // namespace
+
+Status Silence::write(Family family, MonotonicTime deadline, bool resets_own_end) const {
+  const auto before = read_silence_chain(family);
+  if (!before) return before.error();
+  std::string text = fmt::format("*filter\n:{} - [0:0]\n", kSilenceChain);
+  if (!before->jumped_to) text += fmt::format("-I OUTPUT 1 -j {}\n", kSilenceChain);
+  const auto add = [&](std::string_view match, std::string_view target) {
+    text += fmt::format("-A {} {} -j {}\n", kSilenceChain, match, target);
+  };
+  add("-o lo", "RETURN");
+  add("-p tcp --sport " + settings_.agent_port, "RETURN");
+  add(fmt::format("-p udp --dport {}", settings_.probe_port), "RETURN");
+  if (family == Family::kIpv6) {
+    // Neighbour discovery, without which nobody reaches the agent.
+    for (const int type : {135, 136}) add(fmt::format("-p ipv6-icmp --icmpv6-type {}", type), "RETURN");
+  }
+  const Now now = os::now();
+  const std::time_t stop = stop_second((now.wall + (deadline - now.monotonic)).ns());
+  const std::string expiry = settings_.kernel_expiry
+                                 ? fmt::format("-m time --datestop {:%Y-%m-%dT%H:%M:%S}", fmt::gmtime(stop))
+                                 : "";
+  // This reset goes to the sender, so a socket is gone as soon as it tries to send its FIN.
+  if (resets_own_end) add("-p tcp " + expiry, "REJECT --reject-with tcp-reset");
+  add(expiry, "DROP");
+  return restore_chain(family, text + "COMMIT\n");
+}
+
+Status Silence::hold(MonotonicTime deadline) const {
+  for (const Family family : settings_.families) {
+    if (write(family, deadline, /*resets_own_end=*/true)) continue;
+    // A kernel may lack the REJECT target.
+    if (Status written = write(family, deadline, /*resets_own_end=*/false); !written) return written;
+  }
+  return {};
+}
+
+// Errors are ignored. Without CONFIG_INET_DIAG_DESTROY the rules end all but the sockets that wait to
+// retransmit.
+void Silence::forget_connections() const {
+  if (!possible()) return;
+  for (const int family : {AF_INET, AF_INET6}) {
+    const os::Fd link(socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
+    inet_diag_req_v2 request{};
+    request.sdiag_family = static_cast<std::uint8_t>(family);
+    request.sdiag_protocol = IPPROTO_TCP;
+    for (const int state : {TCP_FIN_WAIT1, TCP_FIN_WAIT2, TCP_CLOSING, TCP_LAST_ACK, TCP_TIME_WAIT})
+      request.idiag_states |= 1U << state;
+    for (const inet_diag_msg& closed : list_tcp_sockets(link, request)) {
+      if (closed.idiag_inode != 0 || std::to_string(ntohs(closed.id.idiag_sport)) == settings_.agent_port)
+        continue;
+      request.id = closed.id;
+      ask_about_sockets(link, SOCK_DESTROY, 0, request);
+    }
+  }
+}
+
+Status Silence::lift() const {
+  Status all;  // One family that fails must not leave the other silent.
+  for (const Family family : settings_.families) {
+    if (Status removed = remove_silence_chain(family); !removed && all) all = removed;
+  }
+  return all;
+}
+
+}  // namespace ordeal::agent
