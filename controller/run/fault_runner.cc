@@ -169,6 +169,7 @@ void FaultRunner::try_waiting(MonotonicTime now, const ClusterView& cluster, Run
     }
     // A node that has started is up, though the removal of its kill is not over yet.
     seen.down = down(waiting.due.trigger == NodeEventKind::kNodeStarted);
+    seen.down.insert(seen.down.end(), crashed_.begin(), crashed_.end());
     const Fault* policy = find_fault(waiting.due.request.fault);
     auto spec = policy != nullptr ? policy->choose(waiting.due.request, seen, rng_)
                                   : choose_command_fault(waiting.due.request, seen, rng_);
@@ -272,7 +273,9 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
     if (fault.verified) ++counts_.healed;
     output.notes.push_back(kNoteHealed + fault.text);
     // A rolling event ends at a node that does not come back: going on would take down two at once.
-    if (fault.due.then) schedule_->follow(*fault.due.then, now - load_start_);
+    const auto has_crashed = [this](NodeId node) { return crashed_.contains(node); };
+    if (fault.due.then && std::ranges::none_of(nodes_down(fault.spec), has_crashed))
+      schedule_->follow(*fault.due.then, now - load_start_);
     end(id, now);
     return;
   }
@@ -422,6 +425,10 @@ EnvironmentRequestId FaultRunner::ask(decltype(EnvironmentRequest::verb) verb, R
   const EnvironmentRequestId id = ++last_request_;
   output.environment.push_back({id, std::move(verb)});
   return id;
+}
+
+void FaultRunner::crashed(NodeId node) {
+  if (std::ranges::count(down(/*coming_up=*/true), node) == 0) crashed_.insert(node);
 }
 
 bool FaultRunner::may_have_killed(NodeId node) const {

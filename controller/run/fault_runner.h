@@ -52,6 +52,11 @@ class FaultRunner {
   void happened(const NodeEvent& event, MonotonicTime now);
   void result(const EnvironmentResult& result, MonotonicTime now, RunOutput& output);
 
+  /// Later faults leave the node out, unless the heal of a fault is going to start it.
+  void crashed(NodeId node);
+  /// The node answers, so somebody has started it again if it had crashed.
+  void seen_running(NodeId node) { crashed_.erase(node); }
+
   /// No more faults; those in force are removed now, those being applied as soon as they are.
   void stop(MonotonicTime now, RunOutput& output);
   /// Nothing is in force or on its way.
@@ -142,6 +147,7 @@ class FaultRunner {
   std::optional<bool> heal_verified_;
   std::string heal_problem_;
   std::set<NodeId> left_down_;  ///< by faults that were left to the final heal
+  std::set<NodeId> crashed_;
   std::vector<std::string> missed_;
   Value::List downtimes_;  ///< that the history does not have yet
   Counts counts_;

@@ -86,6 +86,7 @@ void RunLoop::State::add_client() {
 // --- What the driver tells --------------------------------------------------------------------------------
 
 void RunLoop::State::on(const NodeObservation& observation) {
+  if (observation.reachable) faults.seen_running(observation.node);
   if (powers.merges) agreement.observe(now.monotonic, observation);
   if (auto note = cluster.observe(observation)) output->notes.push_back(std::move(*note));
 }
@@ -100,6 +101,7 @@ void RunLoop::State::on(const Trouble& trouble) {
 void RunLoop::State::on(const NodeDeath& death) {
   if (death.outside && faults.may_have_killed(death.node)) return;
   if (!death.outside && faults.may_have_broken(death.node)) return;
+  if (!death.outside) faults.crashed(death.node);
   Op op;
   op.process = kNemesisProcess;
   op.type = OpType::kInvoke;

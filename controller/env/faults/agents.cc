@@ -187,6 +187,7 @@ Async<EnvironmentResult> Agents::probe(FaultId fault) {
 Async<EnvironmentResult> Agents::heal_all() {
   EnvironmentResult result;
   result.earliest = os::monotonic_now();
+  note_left_down();
   faults_.clear();
   std::vector<NodeId> nodes;  // and clients
   for (const Endpoint& each : endpoints_) nodes.push_back(each.node);
@@ -200,6 +201,10 @@ Async<EnvironmentResult> Agents::heal_all() {
   result.measured = std::move(reach.measured);
   std::vector<std::string> wrong = std::move(reach.wrong);
   const MonotonicTime deadline = os::monotonic_now() + kServingLimit;
+  if (wrong.empty()) {
+    Probed running = co_await probe_left_down(deadline);
+    wrong = std::move(running.wrong);
+  }
   if (wrong.empty() && members_struck_) {
     Probed members = co_await settle_members(std::nullopt, deadline);
     wrong = std::move(members.wrong);

@@ -133,6 +133,12 @@ class Agents final : public FaultInjector {
   Async<Probed> probe_cpu(std::vector<NodeId> nodes);
   Async<std::vector<Result<ProcessState>>> look_at_processes(FaultId fault, std::vector<NodeId> nodes);
 
+  /// Remembers the nodes that the known faults may have taken down, before the final heal forgets those
+  /// faults.
+  void note_left_down();
+  /// Until those nodes run, or the time is over.
+  Async<Probed> probe_left_down(MonotonicTime deadline);
+
   // Nodes that leave and come back (agents_return.cc).
   [[nodiscard]] bool was_away(NodeId node, MonotonicTime since) const;
   [[nodiscard]] std::vector<Endpoint> present_endpoints() const;
@@ -191,6 +197,7 @@ class Agents final : public FaultInjector {
   std::uint64_t moves_ = 0;              ///< changes of `endpoints_` so far
   Value::List returns_;                  ///< that no result has told of yet
   std::map<FaultId, Known> faults_;
+  std::set<NodeId> left_down_;   ///< see note_left_down()
   bool members_struck_ = false;  ///< by any fault so far: the last heal looks after them
   std::uint64_t last_nonce_;     ///< only grows
   Alarms alarms_;

@@ -29,6 +29,12 @@ std::string health_problem(const HttpAnswer& answer, NodeId node) {
                          : fmt::format("{} does not answer /healthz: {}", node_name(node), answer.reason);
 }
 
+/// The node was started or resumed, and then ended by itself. The history has that crash, and the fault is
+/// gone.
+bool crashed_after_heal(const FaultSpec& spec, const ProcessState& state) {
+  return state.exited && !nodes_down(spec).empty();
+}
+
 bool has_totals(const FaultSpec& spec) {
   if (const auto* kill = std::get_if<KillFault>(&spec)) return kill->clean;
   return !is_asked_of_cluster(spec) && !std::holds_alternative<PauseFault>(spec);
@@ -348,7 +354,8 @@ std::string Agents::process_problem(NodeId node, const Known& known, const Proce
                ? ""
                : fmt::format("not all threads of {} are stopped (state {})", node_name(node), state.state);
   }
-  if (!state.alive) return fmt::format("{} is not running", node_name(node));
+  if (!state.alive && !crashed_after_heal(known.spec, state))
+    return fmt::format("{} is not running", node_name(node));
   if (state.threads_stopped) return fmt::format("{} is still stopped", node_name(node));
   const auto before = known.incarnations.find(node);
   if (kill && before != known.incarnations.end() && state.incarnation <= before->second)
@@ -380,7 +387,7 @@ Async<Agents::Probed> Agents::probe_processes(FaultId fault, bool expected_in_fo
       const Result<ProcessState>& state = states[i];
       std::string problem = state.ok() ? process_problem(nodes[i], still->second, *state, expected_in_force)
                                        : state.error().message;
-      if (problem.empty() && ask_health) problem = health_problem(answers[i], nodes[i]);
+      if (problem.empty() && ask_health && state->alive) problem = health_problem(answers[i], nodes[i]);
       if (!problem.empty()) probed.wrong.push_back(std::move(problem));
       if (state.ok()) {
         measured.emplace(node_name(nodes[i]),

@@ -125,4 +125,32 @@ Async<std::vector<Result<ProcessState>>> Agents::look_at_processes(FaultId fault
   co_return states;
 }
 
+void Agents::note_left_down() {
+  for (const auto& [fault, known] : faults_) {
+    if (is_for_runtime(known.spec)) continue;  // The runtime says whether it has started them.
+    for (const NodeId node : nodes_down(known.spec)) left_down_.insert(node);
+    for (const NodeId node : nodes_broken(known.spec)) left_down_.insert(node);
+  }
+}
+
+Async<Agents::Probed> Agents::probe_left_down(MonotonicTime deadline) {
+  const std::vector<NodeId> nodes(left_down_.begin(), left_down_.end());
+  if (nodes.empty()) co_return Probed{};
+  for (;;) {
+    std::vector<HttpRequest> requests;
+    requests.reserve(nodes.size());
+    for (const NodeId node : nodes)
+      requests.push_back(to_agent(node, "POST", "/probe", process_probe_body()));
+    const std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+    Probed probed;
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      const Result<ProcessState> state = parse_process_state(answers[i], nodes[i]);
+      if (state.ok() && state->alive && !state->threads_stopped) continue;
+      probed.wrong.push_back(state.ok() ? node_name(nodes[i]) + " is not running" : state.error().message);
+    }
+    if (probed.wrong.empty() || os::monotonic_now() >= deadline) co_return probed;
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
+  }
+}
+
 }  // namespace ordeal::env

@@ -266,6 +266,7 @@ Result<ProcessState> parse_process_state(const HttpAnswer& answer, NodeId node) 
   state.state = os::text_at(root, "/state");
   state.threads_stopped = os::flag_at(root, "/threads_stopped");
   state.incarnation = os::count_at(root, "/incarnation");
+  state.exited = os::flag_at(root, "/exited");
   return state;
 }
 

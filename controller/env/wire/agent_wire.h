@@ -70,6 +70,7 @@ struct ProcessState {
   std::string state;             ///< of the kernel: R, S, D, T, ...
   bool threads_stopped = false;  ///< all of them
   std::uint64_t incarnation = 0;
+  bool exited = false;  ///< this incarnation has ended, and not by SIGKILL
 };
 [[nodiscard]] Result<ProcessState> parse_process_state(const HttpAnswer& answer, NodeId node);
 
