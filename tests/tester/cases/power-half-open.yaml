@@ -1,6 +1,7 @@
 # A peer sees no FIN or RST, even after the node is back.
 # expect: invalid
 # says: n2 served no request
+# sample: yes
 version: 1
 seed: 1
 system: {folder: ../toy, server: half_open}
