@@ -32,6 +32,7 @@ class CrdtMapWorkload : public Workload {
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
   void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
+  std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
   [[nodiscard]] Op probe() const override { return make_op({}, "read", kProbeKey, fields_); }
   [[nodiscard]] bool compares_final_reads() const override { return true; }
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <set>
 #include <utility>
 
 namespace ordeal {
@@ -13,6 +15,21 @@ namespace {
 constexpr std::size_t kRetiredKeysMax = 64;  ///< remembered for the final reads
 
 }  // namespace
+
+std::deque<std::string> keys_to_read_back(const std::string& prefix, std::uint64_t made,
+                                          const std::vector<std::string>& in_use, std::size_t keys_max) {
+  std::deque<std::string> names(in_use.begin(), in_use.end());
+  std::set<std::string> taken(in_use.begin(), in_use.end());
+  const auto take = [&](std::uint64_t number) {
+    std::string name = fmt::format("{}{}", prefix, number);
+    if (taken.insert(name).second) names.push_back(std::move(name));
+  };
+  std::uint64_t older = made;
+  for (; older > 0 && (made <= keys_max || names.size() < keys_max / 2); --older) take(older);
+  const std::uint64_t room = keys_max - std::min(keys_max, names.size());
+  for (std::uint64_t i = 0; older > 0 && i < room; ++i) take(1 + i * older / room);
+  return names;
+}
 
 KeyPool::KeyPool(std::string prefix, std::uint32_t in_use, std::uint32_t uses_max)
     : prefix_(std::move(prefix)), uses_max_(uses_max) {
@@ -33,6 +50,13 @@ std::string KeyPool::use(std::size_t place) {
   if (retired_.size() > kRetiredKeysMax) retired_.pop_front();
   key = fresh();
   return name;
+}
+
+std::uint64_t KeyPool::read_back_all(std::size_t keys_max) {
+  std::vector<std::string> in_use;
+  for (const Key& key : keys_) in_use.push_back(key.name);
+  unread_ = keys_to_read_back(prefix_, made_, in_use, keys_max);
+  return made_ - unread_->size();
 }
 
 std::optional<std::string> KeyPool::next_final(Rng& rng) {

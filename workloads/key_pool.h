@@ -1,7 +1,7 @@
 #pragma once
 // The keys of a workload: so many in use, each until it was used so often; then a fresh one takes its place,
 // so that what is read and checked of one key stays small. After the heal those in use and the last that were
-// retired are read back, each kFinalReadsPerKey times.
+// retired are read back, each kFinalReadsPerKey times, unless all are asked for.
 
 #include "common/prng.h"
 
@@ -14,6 +14,12 @@
 
 namespace ordeal {
 
+/// The names of all `made` keys, which are numbered from 1. If those are more than `keys_max`: the keys in
+/// use, the latest ones, and an even sample of the others.
+[[nodiscard]] std::deque<std::string> keys_to_read_back(const std::string& prefix, std::uint64_t made,
+                                                        const std::vector<std::string>& in_use,
+                                                        std::size_t keys_max);
+
 class KeyPool {
  public:
   /// Names are the prefix and a number. Requires: in_use > 0, uses_max > 0.
@@ -25,6 +31,8 @@ class KeyPool {
   /// Counts, and gives the name. After the last use there is another key in this place.
   std::string use(std::size_t place);
 
+  /// As Workload::read_back_all.
+  std::uint64_t read_back_all(std::size_t keys_max);
   /// The key to read back next; none: all were.
   [[nodiscard]] std::optional<std::string> next_final(Rng& rng);
 

@@ -40,6 +40,7 @@ class LongForkWorkload : public Workload {
   void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
   /// The last groups, each several times.
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
+  std::uint64_t read_back_all(std::size_t keys_max) override { return groups_.read_back_all(keys_max); }
   [[nodiscard]] Op probe() const override;
   [[nodiscard]] bool idempotent(std::string_view /*f*/) const override { return false; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;

@@ -37,7 +37,19 @@ void QueueWorkload::completed(const Op& invoke, const Op& completion) {
   find(invoke).length += static_cast<int>(in) - static_cast<int>(out);
 }
 
+std::uint64_t QueueWorkload::read_back_all(std::size_t /*keys_max*/) {
+  listed_ = 0;
+  return 0;
+}
+
+bool QueueWorkload::asks_again(const Op& answer) const {
+  const auto is_asked = [&](const Queue& queue) { return answer.key == Value(queue.name); };
+  return !answer.value.is_nil() || std::ranges::find_if(queues_, is_asked)->seen_empty < kFinalReadsPerKey;
+}
+
 std::optional<Op> QueueWorkload::next_final(Rng& rng, ProcessId process) {
+  if (listed_ == queues_.size()) return std::nullopt;
+  if (listed_) return make_op(process, "dequeue", queues_[(*listed_)++].name);
   std::vector<const Queue*> left;
   for (const Queue& queue : queues_) {
     if (queue.seen_empty < kFinalReadsPerKey) left.push_back(&queue);

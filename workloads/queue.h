@@ -32,7 +32,9 @@ class QueueWorkload : public Workload {
   void completed(const Op& invoke, const Op& completion) override;
   /// Takes values out until each queue has answered several times that it is empty.
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
+  std::uint64_t read_back_all(std::size_t keys_max) override;
   void completed_final(const Op& invoke, const Op& completion) override;
+  [[nodiscard]] bool asks_again(const Op& answer) const override;
   [[nodiscard]] Op probe() const override { return make_op({}, "dequeue", kProbeKey); }
   [[nodiscard]] bool idempotent(std::string_view /*f*/) const override { return false; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
@@ -49,6 +51,7 @@ class QueueWorkload : public Workload {
   const Options options_;
   std::vector<Queue> queues_;
   std::int64_t last_value_ = 0;
+  std::optional<std::size_t> listed_;  ///< queues that `next_final` has given since `read_back_all`
 };
 
 [[nodiscard]] const WorkloadKind& queue_kind();

@@ -1,6 +1,7 @@
 #include "workloads/register.h"
 
 #include "checkers/linearizability/linearizable.h"
+#include "workloads/key_pool.h"
 #include "workloads/kind.h"
 
 #include <fmt/format.h>
@@ -256,6 +257,13 @@ Value RegisterWorkload::fresh_value(Rng& rng, ProcessId process) {
   if (options_.numbers) return ++last_number_;
   if (!options_.unique_values) return fmt::format("{}", rng.below(kSmallDomain));
   return fmt::format("{}-{}", process, ++values_written_[process]);
+}
+
+std::uint64_t RegisterWorkload::read_back_all(std::size_t keys_max) {
+  std::vector<std::string> in_use;
+  for (const Key& key : live_) in_use.push_back(key.name);
+  final_reads_ = keys_to_read_back("r", keys_made_, in_use, keys_max);
+  return keys_made_ - final_reads_->size();
 }
 
 void RegisterWorkload::plan_final_reads(Rng& rng) {

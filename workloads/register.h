@@ -43,6 +43,7 @@ class RegisterWorkload : public Workload {
   void completed(const Op& invoke, const Op& completion) override;
   /// Every live key and those retired last, each several times, by whichever processes ask.
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
+  std::uint64_t read_back_all(std::size_t keys_max) override;
   void completed_final(const Op& invoke, const Op& completion) override;
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;

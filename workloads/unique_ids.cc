@@ -33,6 +33,10 @@ std::optional<Op> UniqueIdsWorkload::next_final(Rng& /*rng*/, ProcessId process)
   return final_ids_++ < kFinalIds ? std::optional(make_op(process, "generate", kGenerator)) : std::nullopt;
 }
 
+bool UniqueIdsWorkload::asks_again(const Op& /*answer*/) const {
+  return final_answers_ < kFinalIds;
+}
+
 std::vector<std::unique_ptr<Checker>> UniqueIdsWorkload::checkers() const {
   std::vector<std::unique_ptr<Checker>> list;
   list.push_back(make_unique_ids_checker());

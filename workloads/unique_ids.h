@@ -20,12 +20,17 @@ class UniqueIdsWorkload : public Workload {
   void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
   /// A few more ids.
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
+  void completed_final(const Op& /*invoke*/, const Op& completion) override {
+    final_answers_ += completion.type == OpType::kOk ? 1 : 0;
+  }
+  [[nodiscard]] bool asks_again(const Op& answer) const override;
   [[nodiscard]] Op probe() const override { return make_op({}, "generate", kProbeKey); }
   [[nodiscard]] bool idempotent(std::string_view /*f*/) const override { return false; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 
  private:
   int final_ids_ = 0;
+  int final_answers_ = 0;
 };
 
 [[nodiscard]] const WorkloadKind& unique_ids_kind();

@@ -73,24 +73,30 @@ struct RecoveryProbe {
   OperationRow row;
   std::string kind;  ///< of operation that it asked for; empty: any
   std::string node;  ///< that had to serve; empty: any
+  std::string told;  ///< what the nodes said before one served
+  bool of_examiner = false;
 };
 
-/// A run has one at a time.
 std::vector<RecoveryProbe> recovery_probes(const HistoryTable& history) {
   std::vector<RecoveryProbe> probes;
+  std::map<Value, std::size_t> open;  // by the probe's number
   const std::optional<OpName> name = history.find_name(kRecoveryProbe);
   for (std::uint32_t i = 0; name && i < history.size(); ++i) {
     if (history.f(i) != *name || history.process(i) != kNemesisProcess) continue;
-    if (history.type(i) != OpType::kInvoke) {
-      if (!probes.empty()) probes.back().row.complete = i;
-      continue;
-    }
     const Value value = history.pool().value(history.value(i));
+    const Value number = value.find("probe") == nullptr ? Value() : *value.find("probe");
     const auto text = [&](std::string_view member) {
       const Value* found = value.find(member);
       return found != nullptr && found->as_string() != nullptr ? *found->as_string() : std::string();
     };
-    probes.push_back({{i, OperationRow::kOpen}, text("f"), text("node")});
+    if (history.type(i) == OpType::kInvoke) {
+      open[number] = probes.size();
+      probes.push_back(
+          {{i, OperationRow::kOpen}, text("f"), text("node"), "", value.find(kExaminerMark) != nullptr});
+    } else if (const auto ended = open.extract(number)) {
+      probes[ended.mapped()].row.complete = i;
+      probes[ended.mapped()].told = text("error");
+    }
   }
   return probes;
 }
@@ -115,7 +121,10 @@ class AvailabilityRun {
       if (!limits_.nothing_is_valid) builder_.give_up(kNobodyAsked);
       return std::move(builder_).finish(kNobodyAsked);
     }
-    for (const OperationRow& operation : operations_) count(operation);
+    for (const OperationRow& operation : operations_) {
+      if (!is_marked_examiner(history_, operation.invoke)) load_.push_back(operation);
+    }
+    for (const OperationRow& operation : load_) count(operation);
     replay();
     builder_.note("by-f", by_f_text());
     builder_.note("ok-fraction", all_.ok_fraction());
@@ -275,17 +284,14 @@ class AvailabilityRun {
       if (probe.kind.empty() && probe.node.empty()) requests.push_back(probe.row);
     }
     const Service service(history_, requests);
+    std::optional<Service> of_load;
+    if (load_.size() < requests.size()) of_load.emplace(history_, load_);
     Outages outages;
-    for (const FaultTime& fault : faults) outages.faults.push_back(measure(fault, faults, service));
+    for (const FaultTime& fault : faults)
+      outages.faults.push_back(measure(fault, faults, of_load ? *of_load : service));
     if (limits_.recovery_seconds) {
       judge_crashes(faults, outages);
-      const std::vector<Calm> periods = calms(history_, faults);
-      for (const Calm& calm : periods) judge_calm(calm, service, outages);
-      if (limits_.each_kind && outages.outages.empty()) judge_kinds(periods);
-      if (!periods.empty() && periods.back().end == history_.size()) {
-        for (const RecoveryProbe& probe : probes) judge_probe(probe, periods.back());
-        note_silent_nodes(periods.back());
-      }
+      judge_calms(calms(history_, faults), probes, service, outages);
       if (!limits_.nothing_is_valid && !heal_)
         builder_.give_up("no fault was healed, so recovery could not be checked");
       if (!limits_.nothing_is_valid && !recovery_)
@@ -348,8 +354,41 @@ class AvailabilityRun {
     }
   }
 
-  void judge_calm(const Calm& calm, const Service& service, Outages& outages) {
+  void judge_calms(const std::vector<Calm>& periods, const std::vector<RecoveryProbe>& probes,
+                   const Service& service, Outages& outages) {
+    const bool has_examiner =
+        load_.size() < operations_.size() || std::ranges::any_of(probes, &RecoveryProbe::of_examiner);
+    const bool examined = has_examiner && limits_.examiner_decides;
+    const bool by_load = limits_.load_proves_outages && !examined;
+    if (!examined && !by_load) {
+      builder_.leave_unchecked("recovery",
+                               "expect.recovery during the load, because this plan's clients can go "
+                               "unserved although the system is correct");
+    }
+    for (const Calm& calm : periods) judge_calm(calm, by_load ? nullptr : &probes, service, outages);
+    if (by_load && limits_.each_kind && outages.outages.empty()) judge_kinds(periods);
+    for (const RecoveryProbe& probe : probes) {
+      if (probe.kind.empty() && probe.node.empty()) continue;
+      for (const Calm& calm : periods) judge_probe(probe, calm, outages);
+    }
+    if (!periods.empty() && periods.back().end == history_.size()) note_silent_nodes(periods.back());
+  }
+
+  /// For how much of the time from `from` to `to` the probe was open.
+  [[nodiscard]] Duration open_within(const RecoveryProbe& probe, Duration from, Duration to) const {
+    const std::size_t last = probe.row.completed() ? probe.row.complete : history_.size() - 1;
+    return std::min(history_.time(last), to) - std::max(history_.time(probe.row.invoke), from);
+  }
+
+  /// `proof`: one of these probes must show the outage too. Null: the load's word is enough.
+  void judge_calm(const Calm& calm, const std::vector<RecoveryProbe>* proof, const Service& service,
+                  Outages& outages) {
     for (const Unserved& time : service.longer_than(recovery_limit(), {calm.begin, calm.end})) {
+      const auto proves = [&](const RecoveryProbe& probe) {
+        return probe.kind.empty() && probe.node.empty() &&
+               open_within(probe, time.from, time.to) > recovery_limit();
+      };
+      if (proof != nullptr && std::ranges::none_of(*proof, proves)) continue;
       const Outage outage{{time.from, time.to}, service.told(time.from, time.to), time.answered.has_value()};
       if (outage.told == kDiskFull || blames_clients(operations_, time)) continue;
       outages.outages.push_back(outage);
@@ -450,22 +489,25 @@ class AvailabilityRun {
     accuse("kind-not-recovered", {{.invoke = time.first, .complete = std::nullopt, .text = why}}, why);
   }
 
-  /// A probe that gave up is a `fail`. One that the run ended, or that clients took over from, is an `info`.
-  void judge_probe(const RecoveryProbe& probe, const Calm& calm) {
-    if (outcome_of(history_, probe.row) != OpType::kFail || probe.row.invoke < calm.begin) return;
-    const Duration length = history_.time(probe.row.complete) - history_.time(probe.row.invoke);
-    const std::string told = error_of(probe.row);
-    if (length < recovery_limit() || told == kDiskFull || told.starts_with(kErrorClientProgram)) return;
+  /// Of a probe for a kind of operation or for a node.
+  void judge_probe(const RecoveryProbe& probe, const Calm& calm, const Outages& outages) {
+    const Duration from = std::max(history_.time(calm.begin), history_.time(probe.row.invoke));
+    const Duration length =
+        open_within(probe, from, history_.time(std::min<std::size_t>(calm.end, history_.size() - 1)));
+    const std::string told = probe.told.empty() ? error_of(probe.row) : probe.told;
+    if (length < recovery_limit() || !outages.outages.empty() || told == kDiskFull) return;
+    const std::string what = probe.node.empty() ? fmt::format("no {} was served", probe.kind)
+                                                : fmt::format("{} served no request", probe.node);
+    if (told.starts_with(kErrorClientProgram)) {
+      return builder_.leave_unchecked(
+          "recovery", fmt::format("why {} for {:.3f}s, because the {}", what, length.seconds(), told));
+    }
     const std::string why =
-        probe.node.empty()
-            ? fmt::format(
-                  "no {} was served in {:.3f}s after the final reads, though this kind of operation had "
-                  "worked before{}",
-                  probe.kind, length.seconds(), told_text(told))
-            : fmt::format(
-                  "{} served no request in {:.3f}s after the final reads, though the plan expects every "
-                  "node to serve{}",
-                  probe.node, length.seconds(), told_text(told));
+        fmt::format("{} for {:.3f}s from {:.3f}s on, though no fault was active and {}{}; the limit is {}s",
+                    what, length.seconds(), from.seconds(),
+                    probe.node.empty() ? "this kind of operation had worked before"
+                                       : "the plan expects every node to serve",
+                    told_text(told), *limits_.recovery_seconds);
     accuse(probe.node.empty() ? "kind-not-recovered" : "node-not-recovered",
            {{.invoke = probe.row.invoke, .complete = std::nullopt, .text = why}}, why);
   }
@@ -521,6 +563,7 @@ class AvailabilityRun {
   const HistoryTable& history_;
   const AvailabilityLimits limits_;
   const std::vector<OperationRow> operations_;
+  std::vector<OperationRow> load_;  ///< those that are not the examiner's
   const RestartWaits waits_;
   std::int64_t in_waits_ = 0;  ///< operations that began in them, and are not counted
   FindingBuilder builder_{"availability"};

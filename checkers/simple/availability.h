@@ -18,8 +18,9 @@
 // outside: the machine is then to blame. With this limit a node that ends by itself is invalid, too.
 //
 // Nor does a time in which most requests failed in the client programs: `hung-clients` then lists their
-// processes. The nemesis's recovery probes count as requests. One that gave up on a kind of operation or on a
-// node after the limit is invalid. `silent-nodes` names the nodes that served nobody after the last fault.
+// processes. The nemesis's recovery probes count as requests. One that waited longer than the limit for a
+// kind of operation or for a node is invalid. The counts and `faults` leave out the examiner's operations.
+// `silent-nodes` names the nodes that served nobody after the last fault.
 //
 // The counts and the gaps leave out the times in which Kubernetes delayed a restart (downtimes.h).
 // `restart-wait` then has {ns, operations}.
@@ -42,6 +43,11 @@ struct AvailabilityLimits {
   bool nothing_is_valid = false;
   /// `recovery_seconds` also holds for each kind of operation that was served before.
   bool each_kind = false;
+  /// False: the load's clients may go unserved while the system serves, as when none of them asks the leader.
+  /// Only a recovery probe then proves an outage.
+  bool load_proves_outages = true;
+  /// If the history has an examiner, it sent a probe for each outage.
+  bool examiner_decides = false;
 
   /// From {"ok-fraction": 0.99, "gap-seconds": 5, "recovery-seconds": 10}, each of which may be missing, or
   /// from a number, which is the fraction. The error says what is wrong.

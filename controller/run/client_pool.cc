@@ -5,9 +5,37 @@
 #include "controller/run/parts.h"
 
 namespace ordeal {
+namespace {
+
+Plan for_examiner(Plan plan) {
+  plan.client.operation_timeout = examiner_timeout(plan);
+  plan.client.retry = false;
+  plan.client.policy = {};
+  return plan;
+}
+
+}  // namespace
+
+Op completion_of(ClientPool::Ended ended) {
+  ClientOutcome& outcome = ended.outcome;
+  Op op = std::move(ended.invoke);
+  op.type = outcome.type;
+  op.value = std::move(outcome.value);
+  op.error = std::move(outcome.error);
+  op.node = outcome.node;
+  op.session = outcome.session;
+  op.version = outcome.version;
+  op.attempt = outcome.attempt;
+  op.extra = std::move(outcome.extra);
+  return op;
+}
 
 ClientPool::ClientPool(const Plan& plan, ClientFactory make_client, const Rng& rng, ClientHosting hosting)
-    : plan_(plan), make_client_(make_client), rng_(rng), faults_(hosting, plan.nodes, clients_max(plan)) {
+    : plan_(plan),
+      examiner_plan_(for_examiner(plan)),
+      make_client_(make_client),
+      rng_(rng),
+      faults_(hosting, plan.nodes, clients_max(plan)) {
   ORDEAL_CHECK(make_client != nullptr);
   if (plan.client.policy.is_used()) traffic_.emplace(make_traffic(plan));
 }
@@ -25,12 +53,24 @@ ClientPool::Slot ClientPool::add_prober(ProcessId process) {
   return slots_.size() - 1;
 }
 
+ClientPool::Slot ClientPool::add_examiner(NodeId node) {
+  slots_.emplace_back().of_examiner = true;
+  renew(slots_.size() - 1, successor(ProcessId(node.value() - 1)));
+  return slots_.size() - 1;
+}
+
+ProcessId ClientPool::successor(ProcessId process) {
+  const std::int64_t clients = clients_max(plan_);
+  const std::int64_t client = process.value() % clients;
+  return ProcessId(client + ++renewals_[client] * clients);
+}
+
 void ClientPool::renew(Slot slot, ProcessId process) {
   ORDEAL_CHECK(!busy(slot));
   SlotState& state = slots_[slot];
   state.process = process;
-  state.client =
-      state.placed ? make_holder_link(faults_.holders()->holder_of(process)) : make_client_(process, plan_);
+  state.client = state.placed ? make_holder_link(faults_.holders()->holder_of(process))
+                              : make_client_(process, state.of_examiner ? examiner_plan_ : plan_);
   ORDEAL_CHECK(state.client != nullptr);
   if (traffic_ && state.of_load)
     state.client = with_policies(std::move(state.client), process, plan_, *traffic_);
@@ -38,16 +78,16 @@ void ClientPool::renew(Slot slot, ProcessId process) {
 }
 
 ClientPool::Started ClientPool::invoke(Slot slot, const Op& op, Now now, RunOutput& output, bool final,
-                                       NodeId node) {
+                                       std::optional<Attempt> attempt) {
   ORDEAL_CHECK(!busy(slot));
   ORDEAL_CHECK(op.type == OpType::kInvoke);
   slots_[slot].open = op;
   const std::size_t calls_before = output.calls.size();
   Started started;
-  std::optional<Attempt> attempt;
-  if (node != kNoNode) attempt = Attempt{node, plan_.client.operation_timeout};
-  const Duration timeout_min = final || !slots_[slot].of_load ? probe_timeout_min(plan_) : Duration();
-  started.ended = feed(slot, now, Invoke{op, attempt, final, timeout_min}, output);
+  const Duration timeout_min =
+      !attempt && (final || !slots_[slot].of_load) ? probe_timeout_min(plan_) : Duration();
+  const auto examiner = static_cast<std::uint32_t>(slots_[slot].of_examiner ? slot + 1 : 0);
+  started.ended = feed(slot, now, Invoke{op, attempt, final, timeout_min, examiner}, output);
   if (output.calls.size() == calls_before + 1 && !slots_[slot].placed)
     started.node = output.calls[calls_before].endpoint;
   if (traffic_ && started.ended) started.node = started.ended->outcome.node;  // that a policy has refused

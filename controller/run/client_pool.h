@@ -34,8 +34,12 @@ class ClientPool {
   Slot add(ProcessId process);
   /// For a client that is no part of the load. It never has a place of its own, or client policies.
   Slot add_prober(ProcessId process);
+  /// A prober that sends each request once, and whose process is like those of the node's own clients.
+  Slot add_examiner(NodeId node);
   /// A new client in place of one whose process is used up. Requires: !busy(slot).
   void renew(Slot slot, ProcessId process);
+  /// The same, with the next unused process of the same client.
+  void renew(Slot slot) { renew(slot, successor(process(slot))); }
   [[nodiscard]] std::size_t size() const { return slots_.size(); }
   [[nodiscard]] ProcessId process(Slot slot) const { return slots_[slot].process; }
   [[nodiscard]] bool busy(Slot slot) const { return slots_[slot].open.has_value(); }
@@ -45,9 +49,9 @@ class ClientPool {
     NodeId node;
     std::optional<Ended> ended;  ///< over at once
   };
-  /// `node`: the one to ask first; kNoNode: the client chooses.
+  /// `attempt` none: the client chooses the node and the timeout.
   [[nodiscard]] Started invoke(Slot slot, const Op& op, Now now, RunOutput& output, bool final = false,
-                               NodeId node = kNoNode);
+                               std::optional<Attempt> attempt = {});
   /// Answers to calls that are not waited for any more are ignored.
   [[nodiscard]] std::optional<Ended> reply(const CallReply& reply, Now now, RunOutput& output);
   [[nodiscard]] std::optional<Ended> closed(const CallClosed& closed, Now now, RunOutput& output);
@@ -69,6 +73,7 @@ class ClientPool {
     ProcessId process;
     bool placed = false;  ///< `client` is the link to a holder
     bool of_load = false;
+    bool of_examiner = false;
     std::unique_ptr<Client> client;
     Rng rng{0};
     std::optional<Op> open;
@@ -81,6 +86,7 @@ class ClientPool {
     NodeId node;
   };
 
+  [[nodiscard]] ProcessId successor(ProcessId process);
   std::optional<Ended> feed(Slot slot, Now now, const ClientInput& input, RunOutput& output);
   /// The client's name of a call, which is not waited for any more from now on.
   std::optional<Wire> take_call(CallId call);
@@ -89,14 +95,19 @@ class ClientPool {
   void drop_pending(Slot slot, RunOutput& output);
 
   const Plan& plan_;
+  const Plan examiner_plan_;
   ClientFactory make_client_;
   Rng rng_;
   std::optional<Traffic> traffic_;  ///< none: the plan has no client policies
   std::vector<SlotState> slots_;
+  std::map<std::int64_t, std::int64_t> renewals_;  ///< by client; only grow
   std::map<CallId, Wire> calls_;
   std::set<TimerKey> timers_;  ///< of all slots
   CallId last_call_;
   ClientFaults faults_;
 };
+
+/// The history's event for it, without index and time.
+[[nodiscard]] Op completion_of(ClientPool::Ended ended);
 
 }  // namespace ordeal

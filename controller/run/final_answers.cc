@@ -2,8 +2,6 @@
 
 #include "checkers/final_reads.h"
 #include "controller/plan/protocol_rules.h"
-#include "controller/plan/system_kind.h"
-#include "controller/run/parts.h"
 
 #include <fmt/format.h>
 
@@ -12,7 +10,19 @@
 namespace ordeal {
 namespace {
 
-/// Sets come in any order, and null stands for an empty one.
+bool promises_convergence(const Plan& plan) {
+  return plan.system.level == "convergence" || plan.system.level.starts_with("crdt-");
+}
+
+}  // namespace
+
+// Built-in nodes that merge have had their time before the final reads (agreement.h).
+ReplicaRules replica_rules(const Plan& plan, const Workload& workload) {
+  const bool waits =
+      !powers_of(plan).merges && (workload.allows_stale_reads() || plan.system.promises_other());
+  return {waits, waits && (workload.compares_final_reads() || promises_convergence(plan))};
+}
+
 Value comparable_state(Value value) {
   Value::List* list = value.as_list();
   if (list == nullptr) return value;
@@ -20,36 +30,8 @@ Value comparable_state(Value value) {
   return list->empty() ? Value() : value;
 }
 
-bool promises_convergence(const Plan& plan) {
-  return plan.system.level == "convergence" || plan.system.level.starts_with("crdt-");
-}
-
-/// More than the final reads cover, unless a plan has very many keys in use.
-constexpr std::size_t kKeyHistoriesMax = 256;
-
-/// The run's checker that judges each key by itself and by its final reads, if it has one.
-std::unique_ptr<Checker> checker_of_final_reads(const Plan& plan, const Workload& workload) {
-  for (std::unique_ptr<Checker>& checker : make_checkers(workload, plan)) {
-    if (checker->name() == "set-full" || checker->name().starts_with("crdt-")) return std::move(checker);
-  }
-  return nullptr;
-}
-
-}  // namespace
-
-// Built-in nodes that merge have had their time before the final reads (agreement.h).
 FinalAnswers::FinalAnswers(const Plan& plan, const Workload& workload)
-    : workload_(workload),
-      waits_(!powers_of(plan).merges && (workload.allows_stale_reads() || plan.system.promises_other())),
-      compares_(waits_ && (workload.compares_final_reads() || promises_convergence(plan))),
-      asks_all_writers_(compares_ && system_kind(plan).has_client_programs) {
-  if (waits_ && system_kind(plan).has_client_programs) checker_ = checker_of_final_reads(plan, workload);
-}
-
-void FinalAnswers::load_completed(const Op& completion) {
-  if (asks_all_writers_ && completion.type == OpType::kOk && completion.f != "read")
-    writers_.insert(completion.node);
-}
+    : workload_(workload), rules_(replica_rules(plan, workload)) {}
 
 void FinalAnswers::invoked(const Op& invoke, bool repeated, MonotonicTime now) {
   open_reads_[invoke.process] = ++reads_;
@@ -72,47 +54,21 @@ void FinalAnswers::completed(const Op& invoke, const Op& completion, bool repeat
     subject.error = completion.error;
   } else if (Answer& latest = subject.latest[completion.node]; asked > latest.asked) {
     // The checkers take the read that was invoked last, which need not be the one that ends last.
-    latest = {compares_ ? comparable_state(completion.value) : Value(),
-              waits_ && workload_.is_behind(completion), asked};
+    latest = {rules_.compares ? comparable_state(completion.value) : Value(),
+              rules_.waits && workload_.is_behind(completion), asked};
   }
   update(keys, subject);
 }
 
-void FinalAnswers::recorded(const Op& event) {
-  if (!checker_) return;
-  remember(event);
-  const auto found = subjects_.find(Keys(1, event.key));
-  if (event.type == OpType::kInvoke || found == subjects_.end()) return;
-  Subject& subject = found->second;
-  const auto history = histories_.find(event.key);
-  subject.accused = history != histories_.end() && subject.open == 0 && is_settled(subject) &&
-                    checker_->check(history->second.events, Budget()).verdict == Verdict::kInvalid;
-  update(found->first, subject);
-}
-
-void FinalAnswers::remember(const Op& event) {
-  if (forgotten_.contains(event.key)) return;
-  KeyHistory& history = histories_[event.key];
-  history.last_use = ++events_;
-  const bool added = history.events.add(event).ok();
-  if (added && histories_.size() <= kKeyHistoriesMax) return;
-  const auto last_use = [](const auto& each) { return each.second.last_use; };
-  const Value dropped = added ? std::ranges::min_element(histories_, {}, last_use)->first : event.key;
-  histories_.erase(dropped);
-  forgotten_.insert(dropped);
-}
-
-// Replicas may agree only because the one that has the latest write was not asked.
-bool FinalAnswers::is_settled(const Subject& subject) const {
+bool FinalAnswers::is_settled(const Subject& subject) {
   if (subject.latest.empty()) return false;
   const Value& first = subject.latest.begin()->second.state;
   const auto agrees = [&](const auto& each) { return !each.second.behind && each.second.state == first; };
-  return std::ranges::all_of(subject.latest, agrees) &&
-         std::ranges::all_of(writers_, [&](NodeId node) { return subject.latest.contains(node); });
+  return std::ranges::all_of(subject.latest, agrees);
 }
 
 void FinalAnswers::update(const Keys& keys, const Subject& subject) {
-  if (subject.open > 0 || (is_settled(subject) && !subject.accused)) {
+  if (subject.open > 0 || is_settled(subject)) {
     unsettled_.erase(keys);
   } else {
     unsettled_.insert(keys);

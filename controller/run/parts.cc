@@ -14,6 +14,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace ordeal {
 namespace {
 
@@ -23,6 +25,8 @@ constexpr double kLongerThanAnyRunSeconds = 1e7;
 /// Where followers send clients to the leader, and these keep to their nodes, those of the leader alone are
 /// served; there must be some, whoever leads.
 bool leader_has_clients(const Plan& plan) {
+  if (system_kind(plan).has_client_programs && !uses_locks(plan))
+    return !plan.client.sticky || plan.load.concurrency >= plan.nodes;
   const auto flag = plan.node_flags.find("on-follower");
   const bool redirects = flag != plan.node_flags.end() && flag->second == "redirect";
   if (!redirects || plan.client.retry || !plan.client.sticky) return true;
@@ -101,10 +105,10 @@ std::vector<std::unique_ptr<Checker>> make_checkers(const Workload& workload, co
 std::unique_ptr<Checker> make_recovery_checker(const Plan& plan) {
   AvailabilityLimits limits;
   limits.nothing_is_valid = true;
-  if (leader_has_clients(plan)) limits.recovery_seconds = plan.expect_recovery.seconds();
-  // A breaker or a retry storm can leave clients of a correct system unserved. With a limit that no outage
-  // reaches, the checker still reports crashes.
-  if (policy_may_starve_clients(plan)) limits.recovery_seconds = kLongerThanAnyRunSeconds;
+  // With a limit that no outage reaches, the checker still reports crashes.
+  limits.recovery_seconds = may_overload(plan) ? kLongerThanAnyRunSeconds : plan.expect_recovery.seconds();
+  limits.examiner_decides = examiner_watches_load(plan);
+  limits.load_proves_outages = leader_has_clients(plan) && !policy_may_starve_clients(plan);
   // Clients that miss a node may miss the only one that takes writes. Locks and scripts make some kinds wait.
   const bool reach_all = !plan.client.sticky || plan.load.concurrency >= plan.nodes;
   // An operation of a system's own workload may be refused for good, as a booking is when all is sold.
@@ -113,8 +117,16 @@ std::unique_ptr<Checker> make_recovery_checker(const Plan& plan) {
   return make_availability_checker(limits);
 }
 
-bool limits_outages(const Plan& plan) {
-  return leader_has_clients(plan) && !policy_may_starve_clients(plan);
+bool may_overload(const Plan& plan) {
+  return system_kind(plan).takes_node_settings && plan.load.open && policy_may_starve_clients(plan);
+}
+
+bool examiner_watches_load(const Plan& plan) {
+  return !uses_locks(plan) && plan.workload.name != "script" && !may_overload(plan);
+}
+
+Duration examiner_timeout(const Plan& plan) {
+  return std::max(plan.client.operation_timeout, std::clamp(plan.expect_recovery, seconds(1), seconds(5)));
 }
 
 std::unique_ptr<Client> make_program_client(ProcessId process, const Plan& plan) {

@@ -32,8 +32,15 @@ namespace ordeal {
 /// workload's own checkers. It is named "availability".
 [[nodiscard]] std::unique_ptr<Checker> make_recovery_checker(const Plan& plan);
 
-/// Whether an outage of the plan's clients is the system's doing, so that `expect.recovery` limits it.
-[[nodiscard]] bool limits_outages(const Plan& plan);
+/// Whether the plan is meant to overload built-in nodes, as with a retry storm. Their outages then have no
+/// limit.
+[[nodiscard]] bool may_overload(const Plan& plan);
+/// Whether the examiner may send operations like the load's beside it. A lock that it took would hold up the
+/// load, and a script has none to spare.
+[[nodiscard]] bool examiner_watches_load(const Plan& plan);
+/// How long the examiner waits for an answer. A short timeout of the load must not make a slow node look
+/// dead.
+[[nodiscard]] Duration examiner_timeout(const Plan& plan);
 
 /// A ClientFactory for ordeal-node. A process that ended info is followed by process + clients_max, so that
 /// process mod clients_max says which client this is: client i keeps to node 1 + i mod n.

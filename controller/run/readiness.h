@@ -1,6 +1,6 @@
 #pragma once
-// Whether the cluster serves: an operation was answered. Asked before the load, and
-// after the heal before the final reads. What this probe asks is no part of the history.
+// Whether a simulated cluster, or one of Maelstrom nodes, serves: an operation was answered. Asked before the
+// load, and after the heal before the final reads. What this probe asks is no part of the history.
 
 #include "controller/run/client_pool.h"
 

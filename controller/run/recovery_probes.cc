@@ -13,24 +13,15 @@
 namespace ordeal {
 namespace {
 
-/// `availability` counts an outage from the heal if somebody asks within a second of it.
-constexpr Duration kFreshRequestAfter = milliseconds(500);
+using Purpose = ExaminerClients::Purpose;
+
 constexpr Duration kTryAfterRefusal = milliseconds(100);
-/// One request may be lost, so the next does not wait for its time-out.
-constexpr Duration kTryBesideOpenOne = seconds(1);
-/// A kind that was refused so often in a row may have stopped working without a fault.
-constexpr std::uint32_t kRefusalsInDoubt = 10;
-constexpr int kDrawsMax = 10'000;
-/// No client of the load gets so far in its process numbers.
-constexpr std::int64_t kFirstProbeRound = std::int64_t{1} << 20;
+constexpr int kDrawsMax = 1000;
+/// After so many operations of other kinds, a system's own workload is taken to have no more of this one.
+constexpr std::uint32_t kMissesMax = 50;
 
-bool is_answered(OpType type, const std::string& error) {
-  return type == OpType::kOk || (type == OpType::kFail && error == "mismatch");
-}
-
-bool probes_beside_load(const Plan& plan, ClientHosting hosting) {
-  return system_kind(plan).takes_extra_requests && hosting != ClientHosting::kSimulated &&
-         limits_outages(plan);
+Duration step_of_probes(const Plan& plan) {
+  return std::clamp(plan.expect_recovery / 8, milliseconds(50), milliseconds(500));
 }
 
 /// The load may end while a client holds the lock, and a server that restarted may grant none for a while.
@@ -41,112 +32,194 @@ bool locks_come_free_in_time(const Plan& plan) {
   return (plan.lock.ttl + delay) * 2 < plan.expect_recovery;
 }
 
+std::string kind_of(const Op& invoke) {
+  return operation_kind(invoke.f, invoke.key, invoke.value);
+}
+
 }  // namespace
 
-RecoveryProbes::RecoveryProbes(const Plan& plan, ClientHosting hosting, Workload& workload, ClientPool& pool,
-                               Recorder& recorder, Rng rng)
+RecoveryProbes::RecoveryProbes(const Plan& plan, Workload& workload, ExaminerClients& clients,
+                               Recorder& recorder, Tally& tally, Rng rng)
     : plan_(plan),
-      sends_fresh_(probes_beside_load(plan, hosting)),
-      asks_kinds_(sends_fresh_ && !has_own_workload(plan) && workload.schedule() == nullptr &&
-                  locks_come_free_in_time(plan)),
+      step_(step_of_probes(plan)),
+      watches_load_(examiner_watches_load(plan)),
+      own_workload_(has_own_workload(plan)),
       workload_(workload),
-      pool_(pool),
+      clients_(clients),
       recorder_(recorder),
+      tally_(tally),
       rng_(rng) {}
 
-void RecoveryProbes::client_completed(const Op& invoke, const Op& completion) {
-  if (!asks_kinds_) return;
-  Kind& kind = kinds_[operation_kind(invoke.f, invoke.key, invoke.value)];
-  if (is_answered(completion.type, completion.error)) {
-    kind = {heals_, 0};
-  } else {
-    // Requests that hang take so long that there are never many of them.
-    kind.refusals += completion.type == OpType::kInfo ? kRefusalsInDoubt : 1;
+void RecoveryProbes::load_invoked(const Op& invoke, MonotonicTime now) {
+  const auto kind = kinds_.find(kind_of(invoke));
+  if (kind != kinds_.end()) kind->second = false;
+  if (struck_ || !watches_load_) return;
+  doubts_.try_emplace({}, Doubt{now});
+  if (kind != kinds_.end() && !own_workload_) doubts_.try_emplace({kind->first, kNoNode}, Doubt{now});
+}
+
+void RecoveryProbes::completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output) {
+  if (!is_answer(completion)) return;
+  const std::string kind = kind_of(invoke);
+  kinds_[kind] = !struck_;
+  end({}, OpType::kOk, now, output);
+  end({kind, kNoNode}, OpType::kOk, now, output);
+}
+
+void RecoveryProbes::replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
+  const auto& [request, completion] = reply;
+  const bool drawn = request.purpose == Purpose::kDrawn;
+  const bool served = is_answer(completion);
+  if (drawn) completed(request.op, completion, now, output);
+  if (served) end({}, OpType::kOk, now, output);
+  const bool itself = completion.node == kNoNode || completion.node == request.node;
+  if (served && !itself && doubts_.contains({"", request.node})) {
+    tally_.leave_unchecked(
+        "every-node", fmt::format("expect.every_node for {}, because the client program asked {} instead",
+                                  node_name(request.node), node_name(completion.node)));
+  }
+  if (served) end({"", request.node}, itself ? OpType::kOk : OpType::kInfo, now, output);
+  for (const Goal& goal : {Goal(), Goal{drawn ? kind_of(request.op) : "", kNoNode}, Goal{"", request.node}}) {
+    const auto doubt = doubts_.find(goal);
+    if (served || doubt == doubts_.end()) continue;
+    // What a node says tells more than a timeout.
+    if (completion.type == OpType::kFail || doubt->second.error.empty())
+      doubt->second.error = completion.error;
+  }
+  // Each goal gets its turn as often as if it were the only one.
+  const auto goals = static_cast<std::int64_t>(std::max<std::size_t>(goals_at(request.node).size(), 1));
+  const Duration rest = std::min(kTryAfterRefusal, step_) / (own_workload_ && !served ? 1 : goals);
+  Turn& turn = turns_[request.node];
+  turn.next = std::min(turn.next, served ? now : now + rest);
+}
+
+void RecoveryProbes::watch(Now now, bool no_fault, RunOutput& output) {
+  if (deadline_) return;
+  const bool was_struck = std::exchange(struck_, !no_fault);
+  if (struck_ && !was_struck) {
+    stop(now.monotonic, output);
+    for (auto& [kind, is_served] : kinds_) is_served = false;
+  }
+  if (was_struck && !struck_ && !may_overload(plan_)) {
+    doubts_.try_emplace({}, Doubt{now.monotonic});
+    if (watches_load_ && !own_workload_) doubt_all(now.monotonic);
+  }
+  begin_due(now.monotonic, output);
+  send_due(now, output);
+}
+
+void RecoveryProbes::doubt_all(MonotonicTime now) {
+  for (const auto& [kind, is_served] : kinds_) {
+    if (!is_served) doubts_.try_emplace({kind, kNoNode}, Doubt{now});
   }
 }
 
-// A client program that is free must not get the probe: its client would be given another program then, and
-// with it another session.
-void RecoveryProbes::watch(Now now, bool quiet, bool all_wait, RunOutput& output) {
-  if (!sends_fresh_ || last_) return;
-  if (!quiet) unasked_since_.reset();
-  if (std::exchange(struck_, !quiet) && quiet) {
-    ++heals_;
-    unasked_since_ = now.monotonic;
+void RecoveryProbes::begin_last(Last wanted, MonotonicTime now, RunOutput& output) {
+  struck_ = false;
+  deadline_ = now + step_ + plan_.expect_recovery + milliseconds(1);
+  if (!wanted.kinds) stop(now, output);
+  if (wanted.anything) doubts_.try_emplace({}, Doubt{now});
+  // Only the holder of a lock is given its other operations.
+  if (uses_locks(plan_)) std::erase_if(kinds_, [](const auto& kind) { return kind.first != "acquire"; });
+  if (wanted.kinds) doubt_all(now);
+  if (workload_.schedule() != nullptr || !locks_come_free_in_time(plan_)) {
+    for (auto& [goal, doubt] : doubts_) doubt.misses = goal.kind.empty() ? 0 : kMissesMax;
+    drop_unasked(now, output);
   }
-  if (!unasked_since_ || !all_wait) return stop(now.monotonic, output);
-  if (!probe_ && now.monotonic >= *unasked_since_ + kFreshRequestAfter) begin({}, now.monotonic);
-  if (probe_) send_due(now, output);
-}
-
-void RecoveryProbes::begin_last(MonotonicTime now, RunOutput& output) {
-  stop(now, output);
-  last_ = true;
-  unasked_since_.reset();
-  for (const auto& [name, kind] : kinds_) {
-    if (kind.served_after && (*kind.served_after < heals_ || kind.refusals >= kRefusalsInDoubt))
-      goals_.push_back({name, kNoNode});
-  }
-  if (!plan_.expect_every_node || !system_kind(plan_).takes_extra_requests) return;
-  for (std::uint32_t n = 1; n <= plan_.nodes; ++n) goals_.push_back({"", NodeId(n)});
+  for (std::uint32_t n = 1; wanted.nodes && n <= plan_.nodes; ++n)
+    doubts_.try_emplace({"", NodeId(n)}, Doubt{now});
 }
 
 bool RecoveryProbes::run_last(Now now, RunOutput& output) {
-  if (probe_ && now.monotonic >= deadline()) {
-    if (probe_->error.empty()) probe_->error = "timeout";
-    const Goal& goal = probe_->goal;
-    failure_ = fmt::format("{} within {} after the final reads. The last error was: {}",
-                           goal.node == kNoNode ? fmt::format("no {} was served", goal.kind)
-                                                : fmt::format("{} served no request", node_name(goal.node)),
-                           to_text(plan_.expect_recovery), probe_->error);
-    end(OpType::kFail, now.monotonic, output);
-    goals_.clear();
+  begin_due(now.monotonic, output);
+  while (now.monotonic >= deadline_ && !doubts_.empty())
+    give_up(Goal(doubts_.begin()->first), now.monotonic, output);
+  send_due(now, output);
+  return doubts_.empty();
+}
+
+void RecoveryProbes::give_up(const Goal& goal, MonotonicTime now, RunOutput& output) {
+  const std::string& told = doubts_.at(goal).error;
+  const std::string when = fmt::format("within {} after the last fault. The last error was: {}",
+                                       to_text(plan_.expect_recovery), told.empty() ? "timeout" : told);
+  if (goal == Goal()) {
+    recovered_ = false;
+  } else if (goal.kind.empty()) {
+    tally_.blame("probes-failed", fmt::format("{} served no request {}", node_name(goal.node), when));
+  } else if (recovered_) {
+    const char* const advice = ". If that is a normal result, answer fail with the error mismatch";
+    tally_.blame("probes-failed",
+                 fmt::format("no {} was served {}{}", goal.kind, when, own_workload_ ? advice : ""));
   }
-  if (probe_) send_due(now, output);
-  for (; !probe_ && !goals_.empty(); goals_.pop_front()) {
-    begin(goals_.front(), now.monotonic);
-    send_due(now, output);
-  }
-  return !probe_;
+  end(goal, OpType::kFail, now, output);
 }
 
 void RecoveryProbes::stop(MonotonicTime now, RunOutput& output) {
-  if (probe_) end(OpType::kInfo, now, output);
+  while (!doubts_.empty()) end(Goal(doubts_.begin()->first), OpType::kInfo, now, output);
 }
 
-void RecoveryProbes::begin(Goal goal, MonotonicTime now) {
-  ++probes_;
-  probe_ = Probe{std::move(goal), now, now};
+void RecoveryProbes::begin_due(MonotonicTime now, RunOutput& output) {
+  for (auto& [goal, doubt] : doubts_) {
+    if (doubt.probe != 0 || now < doubt.since + step_ || (own_workload_ && !goal.kind.empty())) continue;
+    doubt.probe = ++probes_;
+    record(goal, doubt, OpType::kInvoke, now, output);
+  }
+}
+
+std::vector<RecoveryProbes::Goal> RecoveryProbes::goals_at(NodeId node) const {
+  std::vector<Goal> goals;
+  for (const auto& [goal, doubt] : doubts_) {
+    if ((deadline_ || doubt.probe != 0) && (goal.node == kNoNode || goal.node == node)) goals.push_back(goal);
+  }
+  return goals;
 }
 
 void RecoveryProbes::send_due(Now now, RunOutput& output) {
-  Probe& probe = *probe_;
-  if (probe.next_try > now.monotonic || probe.open >= plan_.nodes) return;
-  probe.next_try = now.monotonic + kTryBesideOpenOne;
-  const NodeId node = probe.goal.node != kNoNode ? probe.goal.node : NodeId(1 + probe.tries % plan_.nodes);
-  // A process of the client that keeps to this node, where there is one.
-  const std::uint32_t clients = clients_max(plan_);
-  const ProcessId process((kFirstProbeRound + ++tries_) * clients + (node.value() - 1) % clients);
-  const bool drawn = !probe.goal.kind.empty();
-  std::optional<Op> op = drawn ? draw(probe.goal.kind, process) : workload_.probe();
-  if (!op) {
-    // Such as the release of a lock, which only its holder is given.
-    if (probe.tries == 0) probe_.reset();
-    return;
+  for (std::uint32_t n = 1; !doubts_.empty() && n <= plan_.nodes; ++n) {
+    const NodeId node(n);
+    Turn& turn = turns_[node];
+    const std::vector<Goal> goals = goals_at(node);
+    if (goals.empty() || now.monotonic < turn.next ||
+        clients_.count_open(node) >= ExaminerClients::kPerNodeMax)
+      continue;
+    const Goal& goal = goals[turn.count++ % goals.size()];
+    std::optional<ExaminerClients::Request> request = request_for(goal, node);
+    turn.next = now.monotonic + (request ? step_ : std::min(kTryAfterRefusal, step_));
+    if (request) {
+      // One request waits for a slow node. The others make room for fresh ones, because requests get lost.
+      const auto is_patient = [&](const auto& open) {
+        return open.node == node && open.timeout == request->timeout;
+      };
+      if (clients_.count_open(is_patient) > 0) request->timeout = std::min(request->timeout, step_ * 5 / 2);
+      ++doubts_.at(goal).tries;
+      clients_.send(*std::move(request), now, output);
+    }
+    drop_unasked(now.monotonic, output);
   }
-  if (probe.tries++ == 0) record(OpType::kInvoke, now.monotonic, output);
-  ++probe.open;
-  op->process = process;
-  const ClientPool::Slot slot = free_lane(process);
-  lanes_[slot] = {probes_, drawn};
-  const auto started = pool_.invoke(slot, *op, now, output, /*final=*/false, node);
-  if (started.ended) ended(*started.ended, now.monotonic, output);
 }
 
+std::optional<ExaminerClients::Request> RecoveryProbes::request_for(const Goal& goal, NodeId node) {
+  ExaminerClients::Request request{workload_.probe(), node, Purpose::kProbe, examiner_timeout(plan_)};
+  // The probe's key may be served while those of the load are not, so it only stands in where nothing points
+  // to an outage yet.
+  const bool suspects_outage = goal == Goal() && doubts_.at(goal).probe != 0 && watches_load_;
+  if (goal.kind.empty() && !suspects_outage) return request;
+  std::optional<Op> op = draw(own_workload_ ? "" : goal.kind, clients_.next_process(node));
+  for (auto& [each, doubt] : doubts_) {
+    if (each.kind.empty() || (!own_workload_ && each != goal)) continue;
+    doubt.misses = op && kind_of(*op) == each.kind ? 0 : doubt.misses + (op ? 1 : kMissesMax);
+  }
+  if (!op) return goal.kind.empty() ? std::optional(request) : std::nullopt;
+  request.op = *std::move(op);
+  request.purpose = Purpose::kDrawn;
+  return request;
+}
+
+/// `kind` empty: any.
 std::optional<Op> RecoveryProbes::draw(const std::string& kind, ProcessId process) {
   for (int i = 0; i < kDrawsMax; ++i) {
     std::optional<Op> op = workload_.next(rng_, process);
-    if (!op || operation_kind(op->f, op->key, op->value) == kind) return op;
+    if (!op || kind.empty() || kind_of(*op) == kind) return op;
     Op unsent = *op;
     unsent.type = OpType::kFail;
     workload_.completed(*op, unsent);
@@ -154,65 +227,52 @@ std::optional<Op> RecoveryProbes::draw(const std::string& kind, ProcessId proces
   return std::nullopt;
 }
 
-ClientPool::Slot RecoveryProbes::free_lane(ProcessId process) {
-  for (const auto& [slot, lane] : lanes_) {
-    if (pool_.busy(slot)) continue;
-    pool_.renew(slot, process);
-    return slot;
+/// A kind that the examiner cannot ask for proves no outage. The load's next request raises the doubt again.
+void RecoveryProbes::drop_unasked(MonotonicTime now, RunOutput& output) {
+  const auto is_unasked = [](const auto& each) { return each.second.misses >= kMissesMax; };
+  for (auto found = std::ranges::find_if(doubts_, is_unasked); found != doubts_.end();
+       found = std::ranges::find_if(doubts_, is_unasked)) {
+    const Goal goal = found->first;
+    if (deadline_) {
+      tally_.leave_unchecked("kind-recovery", fmt::format("whether {} is still served at the end of the run, "
+                                                          "because the examiner could not send one",
+                                                          goal.kind));
+    }
+    end(goal, OpType::kInfo, now, output);
   }
-  return pool_.add_prober(process);
 }
 
-void RecoveryProbes::ended(const ClientPool::Ended& ended, MonotonicTime now, RunOutput& output) {
-  const Lane lane = lanes_.at(ended.slot);
-  const ClientOutcome& outcome = ended.outcome;
-  if (lane.drawn) {
-    Op completion = ended.invoke;
-    completion.type = outcome.type;
-    completion.value = outcome.value;
-    workload_.completed(ended.invoke, completion);
-  }
-  if (!probe_ || lane.probe != probes_) return;
-  const bool answered = is_answered(outcome.type, outcome.error);
-  const NodeId wanted = probe_->goal.node;
-  if (answered && (wanted == kNoNode || outcome.node == kNoNode || outcome.node == wanted)) {
-    probe_->error.clear();
-    unasked_since_.reset();
-    return end(OpType::kOk, now, output);
-  }
-  --probe_->open;
-  probe_->error = answered ? fmt::format("{} answered instead", node_name(outcome.node)) : outcome.error;
-  probe_->next_try = std::min(probe_->next_try, now + kTryAfterRefusal);
+void RecoveryProbes::end(const Goal& goal, OpType outcome, MonotonicTime now, RunOutput& output) {
+  const auto found = doubts_.find(goal);
+  if (found == doubts_.end()) return;
+  if (found->second.probe != 0) record(goal, found->second, outcome, now, output);
+  doubts_.erase(found);
 }
 
-void RecoveryProbes::end(OpType outcome, MonotonicTime now, RunOutput& output) {
-  record(outcome, now, output);
-  probe_.reset();
-}
-
-void RecoveryProbes::record(OpType type, MonotonicTime now, RunOutput& output) {
-  Value::Map value{{"probe", probes_}};
-  if (!probe_->goal.kind.empty()) value["f"] = probe_->goal.kind;
-  if (probe_->goal.node != kNoNode) value["node"] = node_name(probe_->goal.node);
-  if (type != OpType::kInvoke) value["tries"] = std::int64_t{probe_->tries};
+void RecoveryProbes::record(const Goal& goal, const Doubt& doubt, OpType type, MonotonicTime now,
+                            RunOutput& output) {
+  Value::Map value{{"probe", doubt.probe}, {kExaminerMark, true}};
+  if (!goal.kind.empty()) value["f"] = goal.kind;
+  if (goal.node != kNoNode) value["node"] = node_name(goal.node);
+  if (type != OpType::kInvoke) value["tries"] = doubt.tries;
+  if (type == OpType::kOk && !doubt.error.empty()) value["error"] = doubt.error;
   Op op = make_op(kNemesisProcess, kRecoveryProbe, {}, std::move(value));
   op.type = type;
-  op.error = probe_->error;
+  if (type == OpType::kFail || type == OpType::kInfo)
+    op.error = doubt.error.empty() ? "timeout" : doubt.error;
   recorder_.append(std::move(op), now, output);
 }
 
-/// Beyond the limit, so that it is seen to be passed.
-MonotonicTime RecoveryProbes::deadline() const {
-  return probe_->since + plan_.expect_recovery + milliseconds(1);
-}
-
 std::optional<MonotonicTime> RecoveryProbes::next_due(MonotonicTime now) const {
-  if (!probe_) {
-    const bool soon = unasked_since_ && *unasked_since_ + kFreshRequestAfter > now;
-    return soon ? std::optional(*unasked_since_ + kFreshRequestAfter) : std::nullopt;
-  }
-  if (probe_->open >= plan_.nodes) return last_ ? std::optional(deadline()) : std::nullopt;
-  return last_ ? std::min(probe_->next_try, deadline()) : probe_->next_try;
+  if (doubts_.empty()) return std::nullopt;
+  std::optional<MonotonicTime> next;
+  const auto consider = [&](MonotonicTime at) {
+    if (at > now) next = std::min(next.value_or(at), at);
+  };
+  if (deadline_) consider(*deadline_);
+  for (const auto& [goal, doubt] : doubts_) consider(doubt.since + step_);
+  for (const auto& [node, turn] : turns_) consider(turn.next);
+  return next;
 }
 
 }  // namespace ordeal

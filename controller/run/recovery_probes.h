@@ -1,20 +1,18 @@
 #pragma once
-// Requests that a run sends beside the workload, where the workload leaves open whether the system recovered:
+// The examiner's check of recovery. Service is in doubt from each heal on, and from each request of the load,
+// until somebody is served. The same holds for each kind of operation that was served before. While no fault
+// is active and a doubt has lasted for one step, the examiner asks every node. It asks again soon after a
+// refusal, and after each step without an answer.
 //
-//   1. After a heal, while all clients still wait for older requests, a fresh one.
-//   2. After the final reads, each kind of operation that was served before the last fault and not since.
-//   3. After these, a request to each node, if the plan expects every node to serve.
-//
-// A probe asks one node after the other until it is served. The history has two lines of the nemesis for it,
-// so only `availability` sees it, and no measure counts it. A probe that changes data comes after the last
-// read, which is why the checkers need not know of it. The simulator has its liveness check in place of 1
-// and 2.
+// The history has two lines of the nemesis for such a time, called a probe, and `availability` judges its
+// length. A probe begins one step after its doubt, and ends at most one step after the recovery. A probe that
+// is longer than the limit therefore proves an outage that was longer too.
 
-#include "controller/run/client_pool.h"
+#include "controller/run/examiner_clients.h"
 #include "controller/run/recorder.h"
+#include "controller/run/tally.h"
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -24,82 +22,85 @@ namespace ordeal {
 
 class RecoveryProbes {
  public:
-  /// The plan, the workload, the pool and the recorder must outlive this.
-  RecoveryProbes(const Plan& plan, ClientHosting hosting, Workload& workload, ClientPool& pool,
-                 Recorder& recorder, Rng rng);
+  /// The plan, the workload, the clients, the recorder and the tally must outlive this.
+  RecoveryProbes(const Plan& plan, Workload& workload, ExaminerClients& clients, Recorder& recorder,
+                 Tally& tally, Rng rng);
 
-  /// A client of the load has sent a request.
-  void client_asked() { unasked_since_.reset(); }
-  void client_completed(const Op& invoke, const Op& completion);
-  /// To be told after each step until `begin_last`. `quiet`: no fault is active. `all_wait`: each client has
-  /// a request open.
-  void watch(Now now, bool quiet, bool all_wait, RunOutput& output);
+  void load_invoked(const Op& invoke, MonotonicTime now);
+  /// Of the load.
+  void completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output);
+  void replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output);
+  /// To be told after each step of the run until `begin_last`.
+  void watch(Now now, bool no_fault, RunOutput& output);
 
-  /// The final reads are over.
-  void begin_last(MonotonicTime now, RunOutput& output);
-  /// True: nothing is left to ask. Requires: begin_last.
+  /// What must be served after the final heal.
+  struct Last {
+    bool anything = false;
+    bool kinds = false;
+    bool nodes = false;
+  };
+  void begin_last(Last wanted, MonotonicTime now, RunOutput& output);
+  /// True: all was served, or has had its time. Requires: begin_last.
   [[nodiscard]] bool run_last(Now now, RunOutput& output);
-  /// Ends the open probe, if there is one, with an unknown outcome.
+  /// Ends all doubts, and their probes with an unknown outcome.
   void stop(MonotonicTime now, RunOutput& output);
 
-  [[nodiscard]] bool owns(ClientPool::Slot slot) const { return lanes_.contains(slot); }
-  void ended(const ClientPool::Ended& ended, MonotonicTime now, RunOutput& output);
-
   [[nodiscard]] std::optional<MonotonicTime> next_due(MonotonicTime now) const;
-  /// Why the last probes gave up; none: they did not.
-  [[nodiscard]] const std::optional<std::string>& failure() const { return failure_; }
+  /// When `run_last` gives up. None: before `begin_last`.
+  [[nodiscard]] std::optional<MonotonicTime> deadline() const { return deadline_; }
+  /// False: nothing was served until the deadline.
+  [[nodiscard]] bool recovered() const { return recovered_; }
 
  private:
   /// What must be served. With neither a kind nor a node, anything.
   struct Goal {
     std::string kind;
     NodeId node;
+
+    friend auto operator<=>(const Goal&, const Goal&) = default;
   };
-  struct Probe {
-    Goal goal;
+  struct Doubt {
     MonotonicTime since;
-    MonotonicTime next_try;
-    std::uint32_t tries = 0;
-    std::uint32_t open = 0;
-    std::string error = {};  ///< of the latest try that failed
+    std::int64_t probe = 0;  ///< its number; 0: it is not in the history yet
+    std::int64_t tries = 0;
+    std::uint32_t misses = 0;  ///< operations in a row that the workload gave, and were of other kinds
+    std::string error = {};    ///< what the nodes last said
   };
-  struct Kind {
-    std::optional<std::uint64_t> served_after;  ///< so many heals, when it was last served
-    std::uint32_t refusals = 0;                 ///< since then
+  struct Turn {
+    MonotonicTime next;
+    std::size_t count = 0;
   };
 
-  void begin(Goal goal, MonotonicTime now);
+  void doubt_all(MonotonicTime now);
+  void begin_due(MonotonicTime now, RunOutput& output);
   void send_due(Now now, RunOutput& output);
+  [[nodiscard]] std::vector<Goal> goals_at(NodeId node) const;
+  [[nodiscard]] std::optional<ExaminerClients::Request> request_for(const Goal& goal, NodeId node);
   [[nodiscard]] std::optional<Op> draw(const std::string& kind, ProcessId process);
-  [[nodiscard]] ClientPool::Slot free_lane(ProcessId process);
-  void end(OpType outcome, MonotonicTime now, RunOutput& output);
-  void record(OpType type, MonotonicTime now, RunOutput& output);
-  [[nodiscard]] MonotonicTime deadline() const;
+  void drop_unasked(MonotonicTime now, RunOutput& output);
+  void give_up(const Goal& goal, MonotonicTime now, RunOutput& output);
+  void end(const Goal& goal, OpType outcome, MonotonicTime now, RunOutput& output);
+  void record(const Goal& goal, const Doubt& doubt, OpType type, MonotonicTime now, RunOutput& output);
 
   const Plan& plan_;
-  const bool sends_fresh_;
-  const bool asks_kinds_;
+  const Duration step_;
+  const bool watches_load_;
+  /// The workload is the system's own. Its operations cannot be chosen, and one may be refused for good.
+  const bool own_workload_;
   Workload& workload_;
-  ClientPool& pool_;
+  ExaminerClients& clients_;
   Recorder& recorder_;
+  Tally& tally_;
   Rng rng_;
 
-  bool struck_ = false;
-  std::uint64_t heals_ = 0;
-  std::optional<MonotonicTime> unasked_since_;  ///< the last heal, until a client sends a request
-  std::map<std::string, Kind> kinds_;
-
-  bool last_ = false;
-  std::deque<Goal> goals_;  ///< of the last probes
-  std::optional<Probe> probe_;
+  bool struck_ = false;  ///< a fault is active
+  /// The kinds that were served, and whether that was since the last fault and their last request.
+  std::map<std::string, bool> kinds_;
+  std::map<Goal, Doubt> doubts_;
+  std::map<NodeId, Turn> turns_;
   std::int64_t probes_ = 0;  ///< number of the latest
-  std::int64_t tries_ = 0;   ///< of all probes
-  struct Lane {
-    std::int64_t probe = 0;
-    bool drawn = false;  ///< the workload gave the operation, and is told how it ended
-  };
-  std::map<ClientPool::Slot, Lane> lanes_;
-  std::optional<std::string> failure_;
+  std::optional<MonotonicTime> deadline_;
+  bool recovered_ = true;
 };
 
 }  // namespace ordeal

@@ -17,9 +17,6 @@ constexpr Duration kFaultsGoneTimeout = seconds(45);  ///< above the time-out of
 /// So that not every final read meets an election. Who needs longer is asked by them: what is in the history
 /// counts.
 constexpr Duration kSettleTimeout = seconds(2);
-constexpr Duration kFinalReadsTimeout = seconds(15);  ///< once the cluster serves
-/// Beyond what the cluster may take to recover, so that it is seen to take longer.
-constexpr Duration kBeyondRecovery = seconds(1);
 constexpr Duration kHeartbeat = seconds(1);
 constexpr Duration kLateMax = seconds(1);  ///< of an open loop, before it is worth a note
 
@@ -67,7 +64,14 @@ RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workloa
       standing(plan.standing_faults, faults),
       arrivals(plan.load, at, rng.split("arrivals")),
       answers(plan, *workload),
-      probes(plan, hosting, *workload, clients, recorder, rng.split("probes")),
+      examiner(
+          plan, hosting, *workload, clients, recorder, tally,
+          [this](Op event, bool final) {
+            event.type == OpType::kInvoke ? tally.invoked(event, final) : tally.completed(event, final);
+            if (event.type != OpType::kInvoke) starved = false;
+            record(std::move(event));
+          },
+          rng),
       workload_rng(rng.split("workload")) {
   ORDEAL_CHECK(workload != nullptr);
   ORDEAL_CHECK(check_plan(plan).ok());
@@ -87,6 +91,7 @@ void RunLoop::State::add_client() {
 
 void RunLoop::State::on(const NodeObservation& observation) {
   if (observation.reachable) faults.seen_running(observation.node);
+  examiner.observe(observation);
   if (powers.merges) agreement.observe(now.monotonic, observation);
   if (auto note = cluster.observe(observation)) output->notes.push_back(std::move(*note));
 }
@@ -111,6 +116,7 @@ void RunLoop::State::on(const NodeDeath& death) {
   recorder.append(std::move(op), now.monotonic, *output);
   std::string what = fmt::format("{} {} with {}", node_name(death.node),
                                  death.outside ? "was killed from outside" : "crashed", death.how);
+  had_crash = had_crash || !death.outside;
   if (death.outside) tally.blame("killed-from-outside", what);
   output->notes.push_back(std::move(what));
 }
@@ -123,7 +129,7 @@ void RunLoop::State::on(const Interrupt&) {
   interrupted = true;
   // Maelstrom's checks count a missing answer against the node, so they must know that nobody waited.
   const bool cuts_a_wait = plan.maelstrom || (in_final_reads() && answers.waits_for_replicas());
-  if (hurried && cuts_a_wait && !final_reads_over && phase != RunPhase::kDone) {
+  if (hurried && cuts_a_wait && phase != RunPhase::kDone) {
     Op op = make_op(kNemesisProcess, kFinalReadsInterrupted, {});
     recorder.append(std::move(op), now.monotonic, *output);
   }
@@ -160,9 +166,15 @@ void RunLoop::State::enter(RunPhase next) {
   phase_start = now.monotonic;
 }
 
-bool RunLoop::State::run_starting() {
+bool RunLoop::State::is_ready() {
+  if (examiner.is_in_charge())
+    return examiner.run_starting(now, may_serve(), phase_start + start_limit(plan), *output);
   readiness.run_due(now, may_serve(), *output);
-  if (readiness.ready()) {
+  return readiness.ready();
+}
+
+bool RunLoop::State::run_starting() {
+  if (is_ready()) {
     if (!standing.run_due(now.monotonic, cluster.view(), *output)) return false;
     if (!standing.failure()) return begin_load(), true;
     tally.blame(
@@ -175,12 +187,12 @@ bool RunLoop::State::run_starting() {
   const std::string leads = cluster.leader() == kNoNode
                                 ? ""
                                 : fmt::format(", although {} is the leader", node_name(cluster.leader()));
-  tally.blame(
-      "not-ready",
-      may_serve()
-          ? fmt::format("no operation was answered within {}{}{}", to_text(plan.system.start_timeout), leads,
-                        readiness.refusal().empty() ? "" : ". The last error was: " + readiness.refusal())
-          : fmt::format("no leader within {}", to_text(plan.system.start_timeout)));
+  const std::string& refusal = examiner.is_in_charge() ? examiner.refusal() : readiness.refusal();
+  tally.blame("not-ready",
+              may_serve()
+                  ? fmt::format("no operation was answered within {}{}{}", to_text(plan.system.start_timeout),
+                                leads, refusal.empty() ? "" : ". The last error was: " + refusal)
+                  : fmt::format("no leader within {}", to_text(plan.system.start_timeout)));
   begin_done();
   return true;
 }
@@ -242,18 +254,24 @@ bool RunLoop::State::run_healing() {
   if (!recovery_start) {
     recovery_start = now.monotonic;
     readiness.reset(now.monotonic);
+    const bool may_be_valid = faults.heal_verified() == true && !interrupted && !violation && !had_crash;
+    examiner.begin_recovery(may_be_valid, now.monotonic, *output);
   }
-  readiness.run_due(now, may_serve(), *output);
-  const bool waited_enough = now.monotonic >= *recovery_start + kSettleTimeout;
-  if (!readiness.ready() && !waited_enough && !hurried) return false;
-  if (const auto wait = system_kind(plan).wait_before_final_reads; wait != nullptr && !hurried) {
-    // Every client is to make a final read, so each must be free by then.
-    if (now.monotonic < *recovery_start + wait(plan) || idle.size() < load_slots.size()) return false;
-  }
+  has_recovered = has_recovered || examiner.run_recovery(now, *output);
+  if (!hurried && (!has_recovered || (!examiner.is_in_charge() && !has_settled()))) return false;
   if (!powers.merges) return begin_final_reads(), true;
   enter(RunPhase::kConverging);
   agreement.begin(now.monotonic, *recovery_start, plan.expect_recovery);
   return true;
+}
+
+bool RunLoop::State::has_settled() {
+  readiness.run_due(now, may_serve(), *output);
+  if (!readiness.ready() && now.monotonic < *recovery_start + kSettleTimeout) return false;
+  const auto wait = system_kind(plan).wait_before_final_reads;
+  // Every client is to make a final read, so each must be free by then.
+  return wait == nullptr ||
+         (now.monotonic >= *recovery_start + wait(plan) && idle.size() == load_slots.size());
 }
 
 bool RunLoop::State::run_converging() {
@@ -266,7 +284,10 @@ bool RunLoop::State::run_converging() {
 
 std::optional<Duration> RunLoop::State::phase_limit() const {
   if (phase == RunPhase::kStarting) return standing.began() ? std::nullopt : std::optional(start_limit(plan));
-  if (phase == RunPhase::kFinalReads && !final_reads_over)
+  if (const auto end = examiner.deadline();
+      end && examiner.is_in_charge() && (in_final_reads() || !has_recovered))
+    return *end - phase_start;
+  if (phase == RunPhase::kFinalReads)
     return plan.expect_recovery + (tally.recovered() ? kFinalReadsTimeout : kBeyondRecovery);
   if (phase == RunPhase::kConverging) return plan.expect_recovery;
   if (phase != RunPhase::kHealing) return std::nullopt;
@@ -281,33 +302,24 @@ void RunLoop::State::begin_final_reads() {
 }
 
 bool RunLoop::State::run_final_reads() {
-  if (!final_reads_over) {
-    const bool in_time = !hurried && now.monotonic < phase_start + *phase_limit();
-    if (in_time && (dispatch_final_reads() || dispatch_repeats() || open_operations() > 0)) return false;
-    end_final_reads();
+  if (hurried) return begin_done(), true;
+  if (examiner.is_in_charge()) {
+    if (!examiner.run_final_reads(now, open_operations() > open_final_reads(), *output)) return false;
+    return begin_done(), true;
   }
-  // Without these the run has its verdict, or cannot be valid.
-  const bool worth_probing =
-      tally.recovered() && faults.heal_verified() == true && !interrupted && !violation;
-  if (worth_probing && !probes.run_last(now, *output)) return false;
-  if (probes.failure()) tally.blame("probes-failed", *probes.failure());
-  begin_done();
-  return true;
-}
-
-void RunLoop::State::end_final_reads() {
-  final_reads_over = true;
-  abandon_operations();
-  probes.begin_last(now.monotonic, *output);
-  if (!tally.recovered() || !system_kind(plan).takes_extra_requests) return;
-  if (auto reason = answers.unanswered(now.monotonic - plan.expect_recovery))
-    tally.blame("keys-unread", *std::move(reason));
+  const bool in_time = now.monotonic < phase_start + *phase_limit();
+  if (in_time && (dispatch_final_reads() || dispatch_repeats() || open_operations() > 0)) return false;
+  if (tally.recovered() && system_kind(plan).takes_extra_requests) {
+    if (auto reason = answers.unanswered(now.monotonic - plan.expect_recovery))
+      tally.blame("keys-unread", *std::move(reason));
+  }
+  return begin_done(), true;
 }
 
 void RunLoop::State::begin_done() {
   enter(RunPhase::kDone);
   abandon_operations();
-  probes.stop(now.monotonic, *output);
+  examiner.stop(now.monotonic, *output);
   output->notes.push_back("run ended");
 }
 
@@ -329,13 +341,13 @@ MonotonicTime RunLoop::State::next_wake() const {
     if (at) soonest = std::min(soonest, *at);
   };
   consider(clients.next_timer());
-  const bool asks_readiness = phase == RunPhase::kStarting || (phase == RunPhase::kHealing && recovery_start);
-  if (asks_readiness) consider(readiness.next_due());
+  const bool asks_readiness = phase == RunPhase::kStarting || (phase == RunPhase::kHealing && has_recovered);
+  if (asks_readiness && !examiner.is_in_charge()) consider(readiness.next_due());
   if (const auto wait = system_kind(plan).wait_before_final_reads; wait != nullptr && recovery_start) {
     if (const MonotonicTime end = *recovery_start + wait(plan); end > now.monotonic) consider(end);
   }
   consider(faults.next_due());
-  consider(probes.next_due(now.monotonic));
+  consider(examiner.next_due(now.monotonic));
   if (phase == RunPhase::kStarting) consider(standing.next_due());
   if (phase == RunPhase::kConverging) consider(agreement.next_due(now.monotonic));
   if (!resting.empty()) consider(resting.front().first);
@@ -374,9 +386,7 @@ RunOutput RunLoop::step(Now now, const RunInput& input) {
     state.fire_due();
     while (state.run_phase()) {
     }
-    if (state.load_began && state.phase != RunPhase::kDone)
-      state.probes.watch(state.now, state.faults.quiet(), state.idle.empty() && state.resting.empty(),
-                         output);
+    if (state.load_began) state.examiner.watch(state.now, state.faults.none_active(), output);
   }
   output.finished = state.phase == RunPhase::kDone;
   output.next_wake = state.next_wake();

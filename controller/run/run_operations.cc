@@ -118,9 +118,8 @@ void RunLoop::State::start_final(Slot slot, Op op, bool early) {
   } else {
     op.process = clients.process(slot);
     answers.invoked(op, repeated_reads.contains(slot), now.monotonic);
-    // A client program may read more strictly then, and checkers of convergence compare the marked reads.
-    if (system_kind(plan).has_client_programs || powers.merges || workload->allows_stale_reads())
-      op.extra["final"] = true;
+    // Checkers of convergence compare the marked reads.
+    if (powers.merges || workload->allows_stale_reads()) op.extra["final"] = true;
   }
   start(slot, std::move(op), std::nullopt);
 }
@@ -148,7 +147,7 @@ void RunLoop::State::start(Slot slot, Op op, std::optional<MonotonicTime> planne
   auto started = clients.invoke(slot, op, now, *output, final_ops.contains(slot));
   op.node = started.node;
   tally.invoked(op, final_ops.contains(slot));
-  probes.client_asked();
+  examiner.load_invoked(op, now.monotonic);
   record(std::move(op));
   finish(std::move(started.ended));
 }
@@ -159,35 +158,25 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended> ended) {
     readiness.ended(*ended, now.monotonic);
     return;
   }
-  if (probes.owns(ended->slot)) return probes.ended(*ended, now.monotonic, *output);
+  if (examiner.owns(ended->slot)) return examiner.ended(*std::move(ended), now.monotonic, *output);
   const Slot slot = ended->slot;
-  ClientOutcome& outcome = ended->outcome;
-  Op op = ended->invoke;
-  op.type = outcome.type;
-  op.value = std::move(outcome.value);
-  op.error = std::move(outcome.error);
-  op.node = outcome.node;
-  op.session = outcome.session;
-  op.version = outcome.version;
-  op.attempt = outcome.attempt;
-  op.extra = std::move(outcome.extra);
+  const Op invoke = ended->invoke;
+  Op op = completion_of(*std::move(ended));
   const bool final = final_ops.erase(slot) > 0;
   const bool early = early_reads.erase(slot) > 0;
   const bool repeated = repeated_reads.erase(slot) > 0;
   tally.completed(op, final);
-  probes.client_completed(ended->invoke, op);
   if (final) {
-    workload->completed_final(ended->invoke, op);
-    if (!early) answers.completed(ended->invoke, op, repeated);
+    workload->completed_final(invoke, op);
+    if (!early) answers.completed(invoke, op, repeated);
   } else {
-    workload->completed(ended->invoke, op);
-    answers.load_completed(op);
+    workload->completed(invoke, op);
   }
   // Until the cluster serves somebody, it is asked: that is how the history knows for how long it did not.
   if (early || (final && !tally.recovered() && system_kind(plan).takes_extra_requests))
-    unread.push_back(question(ended->invoke));
+    unread.push_back(question(invoke));
   starved = false;
-  if (op.type == OpType::kInfo) clients.renew(slot, clients.process(slot) + clients_max(plan));
+  if (op.type == OpType::kInfo) clients.renew(slot);
   const bool refused = op.type == OpType::kFail && op.error != "mismatch";
   if (repeated || (refused && (final || !plan.load.open))) {
     resting.emplace_back(now.monotonic + kRefusedRest, slot);
@@ -195,11 +184,14 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended> ended) {
     idle.push_back(slot);
   }
   record(std::move(op));
+  // A copy, because the examiner may append to the same history.
+  if (examiner.is_in_charge())
+    examiner.load_completed(invoke, Op(output->history.back()), now.monotonic, *output);
 }
 
 void RunLoop::State::record(Op op) {
   recorder.append(std::move(op), now.monotonic, *output);
-  answers.recorded(output->history.back());
+  examiner.recorded(output->history.back());
   const std::vector<Value> retired = workload->take_retired();
   if (!live) return;
   live->take(output->history.back());
@@ -223,6 +215,11 @@ void RunLoop::State::fire_due() {
 std::uint64_t RunLoop::State::open_operations() const {
   const Tally::Count total = tally.total();
   return total.invoked - total.ok - total.fail - total.info;
+}
+
+std::uint64_t RunLoop::State::open_final_reads() const {
+  const Tally::Count& reads = tally.final_reads();
+  return reads.invoked - reads.ok - reads.fail - reads.info;
 }
 
 }  // namespace ordeal

@@ -7,11 +7,11 @@
 #include "controller/run/arrivals.h"
 #include "controller/run/client_pool.h"
 #include "controller/run/cluster_watch.h"
+#include "controller/run/examiner.h"
 #include "controller/run/fault_runner.h"
 #include "controller/run/final_answers.h"
 #include "controller/run/readiness.h"
 #include "controller/run/recorder.h"
-#include "controller/run/recovery_probes.h"
 #include "controller/run/run_loop.h"
 #include "controller/run/standing_faults.h"
 #include "controller/run/tally.h"
@@ -48,15 +48,16 @@ struct RunLoop::State {
   bool run_healing();
   bool run_converging();
   bool run_final_reads();
+  bool is_ready();
+  bool has_settled();
   void enter(RunPhase next);
   void begin_load();
   void begin_healing();
   void begin_final_reads();
-  void end_final_reads();
   void begin_done();
   void abandon_operations();
 
-  // The load.
+  // The load. Without an examiner in charge, its clients also send the final reads.
   bool hold_load();
   void dispatch_load();
   void dispatch_schedule(const std::vector<ScheduledOp>& schedule);
@@ -73,6 +74,7 @@ struct RunLoop::State {
   /// Appends to the history, and watches it while the load goes on.
   void record(Op op);
   [[nodiscard]] std::uint64_t open_operations() const;
+  [[nodiscard]] std::uint64_t open_final_reads() const;
 
   [[nodiscard]] MonotonicTime next_wake() const;
   /// Where there is to be a leader, nobody answers before one is known.
@@ -99,6 +101,7 @@ struct RunLoop::State {
   bool interrupted = false;
   bool hurried = false;  ///< interrupted twice: no final reads
   bool stopped_at_violation = false;
+  bool had_crash = false;
 
   std::optional<LiveRegisters> live;       ///< until the load is over or something was found
   std::optional<LiveViolation> violation;  ///< set once
@@ -113,7 +116,7 @@ struct RunLoop::State {
   Arrivals arrivals;
   Tally tally;
   FinalAnswers answers;
-  RecoveryProbes probes;
+  Examiner examiner;
 
   Rng workload_rng;
 
@@ -129,7 +132,7 @@ struct RunLoop::State {
   std::set<Slot> repeated_reads;           ///< of these, given by `answers`
   std::deque<Op> unread;                   ///< final reads to be asked again
   bool heal_asked = false;
-  bool final_reads_over = false;                ///< the rest of their phase is for the last probes
+  bool has_recovered = false;                   ///< or the examiner has given up
   std::optional<MonotonicTime> recovery_start;  ///< when the heal was verified, or given up
 };
 

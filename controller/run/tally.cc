@@ -1,5 +1,6 @@
 #include "controller/run/tally.h"
 
+#include "checkers/final_reads.h"
 #include "controller/plan/expectations.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/system_kind.h"
@@ -45,25 +46,32 @@ bool strikes_disks(const Plan& plan) {
 
 }  // namespace
 
+Tally::Count& Tally::count_of(const Op& op, bool final) {
+  if (final) return final_;
+  return op.extra.contains(kExaminerMark) ? examiner_ : load_[op.f];
+}
+
 void Tally::invoked(const Op& op, bool final) {
   ORDEAL_CHECK(op.type == OpType::kInvoke);
-  add(final ? final_ : load_[op.f], op.type);
+  add(count_of(op, final), op.type);
 }
 
 void Tally::completed(const Op& op, bool final) {
   ORDEAL_CHECK(op.type != OpType::kInvoke);
-  add(final ? final_ : load_[op.f], op.type);
+  add(count_of(op, final), op.type);
   if (op.error == "disk_full") ++disk_full_;
 }
 
 Tally::Count Tally::total() const {
   Count total = final_;
-  for (const auto& [f, count] : load_) {
+  const auto include = [&](const Count& count) {
     total.invoked += count.invoked;
     total.ok += count.ok;
     total.fail += count.fail;
     total.info += count.info;
-  }
+  };
+  include(examiner_);
+  for (const auto& [f, count] : load_) include(count);
   return total;
 }
 

@@ -36,14 +36,17 @@ class Tally {
   /// Empty: the run counts. Requires: the load began and the run is over.
   [[nodiscard]] std::vector<VacuousReason> vacuous(const Plan& plan, const FaultRunner& faults,
                                                    bool healed) const;
+  [[nodiscard]] const Count& final_reads() const { return final_; }
   /// A final read was answered.
   [[nodiscard]] bool recovered() const { return final_.ok > 0; }
 
  private:
+  [[nodiscard]] Count& count_of(const Op& op, bool final);
   void judge_operations(const Plan& plan, std::vector<VacuousReason>& reasons) const;
 
   std::map<std::string, Count> load_;  ///< by f
   Count final_;
+  Count examiner_;  ///< without its final reads
   std::vector<VacuousReason> blames_;
   std::vector<Unchecked> unchecked_;
   std::uint64_t disk_full_ = 0;  ///< so often a node refused for want of space

@@ -11,4 +11,5 @@ node:
            --listen-peer-urls, "http://{{ip}}:2380", --initial-advertise-peer-urls, "http://{{host}}:2380"]
   version: [etcd, --version]
 client: [python3, client.py, "{{reads}}"]
+ready_check: true
 workloads: {register: linearizable, list-append: strict-serializable}

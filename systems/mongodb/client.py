@@ -112,13 +112,13 @@ def run(op: dict) -> tuple:
         node, level = find_primary(op), "linearizable" if op.get("final") or reads == "secondary" else reads
     if f == "txn":
         return node, transaction(op, connect(op, node))
-    concern = WriteConcern(w=len(op["nodes"])) if f == "setup" else write_concern
+    concern = WriteConcern(w=len(op["nodes"])) if f == "ready" else write_concern
     data = connect(op, node).ordeal.get_collection("data", write_concern=concern,
                                                    read_concern=ReadConcern(level))
     if f == "read":
         return node, read(data, key) or ([] if op["workload"] == "set" else None)
-    if f == "setup":  # It succeeds once every member replicates.
-        data.update_one({"_id": "setup"}, {"$inc": {"v": 1}}, upsert=True)
+    if f == "ready":  # It succeeds once every member replicates.
+        data.update_one({"_id": "ready"}, {"$inc": {"v": 1}}, upsert=True)
     elif f == "write":
         data.update_one({"_id": key}, {"$set": {"v": value}}, upsert=True)
     elif f == "cas":

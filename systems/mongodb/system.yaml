@@ -19,6 +19,7 @@ node:
     - {run: [python3, "{{folder}}/admin.py", initiate, "{{ip}}", "{{hosts}}", "{{election_ms}}"], nodes: first}
   version: [mongod, --version]
 client: [python3, client.py, "{{w}}", "{{reads}}", "{{journal}}"]
+ready_check: true
 workloads: {register: linearizable, set: linearizable, list-append: snapshot-isolation}
 faults:
   step-down:

@@ -54,8 +54,7 @@ def is_synchronous_standby(host):
         return False
 
 
-def set_up(op, cursor):
-    cursor.execute(SET_UP)
+def require_standbys(op, cursor):
     cursor.execute("select count(*) from pg_stat_replication where state = 'streaming'")
     if cursor.fetchone()[0] < len(op["nodes"]) - 1:
         raise Refused("not every standby is there yet")
@@ -99,7 +98,9 @@ def execute(cursor, op):
     elif f == "txn":
         return transact(cursor, value)
     elif f == "setup":
-        set_up(op, cursor)
+        cursor.execute(SET_UP)
+    elif f == "ready":
+        require_standbys(op, cursor)
     else:
         raise Refused("unsupported")
     return value

@@ -65,4 +65,5 @@ node:
   version: [sh, -c, '"$(ls -v {{bin}}/postgres | tail -n 1)" --version']
   stop: INT
 client: [/usr/bin/python3, client.py, "{{isolation}}", "{{synchronous}}"]
+ready_check: true
 workloads: {register: linearizable, list-append: serializable}

@@ -73,9 +73,22 @@ def node_called(op: dict, host: str) -> Optional[str]:
     return node_by_name.get(host)
 
 
+def require_failover(op: dict) -> None:
+    """A Sentinel learns of the replicas from the master, which it asks only every ten seconds."""
+    others = len(op["nodes"]) - 1
+    for node, host in op["nodes"].items():
+        replicas = [dict(zip(*[iter(each)] * 2)) for each in call(op, host, 26379, "sentinel", "replicas", "ordeal")]
+        if sum(each["master-link-status"] == "ok" for each in replicas) < others:
+            raise Refused(f"the Sentinel of {node} does not know every replica yet")
+        if len(call(op, host, 26379, "sentinel", "sentinels", "ordeal")) < others:
+            raise Refused(f"the Sentinel of {node} does not know the other Sentinels yet")
+
+
 def run(op):
     f, key, value = op["f"], op.get("key"), op.get("value")
     own = op["nodes"][op["node"]]
+    if f == "ready":
+        return require_failover(op)
     if f == "status":
         role = call(op, own, 6379, "role")[0]
         epoch = dict(zip(*[iter(call(op, own, 26379, "sentinel", "master", "ordeal"))] * 2))["config-epoch"]

@@ -15,6 +15,7 @@ node:
       appendfsync always
       replica-announce-ip {{host}}
       repl-timeout 5
+      repl-diskless-sync-delay 0
     "{{data}}/sentinel.conf": |
       bind {{ip}}
       port 26379
@@ -34,4 +35,5 @@ node:
     - {nodes: others, run: [redis-cli, -h, "{{ip}}", -e, replicaof, "{{first}}", 6379]}
   version: [redis-server, --version]
 client: [python3, client.py]
+ready_check: true
 workloads: [register, set]

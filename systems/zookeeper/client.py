@@ -44,6 +44,8 @@ def run(op: dict) -> Any:
     f, path, value, timeout = op["f"], f"/{op.get('key')}", op.get("value", []), op["timeout_ms"] / 1000
     if f == "status":
         return status(op)
+    if f == "ready":  # A server has a mode only once it has caught up with the leader.
+        return [status(dict(op, node=node)) for node in op["nodes"]]
     if f not in ("read", "write", "cas", "add") and not (f == "setup" and setup == "yes"):
         raise Refused("unsupported")
     if not (session and session.connected):

@@ -31,4 +31,5 @@ node:
                 org.apache.zookeeper.server.quorum.QuorumPeerMain, "{{data}}/zoo.cfg"]
   version: [java, -cp, /usr/share/java/zookeeper.jar, org.apache.zookeeper.version.VersionInfoMain]
 client: [/usr/bin/python3, client.py, "{{reads}}", "{{setup}}"]
+ready_check: true
 workloads: {register: linearizable, set: linearizable}

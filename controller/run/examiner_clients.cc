@@ -1,0 +1,74 @@
+#include "controller/run/examiner_clients.h"
+
+#include "checkers/final_reads.h"
+#include "common/op_errors.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace ordeal {
+
+bool is_answer(const Op& completion) {
+  return completion.type == OpType::kOk ||
+         (completion.type == OpType::kFail && completion.error == "mismatch");
+}
+
+bool is_redirect(const Op& completion) {
+  return completion.type != OpType::kOk && completion.error.starts_with("not_leader");
+}
+
+ClientPool::Slot ExaminerClients::free_slot(NodeId node) {
+  std::vector<ClientPool::Slot>& slots = slots_[node];
+  const auto free = std::ranges::find_if(slots, [&](ClientPool::Slot slot) { return !open_.contains(slot); });
+  return free != slots.end() ? *free : slots.emplace_back(pool_.add_examiner(node));
+}
+
+void ExaminerClients::send(Request request, Now now, RunOutput& output) {
+  const ClientPool::Slot slot = free_slot(request.node);
+  request.op.type = OpType::kInvoke;
+  request.op.process = pool_.process(slot);
+  ClientPool::Started started =
+      pool_.invoke(slot, request.op, now, output, request.purpose == Purpose::kFinal,
+                   Attempt{request.node, request.timeout});
+  request.op.node = started.node;
+  record(request.op, request.purpose);
+  open_.emplace(slot, std::move(request));
+  if (started.ended) ended(*std::move(started.ended));
+}
+
+void ExaminerClients::ended(ClientPool::Ended ended) {
+  const ClientPool::Slot slot = ended.slot;
+  Request request = std::move(open_.extract(slot).mapped());
+  Op completion = completion_of(std::move(ended));
+  if (completion.type == OpType::kInfo) pool_.renew(slot);
+  record(completion, request.purpose);
+  replies_.push_back({std::move(request), std::move(completion)});
+}
+
+void ExaminerClients::abandon(RunOutput& output) {
+  for (const auto& [slot, request] : std::exchange(open_, {})) {
+    pool_.abandon(slot, output);
+    Op completion = request.op;
+    completion.type = OpType::kInfo;
+    completion.error = kErrorRunEnded;
+    record(std::move(completion), request.purpose);
+  }
+}
+
+// The mark is added only here, because a client program is sent all members of its operation.
+void ExaminerClients::record(Op event, Purpose purpose) {
+  if (purpose == Purpose::kProbe) return;
+  event.extra[kExaminerMark] = true;
+  record_(std::move(event), purpose == Purpose::kFinal);
+}
+
+std::uint32_t ExaminerClients::count_open(const std::function<bool(const Request&)>& counts) const {
+  return static_cast<std::uint32_t>(
+      std::ranges::count_if(open_, [&](const auto& each) { return counts(each.second); }));
+}
+
+std::uint32_t ExaminerClients::count_open(NodeId node) const {
+  return count_open([node](const Request& request) { return request.node == node; });
+}
+
+}  // namespace ordeal

@@ -1,0 +1,72 @@
+#pragma once
+// The examiner's own clients. Each keeps to one node, sends a request once, and has no client policies, so
+// that an answer says something about that node. A node gets a further client while its others wait.
+
+#include "controller/run/client_pool.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <utility>
+#include <vector>
+
+namespace ordeal {
+
+/// Whether the completion is an answer: an ok, or a fail that only says that a condition did not hold.
+[[nodiscard]] bool is_answer(const Op& completion);
+/// Whether the node said that another one is responsible for the request.
+[[nodiscard]] bool is_redirect(const Op& completion);
+
+class ExaminerClients {
+ public:
+  enum class Purpose : std::uint8_t {
+    kProbe,  ///< the workload's probe, which changes nothing that is checked, and is not in the history
+    kDrawn,  ///< an operation like those of the load
+    kFinal,  ///< a final read
+  };
+  struct Request {
+    Op op;  ///< f, key, value and extra
+    NodeId node;
+    Purpose purpose = Purpose::kProbe;
+    Duration timeout;
+    std::size_t tag = 0;  ///< for whoever sends it
+  };
+  struct Reply {
+    Request request;
+    Op completion;
+  };
+  /// Appends an event of a drawn operation or a final read to the history.
+  using Record = std::function<void(Op event, bool final)>;
+
+  static constexpr std::uint32_t kPerNodeMax = 4;
+
+  /// The pool must outlive this.
+  ExaminerClients(ClientPool& pool, Record record) : pool_(pool), record_(std::move(record)) {}
+
+  /// The process that will send the node's next request.
+  [[nodiscard]] ProcessId next_process(NodeId node) { return pool_.process(free_slot(node)); }
+  void send(Request request, Now now, RunOutput& output);
+
+  [[nodiscard]] bool owns(ClientPool::Slot slot) const { return open_.contains(slot); }
+  void ended(ClientPool::Ended ended);
+  /// Those that came since the last call, in order.
+  [[nodiscard]] std::vector<Reply> take_replies() { return std::exchange(replies_, {}); }
+  /// Ends the open requests with an unknown outcome. Nothing can be sent afterwards.
+  void abandon(RunOutput& output);
+
+  [[nodiscard]] std::uint32_t count_open(const std::function<bool(const Request&)>& counts) const;
+  [[nodiscard]] std::uint32_t count_open(NodeId node) const;
+
+ private:
+  [[nodiscard]] ClientPool::Slot free_slot(NodeId node);
+  void record(Op event, Purpose purpose);
+
+  ClientPool& pool_;
+  Record record_;
+  std::map<NodeId, std::vector<ClientPool::Slot>> slots_;
+  std::map<ClientPool::Slot, Request> open_;
+  std::vector<Reply> replies_;
+};
+
+}  // namespace ordeal

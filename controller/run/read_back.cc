@@ -1,0 +1,301 @@
+#include "controller/run/read_back.h"
+
+#include "checkers/final_reads.h"
+#include "controller/plan/protocol_rules.h"
+#include "controller/plan/system_kind.h"
+#include "controller/run/parts.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace ordeal {
+namespace {
+
+constexpr Duration kReadAgainAfter = milliseconds(100);
+/// From this many reads on, a node that answers gets several at a time.
+constexpr std::size_t kBacklogMin = 256;
+/// Those that were used last. Older keys have long reached all replicas.
+constexpr std::size_t kKeyHistoriesMax = 256;
+
+/// The run's checker that judges each key by itself and by its final reads, if it has one.
+std::unique_ptr<Checker> checker_of_final_reads(const Plan& plan, const Workload& workload) {
+  for (std::unique_ptr<Checker>& checker : make_checkers(workload, plan)) {
+    if (checker->name() == "set-full" || checker->name().starts_with("crdt-")) return std::move(checker);
+  }
+  return nullptr;
+}
+
+std::string last_error_text(const std::string& error) {
+  return error.empty() ? "" : ". The last error was: " + error;
+}
+
+}  // namespace
+
+ReadBack::ReadBack(const Plan& plan, Workload& workload, ExaminerClients& clients, const RollCall& roll,
+                   Tally& tally, Rng rng)
+    : plan_(plan),
+      workload_(workload),
+      clients_(clients),
+      roll_(roll),
+      tally_(tally),
+      rng_(rng),
+      rules_(replica_rules(plan, workload)) {
+  if (rules_.waits && system_kind(plan).has_client_programs)
+    checker_ = checker_of_final_reads(plan, workload);
+}
+
+void ReadBack::recorded(const Op& event) {
+  if (!checker_ || forgotten_.contains(event.key)) return;
+  KeyHistory& history = histories_[event.key];
+  history.last_use = ++events_;
+  const bool added = history.events.add(event).ok();
+  if (added && histories_.size() <= kKeyHistoriesMax) return;
+  const auto last_use = [](const auto& each) { return each.second.last_use; };
+  const Value dropped = added ? std::ranges::min_element(histories_, {}, last_use)->first : event.key;
+  histories_.erase(dropped);
+  forgotten_.insert(dropped);
+}
+
+void ReadBack::begin(MonotonicTime now, bool recovered, bool waits_for_nodes) {
+  waits_for_nodes_ = waits_for_nodes;
+  deadline_ = now + (recovered ? plan_.expect_recovery + kFinalReadsTimeout + examiner_timeout(plan_)
+                               : kBeyondRecovery);
+}
+
+void ReadBack::list_reads(MonotonicTime now) {
+  listed_ = true;
+  began_ = now;
+  if (const std::uint64_t left_out = workload_.read_back_all(kKeysReadBackMax); left_out > 0) {
+    tally_.leave_unchecked("keys-beyond-limit",
+                           fmt::format("the final state of {} older keys, because the final "
+                                       "reads are limited to {} keys",
+                                       left_out, kKeysReadBackMax));
+  }
+  // A client program may read more strictly then, and checkers of convergence compare the marked reads.
+  const bool marks =
+      system_kind(plan_).has_client_programs || powers_of(plan_).merges || workload_.allows_stale_reads();
+  std::set<std::vector<Value>> seen;
+  while (std::optional<Op> op = workload_.next_final(rng_, ProcessId(0))) {
+    if (!has_own_workload(plan_) && !seen.insert(keys_touched(op->key, op->value)).second) continue;
+    if (marks) op->extra["final"] = true;
+    Read& read = reads_.emplace_back(Read{*std::move(op), {}});
+    for (const auto& [node, shown] : roll_.nodes()) {
+      read.at[node].pending = true;
+      readers_[node].queue.push_back(reads_.size() - 1);
+    }
+  }
+  unanswered_ = reads_.size();
+}
+
+void ReadBack::replied(const ExaminerClients::Reply& reply, MonotonicTime now) {
+  const NodeId asked = reply.request.node;
+  Read& read = reads_[reply.request.tag];
+  Reader& reader = readers_.at(asked);
+  --reader.open;
+  reader.replied = true;
+  reader.redirects = is_redirect(reply.completion);
+  read.at.at(asked).pending = false;
+  workload_.completed_final(reply.request.op, reply.completion);
+  reply.completion.type == OpType::kOk ? take_answer(reply, now) : take_refusal(reply, now);
+  for (auto& [node, answer] : read.at) {
+    if (answer.pending || !is_wanted(read, answer)) continue;
+    answer.pending = true;
+    readers_.at(node).queue.push_back(reply.request.tag);
+  }
+}
+
+void ReadBack::take_answer(const ExaminerClients::Reply& reply, MonotonicTime now) {
+  const Op& completion = reply.completion;
+  Read& read = reads_[reply.request.tag];
+  Answer& answer = read.at.at(reply.request.node);
+  if (!answer.given || (answer.last && !answer.again))
+    deadline_ = std::max(deadline_, now + plan_.expect_recovery + kFinalReadsTimeout);
+  if (!std::exchange(read.answered, true)) --unanswered_;
+  readers_.at(reply.request.node).answered = answer.given = true;
+  answer.again = workload_.asks_again(completion);
+  answer.behind = rules_.waits && workload_.is_behind(completion);
+  if (rules_.compares) answer.state = comparable_state(completion.value);
+  read.disputed = is_disputed(read);
+  // Ever less often, so that replicas that never converge do not fill the history.
+  if (!answer.again)
+    answer.not_before =
+        std::min(now + std::max(kReadAgainAfter, (now - began_) / 4), began_ + plan_.expect_recovery);
+}
+
+void ReadBack::take_refusal(const ExaminerClients::Reply& reply, MonotonicTime now) {
+  const NodeId node = reply.request.node;
+  Read& read = reads_[reply.request.tag];
+  Answer& answer = read.at.at(node);
+  Reader& reader = readers_.at(node);
+  if (read.error.empty() || !reader.redirects) read.error = reply.completion.error;
+  answer.last = false;
+  answer.declined = reader.answered && (reader.redirects || roll_.is_passive(node));
+  answer.not_before = now + kReadAgainAfter;
+  if (std::exchange(answer.refused, true) || !reader.answered) reader.rests_until = now + kReadAgainAfter;
+}
+
+bool ReadBack::is_disputed(const Read& read) const {
+  const Answer* first = nullptr;
+  for (const auto& [node, answer] : read.at) {
+    if (!answer.given) continue;
+    if (first == nullptr) first = &answer;
+    if (answer.behind || answer.state != first->state) return true;
+  }
+  const auto history = histories_.find(read.question.key);
+  return history != histories_.end() &&
+         checker_->check(history->second.events, Budget()).verdict == Verdict::kInvalid;
+}
+
+bool ReadBack::is_wanted(const Read& read, const Answer& answer) {
+  if (answer.declined) return !read.answered;
+  return !answer.given || answer.again || (read.disputed && !answer.last);
+}
+
+bool ReadBack::run_due(Now now, bool changes_open, RunOutput& output) {
+  if (now.monotonic >= deadline_) return true;
+  if (!listed_) {
+    // An open change could take effect between two reads that are compared.
+    if (changes_open && (rules_.compares || workload_.compares_final_reads() || has_own_workload(plan_)))
+      return false;
+    list_reads(now.monotonic);
+  }
+  overdue_ = now.monotonic >= began_ + plan_.expect_recovery;
+  for (auto& [node, reader] : readers_) {
+    while (!reader.queue.empty() &&
+           !is_wanted(reads_[reader.queue.front()], reads_[reader.queue.front()].at.at(node))) {
+      reads_[reader.queue.front()].at.at(node).pending = false;
+      reader.queue.pop_front();
+    }
+  }
+  const auto is_node_done = [&](const auto& each) { return is_done(each.first); };
+  if (unanswered_ == 0 && std::ranges::all_of(readers_, is_node_done))
+    return !changes_open &&
+           std::ranges::all_of(readers_, [](const auto& each) { return each.second.open == 0; });
+  for (auto& [node, reader] : readers_) send_due(node, reader, now, output);
+  return false;
+}
+
+void ReadBack::send_due(NodeId node, Reader& reader, Now now, RunOutput& output) {
+  const std::uint32_t open_max =
+      reader.answered && reader.queue.size() >= kBacklogMin ? ExaminerClients::kPerNodeMax : 1;
+  while (!reader.queue.empty() && reader.open < open_max && now.monotonic >= reader.rests_until) {
+    const std::size_t index = reader.queue.front();
+    Answer& answer = reads_[index].at.at(node);
+    if (now.monotonic < answer.not_before || !is_wanted(reads_[index], answer)) return;
+    reader.queue.pop_front();
+    ++reader.open;
+    answer.last = overdue_;
+    clients_.send(
+        {reads_[index].question, node, ExaminerClients::Purpose::kFinal, examiner_timeout(plan_), index}, now,
+        output);
+  }
+}
+
+bool ReadBack::must_read(NodeId node) const {
+  const Reader& reader = readers_.at(node);
+  if (reader.answered) return true;
+  if (!waits_for_nodes_ || roll_.is_passive(node) || (reader.redirects && overdue_)) return false;
+  // Replicas may agree only because the one that has the latest write was not asked.
+  return roll_.serves_as_follower(node) || (workload_.compares_final_reads() && roll_.at(node).served);
+}
+
+bool ReadBack::is_done(NodeId node) const {
+  const Reader& reader = readers_.at(node);
+  if (must_read(node) && (!reader.queue.empty() || reader.open > 0)) return false;
+  if (!waits_for_nodes_) return true;
+  // A node that was never alive has had its time before the load.
+  return reader.replied && (roll_.is_alive(node) || roll_.is_passive(node) || !roll_.at(node).was_alive);
+}
+
+std::optional<MonotonicTime> ReadBack::next_due(MonotonicTime now) const {
+  MonotonicTime next = deadline_;
+  const auto consider = [&](MonotonicTime at) {
+    if (at > now) next = std::min(next, at);
+  };
+  if (listed_) consider(began_ + plan_.expect_recovery);
+  for (const auto& [node, reader] : readers_) {
+    if (reader.queue.empty()) continue;
+    const Read& read = reads_[reader.queue.front()];
+    consider(std::max(reader.rests_until, read.at.at(node).not_before));
+    if (!is_wanted(read, read.at.at(node))) consider(now + milliseconds(1));
+  }
+  return next;
+}
+
+void ReadBack::conclude() {
+  if (unanswered_ == reads_.size()) return;  // The tally has a reason for that.
+  name_unread_keys();
+  if (waits_for_nodes_) name_unread_nodes();
+}
+
+void ReadBack::name_unread_keys() {
+  std::vector<Value> unread;
+  std::string error;
+  for (const Read& read : reads_) {
+    if (read.answered) continue;
+    const Op& op = read.question;
+    std::vector<Value> names = keys_touched(op.key, op.value);
+    if (has_own_workload(plan_)) {
+      std::string name = op.f;
+      for (const Value* argument : {&op.key, &op.value})
+        name += argument->is_nil() ? "" : " " + to_text(*argument);
+      names = {Value(std::move(name))};
+    }
+    unread.insert(unread.end(), names.begin(), names.end());
+    if (error.empty()) error = read.error;
+  }
+  if (unread.empty()) return;
+  tally_.blame("keys-unread", fmt::format("no final read of {} succeeded, so the data may be lost{}",
+                                          name_keys(unread), last_error_text(error)));
+}
+
+std::optional<std::string> ReadBack::why_unexamined(NodeId node) const {
+  const RollCall::Node& shown = roll_.at(node);
+  if (!roll_.is_alive(node)) {
+    return fmt::format("{} served no request, reported no role and did not answer not_leader {}{}",
+                       node_name(node), shown.was_alive ? "at the end of the run" : "during the whole run",
+                       shown.stand_in == kNoNode
+                           ? last_error_text(shown.error)
+                           : fmt::format(". {} answered in its place", node_name(shown.stand_in)));
+  }
+  const auto missed = std::ranges::count_if(reads_, [&](const Read& read) {
+    return read.answered && !read.at.at(node).given && !read.at.at(node).declined;
+  });
+  if (missed == 0 || !must_read(node)) return std::nullopt;
+  return fmt::format("{} did not answer {} of the {} final reads{}", node_name(node), missed, reads_.size(),
+                     last_error_text(shown.error));
+}
+
+void ReadBack::name_unread_nodes() {
+  std::vector<NodeId> unexamined;
+  std::vector<NodeId> unread;
+  std::string why;
+  for (const auto& [node, reader] : readers_) {
+    const std::optional<std::string> reason = why_unexamined(node);
+    if (reason && !roll_.is_passive(node)) {
+      unexamined.push_back(node);
+      if (why.empty()) why = *reason;
+    } else if (reason || !reader.answered || roll_.at(node).stand_in != kNoNode) {
+      unread.push_back(node);
+    }
+  }
+  if (!unexamined.empty()) {
+    const bool can_declare = system_kind(plan_).has_folder;
+    tally_.blame(
+        "nodes-unexamined",
+        fmt::format("{} could not be examined: {}{}", name_nodes(unexamined), why,
+                    can_declare ? ". If that is normal, add `passive_nodes: true` to system.yaml" : ""));
+  }
+  if (!roll_.can_ask_one_node()) {
+    tally_.leave_unchecked("nodes-unread",
+                           "the data on each single node, because a lock client chooses its nodes itself");
+  } else if (!unread.empty()) {
+    tally_.leave_unchecked(
+        "nodes-unread",
+        fmt::format("the data on {}, which left final reads to other nodes", name_nodes(unread)));
+  }
+}
+
+}  // namespace ordeal

@@ -1,0 +1,57 @@
+#include "controller/run/roll_call.h"
+
+#include "controller/plan/lock_rules.h"
+#include "controller/run/examiner_clients.h"
+
+#include <algorithm>
+
+namespace ordeal {
+
+std::string name_nodes(const std::vector<NodeId>& nodes) {
+  std::string text;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    if (i > 0) text += i + 1 == nodes.size() ? " and " : ", ";
+    text += node_name(nodes[i]);
+  }
+  return text;
+}
+
+RollCall::RollCall(const Plan& plan)
+    : passive_(plan.system.passive_nodes), can_ask_one_node_(!uses_locks(plan)) {
+  for (std::uint32_t n = 1; n <= plan.nodes; ++n) nodes_.try_emplace(NodeId(n));
+}
+
+void RollCall::observe(const NodeObservation& observation) {
+  const auto found = nodes_.find(observation.node);
+  if (found == nodes_.end()) return;
+  found->second.reports_role = observation.reachable;
+  if (observation.reachable) found->second.was_alive = has_roles_ = true;
+}
+
+void RollCall::completed(const Op& completion, NodeId asked) {
+  const auto found = nodes_.find(completion.node == kNoNode ? asked : completion.node);
+  if (!can_ask_one_node_ || found == nodes_.end()) return;
+  Node& node = found->second;
+  const bool served = is_answer(completion);
+  if (served || is_redirect(completion)) node.was_alive = node.answers = true;
+  if (served) node.served = true;
+  if (served && !had_faults_) node.served_before_faults = true;
+  if (asked == kNoNode) return;
+  if (served) nodes_.at(asked).stand_in = found->first == asked ? kNoNode : found->first;
+  if (!served) nodes_.at(asked).error = completion.error;
+}
+
+void RollCall::healed() {
+  for (auto& [id, node] : nodes_) node.answers = false;
+}
+
+bool RollCall::is_passive(NodeId node) const {
+  return std::ranges::find(passive_, node) != passive_.end() || (!can_ask_one_node_ && !has_roles_);
+}
+
+bool RollCall::serves_as_follower(NodeId node) const {
+  const auto served = [](const auto& each) { return each.second.served_before_faults; };
+  return at(node).served_before_faults && std::ranges::count_if(nodes_, served) > 1;
+}
+
+}  // namespace ordeal
