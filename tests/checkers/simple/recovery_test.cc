@@ -251,7 +251,7 @@ TEST(Recovery, AProbeThatGaveUpAfterTheLimitIsInvalid) {
     return told.judge();
   };
   const Value write = Value::Map{{"f", "write"}};
-  EXPECT_THAT(judge(write, 16'000, kFail, "read-only").why, HasSubstr("no write was served in 15.000s"));
+  EXPECT_THAT(judge(write, 16'000, kFail, "read-only").why, HasSubstr("no write was served for 15.000s"));
   EXPECT_THAT(judge(Value::Map{{"node", "n2"}}, 16'000, kFail, "down").why,
               HasSubstr("n2 served no request"));
   EXPECT_EQ(judge(write, 15'000, kFail, "read-only").verdict, Verdict::kValid);

@@ -81,7 +81,7 @@ class FakeCluster {
     for (const auto& [ms, inputs] : script_.at_ms) {
       for (const RunInput& input : inputs) deliver(start + milliseconds(ms), {input, std::nullopt});
     }
-    for (std::uint32_t i = 1; i <= plan_.nodes; ++i) {
+    for (std::uint32_t i = 1; script_.reports_roles && i <= plan_.nodes; ++i) {
       NodeObservation observation;
       observation.node = NodeId(i);
       observation.reachable = true;

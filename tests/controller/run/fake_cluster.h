@@ -23,6 +23,7 @@ struct Script {
   Duration latency_max = milliseconds(4);
   Duration fault_latency = milliseconds(300);
   bool has_leader = true;
+  bool reports_roles = true;
   std::optional<Duration> silent_from;  ///< calls from then on are swallowed
   std::optional<Duration> full_from;    ///< disks are full from then on: writes are refused
   std::uint32_t lose_of_1000 = 0;       ///< calls whose answer is lost after they took effect

@@ -76,46 +76,6 @@ TEST(RunLoop, AClusterThatServesAgainIsValid) {
   EXPECT_LE(ran.took, seconds(8));
 }
 
-Script real_cluster_that_swallows(std::function<bool(const Call&, Duration)> swallows) {
-  Script script;
-  script.hosting = ClientHosting::kInController;
-  script.swallows = std::move(swallows);
-  return script;
-}
-
-/// The load ends while the fault is active, so only probes can show that writes work again.
-Plan plan_that_ends_in_a_fault() {
-  Plan plan = plan_with(event(seconds(4), seconds(1), {"pause", "", "n1"}));
-  plan.expect_recovery = seconds(4);
-  return plan;
-}
-
-TEST(RunLoop, ReadsAKeyAgainUntilItAnswersAndNamesOneThatNeverDoes) {
-  const auto run = [](Duration back) {
-    return drive(short_plan(), 1, real_cluster_that_swallows([back](const Call& call, Duration at) {
-                   return at > seconds(4) && at < back && call.body.find(R"("r1")") != Bytes::npos;
-                 }));
-  };
-  EXPECT_THAT(run(seconds(12)).summary.vacuous, IsEmpty());
-  EXPECT_THAT(run(seconds(99)).summary.vacuous,
-              ElementsAre(FieldsAre("keys-unread", HasSubstr(R"(no final read of "r1" succeeded)"))));
-}
-
-TEST(RunLoop, AsksForWritesAfterTheLastFaultUntilTheyHaveHadTheirTime) {
-  const auto run = [](Duration back) {
-    return drive(plan_that_ends_in_a_fault(), 1,
-                 real_cluster_that_swallows([back](const Call& call, Duration at) {
-                   return at > milliseconds(4500) && at < back && call.body.find(R"("get")") == Bytes::npos;
-                 }));
-  };
-  const Ran late = run(seconds(8));
-  expect_well_formed(late.history);
-  EXPECT_EQ(count(late.history, "recovery-probe", OpType::kOk), 2U);
-  EXPECT_EQ(late.recovery.verdict, Verdict::kValid) << late.recovery.why;
-  EXPECT_THAT(late.summary.vacuous, IsEmpty());
-  EXPECT_THAT(run(seconds(99)).recovery.why, HasSubstr("no cas was served in 4.001s"));
-}
-
 TEST(FinalAnswers, ANodesLatestAnswerIsThatOfTheReadThatWasInvokedLast) {
   BankWorkload workload({.accounts = 2});
   FinalAnswers answers(short_plan(), workload);
@@ -137,32 +97,17 @@ TEST(FinalAnswers, ANodesLatestAnswerIsThatOfTheReadThatWasInvokedLast) {
   EXPECT_TRUE(answers.settled());
 }
 
-TEST(RunLoop, ASimulatedRunHasNoProbes) {
-  EXPECT_EQ(count(drive(plan_that_ends_in_a_fault(), 1).history, "recovery-probe", OpType::kInvoke), 0U);
-}
-
-TEST(RunLoop, SendsAFreshRequestWhileAllClientsWaitForOlderOnes) {
-  Plan plan = plan_with(event(seconds(1), seconds(1), {"pause", "", "all"}));
-  plan.time_limit = seconds(20);
-  plan.client.operation_timeout = seconds(8);
-  plan.expect_recovery = seconds(3);
-  const auto verdict = [&](Duration back) {
-    const auto swallows = [back](const Call&, Duration at) { return at > seconds(1) && at < back; };
-    return drive(plan, 1, real_cluster_that_swallows(swallows)).recovery.verdict;
-  };
-  EXPECT_EQ(verdict(seconds(4)), Verdict::kValid);
-  EXPECT_EQ(verdict(seconds(8)), Verdict::kInvalid);
-}
-
-TEST(RunLoop, APlanMayExpectEveryNodeToServe) {
+TEST(RunLoop, ASimulatedRunHasProbesOnlyIfItExpectsEveryNodeToServe) {
   Plan plan = plan_with(event(seconds(1), seconds(1), {"kill", "", "n2"}));
-  const Script script = real_cluster_that_swallows(
-      [](const Call& call, Duration at) { return at > seconds(1) && call.endpoint == NodeId(2); });
-  const Finding named = drive(plan, 1, script).recovery;
-  EXPECT_EQ(named.verdict, Verdict::kValid);
-  EXPECT_THAT(named.why, HasSubstr("n2 last served at"));
+  Script script;
+  script.swallows = [](const Call& call, Duration at) {
+    return at > seconds(1) && call.endpoint == NodeId(2);
+  };
+  const Ran ran = drive(plan, 1, script);
+  EXPECT_EQ(count(ran.history, "recovery-probe", OpType::kInvoke), 0U);
+  EXPECT_THAT(ran.recovery.why, HasSubstr("n2 last served at"));
   plan.expect_every_node = true;
-  EXPECT_THAT(drive(plan, 1, script).recovery.why, HasSubstr("n2 served no request in 15."));
+  EXPECT_THAT(drive(plan, 1, script).recovery.why, HasSubstr("n2 served no request for 15."));
   EXPECT_EQ(drive(plan, 1).recovery.verdict, Verdict::kValid);
 }
 

@@ -1,0 +1,185 @@
+// The examiner, on a cluster that counts as real: the verdict must not depend on the load's clients.
+
+#include "checkers/final_reads.h"
+#include "controller/run/read_back.h"
+#include "tests/controller/run/fake_cluster.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+#include <set>
+
+namespace ordeal::testing {
+namespace {
+
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::FieldsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using Swallows = std::function<bool(const Call&, Duration)>;
+
+Ran examine(const Plan& plan, Swallows swallows = {}, bool reports_roles = true) {
+  Script script;
+  script.hosting = ClientHosting::kInController;
+  script.swallows = std::move(swallows);
+  script.reports_roles = reports_roles;
+  Ran ran = drive(plan, 1, script);
+  expect_well_formed(ran.history);
+  return ran;
+}
+
+/// Its pause is healed at about 2.6 s.
+Plan plan_with_a_pause(Duration recovery) {
+  Plan plan = plan_with(event(seconds(1), seconds(1), {"pause", "", "n1"}));
+  plan.time_limit = seconds(20);
+  plan.expect_recovery = recovery;
+  return plan;
+}
+
+Plan external_plan() {
+  Plan plan = short_plan();
+  plan.nodes = 3;
+  plan.system.folder = "/store";
+  plan.workload.write_weight = plan.workload.cas_weight = 0;
+  return plan;
+}
+
+bool is_write(const Call& call) {
+  return call.body.find(R"("get")") == Bytes::npos;
+}
+
+TEST(Examiner, ReadsEveryKeyAtEveryNodeWithOneClient) {
+  Plan plan = short_plan();
+  plan.load.concurrency = 1;
+  plan.workload.operations_per_key = 10;
+  const Ran ran = examine(plan);
+  std::set<Value> keys;
+  std::map<Value, std::set<NodeId>> read_at;
+  for (const Op& op : ran.history) {
+    if (op.type != OpType::kOk || op.process == kNemesisProcess) continue;
+    op.extra.contains(kExaminerMark) ? void(read_at[op.key].insert(op.node)) : void(keys.insert(op.key));
+  }
+  ASSERT_GT(keys.size(), 64U);
+  for (const Value& key : keys) EXPECT_EQ(read_at[key].size(), plan.nodes) << to_text(key);
+  EXPECT_EQ(count(ran.history, "recovery-probe", OpType::kInvoke), 0U);
+  EXPECT_THAT(ran.summary.vacuous, IsEmpty());
+  EXPECT_THAT(ran.summary.unchecked, IsEmpty());
+}
+
+TEST(Examiner, SaysHowManyKeysAreBeyondItsLimit) {
+  Plan plan = short_plan();
+  plan.nodes = 1;
+  plan.load.rate = 1000;
+  plan.workload.operations_per_key = 1;
+  const Ran ran = examine(plan);
+  const auto is_read_back = [](const Op& op) {
+    return op.type == OpType::kOk && op.extra.contains(kExaminerMark);
+  };
+  EXPECT_NEAR(static_cast<double>(std::ranges::count_if(ran.history, is_read_back)), kKeysReadBackMax, 8);
+  EXPECT_THAT(ran.summary.unchecked, ElementsAre(FieldsAre("keys-beyond-limit", HasSubstr("4096 keys"))));
+}
+
+TEST(Examiner, ReadsAKeyAgainUntilItAnswersAndNamesOneThatNeverDoes) {
+  const auto run = [](Duration back) {
+    return examine(short_plan(), [back](const Call& call, Duration at) {
+      return at > seconds(4) && at < back && call.body.find(R"("r1")") != Bytes::npos;
+    });
+  };
+  EXPECT_THAT(run(seconds(12)).summary.vacuous, IsEmpty());
+  EXPECT_THAT(run(seconds(999)).summary.vacuous,
+              ElementsAre(FieldsAre("keys-unread", HasSubstr(R"(no final read of "r1" succeeded)"))));
+}
+
+TEST(Examiner, ANodeThatNeverAnswersMakesTheRunVacuousUnlessItIsPassive) {
+  Plan plan = external_plan();
+  const Swallows third = [](const Call& call, Duration) { return call.endpoint == NodeId(3); };
+  EXPECT_THAT(examine(plan, third, false).summary.vacuous,
+              ElementsAre(FieldsAre("nodes-unexamined", HasSubstr("`passive_nodes: true`"))));
+  const auto names_third = Contains(FieldsAre("nodes-unread", HasSubstr("n3")));
+  const Ran with_role = examine(plan, third);
+  EXPECT_THAT(with_role.summary.vacuous, IsEmpty());
+  EXPECT_THAT(with_role.summary.unchecked, names_third);
+  plan.system.passive_nodes = {NodeId(3)};
+  const Ran passive = examine(plan, third, false);
+  EXPECT_THAT(passive.summary.vacuous, IsEmpty());
+  EXPECT_THAT(passive.summary.unchecked, names_third);
+}
+
+TEST(Examiner, TheLoadWaitsForALateNode) {
+  const Swallows late = [](const Call& call, Duration at) {
+    return call.endpoint == NodeId(3) && at < seconds(7);
+  };
+  const Ran ran = examine(external_plan(), late, false);
+  EXPECT_GT(ran.history.front().time, seconds(7));
+  EXPECT_THAT(ran.summary.vacuous, IsEmpty());
+}
+
+TEST(Examiner, ANodeThatStopsServingIsVacuousOrInvalidIfThePlanExpectsIt) {
+  Plan plan = plan_with(event(seconds(1), seconds(1), {"kill", "", "n2"}));
+  const Swallows second = [](const Call& call, Duration at) {
+    return at > seconds(1) && call.endpoint == NodeId(2);
+  };
+  const Ran ran = examine(plan, second);
+  EXPECT_EQ(ran.recovery.verdict, Verdict::kValid);
+  EXPECT_THAT(ran.summary.vacuous,
+              ElementsAre(FieldsAre("nodes-unexamined", HasSubstr("n2 did not answer"))));
+  plan.expect_every_node = true;
+  EXPECT_EQ(anomaly_of(examine(plan, second).recovery), "node-not-recovered");
+  EXPECT_EQ(examine(plan).recovery.verdict, Verdict::kValid);
+}
+
+TEST(Examiner, NoOutageWhileANodeWithoutClientsServes) {
+  Plan plan = plan_with_a_pause(seconds(3));
+  plan.load.concurrency = 2;
+  const Ran ran = examine(plan, [](const Call& call, Duration at) {
+    return at > seconds(1) && at < seconds(15) && call.endpoint != NodeId(3);
+  });
+  EXPECT_EQ(ran.recovery.verdict, Verdict::kValid) << ran.recovery.why;
+  EXPECT_EQ(ran.finding.verdict, Verdict::kValid) << ran.finding.why;
+}
+
+TEST(Examiner, MeasuresAnOutageWhateverTheClientsTimeoutsAndPolicies) {
+  for (const Duration timeout : {milliseconds(100), seconds(8)}) {
+    for (const bool has_policy : {false, true}) {
+      Plan plan = plan_with_a_pause(seconds(4));
+      plan.client.operation_timeout = timeout;
+      plan.client.attempt_timeout = milliseconds(50);
+      if (has_policy) plan.client.policy.attempts = 1;
+      const auto verdict = [&](Duration back) {
+        return examine(plan, [back](const Call&, Duration at) { return at > seconds(1) && at < back; })
+            .recovery.verdict;
+      };
+      EXPECT_EQ(verdict(milliseconds(6300)), Verdict::kValid) << to_text(timeout) << has_policy;
+      EXPECT_EQ(verdict(milliseconds(7600)), Verdict::kInvalid) << to_text(timeout) << has_policy;
+    }
+  }
+}
+
+TEST(Examiner, FindsAWriteOutageDuringTheLoadAndAfterIt) {
+  for (const Duration load : {seconds(2), seconds(20)}) {
+    Plan plan = plan_with_a_pause(seconds(4));
+    plan.time_limit = load;
+    const auto run = [&](Duration back) {
+      return examine(plan, [back](const Call& call, Duration at) {
+        return at > seconds(1) && at < back && is_write(call);
+      });
+    };
+    const Ran in_time = run(seconds(5));
+    EXPECT_EQ(in_time.recovery.verdict, Verdict::kValid) << in_time.recovery.why;
+    EXPECT_EQ(in_time.finding.verdict, Verdict::kValid) << in_time.finding.why;
+    EXPECT_EQ(anomaly_of(run(seconds(9)).recovery), "kind-not-recovered") << to_text(load);
+  }
+}
+
+TEST(Examiner, GivesUpOnAClusterThatDoesNotComeBack) {
+  Plan plan = plan_with_a_pause(seconds(10));
+  plan.time_limit = seconds(5);
+  const Ran ran = examine(plan, [](const Call&, Duration at) { return at > seconds(1); });
+  EXPECT_EQ(anomaly_of(ran.recovery), "recovery-too-long");
+  EXPECT_LE(ran.took, seconds(19));
+}
+
+}  // namespace
+}  // namespace ordeal::testing
