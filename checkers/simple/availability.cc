@@ -361,7 +361,7 @@ class AvailabilityRun {
     const bool examined = has_examiner && limits_.examiner_decides;
     const bool by_load = limits_.load_proves_outages && !examined;
     if (!examined && !by_load) {
-      builder_.leave_unchecked("recovery",
+      builder_.leave_unchecked("recovery-time",
                                "expect.recovery during the load, because this plan's clients can go "
                                "unserved although the system is correct");
     }

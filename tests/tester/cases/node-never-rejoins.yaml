@@ -1,6 +1,6 @@
-# A node that never rejoins is named.
-# expect: valid
-# says: n2 last served at
+# A node that never rejoins cannot be examined.
+# expect: vacuous
+# says: n2 could not be examined
 version: 1
 seed: 1
 system: {folder: ../toy, server: never_rejoins}
