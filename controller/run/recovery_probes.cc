@@ -16,6 +16,8 @@ namespace {
 using Purpose = ExaminerClients::Purpose;
 
 constexpr Duration kTryAfterRefusal = milliseconds(100);
+/// Longer than the time between two tries at a node that refuses.
+constexpr Duration kRefusalCounts = kTryAfterRefusal * 3;
 constexpr int kDrawsMax = 1000;
 /// After so many operations of other kinds, a system's own workload is taken to have no more of this one.
 constexpr std::uint32_t kMissesMax = 50;
@@ -59,11 +61,19 @@ void RecoveryProbes::load_invoked(const Op& invoke, MonotonicTime now) {
 }
 
 void RecoveryProbes::completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output) {
-  if (!is_answer(completion)) return;
-  const std::string kind = kind_of(invoke);
-  kinds_[kind] = !struck_;
+  const Goal at_node{kind_of(invoke), completion.node};
+  if (!is_answer(completion)) {
+    refused_at_[at_node] = now;
+    return;
+  }
   end({}, OpType::kOk, now, output);
-  end({kind, kNoNode}, OpType::kOk, now, output);
+  // A node that refuses every change can still see that a condition does not hold.
+  const auto refused = refused_at_.find(at_node);
+  if (completion.type != OpType::kOk && refused != refused_at_.end() &&
+      now < refused->second + kRefusalCounts)
+    return;
+  kinds_[at_node.kind] = !struck_;
+  end({at_node.kind, kNoNode}, OpType::kOk, now, output);
 }
 
 void RecoveryProbes::replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {

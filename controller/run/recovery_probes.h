@@ -97,6 +97,7 @@ class RecoveryProbes {
   /// The kinds that were served, and whether that was since the last fault and their last request.
   std::map<std::string, bool> kinds_;
   std::map<Goal, Doubt> doubts_;
+  std::map<Goal, MonotonicTime> refused_at_;  ///< when a node last refused a kind
   std::map<NodeId, Turn> turns_;
   std::int64_t probes_ = 0;  ///< number of the latest
   std::optional<MonotonicTime> deadline_;
