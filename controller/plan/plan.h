@@ -84,6 +84,8 @@ struct SystemPlan {
   bool start_timed_out = false;
   /// The nodes that need not answer requests, as arbiters and cold standbys do not. By system.yaml.
   std::vector<NodeId> passive_nodes = {};
+  /// The nodes need not talk to each other, so each may have data of its own. By system.yaml.
+  bool independent_nodes = false;
   /// The workload's own checkers, and the one that follows the load, judge another promise than the system's.
   [[nodiscard]] bool promises_other() const { return !level.empty() && level != "linearizable"; }
 

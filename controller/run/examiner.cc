@@ -25,7 +25,7 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       tally_(tally),
       clients_(pool, std::move(record)),
       roll_(plan),
-      probes_(plan, workload, clients_, recorder, tally, rng.split("probes")),
+      probes_(plan, workload, clients_, roll_, recorder, tally, rng.split("probes")),
       read_back_(plan, workload, clients_, roll_, tally, rng.split("read-back")) {}
 
 void Examiner::load_invoked(const Op& invoke, MonotonicTime now) {

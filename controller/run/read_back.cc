@@ -82,11 +82,22 @@ void ReadBack::list_reads(MonotonicTime now) {
     if (marks) op->extra["final"] = true;
     Read& read = reads_.emplace_back(Read{*std::move(op), {}});
     for (const auto& [node, shown] : roll_.nodes()) {
+      if (roll_.stands_apart(node)) continue;
       read.at[node].pending = true;
       readers_[node].queue.push_back(reads_.size() - 1);
     }
   }
   unanswered_ = reads_.size();
+  std::vector<NodeId> apart;
+  for (const auto& [node, shown] : roll_.nodes()) {
+    if (roll_.stands_apart(node)) apart.push_back(node);
+  }
+  if (apart.empty()) return;
+  tally_.leave_unchecked(
+      "nodes-unread",
+      fmt::format("{}, because the nodes are independent and no client of the load asked there. "
+                  "Raise --concurrency to {}",
+                  name_nodes(apart), plan_.nodes));
 }
 
 void ReadBack::replied(const ExaminerClients::Reply& reply, MonotonicTime now) {

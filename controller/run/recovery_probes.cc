@@ -41,13 +41,14 @@ std::string kind_of(const Op& invoke) {
 }  // namespace
 
 RecoveryProbes::RecoveryProbes(const Plan& plan, Workload& workload, ExaminerClients& clients,
-                               Recorder& recorder, Tally& tally, Rng rng)
+                               const RollCall& roll, Recorder& recorder, Tally& tally, Rng rng)
     : plan_(plan),
       step_(step_of_probes(plan)),
       watches_load_(examiner_watches_load(plan)),
       own_workload_(has_own_workload(plan)),
       workload_(workload),
       clients_(clients),
+      roll_(roll),
       recorder_(recorder),
       tally_(tally),
       rng_(rng) {}
@@ -82,6 +83,10 @@ void RecoveryProbes::replied(const ExaminerClients::Reply& reply, MonotonicTime 
   const bool served = is_answer(completion);
   if (drawn) completed(request.op, completion, now, output);
   if (served) end({}, OpType::kOk, now, output);
+  // Whether that node would take the other kinds is unknown, so they prove no outage.
+  if (served && roll_.stands_apart(request.node)) {
+    for (const auto& [kind, is_served] : kinds_) end({kind, kNoNode}, OpType::kInfo, now, output);
+  }
   const bool itself = completion.node == kNoNode || completion.node == request.node;
   if (served && !itself && doubts_.contains({"", request.node})) {
     tally_.leave_unchecked(
@@ -213,7 +218,7 @@ std::optional<ExaminerClients::Request> RecoveryProbes::request_for(const Goal& 
   // The probe's key may be served while those of the load are not, so it only stands in where nothing points
   // to an outage yet.
   const bool suspects_outage = goal == Goal() && doubts_.at(goal).probe != 0 && watches_load_;
-  if (goal.kind.empty() && !suspects_outage) return request;
+  if ((goal.kind.empty() && !suspects_outage) || roll_.stands_apart(node)) return request;
   std::optional<Op> op = draw(own_workload_ ? "" : goal.kind, clients_.next_process(node));
   for (auto& [each, doubt] : doubts_) {
     if (each.kind.empty() || (!own_workload_ && each != goal)) continue;

@@ -10,6 +10,7 @@
 
 #include "controller/run/examiner_clients.h"
 #include "controller/run/recorder.h"
+#include "controller/run/roll_call.h"
 #include "controller/run/tally.h"
 
 #include <cstdint>
@@ -22,9 +23,9 @@ namespace ordeal {
 
 class RecoveryProbes {
  public:
-  /// The plan, the workload, the clients, the recorder and the tally must outlive this.
-  RecoveryProbes(const Plan& plan, Workload& workload, ExaminerClients& clients, Recorder& recorder,
-                 Tally& tally, Rng rng);
+  /// All references must outlive this.
+  RecoveryProbes(const Plan& plan, Workload& workload, ExaminerClients& clients, const RollCall& roll,
+                 Recorder& recorder, Tally& tally, Rng rng);
 
   void load_invoked(const Op& invoke, MonotonicTime now);
   /// Of the load.
@@ -89,6 +90,7 @@ class RecoveryProbes {
   const bool own_workload_;
   Workload& workload_;
   ExaminerClients& clients_;
+  const RollCall& roll_;
   Recorder& recorder_;
   Tally& tally_;
   Rng rng_;

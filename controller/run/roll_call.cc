@@ -17,7 +17,9 @@ std::string name_nodes(const std::vector<NodeId>& nodes) {
 }
 
 RollCall::RollCall(const Plan& plan)
-    : passive_(plan.system.passive_nodes), can_ask_one_node_(!uses_locks(plan)) {
+    : passive_(plan.system.passive_nodes),
+      can_ask_one_node_(!uses_locks(plan)),
+      independent_(plan.system.independent_nodes) {
   for (std::uint32_t n = 1; n <= plan.nodes; ++n) nodes_.try_emplace(NodeId(n));
 }
 
@@ -36,7 +38,10 @@ void RollCall::completed(const Op& completion, NodeId asked) {
   if (served || is_redirect(completion)) node.was_alive = node.answers = true;
   if (served) node.served = true;
   if (served && !had_faults_) node.served_before_faults = true;
-  if (asked == kNoNode) return;
+  if (asked == kNoNode) {
+    node.has_load = true;
+    return;
+  }
   if (served) nodes_.at(asked).stand_in = found->first == asked ? kNoNode : found->first;
   if (!served) nodes_.at(asked).error = completion.error;
 }

@@ -23,8 +23,9 @@ class RollCall {
     bool answers = false;       ///< it served or redirected a request; counts anew from the final heal
     bool served = false;        ///< at any time
     bool served_before_faults = false;
-    NodeId stand_in;    ///< the node that last served a request which the examiner sent to this one
-    std::string error;  ///< of its latest request that was not served
+    bool has_load = false;  ///< a client of the load has asked it
+    NodeId stand_in;        ///< the node that last served a request which the examiner sent to this one
+    std::string error;      ///< of its latest request that was not served
   };
 
   explicit RollCall(const Plan& plan);
@@ -42,12 +43,18 @@ class RollCall {
   [[nodiscard]] bool is_passive(NodeId node) const;
   /// Whether the node is known to serve also when it does not lead.
   [[nodiscard]] bool serves_as_follower(NodeId node) const;
+  /// Whether the node may have data of its own, which the load never touched. Its answers must not be checked
+  /// together with those of the other nodes.
+  [[nodiscard]] bool stands_apart(NodeId node) const {
+    return independent_ && !at(node).has_load && serves_as_follower(node);
+  }
   /// False for lock clients, which choose their nodes themselves.
   [[nodiscard]] bool can_ask_one_node() const { return can_ask_one_node_; }
 
  private:
   const std::vector<NodeId> passive_;
   const bool can_ask_one_node_;
+  const bool independent_;
   std::map<NodeId, Node> nodes_;
   bool had_faults_ = false;
   bool has_roles_ = false;  ///< some node has reported one

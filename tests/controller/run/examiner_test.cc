@@ -107,6 +107,19 @@ TEST(Examiner, ANodeThatNeverAnswersMakesTheRunVacuousUnlessItIsPassive) {
   EXPECT_THAT(passive.summary.unchecked, names_third);
 }
 
+TEST(Examiner, LeavesOutIndependentNodesThatTheLoadNeverAsked) {
+  Plan plan = external_plan();
+  plan.system.independent_nodes = true;
+  plan.load.concurrency = 1;
+  const Ran ran = examine(plan);
+  for (const Op& op : ran.history) {
+    if (op.process == kNemesisProcess) continue;
+    EXPECT_EQ(op.node, NodeId(1)) << to_text(op);
+  }
+  EXPECT_THAT(ran.summary.vacuous, IsEmpty());
+  EXPECT_THAT(ran.summary.unchecked, ElementsAre(FieldsAre("nodes-unread", HasSubstr("n2 and n3"))));
+}
+
 TEST(Examiner, TheLoadWaitsForALateNode) {
   const Swallows late = [](const Call& call, Duration at) {
     return call.endpoint == NodeId(3) && at < seconds(7);
