@@ -6,6 +6,7 @@
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/finding_builder.h"
 #include "checkers/simple/outages.h"
+#include "checkers/simple/probe_times.h"
 #include "checkers/simple/service.h"
 #include "common/op_errors.h"
 
@@ -66,39 +67,6 @@ struct OkGap {
 
 OkGap begin_at(AskingTime now) {
   return {.last = now, .from = now.real, .length = {}, .before = {}, .after = {}, .last_ok = {}};
-}
-
-/// Requests that the run sent beside the workload, one after the other, until one was served.
-struct RecoveryProbe {
-  OperationRow row;
-  std::string kind;  ///< of operation that it asked for; empty: any
-  std::string node;  ///< that had to serve; empty: any
-  std::string told;  ///< what the nodes said before one served
-  bool of_examiner = false;
-};
-
-std::vector<RecoveryProbe> recovery_probes(const HistoryTable& history) {
-  std::vector<RecoveryProbe> probes;
-  std::map<Value, std::size_t> open;  // by the probe's number
-  const std::optional<OpName> name = history.find_name(kRecoveryProbe);
-  for (std::uint32_t i = 0; name && i < history.size(); ++i) {
-    if (history.f(i) != *name || history.process(i) != kNemesisProcess) continue;
-    const Value value = history.pool().value(history.value(i));
-    const Value number = value.find("probe") == nullptr ? Value() : *value.find("probe");
-    const auto text = [&](std::string_view member) {
-      const Value* found = value.find(member);
-      return found != nullptr && found->as_string() != nullptr ? *found->as_string() : std::string();
-    };
-    if (history.type(i) == OpType::kInvoke) {
-      open[number] = probes.size();
-      probes.push_back(
-          {{i, OperationRow::kOpen}, text("f"), text("node"), "", value.find(kExaminerMark) != nullptr});
-    } else if (const auto ended = open.extract(number)) {
-      probes[ended.mapped()].row.complete = i;
-      probes[ended.mapped()].told = text("error");
-    }
-  }
-  return probes;
 }
 
 std::optional<double> as_number(const Value& value) {

@@ -1,0 +1,23 @@
+#pragma once
+// The recovery probes of a history (docs/formats/history.md). Behind `availability`.
+
+#include "checkers/history_table.h"
+
+#include <string>
+#include <vector>
+
+namespace ordeal {
+
+/// A time in which the run sent requests beside the load, until one was served.
+struct RecoveryProbe {
+  OperationRow row;
+  std::string kind;  ///< of operation that it asked for; empty: any
+  std::string node;  ///< that had to serve; empty: any
+  std::string told;  ///< what the nodes said before one served
+  bool of_examiner = false;
+};
+
+/// In the order of their beginnings.
+[[nodiscard]] std::vector<RecoveryProbe> recovery_probes(const HistoryTable& history);
+
+}  // namespace ordeal
