@@ -255,7 +255,8 @@ TEST(Recovery, AProbeThatGaveUpAfterTheLimitIsInvalid) {
   EXPECT_THAT(judge(Value::Map{{"node", "n2"}}, 16'000, kFail, "down").why,
               HasSubstr("n2 served no request"));
   EXPECT_EQ(judge(write, 15'000, kFail, "read-only").verdict, Verdict::kValid);
-  EXPECT_EQ(judge(write, 16'000, OpType::kInfo, "read-only").verdict, Verdict::kValid);
+  // A fault may end a probe that is past the limit already.
+  EXPECT_EQ(judge(write, 16'000, OpType::kInfo, "read-only").verdict, Verdict::kInvalid);
   EXPECT_EQ(judge(write, 16'000, kFail, "the client program hung").verdict, Verdict::kValid);
 }
 

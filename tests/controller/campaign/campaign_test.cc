@@ -2,6 +2,7 @@
 
 #include "controller/campaign/campaign.h"
 
+#include "checkers/final_reads.h"
 #include "controller/campaign/check_run.h"
 #include "controller/env/places.h"
 #include "controller/store/store.h"
@@ -137,7 +138,7 @@ expect: {operations: 1}
   std::map<ProcessId, Duration> invoked;
   for (const Op& op : result->history.to_history()) {
     EXPECT_TRUE(op.f != "start-packets" || op.time <= load->from);
-    if (op.f != "write") continue;
+    if (op.f != "write" || op.extra.contains(kExaminerMark)) continue;
     EXPECT_EQ(op.node, NodeId(2));
     if (op.type == OpType::kInvoke) {
       ++writes;

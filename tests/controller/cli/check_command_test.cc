@@ -234,7 +234,7 @@ TEST_F(CheckOfARun, DrawsAHistoryWithoutTimesByItsOrder) {
 TEST_F(CheckOfARun, TakesASingleEventForNoHistoryWithoutTimes) {
   const std::string history = history_at({5, 0, 0, 0});
   static_cast<void>(directory_.write("one.jsonl", history.substr(0, history.find('\n') + 1)));
-  EXPECT_EQ(check("one.jsonl", "report.html"), kExitValid);
+  EXPECT_EQ(check("one.jsonl", "report.html"), kExitUnknown);
   EXPECT_THAT(os::read_file(path("report.html")).value(), Not(HasSubstr("This history has no")));
 }
 

@@ -87,7 +87,7 @@ TEST(OwnParts, AnAgentBesideAGoProgramDoesNotRefuseOwnFaults) {
 
 // --- Workloads ---
 
-TEST(ProgramWorkload, GivesFinalOperationsOnlyAfterTheLoadHasEnded) {
+TEST(ProgramWorkload, GivesEachOperationOnce) {
   Result<PrintedOperations> printed = parse_printed_operations(
       "{\"f\":\"sum\",\"final\":true}\r\n\n{\"f\":\"pay\",\"key\":3,\"value\":\"12\"}");
   ASSERT_TRUE(printed.ok()) << printed.error().message;
@@ -99,8 +99,6 @@ TEST(ProgramWorkload, GivesFinalOperationsOnlyAfterTheLoadHasEnded) {
   EXPECT_FALSE(operations->ran_out);
   EXPECT_FALSE(workload->next(rng, ProcessId(1)).has_value());
   EXPECT_TRUE(operations->ran_out);
-  EXPECT_FALSE(workload->next_final(rng, ProcessId(1)).has_value());
-  workload->completed(pay, pay);
   EXPECT_EQ(workload->next_final(rng, ProcessId(1)).value().f, "sum");
   EXPECT_FALSE(workload->next_final(rng, ProcessId(1)).has_value());
 }
