@@ -21,6 +21,10 @@ constexpr Duration kRefusalCounts = kTryAfterRefusal * 3;
 constexpr int kDrawsMax = 1000;
 /// After so many operations of other kinds, a system's own workload is taken to have no more of this one.
 constexpr std::uint32_t kMissesMax = 50;
+/// Below this, that an own workload's operations of one kind were all refused may be chance.
+constexpr std::uint32_t kRefusalsMin = 5;
+constexpr const char* kNormalResultAdvice =
+    ". If that is a normal result, answer fail with the error mismatch";
 
 Duration step_of_probes(const Plan& plan) {
   return std::clamp(plan.expect_recovery / 8, milliseconds(50), milliseconds(500));
@@ -40,6 +44,12 @@ std::string kind_of(const Op& invoke) {
 
 }  // namespace
 
+void RecoveryProbes::Doubt::refused(const Op& completion) {
+  ++refusals;
+  // What a node says tells more than a timeout.
+  if (completion.type == OpType::kFail || error.empty()) error = completion.error;
+}
+
 RecoveryProbes::RecoveryProbes(const Plan& plan, Workload& workload, ExaminerClients& clients,
                                const RollCall& roll, Recorder& recorder, Tally& tally, Rng rng)
     : plan_(plan),
@@ -58,13 +68,15 @@ void RecoveryProbes::load_invoked(const Op& invoke, MonotonicTime now) {
   if (kind != kinds_.end()) kind->second = false;
   if (struck_ || !watches_load_) return;
   doubts_.try_emplace({}, Doubt{now});
-  if (kind != kinds_.end() && !own_workload_) doubts_.try_emplace({kind->first, kNoNode}, Doubt{now});
+  if (kind != kinds_.end()) doubts_.try_emplace({kind->first, kNoNode}, Doubt{now});
 }
 
 void RecoveryProbes::completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output) {
   const Goal at_node{kind_of(invoke), completion.node};
   if (!is_answer(completion)) {
     refused_at_[at_node] = now;
+    const auto doubt = doubts_.find({at_node.kind, kNoNode});
+    if (doubt != doubts_.end()) doubt->second.refused(completion);
     return;
   }
   end({}, OpType::kOk, now, output);
@@ -73,7 +85,7 @@ void RecoveryProbes::completed(const Op& invoke, const Op& completion, Monotonic
   if (completion.type != OpType::kOk && refused != refused_at_.end() &&
       now < refused->second + kRefusalCounts)
     return;
-  kinds_[at_node.kind] = !struck_;
+  if (!blamed_kinds_.contains(at_node.kind)) kinds_[at_node.kind] = !struck_;
   end({at_node.kind, kNoNode}, OpType::kOk, now, output);
 }
 
@@ -94,18 +106,17 @@ void RecoveryProbes::replied(const ExaminerClients::Reply& reply, MonotonicTime 
                                   node_name(request.node), node_name(completion.node)));
   }
   if (served) end({"", request.node}, itself ? OpType::kOk : OpType::kInfo, now, output);
-  for (const Goal& goal : {Goal(), Goal{drawn ? kind_of(request.op) : "", kNoNode}, Goal{"", request.node}}) {
+  for (const Goal& goal : {Goal(), Goal{"", request.node}}) {
     const auto doubt = doubts_.find(goal);
-    if (served || doubt == doubts_.end()) continue;
-    // What a node says tells more than a timeout.
-    if (completion.type == OpType::kFail || doubt->second.error.empty())
-      doubt->second.error = completion.error;
+    if (!served && doubt != doubts_.end()) doubt->second.refused(completion);
   }
   // Each goal gets its turn as often as if it were the only one.
   const auto goals = static_cast<std::int64_t>(std::max<std::size_t>(goals_at(request.node).size(), 1));
-  const Duration rest = std::min(kTryAfterRefusal, step_) / (own_workload_ && !served ? 1 : goals);
+  const Duration rest = std::min(kTryAfterRefusal, step_) / (own_workload_ ? 1 : goals);
+  // An own workload has only so many operations, and the load needs them.
+  const bool hurries = served && (!own_workload_ || deadline_);
   Turn& turn = turns_[request.node];
-  turn.next = std::min(turn.next, served ? now : now + rest);
+  turn.next = std::min(turn.next, hurries ? now : now + rest);
 }
 
 void RecoveryProbes::watch(Now now, bool no_fault, RunOutput& output) {
@@ -117,10 +128,31 @@ void RecoveryProbes::watch(Now now, bool no_fault, RunOutput& output) {
   }
   if (was_struck && !struck_ && !may_overload(plan_)) {
     doubts_.try_emplace({}, Doubt{now.monotonic});
-    if (watches_load_ && !own_workload_) doubt_all(now.monotonic);
+    if (watches_load_) doubt_all(now.monotonic);
   }
+  if (own_workload_) blame_refused_kinds(now.monotonic);
   begin_due(now.monotonic, output);
   send_due(now, output);
+}
+
+/// The refusals may be the workload's normal results, so the system is not accused.
+void RecoveryProbes::blame_refused_kinds(MonotonicTime now) {
+  // If nobody is served at all, `availability` judges that.
+  const auto outage = doubts_.find({});
+  if (outage != doubts_.end() && outage->second.is_asked) return;
+  std::erase_if(doubts_, [&](const auto& each) {
+    const auto& [goal, doubt] = each;
+    if (goal.kind.empty() || doubt.refusals < kRefusalsMin ||
+        now <= doubt.since + step_ + plan_.expect_recovery)
+      return false;
+    tally_.blame(
+        "probes-failed",
+        fmt::format("no {} was served for more than {}, though no fault was active. The last error was: {}{}",
+                    goal.kind, to_text(plan_.expect_recovery), doubt.error, kNormalResultAdvice));
+    blamed_kinds_.insert(goal.kind);
+    kinds_.erase(goal.kind);
+    return true;
+  });
 }
 
 void RecoveryProbes::doubt_all(MonotonicTime now) {
@@ -162,9 +194,8 @@ void RecoveryProbes::give_up(const Goal& goal, MonotonicTime now, RunOutput& out
   } else if (goal.kind.empty()) {
     tally_.blame("probes-failed", fmt::format("{} served no request {}", node_name(goal.node), when));
   } else if (recovered_) {
-    const char* const advice = ". If that is a normal result, answer fail with the error mismatch";
-    tally_.blame("probes-failed",
-                 fmt::format("no {} was served {}{}", goal.kind, when, own_workload_ ? advice : ""));
+    tally_.blame("probes-failed", fmt::format("no {} was served {}{}", goal.kind, when,
+                                              own_workload_ ? kNormalResultAdvice : ""));
   }
   end(goal, OpType::kFail, now, output);
 }
@@ -175,7 +206,8 @@ void RecoveryProbes::stop(MonotonicTime now, RunOutput& output) {
 
 void RecoveryProbes::begin_due(MonotonicTime now, RunOutput& output) {
   for (auto& [goal, doubt] : doubts_) {
-    if (doubt.probe != 0 || now < doubt.since + step_ || (own_workload_ && !goal.kind.empty())) continue;
+    if (now < doubt.since + step_ || std::exchange(doubt.is_asked, true)) continue;
+    if (own_workload_ && !goal.kind.empty()) continue;
     doubt.probe = ++probes_;
     record(goal, doubt, OpType::kInvoke, now, output);
   }
@@ -184,7 +216,7 @@ void RecoveryProbes::begin_due(MonotonicTime now, RunOutput& output) {
 std::vector<RecoveryProbes::Goal> RecoveryProbes::goals_at(NodeId node) const {
   std::vector<Goal> goals;
   for (const auto& [goal, doubt] : doubts_) {
-    if ((deadline_ || doubt.probe != 0) && (goal.node == kNoNode || goal.node == node)) goals.push_back(goal);
+    if ((deadline_ || doubt.is_asked) && (goal.node == kNoNode || goal.node == node)) goals.push_back(goal);
   }
   return goals;
 }
@@ -217,7 +249,7 @@ std::optional<ExaminerClients::Request> RecoveryProbes::request_for(const Goal& 
   ExaminerClients::Request request{workload_.probe(), node, Purpose::kProbe, examiner_timeout(plan_)};
   // The probe's key may be served while those of the load are not, so it only stands in where nothing points
   // to an outage yet.
-  const bool suspects_outage = goal == Goal() && doubts_.at(goal).probe != 0 && watches_load_;
+  const bool suspects_outage = goal == Goal() && doubts_.at(goal).is_asked && watches_load_;
   if ((goal.kind.empty() && !suspects_outage) || roll_.stands_apart(node)) return request;
   std::optional<Op> op = draw(own_workload_ ? "" : goal.kind, clients_.next_process(node));
   for (auto& [each, doubt] : doubts_) {

@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -62,16 +63,21 @@ class RecoveryProbes {
   };
   struct Doubt {
     MonotonicTime since;
+    bool is_asked = false;   ///< it has lasted for a step
     std::int64_t probe = 0;  ///< its number; 0: it is not in the history yet
     std::int64_t tries = 0;
     std::uint32_t misses = 0;  ///< operations in a row that the workload gave, and were of other kinds
-    std::string error = {};    ///< what the nodes last said
+    std::uint32_t refusals = 0;
+    std::string error = {};  ///< what the nodes last said
+
+    void refused(const Op& completion);
   };
   struct Turn {
     MonotonicTime next;
     std::size_t count = 0;
   };
 
+  void blame_refused_kinds(MonotonicTime now);
   void doubt_all(MonotonicTime now);
   void begin_due(MonotonicTime now, RunOutput& output);
   void send_due(Now now, RunOutput& output);
@@ -98,6 +104,7 @@ class RecoveryProbes {
   bool struck_ = false;  ///< a fault is active
   /// The kinds that were served, and whether that was since the last fault and their last request.
   std::map<std::string, bool> kinds_;
+  std::set<std::string> blamed_kinds_;  ///< they are no longer watched
   std::map<Goal, Doubt> doubts_;
   std::map<Goal, MonotonicTime> refused_at_;  ///< when a node last refused a kind
   std::map<NodeId, Turn> turns_;

@@ -1,0 +1,1 @@
+../toy/read_only.py
