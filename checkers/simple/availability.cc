@@ -69,12 +69,6 @@ OkGap begin_at(AskingTime now) {
   return {.last = now, .from = now.real, .length = {}, .before = {}, .after = {}, .last_ok = {}};
 }
 
-std::optional<double> as_number(const Value& value) {
-  if (value.as_int() != nullptr) return static_cast<double>(*value.as_int());
-  if (value.as_double() != nullptr) return *value.as_double();
-  return std::nullopt;
-}
-
 class AvailabilityRun {
  public:
   AvailabilityRun(const HistoryTable& history, const AvailabilityLimits& limits)
@@ -259,7 +253,13 @@ class AvailabilityRun {
       outages.faults.push_back(measure(fault, faults, of_load ? *of_load : service));
     if (limits_.recovery_seconds) {
       judge_crashes(faults, outages);
-      judge_calms(calms(history_, faults), probes, service, outages);
+      const std::vector<Calm> periods = calms(history_, faults);
+      judge_calms(periods, probes, service, outages);
+      // The examiner's clients may be served while those of the load hang.
+      for (const Calm& calm : of_load ? periods : std::vector<Calm>()) {
+        for (const Unserved& time : of_load->longer_than(recovery_limit(), {calm.begin, calm.end}))
+          blames_clients(load_, time);
+      }
       if (!limits_.nothing_is_valid && !heal_)
         builder_.give_up("no fault was healed, so recovery could not be checked");
       if (!limits_.nothing_is_valid && !recovery_)
@@ -561,33 +561,6 @@ class Availability final : public Checker {
 };
 
 }  // namespace
-
-Result<AvailabilityLimits> AvailabilityLimits::parse(const Value& value) {
-  AvailabilityLimits limits;
-  limits.ok_fraction = as_number(value);
-  if (limits.ok_fraction || value.is_nil()) return limits;
-  const Value::Map* map = value.as_map();
-  if (map == nullptr)
-    return Error{ErrorCode::kInvalidArgument, "the availability limits must be a map or a number"};
-  for (const auto& [name, limit] : *map) {
-    std::optional<double>* const member = name == "ok-fraction"        ? &limits.ok_fraction
-                                          : name == "gap-seconds"      ? &limits.gap_seconds
-                                          : name == "recovery-seconds" ? &limits.recovery_seconds
-                                                                       : nullptr;
-    if (member == nullptr) {
-      return Error{
-          ErrorCode::kInvalidArgument,
-          fmt::format(
-              "unknown availability limit \"{}\". Choose from ok-fraction, gap-seconds and recovery-seconds",
-              name)};
-    }
-    *member = as_number(limit);
-    if (!*member)
-      return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("the limit {} is {}, which is not a number", name, to_text(limit))};
-  }
-  return limits;
-}
 
 std::unique_ptr<Checker> make_availability_checker(const AvailabilityLimits& limits) {
   return std::make_unique<Availability>(limits);
