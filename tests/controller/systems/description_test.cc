@@ -77,6 +77,15 @@ TEST(SystemDescription, SmallOneHasTheDefaults) {
   EXPECT_EQ(system.workloads.at("register"), "");
 }
 
+TEST(SystemDescription, PassiveNodesAreAllOrSome) {
+  EXPECT_FALSE(read(with("passive_nodes: off")).all_nodes_passive);
+  EXPECT_TRUE(read(with("passive_nodes: Yes")).all_nodes_passive);
+  for (const std::string nodes : {"[n2, n3]", "n2,n3"})
+    EXPECT_THAT(read(with("passive_nodes: " + nodes)).passive_nodes, ElementsAre(NodeId(2), NodeId(3)));
+  EXPECT_THAT(error_of(with("passive_nodes: arbiter")),
+              AllOf(StartsWith("system.yaml:7: "), HasSubstr("such as [n3]")));
+}
+
 TEST(SystemDescription, ListsAreMadeOfEveryNodeInOrder) {
   const SystemDescription system =
       read(with("lists: {members: {each: \"{{name}}=http://{{host}}:1\", between: \",\"}}"));
