@@ -2,6 +2,7 @@
 
 #include "checkers/final_reads.h"
 #include "checkers/simple/fault_times.h"
+#include "checkers/simple/probe_times.h"
 #include "checkers/simple/service.h"
 #include "common/duration.h"
 #include "common/op_errors.h"
@@ -175,7 +176,11 @@ class HttpCheck {
 
   /// The recovery probes at the end of the run, and the pods that were replaced without a fault.
   void read_nemesis() {
-    std::uint32_t probe_began = 0;
+    for (const RecoveryProbe& probe : recovery_probes(history_)) {
+      Target* node = node_named(probe.node);
+      if (node != nullptr && is_evidence(probe.row) && history_.type(probe.row.complete) != OpType::kInfo)
+        node->probes.push_back(probe.row);
+    }
     for (std::uint32_t i = 0; i < size_; ++i) {
       if (history_.process(i) != kNemesisProcess) continue;
       const Value value = value_at(i);
@@ -187,12 +192,6 @@ class HttpCheck {
       }
       Target* node = node_named(name_in(value.find("node")));
       if (node != nullptr && history_.f_text(i) == "killed") node->disturbed = true;
-      if (history_.f_text(i) != kRecoveryProbe) continue;
-      if (history_.type(i) == OpType::kInvoke) {
-        probe_began = i;
-      } else if (node != nullptr && history_.type(i) != OpType::kInfo && is_evidence({probe_began, i})) {
-        node->probes.push_back({probe_began, i});
-      }
     }
     url_.disturbed = std::ranges::any_of(nodes_, &Target::disturbed);
   }
