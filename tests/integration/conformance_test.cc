@@ -53,7 +53,9 @@ Outcomes outcomes_of(const std::string& mode, const std::string& plan_text) {
   if (!parsed.ok()) return outcomes;
   const History& history = parsed->history;
   for (const Op& op : history) {
-    if (op.process == kNemesisProcess && op.type != OpType::kInvoke) outcomes.faults.push_back(one_line(op));
+    // Only real runs have an examiner, whose probes are no faults.
+    if (op.process == kNemesisProcess && op.type != OpType::kInvoke && op.f != "recovery-probe")
+      outcomes.faults.push_back(one_line(op));
   }
   for (const Operation& operation : pair_operations(history)) {
     const Op& invoked = history[operation.invoke];

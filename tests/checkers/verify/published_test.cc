@@ -45,7 +45,9 @@ int accepted(const std::string& folder, const std::string& model) {
 
 TEST(VerifyPublished, Registers) {
   EXPECT_EQ(accepted("porcupine-etcd", ""), 60);
-  EXPECT_EQ(accepted("knossos/cas-register/good", ""), 61);
+  // In three of them no operation succeeded, which is valid only to Knossos.
+  EXPECT_EQ(accepted("knossos/cas-register/good", ""), 58);
+  EXPECT_EQ(accepted("knossos/cas-register/good", "cas-register"), 61);
   EXPECT_EQ(accepted("knossos/cas-register/bad", ""), 5);
 }
 

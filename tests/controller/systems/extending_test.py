@@ -49,7 +49,7 @@ class Starter(FolderTest):
         self.finish(self.start("check", "store/latest"), 2, "missing or damaged")
 
     def test_a_stored_checker_runs_only_on_request(self):
-        self.plan("read-only")
+        self.plan("read-only", time_limit="3s")
         self.finish(self.start_run(), 0, "read-only n1", "is overbooked")
         self.assertIn('"error":"read-only"', (self.stored / "history.jsonl").read_text())
         ran = self.top / "ran"

@@ -252,9 +252,12 @@ class Starting(FolderTest):
     def test_retry_takes_a_refused_request_to_the_next_node(self):
         code = """ask = perform
 perform = lambda op: ask(op) if op["node"] == "n1" else {"type": "fail", "error": "not the primary"}"""
-        self.describe(code, nodes=2, plan={"client": {"retry": True}})
-        self.finish(self.start_run(), 0, " 0 fail, ")
-        self.assertIn('"attempt":2', (self.stored / "history.jsonl").read_text())
+        self.describe(code, nodes=2, passive_nodes=["n2"], plan={"client": {"retry": True}})
+        self.finish(self.start_run(), 0, "not checked: the data on n2")
+        history = (self.stored / "history.jsonl").read_text()
+        self.assertIn('"attempt":2', history)
+        load = [op for op in map(json.loads, history.splitlines()) if not op.get("examiner")]
+        self.assertEqual([op for op in load if op["type"] == "fail" and op["error"] != "mismatch"], [])
 
     def test_a_leader_that_outlasts_every_fault_is_pointed_out(self):
         code = """def change(op, answer):
