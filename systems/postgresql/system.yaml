@@ -12,7 +12,7 @@ lists:
 needs:
   "ls {{bin}}/postgres": apt-get install postgresql
   etcd: apt-get install etcd-server
-  /usr/bin/python3 -c "import patroni, etcd": apt-get install patroni
+  /usr/bin/python3 -c "import patroni, etcd": apt-get install patroni python3-etcd
   /usr/bin/python3 -c "import psycopg2": apt-get install python3-psycopg2
 node:
   user: postgres                                   # it refuses to run as root
