@@ -57,6 +57,8 @@ void Examiner::take_replies(MonotonicTime now, RunOutput& output) {
     if (request.purpose == ExaminerClients::Purpose::kDrawn) workload_.completed(request.op, completion);
     if (request.purpose == ExaminerClients::Purpose::kFinal) {
       read_back_.replied(reply, now);
+    } else if (stage_ == Stage::kRollCall) {
+      ask_again_[request.node] = now + kAskAgainAfter;
     } else if (stage_ != Stage::kStarting) {
       probes_.replied(reply, now, output);
     } else {
@@ -94,18 +96,22 @@ bool Examiner::run_starting(Now now, bool may_serve, MonotonicTime limit, RunOut
     output.notes.push_back(fmt::format("waiting for {} to serve or report a role, for at most {}",
                                        name_nodes(awaited), to_text(plan_.system.start_timeout)));
   }
-  for (const NodeId node : awaited) {
-    if (!may_serve || clients_.count_open(node) > 0 || now.monotonic < ask_again_[node]) continue;
+  if (may_serve) ask(awaited, now, output);
+  return false;
+}
+
+void Examiner::ask(const std::vector<NodeId>& nodes, Now now, RunOutput& output) {
+  for (const NodeId node : nodes) {
+    if (clients_.count_open(node) > 0 || now.monotonic < ask_again_[node]) continue;
     clients_.send({workload_.probe(), node, ExaminerClients::Purpose::kProbe, examiner_timeout(plan_)}, now,
                   output);
   }
   take_replies(now.monotonic, output);
-  return false;
 }
 
 void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
   if (!in_charge_ || stage_ != Stage::kWatching) return;
-  if (!no_fault) roll_.fault_began();
+  if (!no_fault) roll_.struck();
   probes_.watch(now, no_fault, output);
   take_replies(now.monotonic, output);
 }
@@ -113,6 +119,8 @@ void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
 void Examiner::begin_recovery(bool thorough, MonotonicTime now, RunOutput& output) {
   stage_ = Stage::kRecovery;
   thorough_ = thorough;
+  if (in_charge_ && thorough && examiner_watches_load(plan_) && roll_.misses_nodes())
+    roll_call_until_ = now + plan_.expect_recovery;
   roll_.healed();
   probes_.begin_last(
       {.anything = in_charge_, .kinds = in_charge_ && thorough, .nodes = plan_.expect_every_node && thorough},
@@ -120,9 +128,28 @@ void Examiner::begin_recovery(bool thorough, MonotonicTime now, RunOutput& outpu
 }
 
 bool Examiner::run_recovery(Now now, RunOutput& output) {
+  if (stage_ == Stage::kRollCall && !run_roll_call(now, output)) return false;
   const bool is_over = probes_.run_last(now, output);
   take_replies(now.monotonic, output);
-  return is_over;
+  if (!is_over || !roll_call_until_ || !tally_.blames().empty() || !probes_.recovered()) return is_over;
+  stage_ = Stage::kRollCall;
+  return run_recovery(now, output);
+}
+
+/// A node may cause an outage when it rejoins, so what was served before that proves nothing.
+bool Examiner::run_roll_call(Now now, RunOutput& output) {
+  std::vector<NodeId> awaited;
+  for (const auto& [node, shown] : roll_.nodes()) {
+    if (shown.was_alive && !roll_.is_alive(node) && !roll_.is_passive(node)) awaited.push_back(node);
+  }
+  if (!awaited.empty() && now.monotonic < roll_call_until_) {
+    ask(awaited, now, output);
+    return false;
+  }
+  roll_call_until_.reset();
+  stage_ = Stage::kRecovery;
+  probes_.begin_last({.kinds = true, .anew = true}, now.monotonic, output);
+  return true;
 }
 
 bool Examiner::run_final_reads(Now now, bool changes_open, RunOutput& output) {
@@ -143,12 +170,14 @@ void Examiner::stop(MonotonicTime now, RunOutput& output) {
 
 std::optional<MonotonicTime> Examiner::next_due(MonotonicTime now) const {
   if (answered_at_once_) return now + milliseconds(1);
-  if (stage_ == Stage::kStarting) return in_charge_ ? std::optional(now + kAskAgainAfter) : std::nullopt;
+  if (stage_ == Stage::kStarting || stage_ == Stage::kRollCall)
+    return in_charge_ ? std::optional(now + kAskAgainAfter) : std::nullopt;
   return stage_ == Stage::kFinalReads ? read_back_.next_due(now) : probes_.next_due(now);
 }
 
 std::optional<MonotonicTime> Examiner::deadline() const {
   if (stage_ == Stage::kFinalReads) return read_back_.deadline();
+  if (stage_ == Stage::kRollCall) return roll_call_until_;
   return stage_ == Stage::kRecovery ? probes_.deadline() : std::nullopt;
 }
 

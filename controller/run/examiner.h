@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace ordeal {
 
@@ -54,9 +55,11 @@ class Examiner {
   [[nodiscard]] std::optional<MonotonicTime> deadline() const;
 
  private:
-  enum class Stage : std::uint8_t { kStarting, kWatching, kRecovery, kFinalReads, kDone };
+  enum class Stage : std::uint8_t { kStarting, kWatching, kRecovery, kRollCall, kFinalReads, kDone };
 
   void take_replies(MonotonicTime now, RunOutput& output);
+  void ask(const std::vector<NodeId>& nodes, Now now, RunOutput& output);
+  [[nodiscard]] bool run_roll_call(Now now, RunOutput& output);
   [[nodiscard]] bool is_ready(NodeId node, MonotonicTime now) const;
 
   const Plan& plan_;
@@ -71,10 +74,11 @@ class Examiner {
   Stage stage_ = Stage::kStarting;
   bool thorough_ = true;
   bool answered_at_once_ = false;  ///< a request ended in the step that sent it, so the next may be due
+  std::map<NodeId, MonotonicTime> ask_again_;
+  std::optional<MonotonicTime> roll_call_until_;  ///< none: no node is awaited after the final heal
 
   // Before the load.
   std::optional<MonotonicTime> first_served_;
-  std::map<NodeId, MonotonicTime> ask_again_;
   std::string refusal_;
   bool told_wait_ = false;
 };

@@ -16,8 +16,6 @@ namespace {
 using Purpose = ExaminerClients::Purpose;
 
 constexpr Duration kTryAfterRefusal = milliseconds(100);
-/// Longer than the time between two tries at a node that refuses.
-constexpr Duration kRefusalCounts = kTryAfterRefusal * 3;
 constexpr int kDrawsMax = 1000;
 /// After so many operations of other kinds, a system's own workload is taken to have no more of this one.
 constexpr std::uint32_t kMissesMax = 50;
@@ -72,21 +70,22 @@ void RecoveryProbes::load_invoked(const Op& invoke, MonotonicTime now) {
 }
 
 void RecoveryProbes::completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output) {
-  const Goal at_node{kind_of(invoke), completion.node};
+  const Goal kind{kind_of(invoke), kNoNode};
+  const Goal at_node{kind.kind, invoke.node};
   if (!is_answer(completion)) {
-    refused_at_[at_node] = now;
-    const auto doubt = doubts_.find({at_node.kind, kNoNode});
-    if (doubt != doubts_.end()) doubt->second.refused(completion);
+    refusing_[at_node] = std::nullopt;
+    if (const auto doubt = doubts_.find(kind); doubt != doubts_.end()) doubt->second.refused(completion);
     return;
   }
   end({}, OpType::kOk, now, output);
-  // A node that refuses every change can still see that a condition does not hold.
-  const auto refused = refused_at_.find(at_node);
-  if (completion.type != OpType::kOk && refused != refused_at_.end() &&
-      now < refused->second + kRefusalCounts)
-    return;
-  if (!blamed_kinds_.contains(at_node.kind)) kinds_[at_node.kind] = !struck_;
-  end({at_node.kind, kNoNode}, OpType::kOk, now, output);
+  if (const auto refusing = refusing_.find(at_node); refusing != refusing_.end()) {
+    // A node that refuses every change can still see that a condition does not hold.
+    if (!refusing->second) refusing->second = now;
+    if (completion.type != OpType::kOk && now < *refusing->second + step_ / 2) return;
+    refusing_.erase(refusing);
+  }
+  if (!blamed_kinds_.contains(kind.kind)) kinds_[kind.kind] = !struck_;
+  end(kind, OpType::kOk, now, output);
 }
 
 void RecoveryProbes::replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
@@ -168,6 +167,7 @@ void RecoveryProbes::begin_last(Last wanted, MonotonicTime now, RunOutput& outpu
   if (wanted.anything) doubts_.try_emplace({}, Doubt{now});
   // Only the holder of a lock is given its other operations.
   if (uses_locks(plan_)) std::erase_if(kinds_, [](const auto& kind) { return kind.first != "acquire"; });
+  for (auto& [kind, is_served] : kinds_) is_served = is_served && !wanted.anew;
   if (wanted.kinds) doubt_all(now);
   if (workload_.schedule() != nullptr || !locks_come_free_in_time(plan_)) {
     for (auto& [goal, doubt] : doubts_) doubt.misses = goal.kind.empty() ? 0 : kMissesMax;

@@ -40,6 +40,7 @@ class RecoveryProbes {
     bool anything = false;
     bool kinds = false;
     bool nodes = false;
+    bool anew = false;  ///< also the kinds that were served since the last fault
   };
   void begin_last(Last wanted, MonotonicTime now, RunOutput& output);
   /// True: all was served, or has had its time. Requires: begin_last.
@@ -106,7 +107,8 @@ class RecoveryProbes {
   std::map<std::string, bool> kinds_;
   std::set<std::string> blamed_kinds_;  ///< they are no longer watched
   std::map<Goal, Doubt> doubts_;
-  std::map<Goal, MonotonicTime> refused_at_;  ///< when a node last refused a kind
+  /// The nodes that refused a kind, and since when they have answered it with nothing but mismatches.
+  std::map<Goal, std::optional<MonotonicTime>> refusing_;
   std::map<NodeId, Turn> turns_;
   std::int64_t probes_ = 0;  ///< number of the latest
   std::optional<MonotonicTime> deadline_;

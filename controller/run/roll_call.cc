@@ -46,8 +46,17 @@ void RollCall::completed(const Op& completion, NodeId asked) {
   if (!served) nodes_.at(asked).error = completion.error;
 }
 
+void RollCall::struck() {
+  had_faults_ = true;
+  healed();
+}
+
 void RollCall::healed() {
   for (auto& [id, node] : nodes_) node.answers = false;
+}
+
+bool RollCall::misses_nodes() const {
+  return had_faults_ && std::ranges::any_of(nodes_, [](const auto& each) { return !each.second.answers; });
 }
 
 bool RollCall::is_passive(NodeId node) const {

@@ -20,8 +20,9 @@ class RollCall {
   struct Node {
     bool reports_role = false;  ///< at present
     bool was_alive = false;     ///< at any time
-    bool answers = false;       ///< it served or redirected a request; counts anew from the final heal
-    bool served = false;        ///< at any time
+    bool answers =
+        false;  ///< it served or redirected a request; counts anew after each fault and the final heal
+    bool served = false;  ///< at any time
     bool served_before_faults = false;
     bool has_load = false;  ///< a client of the load has asked it
     NodeId stand_in;        ///< the node that last served a request which the examiner sent to this one
@@ -33,10 +34,12 @@ class RollCall {
   void observe(const NodeObservation& observation);
   /// `asked`: the node that the examiner asked; kNoNode: the request was the load's.
   void completed(const Op& completion, NodeId asked);
-  void fault_began() { had_faults_ = true; }
+  void struck();
   void healed();
 
   [[nodiscard]] const std::map<NodeId, Node>& nodes() const { return nodes_; }
+  /// Whether some node has not answered since a fault.
+  [[nodiscard]] bool misses_nodes() const;
   [[nodiscard]] const Node& at(NodeId node) const { return nodes_.at(node); }
   [[nodiscard]] bool is_alive(NodeId node) const { return at(node).reports_role || at(node).answers; }
   /// Whether the run counts although this node gives no sign of life.

@@ -186,6 +186,22 @@ TEST(Examiner, FindsAWriteOutageDuringTheLoadAndAfterIt) {
   }
 }
 
+TEST(Examiner, FindsAWriteOutageThatBeginsWhenANodeRejoinsAfterTheLoad) {
+  Plan plan = plan_with_a_pause(seconds(4));
+  plan.time_limit = seconds(4);
+  const auto run = [&](Duration back) {
+    const Swallows swallows = [back](const Call& call, Duration at) {
+      return at < seconds(6) ? at > seconds(1) && call.endpoint == NodeId(1) : at < back && is_write(call);
+    };
+    plan.load.concurrency = 3;
+    plan.client.operation_timeout = milliseconds(500);
+    plan.client.attempt_timeout = milliseconds(500);
+    return examine(plan, swallows, false).recovery;
+  };
+  EXPECT_EQ(run(seconds(8)).verdict, Verdict::kValid);
+  EXPECT_EQ(anomaly_of(run(seconds(12))), "kind-not-recovered");
+}
+
 TEST(Examiner, GivesUpOnAClusterThatDoesNotComeBack) {
   Plan plan = plan_with_a_pause(seconds(10));
   plan.time_limit = seconds(5);

@@ -1,6 +1,6 @@
 # Reads hide that the store refuses its own workload's writes for longer than the plan allows.
 # expect: vacuous
-# says: no write was served for more than 2s.*answer fail with the error mismatch
+# says: no write was served for more than 2.000s.*answer fail with the error mismatch
 version: 1
 seed: 1
 system: {folder: ../own-workload, mode: 4}
