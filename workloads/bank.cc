@@ -2,6 +2,8 @@
 
 #include "checkers/simple/bank.h"
 
+#include <fmt/format.h>
+
 namespace ordeal {
 namespace {
 
@@ -49,6 +51,15 @@ bool BankWorkload::is_behind(const Op& answer) const {
     if (balance != nullptr && changes_[i].excludes(*balance, kFirstBalance)) return true;
   }
   return false;
+}
+
+std::optional<std::string> BankWorkload::refutes_mismatch(const Op& invoke) const {
+  if (invoke.f != "transfer") return std::nullopt;
+  const std::int64_t from = *invoke.value.find("from")->as_int();
+  const std::int64_t amount = *invoke.value.find("amount")->as_int();
+  const std::int64_t least = kFirstBalance + changes_[static_cast<std::size_t>(from)].low();
+  if (least < amount) return std::nullopt;
+  return fmt::format("account {} held at least {}, which covers {}", from, least, amount);
 }
 
 std::optional<Op> BankWorkload::next_final(Rng& /*rng*/, ProcessId process) {

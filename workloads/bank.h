@@ -36,6 +36,7 @@ class BankWorkload : public Workload {
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
   [[nodiscard]] bool allows_stale_reads() const override { return true; }
   [[nodiscard]] bool is_behind(const Op& answer) const override;
+  [[nodiscard]] std::optional<std::string> refutes_mismatch(const Op& invoke) const override;
   [[nodiscard]] Op probe() const override { return read({}, kProbeKey); }
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;

@@ -15,6 +15,7 @@ class SumBounds {
     if (outcome == OpType::kOk) (term < 0 ? high_ : low_) += term;
     if (outcome == OpType::kFail) (term < 0 ? low_ : high_) -= term;
   }
+  [[nodiscard]] std::int64_t low() const { return low_; }
   /// Whether `sum` cannot be `start` and the terms. Of what is not an integer, nothing is known.
   [[nodiscard]] bool excludes(const Value& sum, std::int64_t start = 0) const {
     const std::int64_t* number = sum.as_int();

@@ -75,6 +75,11 @@ class Workload {
   /// Whether this answer to a final read does not fit the changes that were acknowledged. Where stale reads
   /// are allowed, the read is then repeated.
   [[nodiscard]] virtual bool is_behind(const Op& /*answer*/) const { return false; }
+  /// Why the condition of this operation held, although it was answered with a mismatch. None: it may not
+  /// have. Only for workloads whose checkers do not judge mismatches. Requires: `completed` was told of it.
+  [[nodiscard]] virtual std::optional<std::string> refutes_mismatch(const Op& /*invoke*/) const {
+    return std::nullopt;
+  }
   /// An operation on kProbeKey that each client of this workload can do: answered, the system serves.
   [[nodiscard]] virtual Op probe() const { return make_op({}, "read", kProbeKey); }
   /// Time-outs of these are `fail`, not `info`: they change nothing.

@@ -31,14 +31,15 @@ std::vector<WitnessStep> those(std::vector<WitnessStep> steps, bool bystanders) 
   return steps;
 }
 
-std::string_view guilty_heading(const Witness& witness, bool several) {
+std::string_view guilty_heading(const Witness& witness, bool several, bool is_outage) {
+  if (is_outage) return "what happened";
   if (witness.state.empty())
     return several ? "these operations contradict each other" : "this operation is impossible";
   return several ? "none of these operations can come next" : "this operation cannot come next";
 }
 
 /// `told`: what is wrong stands above.
-std::string witness_text(const Witness& witness, bool told) {
+std::string witness_text(const Witness& witness, bool told, bool is_outage) {
   const std::vector<WitnessStep> guilty = those(witness.stuck, /*bystanders=*/false);
   const std::vector<WitnessStep> others = those(witness.stuck, /*bystanders=*/true);
   const std::string key = witness.key.is_nil() ? "" : fmt::format("key {}: ", to_text(witness.key));
@@ -50,7 +51,7 @@ std::string witness_text(const Witness& witness, bool told) {
   out += "  ";
   out += witness.longest.empty() ? key : "then ";
   if (!witness.state.empty()) out += on_one_line(witness.state) + ", and ";
-  const std::string_view heading = guilty_heading(witness, guilty.size() > 1);
+  const std::string_view heading = guilty_heading(witness, guilty.size() > 1, is_outage);
   out += on_one_line(told || witness.why.empty() ? heading : std::string_view(witness.why)) + ":\n";
   append_steps(out, guilty);
   if (others.empty()) return out;
@@ -72,7 +73,7 @@ std::string finding_text(const Finding& finding) {
   if (!finding.why.empty()) out += " - " + (is_list ? finding.why : on_one_line(finding.why));
   out += '\n';
   for (std::size_t i = 0; i < finding.witnesses.size(); ++i)
-    out += witness_text(finding.witnesses[i], /*told=*/i == 0);
+    out += witness_text(finding.witnesses[i], /*told=*/i == 0, finding.checker == "availability");
   return printable(out);
 }
 

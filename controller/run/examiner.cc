@@ -12,6 +12,7 @@ namespace ordeal {
 namespace {
 
 constexpr Duration kAskAgainAfter = milliseconds(100);
+constexpr Duration kLostAfter = milliseconds(500);
 /// A node may report a role a moment before it serves.
 constexpr Duration kServesSoon = seconds(2);
 
@@ -25,6 +26,7 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       tally_(tally),
       clients_(pool, std::move(record)),
       roll_(plan),
+      visits_(plan, workload, clients_, roll_, rng.split("visits")),
       probes_(plan, workload, clients_, roll_, recorder, tally, rng.split("probes")),
       read_back_(plan, workload, clients_, roll_, tally, rng.split("read-back")) {}
 
@@ -35,7 +37,7 @@ void Examiner::load_invoked(const Op& invoke, MonotonicTime now) {
 void Examiner::load_completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output) {
   if (!in_charge_) return;
   roll_.completed(completion, kNoNode);
-  probes_.completed(invoke, completion, now, output);
+  probes_.load_completed(invoke, completion, now, output);
 }
 
 void Examiner::recorded(const Op& event) {
@@ -102,9 +104,12 @@ bool Examiner::run_starting(Now now, bool may_serve, MonotonicTime limit, RunOut
 
 void Examiner::ask(const std::vector<NodeId>& nodes, Now now, RunOutput& output) {
   for (const NodeId node : nodes) {
-    if (clients_.count_open(node) > 0 || now.monotonic < ask_again_[node]) continue;
-    clients_.send({workload_.probe(), node, ExaminerClients::Purpose::kProbe, examiner_timeout(plan_)}, now,
-                  output);
+    const std::uint32_t open = clients_.count_open(node);
+    // A request that a returning node has lost must not use up its time.
+    if (open > (stage_ == Stage::kRollCall ? 1 : 0) || now.monotonic < ask_again_[node]) continue;
+    ask_again_[node] = now.monotonic + kLostAfter;
+    const Duration timeout = open == 0 ? examiner_timeout(plan_) : kLostAfter;
+    clients_.send({workload_.probe(), node, ExaminerClients::Purpose::kProbe, timeout}, now, output);
   }
   take_replies(now.monotonic, output);
 }
@@ -113,7 +118,12 @@ void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
   if (!in_charge_ || stage_ != Stage::kWatching) return;
   if (!no_fault) roll_.struck();
   probes_.watch(now, no_fault, output);
+  visits_.send_due(now, output);
   take_replies(now.monotonic, output);
+}
+
+void Examiner::load_ended() {
+  if (in_charge_ && stage_ == Stage::kWatching) visits_.stop(tally_);
 }
 
 void Examiner::begin_recovery(bool thorough, MonotonicTime now, RunOutput& output) {
@@ -172,7 +182,10 @@ std::optional<MonotonicTime> Examiner::next_due(MonotonicTime now) const {
   if (answered_at_once_) return now + milliseconds(1);
   if (stage_ == Stage::kStarting || stage_ == Stage::kRollCall)
     return in_charge_ ? std::optional(now + kAskAgainAfter) : std::nullopt;
-  return stage_ == Stage::kFinalReads ? read_back_.next_due(now) : probes_.next_due(now);
+  if (stage_ == Stage::kFinalReads) return read_back_.next_due(now);
+  const std::optional<MonotonicTime> probe = probes_.next_due(now);
+  const std::optional<MonotonicTime> visit = visits_.next_due(now);
+  return probe && visit ? std::min(probe, visit) : std::max(probe, visit);
 }
 
 std::optional<MonotonicTime> Examiner::deadline() const {

@@ -7,6 +7,7 @@
 #include "controller/run/read_back.h"
 #include "controller/run/recovery_probes.h"
 #include "controller/run/roll_call.h"
+#include "controller/run/visits.h"
 
 #include <map>
 #include <optional>
@@ -40,6 +41,7 @@ class Examiner {
 
   /// To be told after each step, from the beginning of the load on.
   void watch(Now now, bool no_fault, RunOutput& output);
+  void load_ended();
 
   /// After the final heal. `thorough` false: the run has its verdict, or cannot be valid.
   void begin_recovery(bool thorough, MonotonicTime now, RunOutput& output);
@@ -68,6 +70,7 @@ class Examiner {
   Tally& tally_;
   ExaminerClients clients_;
   RollCall roll_;
+  Visits visits_;
   RecoveryProbes probes_;
   ReadBack read_back_;
 

@@ -1,5 +1,6 @@
 #include "controller/run/read_back.h"
 
+#include "checkers/consistency/consistency.h"
 #include "checkers/final_reads.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
@@ -27,6 +28,23 @@ std::unique_ptr<Checker> checker_of_final_reads(const Plan& plan, const Workload
   return nullptr;
 }
 
+/// Such a level allows a replica to lag forever, so its checker accuses none.
+bool has_consistency_level(const Plan& plan) {
+  return make_consistency_checker(plan.system.level) != nullptr;
+}
+
+/// Whether replicas that have every write must hold the same values.
+bool orders_all_writes(std::string_view level) {
+  return level == "sequential" || level == "causal-convergence" || level.ends_with("serializable") ||
+         level.ends_with("snapshot-isolation") || level.ends_with("committed");
+}
+
+ReplicaRules examiner_rules(const Plan& plan, const Workload& workload) {
+  ReplicaRules rules = replica_rules(plan, workload);
+  rules.compares = rules.compares || (rules.waits && has_consistency_level(plan));
+  return rules;
+}
+
 std::string last_error_text(const std::string& error) {
   return error.empty() ? "" : ". The last error was: " + error;
 }
@@ -41,7 +59,7 @@ ReadBack::ReadBack(const Plan& plan, Workload& workload, ExaminerClients& client
       roll_(roll),
       tally_(tally),
       rng_(rng),
-      rules_(replica_rules(plan, workload)) {
+      rules_(examiner_rules(plan, workload)) {
   if (rules_.waits && system_kind(plan).has_client_programs)
     checker_ = checker_of_final_reads(plan, workload);
 }
@@ -239,6 +257,45 @@ void ReadBack::conclude() {
   if (unanswered_ == reads_.size()) return;  // The tally has a reason for that.
   name_unread_keys();
   if (waits_for_nodes_) name_unread_nodes();
+  if (waits_for_nodes_ && has_consistency_level(plan_)) name_disputed_keys();
+}
+
+void ReadBack::name_disputed_keys() {
+  std::vector<Value> keys;
+  std::set<NodeId> outvoted;
+  const auto is_passive = [&](NodeId node) { return roll_.is_passive(node); };
+  for (const Read& read : reads_) {
+    if (!read.disputed) continue;
+    const std::vector<Value> names = keys_touched(read.question.key, read.question.value);
+    keys.insert(keys.end(), names.begin(), names.end());
+    std::map<Value, std::vector<NodeId>> camps;
+    for (const auto& [node, answer] : read.at) {
+      if (answer.given) camps[answer.state].push_back(node);
+    }
+    const auto weight = [&](const auto& camp) {
+      const std::vector<NodeId>& nodes = camp.second;
+      return std::pair(std::ssize(nodes) - std::ranges::count_if(nodes, is_passive),
+                       plan_.nodes - nodes.front().value());
+    };
+    camps.erase(std::ranges::max_element(camps, {}, weight));
+    for (const auto& [state, nodes] : camps) outvoted.insert(nodes.begin(), nodes.end());
+  }
+  if (outvoted.empty()) return;
+  const std::string what = fmt::format("{} still differed from another node on {} after {}",
+                                       name_nodes({outvoted.begin(), outvoted.end()}), name_keys(keys),
+                                       to_text(plan_.expect_recovery));
+  const std::string& level = plan_.system.level;
+  if (!orders_all_writes(level) || std::ranges::all_of(outvoted, is_passive)) {
+    tally_.leave_unchecked("replicas-differ",
+                           fmt::format("convergence, because {} does not promise it. {}", level, what));
+    return;
+  }
+  tally_.blame(
+      "replicas-differ",
+      fmt::format("{}. The model {} allows stale reads, so a replica that has stopped following would "
+                  "pass. If it is only slow, raise expect.recovery. If that is normal, add "
+                  "`passive_nodes: true` to system.yaml",
+                  what, level));
 }
 
 void ReadBack::name_unread_keys() {

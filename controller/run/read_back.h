@@ -88,6 +88,7 @@ class ReadBack {
   [[nodiscard]] bool is_done(NodeId node) const;
   void name_unread_keys();
   void name_unread_nodes();
+  void name_disputed_keys();
   [[nodiscard]] std::optional<std::string> why_unexamined(NodeId node) const;
 
   const Plan& plan_;

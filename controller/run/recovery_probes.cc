@@ -69,15 +69,30 @@ void RecoveryProbes::load_invoked(const Op& invoke, MonotonicTime now) {
   if (kind != kinds_.end()) doubts_.try_emplace({kind->first, kNoNode}, Doubt{now});
 }
 
+void RecoveryProbes::load_completed(const Op& invoke, const Op& completion, MonotonicTime now,
+                                    RunOutput& output) {
+  if (!had_faults_ && is_answer(completion)) ++answered_;
+  if (!had_faults_ && completion.type == OpType::kInfo) ++abandoned_;
+  completed(invoke, completion, now, output);
+}
+
 void RecoveryProbes::completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output) {
   const Goal kind{kind_of(invoke), kNoNode};
   const Goal at_node{kind.kind, invoke.node};
+  const auto doubt = doubts_.find(kind);
   if (!is_answer(completion)) {
     refusing_[at_node] = std::nullopt;
-    if (const auto doubt = doubts_.find(kind); doubt != doubts_.end()) doubt->second.refused(completion);
+    if (doubt != doubts_.end()) doubt->second.refused(completion);
     return;
   }
   end({}, OpType::kOk, now, output);
+  if (completion.type != OpType::kOk && doubt != doubts_.end()) {
+    if (const std::optional<std::string> why = workload_.refutes_mismatch(invoke)) {
+      doubt->second.distrusts_mismatches = true;
+      doubt->second.error = "mismatch, although " + *why;
+    }
+    if (doubt->second.distrusts_mismatches) return;
+  }
   if (const auto refusing = refusing_.find(at_node); refusing != refusing_.end()) {
     // A node that refuses every change can still see that a condition does not hold.
     if (!refusing->second) refusing->second = now;
@@ -92,6 +107,11 @@ void RecoveryProbes::replied(const ExaminerClients::Reply& reply, MonotonicTime 
   const auto& [request, completion] = reply;
   const bool drawn = request.purpose == Purpose::kDrawn;
   const bool served = is_answer(completion);
+  const auto outage = doubts_.find({});
+  const bool load_is_unserved = outage != doubts_.end() && outage->second.is_asked;
+  if (served && load_is_unserved && !had_faults_ && abandoned_ > answered_ &&
+      !std::exchange(overloaded_, true))
+    stop(now, output);
   if (drawn) completed(request.op, completion, now, output);
   if (served) end({}, OpType::kOk, now, output);
   // Whether that node would take the other kinds is unknown, so they prove no outage.
@@ -113,7 +133,9 @@ void RecoveryProbes::replied(const ExaminerClients::Reply& reply, MonotonicTime 
   const auto goals = static_cast<std::int64_t>(std::max<std::size_t>(goals_at(request.node).size(), 1));
   const Duration rest = std::min(kTryAfterRefusal, step_) / (own_workload_ ? 1 : goals);
   // An own workload has only so many operations, and the load needs them.
-  const bool hurries = served && (!own_workload_ || deadline_);
+  const bool has_spare = !own_workload_ || deadline_;
+  const auto kind = doubts_.find({kind_of(request.op), kNoNode});
+  const bool hurries = served && has_spare && (kind == doubts_.end() || !kind->second.distrusts_mismatches);
   Turn& turn = turns_[request.node];
   turn.next = std::min(turn.next, hurries ? now : now + rest);
 }
@@ -122,6 +144,7 @@ void RecoveryProbes::watch(Now now, bool no_fault, RunOutput& output) {
   if (deadline_) return;
   const bool was_struck = std::exchange(struck_, !no_fault);
   if (struck_ && !was_struck) {
+    had_faults_ = true;
     stop(now.monotonic, output);
     for (auto& [kind, is_served] : kinds_) is_served = false;
   }
@@ -130,6 +153,7 @@ void RecoveryProbes::watch(Now now, bool no_fault, RunOutput& output) {
     if (watches_load_) doubt_all(now.monotonic);
   }
   if (own_workload_) blame_refused_kinds(now.monotonic);
+  blame_overload(now.monotonic);
   begin_due(now.monotonic, output);
   send_due(now, output);
 }
@@ -152,6 +176,21 @@ void RecoveryProbes::blame_refused_kinds(MonotonicTime now) {
     kinds_.erase(goal.kind);
     return true;
   });
+}
+
+void RecoveryProbes::blame_overload(MonotonicTime now) {
+  const auto is_overdue = [&](const auto& each) {
+    return now > each.second.since + step_ + plan_.expect_recovery;
+  };
+  if (!overloaded_ || !std::ranges::any_of(doubts_, is_overdue) || std::exchange(blamed_overload_, true))
+    return;
+  tally_.blame(
+      "overloaded",
+      fmt::format("requests went unserved for more than {}, but the load may be the cause: {} of them "
+                  "timed out before any fault, and {} were answered. Raise client.operation_timeout "
+                  "above {}, or lower the rate",
+                  to_text(plan_.expect_recovery), abandoned_, answered_,
+                  to_text(plan_.client.operation_timeout)));
 }
 
 void RecoveryProbes::doubt_all(MonotonicTime now) {
@@ -178,6 +217,7 @@ void RecoveryProbes::begin_last(Last wanted, MonotonicTime now, RunOutput& outpu
 }
 
 bool RecoveryProbes::run_last(Now now, RunOutput& output) {
+  blame_overload(now.monotonic);
   begin_due(now.monotonic, output);
   while (now.monotonic >= deadline_ && !doubts_.empty())
     give_up(Goal(doubts_.begin()->first), now.monotonic, output);
@@ -207,7 +247,7 @@ void RecoveryProbes::stop(MonotonicTime now, RunOutput& output) {
 void RecoveryProbes::begin_due(MonotonicTime now, RunOutput& output) {
   for (auto& [goal, doubt] : doubts_) {
     if (now < doubt.since + step_ || std::exchange(doubt.is_asked, true)) continue;
-    if (own_workload_ && !goal.kind.empty()) continue;
+    if (overloaded_ || (own_workload_ && !goal.kind.empty())) continue;
     doubt.probe = ++probes_;
     record(goal, doubt, OpType::kInvoke, now, output);
   }

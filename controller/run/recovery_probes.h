@@ -29,8 +29,7 @@ class RecoveryProbes {
                  Recorder& recorder, Tally& tally, Rng rng);
 
   void load_invoked(const Op& invoke, MonotonicTime now);
-  /// Of the load.
-  void completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output);
+  void load_completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output);
   void replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output);
   /// To be told after each step of the run until `begin_last`.
   void watch(Now now, bool no_fault, RunOutput& output);
@@ -69,7 +68,8 @@ class RecoveryProbes {
     std::int64_t tries = 0;
     std::uint32_t misses = 0;  ///< operations in a row that the workload gave, and were of other kinds
     std::uint32_t refusals = 0;
-    std::string error = {};  ///< what the nodes last said
+    bool distrusts_mismatches = false;  ///< one of them was certainly unfounded
+    std::string error = {};             ///< what the nodes last said
 
     void refused(const Op& completion);
   };
@@ -78,7 +78,9 @@ class RecoveryProbes {
     std::size_t count = 0;
   };
 
+  void completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output);
   void blame_refused_kinds(MonotonicTime now);
+  void blame_overload(MonotonicTime now);
   void doubt_all(MonotonicTime now);
   void begin_due(MonotonicTime now, RunOutput& output);
   void send_due(Now now, RunOutput& output);
@@ -103,6 +105,14 @@ class RecoveryProbes {
   Rng rng_;
 
   bool struck_ = false;  ///< a fault is active
+  bool had_faults_ = false;
+  // Of the load before the first fault.
+  std::uint64_t answered_ = 0;
+  std::uint64_t abandoned_ = 0;
+  /// Without any fault, the system answered the examiner but was too slow for the load. Requests that the
+  /// clients abandon then pile up, so a later silence may be the plan's doing.
+  bool overloaded_ = false;
+  bool blamed_overload_ = false;
   /// The kinds that were served, and whether that was since the last fault and their last request.
   std::map<std::string, bool> kinds_;
   std::set<std::string> blamed_kinds_;  ///< they are no longer watched

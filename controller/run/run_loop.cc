@@ -232,6 +232,7 @@ void RunLoop::State::begin_healing() {
   enter(RunPhase::kHealing);
   load_end = now.monotonic;
   output->load_ended = load_began;
+  examiner.load_ended();
   if (const Duration late = now.monotonic - arrivals.next();
       load_began && plan.load.open && late > kLateMax) {
     output->notes.push_back(

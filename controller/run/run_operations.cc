@@ -158,7 +158,10 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended> ended) {
     readiness.ended(*ended, now.monotonic);
     return;
   }
-  if (examiner.owns(ended->slot)) return examiner.ended(*std::move(ended), now.monotonic, *output);
+  if (examiner.owns(ended->slot)) {
+    starved = false;
+    return examiner.ended(*std::move(ended), now.monotonic, *output);
+  }
   const Slot slot = ended->slot;
   const Op invoke = ended->invoke;
   Op op = completion_of(*std::move(ended));

@@ -36,7 +36,7 @@ int accepted(const std::string& folder, const std::string& model) {
         verify_text(print_jsonl(report->history.to_history()),
                     print_certificate(report->model, report->history.size(), report->proofs));
     // One history has faults alone.
-    EXPECT_EQ(outcome.code, report->verdict() == Verdict::kUnknown ? 2 : 0)
+    EXPECT_EQ(outcome.code, report->history.operations().empty() ? 2 : 0)
         << entry.path() << ", " << report->model << ": " << outcome.text;
     count += outcome.code == 0 ? 1 : 0;
   }
@@ -45,9 +45,7 @@ int accepted(const std::string& folder, const std::string& model) {
 
 TEST(VerifyPublished, Registers) {
   EXPECT_EQ(accepted("porcupine-etcd", ""), 60);
-  // In three of them no operation succeeded, which is valid only to Knossos.
-  EXPECT_EQ(accepted("knossos/cas-register/good", ""), 58);
-  EXPECT_EQ(accepted("knossos/cas-register/good", "cas-register"), 61);
+  EXPECT_EQ(accepted("knossos/cas-register/good", ""), 61);
   EXPECT_EQ(accepted("knossos/cas-register/bad", ""), 5);
 }
 

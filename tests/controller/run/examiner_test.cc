@@ -65,7 +65,28 @@ TEST(Examiner, ReadsEveryKeyAtEveryNodeWithOneClient) {
   for (const Value& key : keys) EXPECT_EQ(read_at[key].size(), plan.nodes) << to_text(key);
   EXPECT_EQ(count(ran.history, "recovery-probe", OpType::kInvoke), 0U);
   EXPECT_THAT(ran.summary.vacuous, IsEmpty());
+  EXPECT_THAT(ran.summary.unchecked,
+              ElementsAre(FieldsAre("nodes-without-load", HasSubstr("--concurrency"))));
+}
+
+TEST(Examiner, SendsOperationsToANodeWithoutClientsUnlessThePlanNamesTheNodes) {
+  Plan plan = external_plan();
+  plan.load.concurrency = 2;
+  const auto visited = [](const Ran& ran) {
+    std::set<NodeId> nodes;
+    for (const Op& op : ran.history) {
+      if (op.extra.contains(kExaminerMark) && !op.extra.contains("final") && op.type == OpType::kInvoke)
+        nodes.insert(op.node);
+    }
+    return nodes;
+  };
+  const Ran ran = examine(plan);
+  EXPECT_THAT(visited(ran), ElementsAre(NodeId(3)));
   EXPECT_THAT(ran.summary.unchecked, IsEmpty());
+  plan.client.policy.nodes = {NodeId(1)};
+  const Ran named = examine(plan);
+  EXPECT_THAT(visited(named), IsEmpty());
+  EXPECT_THAT(named.summary.unchecked, ElementsAre(FieldsAre("nodes-without-load", HasSubstr("n2 and n3"))));
 }
 
 TEST(Examiner, SaysHowManyKeysAreBeyondItsLimit) {
@@ -189,13 +210,13 @@ TEST(Examiner, FindsAWriteOutageDuringTheLoadAndAfterIt) {
 TEST(Examiner, FindsAWriteOutageThatBeginsWhenANodeRejoinsAfterTheLoad) {
   Plan plan = plan_with_a_pause(seconds(4));
   plan.time_limit = seconds(4);
+  plan.system.folder = "/store";
+  plan.nodes = plan.load.concurrency = 3;
+  plan.client.operation_timeout = plan.client.attempt_timeout = milliseconds(500);
   const auto run = [&](Duration back) {
     const Swallows swallows = [back](const Call& call, Duration at) {
       return at < seconds(6) ? at > seconds(1) && call.endpoint == NodeId(1) : at < back && is_write(call);
     };
-    plan.load.concurrency = 3;
-    plan.client.operation_timeout = milliseconds(500);
-    plan.client.attempt_timeout = milliseconds(500);
     return examine(plan, swallows, false).recovery;
   };
   EXPECT_EQ(run(seconds(8)).verdict, Verdict::kValid);

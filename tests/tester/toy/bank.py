@@ -1,5 +1,6 @@
 """A bank. Mode `plain` syncs each transfer, and `lagging` also answers reads with the balances of a second
-ago. Wrong: in mode `forgets` a restart loses every transfer."""
+ago. Wrong: in mode `forgets` a restart loses every transfer, and in mode `refuses` it makes all further
+transfers fail."""
 import json
 import time
 
@@ -20,7 +21,8 @@ def answer(op):
             return ok([balance(op["key"], account, now) for account in op["value"] or []])
         if op["f"] != "transfer":
             return fail("unsupported")
-        if balance(op["key"], op["value"]["from"], time.monotonic()) < op["value"]["amount"]:
+        funds = balance(op["key"], op["value"]["from"], time.monotonic())
+        if funds < op["value"]["amount"] or (RESTARTED and MODE == "refuses"):
             return fail("mismatch")
         transfers.append({**op["value"], "key": op["key"], "at": time.monotonic()})
         append_and_sync(json.dumps(transfers[-1]).encode() + b"\n")

@@ -1,0 +1,77 @@
+#include "controller/run/visits.h"
+
+#include "controller/plan/lock_rules.h"
+#include "controller/plan/system_kind.h"
+#include "controller/run/parts.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace ordeal {
+namespace {
+
+constexpr Duration kGapMin = milliseconds(50);
+
+bool has_load(const Plan& plan, NodeId node) {
+  const ClientPolicy& policy = plan.client.policy;
+  if (!policy.nodes.empty()) return std::ranges::find(policy.nodes, node) != policy.nodes.end();
+  return !plan.client.sticky || policy.balance || uses_locks(plan) || node.value() <= plan.load.concurrency;
+}
+
+/// Experiments count the traffic of built-in nodes, and an own checker may rely on the number of clients.
+bool may_visit(const Plan& plan) {
+  return system_kind(plan).has_client_programs && examiner_watches_load(plan) && !has_own_workload(plan) &&
+         plan.client.policy.nodes.empty();
+}
+
+Duration gap_of(const Plan& plan) {
+  if (plan.load.rate == 0) return kGapMin;
+  return std::max(kGapMin, seconds(plan.load.concurrency) / static_cast<std::int64_t>(plan.load.rate));
+}
+
+}  // namespace
+
+Visits::Visits(const Plan& plan, Workload& workload, ExaminerClients& clients, const RollCall& roll, Rng rng)
+    : plan_(plan), workload_(workload), clients_(clients), roll_(roll), rng_(rng) {
+  for (const auto& [node, shown] : roll.nodes()) {
+    // The final reads name independent nodes without load.
+    if (has_load(plan, node) || plan.system.independent_nodes) continue;
+    may_visit(plan) ? void(due_[node]) : left_out_.push_back(node);
+  }
+}
+
+void Visits::send_due(Now now, RunOutput& output) {
+  for (auto& [node, due] : due_) {
+    if (now.monotonic < due || clients_.count_open(node) > 0) continue;
+    due = now.monotonic + gap_of(plan_);
+    // Its silence is normal, and writes of unknown outcome are costly to check.
+    if (roll_.is_passive(node) && !roll_.at(node).served) continue;
+    std::optional<Op> op = workload_.next(rng_, clients_.next_process(node));
+    if (!op) continue;
+    clients_.send({*std::move(op), node, ExaminerClients::Purpose::kDrawn, plan_.client.operation_timeout},
+                  now, output);
+  }
+}
+
+void Visits::stop(Tally& tally) {
+  due_.clear();
+  if (left_out_.empty() || workload_.schedule() != nullptr) return;
+  tally.leave_unchecked(
+      "nodes-without-load",
+      fmt::format("the answers of {} during the load, because {}", name_nodes(std::exchange(left_out_, {})),
+                  plan_.client.policy.nodes.empty()
+                      ? fmt::format("no client starts there. Raise --concurrency to {}", plan_.nodes)
+                      : "of client.nodes"));
+}
+
+std::optional<MonotonicTime> Visits::next_due(MonotonicTime now) const {
+  std::optional<MonotonicTime> next;
+  for (const auto& [node, due] : due_) {
+    if (due > now) next = std::min(next.value_or(due), due);
+  }
+  return next;
+}
+
+}  // namespace ordeal
