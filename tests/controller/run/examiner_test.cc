@@ -210,14 +210,16 @@ TEST(Examiner, FindsAWriteOutageDuringTheLoadAndAfterIt) {
 TEST(Examiner, FindsAWriteOutageThatBeginsWhenANodeRejoinsAfterTheLoad) {
   Plan plan = plan_with_a_pause(seconds(4));
   plan.time_limit = seconds(4);
-  plan.system.folder = "/store";
-  plan.nodes = plan.load.concurrency = 3;
-  plan.client.operation_timeout = plan.client.attempt_timeout = milliseconds(500);
+  NodeObservation gone;
+  gone.node = NodeId(1);
+  Script script;
+  script.hosting = ClientHosting::kInController;
+  script.at_ms[1100] = {gone};
   const auto run = [&](Duration back) {
-    const Swallows swallows = [back](const Call& call, Duration at) {
+    script.swallows = [back](const Call& call, Duration at) {
       return at < seconds(6) ? at > seconds(1) && call.endpoint == NodeId(1) : at < back && is_write(call);
     };
-    return examine(plan, swallows, false).recovery;
+    return drive(plan, 1, script).recovery;
   };
   EXPECT_EQ(run(seconds(8)).verdict, Verdict::kValid);
   EXPECT_EQ(anomaly_of(run(seconds(12))), "kind-not-recovered");
