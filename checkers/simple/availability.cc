@@ -468,7 +468,7 @@ class AvailabilityRun {
                                                 : fmt::format("{} served no request", probe.node);
     if (told.starts_with(kErrorClientProgram)) {
       return builder_.leave_unchecked(
-          "recovery", fmt::format("why {} for {:.3f}s, because the {}", what, length.seconds(), told));
+          "recovery-time", fmt::format("why {} for {:.3f}s, because the {}", what, length.seconds(), told));
     }
     const std::string why =
         fmt::format("{} for {:.3f}s from {:.3f}s on, though no fault was active and {}{}; the limit is {}s",

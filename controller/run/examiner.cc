@@ -59,6 +59,8 @@ void Examiner::take_replies(MonotonicTime now, RunOutput& output) {
     if (request.purpose == ExaminerClients::Purpose::kDrawn) workload_.completed(request.op, completion);
     if (request.purpose == ExaminerClients::Purpose::kFinal) {
       read_back_.replied(reply, now);
+    } else if (stage_ == Stage::kFinalReads && request.purpose == ExaminerClients::Purpose::kProbe) {
+      read_back_.probed(reply, now);
     } else if (stage_ == Stage::kRollCall) {
       ask_again_[request.node] = now + kAskAgainAfter;
     } else if (stage_ != Stage::kStarting) {

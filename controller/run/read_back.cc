@@ -7,6 +7,7 @@
 #include "controller/run/parts.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -35,8 +36,9 @@ bool has_consistency_level(const Plan& plan) {
 
 /// Whether replicas that have every write must hold the same values.
 bool orders_all_writes(std::string_view level) {
-  return level == "sequential" || level == "causal-convergence" || level.ends_with("serializable") ||
-         level.ends_with("snapshot-isolation") || level.ends_with("committed");
+  return level == "sequential" || level == "causal-convergence" || level == "read-atomic" ||
+         level.ends_with("serializable") || level.ends_with("snapshot-isolation") ||
+         level.ends_with("committed");
 }
 
 ReplicaRules examiner_rules(const Plan& plan, const Workload& workload) {
@@ -135,6 +137,21 @@ void ReadBack::replied(const ExaminerClients::Reply& reply, MonotonicTime now) {
   }
 }
 
+void ReadBack::probed(const ExaminerClients::Reply& reply, MonotonicTime now) {
+  const auto found = readers_.find(reply.request.node);
+  if (found == readers_.end() || !std::exchange(found->second.probing, false)) return;
+  Reader& reader = found->second;
+  if (is_answer(reply.completion)) return;
+  reader.replied = true;
+  reader.redirects = is_redirect(reply.completion);
+  reader.rests_until = now + kReadAgainAfter;
+  for (const std::size_t index : reader.queue) {
+    reads_[index].at.at(found->first).declined =
+        reader.answered && (reader.redirects || roll_.is_passive(found->first));
+    if (reads_[index].error.empty()) reads_[index].error = reply.completion.error;
+  }
+}
+
 void ReadBack::take_answer(const ExaminerClients::Reply& reply, MonotonicTime now) {
   const Op& completion = reply.completion;
   Read& read = reads_[reply.request.tag];
@@ -206,6 +223,11 @@ bool ReadBack::run_due(Now now, bool changes_open, RunOutput& output) {
   return false;
 }
 
+bool ReadBack::needs_probe(const Op& question, NodeId node) const {
+  return !roll_.at(node).serves && roll_.can_ask_one_node() && !has_own_workload(plan_) &&
+         operation_kind(question.f, question.key, question.value) != "read";
+}
+
 void ReadBack::send_due(NodeId node, Reader& reader, Now now, RunOutput& output) {
   const std::uint32_t open_max =
       reader.answered && reader.queue.size() >= kBacklogMin ? ExaminerClients::kPerNodeMax : 1;
@@ -213,6 +235,11 @@ void ReadBack::send_due(NodeId node, Reader& reader, Now now, RunOutput& output)
     const std::size_t index = reader.queue.front();
     Answer& answer = reads_[index].at.at(node);
     if (now.monotonic < answer.not_before || !is_wanted(reads_[index], answer)) return;
+    if (needs_probe(reads_[index].question, node)) {
+      if (std::exchange(reader.probing, true)) return;
+      return clients_.send(
+          {workload_.probe(), node, ExaminerClients::Purpose::kProbe, examiner_timeout(plan_)}, now, output);
+    }
     reader.queue.pop_front();
     ++reader.open;
     answer.last = overdue_;
@@ -262,32 +289,31 @@ void ReadBack::conclude() {
 
 void ReadBack::name_disputed_keys() {
   std::vector<Value> keys;
-  std::set<NodeId> outvoted;
+  std::vector<std::string> sides;  // of the first such key
+  bool among_active = false;
   const auto is_passive = [&](NodeId node) { return roll_.is_passive(node); };
   for (const Read& read : reads_) {
-    if (!read.disputed) continue;
-    const std::vector<Value> names = keys_touched(read.question.key, read.question.value);
-    keys.insert(keys.end(), names.begin(), names.end());
     std::map<Value, std::vector<NodeId>> camps;
     for (const auto& [node, answer] : read.at) {
       if (answer.given) camps[answer.state].push_back(node);
     }
-    const auto weight = [&](const auto& camp) {
-      const std::vector<NodeId>& nodes = camp.second;
-      return std::pair(std::ssize(nodes) - std::ranges::count_if(nodes, is_passive),
-                       plan_.nodes - nodes.front().value());
-    };
-    camps.erase(std::ranges::max_element(camps, {}, weight));
-    for (const auto& [state, nodes] : camps) outvoted.insert(nodes.begin(), nodes.end());
+    if (camps.size() < 2) continue;
+    const auto is_active = [&](const auto& camp) { return !std::ranges::all_of(camp.second, is_passive); };
+    among_active = among_active || std::ranges::count_if(camps, is_active) > 1;
+    if (keys.empty()) {
+      for (const auto& [state, nodes] : camps) sides.push_back(name_nodes(nodes));
+    }
+    const std::vector<Value> names = keys_touched(read.question.key, read.question.value);
+    keys.insert(keys.end(), names.begin(), names.end());
   }
-  if (outvoted.empty()) return;
-  const std::string what = fmt::format("{} still differed from another node on {} after {}",
-                                       name_nodes({outvoted.begin(), outvoted.end()}), name_keys(keys),
-                                       to_text(plan_.expect_recovery));
+  if (sides.empty()) return;
+  std::ranges::sort(sides);
+  const std::string what = fmt::format("the replicas still differed on {} after {} ({})", name_keys(keys),
+                                       to_text(plan_.expect_recovery), fmt::join(sides, " against "));
   const std::string& level = plan_.system.level;
-  if (!orders_all_writes(level) || std::ranges::all_of(outvoted, is_passive)) {
+  if (!orders_all_writes(level) || !among_active) {
     tally_.leave_unchecked("replicas-differ",
-                           fmt::format("convergence, because {} does not promise it. {}", level, what));
+                           fmt::format("convergence, which the system does not promise: {}", what));
     return;
   }
   tally_.blame(

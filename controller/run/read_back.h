@@ -36,6 +36,8 @@ class ReadBack {
   /// cannot be valid, so any node's answer will do.
   void begin(MonotonicTime now, bool recovered, bool waits_for_nodes);
   void replied(const ExaminerClients::Reply& reply, MonotonicTime now);
+  /// A probe has ended. It comes before a final operation that changes something, such as a dequeue.
+  void probed(const ExaminerClients::Reply& reply, MonotonicTime now);
   /// `changes_open`: an operation that is not a final read may still take effect. True: the reads are over.
   [[nodiscard]] bool run_due(Now now, bool changes_open, RunOutput& output);
   /// Tells the tally which keys and nodes were not read.
@@ -71,6 +73,7 @@ class ReadBack {
     bool replied = false;    ///< whatever it was
     bool answered = false;   ///< some read
     bool redirects = false;  ///< in its latest reply
+    bool probing = false;
     MonotonicTime rests_until;
   };
   struct KeyHistory {
@@ -83,6 +86,7 @@ class ReadBack {
   void take_refusal(const ExaminerClients::Reply& reply, MonotonicTime now);
   [[nodiscard]] bool is_disputed(const Read& read) const;
   [[nodiscard]] static bool is_wanted(const Read& read, const Answer& answer);
+  [[nodiscard]] bool needs_probe(const Op& question, NodeId node) const;
   void send_due(NodeId node, Reader& reader, Now now, RunOutput& output);
   [[nodiscard]] bool must_read(NodeId node) const;
   [[nodiscard]] bool is_done(NodeId node) const;

@@ -71,8 +71,11 @@ void RecoveryProbes::load_invoked(const Op& invoke, MonotonicTime now) {
 
 void RecoveryProbes::load_completed(const Op& invoke, const Op& completion, MonotonicTime now,
                                     RunOutput& output) {
-  if (!had_faults_ && is_answer(completion)) ++answered_;
-  if (!had_faults_ && completion.type == OpType::kInfo) ++abandoned_;
+  if (!had_faults_ || (overloaded_ && !struck_)) {
+    if (is_answer(completion)) ++answered_;
+    if (completion.type == OpType::kInfo) ++abandoned_;
+    if (answered_ >= abandoned_ && std::exchange(overloaded_, false)) stop(now, output);
+  }
   completed(invoke, completion, now, output);
 }
 
@@ -187,7 +190,7 @@ void RecoveryProbes::blame_overload(MonotonicTime now) {
   tally_.blame(
       "overloaded",
       fmt::format("requests went unserved for more than {}, but the load may be the cause: {} of them "
-                  "timed out before any fault, and {} were answered. Raise client.operation_timeout "
+                  "timed out without a fault, and {} were answered. Raise client.operation_timeout "
                   "above {}, or lower the rate",
                   to_text(plan_.expect_recovery), abandoned_, answered_,
                   to_text(plan_.client.operation_timeout)));
@@ -291,6 +294,8 @@ std::optional<ExaminerClients::Request> RecoveryProbes::request_for(const Goal& 
   // to an outage yet.
   const bool suspects_outage = goal == Goal() && doubts_.at(goal).is_asked && watches_load_;
   if ((goal.kind.empty() && !suspects_outage) || roll_.stands_apart(node)) return request;
+  const RollCall::Node& shown = roll_.at(node);
+  if (!shown.served && !shown.serves && roll_.can_ask_one_node() && !own_workload_) return request;
   std::optional<Op> op = draw(own_workload_ ? "" : goal.kind, clients_.next_process(node));
   for (auto& [each, doubt] : doubts_) {
     if (each.kind.empty() || (!own_workload_ && each != goal)) continue;

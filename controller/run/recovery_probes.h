@@ -106,7 +106,7 @@ class RecoveryProbes {
 
   bool struck_ = false;  ///< a fault is active
   bool had_faults_ = false;
-  // Of the load before the first fault.
+  // Of the load before the first fault, and between faults while it is overloaded.
   std::uint64_t answered_ = 0;
   std::uint64_t abandoned_ = 0;
   /// Without any fault, the system answered the examiner but was too slow for the load. Requests that the

@@ -12,6 +12,8 @@
 namespace ordeal {
 namespace {
 
+using Purpose = ExaminerClients::Purpose;
+
 constexpr Duration kGapMin = milliseconds(50);
 
 bool has_load(const Plan& plan, NodeId node) {
@@ -46,12 +48,12 @@ void Visits::send_due(Now now, RunOutput& output) {
   for (auto& [node, due] : due_) {
     if (now.monotonic < due || clients_.count_open(node) > 0) continue;
     due = now.monotonic + gap_of(plan_);
-    // Its silence is normal, and writes of unknown outcome are costly to check.
-    if (roll_.is_passive(node) && !roll_.at(node).served) continue;
-    std::optional<Op> op = workload_.next(rng_, clients_.next_process(node));
+    const bool serves = roll_.at(node).serves;
+    std::optional<Op> op = serves ? workload_.next(rng_, clients_.next_process(node)) : workload_.probe();
     if (!op) continue;
-    clients_.send({*std::move(op), node, ExaminerClients::Purpose::kDrawn, plan_.client.operation_timeout},
-                  now, output);
+    clients_.send(
+        {*std::move(op), node, serves ? Purpose::kDrawn : Purpose::kProbe, plan_.client.operation_timeout},
+        now, output);
   }
 }
 

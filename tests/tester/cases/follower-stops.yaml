@@ -1,6 +1,6 @@
 # A replica stops following for good, which its model allows.
 # expect: vacuous
-# says: n2 still differed from another node
+# says: still differed .*n1 against n2
 version: 1
 seed: 1
 system: {folder: ../follower, mode: stops}

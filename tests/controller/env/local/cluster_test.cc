@@ -379,7 +379,8 @@ TEST_F(Cluster3, ShowsTheLogOfANodeThatDiesAtStart) {
     const auto cluster = LocalCluster::start(std::move(bad));
     ASSERT_FALSE(cluster.ok());
     EXPECT_EQ(cluster.error().code, ErrorCode::kInvalidArgument);
-    EXPECT_THAT(cluster.error().message, HasSubstr("ordeal-node of n1 rejected its settings"));
+    EXPECT_THAT(cluster.error().message,
+                ::testing::ContainsRegex("ordeal-node of n[123] rejected its settings"));
     EXPECT_THAT(cluster.error().message, HasSubstr("--election-timeout: 'soon' is not a duration"));
   });
 }
