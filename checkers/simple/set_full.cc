@@ -42,7 +42,7 @@ class SetFullRun {
     for (const OperationRow& operation : operations) take(operation);
     if (problem_) return builder_.give_up(*problem_);
     for (std::uint32_t i = 0; i < reads_.size(); ++i) look_at(i);
-    for (std::uint32_t i = 0; i < elements_.size(); ++i) judge_element(i);
+    for (std::uint32_t i = 0; i < elements_.size(); ++i) judge_element(i, finals);
     for (const FinalRead& read : finals) judge_final(read);
     // What came back is told after what is gone.
     for (const std::uint32_t number : stale_elements_) accuse_absence(number, elements_[number].gap, "stale");
@@ -128,8 +128,15 @@ class SetFullRun {
     }
   }
 
-  void judge_element(std::uint32_t number) {
-    const Element& element = elements_[number];
+  [[nodiscard]] bool is_last_of_reader(std::uint32_t read, const std::vector<FinalRead>& finals) const {
+    const std::uint32_t invoke = reads_[read].operation.invoke;
+    return is_marked_final(history_, invoke) && std::ranges::any_of(finals, [&](const FinalRead& each) {
+             return each.operation.invoke == invoke;
+           });
+  }
+
+  void judge_element(std::uint32_t number, const std::vector<FinalRead>& finals) {
+    Element& element = elements_[number];
     const bool seen = element.last_present != kNowhere;
     if (seen && reads_[element.first_present].operation.complete < element.invoked)
       return accuse_unexpected(number);
@@ -148,7 +155,13 @@ class SetFullRun {
       latencies_.push_back(0);
       return;
     }
-    if (!gone) return stale_elements_.push_back(number);
+    // Which replica happens to be read last must not turn a divergence into a loss.
+    const bool is_kept = seen && stale_ != StaleReads::kForbidden &&
+                         is_last_of_reader(element.last_present, finals) && is_last_of_reader(last, finals);
+    if (!gone || is_kept) {
+      element.gap = absent;
+      return stale_elements_.push_back(number);
+    }
     accuse_absence(number, first_without(element), "lost");
   }
 

@@ -110,7 +110,9 @@ void ReadBack::list_reads(MonotonicTime now) {
   unanswered_ = reads_.size();
   std::vector<NodeId> apart;
   for (const auto& [node, shown] : roll_.nodes()) {
-    if (roll_.stands_apart(node)) apart.push_back(node);
+    if (!roll_.stands_apart(node)) continue;
+    apart.push_back(node);
+    readers_[node].stands_apart = true;
   }
   if (apart.empty()) return;
   tally_.leave_unchecked(
@@ -141,7 +143,7 @@ void ReadBack::probed(const ExaminerClients::Reply& reply, MonotonicTime now) {
   const auto found = readers_.find(reply.request.node);
   if (found == readers_.end() || !std::exchange(found->second.probing, false)) return;
   Reader& reader = found->second;
-  if (is_answer(reply.completion)) return;
+  if (is_answer(reply.completion) && !reader.stands_apart) return;
   reader.replied = true;
   reader.redirects = is_redirect(reply.completion);
   reader.rests_until = now + kReadAgainAfter;
@@ -228,18 +230,21 @@ bool ReadBack::needs_probe(const Op& question, NodeId node) const {
          operation_kind(question.f, question.key, question.value) != "read";
 }
 
+void ReadBack::probe(NodeId node, Reader& reader, Now now, RunOutput& output) {
+  if (now.monotonic < reader.rests_until || std::exchange(reader.probing, true)) return;
+  clients_.send({workload_.probe(), node, ExaminerClients::Purpose::kProbe, examiner_timeout(plan_)}, now,
+                output);
+}
+
 void ReadBack::send_due(NodeId node, Reader& reader, Now now, RunOutput& output) {
+  if (reader.stands_apart && !is_done(node)) return probe(node, reader, now, output);
   const std::uint32_t open_max =
       reader.answered && reader.queue.size() >= kBacklogMin ? ExaminerClients::kPerNodeMax : 1;
   while (!reader.queue.empty() && reader.open < open_max && now.monotonic >= reader.rests_until) {
     const std::size_t index = reader.queue.front();
     Answer& answer = reads_[index].at.at(node);
     if (now.monotonic < answer.not_before || !is_wanted(reads_[index], answer)) return;
-    if (needs_probe(reads_[index].question, node)) {
-      if (std::exchange(reader.probing, true)) return;
-      return clients_.send(
-          {workload_.probe(), node, ExaminerClients::Purpose::kProbe, examiner_timeout(plan_)}, now, output);
-    }
+    if (needs_probe(reads_[index].question, node)) return probe(node, reader, now, output);
     reader.queue.pop_front();
     ++reader.open;
     answer.last = overdue_;
@@ -272,6 +277,7 @@ std::optional<MonotonicTime> ReadBack::next_due(MonotonicTime now) const {
   };
   if (listed_) consider(began_ + plan_.expect_recovery);
   for (const auto& [node, reader] : readers_) {
+    if (reader.stands_apart) consider(reader.rests_until);
     if (reader.queue.empty()) continue;
     const Read& read = reads_[reader.queue.front()];
     consider(std::max(reader.rests_until, read.at.at(node).not_before));
@@ -354,6 +360,7 @@ std::optional<std::string> ReadBack::why_unexamined(NodeId node) const {
                            ? last_error_text(shown.error)
                            : fmt::format(". {} answered in its place", node_name(shown.stand_in)));
   }
+  if (readers_.at(node).stands_apart) return std::nullopt;
   const auto missed = std::ranges::count_if(reads_, [&](const Read& read) {
     return read.answered && !read.at.at(node).given && !read.at.at(node).declined;
   });
@@ -371,7 +378,7 @@ void ReadBack::name_unread_nodes() {
     if (reason && !roll_.is_passive(node)) {
       unexamined.push_back(node);
       if (why.empty()) why = *reason;
-    } else if (reason || !reader.answered || roll_.at(node).stand_in != kNoNode) {
+    } else if (!reader.stands_apart && (reason || !reader.answered || roll_.at(node).stand_in != kNoNode)) {
       unread.push_back(node);
     }
   }

@@ -70,9 +70,10 @@ class ReadBack {
   struct Reader {
     std::deque<std::size_t> queue;  ///< indexes of reads_
     std::uint32_t open = 0;
-    bool replied = false;    ///< whatever it was
-    bool answered = false;   ///< some read
-    bool redirects = false;  ///< in its latest reply
+    bool replied = false;       ///< whatever it was
+    bool answered = false;      ///< some read
+    bool redirects = false;     ///< in its latest reply
+    bool stands_apart = false;  ///< it gets no reads, but must be alive
     bool probing = false;
     MonotonicTime rests_until;
   };
@@ -87,6 +88,7 @@ class ReadBack {
   [[nodiscard]] bool is_disputed(const Read& read) const;
   [[nodiscard]] static bool is_wanted(const Read& read, const Answer& answer);
   [[nodiscard]] bool needs_probe(const Op& question, NodeId node) const;
+  void probe(NodeId node, Reader& reader, Now now, RunOutput& output);
   void send_due(NodeId node, Reader& reader, Now now, RunOutput& output);
   [[nodiscard]] bool must_read(NodeId node) const;
   [[nodiscard]] bool is_done(NodeId node) const;

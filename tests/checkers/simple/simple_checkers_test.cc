@@ -220,6 +220,22 @@ TEST(SetFull, NamesWhatIsLost) {
   EXPECT_THAT(finding.why, HasSubstr("did not read 1"));
 }
 
+TEST(SetFull, AReplicaThatLacksAnElementHasDivergedWhicheverIsReadLast) {
+  for (const bool lags_last : {false, true}) {
+    HistoryBuilder history;
+    does(history, 0, "add", 1, 1);
+    for (const int reader : {1, 2}) {
+      const std::size_t at =
+          does(history, reader, "read", {}, (reader == 2) == lags_last ? list({}) : list({1}));
+      history[at].extra["final"] = true;
+    }
+    const Finding finding =
+        make_set_full_checker(StaleReads::kAllowedUntilFinal)->check(history.history(), {});
+    EXPECT_EQ(finding.verdict, Verdict::kInvalid);
+    EXPECT_THAT(finding.why, HasSubstr("still lacked 1")) << lags_last;
+  }
+}
+
 TEST(SetFull, TellsWhatIsLostBeforeWhatCameBack) {
   HistoryBuilder history;
   does(history, 0, "add", 1, 1);

@@ -139,6 +139,11 @@ TEST(Examiner, LeavesOutIndependentNodesThatTheLoadNeverAsked) {
   }
   EXPECT_THAT(ran.summary.vacuous, IsEmpty());
   EXPECT_THAT(ran.summary.unchecked, ElementsAre(FieldsAre("nodes-unread", HasSubstr("n2 and n3"))));
+  const Swallows third = [](const Call& call, Duration at) {
+    return call.endpoint == NodeId(3) && at > seconds(1);
+  };
+  EXPECT_THAT(examine(plan, third, false).summary.vacuous,
+              ElementsAre(FieldsAre("nodes-unexamined", HasSubstr("n3"))));
 }
 
 TEST(Examiner, TheLoadWaitsForALateNode) {
