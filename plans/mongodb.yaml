@@ -2,7 +2,7 @@
 version: 1
 name: mongodb
 system: mongodb
-time_limit: 40s
+time_limit: 50s
 workload: {name: set}
 load: {concurrency: 9, rate: 100}
 client: {operation_timeout: 1s}

@@ -15,7 +15,7 @@ is_gone() { ! k get pod "$1"; }
 deployment_by_label() {
   local from first
   start_web
-  web_plan 4s 'at: 1s, for: 1s, fault: delete-pod, target: n1'
+  web_plan 10s 'at: 1s, for: 1s, fault: delete-pod, target: n1'
   for from in '' office; do
     first=$(web_pods | sed -n 1p)
     run 0 -l app=web "${http[@]}"
