@@ -226,7 +226,7 @@ bool ReadBack::run_due(Now now, bool changes_open, RunOutput& output) {
 }
 
 bool ReadBack::needs_probe(const Op& question, NodeId node) const {
-  return !roll_.at(node).serves && roll_.can_ask_one_node() && !has_own_workload(plan_) &&
+  return !roll_.at(node).takes_changes && roll_.can_ask_one_node() && !has_own_workload(plan_) &&
          operation_kind(question.f, question.key, question.value) != "read";
 }
 

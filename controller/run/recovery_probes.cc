@@ -295,7 +295,7 @@ std::optional<ExaminerClients::Request> RecoveryProbes::request_for(const Goal& 
   const bool suspects_outage = goal == Goal() && doubts_.at(goal).is_asked && watches_load_;
   if ((goal.kind.empty() && !suspects_outage) || roll_.stands_apart(node)) return request;
   const RollCall::Node& shown = roll_.at(node);
-  if (!shown.served && !shown.serves && roll_.can_ask_one_node() && !own_workload_) return request;
+  if (!shown.served && !shown.takes_changes && roll_.can_ask_one_node() && !own_workload_) return request;
   std::optional<Op> op = draw(own_workload_ ? "" : goal.kind, clients_.next_process(node));
   for (auto& [each, doubt] : doubts_) {
     if (each.kind.empty() || (!own_workload_ && each != goal)) continue;

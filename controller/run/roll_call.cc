@@ -42,7 +42,7 @@ void RollCall::completed(const Op& completion, NodeId asked) {
     node.has_load = true;
     return;
   }
-  nodes_.at(asked).serves = served;
+  nodes_.at(asked).takes_changes = served || is_redirect(completion);
   if (served) nodes_.at(asked).stand_in = found->first == asked ? kNoNode : found->first;
   if (!served) nodes_.at(asked).error = completion.error;
 }

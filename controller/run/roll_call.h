@@ -23,9 +23,9 @@ class RollCall {
     bool answers =
         false;  ///< it served or redirected a request; counts anew after each fault and the final heal
     bool served = false;  ///< at any time
-    /// The examiner's latest request to it was served. Changes for other nodes tend to end with an unknown
-    /// outcome, which excuses anomalies, so those get the probe first.
-    bool serves = false;
+    /// It served or redirected the examiner's latest request. Other nodes get the probe first, because a
+    /// change there tends to end with an unknown outcome, which excuses anomalies.
+    bool takes_changes = false;
     bool served_before_faults = false;
     bool has_load = false;  ///< a client of the load has asked it
     NodeId stand_in;        ///< the node that last served a request which the examiner sent to this one

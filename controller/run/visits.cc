@@ -48,12 +48,13 @@ void Visits::send_due(Now now, RunOutput& output) {
   for (auto& [node, due] : due_) {
     if (now.monotonic < due || clients_.count_open(node) > 0) continue;
     due = now.monotonic + gap_of(plan_);
-    const bool serves = roll_.at(node).serves;
-    std::optional<Op> op = serves ? workload_.next(rng_, clients_.next_process(node)) : workload_.probe();
+    const bool takes_changes = roll_.at(node).takes_changes;
+    std::optional<Op> op =
+        takes_changes ? workload_.next(rng_, clients_.next_process(node)) : workload_.probe();
     if (!op) continue;
-    clients_.send(
-        {*std::move(op), node, serves ? Purpose::kDrawn : Purpose::kProbe, plan_.client.operation_timeout},
-        now, output);
+    clients_.send({*std::move(op), node, takes_changes ? Purpose::kDrawn : Purpose::kProbe,
+                   plan_.client.operation_timeout},
+                  now, output);
   }
 }
 
