@@ -10,7 +10,7 @@ namespace {
 
 using Kind = NodeEventKind;
 
-constexpr std::array<NodeEventTraits, 16> kKinds = {{
+constexpr std::array<NodeEventTraits, 17> kKinds = {{
     {Kind::kLeaderElected, "leader-elected", "became-leader", false, true},
     {Kind::kLeaderSteppedDown, "leader-stepped-down", "stepped-down", false, true},
     {Kind::kElectionStarted, "election-started", "election-started", false, true},
@@ -27,6 +27,7 @@ constexpr std::array<NodeEventTraits, 16> kKinds = {{
     {Kind::kNodeStarted, "node-started", "", false, true},
     {Kind::kBeforeSync, "before-sync", "", true, false},
     {Kind::kAfterSync, "after-sync", "", true, false},
+    {Kind::kFileCall, "file-call", "", true, true},
 }};
 
 template <class Test>

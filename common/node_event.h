@@ -4,6 +4,7 @@
 // those kinds that a node's status shows, as soon as it was read.
 
 #include "common/ids.h"
+#include "common/value.h"
 
 #include <cstdint>
 #include <optional>
@@ -30,6 +31,7 @@ enum class NodeEventKind : std::uint8_t {
   kNodeStarted,  ///< again
   kBeforeSync,   ///< all was handed to the disk, nothing of it is sure
   kAfterSync,    ///< it is sure, and the messages that waited for it are on their way
+  kFileCall,     ///< a thread is about to change or sync a file, and is held until the fault is active
 };
 
 struct NodeEventTraits {
@@ -51,6 +53,9 @@ struct NodeEvent {
   NodeId node;
   NodeEventKind kind = NodeEventKind::kLeaderElected;
   std::string role = {};  ///< of the node then, as in its status: leader, follower, candidate, learner
+  /// Of a file call: which of the plan's fault events it is held for, from 1, and the call for the history.
+  std::size_t hold = 0;
+  Value call = {};
 
   friend bool operator==(const NodeEvent&, const NodeEvent&) = default;
 };

@@ -142,6 +142,7 @@ Result<Process> Process::start(Options options) {
   child.output = options.output >= 0 ? options.output : out.get();
   child.errors = out.get();
   child.folder = options.folder;
+  child.file_calls = options.file_calls;
   if (!options.user.empty()) {
     auto found = find_identity(options.user);
     if (!found.ok()) return found.error();

@@ -33,6 +33,7 @@ class Process {
     std::string folder = {};     ///< to work in; empty: this process's own
     int input = -1;  ///< descriptors in place of the empty input and of the log for standard output
     int output = -1;
+    int file_calls = -1;  ///< as in SpawnOptions
   };
 
   /// kNotFound: there is no such program, or user. kUnsupported: this process may not become that user.

@@ -55,6 +55,9 @@ struct SpawnOptions {
   int network_namespace = -1;  ///< descriptor of the one to enter
   std::string folder = {};     ///< to work in
   std::optional<Identity> identity = {};
+  /// A Unix socket that gets the listener of the child's file calls (file_call_filter.h). Needs
+  /// CAP_SYS_ADMIN.
+  int file_calls = -1;
 };
 
 /// The caller reaps the child. kResourceExhausted: there is no room for a process. kInternal: the child could

@@ -30,8 +30,9 @@ struct CampaignOptions {
   std::string attach;  ///< what runs there already; empty: nothing
   /// From make_plan, if the plan names a folder. Null: run_campaign calls prepare_campaign.
   std::shared_ptr<const env::SystemUnderTest> system;
-  std::string programs;        ///< folder of ordeal-node and ordeal-agent; empty: that of this program
-  double check_seconds = 120;  ///< for the checkers together
+  std::string programs;             ///< folder of ordeal-node and ordeal-agent; empty: that of this program
+  bool watches_file_calls = false;  ///< also if no fault waits for one. Requires: FaultSupport::file_calls
+  double check_seconds = 120;       ///< for the checkers together
 
   // Simulated runs only.
   bool for_real_nodes = false;  ///< judged by the history alone

@@ -1,6 +1,7 @@
 #include "controller/campaign/real_run.h"
 
 #include "checkers/driver/driver.h"
+#include "controller/campaign/file_calls.h"
 #include "controller/campaign/finish.h"
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/recorder.h"
@@ -11,6 +12,7 @@
 #include "controller/env/namespaces.h"
 #include "controller/maelstrom/conclusion.h"
 #include "controller/plan/expectations.h"
+#include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/fault_effects.h"
@@ -35,6 +37,8 @@
 
 namespace ordeal::campaign {
 namespace {
+
+constexpr std::uint64_t kSavedBytesMax = std::uint64_t{64} << 20U;
 
 std::vector<std::string> repeat_command(const CampaignOptions& options, const std::filesystem::path& run) {
   std::vector<std::string> command = {"ordeal", "run",
@@ -131,10 +135,13 @@ class Campaign {
     if (Status status = write_beginning(); !status.ok()) return status.error();
     observer_.started(info_, run_.path());
     const Status driven = drive();
+    if (cluster_ && (!driven.ok() || !cluster_->holds_data())) cluster_.reset();
     const Status closed = options_.system->close_work_folder(run_.path());
     if (!driven.ok()) return driven.error();
     if (!closed.ok()) observer_.note(NoteKind::kCleanup, closed.error().message);
-    return judge();
+    Result<RunResult> result = judge();
+    if (cluster_ && result.ok() && result->verdict.verdict == report::RunVerdict::kInvalid) save_data();
+    return result;
   }
 
  private:
@@ -159,25 +166,40 @@ class Campaign {
     cluster_options.attach = options_.attach;
     cluster_options.programs = options_.programs;
     cluster_options.preloads = env::strikes_programs(plan);
+    cluster_options.watches_file_calls = options_.watches_file_calls || find_file_call_event(plan);
+    // A node's files may hold the secrets.
+    cluster_options.defers_removal = secrets_.empty();
     cluster_options.log_directory = folders_.logs();
     env::ask_for_holders(plan, cluster_options);
     return options_.place->start(std::move(cluster_options));
   }
 
+  void save_data() {
+    const std::vector<std::string> left_out =
+        cluster_->save_data(run_.path() / report::file_names::kSavedData, kSavedBytesMax);
+    if (left_out.empty()) return;
+    observer_.note(
+        NoteKind::kCleanup,
+        fmt::format("{} lacks {} and {} more files, because a run keeps only {} MiB of each node's data",
+                    report::file_names::kSavedData, left_out.front(), left_out.size() - 1,
+                    kSavedBytesMax >> 20U));
+  }
+
   /// Cluster up, load and faults, cluster down.
   Status drive() {
-    auto cluster = start_cluster();
-    if (!cluster.ok()) return cluster.error();
-    for (const std::string& note : (*cluster)->notes()) observer_.note(NoteKind::kSetup, "note: " + note);
+    auto started = start_cluster();
+    if (!started.ok()) return started.error();
+    cluster_ = *std::move(started);
+    for (const std::string& note : cluster_->notes()) observer_.note(NoteKind::kSetup, "note: " + note);
     Plan plan = options_.plan;
     // A cluster that runs already may hold what an earlier run wrote.
     if (!options_.attach.empty())
       plan.system.key_prefix = fmt::format("{}-", os::now().wall.ns() / 1'000'000);
     const Result<env::Connection> connection =
-        options_.system->connect(plan, folders_, **cluster,
+        options_.system->connect(plan, folders_, *cluster_,
                                  [this](const std::string& text) { observer_.note(NoteKind::kSetup, text); });
     if (!connection.ok()) return connection.error();
-    const Result<ClientHosting> hosting = prepare_load(plan, *connection, **cluster);
+    const Result<ClientHosting> hosting = prepare_load(plan, *connection, *cluster_);
     if (!hosting.ok()) return hosting.error();
     auto workload = connection->own_workload ? Result<std::unique_ptr<Workload>>(connection->own_workload())
                                              : make_workload(plan);
@@ -189,7 +211,7 @@ class Campaign {
     RunLoop loop(plan, options_.seed(), *std::move(workload), connection->make_client, start, *hosting);
     recorder_.emplace(*std::move(writer), run_.path(), start);
     if (connection->on_start) connection->on_start(start);
-    watch(loop, *connection, **cluster);
+    watch(loop, *connection, *cluster_);
     end_ = os::monotonic_now();
     summary_ = loop.summary();
     if (connection->workload_shortfall) {
@@ -198,9 +220,12 @@ class Campaign {
     }
     for (Unchecked& entry : unchecked_by_fitting(options_.plan, plan))
       summary_.unchecked.push_back(std::move(entry));
-    options_.system->keep_logs(plan, folders_, **cluster);
-    for (const std::string& left : (*cluster)->stop()) observer_.note(NoteKind::kCleanup, left);
+    options_.system->keep_logs(plan, folders_, *cluster_);
+    for (const std::string& left : cluster_->stop()) observer_.note(NoteKind::kCleanup, left);
     report::remove_live(run_.path());
+    if (env::FileCallWatch* calls = cluster_->file_calls()) {
+      if (Status written = write_file_calls(run_.path(), calls->counts()); !written.ok()) return written;
+    }
     checkers_ = make_checkers(loop.workload(), plan);
     add_replica_checker(summary_.replicas, checkers_);
     if (system_kind(plan).takes_extra_requests) checkers_.push_back(make_recovery_checker(options_.plan));
@@ -302,6 +327,7 @@ class Campaign {
   HistoryMasks masks_;
   env::RunFolders folders_;
   report::RunInfo info_;
+  std::unique_ptr<env::Cluster> cluster_;
   std::optional<Recorder> recorder_;
   env::RunReport driven_;
   RunSummary summary_;

@@ -18,8 +18,8 @@
 namespace ordeal::cli {
 namespace {
 
-constexpr std::array<std::string_view, 7> kVerdictCommands = {"run",    "sim",       "check", "experiment",
-                                                              "claims", "maelstrom", "merge"};
+constexpr std::array<std::string_view, 8> kVerdictCommands = {"run",        "search", "sim",       "check",
+                                                              "experiment", "claims", "maelstrom", "merge"};
 
 /// Wraps long lines, and names a flag's value by one word. CLI11 would add its validators and exclusions.
 class HelpFormatter final : public CLI::Formatter {

@@ -95,7 +95,10 @@ std::string node_events() {
   std::string text =
       "Events that can trigger a fault, and where they work. See `when` in docs/formats/plan.md.\n\n";
   for (const NodeEventTraits& kind : node_event_kinds())
-    text += fmt::format("{:<20} {}\n", kind.name, kind.on_real_nodes ? "everywhere" : "in the simulator");
+    text += fmt::format("{:<20} {}\n", kind.name,
+                        kind.kind == NodeEventKind::kFileCall ? "with --env local"
+                        : kind.on_real_nodes                  ? "everywhere"
+                                                              : "in the simulator");
   return text;
 }
 

@@ -11,6 +11,7 @@
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_command.h"
+#include "controller/cli/search_command.h"
 #include "controller/cli/sim_command.h"
 #include "controller/cli/small_commands.h"
 #include "controller/env/k8s/manifests.h"
@@ -210,6 +211,7 @@ int run_program(int argc, char** argv) {
       "255 internal error or something missing on this machine.");
   Commands commands;
   commands.add_run(app, argc, argv);
+  add_search_command(app, commands.run.argv, commands.chosen);
   commands.add_sim(app);
   commands.add_check(app);
   commands.add_convert(app);

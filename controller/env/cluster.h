@@ -17,7 +17,8 @@
 
 namespace ordeal::env {
 
-class NodeRuntime;  // runtime.h
+class FileCallWatch;  // file_call_watch.h
+class NodeRuntime;    // runtime.h
 
 /// What the controller and the other nodes need to know of a node, wherever it runs.
 struct Endpoint {
@@ -105,6 +106,9 @@ struct ClusterOptions {
   std::string attach = {};     ///< what runs already, in the words of the place; empty: a cluster is started
   /// Faults of clocks and disks are to come: the system's programs are started with libordeal_shim.so.
   bool preloads = false;
+  bool watches_file_calls = false;  ///< Requires: `plan`, and a place that can
+  /// `stop` leaves the nodes' data for `save_data`, and the destructor removes it.
+  bool defers_removal = false;
   Duration start_timeout = seconds(20);
   const Plan* plan = nullptr;  ///< for places that learn only at the start what they can do; valid until then
   /// So many clients want a place of their own, with address and agent. A place gives one to all or to none.
@@ -141,6 +145,17 @@ class Cluster {
 
   /// Of nodes that only their own runtime can end and start; null: their agents do it.
   [[nodiscard]] virtual NodeRuntime* runtime() { return nullptr; }
+
+  /// Null: it was not asked for.
+  [[nodiscard]] virtual FileCallWatch* file_calls() { return nullptr; }
+
+  /// Whether `stop` leaves the nodes' data, which only some places can.
+  [[nodiscard]] virtual bool holds_data() const { return false; }
+  /// Copies each node's data to a folder below this one, up to so many bytes for each. Gives the files that
+  /// it left out. Requires: holds_data(), and stop().
+  virtual std::vector<std::string> save_data(const std::string& /*folder*/, std::uint64_t /*bytes_max*/) {
+    return {};
+  }
 
   /// A descriptor of the node's network namespace, open until stop(). -1: no program can be started there.
   [[nodiscard]] virtual int network_namespace(NodeId /*node*/) const { return -1; }

@@ -6,6 +6,7 @@
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/traits.h"
 #include "nemesis/shim/linkage.h"
+#include "os/file_call_filter.h"
 #include "os/json.h"
 #include "os/loop_disk.h"
 #include "os/process.h"
@@ -128,6 +129,10 @@ Status FaultSupport::check(std::string_view fault, std::string_view shape) const
 }
 
 std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
+  if (const auto event = find_file_call_event(plan); event && !file_calls.ok()) {
+    return PlanProblem{fmt::format("faults.events[{}].when", *event),
+                       "is file-call, which cannot be done here: " + file_calls.error().message};
+  }
   Plan fitted = plan;
   leave_out_impossible(fitted);
   return find_problem_of_place(
@@ -175,6 +180,7 @@ Result<FaultSupport> ask_agent_program(const std::string& programs) {
   auto support = parse_fault_support(output->text);
   // The agent cannot know that it will get a disk of its own.
   if (support.ok() && os::check_loop_disks().ok()) support->traced.erase("power");
+  if (support.ok()) support->file_calls = os::check_file_call_filter();
   return support;
 }
 

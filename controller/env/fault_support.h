@@ -23,6 +23,8 @@ struct FaultSupport {
   std::map<std::string, Kind, std::less<>> traced = {};
   bool is_traced = false;      ///< the agent that answered runs beside such a program
   bool runs_commands = false;  ///< the faults that a system declares as commands work here
+  /// Whether a fault can wait for a file call.
+  Status file_calls = Error{ErrorCode::kUnsupported, "it works only with --env local, and without --attach"};
 
   /// Makes `kinds` those of such a program. `program` is its name, for messages.
   void limit_to_traced(std::string_view program);

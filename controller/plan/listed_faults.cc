@@ -18,4 +18,12 @@ bool has_faults(const Plan& plan) {
   return plan.random_faults || !plan.fault_events.empty() || !plan.standing_faults.empty();
 }
 
+std::optional<std::size_t> find_file_call_event(const Plan& plan) {
+  for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
+    const std::optional<FaultTrigger>& trigger = plan.fault_events[i].trigger;
+    if (trigger && trigger->kind == NodeEventKind::kFileCall) return i;
+  }
+  return std::nullopt;
+}
+
 }  // namespace ordeal

@@ -3,6 +3,7 @@
 
 #include "controller/plan/plan.h"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,5 +18,8 @@ struct ListedFault {
 [[nodiscard]] std::vector<ListedFault> listed_faults(const Plan& plan);
 /// Of any kind, random ones too.
 [[nodiscard]] bool has_faults(const Plan& plan);
+
+/// The place in `fault_events` of the first that waits for a file call.
+[[nodiscard]] std::optional<std::size_t> find_file_call_event(const Plan& plan);
 
 }  // namespace ordeal

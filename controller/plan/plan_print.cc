@@ -46,6 +46,11 @@ std::string event_line(const FaultEvent& event) {
   std::string line = fmt::format("    - {{at: {}", print_duration(event.at));
   if (event.trigger) {
     line += fmt::format(", when: {}", traits(event.trigger->kind).name);
+    const FilePoint& point = event.trigger->point;
+    if (!point.call.empty()) line += ", call: " + point.call;
+    if (!point.file.empty()) line += ", file: " + quoted_yaml(point.file);
+    if (!point.follows.empty()) line += ", follows: " + quoted_yaml(point.follows);
+    if (event.trigger->within) line += ", within: " + print_duration(*event.trigger->within);
     if (!event.trigger->node.empty()) line += ", node: " + quoted_yaml(event.trigger->node);
     line += fmt::format(", count: {}, after: {}", event.trigger->count, print_duration(event.trigger->after));
   }
@@ -122,6 +127,7 @@ std::string faults_part(const Plan& plan) {
         "    duration: {}\n",
         list(random.kinds), list(random.shapes), list(random.targets), range(random.gap_min, random.gap_max),
         range(random.duration_min, random.duration_max));
+    if (random.overlap != 1) out += fmt::format("    overlap: {}\n", random.overlap);
   }
   if (!plan.fault_events.empty()) out += "  events:\n";
   for (const FaultEvent& event : plan.fault_events) out += event_line(event);

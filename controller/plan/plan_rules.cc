@@ -36,6 +36,7 @@ constexpr std::size_t kNameSizeMax = 64;
 constexpr std::size_t kEventsMax = 1000;
 constexpr std::size_t kStandingMax = 100;
 constexpr std::uint64_t kTriggerCountMax = 1'000'000;
+constexpr std::uint32_t kOverlapMax = 8;
 
 bool contains(const std::vector<std::string_view>& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
@@ -184,6 +185,7 @@ Problem check_random(const RandomFaults& random, const Plan& plan) {
                                    kind, plan.nodes)};
   }
   return first({
+      [&] { return check_range("faults.random.overlap", random.overlap, 1, kOverlapMax); },
       [&] {
         return check_span("faults.random.gap", random.gap_min, random.gap_max, Duration(), plan.time_limit);
       },
@@ -197,7 +199,18 @@ Problem check_random(const RandomFaults& random, const Plan& plan) {
 Problem check_trigger(const FaultTrigger& trigger, const std::string& path, const Plan& plan) {
   if (Status status = check_trigger_node(trigger, plan.nodes); !status.ok())
     return PlanProblem{path + ".node", status.error().message};
+  if (const std::string& call = trigger.point.call; !call.empty()) {
+    if (Problem problem = check_name_known(path + ".call", call, {kFileCalls.begin(), kFileCalls.end()}))
+      return problem;
+  }
+  if (trigger.point.file.starts_with('/'))
+    return PlanProblem{path + ".file",
+                       "is absolute. Name the file from the node's data folder on, as in wal/#.log"};
   return first({
+      [&] {
+        return check_range(path + ".within", trigger.within.value_or(plan.time_limit), milliseconds(1),
+                           plan.time_limit);
+      },
       [&] { return check_range(path + ".count", trigger.count, 1, kTriggerCountMax); },
       [&] { return check_range(path + ".after", trigger.after, Duration(), plan.time_limit); },
   });

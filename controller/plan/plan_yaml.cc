@@ -149,7 +149,8 @@ void read_random(const YamlNode& node, const std::string& path, RandomFaults& ra
       node, path,
       {list_field("kinds", random.kinds, read_text), list_field("shapes", random.shapes, read_text),
        list_field("targets", random.targets, read_target), range_field("gap", random.gap_min, random.gap_max),
-       range_field("duration", random.duration_min, random.duration_max)});
+       range_field("duration", random.duration_min, random.duration_max),
+       integer_field("overlap", random.overlap)});
 }
 
 void read_when(const YamlNode& node, const std::string& path, NodeEventKind& into) {
@@ -166,6 +167,10 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
                                value_field("node", trigger.node, read_target),
                                integer_field("count", trigger.count),
                                duration_field("after", trigger.after),
+                               duration_field("within", trigger.within),
+                               text_field("call", trigger.point.call),
+                               text_field("file", trigger.point.file),
+                               text_field("follows", trigger.point.follows),
                                duration_field("for", event.length),
                                text_field("fault", event.request.fault),
                                text_field("shape", event.request.shape),
@@ -181,10 +186,15 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
                              "Some faults also need 'shape' and 'target'",
                              path, key));
   }
-  for (const char* key : {"node", "count", "after"}) {
+  for (const char* key : {"node", "count", "after", "within"}) {
     if (const YamlNode* member = node.find(key); member != nullptr && !waits)
       fail(*member,
            fmt::format("{}.{} applies only to an event with 'when'. Add 'when', or remove it", path, key));
+  }
+  for (const char* key : {"call", "file", "follows"}) {
+    if (const YamlNode* member = node.find(key);
+        member != nullptr && trigger.kind != NodeEventKind::kFileCall)
+      fail(*member, fmt::format("{}.{} applies only to an event with 'when: file-call'", path, key));
   }
   if (waits) event.trigger = std::move(trigger);
   return event;

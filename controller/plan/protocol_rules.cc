@@ -126,6 +126,7 @@ Status check_powers(const ProtocolRow& protocol, const FaultTrigger& trigger) {
     case NodeEventKind::kNodeStarted:
     case NodeEventKind::kBeforeSync:
     case NodeEventKind::kAfterSync:
+    case NodeEventKind::kFileCall:
       break;
   }
   const bool role =

@@ -37,6 +37,7 @@ Value::Map request_value(const DueFault& due) {
   if (!due.request.shape.empty()) value.emplace("shape", due.request.shape);
   if (!due.request.target.empty()) value.emplace("target", due.request.target);
   if (due.trigger) value.emplace("when", std::string(traits(*due.trigger).name));
+  if (!due.call.is_nil()) value.emplace("file_call", due.call);
   return value;
 }
 
@@ -168,7 +169,7 @@ void FaultRunner::try_waiting(MonotonicTime now, const ClusterView& cluster, Run
       continue;
     }
     // A node that has started is up, though the removal of its kill is not over yet.
-    seen.down = down(waiting.due.trigger == NodeEventKind::kNodeStarted);
+    seen.down = down(waiting.due.trigger == NodeEventKind::kNodeStarted || waiting.due.hold != 0);
     seen.down.insert(seen.down.end(), crashed_.begin(), crashed_.end());
     const Fault* policy = find_fault(waiting.due.request.fault);
     auto spec = policy != nullptr ? policy->choose(waiting.due.request, seen, rng_)
@@ -194,6 +195,8 @@ void FaultRunner::apply(const DueFault& due, FaultSpec spec, MonotonicTime now, 
   fault.spec = spec;
   fault.value = *described.as_map();
   fault.text = describe(spec);
+  if (const Value* call = due.call.find("call"))
+    fault.text += fmt::format(" at {} {}", *call->as_string(), *due.call.find("file")->as_string());
   fault.request = ask(ApplyFault{id, std::move(spec)}, output);
   await(std::move(fault), now, output);
 }
@@ -237,6 +240,7 @@ void FaultRunner::remove(FaultId id, Active& fault, MonotonicTime now, RunOutput
 void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& result, MonotonicTime now,
                           RunOutput& output) {
   record_result(verb("start", fault.due), fault.value, result, now, output);
+  if (fault.due.hold != 0) output.released.push_back(fault.due.hold);
   if (result.outcome != EnvironmentOutcome::kVerified) miss(fault.due, fault.text, result.reason);
   if (result.outcome == EnvironmentOutcome::kUnsupported) {
     end(id, now);  // nothing was done
@@ -382,6 +386,7 @@ void FaultRunner::record_skipped(const DueFault& due, std::string_view reason, M
          output);
   ++counts_.asked;
   ++counts_.skipped;
+  if (due.hold != 0) output.released.push_back(due.hold);
   output.notes.push_back(kNoteSkipped +
                          fmt::format("{} {}: {}", due.request.fault, due.request.target, reason));
   miss(due, fmt::format("{} {}", due.request.fault, due.request.target), reason);

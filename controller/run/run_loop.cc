@@ -218,7 +218,8 @@ void RunLoop::State::begin_load() {
 
 bool RunLoop::State::run_load() {
   stopped_at_violation = plan.stop_at_violation && violation;
-  if (stopped_at_violation || now.monotonic >= load_start + plan.time_limit) {
+  const bool stops_at_crash = plan.stop_at_violation && had_crash && examiner.is_in_charge();
+  if (stopped_at_violation || stops_at_crash || now.monotonic >= load_start + plan.time_limit) {
     begin_healing();
     return true;
   }

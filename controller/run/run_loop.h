@@ -85,8 +85,9 @@ struct RunOutput {
   std::vector<Call> calls;  ///< to be sent now: the invocation's time stamp is this step's `now`
   std::vector<CallId> cancels;
   std::vector<EnvironmentRequest> environment;
-  std::vector<std::string> notes;  ///< for the log: leader changes, faults in force
-  MonotonicTime next_wake;         ///< step again at this time at the latest
+  std::vector<std::size_t> released;  ///< holds of file calls (NodeEvent) that no fault waits for any more
+  std::vector<std::string> notes;     ///< for the log: leader changes, faults in force
+  MonotonicTime next_wake;            ///< step again at this time at the latest
   bool finished = false;
   /// The load began or ended with this step. The driver reads the nodes' counters then (counts.h).
   bool load_began = false;

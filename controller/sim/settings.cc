@@ -83,6 +83,12 @@ Result<Settings> Settings::read(const Plan& plan) {
   if (!system_kind(plan).can_be_simulated)
     return invalid_argument(
         "The simulator runs only Ordeal's built-in protocols. Test an external system with `ordeal run`.");
+  if (const auto event = find_file_call_event(plan)) {
+    return invalid_argument(
+        fmt::format("faults.events[{}].when is file-call, but simulated nodes have no files. "
+                    "Use before-sync, or `ordeal run`",
+                    *event));
+  }
   Settings settings;
   if (Status status = check_simulated(plan); !status.ok()) return status.error();
   settings.protocol_ = find_protocol(plan.protocol);

@@ -132,7 +132,8 @@ bool is_store_entry(const fs::path& path) {
   if (is("[0-9]???????T??????Z*", target))
     return fs::is_symlink(path.parent_path() / file_names::kLatest, error) ||
            fs::exists(path / file_names::kRunInfo, error);
-  if (is("*/experiments/*/????????????", path)) return fs::is_directory(path / "runs", error);
+  if (is("*/experiments/*/????????????", path) || is("*/search/*/????????????", path))
+    return fs::is_directory(path / "runs", error);
   return is("*/experiments/index.html", path) || is("*/shards/[0-9]*-of-[0-9]*.json*", path) ||
          name == ".parallel" || is(".system-[0-9]*", name) || is(".import-[0-9]*", name);
 }
@@ -329,7 +330,8 @@ std::vector<RunFile> list_files(const fs::path& run) {
   for (auto it = fs::recursive_directory_iterator(run, error);
        !error && it != fs::recursive_directory_iterator(); it.increment(error)) {
     const std::string name = it->path().filename().string();
-    if (it.depth() == 0 && name == file_names::kData) it.disable_recursion_pending();
+    if (it.depth() == 0 && (name == file_names::kData || name == file_names::kSavedData))
+      it.disable_recursion_pending();
     if (name.front() == '.' || it->symlink_status(error).type() != fs::file_type::regular) continue;
     files.push_back({it->path().lexically_relative(run).generic_string(), it->file_size(error)});
   }

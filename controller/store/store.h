@@ -25,6 +25,8 @@ inline constexpr const char* kVerdict = "verdict.json";
 inline constexpr const char* kReport = "report.html";
 inline constexpr const char* kLive = "live.json";
 inline constexpr const char* kData = "data";
+inline constexpr const char* kSavedData = "saved-data";
+inline constexpr const char* kFileCalls = "file-calls.jsonl";
 inline constexpr const char* kLatest = "latest";
 }  // namespace file_names
 

@@ -14,6 +14,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -56,6 +57,14 @@ struct Connection {
   std::function<FaultInjectorFactory(FaultInjectorFactory)> add_own_faults = {};
 };
 
+/// What `ordeal search` may vary, and what it is expected to find.
+struct SearchScope {
+  std::vector<std::string> workloads;             ///< empty: that of the default plan
+  std::map<std::string, std::string> own_faults;  ///< each with its target, which may be empty
+  std::map<std::string, std::vector<std::string>> options;
+  std::vector<std::string> known;
+};
+
 /// Every `plan` is the one that the system was loaded for, or a copy with another seed.
 class SystemUnderTest {
  public:
@@ -83,6 +92,8 @@ class SystemUnderTest {
   [[nodiscard]] virtual bool has_peer_traffic() const { return false; }
   /// Of the programs on this machine. Empty: unknown, or the same as Ordeal's.
   [[nodiscard]] virtual std::string version(const Plan& /*plan*/) const { return {}; }
+
+  [[nodiscard]] virtual SearchScope search_scope() const { return {}; }
 
   /// kInvalidArgument: the run is certain to fail once the cluster is up. Requires: nothing is missing.
   [[nodiscard]] virtual Status check_clients(const Plan& /*plan*/) const { return {}; }

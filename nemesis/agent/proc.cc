@@ -15,6 +15,7 @@
 #include <charconv>
 #include <cstring>
 #include <ctime>
+#include <fstream>
 #include <memory>
 
 namespace ordeal::agent {
@@ -110,12 +111,19 @@ std::vector<pid_t> threads_of(pid_t pid) {
   return threads;
 }
 
+/// A thread that the controller holds at a file call takes no SIGSTOP, but stands as still as a traced one.
+static bool is_held(pid_t pid, pid_t thread) {
+  std::string waits_in;
+  std::ifstream(fmt::format("/proc/{}/task/{}/wchan", pid, thread)) >> waits_in;
+  return waits_in.find("seccomp") != std::string::npos;
+}
+
 std::vector<char> thread_states(pid_t pid) {
   std::vector<char> states;
   for (const pid_t thread : threads_of(pid)) {
     // A thread may end between the two readings.
     if (const auto stat = read_stat_file(fmt::format("/proc/{}/task/{}/stat", pid, thread)))
-      states.push_back(stat->state);
+      states.push_back(stat->state == 'D' && is_held(pid, thread) ? 't' : stat->state);
   }
   return states;
 }

@@ -66,35 +66,38 @@ std::vector<FaultRequest> fitting_requests(const RandomFaults& random, std::stri
 FaultSchedule::FaultSchedule(std::optional<RandomFaults> random, std::vector<FaultEvent> events,
                              Duration time_limit, std::uint32_t nodes, Rng rng)
     : random_(std::move(random)), time_limit_(time_limit), nodes_(nodes), rng_(rng) {
-  for (FaultEvent& event : events) {
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    FaultEvent& event = events[i];
     if (event.trigger) {
-      armed_.push_back({std::move(event)});
+      armed_.push_back({std::move(event), i + 1});
     } else {
       for (FaultEvent& once : occurrences(event, time_limit)) events_.push_back(std::move(once));
     }
   }
   std::stable_sort(events_.begin(), events_.end(), [](const auto& a, const auto& b) { return a.at < b.at; });
-  draw(Duration());
+  for (std::uint32_t i = 0; random_ && i < random_->overlap; ++i) draw(Duration());
 }
 
 void FaultSchedule::happened(const NodeEvent& event, Duration elapsed) {
   std::vector<Armed> still;
   for (Armed& armed : armed_) {
     const FaultTrigger& trigger = *armed.event.trigger;
-    if (elapsed >= armed.event.at && trigger.matches(event)) ++armed.seen;
+    // File calls are counted where they can be held.
+    if (event.hold == armed.number) armed.seen = trigger.count;
+    if (event.hold == 0 && trigger.is_armed(armed.event.at, elapsed) && trigger.matches(event)) ++armed.seen;
     if (armed.seen < trigger.count) {
       still.push_back(std::move(armed));
       continue;
     }
     const Duration due = elapsed + trigger.after;
-    fired_.push_back({std::move(armed.event), due, event.node});
+    fired_.push_back({std::move(armed.event), due, event});
   }
   armed_ = std::move(still);
 }
 
 std::optional<Duration> FaultSchedule::next() const {
   std::optional<Duration> at;
-  if (drawn_) at = drawn_->at;
+  for (const FaultEvent& drawn : drawn_) at = std::min(at.value_or(drawn.at), drawn.at);
   if (next_event_ < events_.size())
     at = at ? std::min(*at, events_[next_event_].at) : events_[next_event_].at;
   for (const Fired& fired : fired_) at = at ? std::min(*at, fired.due) : fired.due;
@@ -112,14 +115,14 @@ std::vector<DueFault> FaultSchedule::take(Duration elapsed) {
       later.push_back(std::move(fired));
       continue;
     }
-    due.push_back({at_node(std::move(fired.event.request), fired.node), fired.event.length, false,
-                   fired.event.trigger->kind});
+    due.push_back({at_node(std::move(fired.event.request), fired.cause.node), fired.event.length, false,
+                   fired.event.trigger->kind, std::nullopt, fired.cause.hold, std::move(fired.cause.call)});
   }
   fired_ = std::move(later);
-  if (drawn_ && drawn_->at <= elapsed) {
-    due.push_back({std::move(drawn_->request), drawn_->length, true});
-    drawn_.reset();
+  for (const FaultEvent& drawn : drawn_) {
+    if (drawn.at <= elapsed) due.push_back({drawn.request, drawn.length, true});
   }
+  std::erase_if(drawn_, [&](const FaultEvent& drawn) { return drawn.at <= elapsed; });
   return due;
 }
 
@@ -141,14 +144,13 @@ std::vector<FaultEvent> FaultSchedule::waiting() const {
 }
 
 void FaultSchedule::draw(Duration from) {
-  drawn_.reset();
   if (!random_ || random_->kinds.empty()) return;
   const Duration at = from + between(random_->gap_min, random_->gap_max, rng_);
   const Duration length = between(random_->duration_min, random_->duration_max, rng_);
   FaultRequest request = draw_request();
   // A fault that the end of the load would cut short proves less than its record says.
   if (at + length > time_limit_) return;
-  drawn_ = FaultEvent{at, length, std::move(request)};
+  drawn_.push_back({at, length, std::move(request)});
 }
 
 FaultRequest FaultSchedule::draw_request() {

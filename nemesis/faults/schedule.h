@@ -29,6 +29,7 @@ struct RandomFaults {
   Duration gap_max = seconds(3);
   Duration duration_min = seconds(2);
   Duration duration_max = seconds(4);
+  std::uint32_t overlap = 1;  ///< so many such sequences of faults run side by side
   /// Kinds and shapes that cannot run where this plan does. Set before a real run, never by a plan's text.
   std::vector<std::pair<std::string, std::string>> left_out = {};
   /// The target that a system gives a fault of its own, in place of `targets`. Set when the system is loaded.
@@ -62,6 +63,8 @@ struct DueFault {
   bool random = false;  ///< then `random_ended` is owed before another random fault comes
   std::optional<NodeEventKind> trigger = {};  ///< what it waited for
   std::optional<FaultEvent> then = {};  ///< the rest of a rolling event; `follow` is owed when this is gone
+  std::size_t hold = 0;  ///< as in NodeEvent; the environment is to be told when the fault is active
+  Value call = {};
 
   friend bool operator==(const DueFault&, const DueFault&) = default;
 };
@@ -91,13 +94,14 @@ class FaultSchedule {
   /// An event that waits for something to happen.
   struct Armed {
     FaultEvent event;
+    std::size_t number = 0;  ///< among the plan's events, from 1
     std::uint32_t seen = 0;  ///< how often it has happened
   };
   /// It has happened.
   struct Fired {
     FaultEvent event;
     Duration due;
-    NodeId node;  ///< to which it happened
+    NodeEvent cause;
   };
 
   void draw(Duration from);
@@ -114,7 +118,7 @@ class FaultSchedule {
   std::vector<std::string>
       kinds_left_;  ///< decks: what is left of the last shuffle, so that no kind is starved
   std::vector<std::string> shapes_left_;
-  std::optional<FaultEvent> drawn_;  ///< the next random fault; none while one is on, or when the time is up
+  std::vector<FaultEvent> drawn_;  ///< the next of each sequence that has no fault on, and time left
 };
 
 }  // namespace ordeal

@@ -52,6 +52,9 @@ Status check_trigger_node(const FaultTrigger& trigger, std::uint32_t nodes) {
 
 std::string describe(const FaultTrigger& trigger) {
   std::string text(traits(trigger.kind).name);
+  for (const std::string& part : {trigger.point.call, trigger.point.file})
+    text += part.empty() ? "" : " " + part;
+  if (!trigger.point.follows.empty()) text += " after " + trigger.point.follows;
   if (!trigger.node.empty()) text += " at " + trigger.node;
   if (trigger.count > 1) text += fmt::format(", occurrence {}", trigger.count);
   return text;

@@ -5,8 +5,10 @@
 #include "common/result.h"
 #include "common/time.h"
 #include "nemesis/faults/fault.h"
+#include "nemesis/faults/file_point.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -16,10 +18,16 @@ struct FaultTrigger {
   NodeEventKind kind = NodeEventKind::kLeaderElected;
   /// Whose events count: leader, follower, candidate, learner, or names "n1,n3"; empty: everybody's.
   std::string node = {};
-  std::uint32_t count = 1;  ///< which of these, counted from 1
-  Duration after = {};      ///< from that event to the fault
+  std::uint32_t count = 1;              ///< which of these, counted from 1
+  Duration after = {};                  ///< from that event to the fault
+  std::optional<Duration> within = {};  ///< events later than this after the fault's `at` do not count
+  FilePoint point = {};                 ///< of a file call
 
   [[nodiscard]] bool matches(const NodeEvent& event) const;
+  /// Whether an event counts at this time, if the fault's `at` is `from`.
+  [[nodiscard]] bool is_armed(Duration from, Duration elapsed) const {
+    return elapsed >= from && (!within || elapsed <= from + *within);
+  }
 
   friend bool operator==(const FaultTrigger&, const FaultTrigger&) = default;
 };

@@ -1,5 +1,6 @@
 #include "controller/env/driver/driver.h"
 
+#include "controller/env/faults/file_call_watch.h"
 #include "controller/env/wire/line_channel.h"
 #include "controller/env/wire/transport.h"
 #include "os/clocks.h"
@@ -27,6 +28,7 @@ class Driver {
   void step(const RunInput& input);
   void send(Call call);
   void end_calls(const std::vector<CallId>& calls);
+  void tell_file_calls(const RunOutput& output);
   void note_lateness(const RunOutput& output);
   void look_around();
   void tell_deaths();
@@ -71,7 +73,12 @@ Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
   injector_ = hooks_.make_injector(transport_, {tell, tell, moved, hooks.on_note});
   for (const Cluster::PlacedClient& client : cluster.clients())
     clients_.try_emplace(client.endpoint.node, client.channel, transport_);
+  if (FileCallWatch* watch = cluster.file_calls()) {
+    transport_.watch(watch->descriptor(),
+                     [tell, watch] { std::ranges::for_each(watch->take_events(), tell); });
+  }
   const auto observed = [this](NodeObservation observation) {
+    if (FileCallWatch* watch = cluster_.file_calls()) watch->observe(observation);
     hooks_.on_observation(observation);
     inbox_.emplace_back(std::move(observation));
   };
@@ -104,6 +111,10 @@ RunReport Driver::run() {
       transport_.wait(next_event());
     }
   }
+  if (FileCallWatch* watch = cluster_.file_calls()) {
+    watch->load_ended();
+    transport_.unwatch(watch->descriptor());
+  }
   tell_counts();
   hooks_.on_progress(loop_.progress());
   report_.finished = finished_;
@@ -117,6 +128,7 @@ void Driver::step(const RunInput& input) {
   RunOutput output = loop_.step(os::now(), input);
   ++report_.steps;
   if (!output.history.empty()) hooks_.on_history(output.history);
+  tell_file_calls(output);
   if (hooks_.before_load && output.load_began) {
     if (const Status done = hooks_.before_load(); !done.ok())
       inbox_.emplace_back(Trouble{NodeId(1), done.error().message});
@@ -157,6 +169,14 @@ void Driver::end_calls(const std::vector<CallId>& calls) {
   }
 }
 
+void Driver::tell_file_calls(const RunOutput& output) {
+  FileCallWatch* watch = cluster_.file_calls();
+  if (watch == nullptr) return;
+  if (output.load_began) watch->load_began(os::monotonic_now());
+  for (const std::size_t hold : output.released) watch->release(hold);
+  if (output.load_ended) watch->load_ended();
+}
+
 void Driver::note_lateness(const RunOutput& output) {
   for (const Op& op : output.history) {
     if (op.type == OpType::kInvoke && op.intended) invoke_lateness_.add(op.time - *op.intended);
@@ -167,6 +187,7 @@ void Driver::note_lateness(const RunOutput& output) {
 void Driver::look_around() {
   next_look_ = os::monotonic_now() + kProgressInterval;
   for (; interrupts_ < hooks_.interrupted(); ++interrupts_) inbox_.emplace_back(Interrupt{});
+  if (FileCallWatch* watch = cluster_.file_calls()) watch->expire(os::monotonic_now());
   tell_deaths();
   hooks_.on_progress(loop_.progress());
 }

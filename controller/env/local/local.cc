@@ -5,6 +5,7 @@
 #include "controller/env/namespaces.h"
 #include "controller/env/replica_end.h"
 #include "nemesis/shim/find_library.h"
+#include "os/copy_files.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -103,12 +104,14 @@ LocalCluster::LocalCluster(ClusterOptions options) : options_(std::move(options)
   if (options_.nodes + options_.clients > kNodesMax) options_.clients = 0;
   if (options_.programs.empty()) options_.programs = os::program_folder();
   if (options_.preloads) shim_ = shim::find_library(options_.programs);
+  if (options_.watches_file_calls) file_calls_ = std::make_unique<FileCallWatch>(options_.plan->fault_events);
   memory_kills_ = count_memory_kills();
 }
 
 LocalCluster::~LocalCluster() {
   // Ignored: who wants to know what had to be killed calls stop().
   stop();
+  if (options_.defers_removal) static_cast<void>(remove_data());
 }
 
 Result<std::unique_ptr<LocalCluster>> LocalCluster::start(ClusterOptions options) {
@@ -179,9 +182,22 @@ Status LocalCluster::start_child(Member& member, NodeProcess wanted, bool agent,
   options.input = input;
   options.user = std::move(wanted.user);
   if (std::ranges::find(logs_, options.log) == logs_.end()) logs_.push_back(options.log);
+  const bool is_watched = file_calls_ && !agent && !member.site.self.client;
+  std::array<int, 2> ends = {-1, -1};
+  if (is_watched && ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
+    return Error{ErrorCode::kResourceExhausted, "cannot create a socket for a node. Raise `ulimit -n`"};
+  const os::Fd our_end(ends[0]);
+  os::Fd its_end(ends[1]);
+  options.file_calls = its_end.get();
   auto process = os::Process::start(std::move(options));
   if (!process.ok()) return process.error();
   member.children.push_back({*std::move(process), agent});
+  if (!is_watched) return {};
+  its_end.close();
+  Result<os::FileCallListener> listener = os::FileCallListener::receive(our_end.get());
+  if (!listener.ok()) return listener.error();
+  file_calls_->add(node, system_data(member.site), member.children.back().process.pid(),
+                   *std::move(listener));
   return {};
 }
 
@@ -345,6 +361,25 @@ std::vector<std::string> LocalCluster::stop() {
     for (const std::string& stranger : strangers())
       problems.push_back(fmt::format("left behind: {}", stranger));
   }
+  if (options_.defers_removal) return problems;
+  for (std::string& problem : remove_data()) problems.push_back(std::move(problem));
+  return problems;
+}
+
+std::vector<std::string> LocalCluster::save_data(const std::string& folder, std::uint64_t bytes_max) {
+  std::vector<std::string> left_out;
+  for (const Member& member : members_) {
+    if (member.site.self.client) continue;
+    const std::string name = node_name(member.site.self.node);
+    for (const std::string& file :
+         os::copy_smallest_files(system_data(member.site), fs::path(folder) / name, bytes_max))
+      left_out.push_back(fs::path(name) / file);
+  }
+  return left_out;
+}
+
+std::vector<std::string> LocalCluster::remove_data() {
+  std::vector<std::string> problems;
   for (const Member& member : members_) {
     if (member.disk) {
       if (Status gone = member.disk->disk.unmount(); !gone.ok()) problems.push_back(gone.error().message);

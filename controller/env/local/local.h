@@ -5,6 +5,7 @@
 
 #include "controller/env/addresses.h"
 #include "controller/env/cluster.h"
+#include "controller/env/faults/file_call_watch.h"
 #include "os/fd.h"
 #include "os/loop_disk.h"
 #include "os/process.h"
@@ -31,6 +32,9 @@ class LocalCluster : public Cluster {
   [[nodiscard]] int network_namespace(NodeId node) const override {
     return members_.at(node.value() - 1).network_namespace.get();
   }
+  [[nodiscard]] FileCallWatch* file_calls() override { return file_calls_.get(); }
+  [[nodiscard]] bool holds_data() const override { return options_.defers_removal; }
+  std::vector<std::string> save_data(const std::string& folder, std::uint64_t bytes_max) override;
   [[nodiscard]] std::vector<Death> deaths() override;
   [[nodiscard]] std::vector<std::string> logs() const override { return logs_; }
   std::vector<std::string> stop() override;
@@ -63,11 +67,13 @@ class LocalCluster : public Cluster {
   Status start_child(Member& member, NodeProcess wanted, bool agent, int input = -1);
   Status wait_until_started();
   Status find_dead();
+  [[nodiscard]] std::vector<std::string> remove_data();
 
   ClusterOptions options_;
   std::vector<Endpoint> endpoints_;
   std::string token_;
   std::string shim_;  ///< libordeal_shim.so, with which the system's programs are started; empty: without
+  std::unique_ptr<FileCallWatch> file_calls_;
   std::vector<Member> members_;
   std::vector<std::string> logs_;
   std::vector<std::string> notes_;

@@ -1,0 +1,52 @@
+#pragma once
+// The folder of one search in the store: search/NAME/HASH (docs/guides/search.md). Each run adds one record
+// by a rename, so a search that is killed leaves whole files only.
+
+#include "controller/search/problems.h"
+#include "os/fd.h"
+
+#include <deque>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace ordeal::search {
+
+class Folder {
+ public:
+  /// `system` is the system's folder, or empty. kInvalidArgument: another search is using the folder.
+  [[nodiscard]] static Result<Folder> open(const std::filesystem::path& store, const std::string& name,
+                                           const std::string& identity, std::string system);
+
+  [[nodiscard]] const std::filesystem::path& path() const { return path_; }
+  /// The store of its runs.
+  [[nodiscard]] std::filesystem::path kept() const { return path_ / "kept"; }
+  [[nodiscard]] std::filesystem::path plan_of_problem(std::size_t index) const;
+
+  [[nodiscard]] Status write_record(const Record& record) const;
+  [[nodiscard]] Result<Record> read_record(std::uint64_t number) const;
+  /// In the order in which the runs ended. `damaged` gets a sentence for each that is left out.
+  [[nodiscard]] std::vector<Record> read_records(std::vector<std::string>& damaged) const;
+  /// The shrunk plans of this system's other versions.
+  [[nodiscard]] std::vector<Job> read_earlier_problems() const;
+  /// Writes a plan and a record for each.
+  [[nodiscard]] Status write_problems(const std::vector<Problem>& problems) const;
+
+  /// Removes the runs that passed, and the oldest others beyond the limit, the problems' examples last.
+  void prune(const std::deque<Record>& records, const std::vector<Problem>& problems,
+             std::uint64_t bytes_max) const;
+  /// Removes the runs of a search that was killed. Requires: no run is going on.
+  void remove_unrecorded(const std::deque<Record>& records) const;
+
+ private:
+  Folder(std::filesystem::path path, std::string system, os::Fd lock)
+      : path_(std::move(path)), system_(std::move(system)), lock_(std::move(lock)) {}
+
+  [[nodiscard]] Result<Record> read_file(const std::filesystem::path& file) const;
+
+  std::filesystem::path path_;
+  std::string system_;
+  os::Fd lock_;
+};
+
+}  // namespace ordeal::search

@@ -1,0 +1,169 @@
+#include "controller/search/problems.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+
+namespace ordeal::search {
+namespace {
+
+std::string kind_of_fault(const FaultRequest& request) {
+  return request.fault + (request.target == "all" ? " all" : "");
+}
+
+std::set<std::string> kinds_of_faults(const std::vector<Round>& rounds) {
+  std::set<std::string> kinds;
+  for (const Round& round : rounds) {
+    for (const FaultEvent& event : round.events) kinds.insert(kind_of_fault(event.request));
+  }
+  return kinds;
+}
+
+/// A log line without its numbers and the folders of its run.
+std::string general_words(const std::string& line) {
+  std::string words;
+  for (std::size_t begin = 0, end = 0; begin < line.size(); begin = end + 1) {
+    end = std::min(line.find(' ', begin), line.size());
+    std::string word = line.substr(begin, end - begin);
+    word.erase(0, word.rfind('/') + 1);
+    words += (begin == 0 ? "" : " ") + file_pattern(word);
+  }
+  return words;
+}
+
+bool is_same_cause(const Cause& one, const Cause& other, const Catalogue& catalogue) {
+  if (!one.last_words.empty() || !other.last_words.empty()) return one.last_words == other.last_words;
+  if (one.aim && other.aim) return catalogue.are_neighbours(one.aim->point, other.aim->point);
+  return !one.aim && !other.aim && one.faults == other.faults;
+}
+
+/// Whether a failure after this round needs no shrinking of its own.
+bool explains(const Problem& problem, const Cause& suspect, const Catalogue& catalogue) {
+  if (problem.shrunk.stage == Shrunk::Stage::kDone && !problem.shrunk.has_repeated()) return false;
+  if (is_same_cause(problem.cause, suspect, catalogue)) return true;
+  const Cause& cause = problem.cause;
+  return problem.shrunk.stage > Shrunk::Stage::kShrinking && !cause.aim && cause.last_words.empty() &&
+         suspect.last_words.empty() && std::ranges::includes(suspect.faults, cause.faults);
+}
+
+std::string_view verb_of(std::string_view call) {
+  static const std::map<std::string_view, std::string_view> verbs = {{"write", "writes"},
+                                                                     {"sync", "syncs"},
+                                                                     {"resize", "resizes"},
+                                                                     {"create", "creates"},
+                                                                     {"rename", "renames a file to"},
+                                                                     {"unlink", "removes"},
+                                                                     {"mkdir", "creates the folder"}};
+  return verbs.contains(call) ? verbs.at(call) : call;
+}
+
+std::string aim_words(const Aim& aim) {
+  const FaultRequest request = request_of(aim.crash);
+  const bool all = request.target == "all";
+  return fmt::format("{} {} just before {} {} {}",
+                     request.fault == "kill" ? "Killing" : "Cutting the power of",
+                     all ? "all nodes" : "a node", all ? "one" : "it", verb_of(aim.point.call),
+                     aim.point.file == "." ? "its data folder" : aim.point.file);
+}
+
+}  // namespace
+
+std::string Cause::name() const {
+  if (!last_words.empty()) return "crash: " + last_words;
+  if (aim) return fmt::format("{} at {}", kind_of_fault(request_of(aim->crash)), aim->point.name());
+  return faults.empty() ? "no fault" : fmt::format("{}", fmt::join(faults, " and "));
+}
+
+Cause cause_of(const std::vector<Round>& rounds, const Record& example) {
+  Cause cause{.faults = kinds_of_faults(rounds)};
+  if (example.last_words)
+    cause.last_words = example.last_words->empty() ? "without a message" : general_words(*example.last_words);
+  for (const Round& round : rounds) {
+    for (const FaultEvent& event : round.events) {
+      if (const std::optional<Aim> aim = aim_of(event)) cause.aim = aim;
+    }
+  }
+  return cause;
+}
+
+std::string Problem::sentence() const {
+  std::string after = cause.faults.empty() ? "The load alone"
+                                           : fmt::format("The fault{} {}", cause.faults.size() > 1 ? "s" : "",
+                                                         fmt::join(cause.faults, " and "));
+  if (cause.aim) after = aim_words(*cause.aim);
+  const bool is_plural = !cause.aim && cause.faults.size() > 1;
+  const char* verb = shrunk.has_repeated() ? (is_plural ? "lead to" : "leads to") : "may lead to";
+  return fmt::format("{} {}: {}.", after, verb, shrunk.example->symptom);
+}
+
+std::string Problem::repeat_text() const {
+  const auto& [failed, runs] = shrunk.repeats;
+  if (runs == 0) {
+    if (shrunk.stage != Shrunk::Stage::kDone)
+      return shrunk.has_repeated() ? "repeated, but not confirmed yet" : "not repeated yet";
+    return failures == 1 ? "seen once" : fmt::format("seen {} times, but not repeated by its plan", failures);
+  }
+  const std::string control =
+      fmt::format(", and in {} of {} without its last fault", shrunk.control.failed, shrunk.control.runs);
+  return fmt::format("fails in {} of {} runs{}", failed, runs, shrunk.control.runs == 0 ? "" : control);
+}
+
+std::vector<Problem> find_problems(const std::deque<Record>& records, const Catalogue& catalogue,
+                                   const std::vector<std::string>& known) {
+  Trials trials;
+  for (const Record& record : records) {
+    if (!record.job.explores) trials[record.job.key()].push_back(&record);
+  }
+  std::vector<Problem> problems;
+  for (const Record& record : records) {
+    if (!record.job.explores || !record.failed()) continue;
+    std::vector<Round> last = record.suspects();
+    if (last.size() > 1) last.erase(last.begin(), last.end() - 1);
+    const Cause suspect = cause_of(last, record);
+    auto same = std::ranges::find_if(problems,
+                                     [&](const Problem& each) { return explains(each, suspect, catalogue); });
+    if (same != problems.end()) {
+      ++same->failures;
+      continue;
+    }
+    Problem problem{suspect, shrink(record, trials)};
+    if (problem.shrunk.has_repeated())
+      problem.cause = cause_of(problem.shrunk.job.rounds, *problem.shrunk.example);
+    same = std::ranges::find_if(
+        problems, [&](const Problem& each) { return is_same_cause(each.cause, problem.cause, catalogue); });
+    if (same == problems.end()) {
+      problems.push_back(std::move(problem));
+      continue;
+    }
+    problem.failures = ++same->failures;
+    if (same->shrunk.stage == Shrunk::Stage::kDone && !same->shrunk.has_repeated())
+      *same = std::move(problem);
+  }
+  for (Problem& problem : problems) {
+    problem.known = std::ranges::any_of(known, [&](const std::string& name) {
+      return name == problem.cause.name() || name == problem.shrunk.example->symptom;
+    });
+  }
+  return problems;
+}
+
+bool repeats_problem(const Round& round, const std::vector<Problem>& problems) {
+  const std::set<std::string> kinds = kinds_of_faults({round});
+  return std::ranges::any_of(problems, [&](const Problem& problem) {
+    if (problem.shrunk.stage == Shrunk::Stage::kDone && !problem.shrunk.has_repeated()) return false;
+    if (const std::optional<Aim>& aim = problem.cause.aim) {
+      return std::ranges::any_of(round.events, [&](const FaultEvent& event) {
+        return aim_of(event) && aim_of(event)->point.name() == aim->point.name() &&
+               event.request.fault == request_of(aim->crash).fault;
+      });
+    }
+    // A rare failure does not crowd out the others.
+    const Repeats& repeats = problem.shrunk.repeats;
+    const bool is_easy = problem.failures >= 3 || (repeats.failed >= 2 && repeats.failed * 2 > repeats.runs);
+    return is_easy && !problem.cause.faults.empty() && std::ranges::includes(kinds, problem.cause.faults);
+  });
+}
+
+}  // namespace ordeal::search

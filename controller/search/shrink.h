@@ -1,0 +1,39 @@
+#pragma once
+// Shrinks and confirms a failure on real processes. The state is nothing but the runs that have taken place:
+// each call goes through the same steps again, and stops at the first run that is missing. Pure.
+
+#include "controller/search/record.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+namespace ordeal::search {
+
+/// The runs that did not explore, by Job::key, in the order in which they ended.
+using Trials = std::map<std::uint64_t, std::vector<const Record*>>;
+
+struct Repeats {
+  std::uint32_t failed = 0;
+  std::uint32_t runs = 0;
+};
+
+struct Shrunk {
+  enum class Stage : std::uint8_t { kIsolating, kShrinking, kConfirming, kControlling, kDone };
+
+  Stage stage = Stage::kIsolating;
+  Job job;                          ///< the smallest that has failed
+  const Record* example = nullptr;  ///< a failure of that job
+  Repeats repeats;                  ///< of runs after the one that made it the smallest
+  Repeats control;                  ///< without its last fault
+  std::optional<Job> next;          ///< set unless the stage is kDone
+
+  /// Whether any other run has failed in the same way.
+  [[nodiscard]] bool has_repeated() const { return example != nullptr && !example->job.explores; }
+};
+
+/// The records must outlive the result. Requires: failure.failed().
+[[nodiscard]] Shrunk shrink(const Record& failure, const Trials& trials);
+
+}  // namespace ordeal::search

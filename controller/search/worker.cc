@@ -1,0 +1,153 @@
+#include "controller/search/worker.h"
+
+#include "checkers/final_reads.h"
+#include "checkers/simple/fault_times.h"
+#include "checkers/simple/finding_builder.h"
+#include "controller/campaign/file_calls.h"
+#include "controller/report/faults.h"
+#include "controller/store/document.h"
+#include "os/clocks.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <map>
+
+namespace ordeal::search {
+namespace {
+
+std::uint64_t bytes_on_disk(const std::filesystem::path& folder) {
+  std::uint64_t bytes = 0;
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator entry(folder, error), end; !error && entry != end;
+       entry.increment(error)) {
+    struct stat file {};
+    if (::lstat(entry->path().c_str(), &file) == 0) bytes += static_cast<std::uint64_t>(file.st_blocks) * 512;
+  }
+  return bytes;
+}
+
+std::vector<Sighting> sightings_of(const Record& record, const std::vector<env::FileCallCount>& counts) {
+  std::map<std::pair<std::size_t, FilePoint>, Sighting> found;
+  std::size_t round = 0;
+  for (const auto& [at, node, point, count] : counts) {
+    while (round + 1 < record.job.rounds.size() && at >= record.start_of(round + 1)) ++round;
+    const Duration offset = std::max(Duration(), at - record.start_of(round));
+    Sighting& sighting =
+        found.try_emplace({round, point}, Sighting{round, point, offset, node}).first->second;
+    if (sighting.node != node) sighting.node = kNoNode;
+    sighting.calls += count;
+  }
+  std::vector<Sighting> sightings;
+  for (auto& [key, sighting] : found) sightings.push_back(std::move(sighting));
+  return sightings;
+}
+
+std::vector<Hit> hits_of(const HistoryTable& history, Duration load_start) {
+  std::vector<Hit> hits;
+  std::map<std::uint64_t, Duration> asked;
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    if (history.process(i) != kNemesisProcess || !history.f_text(i).starts_with("start-")) continue;
+    const Value value = history.pool().value(history.value(i));
+    const Value* call = value.find("file_call");
+    if (call == nullptr || call->as_map() == nullptr) continue;
+    const std::uint64_t event = report::count_member(*call->as_map(), "event");
+    asked.try_emplace(event, history.time(i) - load_start);
+    if (history.type(i) == OpType::kOk)
+      hits.push_back({event, asked.at(event), report::texts_member(*call->as_map(), "before")});
+  }
+  return hits;
+}
+
+std::vector<Duration> restarts_of(const HistoryTable& history, std::uint32_t nodes) {
+  std::vector<Duration> changes;
+  for (const OperationRow& operation : history.operations()) {
+    if (history.process(operation.invoke) == kNemesisProcess || outcome_of(history, operation) != OpType::kOk)
+      continue;
+    const Value key = history.pool().value(history.key(operation.invoke));
+    if (operation_kind(history.f_text(operation.invoke), key, argument_of(history, operation)) != "read")
+      changes.push_back(history.time(operation.complete));
+  }
+  std::ranges::sort(changes);
+  std::vector<Duration> restarts;
+  for (const report::FaultRecord& fault : report::faults_of(history)) {
+    if (fault.shape_traits().effect != FaultEffect::kStops || fault.nodes.size() < nodes || !fault.began ||
+        !fault.stop_asked)
+      continue;
+    const auto served = std::ranges::upper_bound(changes, *fault.stop_asked);
+    // The kill takes its time too, and a round must leave room for that.
+    if (served != changes.end())
+      restarts.push_back(*served - *fault.stop_asked + (fault.began->latest - fault.asked));
+  }
+  return restarts;
+}
+
+std::string why_no_proof(const campaign::RunResult& result) {
+  if (result.beyond_promise) return "the faults exceed what the protocol guarantees to survive";
+  if (!result.verdict.vacuous.empty()) return result.verdict.vacuous.front().text;
+  return result.verdict.findings.empty() ? "" : result.verdict.findings.front().why;
+}
+
+void read_result(const campaign::RunResult& result, Record& record) {
+  const bool is_excused = result.beyond_promise && result.verdict.verdict == report::RunVerdict::kInvalid;
+  record.verdict = is_excused ? report::RunVerdict::kVacuous : result.verdict.verdict;
+  const report::Headline& headline = result.verdict.headline;
+  if (record.verdict != report::RunVerdict::kValid)
+    record.says = record.failed() ? headline.text : why_no_proof(result);
+  const auto load = std::ranges::find(result.info.phases, to_text(RunPhase::kLoad), &report::PhaseSpan::name);
+  if (load == result.info.phases.end()) return;
+  record.load = load->to - load->from;
+  record.symptom = headline.kind.empty() ? "a violation" : headline.kind;
+  record.node = headline.node;
+  if (headline.time) record.symptom_at = *headline.time - load->from;
+  if (const std::vector<NodeEnd> ends = crashes(result.history); record.failed() && !ends.empty()) {
+    const Duration at = result.history.time(ends.front().position) - load->from;
+    record.symptom_at = at;
+    record.symptom = "crash";
+    record.last_words = ends.front().words;
+    record.node = parse_node_name(ends.front().node);
+  }
+  record.hits = hits_of(result.history, load->from);
+  record.restarts = restarts_of(result.history, record.job.base.nodes);
+  // Ignored: without the list, the run only reveals no points.
+  if (const auto counts = campaign::read_file_calls(result.directory); counts.ok() && record.job.explores)
+    record.sightings = sightings_of(record, *counts);
+}
+
+class FolderObserver final : public campaign::Observer {
+ public:
+  void started(const report::RunInfo& /*info*/, const std::filesystem::path& directory) override {
+    folder = directory;
+  }
+
+  std::filesystem::path folder;
+};
+
+}  // namespace
+
+Record run_job(const Job& job, campaign::CampaignOptions run, const std::filesystem::path& folder) {
+  const MonotonicTime began = os::monotonic_now();
+  run.plan = lay_out(job.base, job.rounds);
+  run.plan.seed = job.number;
+  Record record;
+  record.job = job;
+  FolderObserver observer;
+  const Status fits = check_plan(run.plan);
+  const Result<campaign::RunResult> result =
+      fits.ok() ? campaign::run_campaign(std::move(run), observer) : fits.error();
+  if (result.ok()) {
+    read_result(*result, record);
+  } else {
+    record.says = result.error().message;
+  }
+  if (!observer.folder.empty()) {
+    record.run =
+        std::filesystem::absolute(observer.folder).lexically_relative(std::filesystem::absolute(folder));
+    record.bytes = bytes_on_disk(observer.folder);
+  }
+  record.ended = os::now().wall;
+  record.took = os::monotonic_now() - began;
+  return record;
+}
+
+}  // namespace ordeal::search

@@ -1,0 +1,66 @@
+#include "nemesis/faults/file_point.h"
+
+#include <algorithm>
+#include <cstdint>
+
+namespace ordeal {
+namespace {
+
+enum class CharClass : std::uint8_t { kOther, kDigit, kLower, kUpper };
+
+CharClass class_of(char c) {
+  if (c >= '0' && c <= '9') return CharClass::kDigit;
+  if (c >= 'a' && c <= 'z') return CharClass::kLower;
+  return c >= 'A' && c <= 'Z' ? CharClass::kUpper : CharClass::kOther;
+}
+
+/// `currentEpoch` changes its class of characters twice, and a temporary name mostly more often.
+bool is_number_or_random(std::string_view word) {
+  const bool has_digit = word.find_first_of("0123456789") != std::string_view::npos;
+  if (has_digit && word.find_first_not_of("0123456789abcdefABCDEF") == std::string_view::npos) return true;
+  int changes = 0;
+  for (std::size_t i = 1; i < word.size(); ++i) changes += class_of(word[i]) == class_of(word[i - 1]) ? 0 : 1;
+  return word.size() >= 6 && changes >= 3;
+}
+
+bool fits_pattern(std::string_view wanted, std::string_view seen) {
+  std::size_t star = wanted.find('*');
+  if (star == std::string_view::npos) return wanted == seen;
+  if (!seen.starts_with(wanted.substr(0, star))) return false;
+  seen.remove_prefix(star);
+  wanted.remove_prefix(star + 1);
+  while ((star = wanted.find('*')) != std::string_view::npos) {
+    const std::size_t found = seen.find(wanted.substr(0, star));
+    if (found == std::string_view::npos) return false;
+    seen.remove_prefix(found + star);
+    wanted.remove_prefix(star + 1);
+  }
+  return seen.ends_with(wanted);
+}
+
+}  // namespace
+
+std::string file_pattern(std::string_view path) {
+  std::string pattern;
+  const auto add_number = [&] { pattern += pattern.ends_with('#') ? "" : "#"; };
+  while (!path.empty()) {
+    const auto* const end = std::ranges::find(path, CharClass::kOther, class_of);
+    const std::string_view word =
+        path.substr(0, std::max<std::size_t>(1, static_cast<std::size_t>(end - path.begin())));
+    path.remove_prefix(word.size());
+    if (is_number_or_random(word)) {
+      add_number();
+      continue;
+    }
+    for (const char c : word) class_of(c) == CharClass::kDigit ? add_number() : pattern.push_back(c);
+  }
+  return pattern;
+}
+
+bool FilePoint::matches(const FilePoint& seen) const {
+  return (call.empty() || call == seen.call) &&
+         (file.empty() || fits_pattern(file_pattern(file), seen.file)) &&
+         (follows.empty() || fits_pattern(file_pattern(follows), seen.follows));
+}
+
+}  // namespace ordeal

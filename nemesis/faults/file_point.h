@@ -1,0 +1,35 @@
+#pragma once
+// A place in a system's use of its files, named so that it is the same on every node and in every run.
+
+#include <array>
+#include <string>
+#include <string_view>
+
+namespace ordeal {
+
+inline constexpr std::array<std::string_view, 7> kFileCalls = {"write",  "sync",   "resize", "create",
+                                                               "rename", "unlink", "mkdir"};
+/// What a node's first calls follow.
+inline constexpr std::string_view kFollowsStart = "start";
+
+/// In a trigger, an empty member matches everything, and `*` matches any text.
+struct FilePoint {
+  std::string call;     ///< of kFileCalls
+  std::string file;     ///< below the node's data folder, as file_pattern gives it; "." is that folder
+  std::string follows;  ///< the node's latest create, rename or unlink, as its `name`
+
+  /// "rename snap/#.db".
+  [[nodiscard]] std::string name() const { return call + " " + file; }
+  /// Whether later calls follow this one.
+  [[nodiscard]] bool changes_folder() const {
+    return call == "create" || call == "rename" || call == "unlink";
+  }
+  [[nodiscard]] bool matches(const FilePoint& seen) const;
+
+  friend auto operator<=>(const FilePoint&, const FilePoint&) = default;
+};
+
+/// The path with `#` in place of numbers and of words that look random.
+[[nodiscard]] std::string file_pattern(std::string_view path);
+
+}  // namespace ordeal
