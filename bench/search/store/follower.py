@@ -1,0 +1,42 @@
+"""What a node does with the entries and snapshots of a leader. Each method returns the acknowledgement."""
+from disk import Corrupt
+from machine import Machine, Message
+
+
+class Follower:
+    def __init__(self, machine: Machine) -> None:
+        self.machine, self.storage, self.log = machine, machine.storage, machine.storage.log
+        self.transfer = (0, 0)  # The leader's term, and the index of the snapshot in `received`.
+        self.received = ""
+
+    def on_append(self, message: Message) -> Message:
+        (index, term), entries = message["after"], message["entries"]
+        if message["match"] > self.log.last:
+            raise Corrupt(f"entry {message['match']} was acknowledged, but the log ends at {self.log.last}")
+        if index < self.log.base:
+            return {"match": self.machine.applied}
+        if self.log.term_at(index) != term:
+            return {"retry_after": self.log.last if index > self.log.last else self.machine.applied}
+        match = index + len(entries)
+        # Raft 5.3: only a conflict may cut the log, because the message may be an old one.
+        while entries and self.log.term_at(index + 1) == entries[0][0]:
+            index, entries = index + 1, entries[1:]
+        if entries and index < self.log.last:
+            self.log.truncate(index)
+        self.log.append(entries)
+        self.machine.advance(min(message["commit"], match))
+        return {"match": match}
+
+    def on_chunk(self, message: Message) -> Message:
+        index, term = message["snapshot"]
+        if index <= self.machine.applied or self.log.term_at(index) == term:
+            return {"match": index}
+        if self.transfer != (message["term"], index):
+            self.transfer, self.received = (message["term"], index), ""
+        if message["offset"] == len(self.received):
+            self.received += message["text"]
+        if len(self.received) < message["size"]:
+            return {"offset": len(self.received)}
+        self.storage.install_snapshot(index, term, self.received)
+        self.machine.restore()
+        return {"match": index}
