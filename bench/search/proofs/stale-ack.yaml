@@ -1,0 +1,15 @@
+# The delay keeps acknowledgements in flight, so some are waiting in the socket when a paused leader resumes.
+# By then another node leads and has accepted writes. The old leader takes the waiting acknowledgements as
+# proof that it still leads, and answers the reads that arrived during the pause.
+version: 1
+name: stale-ack
+system: {folder: ../store, bugs: stale-ack}
+time_limit: 12s
+workload: {name: register, keys: 4, concurrency_per_key: 8}
+load: {concurrency: 9, rate: 100}
+client: {operation_timeout: 500ms}
+faults:
+  standing:
+    - {fault: packets, shape: delay, target: all, delay: 20ms, jitter: 1ms}
+  events:
+    - {at: 1s, every: 3500ms, for: 2s, fault: pause, target: leader}
