@@ -32,7 +32,7 @@ class Server:
         self.clients: dict[socket.socket, bytes] = {}  # The incomplete line of each connection.
 
     def run(self) -> None:
-        before = time.monotonic()
+        before = time.time()
         while True:
             ready = select.select([self.listener, self.peers, *self.clients], [], [], TICK_S)[0]
             if self.listener in ready:
@@ -41,8 +41,8 @@ class Server:
                 if client in self.clients:
                     self._serve(client)
             self._receive()
-            now = time.monotonic()
-            # The bounds keep a jump of the clock from delaying a timeout, or firing it at once.
+            now = time.time()
+            # This is the wall clock, so that every clock fault takes effect. The bounds absorb its jumps.
             self.node.tick(min(max(now - before, 0), 5 * TICK_S))
             before = now
 
