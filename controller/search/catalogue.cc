@@ -137,12 +137,14 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
   std::optional<Aim> best;
   double least = 0;
   for (const auto& [point, entry] : entries_) {
+    if (entry.ways.empty()) continue;
+    const double effort = seconds_to_reach(entry, best_way(entry)) / (10 * pace().seconds());
     for (const Crash crash : kCrashes) {
       const Aim aim{point, crash};
-      if (entry.ways.empty() || !allowed(aim, entry)) continue;
+      if (!allowed(aim, entry)) continue;
       const Tries tries = entry.tries.contains(crash) ? entry.tries.at(crash) : Tries();
       const double cost = tries.passed + tries.failed + 0.5 * tries.missed +
-                          0.5 * of_call[{point.name(), crash}] + reluctance(aim) +
+                          0.5 * of_call[{point.name(), crash}] + effort + reluctance(aim) +
                           0.15 * std::log10(static_cast<double>(entry.calls)) + 0.3 * rng.unit();
       if (best && cost >= least) continue;
       best = aim;
@@ -159,23 +161,30 @@ Duration Catalogue::window_of(const Entry& entry, const Way& way) const {
   return std::clamp(in_tenths(1.2 * gap), milliseconds(500), seconds(15));
 }
 
+Duration Catalogue::opens(const Way& way) const {
+  if (way.events.empty()) return {};
+  // Before the restart, because a recovery may be over at once.
+  const FaultEvent& last = way.events.back();
+  return std::max(last.at + (last.trigger ? Duration() : milliseconds(50)),
+                  in_tenths((way.first - pace()).seconds()));
+}
+
+double Catalogue::seconds_to_reach(const Entry& entry, const NamedWay& named) const {
+  const auto& [scene, way] = named;
+  const double rounds = way.events.empty()
+                            ? 1.0 + way.missed
+                            : (1.0 + std::max(plays(scene), way.reached + way.missed)) / way.reached;
+  return rounds * (opens(way) + window_of(entry, way) + pace()).seconds();
+}
+
+const Catalogue::NamedWay& Catalogue::best_way(const Entry& entry) const {
+  return *std::ranges::min_element(entry.ways, {},
+                                   [&](const NamedWay& way) { return seconds_to_reach(entry, way); });
+}
+
 Round Catalogue::round_for(const Aim& aim, Rng& rng) const {
   const Entry& entry = entries_.at(aim.point);
-  const auto opens = [&](const Way& way) {
-    // Before the restart, because a recovery may be over at once.
-    if (way.events.empty()) return Duration();
-    const FaultEvent& last = way.events.back();
-    return std::max(last.at + (last.trigger ? Duration() : milliseconds(50)),
-                    in_tenths((way.first - pace()).seconds()));
-  };
-  const auto promise = [&](const auto& each) {
-    const auto& [scene, way] = each;
-    const double chance = way.events.empty()
-                              ? 1.0 / (1 + way.missed)
-                              : way.reached / (1.0 + std::max(plays(scene), way.reached + way.missed));
-    return chance / (opens(way) + window_of(entry, way) + pace()).seconds();
-  };
-  const auto& [scene, way] = *std::ranges::max_element(entry.ways, {}, promise);
+  const auto& [scene, way] = best_way(entry);
   FaultTrigger trigger{.kind = NodeEventKind::kFileCall, .point = aim.point};
   if (way.node != kNoNode) trigger.node = node_name(way.node);
   trigger.within = window_of(entry, way);

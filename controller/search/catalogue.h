@@ -49,7 +49,7 @@ class Catalogue {
   /// Whether both are rare, and part of one sequence of calls.
   [[nodiscard]] bool are_neighbours(const FilePoint& one, const FilePoint& other) const;
 
-  /// The least tried of those that are `allowed`, the rarest first.
+  /// The least tried of those that are `allowed`, the rarest and the quickest to reach first.
   [[nodiscard]] std::optional<Aim> choose(const std::function<bool(const Aim&, const Entry&)>& allowed,
                                           Rng& rng) const;
   /// Sets the scene that is most likely to reach the point soon, and crashes there.
@@ -58,6 +58,12 @@ class Catalogue {
  private:
   void add_sighting(const Record& record, const Sighting& sighting);
   void add_try(const Record& record, std::size_t round);
+  using NamedWay = std::pair<const std::string, Way>;
+  /// Requires: it has one.
+  [[nodiscard]] const NamedWay& best_way(const Entry& entry) const;
+  [[nodiscard]] double seconds_to_reach(const Entry& entry, const NamedWay& named) const;
+  /// From the start of the round.
+  [[nodiscard]] Duration opens(const Way& way) const;
   [[nodiscard]] Duration window_of(const Entry& entry, const Way& way) const;
 
   std::map<FilePoint, Entry> entries_;

@@ -21,18 +21,6 @@ std::set<std::string> kinds_of_faults(const std::vector<Round>& rounds) {
   return kinds;
 }
 
-/// A log line without its numbers and the folders of its run.
-std::string general_words(const std::string& line) {
-  std::string words;
-  for (std::size_t begin = 0, end = 0; begin < line.size(); begin = end + 1) {
-    end = std::min(line.find(' ', begin), line.size());
-    std::string word = line.substr(begin, end - begin);
-    word.erase(0, word.rfind('/') + 1);
-    words += (begin == 0 ? "" : " ") + file_pattern(word);
-  }
-  return words;
-}
-
 bool is_same_cause(const Cause& one, const Cause& other, const Catalogue& catalogue) {
   if (!one.last_words.empty() || !other.last_words.empty()) return one.last_words == other.last_words;
   if (one.aim && other.aim) return catalogue.are_neighbours(one.aim->point, other.aim->point);
@@ -77,9 +65,7 @@ std::string Cause::name() const {
 }
 
 Cause cause_of(const std::vector<Round>& rounds, const Record& example) {
-  Cause cause{.faults = kinds_of_faults(rounds)};
-  if (example.last_words)
-    cause.last_words = example.last_words->empty() ? "without a message" : general_words(*example.last_words);
+  Cause cause{.last_words = example.crash_words(), .faults = kinds_of_faults(rounds)};
   for (const Round& round : rounds) {
     for (const FaultEvent& event : round.events) {
       if (const std::optional<Aim> aim = aim_of(event)) cause.aim = aim;

@@ -38,7 +38,24 @@ Result<std::vector<Round>> read_rounds(const Value::Map& document, const Plan& p
   return rounds;
 }
 
+/// A log line without its numbers and the folders of its run.
+std::string general_words(const std::string& line) {
+  std::string words;
+  for (std::size_t begin = 0, end = 0; begin < line.size(); begin = end + 1) {
+    end = std::min(line.find(' ', begin), line.size());
+    std::string word = line.substr(begin, end - begin);
+    word.erase(0, word.rfind('/') + 1);
+    words += (begin == 0 ? "" : " ") + file_pattern(word);
+  }
+  return words;
+}
+
 }  // namespace
+
+std::string Record::crash_words() const {
+  if (!last_words) return "";
+  return last_words->empty() ? "without a message" : general_words(*last_words);
+}
 
 std::uint64_t Job::key() const {
   Plan plan = lay_out(base, rounds);

@@ -59,6 +59,8 @@ struct Record {
   std::uint64_t bytes = 0;
 
   [[nodiscard]] bool failed() const { return verdict == report::RunVerdict::kInvalid; }
+  /// The same for every crash with one cause. Empty: no node crashed.
+  [[nodiscard]] std::string crash_words() const;
   [[nodiscard]] const Hit* find_hit(std::size_t round, std::size_t event) const;
   /// From the start of the load.
   [[nodiscard]] Duration start_of(std::size_t round) const;

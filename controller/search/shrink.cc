@@ -74,9 +74,9 @@ class Shrinker {
     return nullptr;
   }
 
-  /// One bug shows as several anomalies, but a crash must not turn into another bug's anomaly.
+  /// One bug shows as several anomalies, but a crash must not turn into another bug's.
   [[nodiscard]] bool is_same_failure(const Record& record) const {
-    return record.failed() && record.last_words.has_value() == failure_.last_words.has_value();
+    return record.failed() && record.crash_words() == failure_.crash_words();
   }
 
   /// Takes the candidate if it fails at one of its tries.

@@ -94,7 +94,10 @@ void read_result(const campaign::RunResult& result, Record& record) {
   const report::Headline& headline = result.verdict.headline;
   if (record.verdict != report::RunVerdict::kValid)
     record.says = record.failed() ? headline.text : why_no_proof(result);
-  const auto load = std::ranges::find(result.info.phases, to_text(RunPhase::kLoad), &report::PhaseSpan::name);
+  // A load that stopped at a violation says so in its name.
+  const auto load = std::ranges::find_if(result.info.phases, [](const report::PhaseSpan& phase) {
+    return phase.name.starts_with(to_text(RunPhase::kLoad));
+  });
   if (load == result.info.phases.end()) return;
   record.load = load->to - load->from;
   record.symptom = headline.kind.empty() ? "a violation" : headline.kind;
