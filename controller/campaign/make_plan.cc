@@ -205,6 +205,7 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
   const Result<std::string> system_plan =
       env::apply_system_plan(made->given, options.nodes.value_or(0), plan);
   if (!system_plan.ok()) return system_plan.error();
+  if (options.any_workload) env::choose_supported_workload(plan);
   if (Status status = apply_overrides(options, plan); !status.ok()) return status.error();
   adapt_expectations(options, made->given.empty() ? *system_plan : made->given, plan);
   adapt_keys(options, made->given, plan);

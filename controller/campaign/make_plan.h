@@ -19,6 +19,7 @@ struct PlanOptions {
   std::optional<std::string> beside = {};  ///< the file from which the plan's system is found; none: its own
   env::SecretValues secrets = {};          ///< they outrank the variables and files of system.yaml
   bool simulated = false;                  ///< the plan is for the simulator alone
+  bool any_workload = false;               ///< another may replace a default that the system does not support
 
   // The overrides, named after their flags.
   std::optional<std::string> name = {};

@@ -85,7 +85,8 @@ Result<campaign::CampaignOptions> load_run(const campaign::MadePlan& made, const
 
 }  // namespace
 
-Result<Setting> find_setting(const campaign::PlanOptions& options, const env::Place& place) {
+Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& place) {
+  options.any_workload = true;
   const Result<campaign::MadePlan> usual = campaign::make_plan(options);
   if (!usual.ok()) return usual.error();
   const Result<campaign::CampaignOptions> first = load_run(*usual, place);

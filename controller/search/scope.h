@@ -21,6 +21,6 @@ struct Setting {
 };
 
 /// The place must outlive the result. Errors as of make_plan and load_system. Requires: no other thread.
-[[nodiscard]] Result<Setting> find_setting(const campaign::PlanOptions& options, const env::Place& place);
+[[nodiscard]] Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& place);
 
 }  // namespace ordeal::search
