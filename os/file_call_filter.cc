@@ -201,7 +201,12 @@ std::optional<TrappedCall> FileCallListener::next() const {
   if (::ioctl(listener_.get(), SECCOMP_IOCTL_NOTIF_RECV, &seen) != 0) return std::nullopt;
   const auto* const call =
       std::ranges::find(kFilteredCalls, static_cast<std::uint32_t>(seen.data.nr), &FilteredCall::number);
-  return TrappedCall{seen.id, static_cast<pid_t>(seen.pid), call->name, path_of_call(*call, seen)};
+  std::string path = path_of_call(*call, seen);
+  // Many programs pass O_CREAT whenever they open a file.
+  if (call->open_flags != kNoArgument && (seen.data.args[call->open_flags] & O_TRUNC) == 0 &&
+      ::access(path.c_str(), F_OK) == 0)
+    path.clear();
+  return TrappedCall{seen.id, static_cast<pid_t>(seen.pid), call->name, std::move(path)};
 }
 
 void FileCallListener::resume(std::uint64_t id) const {

@@ -51,6 +51,7 @@ std::string event_line(const FaultEvent& event) {
     if (!point.file.empty()) line += ", file: " + quoted_yaml(point.file);
     if (!point.follows.empty()) line += ", follows: " + quoted_yaml(point.follows);
     if (event.trigger->within) line += ", within: " + print_duration(*event.trigger->within);
+    if (event.trigger->skips) line += ", skip: true";
     if (!event.trigger->node.empty()) line += ", node: " + quoted_yaml(event.trigger->node);
     line += fmt::format(", count: {}, after: {}", event.trigger->count, print_duration(event.trigger->after));
   }

@@ -203,6 +203,8 @@ Problem check_trigger(const FaultTrigger& trigger, const std::string& path, cons
     if (Problem problem = check_name_known(path + ".call", call, {kFileCalls.begin(), kFileCalls.end()}))
       return problem;
   }
+  if (trigger.skips && !trigger.within)
+    return PlanProblem{path + ".skip", "skips the rest of 'within'. Add 'within', or remove 'skip'"};
   if (trigger.point.file.starts_with('/'))
     return PlanProblem{path + ".file",
                        "is absolute. Name the file from the node's data folder on, as in wal/#.log"};

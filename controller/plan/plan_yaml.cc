@@ -168,6 +168,7 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
                                integer_field("count", trigger.count),
                                duration_field("after", trigger.after),
                                duration_field("within", trigger.within),
+                               boolean_field("skip", trigger.skips),
                                text_field("call", trigger.point.call),
                                text_field("file", trigger.point.file),
                                text_field("follows", trigger.point.follows),
@@ -186,7 +187,7 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
                              "Some faults also need 'shape' and 'target'",
                              path, key));
   }
-  for (const char* key : {"node", "count", "after", "within"}) {
+  for (const char* key : {"node", "count", "after", "within", "skip"}) {
     if (const YamlNode* member = node.find(key); member != nullptr && !waits)
       fail(*member,
            fmt::format("{}.{} applies only to an event with 'when'. Add 'when', or remove it", path, key));

@@ -69,6 +69,8 @@ class FaultRunner {
   [[nodiscard]] std::optional<bool> heal_verified() const { return heal_verified_; }
 
   [[nodiscard]] std::optional<MonotonicTime> next_due() const;
+  /// By how much triggers have brought the end of the load forward.
+  [[nodiscard]] Duration skipped() const { return schedule_ ? schedule_->skipped() : Duration(); }
   [[nodiscard]] const Counts& counts() const { return counts_; }
   /// Of the faults that the plan lists: those that nobody saw in force, each with the reason.
   [[nodiscard]] const std::vector<std::string>& missed() const { return missed_; }

@@ -219,7 +219,8 @@ void RunLoop::State::begin_load() {
 bool RunLoop::State::run_load() {
   stopped_at_violation = plan.stop_at_violation && violation;
   const bool stops_at_crash = plan.stop_at_violation && had_crash && examiner.is_in_charge();
-  if (stopped_at_violation || stops_at_crash || now.monotonic >= load_start + plan.time_limit) {
+  if (stopped_at_violation || stops_at_crash ||
+      now.monotonic >= load_start + plan.time_limit - faults.skipped()) {
     begin_healing();
     return true;
   }
@@ -353,7 +354,7 @@ MonotonicTime RunLoop::State::next_wake() const {
   if (phase == RunPhase::kStarting) consider(standing.next_due());
   if (phase == RunPhase::kConverging) consider(agreement.next_due(now.monotonic));
   if (!resting.empty()) consider(resting.front().first);
-  if (phase == RunPhase::kLoad) consider(load_start + plan.time_limit);
+  if (phase == RunPhase::kLoad) consider(load_start + plan.time_limit - faults.skipped());
   if (phase == RunPhase::kLoad && !load_held) {
     if (const auto* schedule = workload->schedule()) {
       if (next_scheduled < schedule->size()) consider(load_start + (*schedule)[next_scheduled].at);

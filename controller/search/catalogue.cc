@@ -8,7 +8,7 @@
 namespace ordeal::search {
 namespace {
 
-constexpr std::size_t kWaysMax = 6;
+constexpr std::size_t kWaysMax = 12;
 /// A crash during the recovery from a crash at a point, but no deeper.
 constexpr std::ptrdiff_t kAimsInWayMax = 1;
 
@@ -36,7 +36,7 @@ Duration in_tenths(double seconds) {
 
 std::uint32_t Catalogue::Entry::hits() const {
   std::uint32_t count = 0;
-  for (const auto& [crash, each] : tries) count += each.passed + each.failed;
+  for (const auto& [crash, each] : tries) count += each.passed + each.failed + each.unclear;
   return count;
 }
 
@@ -44,7 +44,8 @@ void Catalogue::add(const Record& record) {
   took_ = took_ + record.took;
   if (!record.job.explores) return;
   nodes_ = record.job.base.nodes;
-  watched_ = watched_ + record.load;
+  has_leader_ = has_leader_ || record.had_leader;
+  watched_ = watched_ + record.load - record.skipped;
   for (const Duration restart : record.restarts)
     restarts_.insert(std::ranges::upper_bound(restarts_, restart), restart);
   for (const Sighting& sighting : record.sightings) add_sighting(record, sighting);
@@ -64,7 +65,7 @@ void Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
   entry.calls += sighting.calls;
   entry.settings.insert(record.job.settings());
   const Round& round = record.job.rounds[sighting.round];
-  Way way{{}, sighting.first, kNoNode};
+  Way way{{}, sighting.first, sighting.node};
   std::string scene = round.scene;
   for (std::size_t i = 0; i < round.events.size(); ++i) {
     const FaultEvent& event = round.events[i];
@@ -76,35 +77,42 @@ void Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
     if (event.trigger)
       scene += fmt::format(", {} {} at {}", event.request.fault, event.request.target,
                            event.trigger->point.name());
-    if (sighting.node != kNoNode && event.request.target == node_name(sighting.node))
-      way.node = sighting.node;
   }
-  if (way.events.empty()) scene = kSteadyScene;
   if (scene == kSwarmScene) scene += fmt::format(" {}.{}", record.job.number, sighting.round);
+  if (way.events.empty()) scene = kSteadyScene;
+  // What the other nodes do meanwhile is seldom worth a scene of its own.
+  if (const auto known = entry.ways.find(scene);
+      known != entry.ways.end() && known->second.node == kNoNode && way.node != kNoNode)
+    known->second = way;
   const auto aims =
       std::ranges::count_if(way.events, [](const FaultEvent& event) { return event.trigger.has_value(); });
   if (aims > kAimsInWayMax ||
       (entry.ways.size() >= kWaysMax && !way.events.empty() && !entry.ways.contains(scene)))
     return;
-  ++entry.ways.try_emplace(scene, std::move(way)).first->second.reached;
+  const NodeId node = way.node;
+  Way& known = entry.ways.try_emplace(scene, std::move(way)).first->second;
+  known.calls += sighting.calls;
+  if ((known.node == kNoNode) == (node == kNoNode)) ++known.reached;
 }
 
 void Catalogue::add_try(const Record& record, std::size_t round) {
   const Round& played = record.job.rounds[round];
-  const std::optional<Aim> aim = played.events.empty() ? std::nullopt : aim_of(played.events.back());
+  const std::optional<std::size_t> place = played.find_aim();
+  const std::optional<Aim> aim = place ? aim_of(played.events[*place]) : std::nullopt;
   if (!aim || !entries_.contains(aim->point)) return;
   Entry& entry = entries_.at(aim->point);
   Tries& tries = entry.tries[aim->crash];
-  const bool hit = record.find_hit(round, played.events.size() - 1) != nullptr;
-  if (const auto way = entry.ways.find(played.scene); way != entry.ways.end() && !hit) ++way->second.missed;
-  if (hit && record.verdict == report::RunVerdict::kValid) {
+  const bool hit = record.find_hit(round, *place) != nullptr;
+  if (const auto way = entry.ways.find(played.scene); way != entry.ways.end())
+    ++(hit ? way->second.crashes : way->second.missed);
+  if (!hit || (record.verdict != report::RunVerdict::kValid && !record.failed())) {
+    ++tries.missed;
+  } else if (!record.failed()) {
     ++tries.passed;
-  } else if (hit && record.failed()) {
+  } else {
     // The crashes of a failed run before its last one have not shown to be harmless.
     const std::vector<Round> suspects = record.suspects();
-    ++(!suspects.empty() && suspects.back() == played ? tries.failed : tries.missed);
-  } else {
-    ++tries.missed;
+    ++(!suspects.empty() && suspects.back() == played ? tries.failed : tries.unclear);
   }
 }
 
@@ -113,38 +121,51 @@ Duration Catalogue::pace() const {
   return std::clamp(in_tenths(restarts_[restarts_.size() / 2].seconds()), seconds(1), seconds(12));
 }
 
+Duration Catalogue::patience() const {
+  return restarts_.empty() ? seconds(45) : seconds(std::llround(4 * restarts_.back().seconds()));
+}
+
 std::uint32_t Catalogue::plays(const std::string& scene) const {
   const auto found = plays_.find(scene);
   return found == plays_.end() ? 0 : found->second;
 }
 
 bool Catalogue::are_neighbours(const FilePoint& one, const FilePoint& other) const {
-  if (one.name() == other.name()) return true;
+  if (one == other) return true;
   if (!entries_.contains(one) || !entries_.contains(other)) return false;
   const auto [few, many] = std::minmax(entries_.at(one).calls, entries_.at(other).calls);
   return many <= few * 4 &&
-         (one.follows == other.name() || other.follows == one.name() || one.file == other.file);
+         (one.follows == other.name() || other.follows == one.name() || one.file == other.file ||
+          (one.follows == other.follows && one.follows != kFollowsItself));
 }
 
 std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const Entry&)>& allowed,
                                      Rng& rng) const {
-  // One call may be a dozen points, by what it happened to follow.
+  const auto weight = [](const Tries& tries) {
+    return tries.passed + 3.0 * tries.failed + 0.8 * tries.unclear + 0.4 * tries.missed;
+  };
+  // Points that share their call, or what they follow, often leave the same files.
   std::map<std::pair<std::string, Crash>, double> of_call;
+  std::map<std::pair<std::string, Crash>, double> of_follows;
   for (const auto& [point, entry] : entries_) {
-    for (const auto& [crash, tries] : entry.tries)
-      of_call[{point.name(), crash}] += tries.passed + tries.failed + 0.3 * tries.missed;
+    for (const auto& [crash, tries] : entry.tries) {
+      of_call[{point.name(), crash}] += weight(tries);
+      if (point.follows != kFollowsItself) of_follows[{point.follows, crash}] += weight(tries);
+    }
   }
   std::optional<Aim> best;
   double least = 0;
   for (const auto& [point, entry] : entries_) {
     if (entry.ways.empty()) continue;
-    const double effort = seconds_to_reach(entry, best_way(entry)) / (10 * pace().seconds());
+    const double effort = seconds_to_reach(best_way(entry)) / (10 * pace().seconds());
     for (const Crash crash : kCrashes) {
       const Aim aim{point, crash};
       if (!allowed(aim, entry)) continue;
       const Tries tries = entry.tries.contains(crash) ? entry.tries.at(crash) : Tries();
-      const double cost = tries.passed + tries.failed + 0.5 * tries.missed +
-                          0.5 * of_call[{point.name(), crash}] + effort + reluctance(aim) +
+      // A common call is cheap to reach, and stands for many different moments.
+      const double cost = (point.follows == kFollowsItself ? 0.4 : 1) * weight(tries) +
+                          0.2 * std::sqrt(of_call[{point.name(), crash}]) +
+                          0.5 * std::sqrt(of_follows[{point.follows, crash}]) + effort + reluctance(aim) +
                           0.15 * std::log10(static_cast<double>(entry.calls)) + 0.3 * rng.unit();
       if (best && cost >= least) continue;
       best = aim;
@@ -154,52 +175,64 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
   return best;
 }
 
-Duration Catalogue::window_of(const Entry& entry, const Way& way) const {
-  if (!way.events.empty()) return pace() + milliseconds(1500);
+Duration Catalogue::window_of(const Way& way) const {
+  if (!way.events.empty()) return pace() * 2 + seconds(1);
   // Nodes tend to do the same at the same time, so they count as one.
-  const double gap = watched_.seconds() * nodes_ / static_cast<double>(entry.calls);
-  return std::clamp(in_tenths(1.2 * gap), milliseconds(500), seconds(15));
+  const double gap = watched_.seconds() * nodes_ / static_cast<double>(way.calls);
+  return std::clamp(in_tenths(2 * gap), seconds(1), seconds(15));
 }
 
 Duration Catalogue::opens(const Way& way) const {
   if (way.events.empty()) return {};
   // Before the restart, because a recovery may be over at once.
   const FaultEvent& last = way.events.back();
-  return std::max(last.at + (last.trigger ? Duration() : milliseconds(50)),
+  return std::max(end_of(last) - last.length + (last.trigger ? Duration() : milliseconds(50)),
                   in_tenths((way.first - pace()).seconds()));
 }
 
-double Catalogue::seconds_to_reach(const Entry& entry, const NamedWay& named) const {
+double Catalogue::seconds_to_reach(const NamedWay& named) const {
   const auto& [scene, way] = named;
-  const double rounds = way.events.empty()
-                            ? 1.0 + way.missed
-                            : (1.0 + std::max(plays(scene), way.reached + way.missed)) / way.reached;
-  return rounds * (opens(way) + window_of(entry, way) + pace()).seconds();
+  const double hits = 1.0 + (way.events.empty() ? way.crashes : way.reached);
+  // A call that was seen once without a fault was probably a late result of the round before.
+  const double misses = way.events.empty() ? 2.0 * way.missed + 6.0 / (way.reached * way.reached)
+                                           : std::max(plays(scene), way.reached + way.missed) - way.reached;
+  const Duration scene_length = likely_length_of({{"", way.events, opens(way)}});
+  return (1 + misses / hits) * (scene_length + pace()).seconds() +
+         (0.25 + misses / hits) * window_of(way).seconds();
 }
 
 const Catalogue::NamedWay& Catalogue::best_way(const Entry& entry) const {
-  return *std::ranges::min_element(entry.ways, {},
-                                   [&](const NamedWay& way) { return seconds_to_reach(entry, way); });
+  // The same call may be part of something else in another scene.
+  return *std::ranges::min_element(
+      entry.ways, {}, [&](const NamedWay& way) { return seconds_to_reach(way) * (1 + way.second.crashes); });
 }
 
 Round Catalogue::round_for(const Aim& aim, Rng& rng) const {
   const Entry& entry = entries_.at(aim.point);
   const auto& [scene, way] = best_way(entry);
-  FaultTrigger trigger{.kind = NodeEventKind::kFileCall, .point = aim.point};
+  FaultTrigger trigger{
+      .kind = NodeEventKind::kFileCall, .within = window_of(way), .skips = true, .point = aim.point};
   if (way.node != kNoNode) trigger.node = node_name(way.node);
-  trigger.within = window_of(entry, way);
-  if (!way.events.empty() && way.events.back().trigger)
-    trigger.within = std::max(*trigger.within, end_of(way.events.back()) + pace() - opens(way));
-  const bool was_tried = entry.tries.contains(aim.crash) && entry.tries.at(aim.crash).passed > 0;
-  // The first node to arrive often comes before any acknowledgement.
+  const bool was_tried = entry.tries.contains(aim.crash);
   const bool all = request_of(aim.crash).target == "all";
-  if (way.node == kNoNode && (all || was_tried) && rng.chance(1, 2))
+  // A recovery may leave damage that only the next one meets.
+  const bool twice = aim.crash == Crash::kKillNode && way.events.empty() && (was_tried || rng.chance(1, 3));
+  if (twice) trigger.node = node_name(NodeId(static_cast<std::uint32_t>(rng.between(1, nodes_))));
+  if (aim.point.follows == kFollowsItself && way.events.empty()) {
+    // One record may take several calls.
+    trigger.count = static_cast<std::uint32_t>(rng.between(1, 4));
+  } else if (trigger.node.empty() && (all || was_tried) && rng.chance(1, 2)) {
+    // The first node to arrive often comes before any acknowledgement.
     trigger.count = static_cast<std::uint32_t>(rng.between(2, std::max(2U, nodes_)));
+  }
   // Other threads may acknowledge what the held one has not synced.
   if (was_tried && rng.chance(1, 3)) trigger.after = milliseconds(300);
   std::vector<FaultEvent> events = way.events;
-  events.push_back({opens(way), milliseconds(100), request_of(aim.crash), std::move(trigger)});
-  return make_round(scene, std::move(events), all ? pace() + milliseconds(500) : pace());
+  events.push_back({opens(way), kBrief, request_of(aim.crash), trigger});
+  if (twice)
+    events.push_back(
+        {end_of(events.back()) + in_tenths(pace().seconds() * 0.6), kBrief, {"kill", "", trigger.node}});
+  return make_round(scene, std::move(events), pace());
 }
 
 }  // namespace ordeal::search

@@ -18,15 +18,18 @@ class Catalogue {
   struct Tries {
     std::uint32_t passed = 0;
     std::uint32_t failed = 0;
-    std::uint32_t missed = 0;  ///< no node reached the point, or the run proved nothing
+    std::uint32_t unclear = 0;  ///< the run failed after a later round
+    std::uint32_t missed = 0;   ///< no node reached the point, or the run proved nothing
   };
   /// Faults after which a node has reached a point.
   struct Way {
     std::vector<FaultEvent> events;
     Duration first;  ///< when it did, from the start of the round
-    NodeId node;     ///< the one that the faults name, if no other reached the point
+    NodeId node;     ///< the one that the faults name, if it was this one
+    std::uint64_t calls = 0;
     std::uint32_t reached = 0;
     std::uint32_t missed = 0;
+    std::uint32_t crashes = 0;
   };
   struct Entry {
     std::uint64_t calls = 0;
@@ -44,6 +47,9 @@ class Catalogue {
   [[nodiscard]] const std::map<FilePoint, Entry>& entries() const { return entries_; }
   /// How long the cluster takes to serve again after a restart.
   [[nodiscard]] Duration pace() const;
+  /// How long a run waits for the cluster to recover, so that a slow system is not accused.
+  [[nodiscard]] Duration patience() const;
+  [[nodiscard]] bool has_leader() const { return has_leader_; }
   /// How often rounds of this scene were played to their end.
   [[nodiscard]] std::uint32_t plays(const std::string& scene) const;
   /// Whether both are rare, and part of one sequence of calls.
@@ -61,10 +67,10 @@ class Catalogue {
   using NamedWay = std::pair<const std::string, Way>;
   /// Requires: it has one.
   [[nodiscard]] const NamedWay& best_way(const Entry& entry) const;
-  [[nodiscard]] double seconds_to_reach(const Entry& entry, const NamedWay& named) const;
+  [[nodiscard]] double seconds_to_reach(const NamedWay& named) const;
   /// From the start of the round.
   [[nodiscard]] Duration opens(const Way& way) const;
-  [[nodiscard]] Duration window_of(const Entry& entry, const Way& way) const;
+  [[nodiscard]] Duration window_of(const Way& way) const;
 
   std::map<FilePoint, Entry> entries_;
   std::map<std::string, std::uint32_t> plays_;
@@ -72,6 +78,7 @@ class Catalogue {
   Duration took_;
   Duration watched_;  ///< the loads of all runs
   std::uint32_t nodes_ = 1;
+  bool has_leader_ = false;
 };
 
 }  // namespace ordeal::search

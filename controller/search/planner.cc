@@ -7,9 +7,17 @@ namespace ordeal::search {
 namespace {
 
 constexpr Duration kRunLength = seconds(26);
-/// A short search must still be able to confirm its first problem.
-constexpr Duration kShrinkingAtFirst = seconds(180);
 constexpr int kDrawsMax = 200;
+
+/// Beyond its quarter of the time, because even a short search must give each problem a plan.
+Duration advance_for(Shrunk::Stage stage) {
+  if (stage <= Shrunk::Stage::kShrinking) return seconds(180);
+  return stage == Shrunk::Stage::kConfirming ? seconds(30) : Duration();
+}
+
+bool aims(const Job& job) {
+  return job.explores && job.rounds.front().find_aim();
+}
 
 }  // namespace
 
@@ -19,6 +27,7 @@ void Planner::add(std::vector<Record> records) {
     last_number_ = std::max(last_number_, record.job.number);
     Duration& spent = record.job.explores ? exploring_ : shrinking_;
     spent = spent + record.took;
+    if (aims(record.job)) aiming_ = aiming_ + record.took;
     std::erase_if(replays_, [&](const Job& replay) { return replay.key() == record.job.key(); });
     records_.push_back(std::move(record));
   }
@@ -40,25 +49,36 @@ Job Planner::next(const std::vector<Job>& running) {
     replays_.pop_back();
   }
   ++last_number_;
-  if (!job) {
-    Rng rng = Rng(scope_.seed).split("job", last_number_);
-    // The count of workloads may divide that of the turns.
-    job = Job{0, true, scope_.bases[(explorations_ + explorations_ / 3) % scope_.bases.size()],
-              unplayed_scenes(running, rng)};
-    // File calls say nothing about partitions or clocks, so every third run has random faults.
-    if (job->rounds.empty() && ++explorations_ % 3 != 0) job->rounds = aimed_rounds(*job, running, rng);
-    if (job->rounds.empty()) job->rounds = random_rounds(rng);
-  }
+  if (!job) job = next_exploration(running);
   job->number = last_number_;
   return *std::move(job);
 }
 
+Job Planner::next_exploration(const std::vector<Job>& running) {
+  Rng rng = Rng(scope_.seed).split("job", last_number_);
+  // The count of workloads may divide that of the turns.
+  const std::uint64_t turn = explorations_ + explorations_ / 3;
+  ++explorations_;
+  Job job{0, true, scope_.bases[turn % scope_.bases.size()], unplayed_scenes(running, rng)};
+  job.base.expect_recovery = std::max(job.base.expect_recovery, catalogue_.patience());
+  // File calls say nothing about partitions or clocks, so a third of the time goes to other faults.
+  Duration lead = aiming_ - (exploring_ - aiming_) * 2;
+  for (const Job& other : running) lead = lead + kRunLength * (aims(other) ? 1 : other.explores ? -2 : 0);
+  if (job.rounds.empty() && lead <= kRunLength) job.rounds = aimed_rounds(job, running, rng);
+  if (job.rounds.empty()) job.rounds = random_rounds(rng);
+  return job;
+}
+
+Repertoire Planner::repertoire() const {
+  return catalogue_.has_leader() ? scope_.repertoire : scope_.repertoire.without_roles();
+}
+
 std::optional<Job> Planner::next_trial(const std::vector<Job>& running) const {
-  if (shrinking_ > kShrinkingAtFirst + exploring_ / 3) return std::nullopt;
   const Problem* first = nullptr;
   for (const Problem& problem : problems_) {
     const std::optional<Job>& next = problem.shrunk.next;
     if (!next || std::ranges::find(running, next->key(), &Job::key) != running.end()) continue;
+    if (shrinking_ > advance_for(problem.shrunk.stage) + exploring_ / 3) continue;
     if (first == nullptr || problem.shrunk.stage < first->shrunk.stage) first = &problem;
   }
   return first == nullptr ? std::nullopt : first->shrunk.next;
@@ -66,7 +86,7 @@ std::optional<Job> Planner::next_trial(const std::vector<Job>& running) const {
 
 std::vector<Round> Planner::unplayed_scenes(const std::vector<Job>& running, Rng& rng) const {
   std::vector<Round> rounds;
-  for (Round& round : scenes(scope_.repertoire, catalogue_.pace(), rng)) {
+  for (Round& round : scenes(repertoire(), catalogue_.pace(), rng)) {
     const auto plays_it = [&](const Job& job) {
       return job.explores && std::ranges::find(job.rounds, round.scene, &Round::scene) != job.rounds.end();
     };
@@ -78,20 +98,25 @@ std::vector<Round> Planner::unplayed_scenes(const std::vector<Job>& running, Rng
 }
 
 std::vector<Round> Planner::aimed_rounds(const Job& job, const std::vector<Job>& running, Rng& rng) const {
+  // Points that follow the same change are too much alike for one run.
   std::set<std::pair<std::string, Crash>> taken;
+  const auto likeness = [](const Aim& aim) {
+    return std::pair(aim.point.follows == kFollowsItself ? aim.point.name() : "after " + aim.point.follows,
+                     aim.crash);
+  };
   const auto take = [&](const Round& round) {
-    if (const std::optional<Aim> aim = round.events.empty() ? std::nullopt : aim_of(round.events.back()))
-      taken.emplace(aim->point.name(), aim->crash);
+    const std::optional<std::size_t> place = round.find_aim();
+    if (const std::optional<Aim> aim = place ? aim_of(round.events[*place]) : std::nullopt)
+      taken.insert(likeness(*aim));
   };
   for (const Job& other : running) std::ranges::for_each(other.rounds, take);
   const std::string settings = job.settings();
   const auto allowed = [&](const Aim& aim, const Catalogue::Entry& entry) {
-    return is_in_shard(aim.point) && entry.settings.contains(settings) &&
-           !taken.contains({aim.point.name(), aim.crash}) &&
-           scope_.repertoire.has(request_of(aim.crash).fault);
+    return is_in_shard(aim.point) && entry.settings.contains(settings) && !taken.contains(likeness(aim)) &&
+           !is_known_to_fail(aim, problems_) && scope_.repertoire.has(request_of(aim.crash).fault);
   };
   std::vector<Round> rounds;
-  while (length_of(rounds) < kRunLength) {
+  while (likely_length_of(rounds) < kRunLength) {
     const std::optional<Aim> aim = catalogue_.choose(allowed, rng);
     if (!aim) break;
     Round round = catalogue_.round_for(*aim, rng);
@@ -102,10 +127,10 @@ std::vector<Round> Planner::aimed_rounds(const Job& job, const std::vector<Job>&
 }
 
 std::vector<Round> Planner::random_rounds(Rng& rng) const {
-  std::vector<FaultRequest> swarm = draw_swarm(scope_.repertoire, rng);
+  std::vector<FaultRequest> swarm = draw_swarm(repertoire(), rng);
   std::vector<Round> rounds;
   for (int draws = 1; length_of(rounds) < kRunLength; ++draws) {
-    if (draws % 20 == 0) swarm = draw_swarm(scope_.repertoire, rng);
+    if (draws % 20 == 0) swarm = draw_swarm(repertoire(), rng);
     Round round = random_round(swarm, catalogue_.pace(), rng);
     if (draws > kDrawsMax || !repeats_problem(round, problems_)) rounds.push_back(std::move(round));
   }

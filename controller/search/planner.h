@@ -40,6 +40,8 @@ class Planner {
 
  private:
   [[nodiscard]] std::optional<Job> next_trial(const std::vector<Job>& running) const;
+  [[nodiscard]] Job next_exploration(const std::vector<Job>& running);
+  [[nodiscard]] Repertoire repertoire() const;
   [[nodiscard]] std::vector<Round> unplayed_scenes(const std::vector<Job>& running, Rng& rng) const;
   [[nodiscard]] std::vector<Round> aimed_rounds(const Job& job, const std::vector<Job>& running,
                                                 Rng& rng) const;
@@ -53,6 +55,7 @@ class Planner {
   std::uint64_t last_number_ = 0;
   std::uint64_t explorations_ = 0;  ///< also those that are running
   Duration exploring_;
+  Duration aiming_;  ///< the part of it with crashes at points
   Duration shrinking_;
 };
 

@@ -22,18 +22,24 @@ std::set<std::string> kinds_of_faults(const std::vector<Round>& rounds) {
 }
 
 bool is_same_cause(const Cause& one, const Cause& other, const Catalogue& catalogue) {
-  if (!one.last_words.empty() || !other.last_words.empty()) return one.last_words == other.last_words;
+  if (one.last_words.empty() != other.last_words.empty()) return false;
+  if (!one.last_words.empty()) {
+    // The same damage may stop a node in several ways.
+    return one.last_words == other.last_words || (!one.aim && !other.aim && one.faults == other.faults);
+  }
+  if (one.is_outage != other.is_outage) return false;
   if (one.aim && other.aim) return catalogue.are_neighbours(one.aim->point, other.aim->point);
   return !one.aim && !other.aim && one.faults == other.faults;
 }
 
 /// Whether a failure after this round needs no shrinking of its own.
 bool explains(const Problem& problem, const Cause& suspect, const Catalogue& catalogue) {
-  if (problem.shrunk.stage == Shrunk::Stage::kDone && !problem.shrunk.has_repeated()) return false;
+  if (problem.shrunk.stage == Shrunk::Stage::kDone && !problem.shrunk.has_repeated) return false;
   if (is_same_cause(problem.cause, suspect, catalogue)) return true;
   const Cause& cause = problem.cause;
   return problem.shrunk.stage > Shrunk::Stage::kShrinking && !cause.aim && cause.last_words.empty() &&
-         suspect.last_words.empty() && std::ranges::includes(suspect.faults, cause.faults);
+         suspect.last_words.empty() && cause.is_outage == suspect.is_outage &&
+         std::ranges::includes(suspect.faults, cause.faults);
 }
 
 std::string_view verb_of(std::string_view call) {
@@ -47,25 +53,37 @@ std::string_view verb_of(std::string_view call) {
   return verbs.contains(call) ? verbs.at(call) : call;
 }
 
+/// "removes log-#" for "unlink log-#".
+std::string call_words(std::string_view name) {
+  const std::string_view file = name.substr(name.find(' ') + 1);
+  return fmt::format("{} {}", verb_of(name.substr(0, name.find(' '))),
+                     file == "." ? "its data folder" : file);
+}
+
 std::string aim_words(const Aim& aim) {
   const FaultRequest request = request_of(aim.crash);
   const bool all = request.target == "all";
-  return fmt::format("{} {} just before {} {} {}",
+  const std::string& follows = aim.point.follows;
+  const std::string after = follows == kFollowsItself  ? ""
+                            : follows == kFollowsStart ? ", after a start,"
+                                                       : fmt::format(", after it {},", call_words(follows));
+  return fmt::format("{} {} just before {} {}{}",
                      request.fault == "kill" ? "Killing" : "Cutting the power of",
-                     all ? "all nodes" : "a node", all ? "one" : "it", verb_of(aim.point.call),
-                     aim.point.file == "." ? "its data folder" : aim.point.file);
+                     all ? "all nodes" : "a node", all ? "one" : "it", call_words(aim.point.name()), after);
 }
 
 }  // namespace
 
 std::string Cause::name() const {
   if (!last_words.empty()) return "crash: " + last_words;
-  if (aim) return fmt::format("{} at {}", kind_of_fault(request_of(aim->crash)), aim->point.name());
-  return faults.empty() ? "no fault" : fmt::format("{}", fmt::join(faults, " and "));
+  const std::string prefix = is_outage ? "outage: " : "";
+  if (aim) return fmt::format("{}{} at {}", prefix, kind_of_fault(request_of(aim->crash)), aim->point.name());
+  return prefix + (faults.empty() ? "no fault" : fmt::format("{}", fmt::join(faults, " and ")));
 }
 
 Cause cause_of(const std::vector<Round>& rounds, const Record& example) {
-  Cause cause{.last_words = example.crash_words(), .faults = kinds_of_faults(rounds)};
+  Cause cause{
+      .last_words = example.crash_words(), .is_outage = example.is_outage, .faults = kinds_of_faults(rounds)};
   for (const Round& round : rounds) {
     for (const FaultEvent& event : round.events) {
       if (const std::optional<Aim> aim = aim_of(event)) cause.aim = aim;
@@ -80,15 +98,17 @@ std::string Problem::sentence() const {
                                                          fmt::join(cause.faults, " and "));
   if (cause.aim) after = aim_words(*cause.aim);
   const bool is_plural = !cause.aim && cause.faults.size() > 1;
-  const char* verb = shrunk.has_repeated() ? (is_plural ? "lead to" : "leads to") : "may lead to";
-  return fmt::format("{} {}: {}.", after, verb, shrunk.example->symptom);
+  const char* verb = shrunk.has_repeated ? (is_plural ? "lead to" : "leads to") : "may lead to";
+  const std::string words = shrunk.example->last_words.value_or("");
+  return fmt::format("{} {}: {}{}.", after, verb, shrunk.example->symptom,
+                     words.empty() ? "" : " with " + words);
 }
 
 std::string Problem::repeat_text() const {
   const auto& [failed, runs] = shrunk.repeats;
   if (runs == 0) {
     if (shrunk.stage != Shrunk::Stage::kDone)
-      return shrunk.has_repeated() ? "repeated, but not confirmed yet" : "not repeated yet";
+      return shrunk.has_repeated ? "repeated, but not confirmed yet" : "not repeated yet";
     return failures == 1 ? "seen once" : fmt::format("seen {} times, but not repeated by its plan", failures);
   }
   const std::string control =
@@ -104,7 +124,9 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
   }
   std::vector<Problem> problems;
   for (const Record& record : records) {
-    if (!record.job.explores || !record.failed()) continue;
+    // A run that shrinks one failure may show another.
+    const auto is_alike = [&](const Problem& each) { return record.fails_like(*each.shrunk.example); };
+    if (!record.failed() || (!record.job.explores && std::ranges::any_of(problems, is_alike))) continue;
     std::vector<Round> last = record.suspects();
     if (last.size() > 1) last.erase(last.begin(), last.end() - 1);
     const Cause suspect = cause_of(last, record);
@@ -115,7 +137,7 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
       continue;
     }
     Problem problem{suspect, shrink(record, trials)};
-    if (problem.shrunk.has_repeated())
+    if (problem.shrunk.has_repeated)
       problem.cause = cause_of(problem.shrunk.job.rounds, *problem.shrunk.example);
     same = std::ranges::find_if(
         problems, [&](const Problem& each) { return is_same_cause(each.cause, problem.cause, catalogue); });
@@ -124,8 +146,7 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
       continue;
     }
     problem.failures = ++same->failures;
-    if (same->shrunk.stage == Shrunk::Stage::kDone && !same->shrunk.has_repeated())
-      *same = std::move(problem);
+    if (same->shrunk.stage == Shrunk::Stage::kDone && !same->shrunk.has_repeated) *same = std::move(problem);
   }
   for (Problem& problem : problems) {
     problem.known = std::ranges::any_of(known, [&](const std::string& name) {
@@ -135,21 +156,32 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
   return problems;
 }
 
-bool repeats_problem(const Round& round, const std::vector<Problem>& problems) {
-  const std::set<std::string> kinds = kinds_of_faults({round});
+bool is_known_to_fail(const Aim& aim, const std::vector<Problem>& problems) {
   return std::ranges::any_of(problems, [&](const Problem& problem) {
-    if (problem.shrunk.stage == Shrunk::Stage::kDone && !problem.shrunk.has_repeated()) return false;
-    if (const std::optional<Aim>& aim = problem.cause.aim) {
-      return std::ranges::any_of(round.events, [&](const FaultEvent& event) {
-        return aim_of(event) && aim_of(event)->point.name() == aim->point.name() &&
-               event.request.fault == request_of(aim->crash).fault;
-      });
-    }
-    // A rare failure does not crowd out the others.
-    const Repeats& repeats = problem.shrunk.repeats;
-    const bool is_easy = problem.failures >= 3 || (repeats.failed >= 2 && repeats.failed * 2 > repeats.runs);
-    return is_easy && !problem.cause.faults.empty() && std::ranges::includes(kinds, problem.cause.faults);
+    const std::optional<Aim>& known = problem.cause.aim;
+    return known && problem.shrunk.has_repeated && known->point == aim.point &&
+           (aim.point.follows != kFollowsItself ||
+            request_of(known->crash).fault == request_of(aim.crash).fault);
   });
+}
+
+bool repeats_problem(const Round& round, const std::vector<Problem>& problems) {
+  const auto fails = [&](const FaultEvent& event) {
+    const std::optional<Aim> aim = aim_of(event);
+    return aim && is_known_to_fail(*aim, problems);
+  };
+  const std::set<std::string> kinds = kinds_of_faults({round});
+  return std::ranges::any_of(round.events, fails) ||
+         std::ranges::any_of(problems, [&](const Problem& problem) {
+           if (problem.cause.aim || !problem.shrunk.has_repeated) return false;
+           // A rare failure does not crowd out the others.
+           const Repeats& repeats = problem.shrunk.repeats;
+           const bool is_easy =
+               problem.shrunk.times == 1 &&
+               (problem.failures >= 3 || (repeats.failed >= 2 && repeats.failed * 2 > repeats.runs));
+           return is_easy && !problem.cause.faults.empty() &&
+                  std::ranges::includes(kinds, problem.cause.faults);
+         });
 }
 
 }  // namespace ordeal::search

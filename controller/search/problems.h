@@ -16,6 +16,7 @@ namespace ordeal::search {
 /// What tells problems apart: a crashed node's last words, else the last point, else the kinds of faults.
 struct Cause {
   std::string last_words = {};  ///< without numbers
+  bool is_outage = false;
   std::optional<Aim> aim = {};
   std::set<std::string> faults = {};  ///< "partition", "power all"
 
@@ -41,6 +42,7 @@ struct Problem {
                                                  const Catalogue& catalogue,
                                                  const std::vector<std::string>& known);
 
+[[nodiscard]] bool is_known_to_fail(const Aim& aim, const std::vector<Problem>& problems);
 /// Whether the round would likely show a problem again, so that one easy bug does not fill the night.
 [[nodiscard]] bool repeats_problem(const Round& round, const std::vector<Problem>& problems);
 

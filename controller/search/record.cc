@@ -131,6 +131,9 @@ std::string print_record(const Record& record) {
                                  {"ended", record.ended.ns()},
                                  {"took", record.took.ns()},
                                  {"load", record.load.ns()},
+                                 {"skipped", record.skipped.ns()},
+                                 {"had_leader", record.had_leader},
+                                 {"is_outage", record.is_outage},
                                  {"restarts", std::move(restarts)},
                                  {"sightings", std::move(sightings)},
                                  {"hits", std::move(hits)},
@@ -160,6 +163,9 @@ Result<Record> parse_record(std::string_view text, const std::string& system) {
   record.ended = WallTime(report::int_member(*document, "ended"));
   record.took = time_member(*document, "took");
   record.load = time_member(*document, "load");
+  record.skipped = time_member(*document, "skipped");
+  record.had_leader = report::bool_member(*document, "had_leader");
+  record.is_outage = report::bool_member(*document, "is_outage");
   for (const Value::Map& each : maps_member(*document, "restarts"))
     record.restarts.push_back(time_member(each, "took"));
   for (const Value::Map& each : maps_member(*document, "sightings")) {

@@ -30,7 +30,7 @@ struct Sighting {
   std::size_t round = 0;
   FilePoint point;
   Duration first;  ///< from the start of the round
-  NodeId node;     ///< kNoNode: several
+  NodeId node;     ///< kNoNode: not one that a fault of the round names
   std::uint64_t calls = 0;
 };
 
@@ -41,17 +41,21 @@ struct Hit {
   std::vector<std::string> before;  ///< the node's latest calls
 };
 
+/// Its times are the plan's, so they include what was skipped.
 struct Record {
   Job job;
   report::RunVerdict verdict = report::RunVerdict::kUnknown;
   std::string says;                       ///< the headline, or why the run proves nothing
   std::string symptom;                    ///< "stale read", "crash"
   std::optional<Duration> symptom_at;     ///< from the start of the load
+  bool is_outage = false;                 ///< the symptom is that nobody was served
   NodeId node;                            ///< that showed it
   std::optional<std::string> last_words;  ///< of the first node that crashed
   WallTime ended;
   Duration took;
-  Duration load;                   ///< how long it really lasted
+  Duration load;  ///< when it ended
+  Duration skipped;
+  bool had_leader = false;
   std::vector<Duration> restarts;  ///< from each restart of all nodes until a change was served
   std::vector<Sighting> sightings;
   std::vector<Hit> hits;
@@ -61,6 +65,10 @@ struct Record {
   [[nodiscard]] bool failed() const { return verdict == report::RunVerdict::kInvalid; }
   /// The same for every crash with one cause. Empty: no node crashed.
   [[nodiscard]] std::string crash_words() const;
+  /// One bug shows as several anomalies, but a crash or an outage is told apart from them.
+  [[nodiscard]] bool fails_like(const Record& other) const {
+    return failed() && crash_words() == other.crash_words() && is_outage == other.is_outage;
+  }
   [[nodiscard]] const Hit* find_hit(std::size_t round, std::size_t event) const;
   /// From the start of the load.
   [[nodiscard]] Duration start_of(std::size_t round) const;

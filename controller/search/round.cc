@@ -10,8 +10,6 @@
 namespace ordeal::search {
 namespace {
 
-constexpr Duration kBrief = milliseconds(100);
-
 Duration whole_ms(double seconds) {
   return milliseconds(std::llround(seconds * 100) * 10);
 }
@@ -37,6 +35,13 @@ std::optional<Aim> aim_of(const FaultEvent& event) {
   if (!event.trigger || event.trigger->kind != NodeEventKind::kFileCall) return std::nullopt;
   const auto* const crash = std::ranges::find(kCrashes, event.request, request_of);
   return crash == kCrashes.end() ? std::nullopt : std::optional(Aim{event.trigger->point, *crash});
+}
+
+std::optional<std::size_t> Round::find_aim() const {
+  for (std::size_t i = events.size(); i > 0; --i) {
+    if (aim_of(events[i - 1])) return i - 1;
+  }
+  return std::nullopt;
 }
 
 Duration end_of(const FaultEvent& event) {
@@ -75,6 +80,23 @@ Duration length_of(const std::vector<Round>& rounds) {
   return length;
 }
 
+Duration likely_length_of(const std::vector<Round>& rounds) {
+  Duration length = length_of(rounds);
+  for (const Round& round : rounds) {
+    for (const FaultEvent& event : round.events)
+      length = length - (event.trigger ? event.trigger->time_skipped({}, {}) * 2 / 3 : Duration());
+  }
+  return length;
+}
+
+Repertoire Repertoire::without_roles() const {
+  Repertoire fewer = *this;
+  std::erase_if(fewer.requests, [](const FaultRequest& each) {
+    return each.target == "leader" || each.target == "follower";
+  });
+  return fewer;
+}
+
 bool Repertoire::has(std::string_view fault) const {
   return std::ranges::find(requests, fault, &FaultRequest::fault) != requests.end();
 }
@@ -92,12 +114,12 @@ std::vector<Round> scenes(const Repertoire& repertoire, Duration pace, Rng& rng)
   const FaultRequest cut_leader{"partition", "isolate-one", "leader"};
   add("restart", {"kill", "", victim()}, kBrief);
   add("outage", {"kill", "", victim()}, pace + seconds(6));
-  const bool has_leader = std::ranges::find(repertoire.requests, cut_leader) != repertoire.requests.end();
-  add("isolation", has_leader ? cut_leader : FaultRequest{"partition", "isolate-one", victim()},
-      pace * 2 + seconds(1));
   add("power loss", {"power", "", victim()}, kBrief);
   add("restart of all", {"kill", "", "all"}, kBrief);
   add("power loss of all", {"power", "", "all"}, kBrief);
+  const bool has_leader = std::ranges::find(repertoire.requests, cut_leader) != repertoire.requests.end();
+  add("isolation", has_leader ? cut_leader : FaultRequest{"partition", "isolate-one", victim()},
+      pace * 2 + seconds(1));
   for (const FaultRequest& request : repertoire.requests) {
     const bool is_own = fault_traits(request.fault).kind == FaultKind::kUnknown;
     if (is_own && std::ranges::find(rounds, request.fault, &Round::scene) == rounds.end())
@@ -115,7 +137,8 @@ std::vector<FaultRequest> draw_swarm(const Repertoire& repertoire, Rng& rng) {
       // Most published bugs needed only these.
       const FaultKind kind = fault_traits(request.fault).kind;
       const bool is_basic = kind == FaultKind::kPartition || kind == FaultKind::kKill ||
-                            kind == FaultKind::kPower || kind == FaultKind::kPause;
+                            kind == FaultKind::kPower || kind == FaultKind::kPause ||
+                            kind == FaultKind::kPackets;
       if (drawn.try_emplace(request.fault, rng.chance(is_basic ? 6 : 2, 10)).first->second)
         swarm.push_back(request);
     }
@@ -124,8 +147,12 @@ std::vector<FaultRequest> draw_swarm(const Repertoire& repertoire, Rng& rng) {
 }
 
 Round random_round(const std::vector<FaultRequest>& swarm, Duration pace, Rng& rng) {
+  // Faults mostly interact at one node, and a leader has the most to get wrong.
+  const bool at_leader = std::ranges::count(swarm, "leader", &FaultRequest::target) > 0 && rng.chance(1, 2);
   std::map<std::string, std::vector<FaultRequest>> by_kind;
-  for (const FaultRequest& request : swarm) by_kind[request.fault].push_back(request);
+  for (const FaultRequest& request : swarm) {
+    if (!at_leader || request.target == "leader") by_kind[request.fault].push_back(request);
+  }
   std::vector<FaultEvent> events;
   Duration at;
   for (std::int64_t left = rng.between(1, 4); left > 0; --left) {
@@ -138,7 +165,13 @@ Round random_round(const std::vector<FaultRequest>& swarm, Duration pace, Rng& r
     // The next begins during this one, or while the cluster recovers from it.
     at = at + whole_ms((length + pace / 2).seconds() * rng.unit());
   }
-  return make_round(kSwarmScene, std::move(events), pace + milliseconds(500));
+  // A slow network widens every race.
+  const FaultRequest slow{"packets", "delay", "all"};
+  if (std::ranges::count(swarm, slow) > 0 && rng.chance(1, 2)) {
+    for (FaultEvent& event : events) event.at = event.at + milliseconds(500);
+    events.insert(events.begin(), {Duration(), make_round("", events, milliseconds(500)).length, slow});
+  }
+  return make_round(kSwarmScene, std::move(events), pace);
 }
 
 }  // namespace ordeal::search

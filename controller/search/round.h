@@ -15,6 +15,8 @@ namespace ordeal::search {
 
 /// The load before the first round, so that there is something to lose.
 inline constexpr Duration kLeadIn = seconds(2);
+/// The shortest fault.
+inline constexpr Duration kBrief = milliseconds(100);
 inline constexpr const char* kSteadyScene = "steady";
 inline constexpr const char* kSwarmScene = "random";
 
@@ -34,9 +36,12 @@ struct Aim {
 [[nodiscard]] std::optional<Aim> aim_of(const FaultEvent& event);
 
 struct Round {
-  std::string scene;               ///< what its faults, other than the last crash at a point, are meant to be
+  std::string scene;               ///< what its faults before the last crash at a point are meant to be
   std::vector<FaultEvent> events;  ///< their times count from the start of the round
   Duration length;
+
+  /// The place of its last crash at a point.
+  [[nodiscard]] std::optional<std::size_t> find_aim() const;
 
   friend bool operator==(const Round&, const Round&) = default;
 };
@@ -48,6 +53,8 @@ struct Round {
 /// The base plan with these rounds as its only faults. Any of them may fail to come.
 [[nodiscard]] Plan lay_out(Plan base, const std::vector<Round>& rounds);
 [[nodiscard]] Duration length_of(const std::vector<Round>& rounds);
+/// Shorter, because a crash at a point skips the rest of its wait.
+[[nodiscard]] Duration likely_length_of(const std::vector<Round>& rounds);
 
 /// What can be injected here.
 struct Repertoire {
@@ -56,6 +63,8 @@ struct Repertoire {
   std::vector<FaultRequest> requests;  ///< with every shape and target that fits
 
   [[nodiscard]] bool has(std::string_view fault) const;
+  /// For a system that does not say who leads.
+  [[nodiscard]] Repertoire without_roles() const;
 };
 
 /// One round for each situation in which a system may use its files differently. `pace` is how long the
@@ -63,7 +72,7 @@ struct Repertoire {
 [[nodiscard]] std::vector<Round> scenes(const Repertoire& repertoire, Duration pace, Rng& rng);
 /// A random part of the kinds of faults, because some faults hide what others would show.
 [[nodiscard]] std::vector<FaultRequest> draw_swarm(const Repertoire& repertoire, Rng& rng);
-/// Up to four of these faults, short or long, which may overlap.
+/// Up to four of these faults, short or long, which may overlap, perhaps on a slow network.
 [[nodiscard]] Round random_round(const std::vector<FaultRequest>& swarm, Duration pace, Rng& rng);
 
 }  // namespace ordeal::search

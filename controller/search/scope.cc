@@ -1,5 +1,6 @@
 #include "controller/search/scope.h"
 
+#include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/traits.h"
 
@@ -13,10 +14,17 @@ namespace {
 
 constexpr std::size_t kBasesMax = 64;
 
-/// Many short runs find more than few heavy ones, and a client that waits long misses the next round.
-void lighten_load(const campaign::PlanOptions& options, Plan& plan) {
-  constexpr std::uint32_t kRateMax = 200;
-  if (!options.rate && (plan.load.rate == 0 || plan.load.rate > kRateMax)) plan.load.rate = kRateMax;
+/// Rare file calls need many writes, but a client that waits long misses the next round.
+void fit_load(const campaign::PlanOptions& options, Plan& plan) {
+  constexpr std::uint32_t kRate = 200;
+  const bool may_rise = !plan.load.open && !has_own_workload(plan) && !uses_locks(plan);
+  if (!options.rate && (may_rise || plan.load.rate == 0 || plan.load.rate > kRate)) plan.load.rate = kRate;
+  WorkloadPlan& workload = plan.workload;
+  if (workload.name == "register" && static_cast<RegisterOptions&>(workload) == RegisterOptions()) {
+    std::swap(workload.read_weight, workload.write_weight);
+    // The next write hides that one was lost, but the last write of a key stays to be read.
+    workload.operations_per_key = 60;
+  }
   if (!options.concurrency) plan.load.concurrency = std::min(plan.load.concurrency, 2 * plan.nodes);
   if (plan.client.operation_timeout != ClientPlan().operation_timeout) return;
   plan.client.operation_timeout = seconds(1);
@@ -106,7 +114,7 @@ Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& pl
   for (const campaign::PlanOptions& variant : variants) {
     Result<campaign::MadePlan> made = campaign::make_plan(variant);
     if (!made.ok()) return made.error();
-    lighten_load(variant, made->plan);
+    fit_load(variant, made->plan);
     made->plan = lay_out(made->plan, {});
     made->plan.name = "search";
     made->plan.seed.reset();

@@ -91,6 +91,7 @@ class Search {
       return invalid_argument(
           fmt::format("{} has records of another search. Remove that folder", folder_.path().string()));
     campaign::CampaignOptions run = *known;
+    run.plan.expect_recovery = job.base.expect_recovery;
     job.base = run.plan;
     run.store = folder_.kept();
     run.argv = options_.argv;

@@ -9,12 +9,38 @@ namespace {
 using Stage = Shrunk::Stage;
 
 constexpr std::uint32_t kConfirmations = 5;
-/// A step that is wrongly refused only leaves the plan longer, so it gets fewer tries.
-constexpr std::size_t kTriesToIsolate = 3;
-constexpr std::size_t kTriesToShrink = 2;
+/// A step that is wrongly refused only leaves the plan longer, so it gets few tries.
+constexpr std::size_t kTries = 2;
+constexpr Duration kShortEnough = seconds(20);
 
 Duration rest_of(const Round& round) {
   return round.length - make_round("", round.events, Duration()).length;
+}
+
+std::vector<Round> repeated(const std::vector<Round>& rounds, std::size_t times) {
+  std::vector<Round> all;
+  while (times-- > 0) all.insert(all.end(), rounds.begin(), rounds.end());
+  return all;
+}
+
+std::size_t times_that_fit(const std::vector<Round>& rounds) {
+  return static_cast<std::size_t>(
+      std::clamp<std::int64_t>(kShortEnough.ns() / likely_length_of(rounds).ns(), 1, 6));
+}
+
+/// The same crash at a fixed time.
+Round without_trigger(Round round, std::size_t place) {
+  const Duration rest = rest_of(round);
+  FaultEvent& event = round.events[place];
+  const Duration wait = event.trigger->within.value_or(Duration());
+  const Duration cut = wait - std::min(wait / 2, seconds(1));
+  if (event.request.target == kThatNode)
+    event.request.target = event.trigger->node.empty() ? "one" : event.trigger->node;
+  event.trigger.reset();
+  for (FaultEvent& later : round.events)
+    later.at = later.at - (later.at >= event.at + wait ? cut : Duration());
+  event.at = event.at + wait - cut;
+  return make_round(round.scene, round.events, rest);
 }
 
 std::vector<Round> without_event(std::vector<Round> rounds, std::size_t round, std::size_t event) {
@@ -31,10 +57,10 @@ std::vector<Round> without_event(std::vector<Round> rounds, std::size_t round, s
 
 class Shrinker {
  public:
-  Shrinker(const Record& failure, const Trials& trials) : failure_(failure), trials_(trials) {
-    result_.job = {0, false, failure.job.base, failure.suspects()};
+  Shrinker(const Record& failure, const Trials& trials)
+      : failure_(failure), trials_(trials), rounds_(failure.suspects()) {
     result_.example = &failure;
-    if (result_.job.rounds.empty()) result_.job.rounds = {{kSteadyScene, {}, failure.load + seconds(2)}};
+    if (rounds_.empty()) rounds_ = {{kSteadyScene, {}, failure.load - failure.skipped + seconds(2)}};
   }
 
   Shrunk run() && {
@@ -45,20 +71,26 @@ class Shrinker {
       remove_events();
       shorten();
       enter(Stage::kConfirming);
-      result_.repeats = count(rounds(), tries_used_);
+      confirm();
       enter(Stage::kControlling);
-      if (const std::vector<FaultEvent>& last = rounds().back().events; !last.empty()) {
-        std::vector<Round> control = rounds();
+      if (!rounds_.back().events.empty()) {
+        std::vector<Round> control = rounds_;
         control.back().events.pop_back();
-        result_.control = count(control, 0);
+        result_.control = count(control, 0, kConfirmations);
       }
     }
     enter(Stage::kDone);
+    result_.job = job_of(rounds_);
+    result_.has_repeated = result_.example != &failure_;
     return std::move(result_);
   }
 
  private:
-  [[nodiscard]] const std::vector<Round>& rounds() const { return result_.job.rounds; }
+  using Candidates = std::vector<std::vector<Round>>;
+
+  [[nodiscard]] Job job_of(const std::vector<Round>& rounds) const {
+    return {0, false, failure_.job.base, repeated(rounds, result_.times)};
+  }
 
   void enter(Stage stage) {
     if (!result_.next) result_.stage = stage;
@@ -67,116 +99,135 @@ class Shrinker {
   /// Null: that run is the next to be made, unless an earlier one is.
   const Record* trial(const std::vector<Round>& candidate, std::size_t number) {
     if (result_.next) return nullptr;
-    Job job{0, false, failure_.job.base, candidate};
-    const auto found = trials_.find(job.key());
-    if (found != trials_.end() && number < found->second.size()) return found->second[number];
+    Job job = job_of(candidate);
+    if (const auto found = trials_.find(job.key()); found != trials_.end()) {
+      for (const Record* record : found->second) {
+        if (record != &failure_ && number-- == 0) return record;
+      }
+    }
     result_.next = std::move(job);
     return nullptr;
   }
 
-  /// One bug shows as several anomalies, but a crash must not turn into another bug's.
-  [[nodiscard]] bool is_same_failure(const Record& record) const {
-    return record.failed() && record.crash_words() == failure_.crash_words();
+  [[nodiscard]] bool is_same_failure(const Record* record) const {
+    return record != nullptr && record->fails_like(failure_);
   }
 
-  /// Takes the candidate if it fails at one of its tries.
-  bool adopt(const std::vector<Round>& candidate, std::size_t tries, std::size_t first = 0) {
-    for (std::size_t number = first; number < tries; ++number) {
-      const Record* record = trial(candidate, number);
-      if (record == nullptr || !is_same_failure(*record)) continue;
-      result_.job.rounds = candidate;
-      result_.example = record;
-      tries_used_ = number + 1;
-      return true;
-    }
-    return false;
-  }
-
-  /// The symptom mostly follows its cause at once, so the last round is tried alone first.
-  bool isolate() {
-    const std::vector<Round> all = rounds();
-    std::vector<std::vector<Round>> candidates = {{all.back()}};
-    if (all.size() > 1) candidates.push_back({all[all.size() - 2]});
-    if (all.size() > 1) candidates.push_back(all);
-    if (adopt(candidates.front(), kTriesToShrink)) return true;
-    for (std::size_t number = 0; number < kTriesToIsolate; ++number) {
+  /// Takes the first candidate that fails. They get their tries in turn.
+  bool adopt(const Candidates& candidates, std::size_t tries) {
+    for (std::size_t number = 0; number < tries; ++number) {
       for (const std::vector<Round>& candidate : candidates) {
-        if (adopt(candidate, number + 1, number)) return true;
+        const Record* record = trial(candidate, number);
+        if (!is_same_failure(record)) continue;
+        rounds_ = candidate;
+        result_.example = record;
+        tries_used_ = number + 1;
+        return true;
       }
     }
     return false;
   }
 
-  void remove_rounds() {
-    for (bool halved = true; halved && rounds().size() > 2;) {
-      const std::vector<Round> all = rounds();
-      const auto middle = all.begin() + std::ssize(all) / 2;
-      halved = adopt({middle, all.end()}, kTriesToShrink) || adopt({all.begin(), middle}, kTriesToShrink);
+  [[nodiscard]] Candidates halves() const {
+    const auto middle = rounds_.begin() + std::ssize(rounds_) / 2;
+    return {{middle, rounds_.end()}, {rounds_.begin(), middle}};
+  }
+
+  bool adopt_repeated(const std::vector<Round>& candidate, std::size_t tries) {
+    result_.times = times_that_fit(candidate);
+    if (adopt({candidate}, tries)) return true;
+    result_.times = 1;
+    return false;
+  }
+
+  /// A symptom during the load mostly follows its cause at once, so the last round is tried alone first.
+  bool isolate() {
+    const std::vector<Round> all = rounds_;
+    const bool is_late = !failure_.last_words && failure_.symptom_at.value_or(failure_.load) >= failure_.load;
+    const std::vector<Round> last_two(all.end() - std::min<std::ptrdiff_t>(2, std::ssize(all)), all.end());
+    for (std::size_t tries = 1; tries <= kTries; ++tries) {
+      if (is_late && all.size() > 2 && adopt(halves(), tries)) return true;
+      if (adopt({{all.back()}, last_two}, tries) || adopt_repeated({all.back()}, tries) ||
+          adopt({all}, tries))
+        return true;
     }
-    for (std::size_t i = 0; i < rounds().size() && rounds().size() > 1;) {
-      std::vector<Round> fewer = rounds();
+    return adopt({all}, kTries + 1);
+  }
+
+  void remove_rounds() {
+    while (rounds_.size() > 1 && adopt(halves(), rounds_.size() == 2 ? 1 : kTries)) {
+    }
+    for (std::size_t i = 0; i < rounds_.size() && rounds_.size() > 2;) {
+      std::vector<Round> fewer = rounds_;
       fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
-      if (!adopt(fewer, kTriesToShrink)) ++i;
+      if (!adopt({fewer}, 1)) ++i;
     }
   }
 
-  /// If any such crash fails, the point says nothing about the bug.
+  /// If any such crash fails, the point says nothing about the bug. Once may be luck.
   void remove_triggers() {
-    for (std::size_t r = 0; r < rounds().size(); ++r) {
-      for (std::size_t e = 0; e < rounds()[r].events.size(); ++e) {
-        std::vector<Round> timed = rounds();
-        FaultEvent& event = timed[r].events[e];
-        if (!event.trigger) continue;
-        if (event.request.target == kThatNode)
-          event.request.target = event.trigger->node.empty() ? "one" : event.trigger->node;
-        event.at = event.at + event.trigger->within.value_or(Duration()) / 2;
-        event.trigger.reset();
-        adopt(timed, 1);
+    for (std::size_t r = 0; r < rounds_.size(); ++r) {
+      for (std::size_t e = 0; e < rounds_[r].events.size(); ++e) {
+        if (!rounds_[r].events[e].trigger) continue;
+        std::vector<Round> timed = rounds_;
+        timed[r] = without_trigger(timed[r], e);
+        if (is_same_failure(trial(timed, 0)) && is_same_failure(trial(timed, 1)) && adopt({timed}, 1))
+          tries_used_ = 2;
       }
     }
   }
 
   void remove_events() {
-    for (std::size_t r = 0; r < rounds().size(); ++r) {
-      for (std::size_t e = 0; r < rounds().size() && e < rounds()[r].events.size();) {
-        // A last crash at a point is known to matter.
-        const bool matters = rounds()[r].events[e].trigger && rounds()[r].events.size() == 1;
-        if (matters ||
-            !adopt(without_event(rounds(), r, e), rounds()[r].events.size() == 1 ? 1 : kTriesToShrink))
-          ++e;
+    for (std::size_t r = 0; r < rounds_.size(); ++r) {
+      for (std::size_t e = 0; r < rounds_.size() && e < rounds_[r].events.size();) {
+        // A crash that needs its point is known to matter.
+        if (rounds_[r].find_aim() == e || !adopt({without_event(rounds_, r, e)}, 1)) ++e;
       }
     }
   }
 
   void shorten() {
-    constexpr Duration kShortEnough = seconds(20);
-    for (bool shortened = true; shortened && length_of(rounds()) > kShortEnough;) {
-      std::vector<Round> shorter = rounds();
+    for (bool shortened = true; shortened && likely_length_of(rounds_) > kShortEnough;) {
+      std::vector<Round> shorter = rounds_;
       for (Round& round : shorter) {
         const Duration rest = rest_of(round);
         for (FaultEvent& event : round.events) {
           event.at = milliseconds(event.at.ms() / 2);
-          event.length = std::max(milliseconds(event.length.ms() / 2), milliseconds(100));
+          event.length = std::max(milliseconds(event.length.ms() / 2), kBrief);
+          if (event.trigger)
+            event.trigger->within = milliseconds(event.trigger->within.value_or(kBrief).ms() / 2);
         }
-        round = make_round(round.scene, round.events, round.events.empty() ? rest / 2 : rest);
+        round =
+            make_round(round.scene, round.events, round.events.empty() ? milliseconds(rest.ms() / 2) : rest);
       }
-      shortened = length_of(shorter) + seconds(1) < length_of(rounds()) && adopt(shorter, kTriesToShrink);
+      shortened = length_of(shorter) + seconds(1) < length_of(rounds_) && adopt({shorter}, kTries);
     }
   }
 
-  Repeats count(const std::vector<Round>& candidate, std::size_t first) {
+  /// A plan that often passes gets more chances in each run.
+  void confirm() {
+    const std::size_t times = times_that_fit(rounds_);
+    const std::uint32_t passes_max = times > result_.times ? 2 : kConfirmations;
+    result_.repeats = count(rounds_, tries_used_, passes_max);
+    if (times <= result_.times || result_.repeats.runs - result_.repeats.failed < passes_max) return;
+    result_.times = times;
+    result_.repeats = count(rounds_, 0, kConfirmations);
+  }
+
+  Repeats count(const std::vector<Round>& candidate, std::size_t first, std::uint32_t passes_max) {
     Repeats repeats;
-    for (std::size_t number = first; number < first + kConfirmations; ++number) {
-      const Record* record = trial(candidate, number);
+    while (repeats.runs < kConfirmations && repeats.runs - repeats.failed < passes_max) {
+      const Record* record = trial(candidate, first + repeats.runs);
       if (record == nullptr) break;
       ++repeats.runs;
-      if (is_same_failure(*record)) ++repeats.failed;
+      if (is_same_failure(record)) ++repeats.failed;
     }
     return repeats;
   }
 
   const Record& failure_;
   const Trials& trials_;
+  std::vector<Round> rounds_;  ///< the fewest that have failed
   Shrunk result_;
   std::size_t tries_used_ = 0;  ///< of the smallest job; they chose it, so they do not confirm it
 };

@@ -24,13 +24,12 @@ struct Shrunk {
 
   Stage stage = Stage::kIsolating;
   Job job;                          ///< the smallest that has failed
+  std::size_t times = 1;            ///< how often the job plays the same rounds, because once is not reliable
   const Record* example = nullptr;  ///< a failure of that job
   Repeats repeats;                  ///< of runs after the one that made it the smallest
   Repeats control;                  ///< without its last fault
   std::optional<Job> next;          ///< set unless the stage is kDone
-
-  /// Whether any other run has failed in the same way.
-  [[nodiscard]] bool has_repeated() const { return example != nullptr && !example->job.explores; }
+  bool has_repeated = false;        ///< another run has failed in the same way
 };
 
 /// The records must outlive the result. Requires: failure.failed().

@@ -87,10 +87,11 @@ std::string points_html(const Planner& planner) {
                         escape_html(point.follows), entry.calls);
     for (const Crash crash : kCrashes) {
       const Catalogue::Tries tries = entry.tries.contains(crash) ? entry.tries.at(crash) : Catalogue::Tries();
-      html += tries.failed > 0   ? fmt::format(R"(<td class="bad">failed {} of {}</td>)", tries.failed,
-                                               tries.failed + tries.passed)
-              : tries.passed > 0 ? fmt::format("<td>passed {}</td>", tries.passed)
-                                 : fmt::format("<td>{}</td>", tries.missed > 0 ? "no result" : "");
+      html += tries.failed > 0 ? fmt::format(R"(<td class="bad">failed {} of {}</td>)", tries.failed,
+                                             tries.failed + tries.passed)
+              : tries.passed > 0
+                  ? fmt::format("<td>passed {}</td>", tries.passed)
+                  : fmt::format("<td>{}</td>", tries.missed + tries.unclear > 0 ? "no result" : "");
     }
     html += "</tr>";
   }

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 
 namespace ordeal::search {
 namespace {
@@ -27,23 +28,51 @@ std::uint64_t bytes_on_disk(const std::filesystem::path& folder) {
   return bytes;
 }
 
-std::vector<Sighting> sightings_of(const Record& record, const std::vector<env::FileCallCount>& counts) {
-  std::map<std::pair<std::size_t, FilePoint>, Sighting> found;
+/// Turns times from the start of the load into those of the plan.
+class PlanClock {
+ public:
+  /// In order of time.
+  void fired(const FaultEvent& event, Duration at) {
+    const Duration skipped = of(at) - at;
+    skips_[at] = skipped + event.trigger->time_skipped(event.at, at + skipped);
+  }
+  [[nodiscard]] Duration of(Duration at) const {
+    const auto later = skips_.upper_bound(at);
+    return later == skips_.begin() ? at : at + std::prev(later)->second;
+  }
+
+ private:
+  std::map<Duration, Duration> skips_;  ///< in all, from each time on
+};
+
+/// The node that the round's latest fault has just struck or let go, because it may use its files unlike the
+/// others.
+NodeId victim_at(const Round& round, Duration at) {
+  constexpr Duration kAfterwards = seconds(2);
+  const auto timed = std::ranges::find_if(round.events, [&](const FaultEvent& event) {
+    return !event.trigger && at >= event.at && at <= end_of(event) + kAfterwards;
+  });
+  return timed == round.events.end() ? kNoNode : parse_node_name(timed->request.target);
+}
+
+std::vector<Sighting> sightings_of(const Record& record, const std::vector<env::FileCallCount>& counts,
+                                   const PlanClock& clock) {
+  std::map<std::tuple<std::size_t, FilePoint, NodeId>, Sighting> found;
   std::size_t round = 0;
   for (const auto& [at, node, point, count] : counts) {
-    while (round + 1 < record.job.rounds.size() && at >= record.start_of(round + 1)) ++round;
-    const Duration offset = std::max(Duration(), at - record.start_of(round));
-    Sighting& sighting =
-        found.try_emplace({round, point}, Sighting{round, point, offset, node}).first->second;
-    if (sighting.node != node) sighting.node = kNoNode;
-    sighting.calls += count;
+    while (round + 1 < record.job.rounds.size() && clock.of(at) >= record.start_of(round + 1)) ++round;
+    const Duration offset = std::max(Duration(), clock.of(at) - record.start_of(round));
+    const NodeId named = node == victim_at(record.job.rounds[round], offset) ? node : kNoNode;
+    found.try_emplace({round, point, named}, Sighting{round, point, offset, named}).first->second.calls +=
+        count;
   }
   std::vector<Sighting> sightings;
   for (auto& [key, sighting] : found) sightings.push_back(std::move(sighting));
   return sightings;
 }
 
-std::vector<Hit> hits_of(const HistoryTable& history, Duration load_start) {
+std::vector<Hit> hits_of(const HistoryTable& history, Duration load_start, const Plan& plan,
+                         PlanClock& clock) {
   std::vector<Hit> hits;
   std::map<std::uint64_t, Duration> asked;
   for (std::size_t i = 0; i < history.size(); ++i) {
@@ -51,10 +80,12 @@ std::vector<Hit> hits_of(const HistoryTable& history, Duration load_start) {
     const Value value = history.pool().value(history.value(i));
     const Value* call = value.find("file_call");
     if (call == nullptr || call->as_map() == nullptr) continue;
-    const std::uint64_t event = report::count_member(*call->as_map(), "event");
-    asked.try_emplace(event, history.time(i) - load_start);
+    const std::uint64_t number = report::count_member(*call->as_map(), "event");
+    const FaultEvent& event = plan.fault_events.at(number);
+    if (asked.try_emplace(number, history.time(i) - load_start).second)
+      clock.fired(event, asked.at(number) - event.trigger->after);
     if (history.type(i) == OpType::kOk)
-      hits.push_back({event, asked.at(event), report::texts_member(*call->as_map(), "before")});
+      hits.push_back({number, clock.of(asked.at(number)), report::texts_member(*call->as_map(), "before")});
   }
   return hits;
 }
@@ -99,22 +130,27 @@ void read_result(const campaign::RunResult& result, Record& record) {
     return phase.name.starts_with(to_text(RunPhase::kLoad));
   });
   if (load == result.info.phases.end()) return;
-  record.load = load->to - load->from;
+  PlanClock clock;
+  record.hits = hits_of(result.history, load->from, lay_out(record.job.base, record.job.rounds), clock);
+  record.load = clock.of(load->to - load->from);
+  record.skipped = record.load - (load->to - load->from);
+  record.had_leader = !result.info.leaders.empty();
   record.symptom = headline.kind.empty() ? "a violation" : headline.kind;
   record.node = headline.node;
-  if (headline.time) record.symptom_at = *headline.time - load->from;
+  if (headline.time) record.symptom_at = clock.of(*headline.time - load->from);
+  record.is_outage = record.failed() && std::ranges::all_of(result.verdict.findings, [](const Finding& each) {
+                       return each.verdict != Verdict::kInvalid || each.checker == "availability";
+                     });
   if (const std::vector<NodeEnd> ends = crashes(result.history); record.failed() && !ends.empty()) {
-    const Duration at = result.history.time(ends.front().position) - load->from;
-    record.symptom_at = at;
+    record.symptom_at = clock.of(result.history.time(ends.front().position) - load->from);
     record.symptom = "crash";
     record.last_words = ends.front().words;
     record.node = parse_node_name(ends.front().node);
   }
-  record.hits = hits_of(result.history, load->from);
   record.restarts = restarts_of(result.history, record.job.base.nodes);
   // Ignored: without the list, the run only reveals no points.
   if (const auto counts = campaign::read_file_calls(result.directory); counts.ok() && record.job.explores)
-    record.sightings = sightings_of(record, *counts);
+    record.sightings = sightings_of(record, *counts, clock);
 }
 
 class FolderObserver final : public campaign::Observer {

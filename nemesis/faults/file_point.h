@@ -11,6 +11,8 @@ inline constexpr std::array<std::string_view, 7> kFileCalls = {"write",  "sync",
                                                                "rename", "unlink", "mkdir"};
 /// What a node's first calls follow.
 inline constexpr std::string_view kFollowsStart = "start";
+/// What a call follows if the node has made it before, and has changed no folder since.
+inline constexpr std::string_view kFollowsItself = "itself";
 
 /// In a trigger, an empty member matches everything, and `*` matches any text.
 struct FilePoint {

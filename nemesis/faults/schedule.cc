@@ -79,6 +79,8 @@ FaultSchedule::FaultSchedule(std::optional<RandomFaults> random, std::vector<Fau
 }
 
 void FaultSchedule::happened(const NodeEvent& event, Duration elapsed) {
+  elapsed = elapsed + skipped_;
+  Duration skips;
   std::vector<Armed> still;
   for (Armed& armed : armed_) {
     const FaultTrigger& trigger = *armed.event.trigger;
@@ -89,10 +91,12 @@ void FaultSchedule::happened(const NodeEvent& event, Duration elapsed) {
       still.push_back(std::move(armed));
       continue;
     }
-    const Duration due = elapsed + trigger.after;
+    skips = std::max(skips, trigger.time_skipped(armed.event.at, elapsed));
+    const Duration due = elapsed + skips + trigger.after;
     fired_.push_back({std::move(armed.event), due, event});
   }
   armed_ = std::move(still);
+  skipped_ = skipped_ + skips;
 }
 
 std::optional<Duration> FaultSchedule::next() const {
@@ -101,10 +105,11 @@ std::optional<Duration> FaultSchedule::next() const {
   if (next_event_ < events_.size())
     at = at ? std::min(*at, events_[next_event_].at) : events_[next_event_].at;
   for (const Fired& fired : fired_) at = at ? std::min(*at, fired.due) : fired.due;
-  return at;
+  return at ? std::optional(*at - skipped_) : at;
 }
 
 std::vector<DueFault> FaultSchedule::take(Duration elapsed) {
+  elapsed = elapsed + skipped_;
   std::vector<DueFault> due;
   for (; next_event_ < events_.size() && events_[next_event_].at <= elapsed; ++next_event_) {
     due.push_back(first_step(events_[next_event_], nodes_));
@@ -127,11 +132,11 @@ std::vector<DueFault> FaultSchedule::take(Duration elapsed) {
 }
 
 void FaultSchedule::random_ended(Duration elapsed) {
-  draw(elapsed);
+  draw(elapsed + skipped_);
 }
 
 void FaultSchedule::follow(FaultEvent rest, Duration elapsed) {
-  rest.at = elapsed + *rest.rolling;
+  rest.at = elapsed + skipped_ + *rest.rolling;
   const auto later = std::find_if(events_.begin() + static_cast<std::ptrdiff_t>(next_event_), events_.end(),
                                   [&](const FaultEvent& event) { return event.at > rest.at; });
   events_.insert(later, std::move(rest));

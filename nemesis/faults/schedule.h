@@ -87,6 +87,8 @@ class FaultSchedule {
   void random_ended(Duration elapsed);
   /// A step of a rolling event is gone; `rest` is its `then`.
   void follow(FaultEvent rest, Duration elapsed);
+  /// By how much triggers have brought the later faults and the end of the load forward.
+  [[nodiscard]] Duration skipped() const { return skipped_; }
   /// Those whose moment has not come.
   [[nodiscard]] std::vector<FaultEvent> waiting() const;
 
@@ -113,6 +115,7 @@ class FaultSchedule {
   std::vector<Armed> armed_;  ///< in the plan's order
   std::vector<Fired> fired_;  ///< in the order in which they fired; not yet due
   Duration time_limit_;
+  Duration skipped_;  ///< all times in here are the plan's, which is this far ahead of the caller's
   std::uint32_t nodes_;
   Rng rng_;
   std::vector<std::string>

@@ -21,12 +21,17 @@ struct FaultTrigger {
   std::uint32_t count = 1;              ///< which of these, counted from 1
   Duration after = {};                  ///< from that event to the fault
   std::optional<Duration> within = {};  ///< events later than this after the fault's `at` do not count
-  FilePoint point = {};                 ///< of a file call
+  bool skips = false;    ///< once the event has come, the plan's clock jumps to the end of `within`
+  FilePoint point = {};  ///< of a file call
 
   [[nodiscard]] bool matches(const NodeEvent& event) const;
   /// Whether an event counts at this time, if the fault's `at` is `from`.
   [[nodiscard]] bool is_armed(Duration from, Duration elapsed) const {
     return elapsed >= from && (!within || elapsed <= from + *within);
+  }
+  /// How far the plan's clock jumps if the trigger fires at this time.
+  [[nodiscard]] Duration time_skipped(Duration from, Duration elapsed) const {
+    return skips && within && elapsed < from + *within ? from + *within - elapsed : Duration();
   }
 
   friend bool operator==(const FaultTrigger&, const FaultTrigger&) = default;

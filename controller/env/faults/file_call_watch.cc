@@ -78,19 +78,25 @@ bool FileCallWatch::pass(Node& node, const os::TrappedCall& call) {
   // It renames its note of the replica into place whenever that has ended or started.
   if (call.thread == node.supervisor) {
     const std::lock_guard lock(mutex_);
-    if (call.call == "rename") node.follows = kFollowsStart;
+    if (call.call == "rename") {
+      node.follows = kFollowsStart;
+      node.since.clear();
+    }
     return false;
   }
   if (!call.path.starts_with(node.data)) return false;
   const std::string_view below = std::string_view(call.path).substr(node.data.size());
   if (!below.empty() && below.front() != '/') return false;
   const std::lock_guard lock(mutex_);
-  const FilePoint point{std::string(call.call), below.empty() ? "." : file_pattern(below.substr(1)),
-                        node.follows};
+  FilePoint point{std::string(call.call), below.empty() ? "." : file_pattern(below.substr(1)), node.follows};
+  if (!node.since.insert(point.name()).second) point.follows = kFollowsItself;
   const MonotonicTime now = os::monotonic_now();
   const bool held = load_start_ && hold(node, point, call.id, now);
   if (load_start_) count(node, point, now);
-  if (point.changes_folder()) node.follows = point.name();
+  if (point.changes_folder()) {
+    node.follows = point.name();
+    node.since.clear();
+  }
   if (node.latest.empty() || node.latest.back().first != point.name())
     node.latest.emplace_back(point.name(), 0);
   ++node.latest.back().second;
@@ -105,9 +111,11 @@ bool FileCallWatch::hold(Node& node, const FilePoint& point, std::uint64_t id, M
     // All disks stop at once, or the other nodes would finish what the first could not.
     const bool holds_all = each.until && each.event.request.target == "all";
     if (!holds_all) {
-      if (each.until || !trigger.is_armed(each.event.at, now - *load_start_) || !trigger.matches(event) ||
+      const Duration elapsed = now - *load_start_ + skipped_;
+      if (each.until || !trigger.is_armed(each.event.at, elapsed) || !trigger.matches(event) ||
           !trigger.point.matches(point) || ++each.seen < trigger.count)
         continue;
+      skipped_ = skipped_ + trigger.time_skipped(each.event.at, elapsed);
       each.until = now + trigger.after + kHoldMax;
       event.hold = each.number;
       event.call = describe_call(node.id, point, node.latest);

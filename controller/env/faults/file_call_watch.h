@@ -13,6 +13,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -65,6 +66,7 @@ class FileCallWatch {
     os::FileCallListener listener;
     std::string role = {};
     std::string follows = std::string(kFollowsStart);
+    std::set<std::string> since = {};  ///< the calls after the one that they follow
     std::deque<std::pair<std::string, std::uint64_t>> latest = {};  ///< calls, each with its repetitions
     std::map<FilePoint, std::size_t> counted = {};                  ///< the latest place in counts_
     std::thread thread = {};
@@ -91,6 +93,7 @@ class FileCallWatch {
 
   std::mutex mutex_;  ///< for all below, and what changes in a node
   std::optional<MonotonicTime> load_start_;
+  Duration skipped_;  ///< as in FaultSchedule, which learns of a call a moment later
   std::vector<Hold> holds_;
   std::vector<NodeEvent> events_;
   std::vector<FileCallCount> counts_;
