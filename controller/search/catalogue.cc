@@ -58,6 +58,12 @@ void Catalogue::add(const Record& record) {
   }
 }
 
+void Catalogue::avoid(const std::function<bool(const Round&)>& fails) {
+  for (auto& [point, entry] : entries_) {
+    for (auto& [scene, way] : entry.ways) way.is_avoided = fails({scene, way.events, {}});
+  }
+}
+
 void Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
   const auto [found, is_new] = entries_.try_emplace(sighting.point);
   Entry& entry = found->second;
@@ -80,6 +86,10 @@ void Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
   }
   if (scene == kSwarmScene) scene += fmt::format(" {}.{}", record.job.number, sighting.round);
   if (way.events.empty()) scene = kSteadyScene;
+  // It may be a late result of the round before.
+  if (way.events.empty() && sighting.round > 0 && sighting.first < pace() && !entry.ways.empty() &&
+      !entry.ways.contains(scene))
+    return;
   // What the other nodes do meanwhile is seldom worth a scene of its own.
   if (const auto known = entry.ways.find(scene);
       known != entry.ways.end() && known->second.node == kNoNode && way.node != kNoNode)
@@ -91,7 +101,6 @@ void Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
     return;
   const NodeId node = way.node;
   Way& known = entry.ways.try_emplace(scene, std::move(way)).first->second;
-  known.calls += sighting.calls;
   if ((known.node == kNoNode) == (node == kNoNode)) ++known.reached;
 }
 
@@ -156,8 +165,8 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
   std::optional<Aim> best;
   double least = 0;
   for (const auto& [point, entry] : entries_) {
-    if (entry.ways.empty()) continue;
-    const double effort = seconds_to_reach(best_way(entry)) / (10 * pace().seconds());
+    if (entry.ways.empty() || best_way(entry).second.is_avoided) continue;
+    const double effort = std::log2(seconds_to_reach(entry, best_way(entry)) / pace().seconds()) / 3;
     for (const Crash crash : kCrashes) {
       const Aim aim{point, crash};
       if (!allowed(aim, entry)) continue;
@@ -175,10 +184,10 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
   return best;
 }
 
-Duration Catalogue::window_of(const Way& way) const {
+Duration Catalogue::window_of(const Entry& entry, const Way& way) const {
   if (!way.events.empty()) return pace() * 2 + seconds(1);
   // Nodes tend to do the same at the same time, so they count as one.
-  const double gap = watched_.seconds() * nodes_ / static_cast<double>(way.calls);
+  const double gap = watched_.seconds() * nodes_ / static_cast<double>(entry.calls);
   return std::clamp(in_tenths(2 * gap), seconds(1), seconds(15));
 }
 
@@ -190,28 +199,30 @@ Duration Catalogue::opens(const Way& way) const {
                   in_tenths((way.first - pace()).seconds()));
 }
 
-double Catalogue::seconds_to_reach(const NamedWay& named) const {
+double Catalogue::seconds_to_reach(const Entry& entry, const NamedWay& named) const {
   const auto& [scene, way] = named;
-  const double hits = 1.0 + (way.events.empty() ? way.crashes : way.reached);
-  // A call that was seen once without a fault was probably a late result of the round before.
-  const double misses = way.events.empty() ? 2.0 * way.missed + 6.0 / (way.reached * way.reached)
-                                           : std::max(plays(scene), way.reached + way.missed) - way.reached;
+  const double hits = 1.0 + (way.events.empty() ? 1 + way.crashes : way.reached);
+  // To have been reached once may be luck.
+  const double misses =
+      1.0 / way.reached +
+      (way.events.empty() ? 2 * way.missed : std::max(plays(scene), way.reached + way.missed) - way.reached);
   const Duration scene_length = likely_length_of({{"", way.events, opens(way)}});
   return (1 + misses / hits) * (scene_length + pace()).seconds() +
-         (0.25 + misses / hits) * window_of(way).seconds();
+         (0.25 + misses / hits) * window_of(entry, way).seconds();
 }
 
 const Catalogue::NamedWay& Catalogue::best_way(const Entry& entry) const {
   // The same call may be part of something else in another scene.
-  return *std::ranges::min_element(
-      entry.ways, {}, [&](const NamedWay& way) { return seconds_to_reach(way) * (1 + way.second.crashes); });
+  return *std::ranges::min_element(entry.ways, {}, [&](const NamedWay& way) {
+    return std::pair(way.second.is_avoided, seconds_to_reach(entry, way) * (1 + way.second.crashes));
+  });
 }
 
 Round Catalogue::round_for(const Aim& aim, Rng& rng) const {
   const Entry& entry = entries_.at(aim.point);
   const auto& [scene, way] = best_way(entry);
   FaultTrigger trigger{
-      .kind = NodeEventKind::kFileCall, .within = window_of(way), .skips = true, .point = aim.point};
+      .kind = NodeEventKind::kFileCall, .within = window_of(entry, way), .skips = true, .point = aim.point};
   if (way.node != kNoNode) trigger.node = node_name(way.node);
   const bool was_tried = entry.tries.contains(aim.crash);
   const bool all = request_of(aim.crash).target == "all";

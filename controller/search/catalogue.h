@@ -26,10 +26,10 @@ class Catalogue {
     std::vector<FaultEvent> events;
     Duration first;  ///< when it did, from the start of the round
     NodeId node;     ///< the one that the faults name, if it was this one
-    std::uint64_t calls = 0;
     std::uint32_t reached = 0;
     std::uint32_t missed = 0;
     std::uint32_t crashes = 0;
+    bool is_avoided = false;
   };
   struct Entry {
     std::uint64_t calls = 0;
@@ -43,6 +43,8 @@ class Catalogue {
 
   /// In the order in which the runs ended.
   void add(const Record& record);
+  /// Prefers other ways to those whose faults are known to fail by themselves.
+  void avoid(const std::function<bool(const Round&)>& fails);
 
   [[nodiscard]] const std::map<FilePoint, Entry>& entries() const { return entries_; }
   /// How long the cluster takes to serve again after a restart.
@@ -67,10 +69,10 @@ class Catalogue {
   using NamedWay = std::pair<const std::string, Way>;
   /// Requires: it has one.
   [[nodiscard]] const NamedWay& best_way(const Entry& entry) const;
-  [[nodiscard]] double seconds_to_reach(const NamedWay& named) const;
+  [[nodiscard]] double seconds_to_reach(const Entry& entry, const NamedWay& named) const;
   /// From the start of the round.
   [[nodiscard]] Duration opens(const Way& way) const;
-  [[nodiscard]] Duration window_of(const Way& way) const;
+  [[nodiscard]] Duration window_of(const Entry& entry, const Way& way) const;
 
   std::map<FilePoint, Entry> entries_;
   std::map<std::string, std::uint32_t> plays_;

@@ -35,6 +35,7 @@ void Planner::add(std::vector<Record> records) {
   explorations_ =
       std::max(explorations_, static_cast<std::uint64_t>(std::ranges::count_if(records_, explores)));
   problems_ = find_problems(records_, catalogue_, scope_.known);
+  catalogue_.avoid([&](const Round& round) { return repeats_problem(round, problems_); });
 }
 
 bool Planner::is_in_shard(const FilePoint& point) const {

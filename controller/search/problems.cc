@@ -178,7 +178,7 @@ bool repeats_problem(const Round& round, const std::vector<Problem>& problems) {
            const Repeats& repeats = problem.shrunk.repeats;
            const bool is_easy =
                problem.shrunk.times == 1 &&
-               (problem.failures >= 3 || (repeats.failed >= 2 && repeats.failed * 2 > repeats.runs));
+               (problem.failures >= 2 || (repeats.failed >= 2 && repeats.failed * 2 > repeats.runs));
            return is_easy && !problem.cause.faults.empty() &&
                   std::ranges::includes(kinds, problem.cause.faults);
          });

@@ -95,6 +95,7 @@ Result<campaign::CampaignOptions> load_run(const campaign::MadePlan& made, const
 
 Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& place) {
   options.any_workload = true;
+  options.nemesis = "none";
   const Result<campaign::MadePlan> usual = campaign::make_plan(options);
   if (!usual.ok()) return usual.error();
   const Result<campaign::CampaignOptions> first = load_run(*usual, place);

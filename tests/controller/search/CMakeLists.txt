@@ -1,1 +1,10 @@
 ordeal_test(search_test SOURCES planner_test.cc DEPS ordeal::search)
+if(ORDEAL_ROCKSDB)
+  set(script python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/search_test.py)
+  add_test(NAME search_run_test COMMAND ${script} FileCalls KilledSearch)
+  set_tests_properties(search_run_test PROPERTIES
+    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600)
+  add_test(NAME search_long_test COMMAND ${script} LongSearch)
+  set_tests_properties(search_long_test PROPERTIES
+    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS long TIMEOUT 1200)
+endif()

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include <functional>
+#include <map>
 
 namespace ordeal::search {
 namespace {
@@ -123,6 +124,50 @@ TEST(SearchPlanner, KeepsAFailureThatNeverRepeats) {
   ASSERT_THAT(planner.problems(), SizeIs(1));
   EXPECT_EQ(planner.problems().front().repeat_text(), "seen once");
   EXPECT_EQ(summarise(planner).exit_code(), 1);
+}
+
+TEST(SearchPlanner, RepeatsTheRoundsOfAPlanThatSeldomFails) {
+  Planner planner(imagined_scope(), {});
+  int crashes = 0;
+  explore(planner, 150, [&](const std::vector<FaultEvent>& events) {
+    return events.size() == 1 && crashes_at(events.front(), kAppend) && ++crashes % 3 == 0;
+  });
+  ASSERT_THAT(planner.problems(), SizeIs(1));
+  EXPECT_GE(planner.problems().front().shrunk.times, 3U);
+  EXPECT_EQ(planner.problems().front().shrunk.repeats.failed, 5U);
+}
+
+TEST(SearchPlanner, TargetsTheLeaderOnlyOnceItHasSeenOne) {
+  Scope scope = imagined_scope();
+  scope.repertoire.requests.push_back({"pause", "", "leader"});
+  for (const bool has_leader : {false, true}) {
+    Planner planner(scope, {});
+    bool targets_leader = false;
+    for (int i = 0; i < 30; ++i) {
+      Record record = imagine(planner.next({}), [&](const std::vector<FaultEvent>& events) {
+        for (const FaultEvent& event : events) targets_leader |= event.request.target == "leader";
+        return false;
+      });
+      record.had_leader = has_leader;
+      planner.add({record});
+    }
+    EXPECT_EQ(targets_leader, has_leader);
+  }
+}
+
+TEST(SearchPlanner, ShardsTryDifferentPoints) {
+  std::map<FilePoint, int> shards_of;
+  for (const std::uint32_t shard : {0U, 1U}) {
+    Scope scope = imagined_scope();
+    scope.shard = shard;
+    scope.shards = 2;
+    Planner planner(scope, {});
+    explore(planner, 30, [](const auto&) { return false; });
+    for (const auto& [point, entry] : planner.catalogue().entries())
+      shards_of[point] += entry.hits() > 0 ? 1 : 0;
+  }
+  EXPECT_EQ(shards_of.at(kAppend), 1);
+  EXPECT_EQ(shards_of.at(kInstall), 1);
 }
 
 TEST(SearchPlanner, ContinuesFromItsPrintedRecords) {

@@ -52,6 +52,39 @@ TEST(FaultTrigger, WaitsForItsKindAndStrikesOnce) {
   EXPECT_THAT(schedule.take(seconds(60)), IsEmpty());
 }
 
+TEST(FaultTrigger, IgnoresWhatComesAfterItsWindow) {
+  FaultSchedule schedule = schedule_of({.within = seconds(2)}, seconds(5));
+  schedule.happened({kN1, NodeEventKind::kLeaderElected, "leader"}, milliseconds(7001));
+  EXPECT_THAT(schedule.take(seconds(60)), IsEmpty());
+  EXPECT_THAT(schedule.waiting(), SizeIs(1));
+}
+
+TEST(FaultTrigger, ASkipBringsLaterFaultsForward) {
+  const FaultEvent waits{
+      seconds(5), seconds(1), {"kill", "", "n1"}, FaultTrigger{.within = seconds(20), .skips = true}};
+  FaultSchedule schedule(std::nullopt, {waits, {seconds(27), seconds(1), {"pause", "", "n2"}}}, seconds(60),
+                         3, Rng(1));
+  schedule.happened({kN1, NodeEventKind::kLeaderElected, "leader"}, seconds(6));
+  EXPECT_THAT(schedule.take(seconds(6)), SizeIs(1));
+  EXPECT_EQ(schedule.skipped(), seconds(19));
+  EXPECT_EQ(schedule.next(), seconds(8));
+  EXPECT_THAT(schedule.take(seconds(8)), SizeIs(1));
+}
+
+TEST(RandomFaults, OverlapOnlyWhenAsked) {
+  for (const std::uint32_t overlap : {1U, 3U}) {
+    RandomFaults random;
+    random.kinds = {"pause"};
+    random.targets = {"one"};
+    random.overlap = overlap;
+    FaultSchedule schedule(random, {}, seconds(60), 3, Rng(1));
+    EXPECT_THAT(schedule.take(seconds(10)), SizeIs(overlap));
+    EXPECT_EQ(schedule.next(), std::nullopt);
+    schedule.random_ended(seconds(10));
+    EXPECT_THAT(schedule.take(seconds(20)), SizeIs(1));
+  }
+}
+
 TEST(FaultTrigger, CountsFromItsTimeOn) {
   FaultSchedule schedule = schedule_of({NodeEventKind::kLeaderElected, "", 2}, seconds(5));
   schedule.happened({kN1, NodeEventKind::kLeaderElected, "leader"}, seconds(3));

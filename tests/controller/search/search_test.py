@@ -1,0 +1,151 @@
+"""Faults at file calls, and `ordeal search`, on real processes.
+
+The environment variable ORDEAL is the path of the program under test.
+"""
+import json
+import os
+import pathlib
+import select
+import subprocess
+import sys
+import tempfile
+import unittest
+
+TOY = pathlib.Path(__file__).resolve().parents[2] / "tester" / "toy"
+EMPTIED = {"when": "file-call", "call": "write", "file": "log", "follows": "create log", "at": "500ms"}
+KILL = {"for": "100ms", "fault": "kill", "target": "that-node"}
+
+
+def descendants(pid):
+    found = []
+    for children in pathlib.Path(f"/proc/{pid}/task").glob("*/children"):
+        try:
+            listed = children.read_text().split()
+        except OSError:
+            continue
+        for child in listed:
+            found += [int(child), *descendants(child)]
+    return found
+
+
+class ProgramTest(unittest.TestCase):
+    def setUp(self):
+        self.top = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.latest = self.top / "store" / "latest"
+
+    def start(self, *arguments):
+        # Use this interpreter, because python3 on PATH may be a slow wrapper.
+        environment = {**os.environ, "PATH": os.path.dirname(sys.executable) + ":" + os.environ["PATH"]}
+        command = ["setpriv", "--pdeathsig", "KILL", os.path.abspath(os.environ["ORDEAL"]), *arguments]
+        process = subprocess.Popen(command, cwd=self.top, env=environment, stdin=subprocess.DEVNULL,
+                                   stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        self.enterContext(process)
+        self.addCleanup(process.kill)
+        return process
+
+    def ordeal(self, code, *arguments):
+        process = self.start(*arguments)
+        output = process.communicate(timeout=900)[0]
+        if "seccomp user notification" in output:
+            self.skipTest("this kernel cannot hold file calls")
+        self.assertEqual(process.returncode, code, output)
+        return output
+
+    def run_plan(self, code, events, mode="plain", command="run", **keys):
+        plan = {"version": 1, "time_limit": "2s", "load": {"concurrency": 2, "rate": 200},
+                "system": {"folder": str(TOY), "server": "rewritten", "mode": mode},
+                "workload": {"name": "set"}, "faults": {"events": events}, "expect": {"operations": 1}, **keys}
+        (self.top / "plan.yaml").write_text(json.dumps({key: value for key, value in plan.items() if value}))
+        return self.ordeal(code, command, "--plan", "plan.yaml")
+
+    def lines(self, name):
+        return [json.loads(line) for line in (self.latest / name).read_text().splitlines()]
+
+    def held_calls(self):
+        return [line["value"]["file_call"] for line in self.lines("history.jsonl")
+                if line.get("f") == "start-kill" and line["type"] == "ok"]
+
+
+class FileCalls(ProgramTest):
+    def test_the_node_dies_before_the_call_and_its_files_are_saved(self):
+        # The load would last for an hour without the skip.
+        event = {**EMPTIED, **KILL, "within": "3599s", "skip": True}
+        self.assertIn("Lost write", self.run_plan(1, [event], "in-place", time_limit="3600s"))
+        self.assertEqual([(call["call"], call["file"]) for call in self.held_calls()], [("write", "log")])
+        self.assertTrue(list((self.latest / "saved-data").rglob("log")))
+
+    def test_a_correct_store_survives_and_its_calls_are_listed(self):
+        self.run_plan(0, [{**EMPTIED, **KILL, "file": "copy-7", "follows": "create *"}])
+        self.assertEqual([call["file"] for call in self.held_calls()], ["copy-#"])
+        seen = {(line["call"], line["file"], line["follows"]) for line in self.lines("file-calls.jsonl")}
+        self.assertLessEqual({("rename", "log", "create copy-#"), ("sync", ".", "rename log"),
+                              ("write", "log", "rename log"), ("write", "log", "itself")}, seen)
+        self.assertNotIn(("create", "log", "rename log"), seen, "O_CREAT on a file that exists creates nothing")
+        self.assertFalse((self.latest / "saved-data").exists())
+
+    def test_a_call_that_never_comes_proves_nothing(self):
+        self.assertIn("never fired", self.run_plan(2, [{**EMPTIED, **KILL, "call": "mkdir"}], time_limit="1s"))
+
+    def test_a_built_in_node_is_held_too(self):
+        event = {"when": "file-call", "call": "sync", "file": "*.log", **KILL}
+        self.run_plan(0, [event], system=None, workload=None, nodes=3)
+        self.assertEqual([call["call"] for call in self.held_calls()], ["sync"])
+
+    def test_mistakes_say_what_to_do(self):
+        for change, advice in (({"call": "fsync"}, "sync"), ({"file": "/var/log"}, "data folder"),
+                               ({"skip": True}, "Add 'within'"), ({"when": "node-started"}, "when: file-call")):
+            self.assertIn(advice, self.run_plan(254, [{**EMPTIED, **KILL, **change}]))
+        self.assertIn("no files", self.run_plan(254, [{**EMPTIED, **KILL}], command="sim", system=None,
+                                                workload=None))
+
+
+class Search(ProgramTest):
+    def arguments(self, mode, length):
+        return ["search", "--system", str(TOY), "--set", "server=rewritten", "--set", f"mode={mode}",
+                "--workload", "set", "--for", length, "--seed", "1"]
+
+    def loop_devices(self):
+        return [file for file in pathlib.Path("/sys/block").glob("loop*/loop/backing_file")
+                if self.top.name in file.read_text()]
+
+    def wait_for(self, process, is_true):
+        while not is_true():
+            self.assertIsNone(process.poll())
+            select.select([], [], [], 0.05)
+
+    def kill_during_load(self, process):
+        """Returns once all its processes have ended."""
+        self.wait_for(process, lambda: any(file.stat().st_size > 20_000 and not (file.parent / "verdict.json").exists()
+                                           for file in self.top.glob("store/search/*/*/kept/*/2*/history.jsonl")))
+        ends = [os.pidfd_open(pid) for pid in descendants(process.pid)]
+        self.assertGreater(len(ends), 3)
+        process.kill()
+        for end in ends:
+            self.assertTrue(select.select([end], [], [], 60)[0], "a process has outlived the search")
+            os.close(end)
+
+
+class KilledSearch(Search):
+    def test_it_leaves_nothing_running(self):
+        process = self.start(*self.arguments("plain", "1h"))
+        self.assertTrue(any(line.startswith("page: ") for line in process.stdout))
+        self.assertIn("another search is using", self.ordeal(254, *self.arguments("plain", "1h")))
+        self.kill_during_load(process)
+        self.assertEqual(self.loop_devices(), [])
+
+
+class LongSearch(Search):
+    def test_it_continues_and_finds_a_plan_that_repeats(self):
+        process = self.start(*self.arguments("in-place", "1h"))
+        self.wait_for(process, lambda: list(self.top.glob("store/search/*/*/runs/*.json")))
+        self.kill_during_load(process)
+        self.assertIn("continuing: ", self.ordeal(1, *self.arguments("in-place", "5m"), "--junit", "search.xml"))
+        self.assertIn("<failure", (self.top / "search.xml").read_text())
+        (plan,) = self.top.glob("store/search/*/*/problems/*.yaml")
+        self.assertIn("Lost write", self.ordeal(1, "run", "--plan", str(plan)))
+        self.ordeal(0, "run", "--plan", str(plan), "--nemesis", "none")
+        self.assertEqual(self.loop_devices(), [])
+
+
+if __name__ == "__main__":
+    unittest.main()
