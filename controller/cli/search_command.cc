@@ -108,8 +108,7 @@ void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std
              "Start N nodes. Default: 5, or the system's own number.");
   add_number(command, "--concurrency", {0, UINT32_MAX}, plan.concurrency,
              "Run N clients. Default: at most two for each node.");
-  add_number(command, "--rate", {0, UINT32_MAX}, plan.rate,
-             "Send N operations per second. Default: at most 200.");
+  add_number(command, "--rate", {0, UINT32_MAX}, plan.rate, "Send N operations per second. Default: 200.");
   add_value(command, "--plant", "ID", plan.plants,
             "Switch on a planted bug of a built-in protocol. May be repeated.");
   add_number(command, "--seed", {0}, plan.seed, "Seed the search's random choices. Default: a random seed.");

@@ -29,11 +29,18 @@ namespace {
 /// Less than a supervisor waits.
 constexpr std::chrono::seconds kTimeToStop{8};
 
-std::string last_line(const std::string& log) {
+/// The last line, or the message above a stack trace of Go or the JVM.
+std::string last_words(const std::string& log) {
   std::ifstream stream(log);
   std::string last;
+  std::string panic;
   for (std::string line; std::getline(stream, line);) {
-    if (!line.empty()) last = std::move(line);
+    if (line.starts_with("panic: ") || line.starts_with("fatal error: ")) panic = line;
+    if (line.starts_with('\t') && line.find(".go:") != std::string::npos && !panic.empty()) {
+      last = panic;
+    } else if (!line.empty() && !line.starts_with("\tat ") && !line.starts_with("\t... ")) {
+      last = std::move(line);
+    }
   }
   return last;
 }
@@ -164,7 +171,7 @@ class Runner {
                  WIFSIGNALED(status) ? "signal" : "exit code",
                  WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
     // Marked for who looks into our own log for the reason.
-    if (const std::string words = last_line(running.log); !words.empty())
+    if (const std::string words = last_words(running.log); !words.empty())
       std::fprintf(stderr, "[error] %s: %s\n", running.name.c_str(), words.c_str());
   }
 

@@ -245,6 +245,13 @@ class Starting(FolderTest):
         output = self.finish(self.start_run(), 2, "no operation was answered within 2")
         self.assertNotIn("\x1b", output)
 
+    def test_a_crash_is_quoted_by_its_message_and_not_by_its_stack(self):
+        for words, stack in (("panic: index 7", "\n\ngoroutine 1 [running]:\nmain.main()\n\tmain.go:8 +0x1d"),
+                             ("java.io.EOFException", "\n\tat Log.read(Log.java:8)\n\t... 3 more")):
+            self.write("trace", words + stack + "\n")
+            self.describe(node={"processes": {"db": ["sh", "-c", "cat {{folder}}/trace; exit 2"]}})
+            self.assertIn("db: " + words, self.start_run().communicate(timeout=120)[0])
+
     def test_a_client_that_never_flushes_is_told_so(self):
         self.describe(client=["sh", "-c", "python3 -S client.py | sort"])
         self.finish(self.start_run(), 254, "answers only when its input ends", "flush")
