@@ -33,8 +33,8 @@ void report_search(const search::Outcome& outcome) {
   for (std::size_t i = 0; i < outcome.problems.size(); ++i) {
     const search::Found& problem = outcome.problems[i];
     const std::string text =
-        printable(fmt::format("{}. {}{}\n   {}\n   {}\n", i + 1, problem.known ? "Known: " : "",
-                              problem.sentence, problem.repeat_text, problem.command));
+        printable(fmt::format("{}. {}{}\n   {}\n   {}\n   {}\n", i + 1, problem.known ? "Known: " : "",
+                              problem.sentence, problem.says, problem.repeat_text, problem.command));
     fmt::print("{}", text);
     record_result({problem.name, problem.known ? kExitValid : kExitInvalid,
                    problem.known ? "known" : "invalid", problem.sentence, text, std::nullopt, outcome.page,

@@ -124,7 +124,7 @@ void RunLoop::State::on(const NodeDeath& death) {
 /// Once: end the load, heal, read, finish. Again: do not wait for the reads either.
 void RunLoop::State::on(const Interrupt&) {
   output->notes.push_back("interrupted");
-  hurried = interrupted;
+  hurried = hurried || interrupted;
   if (!interrupted) tally.blame("interrupted", fmt::format("interrupted in phase {}", to_text(phase)));
   interrupted = true;
   // Maelstrom's checks count a missing answer against the node, so they must know that nobody waited.
@@ -219,6 +219,8 @@ void RunLoop::State::begin_load() {
 bool RunLoop::State::run_load() {
   stopped_at_violation = plan.stop_at_violation && violation;
   const bool stops_at_crash = plan.stop_at_violation && had_crash && examiner.is_in_charge();
+  // The verdict stands, and a cluster that lacks nodes may never recover.
+  hurried = hurried || stops_at_crash;
   if (stopped_at_violation || stops_at_crash ||
       now.monotonic >= load_start + plan.time_limit - faults.skipped()) {
     begin_healing();

@@ -99,7 +99,7 @@ struct RunLoop::State {
   bool load_began = false;
   bool load_held = false;  ///< by hold_load
   bool interrupted = false;
-  bool hurried = false;  ///< interrupted twice: no final reads
+  bool hurried = false;  ///< interrupted twice, or stopped at a crash: no final reads
   bool stopped_at_violation = false;
   bool had_crash = false;
 

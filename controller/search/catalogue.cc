@@ -15,9 +15,13 @@ constexpr std::ptrdiff_t kAimsInWayMax = 1;
 /// What a kill leaves changes only at a change, and what a power loss leaves changes only at a sync.
 double reluctance(const Aim& aim) {
   const bool syncs = aim.point.call == "sync";
+  const bool is_torn = aim.point.call == "write" && (aim.point.follows == "create " + aim.point.file ||
+                                                     aim.point.follows == kFollowsItself);
   switch (aim.crash) {
     case Crash::kKillNode:
-      return syncs ? 2.5 : 0;
+      if (syncs) return 2.5;
+      // A recovery that finds an empty file, or half a record, is the most often wrong.
+      return is_torn ? -0.4 : 0;
     case Crash::kPowerAll:
       return syncs ? 0 : 1;
     case Crash::kPowerNode:
@@ -172,7 +176,7 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
       if (!allowed(aim, entry)) continue;
       const Tries tries = entry.tries.contains(crash) ? entry.tries.at(crash) : Tries();
       // A common call is cheap to reach, and stands for many different moments.
-      const double cost = (point.follows == kFollowsItself ? 0.4 : 1) * weight(tries) +
+      const double cost = (point.follows == kFollowsItself ? 0.25 : 1) * weight(tries) +
                           0.2 * std::sqrt(of_call[{point.name(), crash}]) +
                           0.5 * std::sqrt(of_follows[{point.follows, crash}]) + effort + reluctance(aim) +
                           0.15 * std::log10(static_cast<double>(entry.calls)) + 0.3 * rng.unit();
@@ -206,7 +210,8 @@ double Catalogue::seconds_to_reach(const Entry& entry, const NamedWay& named) co
   const double misses =
       1.0 / way.reached +
       (way.events.empty() ? 2 * way.missed : std::max(plays(scene), way.reached + way.missed) - way.reached);
-  const Duration scene_length = likely_length_of({{"", way.events, opens(way)}});
+  const Duration scene_length = likely_length_of(
+      {{"", way.events, std::max(opens(way), make_round("", way.events, Duration()).length)}});
   return (1 + misses / hits) * (scene_length + pace()).seconds() +
          (0.25 + misses / hits) * window_of(entry, way).seconds();
 }
@@ -227,7 +232,8 @@ Round Catalogue::round_for(const Aim& aim, Rng& rng) const {
   const bool was_tried = entry.tries.contains(aim.crash);
   const bool all = request_of(aim.crash).target == "all";
   // A recovery may leave damage that only the next one meets.
-  const bool twice = aim.crash == Crash::kKillNode && way.events.empty() && (was_tried || rng.chance(1, 3));
+  const bool twice = aim.crash == Crash::kKillNode && way.events.empty() &&
+                     (was_tried || aim.point.follows == kFollowsItself || rng.chance(1, 4));
   if (twice) trigger.node = node_name(NodeId(static_cast<std::uint32_t>(rng.between(1, nodes_))));
   if (aim.point.follows == kFollowsItself && way.events.empty()) {
     // One record may take several calls.
@@ -240,9 +246,7 @@ Round Catalogue::round_for(const Aim& aim, Rng& rng) const {
   if (was_tried && rng.chance(1, 3)) trigger.after = milliseconds(300);
   std::vector<FaultEvent> events = way.events;
   events.push_back({opens(way), kBrief, request_of(aim.crash), trigger});
-  if (twice)
-    events.push_back(
-        {end_of(events.back()) + in_tenths(pace().seconds() * 0.6), kBrief, {"kill", "", trigger.node}});
+  if (twice) events.push_back({end_of(events.back()) + pace(), kBrief, {"kill", "", trigger.node}});
   return make_round(scene, std::move(events), pace());
 }
 

@@ -1,6 +1,7 @@
 #include "controller/search/planner.h"
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 namespace ordeal::search {
@@ -10,9 +11,10 @@ constexpr Duration kRunLength = seconds(26);
 constexpr int kDrawsMax = 200;
 
 /// Beyond its quarter of the time, because even a short search must give each problem a plan.
-Duration advance_for(Shrunk::Stage stage) {
-  if (stage <= Shrunk::Stage::kShrinking) return seconds(180);
-  return stage == Shrunk::Stage::kConfirming ? seconds(30) : Duration();
+Duration advance_for(const Shrunk& shrunk) {
+  if (shrunk.is_long_shot) return seconds(20);
+  constexpr std::array<std::int64_t, 5> kSeconds = {180, 120, 30, 0, 0};
+  return seconds(kSeconds.at(static_cast<std::size_t>(shrunk.stage)));
 }
 
 bool aims(const Job& job) {
@@ -79,8 +81,8 @@ std::optional<Job> Planner::next_trial(const std::vector<Job>& running) const {
   for (const Problem& problem : problems_) {
     const std::optional<Job>& next = problem.shrunk.next;
     if (!next || std::ranges::find(running, next->key(), &Job::key) != running.end()) continue;
-    if (shrinking_ > advance_for(problem.shrunk.stage) + exploring_ / 3) continue;
-    if (first == nullptr || problem.shrunk.stage < first->shrunk.stage) first = &problem;
+    if (shrinking_ > advance_for(problem.shrunk) + exploring_ / 3) continue;
+    if (first == nullptr || advance_for(problem.shrunk) > advance_for(first->shrunk)) first = &problem;
   }
   return first == nullptr ? std::nullopt : first->shrunk.next;
 }

@@ -34,7 +34,7 @@ bool is_same_cause(const Cause& one, const Cause& other, const Catalogue& catalo
 
 /// Whether a failure after this round needs no shrinking of its own.
 bool explains(const Problem& problem, const Cause& suspect, const Catalogue& catalogue) {
-  if (problem.shrunk.stage == Shrunk::Stage::kDone && !problem.shrunk.has_repeated) return false;
+  if (problem.shrunk.is_long_shot) return false;
   if (is_same_cause(problem.cause, suspect, catalogue)) return true;
   const Cause& cause = problem.cause;
   return problem.shrunk.stage > Shrunk::Stage::kShrinking && !cause.aim && cause.last_words.empty() &&
@@ -99,9 +99,7 @@ std::string Problem::sentence() const {
   if (cause.aim) after = aim_words(*cause.aim);
   const bool is_plural = !cause.aim && cause.faults.size() > 1;
   const char* verb = shrunk.has_repeated ? (is_plural ? "lead to" : "leads to") : "may lead to";
-  const std::string words = shrunk.example->last_words.value_or("");
-  return fmt::format("{} {}: {}{}.", after, verb, shrunk.example->symptom,
-                     words.empty() ? "" : " with " + words);
+  return fmt::format("{} {}: {}.", after, verb, shrunk.example->symptom);
 }
 
 std::string Problem::repeat_text() const {
@@ -146,7 +144,7 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
       continue;
     }
     problem.failures = ++same->failures;
-    if (same->shrunk.stage == Shrunk::Stage::kDone && !same->shrunk.has_repeated) *same = std::move(problem);
+    if (same->shrunk.is_long_shot) *same = std::move(problem);
   }
   for (Problem& problem : problems) {
     problem.known = std::ranges::any_of(known, [&](const std::string& name) {

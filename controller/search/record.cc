@@ -22,6 +22,14 @@ Value node_value(NodeId node) {
   return node == kNoNode ? Value() : node_name(node);
 }
 
+Value::Map point_value(const FilePoint& point) {
+  return {{"call", point.call}, {"file", point.file}, {"follows", point.follows}};
+}
+
+FilePoint read_point(const Value::Map& map) {
+  return {text_member(map, "call"), text_member(map, "file"), text_member(map, "follows")};
+}
+
 /// The inverse of lay_out.
 Result<std::vector<Round>> read_rounds(const Value::Map& document, const Plan& plan) {
   std::vector<Round> rounds;
@@ -106,13 +114,12 @@ std::string print_record(const Record& record) {
     rounds.emplace_back(
         Value::Map{{"scene", scene}, {"events", count_value(events.size())}, {"length", length.ns()}});
   for (const auto& [round, point, first, node, calls] : record.sightings) {
-    sightings.emplace_back(Value::Map{{"round", count_value(round)},
-                                      {"call", point.call},
-                                      {"file", point.file},
-                                      {"follows", point.follows},
-                                      {"first", first.ns()},
-                                      {"node", node_value(node)},
-                                      {"calls", count_value(calls)}});
+    Value::Map sighting = point_value(point);
+    sighting.merge(Value::Map{{"round", count_value(round)},
+                              {"first", first.ns()},
+                              {"node", node_value(node)},
+                              {"calls", count_value(calls)}});
+    sightings.emplace_back(std::move(sighting));
   }
   for (const auto& [event, at, before] : record.hits)
     hits.emplace_back(
@@ -136,6 +143,7 @@ std::string print_record(const Record& record) {
                                  {"is_outage", record.is_outage},
                                  {"restarts", std::move(restarts)},
                                  {"sightings", std::move(sightings)},
+                                 {"landed", record.landed ? Value(point_value(*record.landed)) : Value()},
                                  {"hits", std::move(hits)},
                                  {"run", record.run},
                                  {"bytes", count_value(record.bytes)}});
@@ -169,18 +177,16 @@ Result<Record> parse_record(std::string_view text, const std::string& system) {
   for (const Value::Map& each : maps_member(*document, "restarts"))
     record.restarts.push_back(time_member(each, "took"));
   for (const Value::Map& each : maps_member(*document, "sightings")) {
-    record.sightings.push_back(
-        {count_member(each, "round"),
-         {text_member(each, "call"), text_member(each, "file"), text_member(each, "follows")},
-         time_member(each, "first"),
-         parse_node_name(text_member(each, "node")),
-         count_member(each, "calls")});
+    record.sightings.push_back({count_member(each, "round"), read_point(each), time_member(each, "first"),
+                                parse_node_name(text_member(each, "node")), count_member(each, "calls")});
     if (record.sightings.back().round >= record.job.rounds.size())
       return Error{ErrorCode::kCorruption, "it lacks rounds"};
   }
   for (const Value::Map& each : maps_member(*document, "hits"))
     record.hits.push_back(
         {count_member(each, "event"), time_member(each, "at"), report::texts_member(each, "before")});
+  if (const Value landed = report::any_member(*document, "landed"); landed.as_map() != nullptr)
+    record.landed = read_point(*landed.as_map());
   record.run = text_member(*document, "run");
   record.bytes = count_member(*document, "bytes");
   return record;

@@ -45,9 +45,11 @@ struct Hit {
 struct Record {
   Job job;
   report::RunVerdict verdict = report::RunVerdict::kUnknown;
-  std::string says;                       ///< the headline, or why the run proves nothing
-  std::string symptom;                    ///< "stale read", "crash"
-  std::optional<Duration> symptom_at;     ///< from the start of the load
+  std::string says;                    ///< the headline, or why the run proves nothing
+  std::string symptom;                 ///< "stale read", "crash"
+  std::optional<Duration> symptom_at;  ///< from the start of the load
+  /// The last call of the symptom's node before its latest crash.
+  std::optional<FilePoint> landed;
   bool is_outage = false;                 ///< the symptom is that nobody was served
   NodeId node;                            ///< that showed it
   std::optional<std::string> last_words;  ///< of the first node that crashed

@@ -152,9 +152,9 @@ class Search {
   [[nodiscard]] Outcome outcome() const {
     Outcome outcome{setting_.name, summary_, {}, setting_.notes, page()};
     for (const Problem& problem : planner_.problems()) {
-      outcome.problems.push_back({problem.cause.name(), problem.sentence(), problem.repeat_text(),
-                                  replay_command(folder_, outcome.problems.size(), flags()),
-                                  problem.shrunk.repeats, problem.known});
+      outcome.problems.push_back(
+          {problem.cause.name(), problem.sentence(), problem.shrunk.example->says, problem.repeat_text(),
+           replay_command(folder_, outcome.problems.size(), flags()), problem.shrunk.repeats, problem.known});
     }
     return outcome;
   }

@@ -34,6 +34,7 @@ struct Hooks {
 struct Found {
   std::string name;
   std::string sentence;
+  std::string says;  ///< the headline of one of its runs
   std::string repeat_text;
   std::string command;
   Repeats repeats;

@@ -43,6 +43,17 @@ Round without_trigger(Round round, std::size_t place) {
   return make_round(round.scene, round.events, rest);
 }
 
+/// A crash at a fixed time may have met a narrow moment by luck. None: the round does not end with one.
+std::optional<Round> aimed_at(const FilePoint& point, Round round) {
+  if (round.events.empty() || round.events.back().trigger) return std::nullopt;
+  const Duration rest = rest_of(round);
+  FaultEvent& event = round.events.back();
+  if (event.request.target != "all") event.request.target = kThatNode;
+  event.trigger =
+      FaultTrigger{.kind = NodeEventKind::kFileCall, .within = seconds(10), .skips = true, .point = point};
+  return aim_of(event) ? std::optional(make_round(round.scene, round.events, rest)) : std::nullopt;
+}
+
 std::vector<Round> without_event(std::vector<Round> rounds, std::size_t round, std::size_t event) {
   std::vector<FaultEvent> events = rounds[round].events;
   events.erase(events.begin() + static_cast<std::ptrdiff_t>(event));
@@ -65,6 +76,7 @@ class Shrinker {
 
   Shrunk run() && {
     if (isolate()) {
+      result_.is_long_shot = false;
       enter(Stage::kShrinking);
       remove_rounds();
       remove_triggers();
@@ -145,11 +157,15 @@ class Shrinker {
     const std::vector<Round> all = rounds_;
     const bool is_late = !failure_.last_words && failure_.symptom_at.value_or(failure_.load) >= failure_.load;
     const std::vector<Round> last_two(all.end() - std::min<std::ptrdiff_t>(2, std::ssize(all)), all.end());
+    Candidates likely = {{all.back()}};
+    if (const auto aimed = failure_.landed ? aimed_at(*failure_.landed, all.back()) : std::nullopt)
+      likely.push_back({*aimed});
+    likely.push_back(last_two);
     for (std::size_t tries = 1; tries <= kTries; ++tries) {
-      if (is_late && all.size() > 2 && adopt(halves(), tries)) return true;
-      if (adopt({{all.back()}, last_two}, tries) || adopt_repeated({all.back()}, tries) ||
-          adopt({all}, tries))
-        return true;
+      if ((is_late && all.size() > 2 && adopt(halves(), tries)) || adopt(likely, tries)) return true;
+      if (!is_late && !result_.next) result_.is_long_shot = true;
+      if (adopt_repeated({all.back()}, tries) || adopt({all}, tries)) return true;
+      if (!result_.next) result_.is_long_shot = true;
     }
     return adopt({all}, kTries + 1);
   }

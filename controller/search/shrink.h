@@ -29,6 +29,7 @@ struct Shrunk {
   Repeats repeats;                  ///< of runs after the one that made it the smallest
   Repeats control;                  ///< without its last fault
   std::optional<Job> next;          ///< set unless the stage is kDone
+  bool is_long_shot = false;        ///< the likeliest plans have not repeated it
   bool has_repeated = false;        ///< another run has failed in the same way
 };
 

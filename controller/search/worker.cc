@@ -113,6 +113,22 @@ std::vector<Duration> restarts_of(const HistoryTable& history, std::uint32_t nod
   return restarts;
 }
 
+std::optional<FilePoint> landing_of(const Record& record, const HistoryTable& history, Duration load_start,
+                                    const PlanClock& clock, const std::vector<env::FileCallCount>& counts) {
+  std::optional<Duration> down;
+  for (const report::FaultRecord& fault : report::faults_of(history)) {
+    if (fault.shape_traits().effect == FaultEffect::kStops && fault.began &&
+        std::ranges::count(fault.nodes, record.node) > 0 &&
+        clock.of(fault.asked - load_start) <= record.symptom_at.value_or(record.load))
+      down = fault.began->latest - load_start;
+  }
+  std::optional<FilePoint> point;
+  for (const env::FileCallCount& count : counts) {
+    if (down && count.at <= *down && count.node == record.node) point = count.point;
+  }
+  return point;
+}
+
 std::string why_no_proof(const campaign::RunResult& result) {
   if (result.beyond_promise) return "the faults exceed what the protocol guarantees to survive";
   if (!result.verdict.vacuous.empty()) return result.verdict.vacuous.front().text;
@@ -149,8 +165,10 @@ void read_result(const campaign::RunResult& result, Record& record) {
   }
   record.restarts = restarts_of(result.history, record.job.base.nodes);
   // Ignored: without the list, the run only reveals no points.
-  if (const auto counts = campaign::read_file_calls(result.directory); counts.ok() && record.job.explores)
-    record.sightings = sightings_of(record, *counts, clock);
+  const auto counts = campaign::read_file_calls(result.directory);
+  if (!counts.ok()) return;
+  if (record.job.explores) record.sightings = sightings_of(record, *counts, clock);
+  if (record.failed()) record.landed = landing_of(record, result.history, load->from, clock, *counts);
 }
 
 class FolderObserver final : public campaign::Observer {
