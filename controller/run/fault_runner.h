@@ -54,6 +54,7 @@ class FaultRunner {
 
   /// Later faults leave the node out, unless the heal of a fault is going to start it.
   void crashed(NodeId node);
+  [[nodiscard]] std::size_t count_crashed() const { return crashed_.size(); }
   /// The node answers, so somebody has started it again if it had crashed.
   void seen_running(NodeId node) { crashed_.erase(node); }
 

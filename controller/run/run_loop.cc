@@ -216,12 +216,13 @@ void RunLoop::State::begin_load() {
   }
 }
 
+bool RunLoop::State::stops_at_crash() const {
+  return plan.stop_at_violation && had_crash && examiner.is_in_charge();
+}
+
 bool RunLoop::State::run_load() {
   stopped_at_violation = plan.stop_at_violation && violation;
-  const bool stops_at_crash = plan.stop_at_violation && had_crash && examiner.is_in_charge();
-  // The verdict stands, and a cluster that lacks nodes may never recover.
-  hurried = hurried || stops_at_crash;
-  if (stopped_at_violation || stops_at_crash ||
+  if (stopped_at_violation || stops_at_crash() ||
       now.monotonic >= load_start + plan.time_limit - faults.skipped()) {
     begin_healing();
     return true;
@@ -262,6 +263,8 @@ bool RunLoop::State::run_healing() {
     const bool may_be_valid = faults.heal_verified() == true && !interrupted && !violation && !had_crash;
     examiner.begin_recovery(may_be_valid, now.monotonic, *output);
   }
+  // The verdict stands, and a cluster without its majority will not recover.
+  hurried = hurried || (stops_at_crash() && faults.count_crashed() * 2 >= plan.nodes);
   has_recovered = has_recovered || examiner.run_recovery(now, *output);
   if (!hurried && (!has_recovered || (!examiner.is_in_charge() && !has_settled()))) return false;
   if (!powers.merges) return begin_final_reads(), true;

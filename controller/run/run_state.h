@@ -45,6 +45,7 @@ struct RunLoop::State {
   bool run_phase();
   bool run_starting();
   bool run_load();
+  [[nodiscard]] bool stops_at_crash() const;
   bool run_healing();
   bool run_converging();
   bool run_final_reads();

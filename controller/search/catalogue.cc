@@ -11,6 +11,11 @@ namespace {
 constexpr std::size_t kWaysMax = 12;
 /// A crash during the recovery from a crash at a point, but no deeper.
 constexpr std::ptrdiff_t kAimsInWayMax = 1;
+constexpr Duration kWindowMax = seconds(15);
+
+std::ptrdiff_t count_aims(const Catalogue::Way& way) {
+  return std::ranges::count_if(way.events, [](const FaultEvent& event) { return event.trigger.has_value(); });
+}
 
 /// What a kill leaves changes only at a change, and what a power loss leaves changes only at a sync.
 double reluctance(const Aim& aim) {
@@ -63,8 +68,15 @@ void Catalogue::add(const Record& record) {
 }
 
 void Catalogue::avoid(const std::function<bool(const Round&)>& fails) {
+  const auto has_failed = [this](const FaultEvent& event) {
+    const std::optional<Aim> aim = aim_of(event);
+    const auto entry = aim ? entries_.find(aim->point) : entries_.end();
+    return entry != entries_.end() && entry->second.tries.contains(aim->crash) &&
+           entry->second.tries.at(aim->crash).failed > 0;
+  };
   for (auto& [point, entry] : entries_) {
-    for (auto& [scene, way] : entry.ways) way.is_avoided = fails({scene, way.events, {}});
+    for (auto& [scene, way] : entry.ways)
+      way.is_avoided = fails({scene, way.events, {}}) || std::ranges::any_of(way.events, has_failed);
   }
 }
 
@@ -98,9 +110,9 @@ void Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
   if (const auto known = entry.ways.find(scene);
       known != entry.ways.end() && known->second.node == kNoNode && way.node != kNoNode)
     known->second = way;
-  const auto aims =
-      std::ranges::count_if(way.events, [](const FaultEvent& event) { return event.trigger.has_value(); });
-  if (aims > kAimsInWayMax ||
+  // Most of what follows a crash at a point would follow any crash.
+  const auto is_plain = [](const NamedWay& known) { return count_aims(known.second) == 0; };
+  if (count_aims(way) > (std::ranges::any_of(entry.ways, is_plain) ? 0 : kAimsInWayMax) ||
       (entry.ways.size() >= kWaysMax && !way.events.empty() && !entry.ways.contains(scene)))
     return;
   const NodeId node = way.node;
@@ -160,17 +172,20 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
   // Points that share their call, or what they follow, often leave the same files.
   std::map<std::pair<std::string, Crash>, double> of_call;
   std::map<std::pair<std::string, Crash>, double> of_follows;
+  std::map<std::string, double> failed_after;
   for (const auto& [point, entry] : entries_) {
     for (const auto& [crash, tries] : entry.tries) {
       of_call[{point.name(), crash}] += weight(tries);
-      if (point.follows != kFollowsItself) of_follows[{point.follows, crash}] += weight(tries);
+      if (point.follows == kFollowsItself) continue;
+      of_follows[{point.follows, crash}] += weight(tries);
+      failed_after[point.follows] += tries.failed;
     }
   }
   std::optional<Aim> best;
   double least = 0;
   for (const auto& [point, entry] : entries_) {
     if (entry.ways.empty() || best_way(entry).second.is_avoided) continue;
-    const double effort = std::log2(seconds_to_reach(entry, best_way(entry)) / pace().seconds()) / 3;
+    const double effort = std::log2(seconds_to_reach(entry, best_way(entry)) / pace().seconds()) / 4;
     for (const Crash crash : kCrashes) {
       const Aim aim{point, crash};
       if (!allowed(aim, entry)) continue;
@@ -178,7 +193,8 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
       // A common call is cheap to reach, and stands for many different moments.
       const double cost = (point.follows == kFollowsItself ? 0.25 : 1) * weight(tries) +
                           0.2 * std::sqrt(of_call[{point.name(), crash}]) +
-                          0.5 * std::sqrt(of_follows[{point.follows, crash}]) + effort + reluctance(aim) +
+                          0.5 * std::sqrt(of_follows[{point.follows, crash}]) +
+                          0.5 * failed_after[point.follows] + effort + reluctance(aim) +
                           0.15 * std::log10(static_cast<double>(entry.calls)) + 0.3 * rng.unit();
       if (best && cost >= least) continue;
       best = aim;
@@ -188,11 +204,14 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
   return best;
 }
 
+double Catalogue::seconds_between(const Entry& entry) const {
+  // Nodes tend to do the same at the same time, so they count as one.
+  return watched_.seconds() * nodes_ / static_cast<double>(entry.calls);
+}
+
 Duration Catalogue::window_of(const Entry& entry, const Way& way) const {
   if (!way.events.empty()) return pace() * 2 + seconds(1);
-  // Nodes tend to do the same at the same time, so they count as one.
-  const double gap = watched_.seconds() * nodes_ / static_cast<double>(entry.calls);
-  return std::clamp(in_tenths(2 * gap), seconds(1), seconds(15));
+  return std::clamp(in_tenths(2 * seconds_between(entry)), seconds(1), kWindowMax);
 }
 
 Duration Catalogue::opens(const Way& way) const {
@@ -208,8 +227,9 @@ double Catalogue::seconds_to_reach(const Entry& entry, const NamedWay& named) co
   const double hits = 1.0 + (way.events.empty() ? 1 + way.crashes : way.reached);
   // To have been reached once may be luck.
   const double misses =
-      1.0 / way.reached +
-      (way.events.empty() ? 2 * way.missed : std::max(plays(scene), way.reached + way.missed) - way.reached);
+      1.0 / way.reached + (way.events.empty()
+                               ? 2 * way.missed + std::pow(seconds_between(entry) / kWindowMax.seconds(), 2)
+                               : std::max(plays(scene), way.reached + way.missed) - way.reached);
   const Duration scene_length = likely_length_of(
       {{"", way.events, std::max(opens(way), make_round("", way.events, Duration()).length)}});
   return (1 + misses / hits) * (scene_length + pace()).seconds() +

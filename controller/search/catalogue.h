@@ -70,6 +70,7 @@ class Catalogue {
   /// Requires: it has one.
   [[nodiscard]] const NamedWay& best_way(const Entry& entry) const;
   [[nodiscard]] double seconds_to_reach(const Entry& entry, const NamedWay& named) const;
+  [[nodiscard]] double seconds_between(const Entry& entry) const;
   /// From the start of the round.
   [[nodiscard]] Duration opens(const Way& way) const;
   [[nodiscard]] Duration window_of(const Entry& entry, const Way& way) const;

@@ -113,7 +113,7 @@ std::vector<Round> scenes(const Repertoire& repertoire, Duration pace, Rng& rng)
   };
   const FaultRequest cut_leader{"partition", "isolate-one", "leader"};
   add("restart", {"kill", "", victim()}, kBrief);
-  add("outage", {"kill", "", victim()}, pace + seconds(6));
+  add("outage", {"kill", "", victim()}, std::max(pace * 2, seconds(7)));
   add("power loss", {"power", "", victim()}, kBrief);
   add("restart of all", {"kill", "", "all"}, kBrief);
   add("power loss of all", {"power", "", "all"}, kBrief);

@@ -157,7 +157,8 @@ void read_result(const campaign::RunResult& result, Record& record) {
   record.is_outage = record.failed() && std::ranges::all_of(result.verdict.findings, [](const Finding& each) {
                        return each.verdict != Verdict::kInvalid || each.checker == "availability";
                      });
-  if (const std::vector<NodeEnd> ends = crashes(result.history); record.failed() && !ends.empty()) {
+  // A crash is easily found again, and must not hide a wrong answer.
+  if (const std::vector<NodeEnd> ends = crashes(result.history); record.is_outage && !ends.empty()) {
     record.symptom_at = clock.of(result.history.time(ends.front().position) - load->from);
     record.symptom = "crash";
     record.last_words = ends.front().words;
