@@ -17,6 +17,12 @@ std::ptrdiff_t count_aims(const Catalogue::Way& way) {
   return std::ranges::count_if(way.events, [](const FaultEvent& event) { return event.trigger.has_value(); });
 }
 
+/// Random rounds count as one scene, and so do those with a crash at a point.
+std::string family_of(const std::string& scene, const Catalogue::Way& way) {
+  if (count_aims(way) > 0) return "";
+  return scene.starts_with(kSwarmScene) ? kSwarmScene : scene;
+}
+
 /// What a kill leaves changes only at a change, and what a power loss leaves changes only at a sync.
 double reluctance(const Aim& aim) {
   const bool syncs = aim.point.call == "sync";
@@ -173,7 +179,10 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
   std::map<std::pair<std::string, Crash>, double> of_call;
   std::map<std::pair<std::string, Crash>, double> of_follows;
   std::map<std::string, double> failed_after;
+  // A slow scene needs its turns too, because it may be the only one that runs some code.
+  std::map<std::string, double> of_family = {{"", 4}, {kSwarmScene, 4}};
   for (const auto& [point, entry] : entries_) {
+    for (const auto& [scene, way] : entry.ways) of_family[family_of(scene, way)] += way.crashes + way.missed;
     for (const auto& [crash, tries] : entry.tries) {
       of_call[{point.name(), crash}] += weight(tries);
       if (point.follows == kFollowsItself) continue;
@@ -185,7 +194,9 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
   double least = 0;
   for (const auto& [point, entry] : entries_) {
     if (entry.ways.empty() || best_way(entry).second.is_avoided) continue;
-    const double effort = std::log2(seconds_to_reach(entry, best_way(entry)) / pace().seconds()) / 4;
+    const NamedWay& way = best_way(entry);
+    const double effort = std::log2(seconds_to_reach(entry, way) / pace().seconds()) / 4 +
+                          0.25 * std::sqrt(of_family[family_of(way.first, way.second)]);
     for (const Crash crash : kCrashes) {
       const Aim aim{point, crash};
       if (!allowed(aim, entry)) continue;

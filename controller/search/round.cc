@@ -23,6 +23,11 @@ bool ends_nodes(const FaultRequest& request) {
   return fault_traits(request.fault).shape(request.shape).effect == FaultEffect::kStops;
 }
 
+bool shapes_traffic(const FaultEvent& event) {
+  const FaultKind kind = fault_traits(event.request.fault).kind;
+  return kind == FaultKind::kPackets || kind == FaultKind::kGray;
+}
+
 }  // namespace
 
 FaultRequest request_of(Crash crash) {
@@ -161,13 +166,19 @@ Round random_round(const std::vector<FaultRequest>& swarm, Duration pace, Rng& r
     // A node that is merely away changes nothing until the others have noticed.
     const Duration least = ends_nodes(request) || rng.chance(1, 3) ? Duration() : pace / 2;
     const Duration length = whole_ms((least + draw_length(std::min(pace * 4, seconds(10)), rng)).seconds());
-    events.push_back({at, length, request});
+    // Their probes would measure each other.
+    const FaultEvent event{at, length, request};
+    if (shapes_traffic(event) && std::ranges::any_of(events, shapes_traffic)) continue;
+    if (request.shape == "throttle" && !events.empty()) continue;
+    events.push_back(event);
+    if (request.shape == "throttle") break;
     // The next begins during this one, or while the cluster recovers from it.
     at = at + whole_ms((length + pace / 2).seconds() * rng.unit());
   }
   // A slow network widens every race.
   const FaultRequest slow{"packets", "delay", "all"};
-  if (std::ranges::count(swarm, slow) > 0 && rng.chance(1, 2)) {
+  if (std::ranges::count(swarm, slow) > 0 && std::ranges::none_of(events, shapes_traffic) &&
+      rng.chance(1, 2)) {
     for (FaultEvent& event : events) event.at = event.at + milliseconds(500);
     events.insert(events.begin(), {Duration(), make_round("", events, milliseconds(500)).length, slow});
   }
