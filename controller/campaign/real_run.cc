@@ -167,7 +167,9 @@ class Campaign {
     cluster_options.programs = options_.programs;
     cluster_options.preloads = env::strikes_programs(plan);
     cluster_options.watches_file_calls = options_.watches_file_calls || find_file_call_event(plan);
-    // A node's files may hold the secrets.
+    // A node's files, and their names, may hold the secrets.
+    if (!secrets_.empty())
+      cluster_options.mask_path = [this](std::string_view path) { return secrets_.mask_whole(path); };
     cluster_options.defers_removal = secrets_.empty();
     cluster_options.log_directory = folders_.logs();
     env::ask_for_holders(plan, cluster_options);

@@ -76,11 +76,11 @@ int search_command(SearchFlags flags) {
     return search::run_search(options,
                               {[&](const std::string& text) { line.note(printable(text)); }, progress});
   }();
-  if (!outcome.ok())
-    return exit_with("search", outcome.error(),
-                     outcome.error().code == ErrorCode::kUnavailable ? Stage::kRun : Stage::kBeforeRun);
+  if (!outcome.ok()) return exit_with("search", outcome.error(), Stage::kBeforeRun);
   report_search(*outcome);
-  return outcome->summary.exit_code();
+  const int code = outcome->summary.exit_code();
+  const int of_error = exit_with("search", outcome->status, Stage::kRun);
+  return code == kExitInvalid || outcome->status.ok() ? code : of_error;
 }
 
 }  // namespace

@@ -107,6 +107,8 @@ struct ClusterOptions {
   /// Faults of clocks and disks are to come: the system's programs are started with libordeal_shim.so.
   bool preloads = false;
   bool watches_file_calls = false;  ///< Requires: `plan`, and a place that can
+  std::function<std::string(std::string_view)> mask_path =
+      {};  ///< takes secrets out of the paths of file calls
   /// `stop` leaves the nodes' data for `save_data`, and the destructor removes it.
   bool defers_removal = false;
   Duration start_timeout = seconds(20);

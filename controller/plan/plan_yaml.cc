@@ -187,12 +187,12 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
                              "Some faults also need 'shape' and 'target'",
                              path, key));
   }
-  for (const char* key : {"node", "count", "after", "within", "skip"}) {
+  for (const char* key : {"node", "count", "after", "within"}) {
     if (const YamlNode* member = node.find(key); member != nullptr && !waits)
       fail(*member,
            fmt::format("{}.{} applies only to an event with 'when'. Add 'when', or remove it", path, key));
   }
-  for (const char* key : {"call", "file", "follows"}) {
+  for (const char* key : {"call", "file", "follows", "skip"}) {
     if (const YamlNode* member = node.find(key);
         member != nullptr && trigger.kind != NodeEventKind::kFileCall)
       fail(*member, fmt::format("{}.{} applies only to an event with 'when: file-call'", path, key));

@@ -77,6 +77,9 @@ void Examiner::take_replies(MonotonicTime now, RunOutput& output) {
 bool Examiner::is_ready(NodeId node, MonotonicTime now) const {
   const RollCall::Node& shown = roll_.at(node);
   if (shown.answers || roll_.is_passive(node)) return true;
+  // The client asks the shard of the probe's key, so only the load can reach the others.
+  if (plan_.system.independent_nodes && shown.stand_in != kNoNode && now >= *first_served_ + kServesSoon)
+    return true;
   const bool will_not_serve = shown.stand_in != kNoNode || !roll_.can_ask_one_node();
   return shown.reports_role && (will_not_serve || now >= *first_served_ + kServesSoon);
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <tuple>
 
 namespace ordeal::search {
 namespace {
@@ -136,7 +137,7 @@ void Catalogue::add_try(const Record& record, std::size_t round) {
   const bool hit = record.find_hit(round, *place) != nullptr;
   if (const auto way = entry.ways.find(played.scene); way != entry.ways.end())
     ++(hit ? way->second.crashes : way->second.missed);
-  if (!hit || (record.verdict != report::RunVerdict::kValid && !record.failed())) {
+  if (!hit || !record.is_decided()) {
     ++tries.missed;
   } else if (!record.failed()) {
     ++tries.passed;
@@ -175,18 +176,23 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
   const auto weight = [](const Tries& tries) {
     return tries.passed + 3.0 * tries.failed + 0.8 * tries.unclear + 0.4 * tries.missed;
   };
-  // Points that share their call, or what they follow, often leave the same files.
-  std::map<std::pair<std::string, Crash>, double> of_call;
-  std::map<std::pair<std::string, Crash>, double> of_follows;
+  // Points that share their call, or what they follow, often leave the same files, unless their scenes
+  // differ.
+  using Likeness = std::tuple<std::string, std::string, Crash>;
+  std::map<Likeness, double> of_call;
+  std::map<Likeness, double> of_follows;
   std::map<std::string, double> failed_after;
   // A slow scene needs its turns too, because it may be the only one that runs some code.
-  std::map<std::string, double> of_family = {{"", 4}, {kSwarmScene, 4}};
+  std::map<std::string, double> of_family = {{"", 6}, {kSwarmScene, 6}};
   for (const auto& [point, entry] : entries_) {
-    for (const auto& [scene, way] : entry.ways) of_family[family_of(scene, way)] += way.crashes + way.missed;
+    if (entry.ways.empty()) continue;
+    for (const auto& [scene, way] : entry.ways)
+      of_family[family_of(scene, way)] += way.crashes + 0.5 * way.missed;
+    const std::string family = family_of(best_way(entry).first, best_way(entry).second);
     for (const auto& [crash, tries] : entry.tries) {
-      of_call[{point.name(), crash}] += weight(tries);
+      of_call[{point.name(), family, crash}] += weight(tries);
       if (point.follows == kFollowsItself) continue;
-      of_follows[{point.follows, crash}] += weight(tries);
+      of_follows[{point.follows, family, crash}] += weight(tries);
       failed_after[point.follows] += tries.failed;
     }
   }
@@ -195,16 +201,17 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
   for (const auto& [point, entry] : entries_) {
     if (entry.ways.empty() || best_way(entry).second.is_avoided) continue;
     const NamedWay& way = best_way(entry);
-    const double effort = std::log2(seconds_to_reach(entry, way) / pace().seconds()) / 4 +
-                          0.25 * std::sqrt(of_family[family_of(way.first, way.second)]);
+    const std::string family = family_of(way.first, way.second);
+    const double effort =
+        std::log2(seconds_to_reach(entry, way) / pace().seconds()) / 4 + 0.3 * std::sqrt(of_family[family]);
     for (const Crash crash : kCrashes) {
       const Aim aim{point, crash};
       if (!allowed(aim, entry)) continue;
       const Tries tries = entry.tries.contains(crash) ? entry.tries.at(crash) : Tries();
       // A common call is cheap to reach, and stands for many different moments.
       const double cost = (point.follows == kFollowsItself ? 0.25 : 1) * weight(tries) +
-                          0.2 * std::sqrt(of_call[{point.name(), crash}]) +
-                          0.5 * std::sqrt(of_follows[{point.follows, crash}]) +
+                          0.2 * std::sqrt(of_call[{point.name(), family, crash}]) +
+                          0.5 * std::sqrt(of_follows[{point.follows, family, crash}]) +
                           0.5 * failed_after[point.follows] + effort + reluctance(aim) +
                           0.15 * std::log10(static_cast<double>(entry.calls)) + 0.3 * rng.unit();
       if (best && cost >= least) continue;
@@ -221,7 +228,9 @@ double Catalogue::seconds_between(const Entry& entry) const {
 }
 
 Duration Catalogue::window_of(const Entry& entry, const Way& way) const {
-  if (!way.events.empty()) return pace() * 2 + seconds(1);
+  // The later a call comes in its round, the more its time varies.
+  if (!way.events.empty())
+    return pace() * 2 + seconds(1) + in_tenths(count_aims(way) > 0 ? 0 : 0.4 * way.first.seconds());
   return std::clamp(in_tenths(2 * seconds_between(entry)), seconds(1), kWindowMax);
 }
 

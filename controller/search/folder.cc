@@ -64,15 +64,15 @@ Result<Record> Folder::read_record(std::uint64_t number) const {
   return read_file(path_ / kRecords / fmt::format("{:06}.json", number));
 }
 
-std::vector<Record> Folder::read_records(std::vector<std::string>& damaged) const {
+Result<std::vector<Record>> Folder::read_records() const {
   std::vector<Record> records;
   for (const fs::path& file : os::list_folder(path_ / kRecords)) {
     if (file.extension() != ".json") continue;
-    if (Result<Record> record = read_file(file); record.ok()) {
-      records.push_back(*std::move(record));
-    } else {
-      damaged.push_back(fmt::format("ignoring {}: {}", file.string(), record.error().message));
-    }
+    Result<Record> record = read_file(file);
+    if (!record.ok())
+      return invalid_argument(fmt::format("cannot read {}: {}. To continue without that run, remove the file",
+                                          file.string(), record.error().message));
+    records.push_back(*std::move(record));
   }
   std::ranges::stable_sort(records, {}, &Record::ended);
   return records;

@@ -25,8 +25,8 @@ class Folder {
 
   [[nodiscard]] Status write_record(const Record& record) const;
   [[nodiscard]] Result<Record> read_record(std::uint64_t number) const;
-  /// In the order in which the runs ended. `damaged` gets a sentence for each that is left out.
-  [[nodiscard]] std::vector<Record> read_records(std::vector<std::string>& damaged) const;
+  /// In the order in which the runs ended. kInvalidArgument: one is damaged, and may have been a failure's.
+  [[nodiscard]] Result<std::vector<Record>> read_records() const;
   /// The shrunk plans of this system's other versions.
   [[nodiscard]] std::vector<Job> read_earlier_problems() const;
   /// Writes a plan and a record for each.

@@ -69,6 +69,9 @@ Job Planner::next_exploration(const std::vector<Job>& running) {
   for (const Job& other : running) lead = lead + kRunLength * (aims(other) ? 1 : other.explores ? -2 : 0);
   if (job.rounds.empty() && lead <= kRunLength) job.rounds = aimed_rounds(job, running, rng);
   if (job.rounds.empty()) job.rounds = random_rounds(rng);
+  // Each fault fits, but some may not fit together.
+  while (job.rounds.size() > 1 && !check_plan(lay_out(job.base, job.rounds)).ok()) job.rounds.pop_back();
+  if (!check_plan(lay_out(job.base, job.rounds)).ok()) job.rounds = {{kSteadyScene, {}, seconds(6)}};
   return job;
 }
 

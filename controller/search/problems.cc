@@ -42,6 +42,12 @@ bool explains(const Problem& problem, const Cause& suspect, const Catalogue& cat
          std::ranges::includes(suspect.faults, cause.faults);
 }
 
+/// `cause` is that of the problem which the failure would belong to.
+bool is_known(Cause cause, const Record& failure, const std::vector<std::string>& known) {
+  cause.last_words = failure.crash_words();
+  return std::ranges::count(known, cause.name()) + std::ranges::count(known, failure.symptom) > 0;
+}
+
 std::string_view verb_of(std::string_view call) {
   static const std::map<std::string_view, std::string_view> verbs = {{"write", "writes"},
                                                                      {"sync", "syncs"},
@@ -116,40 +122,41 @@ std::string Problem::repeat_text() const {
 
 std::vector<Problem> find_problems(const std::deque<Record>& records, const Catalogue& catalogue,
                                    const std::vector<std::string>& known) {
-  Trials trials;
-  for (const Record& record : records) {
-    if (!record.job.explores) trials[record.job.key()].push_back(&record);
-  }
+  const Trials trials(records);
   std::vector<Problem> problems;
   for (const Record& record : records) {
-    // A run that shrinks one failure may show another.
-    const auto is_alike = [&](const Problem& each) { return record.fails_like(*each.shrunk.example); };
-    if (!record.failed() || (!record.job.explores && std::ranges::any_of(problems, is_alike))) continue;
+    if (!record.failed()) continue;
     std::vector<Round> last = record.suspects();
     if (last.size() > 1) last.erase(last.begin(), last.end() - 1);
     const Cause suspect = cause_of(last, record);
-    auto same = std::ranges::find_if(problems,
-                                     [&](const Problem& each) { return explains(each, suspect, catalogue); });
-    if (same != problems.end()) {
-      ++same->failures;
-      continue;
-    }
-    Problem problem{suspect, shrink(record, trials)};
-    if (problem.shrunk.has_repeated)
-      problem.cause = cause_of(problem.shrunk.job.rounds, *problem.shrunk.example);
-    same = std::ranges::find_if(
-        problems, [&](const Problem& each) { return is_same_cause(each.cause, problem.cause, catalogue); });
-    if (same == problems.end()) {
-      problems.push_back(std::move(problem));
-      continue;
-    }
-    problem.failures = ++same->failures;
-    if (same->shrunk.is_long_shot) *same = std::move(problem);
-  }
-  for (Problem& problem : problems) {
-    problem.known = std::ranges::any_of(known, [&](const std::string& name) {
-      return name == problem.cause.name() || name == problem.shrunk.example->symptom;
+    // What the user has accepted must not hide anything else.
+    const auto find_problem = [&](const auto& fits) {
+      return std::ranges::find_if(problems, [&](const Problem& each) {
+        return fits(each) && (!each.known || is_known(each.cause, record, known));
+      });
+    };
+    // A run that shrinks one failure may show another.
+    auto same = find_problem([&](const Problem& each) {
+      const bool is_alike = trials.fail_alike(record, *each.shrunk.example);
+      if (!record.job.explores) return is_alike;
+      return (is_alike || record.last_words) && explains(each, suspect, catalogue);
     });
+    if (same == problems.end()) {
+      Problem problem{suspect, shrink(record, trials)};
+      if (problem.shrunk.has_repeated)
+        problem.cause = cause_of(problem.shrunk.job.rounds, *problem.shrunk.example);
+      problem.known = is_known(problem.cause, record, known);
+      same = find_problem(
+          [&](const Problem& each) { return is_same_cause(each.cause, problem.cause, catalogue); });
+      if (same == problems.end()) {
+        same = problems.insert(same, std::move(problem));
+      } else if (same->shrunk.is_long_shot) {
+        same->cause = problem.cause;
+        same->shrunk = std::move(problem.shrunk);
+      }
+    }
+    if (record.job.explores || same->failures == 0) ++same->failures;
+    same->symptoms.insert(record.last_words ? "crash: " + record.crash_words() : record.symptom);
   }
   return problems;
 }

@@ -28,7 +28,8 @@ struct Cause {
 struct Problem {
   Cause cause;
   Shrunk shrunk;
-  std::uint32_t failures = 1;  ///< of runs that explored
+  std::uint32_t failures = 0;  ///< without the runs that shrank it
+  std::set<std::string> symptoms = {};
   bool known = false;
 
   /// "Killing a node just before it renames snap/# causes a lost write."

@@ -43,6 +43,8 @@ Result<std::vector<Round>> read_rounds(const Value::Map& document, const Plan& p
       round.events.back().at = round.events.back().at - start;
     }
   }
+  if (rounds.empty() || std::ranges::min(rounds, {}, &Round::length).length <= Duration())
+    return Error{ErrorCode::kCorruption, "it lacks rounds"};
   return rounds;
 }
 
@@ -160,7 +162,10 @@ Result<Record> parse_record(std::string_view text, const std::string& system) {
   Record record;
   record.job = {count_member(*document, "number"), report::bool_member(*document, "explores"),
                 *std::move(plan), *std::move(rounds)};
-  record.verdict = report::parse_run_verdict(text_member(*document, "verdict")).value_or(record.verdict);
+  const std::optional<report::RunVerdict> verdict =
+      report::parse_run_verdict(text_member(*document, "verdict"));
+  if (!verdict) return Error{ErrorCode::kCorruption, "it lacks a verdict"};
+  record.verdict = *verdict;
   record.says = text_member(*document, "says");
   record.symptom = text_member(*document, "symptom");
   if (!report::any_member(*document, "symptom_at").is_nil())

@@ -65,12 +65,9 @@ struct Record {
   std::uint64_t bytes = 0;
 
   [[nodiscard]] bool failed() const { return verdict == report::RunVerdict::kInvalid; }
+  [[nodiscard]] bool is_decided() const { return failed() || verdict == report::RunVerdict::kValid; }
   /// The same for every crash with one cause. Empty: no node crashed.
   [[nodiscard]] std::string crash_words() const;
-  /// One bug shows as several anomalies, but a crash or an outage is told apart from them.
-  [[nodiscard]] bool fails_like(const Record& other) const {
-    return failed() && crash_words() == other.crash_words() && is_outage == other.is_outage;
-  }
   [[nodiscard]] const Hit* find_hit(std::size_t round, std::size_t event) const;
   /// From the start of the load.
   [[nodiscard]] Duration start_of(std::size_t round) const;

@@ -2,12 +2,14 @@
 
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/systems/external/system_folder.h"
 #include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <sstream>
 
 namespace ordeal::search {
 namespace {
@@ -82,6 +84,19 @@ Repertoire repertoire_of(const Plan& base, const env::SearchScope& scope, const 
   return repertoire;
 }
 
+/// To accept a problem in `search.known` must not begin a new search. The identity begins with system.yaml.
+std::string without_search_key(const std::string& identity) {
+  std::string kept;
+  std::istringstream lines(identity);
+  bool is_inside = false;
+  for (std::string line; std::getline(lines, line);) {
+    if (line.empty() || line == "\r" || line.starts_with('#')) continue;
+    is_inside = line.starts_with("search:") || (is_inside && line.starts_with(' '));
+    if (!is_inside) kept += line + '\n';
+  }
+  return kept;
+}
+
 Result<campaign::CampaignOptions> load_run(const campaign::MadePlan& made, const env::Place& place) {
   campaign::CampaignOptions run;
   run.plan = made.plan;
@@ -102,8 +117,11 @@ Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& pl
   if (!first.ok()) return first.error();
   const Result<env::FaultSupport> support = campaign::ask_faults(*first);
   if (!support.ok()) return support.error();
-  Result<std::string> identity = campaign::system_identity(*usual, campaign::runs_local_programs(*first));
+  Result<std::string> identity =
+      campaign::system_identity(*usual, campaign::runs_local_programs(*first),
+                                env::find_system_file(usual->plan.system.folder).value_or(""));
   if (!identity.ok()) return identity.error();
+  *identity = without_search_key(*identity);
   const env::SearchScope declared = first->system->search_scope();
   const std::vector<campaign::PlanOptions> variants = variants_of(options, declared);
   if (variants.size() > kBasesMax)

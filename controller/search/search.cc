@@ -37,9 +37,9 @@ class Search {
         planner_(setting_.scope, fitting(folder_.read_earlier_problems())) {}
 
   Result<Outcome> run() {
-    std::vector<std::string> damaged;
-    planner_.add(folder_.read_records(damaged));
-    std::ranges::for_each(damaged, hooks_.note);
+    Result<std::vector<Record>> records = folder_.read_records();
+    if (!records.ok()) return records.error();
+    planner_.add(*std::move(records));
     folder_.remove_unrecorded(planner_.records());
     if (!planner_.records().empty()) hooks_.note("continuing: " + summarise(planner_).text());
     Status status = publish();
@@ -56,9 +56,10 @@ class Search {
       if (Status taken = take_ended(); status.ok()) status = std::move(taken);
       hooks_.progress(summary_, elapsed);
     }
-    if (!status.ok()) return status.error();
     folder_.remove_unrecorded(planner_.records());
-    return outcome();
+    Outcome found = outcome();
+    found.status = std::move(status);
+    return found;
   }
 
  private:
@@ -76,9 +77,22 @@ class Search {
     return found == setting_.runs.end() ? nullptr : &*found;
   }
 
+  /// Requires: it has a run.
+  [[nodiscard]] Plan base_of(const Job& job) const {
+    Plan base = find_run(job)->plan;
+    base.expect_recovery = job.base.expect_recovery;
+    return base;
+  }
+
   [[nodiscard]] std::vector<Job> fitting(std::vector<Job> jobs) const {
     std::erase_if(jobs, [&](const Job& job) { return find_run(job) == nullptr; });
-    for (Job& job : jobs) job.base = find_run(job)->plan;
+    for (Job& job : jobs) job.base = base_of(job);
+    std::erase_if(jobs, [&](const Job& job) {
+      const Plan plan = lay_out(job.base, job.rounds);
+      return !check_plan(plan).ok() || std::ranges::any_of(plan.fault_events, [&](const FaultEvent& event) {
+        return !setting_.scope.repertoire.has(event.request.fault);
+      });
+    });
     return jobs;
   }
 
@@ -91,8 +105,7 @@ class Search {
       return invalid_argument(
           fmt::format("{} has records of another search. Remove that folder", folder_.path().string()));
     campaign::CampaignOptions run = *known;
-    run.plan.expect_recovery = job.base.expect_recovery;
-    job.base = run.plan;
+    job.base = base_of(job);
     run.store = folder_.kept();
     run.argv = options_.argv;
     // A plan must repeat as its user will run it.
@@ -111,7 +124,7 @@ class Search {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (::getppid() != parent) ::_exit(1);
     const Record record = run_job(job, std::move(run), folder_.path());
-    if (campaign::interrupted()) ::_exit(0);
+    if (campaign::interrupted() && !record.failed()) ::_exit(0);
     const Status written = folder_.write_record(record);
     if (!written.ok()) std::fprintf(stderr, "ordeal search: %s\n", written.error().message.c_str());
     ::_exit(written.ok() ? 0 : 1);
@@ -121,11 +134,16 @@ class Search {
     const auto ended = std::ranges::find_if(
         workers_, [](const auto& each) { return ::waitpid(each.first, nullptr, WNOHANG) != 0; });
     if (ended == workers_.end()) return {};
-    Result<Record> record = folder_.read_record(workers_.extract(ended).mapped().number);
+    const Job job = workers_.extract(ended).mapped();
+    Result<Record> record = folder_.read_record(job.number);
     if (!record.ok()) {
       if (stopping_) return {};
-      return Error{ErrorCode::kInternal,
-                   "a worker ended without the record of its run: " + record.error().message};
+      Record lost;
+      lost.job = job;
+      lost.says = "its worker process ended without a result, perhaps for lack of memory";
+      lost.ended = os::now().wall;
+      if (Status written = folder_.write_record(lost); !written.ok()) return written;
+      record = std::move(lost);
     }
     false_starts_ = record->load == Duration() ? false_starts_ + 1 : 0;
     const std::string says = record->says;
@@ -152,9 +170,12 @@ class Search {
   [[nodiscard]] Outcome outcome() const {
     Outcome outcome{setting_.name, summary_, {}, setting_.notes, page()};
     for (const Problem& problem : planner_.problems()) {
+      const Record& example = *problem.shrunk.example;
       outcome.problems.push_back(
-          {problem.cause.name(), problem.sentence(), problem.shrunk.example->says, problem.repeat_text(),
-           replay_command(folder_, outcome.problems.size(), flags()), problem.shrunk.repeats, problem.known});
+          {problem.cause.name(), problem.sentence(),
+           example.says + (example.last_words ? " Its log says: " + *example.last_words : ""),
+           problem.repeat_text(), replay_command(folder_, outcome.problems.size(), flags()),
+           problem.shrunk.repeats, problem.known});
     }
     return outcome;
   }

@@ -47,6 +47,7 @@ struct Outcome {
   std::vector<Found> problems;
   std::vector<std::string> notes;
   std::filesystem::path page;
+  Status status = {};  ///< an error ended the search early
 };
 
 /// Continues the search that the store has for this system. Ends early once campaign::interrupted() is true.

@@ -9,6 +9,8 @@ namespace {
 using Stage = Shrunk::Stage;
 
 constexpr std::uint32_t kConfirmations = 5;
+/// With those that prove nothing.
+constexpr std::size_t kCountedRunsMax = 10;
 /// A step that is wrongly refused only leaves the plan longer, so it gets few tries.
 constexpr std::size_t kTries = 2;
 constexpr Duration kShortEnough = seconds(20);
@@ -108,21 +110,19 @@ class Shrinker {
     if (!result_.next) result_.stage = stage;
   }
 
-  /// Null: that run is the next to be made, unless an earlier one is.
+  /// Null: that run is the next to be made, unless an earlier one is, or it is no valid plan.
   const Record* trial(const std::vector<Round>& candidate, std::size_t number) {
     if (result_.next) return nullptr;
     Job job = job_of(candidate);
-    if (const auto found = trials_.find(job.key()); found != trials_.end()) {
-      for (const Record* record : found->second) {
-        if (record != &failure_ && number-- == 0) return record;
-      }
+    for (const Record* record : trials_.of(job)) {
+      if (record != &failure_ && number-- == 0) return record;
     }
-    result_.next = std::move(job);
+    if (check_plan(lay_out(job.base, job.rounds)).ok()) result_.next = std::move(job);
     return nullptr;
   }
 
   [[nodiscard]] bool is_same_failure(const Record* record) const {
-    return record != nullptr && record->fails_like(failure_);
+    return record != nullptr && trials_.fail_alike(*record, failure_);
   }
 
   /// Takes the first candidate that fails. They get their tries in turn.
@@ -232,9 +232,11 @@ class Shrinker {
 
   Repeats count(const std::vector<Round>& candidate, std::size_t first, std::uint32_t passes_max) {
     Repeats repeats;
-    while (repeats.runs < kConfirmations && repeats.runs - repeats.failed < passes_max) {
-      const Record* record = trial(candidate, first + repeats.runs);
+    for (std::size_t number = first; number < first + kCountedRunsMax; ++number) {
+      if (repeats.runs == kConfirmations || repeats.runs - repeats.failed == passes_max) break;
+      const Record* record = trial(candidate, number);
       if (record == nullptr) break;
+      if (!record->is_decided()) continue;
       ++repeats.runs;
       if (is_same_failure(record)) ++repeats.failed;
     }
@@ -249,6 +251,25 @@ class Shrinker {
 };
 
 }  // namespace
+
+Trials::Trials(const std::deque<Record>& records) {
+  for (const Record& record : records) {
+    if (!record.job.explores) by_key_[record.job.key()].push_back(&record);
+    if (record.failed() && record.suspects().empty()) without_faults_.insert(record.symptom);
+  }
+}
+
+std::vector<const Record*> Trials::of(const Job& job) const {
+  const auto found = by_key_.find(job.key());
+  return found == by_key_.end() ? std::vector<const Record*>() : found->second;
+}
+
+bool Trials::fail_alike(const Record& one, const Record& other) const {
+  const bool needs_no_fault =
+      without_faults_.contains(one.symptom) || without_faults_.contains(other.symptom);
+  return one.failed() && other.failed() && one.crash_words() == other.crash_words() &&
+         one.is_outage == other.is_outage && (one.symptom == other.symptom || !needs_no_fault);
+}
 
 Shrunk shrink(const Record& failure, const Trials& trials) {
   return Shrinker(failure, trials).run();

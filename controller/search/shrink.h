@@ -5,14 +5,30 @@
 #include "controller/search/record.h"
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 namespace ordeal::search {
 
-/// The runs that did not explore, by Job::key, in the order in which they ended.
-using Trials = std::map<std::uint64_t, std::vector<const Record*>>;
+/// What the runs so far say about failures.
+class Trials {
+ public:
+  /// In the order in which the runs ended. They must outlive this.
+  explicit Trials(const std::deque<Record>& records);
+
+  /// The runs of this job that did not explore.
+  [[nodiscard]] std::vector<const Record*> of(const Job& job) const;
+  /// One bug shows as several anomalies. Only crashes, outages, and what needs no fault are told apart.
+  [[nodiscard]] bool fail_alike(const Record& one, const Record& other) const;
+
+ private:
+  std::map<std::uint64_t, std::vector<const Record*>> by_key_;
+  std::set<std::string> without_faults_;  ///< symptoms
+};
 
 struct Repeats {
   std::uint32_t failed = 0;

@@ -60,10 +60,10 @@ std::string log_end(const Folder& folder, const Record& record) {
 std::string problem_html(const Folder& folder, const Problem& problem, const std::string& command) {
   const Record& example = *problem.shrunk.example;
   std::string html = fmt::format(
-      R"(<p class="says">{}</p><p>{}</p><p>Status: {}. The search met it in {}.{}</p><pre>{}</pre>)",
+      R"(<p class="says">{}</p><p>{}</p><p>Status: {}. The search met it in {}, as: {}.{}</p><pre>{}</pre>)",
       escape_html(problem.sentence()), escape_html(example.says), problem.repeat_text(),
-      counted(problem.failures, "run"), problem.known ? " system.yaml lists it as known." : "",
-      escape_html(command));
+      counted(problem.failures, "run"), escape_html(fmt::format("{}", fmt::join(problem.symptoms, "; "))),
+      problem.known ? " system.yaml lists it as known." : "", escape_html(command));
   if (!example.hits.empty() && problem.cause.aim) {
     html += fmt::format("<p>The node's last file calls:</p><pre>{}\n{} (held)</pre>",
                         escape_html(fmt::format("{}", fmt::join(example.hits.back().before, "\n"))),
@@ -120,7 +120,7 @@ std::string curve_html(const Planner& planner) {
 std::string unproven_html(const Planner& planner, const Folder& folder) {
   std::map<std::string, std::pair<std::uint64_t, const Record*>> reasons;
   for (const Record& record : planner.records()) {
-    if (record.failed() || record.verdict == report::RunVerdict::kValid) continue;
+    if (record.is_decided()) continue;
     auto& [count, latest] = reasons[file_pattern(record.says)];
     ++count;
     latest = &record;
@@ -152,7 +152,7 @@ Summary summarise(const Planner& planner) {
   std::optional<WallTime> covered_from;
   for (auto record = planner.records().rbegin(); record != planner.records().rend(); ++record) {
     ++summary.runs;
-    if (record->failed() || record->verdict == report::RunVerdict::kValid) ++summary.decided;
+    if (record->is_decided()) ++summary.decided;
     const WallTime end = std::min(record->ended, covered_from.value_or(record->ended));
     covered_from = std::min(end, record->ended - record->took);
     summary.time = summary.time + (end - *covered_from);

@@ -190,9 +190,7 @@ Record run_job(const Job& job, campaign::CampaignOptions run, const std::filesys
   Record record;
   record.job = job;
   FolderObserver observer;
-  const Status fits = check_plan(run.plan);
-  const Result<campaign::RunResult> result =
-      fits.ok() ? campaign::run_campaign(std::move(run), observer) : fits.error();
+  const Result<campaign::RunResult> result = campaign::run_campaign(std::move(run), observer);
   if (result.ok()) {
     read_result(*result, record);
   } else {

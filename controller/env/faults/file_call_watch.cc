@@ -34,8 +34,10 @@ Value describe_call(NodeId node, const FilePoint& point,
 
 }  // namespace
 
-FileCallWatch::FileCallWatch(const std::vector<FaultEvent>& events)
-    : wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)), stop_(::eventfd(0, EFD_CLOEXEC)) {
+FileCallWatch::FileCallWatch(const std::vector<FaultEvent>& events, Mask mask)
+    : mask_(std::move(mask)),
+      wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
+      stop_(::eventfd(0, EFD_CLOEXEC)) {
   ORDEAL_CHECK(wake_.open() && stop_.open());
   for (std::size_t i = 0; i < events.size(); ++i) {
     if (events[i].trigger && events[i].trigger->kind == NodeEventKind::kFileCall)
@@ -87,8 +89,10 @@ bool FileCallWatch::pass(Node& node, const os::TrappedCall& call) {
   if (!call.path.starts_with(node.data)) return false;
   const std::string_view below = std::string_view(call.path).substr(node.data.size());
   if (!below.empty() && below.front() != '/') return false;
+  const std::string_view path = below.empty() ? "." : below.substr(1);
   const std::lock_guard lock(mutex_);
-  FilePoint point{std::string(call.call), below.empty() ? "." : file_pattern(below.substr(1)), node.follows};
+  FilePoint point{std::string(call.call), mask_ ? file_pattern(mask_(path)) : file_pattern(path),
+                  node.follows};
   if (!node.since.insert(point.name()).second) point.follows = kFollowsItself;
   const MonotonicTime now = os::monotonic_now();
   const bool held = load_start_ && hold(node, point, call.id, now);

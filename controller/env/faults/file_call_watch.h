@@ -9,6 +9,7 @@
 #include "os/file_call_filter.h"
 
 #include <deque>
+#include <functional>
 #include <list>
 #include <map>
 #include <mutex>
@@ -31,8 +32,9 @@ struct FileCallCount {
 
 class FileCallWatch {
  public:
-  /// `events` are all of the plan's.
-  explicit FileCallWatch(const std::vector<FaultEvent>& events);
+  using Mask = std::function<std::string(std::string_view path)>;
+  /// `events` are all of the plan's. `mask`, if there is one, takes secrets out of paths.
+  FileCallWatch(const std::vector<FaultEvent>& events, Mask mask);
   FileCallWatch(const FileCallWatch&) = delete;
   FileCallWatch& operator=(const FileCallWatch&) = delete;
   /// Requires: the nodes have ended, or their calls may fail.
@@ -87,6 +89,7 @@ class FileCallWatch {
   template <class Which>
   void release_if(Which which);
 
+  const Mask mask_;
   const os::Fd wake_;
   const os::Fd stop_;
   std::list<Node> nodes_;

@@ -104,7 +104,8 @@ LocalCluster::LocalCluster(ClusterOptions options) : options_(std::move(options)
   if (options_.nodes + options_.clients > kNodesMax) options_.clients = 0;
   if (options_.programs.empty()) options_.programs = os::program_folder();
   if (options_.preloads) shim_ = shim::find_library(options_.programs);
-  if (options_.watches_file_calls) file_calls_ = std::make_unique<FileCallWatch>(options_.plan->fault_events);
+  if (options_.watches_file_calls)
+    file_calls_ = std::make_unique<FileCallWatch>(options_.plan->fault_events, options_.mask_path);
   memory_kills_ = count_memory_kills();
 }
 

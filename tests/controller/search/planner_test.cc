@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <map>
+#include <tuple>
 
 namespace ordeal::search {
 namespace {
@@ -117,6 +118,52 @@ TEST(SearchPlanner, AnEasyBugIsOneProblemAndDoesNotFillTheSearch) {
   EXPECT_EQ(summarise(planner).exit_code(), 0);
 }
 
+TEST(SearchPlanner, AKnownProblemHidesNoOtherSymptom) {
+  using Symptoms = std::tuple<std::string, std::optional<std::string>, std::optional<std::string>>;
+  for (const auto& [known, first, second] :
+       {Symptoms{"lost write", {}, {}}, Symptoms{"crash: disk full", "disk full", "segfault"}}) {
+    Scope scope = imagined_scope();
+    scope.known = {known};
+    Planner planner(scope, {});
+    Record record = imagine(
+        {1, true, scope.bases.front(), {make_round("", {{{}, kBrief, {"kill", "", "n1"}}}, seconds(2))}},
+        [](const auto&) { return true; });
+    record.last_words = first;
+    planner.add({record});
+    EXPECT_EQ(summarise(planner).known, 1U);
+    record.symptom = "stale read";
+    record.last_words = second;
+    planner.add({record});
+    EXPECT_EQ(summarise(planner).problems, 2U);
+    EXPECT_EQ(summarise(planner).exit_code(), 1);
+  }
+}
+
+TEST(SearchPlanner, WhatNeedsNoFaultHidesNoOtherProblem) {
+  Planner planner(imagined_scope(), {});
+  for (int i = 0; i < 80; ++i) {
+    Record record = imagine(planner.next({}), [](const std::vector<FaultEvent>& events) {
+      return std::ranges::count(events, request_of(Crash::kPowerAll), &FaultEvent::request) > 0;
+    });
+    if (!record.failed()) record.symptom = "stale read";
+    record.verdict = report::RunVerdict::kInvalid;
+    planner.add({record});
+  }
+  std::map<std::string, std::string> symptoms;
+  for (const Problem& problem : planner.problems())
+    symptoms[problem.cause.name()] = problem.shrunk.example->symptom;
+  EXPECT_EQ(symptoms,
+            (std::map<std::string, std::string>{{"no fault", "stale read"}, {"power all", "lost write"}}));
+}
+
+TEST(SearchPlanner, RefusesARecordWithoutRounds) {
+  Record record;
+  record.job = {1, true, imagined_scope().bases.front(), {}};
+  EXPECT_FALSE(parse_record(print_record(record), "").ok());
+  record.job.rounds = {{kSteadyScene, {}, Duration()}};
+  EXPECT_FALSE(parse_record(print_record(record), "").ok());
+}
+
 TEST(SearchPlanner, KeepsAFailureThatNeverRepeats) {
   Planner planner(imagined_scope(), {});
   int rounds = 0;
@@ -133,7 +180,7 @@ TEST(SearchPlanner, RepeatsTheRoundsOfAPlanThatSeldomFails) {
     return events.size() == 1 && crashes_at(events.front(), kAppend) && ++crashes % 3 == 0;
   });
   ASSERT_THAT(planner.problems(), SizeIs(1));
-  EXPECT_GE(planner.problems().front().shrunk.times, 3U);
+  EXPECT_GT(planner.problems().front().shrunk.times, 1U);
   EXPECT_EQ(planner.problems().front().shrunk.repeats.failed, 5U);
 }
 

@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import select
+import signal
 import subprocess
 import sys
 import tempfile
@@ -132,6 +133,18 @@ class KilledSearch(Search):
         self.assertIn("another search is using", self.ordeal(254, *self.arguments("plain", "1h")))
         self.kill_during_load(process)
         self.assertEqual(self.loop_devices(), [])
+        (records,) = self.top.glob("store/search/*/*/runs")
+        (records / "000009.json").write_text("{")
+        self.assertIn("remove the file", self.ordeal(254, *self.arguments("plain", "1h")))
+
+    def test_it_outlives_a_worker(self):
+        process = self.start(*self.arguments("plain", "1h"))
+        self.wait_for(process, lambda: list(self.top.glob("store/search/*/*/kept/*/2*")))
+        os.kill(descendants(process.pid)[0], signal.SIGKILL)
+        self.wait_for(process, lambda: list(self.top.glob("store/search/*/*/runs/*.json")))
+        process.send_signal(signal.SIGINT)
+        self.assertIn("1 proved nothing", process.communicate(timeout=120)[0])
+        self.assertEqual(process.returncode, 2)
 
 
 class LongSearch(Search):

@@ -120,6 +120,13 @@ class Secrets(FolderTest):
         self.assertIn("password=***", (self.stored / "run.json").read_text())
         self.assertFalse((self.stored / "system/key.txt").exists())
 
+    def test_the_names_of_files_hold_no_secret(self):
+        event = {"when": "file-call", "call": "write", "for": "100ms", "fault": "pause", "target": "that-node"}
+        self.describe_talkative("while sleep 0.1; do echo > {{password}}.idx; done",
+                                plan={"time_limit": "2s", "faults": {"events": [event]}})
+        self.assert_nowhere(self.finish(self.start_run(), 0, "at write ***.idx"))
+        self.assertNotIn("tangerine", (self.stored / "file-calls.jsonl").read_text())
+
     def test_checkers_see_the_history_without_masks(self):
         self.write("generate.py", f"""import json, os
 for _ in range(int(os.environ["ORDEAL_COUNT"])):
