@@ -13,7 +13,7 @@ constexpr int kDrawsMax = 200;
 /// Beyond its quarter of the time, because even a short search must give each problem a plan.
 Duration advance_for(const Shrunk& shrunk) {
   if (shrunk.is_long_shot) return seconds(20);
-  constexpr std::array<std::int64_t, 5> kSeconds = {180, 120, 30, 0, 0};
+  constexpr std::array<std::int64_t, 5> kSeconds = {300, 100, 20, 0, 0};
   return seconds(kSeconds.at(static_cast<std::size_t>(shrunk.stage)));
 }
 

@@ -24,6 +24,10 @@ std::set<std::string> kinds_of_faults(const std::vector<Round>& rounds) {
 bool is_same_cause(const Cause& one, const Cause& other, const Catalogue& catalogue) {
   if (one.last_words.empty() != other.last_words.empty()) return false;
   if (!one.last_words.empty()) {
+    // Half a record is one kind of damage, and half a change of the files is another.
+    if (one.aim && other.aim &&
+        (one.aim->point.follows == kFollowsItself) != (other.aim->point.follows == kFollowsItself))
+      return false;
     // The same damage may stop a node in several ways.
     return one.last_words == other.last_words || (!one.aim && !other.aim && one.faults == other.faults);
   }
@@ -145,6 +149,8 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
       Problem problem{suspect, shrink(record, trials)};
       if (problem.shrunk.has_repeated)
         problem.cause = cause_of(problem.shrunk.job.rounds, *problem.shrunk.example);
+      // A point that did not repeat the crash says nothing about it.
+      if (problem.shrunk.is_long_shot && record.last_words) problem.cause.aim.reset();
       problem.known = is_known(problem.cause, record, known);
       same = find_problem(
           [&](const Problem& each) { return is_same_cause(each.cause, problem.cause, catalogue); });

@@ -43,7 +43,7 @@ class Starter(FolderTest):
         self.plan(workload={"name": "register"})
         self.change("system.yaml", "register: linearizable", "register: {check: [cat, answer.json]}")
         self.write("answer.json", '{"verdict": "valid", "reason": "looks fine"}')
-        self.finish(self.start_run(), 0, "linearizable", "looks fine")
+        self.assertNotIn("the load began without", self.finish(self.start_run(), 0, "linearizable", "looks fine"))
         self.finish(self.start("check", "store/latest"), 2, "--system")
         (self.stored / "plan.executed.yaml").unlink()
         self.finish(self.start("check", "store/latest"), 2, "missing or damaged")
