@@ -19,6 +19,8 @@ constexpr Duration kRemoveAgain = seconds(1);
 constexpr int kRemovalsMax = 3;
 constexpr Duration kHealAgain = seconds(1);
 constexpr int kHealsMax = 4;
+/// Go prints the stack of every goroutine first, and the JVM a long report.
+constexpr Duration kTimeToDie = seconds(5);
 constexpr Duration kLongerThanAnyLoad = seconds(30 * 24 * 3600);
 
 EnvironmentResult no_answer(EnvironmentRequestId request) {
@@ -189,6 +191,10 @@ void FaultRunner::try_waiting(MonotonicTime now, const ClusterView& cluster, Run
 void FaultRunner::apply(const DueFault& due, FaultSpec spec, MonotonicTime now, RunOutput& output) {
   const FaultId id = ++last_fault_;
   if (const auto* transfer = std::get_if<TransferFault>(&spec)) last_transfer_ = transfer->target;
+  for (const NodeId node : nodes_down(spec)) dying_until_.erase(node);
+  if (const auto* memory = std::get_if<MemoryFault>(&spec)) {
+    for (const NodeId node : memory->nodes) dying_until_[node] = std::nullopt;
+  }
   Value described = to_value(spec);
   Active fault;
   fault.due = due;
@@ -320,6 +326,11 @@ void FaultRunner::came_back(FaultId id, Active fault, const EnvironmentResult& r
 void FaultRunner::end(FaultId id, MonotonicTime now) {
   const auto it = active_.find(id);
   ORDEAL_CHECK(it != active_.end());
+  if (const auto* memory = std::get_if<MemoryFault>(&it->second.spec)) {
+    for (const NodeId node : memory->nodes) {
+      if (dying_until_.contains(node)) dying_until_[node] = now + kTimeToDie;
+    }
+  }
   if (it->second.due.random) schedule_->random_ended(now - load_start_);
   active_.erase(it);
 }
@@ -451,6 +462,11 @@ bool FaultRunner::may_have_broken(NodeId node) const {
     const std::vector<NodeId> broken = nodes_broken(fault.second.spec);
     return std::find(broken.begin(), broken.end(), node) != broken.end();
   });
+}
+
+bool FaultRunner::may_be_dying(NodeId node, MonotonicTime now) const {
+  const auto found = dying_until_.find(node);
+  return found != dying_until_.end() && found->second && now <= *found->second;
 }
 
 std::vector<NodeId> FaultRunner::down(bool coming_up) const {

@@ -81,6 +81,10 @@ class FaultRunner {
   [[nodiscard]] bool may_have_killed(NodeId node) const;
   /// Whether the node may have ended by itself on account of a fault: its disk fails it.
   [[nodiscard]] bool may_have_broken(NodeId node) const;
+  /// The node has ended during such a fault, so the heal starts it anew.
+  void broke(NodeId node) { dying_until_.erase(node); }
+  /// Whether the node may have run out of memory during a fault that is just over, and been slow to exit.
+  [[nodiscard]] bool may_be_dying(NodeId node, MonotonicTime now) const;
   [[nodiscard]] std::vector<std::string> in_force() const;
 
  private:
@@ -151,6 +155,8 @@ class FaultRunner {
   std::string heal_problem_;
   std::set<NodeId> left_down_;  ///< by faults that were left to the final heal
   std::set<NodeId> crashed_;
+  /// Of the processes that have met a memory fault. None: it is still active.
+  std::map<NodeId, std::optional<MonotonicTime>> dying_until_;
   std::vector<std::string> missed_;
   Value::List downtimes_;  ///< that the history does not have yet
   Counts counts_;

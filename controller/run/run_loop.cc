@@ -105,19 +105,22 @@ void RunLoop::State::on(const Trouble& trouble) {
 /// Kills that the plan asked for are told by their fault.
 void RunLoop::State::on(const NodeDeath& death) {
   if (death.outside && faults.may_have_killed(death.node)) return;
-  if (!death.outside && faults.may_have_broken(death.node)) return;
+  if (!death.outside && faults.may_have_broken(death.node)) return faults.broke(death.node);
+  const bool is_late = !death.outside && faults.may_be_dying(death.node, now.monotonic);
+  const bool is_crash = !death.outside && !is_late;
   if (!death.outside) faults.crashed(death.node);
   Op op;
   op.process = kNemesisProcess;
   op.type = OpType::kInvoke;
-  op.f = death.outside ? "killed" : "crash";
+  op.f = is_crash ? "crash" : "killed";
   op.value = Value::Map{{"node", node_name(death.node)}, {"how", death.how}};
   op.error = death.words;
   recorder.append(std::move(op), now.monotonic, *output);
   std::string what = fmt::format("{} {} with {}", node_name(death.node),
                                  death.outside ? "was killed from outside" : "crashed", death.how);
-  had_crash = had_crash || !death.outside;
+  had_crash = had_crash || is_crash;
   if (death.outside) tally.blame("killed-from-outside", what);
+  if (is_late) tally.blame("died-after-fault", what + " just after a memory fault, which may be the cause");
   output->notes.push_back(std::move(what));
 }
 

@@ -138,6 +138,22 @@ TEST(RunLoop, ANodeThatSomebodyElseKilledMakesTheRunVacuous) {
   EXPECT_EQ(ran.recovery.verdict, Verdict::kValid);
 }
 
+TEST(RunLoop, ANodeMayBeSlowToDieOfAMemoryFault) {
+  Plan plan = plan_with(event(seconds(1), seconds(1), {"memory", "", "n3"}));
+  plan.time_limit = seconds(10);
+  const auto dying_at = [&](std::initializer_list<int> times_ms) {
+    Script script;
+    for (const int at : times_ms) script.at_ms[at] = {NodeDeath{NodeId(3), "exit code 2", "", false}};
+    return drive(plan, 1, script);
+  };
+  const Ran ran = dying_at({4000});
+  EXPECT_THAT(ran.summary.vacuous, ElementsAre(FieldsAre("died-after-fault", HasSubstr("n3 crashed"))));
+  EXPECT_EQ(ran.recovery.verdict, Verdict::kValid);
+  EXPECT_EQ(dying_at({9000}).recovery.verdict, Verdict::kInvalid);
+  EXPECT_EQ(dying_at({1800, 4000}).recovery.verdict, Verdict::kInvalid)
+      << "that is the process after the heal";
+}
+
 TEST(RunLoop, ANodeThatThePlanKillsIsNobodysCrime) {
   Script script;
   script.at_ms[2000] = {NodeDeath{NodeId(3), "signal 9 (SIGKILL)", "", true}};
