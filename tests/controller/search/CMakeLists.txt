@@ -8,3 +8,5 @@ if(ORDEAL_ROCKSDB)
   set_tests_properties(search_long_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS long TIMEOUT 1200)
 endif()
+add_test(NAME search_benchmark_test COMMAND python3 -B ${PROJECT_SOURCE_DIR}/bench/search/store_test.py)
+set_tests_properties(search_benchmark_test PROPERTIES LABELS long TIMEOUT 600)

@@ -55,7 +55,8 @@ class ProgramTest(unittest.TestCase):
     def run_plan(self, code, events, mode="plain", command="run", **keys):
         plan = {"version": 1, "time_limit": "2s", "load": {"concurrency": 2, "rate": 200},
                 "system": {"folder": str(TOY), "server": "rewritten", "mode": mode},
-                "workload": {"name": "set"}, "faults": {"events": events}, "expect": {"operations": 1}, **keys}
+                "workload": {"name": "set"}, "faults": {"events": events}, "expect": {"operations": 1},
+                **keys}
         (self.top / "plan.yaml").write_text(json.dumps({key: value for key, value in plan.items() if value}))
         return self.ordeal(code, command, "--plan", "plan.yaml")
 
@@ -81,11 +82,12 @@ class FileCalls(ProgramTest):
         seen = {(line["call"], line["file"], line["follows"]) for line in self.lines("file-calls.jsonl")}
         self.assertLessEqual({("rename", "log", "create copy-#"), ("sync", ".", "rename log"),
                               ("write", "log", "rename log"), ("write", "log", "itself")}, seen)
-        self.assertNotIn(("create", "log", "rename log"), seen, "O_CREAT on a file that exists creates nothing")
+        self.assertNotIn(("create", "log", "rename log"), seen, "O_CREAT alone creates nothing")
         self.assertFalse((self.latest / "saved-data").exists())
 
     def test_a_call_that_never_comes_proves_nothing(self):
-        self.assertIn("never fired", self.run_plan(2, [{**EMPTIED, **KILL, "call": "mkdir"}], time_limit="1s"))
+        event = {**EMPTIED, **KILL, "call": "mkdir"}
+        self.assertIn("never fired", self.run_plan(2, [event], time_limit="1s"))
 
     def test_a_built_in_node_is_held_too(self):
         event = {"when": "file-call", "call": "sync", "file": "*.log", **KILL}
@@ -94,7 +96,8 @@ class FileCalls(ProgramTest):
 
     def test_mistakes_say_what_to_do(self):
         for change, advice in (({"call": "fsync"}, "sync"), ({"file": "/var/log"}, "data folder"),
-                               ({"skip": True}, "Add 'within'"), ({"when": "node-started"}, "when: file-call")):
+                               ({"skip": True}, "Add 'within'"),
+                               ({"when": "node-started"}, "when: file-call")):
             self.assertIn(advice, self.run_plan(254, [{**EMPTIED, **KILL, **change}]))
         self.assertIn("no files", self.run_plan(254, [{**EMPTIED, **KILL}], command="sim", system=None,
                                                 workload=None))
@@ -116,8 +119,11 @@ class Search(ProgramTest):
 
     def kill_during_load(self, process):
         """Returns once all its processes have ended."""
-        self.wait_for(process, lambda: any(file.stat().st_size > 20_000 and not (file.parent / "verdict.json").exists()
-                                           for file in self.top.glob("store/search/*/*/kept/*/2*/history.jsonl")))
+        def is_loaded():
+            return any(file.stat().st_size > 20_000 and not (file.parent / "verdict.json").exists()
+                       for file in self.top.glob("store/search/*/*/kept/*/2*/history.jsonl"))
+
+        self.wait_for(process, is_loaded)
         ends = [os.pidfd_open(pid) for pid in descendants(process.pid)]
         self.assertGreater(len(ends), 3)
         process.kill()
@@ -152,7 +158,8 @@ class LongSearch(Search):
         process = self.start(*self.arguments("in-place", "1h"))
         self.wait_for(process, lambda: list(self.top.glob("store/search/*/*/runs/*.json")))
         self.kill_during_load(process)
-        self.assertIn("continuing: ", self.ordeal(1, *self.arguments("in-place", "5m"), "--junit", "search.xml"))
+        output = self.ordeal(1, *self.arguments("in-place", "5m"), "--junit", "search.xml")
+        self.assertIn("continuing: ", output)
         self.assertIn("<failure", (self.top / "search.xml").read_text())
         (plan,) = self.top.glob("store/search/*/*/problems/*.yaml")
         self.assertIn("Lost write", self.ordeal(1, "run", "--plan", str(plan)))

@@ -121,7 +121,7 @@ class Secrets(FolderTest):
         self.assertFalse((self.stored / "system/key.txt").exists())
 
     def test_the_names_of_files_hold_no_secret(self):
-        event = {"when": "file-call", "call": "write", "for": "100ms", "fault": "pause", "target": "that-node"}
+        event = {"when": "file-call", "call": "write", "for": "100ms", "fault": "pause", "target": "n1"}
         self.describe_talkative("while sleep 0.1; do echo > {{password}}.idx; done",
                                 plan={"time_limit": "2s", "faults": {"events": [event]}})
         self.assert_nowhere(self.finish(self.start_run(), 0, "at write ***.idx"))

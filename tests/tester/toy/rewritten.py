@@ -1,4 +1,4 @@
-"""Rewrites its whole file at every twentieth change. Mode `plain` renames a copy; `in-place` empties the file first."""
+"""Rewrites its file every 20 changes. Mode `plain` renames a copy, and `in-place` empties the file first."""
 import os
 
 from wire import DATA, LOG, MODE, append_and_sync, replay, serve, store
