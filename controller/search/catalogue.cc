@@ -70,6 +70,7 @@ void Catalogue::add(const Record& record) {
       record.failed() ? std::min(record.load, record.symptom_at.value_or(record.load)) : seconds(86'400);
   for (std::size_t round = 0; round < record.job.rounds.size() && record.start_of(round) <= end; ++round) {
     ++plays_[record.job.rounds[round].scene];
+    if (record.start_of(round + 1) <= end) finished_.insert(record.job.rounds[round].scene);
     add_try(record, round);
   }
 }
@@ -155,6 +156,10 @@ Duration Catalogue::pace() const {
 
 Duration Catalogue::patience() const {
   return restarts_.empty() ? seconds(45) : seconds(std::llround(4 * restarts_.back().seconds()));
+}
+
+bool Catalogue::knows(const std::string& scene) const {
+  return finished_.contains(scene) || plays(scene) >= 2;
 }
 
 std::uint32_t Catalogue::plays(const std::string& scene) const {

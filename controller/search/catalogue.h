@@ -52,8 +52,8 @@ class Catalogue {
   /// How long a run waits for the cluster to recover, so that a slow system is not accused.
   [[nodiscard]] Duration patience() const;
   [[nodiscard]] bool has_leader() const { return has_leader_; }
-  /// How often rounds of this scene were played to their end.
-  [[nodiscard]] std::uint32_t plays(const std::string& scene) const;
+  /// Whether a run has shown what the scene does, or enough runs have failed during it.
+  [[nodiscard]] bool knows(const std::string& scene) const;
   /// Whether both are rare, and part of one sequence of calls.
   [[nodiscard]] bool are_neighbours(const FilePoint& one, const FilePoint& other) const;
 
@@ -66,6 +66,7 @@ class Catalogue {
  private:
   void add_sighting(const Record& record, const Sighting& sighting);
   void add_try(const Record& record, std::size_t round);
+  [[nodiscard]] std::uint32_t plays(const std::string& scene) const;
   using NamedWay = std::pair<const std::string, Way>;
   /// Requires: it has one.
   [[nodiscard]] const NamedWay& best_way(const Entry& entry) const;
@@ -77,6 +78,7 @@ class Catalogue {
 
   std::map<FilePoint, Entry> entries_;
   std::map<std::string, std::uint32_t> plays_;
+  std::set<std::string> finished_;  ///< scenes
   std::vector<Duration> restarts_;  ///< sorted
   Duration took_;
   Duration watched_;  ///< the loads of all runs

@@ -13,7 +13,7 @@ constexpr int kDrawsMax = 200;
 /// Beyond its quarter of the time, because even a short search must give each problem a plan.
 Duration advance_for(const Shrunk& shrunk) {
   if (shrunk.is_long_shot) return seconds(20);
-  constexpr std::array<std::int64_t, 5> kSeconds = {300, 100, 20, 0, 0};
+  constexpr std::array<std::int64_t, 5> kSeconds = {300, 100, 0, 0, 0};
   return seconds(kSeconds.at(static_cast<std::size_t>(shrunk.stage)));
 }
 
@@ -85,7 +85,9 @@ std::optional<Job> Planner::next_trial(const std::vector<Job>& running) const {
     const std::optional<Job>& next = problem.shrunk.next;
     if (!next || std::ranges::find(running, next->key(), &Job::key) != running.end()) continue;
     if (shrinking_ > advance_for(problem.shrunk) + exploring_ / 3) continue;
-    if (first == nullptr || advance_for(problem.shrunk) > advance_for(first->shrunk)) first = &problem;
+    if (first == nullptr || std::pair(advance_for(problem.shrunk), first->shrunk.stage) >
+                                std::pair(advance_for(first->shrunk), problem.shrunk.stage))
+      first = &problem;
   }
   return first == nullptr ? std::nullopt : first->shrunk.next;
 }
@@ -96,8 +98,8 @@ std::vector<Round> Planner::unplayed_scenes(const std::vector<Job>& running, Rng
     const auto plays_it = [&](const Job& job) {
       return job.explores && std::ranges::find(job.rounds, round.scene, &Round::scene) != job.rounds.end();
     };
-    if (catalogue_.plays(round.scene) == 0 && std::ranges::none_of(running, plays_it) &&
-        length_of(rounds) < kRunLength)
+    if (!catalogue_.knows(round.scene) && !repeats_problem(round, problems_) &&
+        std::ranges::none_of(running, plays_it) && length_of(rounds) < kRunLength)
       rounds.push_back(std::move(round));
   }
   return rounds;

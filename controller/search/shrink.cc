@@ -160,11 +160,12 @@ class Shrinker {
     Candidates likely = {{all.back()}};
     if (const auto aimed = failure_.landed ? aimed_at(*failure_.landed, all.back()) : std::nullopt)
       likely.push_back({*aimed});
-    likely.push_back(last_two);
     for (std::size_t tries = 1; tries <= kTries; ++tries) {
-      if ((is_late && all.size() > 2 && adopt(halves(), tries)) || adopt(likely, tries)) return true;
+      if (is_late && all.size() > 2 && adopt(halves(), tries)) return true;
+      if (adopt(likely, tries) || adopt_repeated(likely.back(), tries) || adopt({last_two}, tries))
+        return true;
       if (!is_late && !result_.next) result_.is_long_shot = true;
-      if (adopt_repeated({all.back()}, tries) || adopt({all}, tries)) return true;
+      if (adopt({all}, tries)) return true;
       if (!result_.next) result_.is_long_shot = true;
     }
     return adopt({all}, kTries + 1);
