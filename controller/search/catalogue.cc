@@ -186,7 +186,7 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
   using Likeness = std::tuple<std::string, std::string, Crash>;
   std::map<Likeness, double> of_call;
   std::map<Likeness, double> of_follows;
-  std::map<std::string, double> failed_after;
+  std::map<std::pair<std::string, std::string>, double> failed_after;
   // A slow scene needs its turns too, because it may be the only one that runs some code.
   std::map<std::string, double> of_family = {{"", 6}, {kSwarmScene, 6}};
   for (const auto& [point, entry] : entries_) {
@@ -198,7 +198,7 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
       of_call[{point.name(), family, crash}] += weight(tries);
       if (point.follows == kFollowsItself) continue;
       of_follows[{point.follows, family, crash}] += weight(tries);
-      failed_after[point.follows] += tries.failed;
+      failed_after[{point.follows, family}] += tries.failed;
     }
   }
   std::optional<Aim> best;
@@ -217,7 +217,7 @@ std::optional<Aim> Catalogue::choose(const std::function<bool(const Aim&, const 
       const double cost = (point.follows == kFollowsItself ? 0.25 : 1) * weight(tries) +
                           0.2 * std::sqrt(of_call[{point.name(), family, crash}]) +
                           0.5 * std::sqrt(of_follows[{point.follows, family, crash}]) +
-                          0.5 * failed_after[point.follows] + effort + reluctance(aim) +
+                          0.5 * failed_after[{point.follows, family}] + effort + reluctance(aim) +
                           0.15 * std::log10(static_cast<double>(entry.calls)) + 0.3 * rng.unit();
       if (best && cost >= least) continue;
       best = aim;
@@ -250,11 +250,15 @@ Duration Catalogue::opens(const Way& way) const {
 double Catalogue::seconds_to_reach(const Entry& entry, const NamedWay& named) const {
   const auto& [scene, way] = named;
   const double hits = 1.0 + (way.events.empty() ? 1 + way.crashes : way.reached);
-  // To have been reached once may be luck.
+  // To have been reached once may be luck, above all by a node that the scene left alone.
+  const auto names_node = [](const FaultEvent& event) {
+    return parse_node_name(event.request.target) != kNoNode;
+  };
+  const double luck = way.node == kNoNode && std::ranges::any_of(way.events, names_node) ? 6 : 1;
   const double misses =
-      1.0 / way.reached + (way.events.empty()
-                               ? 2 * way.missed + std::pow(seconds_between(entry) / kWindowMax.seconds(), 2)
-                               : std::max(plays(scene), way.reached + way.missed) - way.reached);
+      luck / way.reached + (way.events.empty()
+                                ? 2 * way.missed + std::pow(seconds_between(entry) / kWindowMax.seconds(), 2)
+                                : std::max(plays(scene), way.reached + way.missed) - way.reached);
   const Duration scene_length = likely_length_of(
       {{"", way.events, std::max(opens(way), make_round("", way.events, Duration()).length)}});
   return (1 + misses / hits) * (scene_length + pace()).seconds() +
@@ -281,8 +285,8 @@ Round Catalogue::round_for(const Aim& aim, Rng& rng) const {
                      (was_tried || aim.point.follows == kFollowsItself || rng.chance(1, 4));
   if (twice) trigger.node = node_name(NodeId(static_cast<std::uint32_t>(rng.between(1, nodes_))));
   if (aim.point.follows == kFollowsItself && way.events.empty()) {
-    // One record may take several calls.
-    trigger.count = static_cast<std::uint32_t>(rng.between(1, 4));
+    // A record may take several calls, and any kill may come before its first.
+    trigger.count = 2 + entry.hits() % 3;
   } else if (trigger.node.empty() && (all || was_tried) && rng.chance(1, 2)) {
     // The first node to arrive often comes before any acknowledgement.
     trigger.count = static_cast<std::uint32_t>(rng.between(2, std::max(2U, nodes_)));
