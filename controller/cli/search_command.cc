@@ -95,7 +95,8 @@ void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std
   add_value(command, "--system", "SYSTEM", plan.system,
             "Search this system: a folder with a system.yaml, or an included system such as etcd.")
       ->transform(found_by(campaign::find_system));
-  add_value(command, "--protocol", "NAME", plan.protocol, "Search this built-in protocol. Default: raft.")
+  add_value(command, "--protocol", "NAME", plan.protocol,
+            fmt::format("Search this built-in protocol. Default: {}.", Plan().protocol))
       ->excludes("--system");
   add_value(command, "--for", "TIME", flags->seconds,
             "Start new runs for this long, such as 15m or 8h. Default: 1h.")

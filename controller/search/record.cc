@@ -1,5 +1,6 @@
 #include "controller/search/record.h"
 
+#include "controller/plan/system_kind.h"
 #include "controller/store/document.h"
 
 #include <fmt/format.h>
@@ -70,7 +71,7 @@ std::string Record::crash_words() const {
 std::uint64_t Job::key() const {
   Plan plan = lay_out(base, rounds);
   plan.seed.reset();
-  plan.system.folder = plan.system.folder.empty() ? "" : "system";
+  if (system_kind(plan).has_folder) plan.system.folder = "system";
   return stable_hash(print_plan(plan));
 }
 

@@ -2,13 +2,13 @@
 
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
-#include "controller/systems/external/system_folder.h"
 #include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <sstream>
 
 namespace ordeal::search {
@@ -84,6 +84,11 @@ Repertoire repertoire_of(const Plan& base, const env::SearchScope& scope, const 
   return repertoire;
 }
 
+std::string description_in(const std::filesystem::path& folder) {
+  std::error_code ignored;
+  return folder / (std::filesystem::exists(folder / "system.yaml", ignored) ? "system.yaml" : "system.yml");
+}
+
 /// To accept a problem in `search.known` must not begin a new search. The identity begins with system.yaml.
 std::string without_search_key(const std::string& identity) {
   std::string kept;
@@ -117,9 +122,8 @@ Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& pl
   if (!first.ok()) return first.error();
   const Result<env::FaultSupport> support = campaign::ask_faults(*first);
   if (!support.ok()) return support.error();
-  Result<std::string> identity =
-      campaign::system_identity(*usual, campaign::runs_local_programs(*first),
-                                env::find_system_file(usual->plan.system.folder).value_or(""));
+  Result<std::string> identity = campaign::system_identity(*usual, campaign::runs_local_programs(*first),
+                                                           description_in(usual->plan.system.folder));
   if (!identity.ok()) return identity.error();
   *identity = without_search_key(*identity);
   const env::SearchScope declared = first->system->search_scope();

@@ -1,6 +1,6 @@
 #include "controller/env/driver/driver.h"
 
-#include "controller/env/faults/file_call_watch.h"
+#include "controller/env/file_call_watch.h"
 #include "controller/env/wire/line_channel.h"
 #include "controller/env/wire/transport.h"
 #include "os/clocks.h"

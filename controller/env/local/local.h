@@ -5,7 +5,7 @@
 
 #include "controller/env/addresses.h"
 #include "controller/env/cluster.h"
-#include "controller/env/faults/file_call_watch.h"
+#include "controller/env/file_call_watch.h"
 #include "os/fd.h"
 #include "os/loop_disk.h"
 #include "os/process.h"

@@ -194,7 +194,8 @@ INSTANTIATE_TEST_SUITE_P(
                 "operations_per_key, concurrency_per_key, values, mix, skew"},
         Refused{"version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: partition,\n   "
                 "    shpae: halves}",
-                "plan.yaml:5: unknown key 'shpae'; allowed: at, when, node, count, after, for, fault, shape, "
+                "plan.yaml:5: unknown key 'shpae'; allowed: at, when, node, count, after, within, skip, "
+                "call, file, follows, for, fault, shape, "
                 "target, every, rolling, by, ppm, period, delay, jitter, share, rate, sample, headroom. Did "
                 "you mean 'shape'?"},
         Refused{"version: 1\nnodes: 3\nload: {}\nnodes: 5",
@@ -390,7 +391,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "plan.yaml:5: faults.events[0].when is 'leader-fell'; allowed: leader-elected, "
                 "leader-stepped-down, election-started, vote-granted, term-changed, entry-appended, "
                 "entry-committed, log-cut, log-compacted, snapshot-started, snapshot-installed, "
-                "members-changed, transfer-started, node-started, before-sync, after-sync"},
+                "members-changed, transfer-started, node-started, before-sync, after-sync, file-call"},
         Refused{"version: 1\nfaults:\n  events:\n    - for: 1s\n      fault: kill",
                 "plan.yaml:4: faults.events[0] lacks 'at'. An event needs 'fault', 'for', and 'at' or "
                 "'when'. Some faults also need 'shape' and 'target'"},

@@ -1,4 +1,4 @@
-#include "controller/env/faults/file_call_watch.h"
+#include "controller/env/file_call_watch.h"
 
 #include "os/clocks.h"
 
