@@ -67,6 +67,7 @@ std::vector<Sighting> sightings_of(const Record& record, const std::vector<env::
         count;
   }
   std::vector<Sighting> sightings;
+  sightings.reserve(found.size());
   for (auto& [key, sighting] : found) sightings.push_back(std::move(sighting));
   return sightings;
 }
