@@ -94,11 +94,11 @@ void expect_refusals(const std::vector<CommandRow>& rows) {
 TEST(HostileFlag, OfOrdealIsRefused) {
   const BusyPort busy;
   expect_refusals({
-      {"no command", {"ordeal"}, kArguments, "a command is missing; allowed: run, sim, check"},
+      {"no command", {"ordeal"}, kArguments, "a command is missing; allowed: run, search, sim"},
       {"unknown command",
        {"ordeal", "dance"},
        kArguments,
-       "unknown command 'dance'; allowed: run, sim, check"},
+       "unknown command 'dance'; allowed: run, search, sim"},
       {"unknown flag", {"ordeal", "run", "--bogus"}, kArguments, "--bogus"},
       {"no nodes", {"ordeal", "run", "--nodes", "0"}, kArguments, "nodes is 0; allowed: 1 to 25"},
       {"unknown bug",
