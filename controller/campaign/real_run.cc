@@ -140,7 +140,9 @@ class Campaign {
     if (!driven.ok()) return driven.error();
     if (!closed.ok()) observer_.note(NoteKind::kCleanup, closed.error().message);
     Result<RunResult> result = judge();
-    if (cluster_ && result.ok() && result->verdict.verdict == report::RunVerdict::kInvalid) save_data();
+    if (!cluster_) return result;
+    if (result.ok() && result->verdict.verdict == report::RunVerdict::kInvalid) save_data();
+    for (const std::string& left : cluster_->remove_data()) observer_.note(NoteKind::kCleanup, left);
     return result;
   }
 

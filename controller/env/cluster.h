@@ -109,7 +109,7 @@ struct ClusterOptions {
   bool watches_file_calls = false;  ///< Requires: `plan`, and a place that can
   std::function<std::string(std::string_view)> mask_path =
       {};  ///< takes secrets out of the paths of file calls
-  /// `stop` leaves the nodes' data for `save_data`, and the destructor removes it.
+  /// `stop` leaves the nodes' data for `save_data`. `remove_data` or the destructor removes it.
   bool defers_removal = false;
   Duration start_timeout = seconds(20);
   const Plan* plan = nullptr;  ///< for places that learn only at the start what they can do; valid until then
@@ -158,6 +158,8 @@ class Cluster {
   virtual std::vector<std::string> save_data(const std::string& /*folder*/, std::uint64_t /*bytes_max*/) {
     return {};
   }
+  /// Says what it could not remove. Requires: holds_data(), and stop().
+  [[nodiscard]] virtual std::vector<std::string> remove_data() { return {}; }
 
   /// A descriptor of the node's network namespace, open until stop(). -1: no program can be started there.
   [[nodiscard]] virtual int network_namespace(NodeId /*node*/) const { return -1; }

@@ -35,6 +35,7 @@ class LocalCluster : public Cluster {
   [[nodiscard]] FileCallWatch* file_calls() override { return file_calls_.get(); }
   [[nodiscard]] bool holds_data() const override { return options_.defers_removal; }
   std::vector<std::string> save_data(const std::string& folder, std::uint64_t bytes_max) override;
+  [[nodiscard]] std::vector<std::string> remove_data() override;
   [[nodiscard]] std::vector<Death> deaths() override;
   [[nodiscard]] std::vector<std::string> logs() const override { return logs_; }
   std::vector<std::string> stop() override;
@@ -67,7 +68,6 @@ class LocalCluster : public Cluster {
   Status start_child(Member& member, NodeProcess wanted, bool agent, int input = -1);
   Status wait_until_started();
   Status find_dead();
-  [[nodiscard]] std::vector<std::string> remove_data();
 
   ClusterOptions options_;
   std::vector<Endpoint> endpoints_;
