@@ -14,10 +14,23 @@ CharClass class_of(char c) {
   return c >= 'A' && c <= 'Z' ? CharClass::kUpper : CharClass::kOther;
 }
 
+/// Its six characters are too few to change their class often. Each name that is missed becomes a crash point
+/// that no node ever reaches again.
+bool is_like_mkstemp(std::string_view word) {
+  if (word.size() != 6) return false;
+  const auto has = [](std::string_view part, CharClass wanted) {
+    return std::ranges::find(part, wanted, class_of) != part.end();
+  };
+  const std::size_t last_letter = word.find_last_not_of("0123456789");
+  return (has(word.substr(1), CharClass::kUpper) && has(word, CharClass::kLower)) ||
+         has(word.substr(0, last_letter), CharClass::kDigit);
+}
+
 /// `currentEpoch` changes its class of characters twice, and a temporary name mostly more often.
 bool is_number_or_random(std::string_view word) {
   const bool has_digit = word.find_first_of("0123456789") != std::string_view::npos;
   if (has_digit && word.find_first_not_of("0123456789abcdefABCDEF") == std::string_view::npos) return true;
+  if (is_like_mkstemp(word)) return true;
   int changes = 0;
   for (std::size_t i = 1; i < word.size(); ++i) changes += class_of(word[i]) == class_of(word[i - 1]) ? 0 : 1;
   return word.size() >= 6 && changes >= 3;
