@@ -44,7 +44,7 @@ void report_search(const search::Outcome& outcome) {
   }
   for (const std::string& note : outcome.notes) fmt::print("not checked: {}\n", printable(note));
   fmt::print("{}\n", summary.text());
-  if (summary.exit_code() == kExitUnknown) fmt::print("Too few runs had a verdict. The page says why.\n");
+  if (summary.exit_code() == kExitUnknown) fmt::print("{}\n", summary.shortfall());
   fmt::print("page: {}\n", printable(outcome.page.string()));
   record_result({outcome.system, summary.exit_code(), verdict_of_exit(summary.exit_code()), summary.text(),
                  "", std::nullopt, outcome.page,
@@ -124,7 +124,7 @@ void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std
             "Keep failed runs up to this size in all. Default: 2GiB.")
       ->transform(mebibytes());
   command.footer(
-      "Exit codes: 0 no new problem, 1 a problem, 2 too few runs had a verdict, 254 bad arguments,\n"
+      "Exit codes: 0 no new problem, 1 a problem, 2 too little was tested, 254 bad arguments,\n"
       "255 internal error or something missing on this machine. See docs/guides/search.md.");
   command.callback([flags, &chosen] { chosen = [flags] { return search_command(*flags); }; });
 }

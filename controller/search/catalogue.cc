@@ -108,7 +108,8 @@ void Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
       scene += fmt::format(", {} {} at {}", event.request.fault, event.request.target,
                            event.trigger->point.name());
   }
-  if (scene == kSwarmScene) scene += fmt::format(" {}.{}", record.job.number, sighting.round);
+  if (scene == kSwarmScene || scene == kFailoverScene)
+    scene += fmt::format(" {}.{}", record.job.number, sighting.round);
   if (way.events.empty()) scene = kSteadyScene;
   // It may be a late result of the round before.
   if (way.events.empty() && sighting.round > 0 && sighting.first < pace() && !entry.ways.empty() &&

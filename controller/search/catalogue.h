@@ -1,6 +1,7 @@
 #pragma once
 // The crash points that runs have revealed, the ways to reach each, and what was tried there. Pure.
 
+#include "common/prng.h"
 #include "controller/search/record.h"
 
 #include <cstdint>

@@ -13,12 +13,20 @@ constexpr int kDrawsMax = 200;
 /// Beyond its quarter of the time, because even a short search must give each problem a plan.
 Duration advance_for(const Shrunk& shrunk) {
   if (shrunk.is_long_shot) return seconds(20);
-  constexpr std::array<std::int64_t, 5> kSeconds = {300, 100, 0, 0, 0};
+  constexpr std::array<std::int64_t, 5> kSeconds = {360, 100, 0, 0, 0};
   return seconds(kSeconds.at(static_cast<std::size_t>(shrunk.stage)));
 }
 
-bool aims(const Job& job) {
-  return job.explores && job.rounds.front().find_aim();
+enum Method : std::uint8_t { kScenes, kAiming, kFailovers, kSwarms };
+/// Of the time after the scenes. File calls say nothing about elections, partitions or clocks.
+constexpr std::array<double, 4> kShares = {0, 0.6, 0.25, 0.15};
+
+/// Requires: it explores.
+Method method_of(const Job& job) {
+  const Round& first = job.rounds.front();
+  if (first.find_aim()) return kAiming;
+  if (first.scene == kFailoverScene) return kFailovers;
+  return first.scene == kSwarmScene ? kSwarms : kScenes;
 }
 
 }  // namespace
@@ -29,13 +37,10 @@ void Planner::add(std::vector<Record> records) {
     last_number_ = std::max(last_number_, record.job.number);
     Duration& spent = record.job.explores ? exploring_ : shrinking_;
     spent = spent + record.took;
-    if (aims(record.job)) aiming_ = aiming_ + record.took;
+    if (record.job.explores) efforts_.at(method_of(record.job)).add(record.took);
     std::erase_if(replays_, [&](const Job& replay) { return replay.key() == record.job.key(); });
     records_.push_back(std::move(record));
   }
-  const auto explores = [](const Record& record) { return record.job.explores; };
-  explorations_ =
-      std::max(explorations_, static_cast<std::uint64_t>(std::ranges::count_if(records_, explores)));
   problems_ = find_problems(records_, catalogue_, scope_.known);
   catalogue_.avoid([&](const Round& round) { return repeats_problem(round, problems_); });
 }
@@ -57,18 +62,29 @@ Job Planner::next(const std::vector<Job>& running) {
   return *std::move(job);
 }
 
-Job Planner::next_exploration(const std::vector<Job>& running) {
+Job Planner::next_exploration(const std::vector<Job>& running) const {
   Rng rng = Rng(scope_.seed).split("job", last_number_);
-  // The count of workloads may divide that of the turns.
-  const std::uint64_t turn = explorations_ + explorations_ / 3;
-  ++explorations_;
-  Job job{0, true, scope_.bases[turn % scope_.bases.size()], unplayed_scenes(running, rng)};
+  std::array efforts = efforts_;
+  for (const Job& other : running) {
+    if (other.explores) efforts.at(method_of(other)).add(kRunLength);
+  }
+  std::array methods = {kScenes, kAiming, kFailovers, kSwarms};
+  std::stable_sort(methods.begin() + 1, methods.end(), [&](Method one, Method other) {
+    return (efforts.at(one).time + kRunLength).seconds() * kShares.at(other) <
+           (efforts.at(other).time + kRunLength).seconds() * kShares.at(one);
+  });
+  Job job;
+  for (const Method method : methods) {
+    // Each method takes the workloads in turn, because some bugs show in only one.
+    for (std::size_t turn = 0; turn < scope_.bases.size() && job.rounds.empty(); ++turn) {
+      job.base = scope_.bases[(efforts.at(method).runs + turn) % scope_.bases.size()];
+      if (method == kScenes) job.rounds = unplayed_scenes(running, rng);
+      if (method == kAiming) job.rounds = aimed_rounds(job, running, rng);
+      if (method == kFailovers) job.rounds = failover_rounds(rng);
+      if (method == kSwarms) job.rounds = random_rounds(rng);
+    }
+  }
   job.base.expect_recovery = std::max(job.base.expect_recovery, catalogue_.patience());
-  // File calls say nothing about partitions or clocks, so a third of the time goes to other faults.
-  Duration lead = aiming_ - (exploring_ - aiming_) * 2;
-  for (const Job& other : running) lead = lead + kRunLength * (aims(other) ? 1 : other.explores ? -2 : 0);
-  if (job.rounds.empty() && lead <= kRunLength) job.rounds = aimed_rounds(job, running, rng);
-  if (job.rounds.empty()) job.rounds = random_rounds(rng);
   // Each fault fits, but some may not fit together.
   while (job.rounds.size() > 1 && !check_plan(lay_out(job.base, job.rounds)).ok()) job.rounds.pop_back();
   if (!check_plan(lay_out(job.base, job.rounds)).ok()) job.rounds = {{kSteadyScene, {}, seconds(6)}};
@@ -130,6 +146,17 @@ std::vector<Round> Planner::aimed_rounds(const Job& job, const std::vector<Job>&
     Round round = catalogue_.round_for(*aim, rng);
     take(round);
     if (!repeats_problem(round, problems_)) rounds.push_back(std::move(round));
+  }
+  return rounds;
+}
+
+std::vector<Round> Planner::failover_rounds(Rng& rng) const {
+  std::vector<Round> rounds;
+  for (int draws = 0; draws < kDrawsMax && length_of(rounds) < kRunLength; ++draws) {
+    for (Round& round : failovers(repertoire(), catalogue_.pace(), rng)) {
+      if (length_of(rounds) < kRunLength && !repeats_problem(round, problems_))
+        rounds.push_back(std::move(round));
+    }
   }
   return rounds;
 }

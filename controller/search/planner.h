@@ -3,7 +3,9 @@
 
 #include "controller/search/catalogue.h"
 #include "controller/search/problems.h"
+#include "controller/search/scenes.h"
 
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <string>
@@ -39,12 +41,23 @@ class Planner {
   [[nodiscard]] bool is_in_shard(const FilePoint& point) const;
 
  private:
+  struct Effort {
+    std::uint64_t runs = 0;
+    Duration time;
+
+    void add(Duration took) {
+      ++runs;
+      time = time + took;
+    }
+  };
+
   [[nodiscard]] std::optional<Job> next_trial(const std::vector<Job>& running) const;
-  [[nodiscard]] Job next_exploration(const std::vector<Job>& running);
+  [[nodiscard]] Job next_exploration(const std::vector<Job>& running) const;
   [[nodiscard]] Repertoire repertoire() const;
   [[nodiscard]] std::vector<Round> unplayed_scenes(const std::vector<Job>& running, Rng& rng) const;
   [[nodiscard]] std::vector<Round> aimed_rounds(const Job& job, const std::vector<Job>& running,
                                                 Rng& rng) const;
+  [[nodiscard]] std::vector<Round> failover_rounds(Rng& rng) const;
   [[nodiscard]] std::vector<Round> random_rounds(Rng& rng) const;
 
   const Scope scope_;
@@ -53,9 +66,8 @@ class Planner {
   Catalogue catalogue_;
   std::vector<Problem> problems_;
   std::uint64_t last_number_ = 0;
-  std::uint64_t explorations_ = 0;  ///< also those that are running
   Duration exploring_;
-  Duration aiming_;  ///< the part of it with crashes at points
+  std::array<Effort, 4> efforts_ = {};  ///< of each method of exploring
   Duration shrinking_;
 };
 

@@ -1,5 +1,7 @@
 #include "controller/search/problems.h"
 
+#include "nemesis/faults/traits.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -21,6 +23,33 @@ std::set<std::string> kinds_of_faults(const std::vector<Round>& rounds) {
   return kinds;
 }
 
+std::set<std::string> effects_of(const FaultRequest& request) {
+  std::set<std::string> effects;
+  switch (fault_traits(request.fault).kind) {
+    case FaultKind::kPartition:
+    case FaultKind::kPause:
+    case FaultKind::kPackets:
+    case FaultKind::kGray:
+    case FaultKind::kCpu:
+      return {"silence"};
+    case FaultKind::kPower:
+      effects.insert("loss of unsynced writes");
+      [[fallthrough]];
+    case FaultKind::kKill:
+    case FaultKind::kShutdown:
+      effects.insert("restart");
+      if (request.target == "all") effects.insert("restart of all");
+      return effects;
+    default:
+      return {request.fault};
+  }
+}
+
+/// Each workload has its own words for a bug, so symptoms only tell failures apart within one.
+bool may_look_alike(const Cause& one, const Cause& other) {
+  return one.workload != other.workload || one.symptom == other.symptom;
+}
+
 bool is_same_cause(const Cause& one, const Cause& other, const Catalogue& catalogue) {
   if (one.last_words.empty() != other.last_words.empty()) return false;
   if (!one.last_words.empty()) {
@@ -33,7 +62,8 @@ bool is_same_cause(const Cause& one, const Cause& other, const Catalogue& catalo
   }
   if (one.is_outage != other.is_outage) return false;
   if (one.aim && other.aim) return catalogue.are_neighbours(one.aim->point, other.aim->point);
-  return !one.aim && !other.aim && one.faults == other.faults;
+  return !one.aim && !other.aim &&
+         (one.faults == other.faults || (one.effects == other.effects && may_look_alike(one, other)));
 }
 
 /// Whether a failure after this round needs no shrinking of its own.
@@ -41,9 +71,42 @@ bool explains(const Problem& problem, const Cause& suspect, const Catalogue& cat
   if (problem.shrunk.is_long_shot) return false;
   if (is_same_cause(problem.cause, suspect, catalogue)) return true;
   const Cause& cause = problem.cause;
-  return problem.shrunk.stage > Shrunk::Stage::kShrinking && !cause.aim && cause.last_words.empty() &&
+  return problem.shrunk.has_repeated && !cause.aim && cause.last_words.empty() &&
          suspect.last_words.empty() && cause.is_outage == suspect.is_outage &&
-         std::ranges::includes(suspect.faults, cause.faults);
+         std::ranges::includes(suspect.effects, cause.effects) && may_look_alike(cause, suspect);
+}
+
+/// The rounds that may have caused the failure, each by itself and the latest first. Wrong data can lie
+/// unread for long, so any round may have caused it.
+std::vector<Cause> suspects_of(const Record& failure) {
+  const std::vector<Round> rounds = failure.suspects();
+  if (rounds.empty()) return {cause_of({}, failure)};
+  std::vector<Cause> suspects;
+  for (auto round = rounds.rbegin(); round != rounds.rend(); ++round) {
+    suspects.push_back(cause_of({*round}, failure));
+    if (failure.is_outage || failure.last_words) break;
+  }
+  return suspects;
+}
+
+/// A failure that has no short plan yet may be due to a problem that was found after it.
+void merge_explained(std::vector<Problem>& problems, const Trials& trials, const Catalogue& catalogue) {
+  for (auto open = problems.begin(); open != problems.end();) {
+    const std::vector<Cause> suspects = suspects_of(*open->shrunk.example);
+    const auto other = std::ranges::find_if(problems, [&](const Problem& each) {
+      return &each != &*open && each.shrunk.has_repeated && each.known == open->known &&
+             trials.fail_alike(*each.shrunk.example, *open->shrunk.example) &&
+             std::ranges::any_of(suspects,
+                                 [&](const Cause& suspect) { return explains(each, suspect, catalogue); });
+    });
+    if (open->shrunk.has_repeated || other == problems.end()) {
+      ++open;
+      continue;
+    }
+    other->failures += open->failures;
+    other->symptoms.merge(open->symptoms);
+    open = problems.erase(open);
+  }
 }
 
 /// `cause` is that of the problem which the failure would belong to.
@@ -92,11 +155,15 @@ std::string Cause::name() const {
 }
 
 Cause cause_of(const std::vector<Round>& rounds, const Record& example) {
-  Cause cause{
-      .last_words = example.crash_words(), .is_outage = example.is_outage, .faults = kinds_of_faults(rounds)};
+  Cause cause{.last_words = example.crash_words(),
+              .is_outage = example.is_outage,
+              .faults = kinds_of_faults(rounds),
+              .workload = example.job.base.workload.name,
+              .symptom = example.symptom};
   for (const Round& round : rounds) {
     for (const FaultEvent& event : round.events) {
       if (const std::optional<Aim> aim = aim_of(event)) cause.aim = aim;
+      cause.effects.merge(effects_of(event.request));
     }
   }
   return cause;
@@ -130,9 +197,7 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
   std::vector<Problem> problems;
   for (const Record& record : records) {
     if (!record.failed()) continue;
-    std::vector<Round> last = record.suspects();
-    if (last.size() > 1) last.erase(last.begin(), last.end() - 1);
-    const Cause suspect = cause_of(last, record);
+    const std::vector<Cause> suspects = suspects_of(record);
     // What the user has accepted must not hide anything else.
     const auto find_problem = [&](const auto& fits) {
       return std::ranges::find_if(problems, [&](const Problem& each) {
@@ -143,10 +208,12 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
     auto same = find_problem([&](const Problem& each) {
       const bool is_alike = trials.fail_alike(record, *each.shrunk.example);
       if (!record.job.explores) return is_alike;
-      return (is_alike || record.last_words) && explains(each, suspect, catalogue);
+      return (is_alike || record.last_words) && std::ranges::any_of(suspects, [&](const Cause& suspect) {
+               return explains(each, suspect, catalogue);
+             });
     });
     if (same == problems.end()) {
-      Problem problem{suspect, shrink(record, trials)};
+      Problem problem{suspects.front(), shrink(record, trials)};
       if (problem.shrunk.has_repeated)
         problem.cause = cause_of(problem.shrunk.job.rounds, *problem.shrunk.example);
       // A point that did not repeat the crash says nothing about it.
@@ -164,6 +231,7 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
     if (record.job.explores || same->failures == 0) ++same->failures;
     same->symptoms.insert(record.last_words ? "crash: " + record.crash_words() : record.symptom);
   }
+  merge_explained(problems, trials, catalogue);
   return problems;
 }
 

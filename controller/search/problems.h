@@ -19,6 +19,10 @@ struct Cause {
   bool is_outage = false;
   std::optional<Aim> aim = {};
   std::set<std::string> faults = {};  ///< "partition", "power all"
+  /// What those faults do. A bug in a failover shows with any fault that keeps the leader away.
+  std::set<std::string> effects = {};
+  std::string workload = {};
+  std::string symptom = {};
 
   /// For `search.known`: "kill at rename snap/#", "partition and pause", "crash: ...".
   [[nodiscard]] std::string name() const;

@@ -2,7 +2,6 @@
 // The unit of a search. A round is a few faults and the time to recover from them, and a run is an ordinary
 // plan of several rounds. Pure.
 
-#include "common/prng.h"
 #include "controller/plan/plan.h"
 
 #include <array>
@@ -19,6 +18,7 @@ inline constexpr Duration kLeadIn = seconds(2);
 inline constexpr Duration kBrief = milliseconds(100);
 inline constexpr const char* kSteadyScene = "steady";
 inline constexpr const char* kSwarmScene = "random";
+inline constexpr const char* kFailoverScene = "random failover";
 
 enum class Crash : std::uint8_t { kKillNode, kPowerAll, kPowerNode, kKillAll };
 inline constexpr std::array kCrashes = {Crash::kKillNode, Crash::kPowerAll, Crash::kPowerNode,
@@ -55,24 +55,5 @@ struct Round {
 [[nodiscard]] Duration length_of(const std::vector<Round>& rounds);
 /// Shorter, because a crash at a point skips the rest of its wait.
 [[nodiscard]] Duration likely_length_of(const std::vector<Round>& rounds);
-
-/// What can be injected here.
-struct Repertoire {
-  std::uint32_t nodes = 3;
-  bool file_calls = false;
-  std::vector<FaultRequest> requests;  ///< with every shape and target that fits
-
-  [[nodiscard]] bool has(std::string_view fault) const;
-  /// For a system that does not say who leads.
-  [[nodiscard]] Repertoire without_roles() const;
-};
-
-/// One round for each situation in which a system may use its files differently. `pace` is how long the
-/// cluster takes to serve again after a restart.
-[[nodiscard]] std::vector<Round> scenes(const Repertoire& repertoire, Duration pace, Rng& rng);
-/// A random part of the kinds of faults, because some faults hide what others would show.
-[[nodiscard]] std::vector<FaultRequest> draw_swarm(const Repertoire& repertoire, Rng& rng);
-/// Up to four of these faults, short or long, which may overlap, perhaps on a slow network.
-[[nodiscard]] Round random_round(const std::vector<FaultRequest>& swarm, Duration pace, Rng& rng);
 
 }  // namespace ordeal::search

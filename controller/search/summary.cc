@@ -144,7 +144,12 @@ std::string Summary::text() const {
 
 int Summary::exit_code() const {
   if (problems > known) return kExitInvalid;
-  return decided < kDecidedMin || decided * 2 < runs ? kExitUnknown : kExitValid;
+  return shortfall().empty() ? kExitValid : kExitUnknown;
+}
+
+std::string Summary::shortfall() const {
+  if (decided < kDecidedMin || decided * 2 < runs) return "Too few runs had a verdict. The page says why.";
+  return points > 0 && points_tried == 0 ? "No crash point was tried. Search longer." : "";
 }
 
 Summary summarise(const Planner& planner) {

@@ -23,6 +23,8 @@ struct Summary {
   [[nodiscard]] std::string text() const;
   /// 1 for a problem that is not known, 2 if little was tested.
   [[nodiscard]] int exit_code() const;
+  /// Why too little was tested. Empty: it was enough.
+  [[nodiscard]] std::string shortfall() const;
 };
 [[nodiscard]] Summary summarise(const Planner& planner);
 

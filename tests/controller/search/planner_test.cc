@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <tuple>
 
 namespace ordeal::search {
@@ -156,6 +157,69 @@ TEST(SearchPlanner, WhatNeedsNoFaultHidesNoOtherProblem) {
             (std::map<std::string, std::string>{{"no fault", "stale read"}, {"power all", "lost write"}}));
 }
 
+TEST(SearchPlanner, ABugThatAnySilenceShowsIsOneProblem) {
+  Planner planner(imagined_scope(), {});
+  explore(planner, 100, [](const std::vector<FaultEvent>& events) {
+    return std::ranges::any_of(events, [](const FaultEvent& event) {
+      return event.request.fault == "pause" || event.request.fault == "partition";
+    });
+  });
+  ASSERT_THAT(planner.problems(), SizeIs(1));
+  EXPECT_GT(planner.problems().front().failures, 1U);
+}
+
+TEST(SearchPlanner, AWrongAnswerMayComeFromAnEarlierRound) {
+  Planner planner(imagined_scope(), {});
+  const Bug bug = [](const std::vector<FaultEvent>& events) {
+    return std::ranges::any_of(events, [](const FaultEvent& event) { return crashes_at(event, kInstall); });
+  };
+  explore(planner, 60, bug);
+  ASSERT_THAT(planner.problems(), SizeIs(1));
+  Job job = planner.problems().front().shrunk.job;
+  job.explores = true;
+  job.rounds.push_back(make_round("", {{{}, seconds(1), {"pause", "", "one"}}}, seconds(2)));
+  Record late = imagine(job, bug);
+  late.symptom_at = late.load;
+  planner.add({late});
+  EXPECT_THAT(planner.problems(), SizeIs(1));
+}
+
+TEST(SearchPlanner, SuspendsTheLeaderUnderEveryWorkload) {
+  Scope scope = imagined_scope();
+  scope.repertoire.requests.push_back({"pause", "", "leader"});
+  scope.bases.push_back(scope.bases.front());
+  scope.bases.back().workload.name = "set";
+  Planner planner(scope, {});
+  std::set<std::string> workloads;
+  for (int i = 0; i < 14; ++i) {
+    const Job job = planner.next({});
+    Record record = imagine(job, [&](const std::vector<FaultEvent>& events) {
+      const auto pause = std::ranges::find(events, FaultRequest{"pause", "", "leader"}, &FaultEvent::request);
+      const auto hides_election = [&](const FaultEvent& cut) {
+        return cut.request == FaultRequest{"partition", "isolate-one", "leader"} && cut.at < pause->at &&
+               pause->at < end_of(cut) && end_of(cut) < end_of(*pause);
+      };
+      if (pause != events.end() && std::ranges::any_of(events, hides_election))
+        workloads.insert(job.base.workload.name);
+      return false;
+    });
+    record.had_leader = true;
+    planner.add({record});
+  }
+  EXPECT_THAT(workloads, SizeIs(2));
+}
+
+TEST(SearchPlanner, ProvesLittleIfNoPointWasTried) {
+  Planner planner(imagined_scope(), {});
+  for (int i = 0; i < 10; ++i) {
+    Record record = imagine(planner.next({}), [](const auto&) { return false; });
+    record.hits.clear();
+    planner.add({record});
+  }
+  EXPECT_EQ(summarise(planner).decided, 10U);
+  EXPECT_EQ(summarise(planner).exit_code(), 2);
+}
+
 TEST(SearchPlanner, RefusesARecordWithoutRounds) {
   Record record;
   record.job = {1, true, imagined_scope().bases.front(), {}};
@@ -252,6 +316,9 @@ TEST(FilePoint, HasTheSameNameInEveryRun) {
   EXPECT_EQ(file_pattern("ib_logfile0"), "ib_logfile#");
   EXPECT_EQ(file_pattern("raft/S-xKq7PbWz/tav.idx"), "raft/S-#/tav.idx");
   EXPECT_EQ(file_pattern("db/#.log"), "db/#.log");
+  for (const std::string random : {"mgWIEG", "SBgw12", "soa1xr", "X123MQ"})
+    EXPECT_EQ(file_pattern("sentinel.conf." + random), "sentinel.conf.#");
+  EXPECT_EQ(file_pattern("Table1/LOG001.backup"), "Table#/LOG#.backup");
   EXPECT_TRUE((FilePoint{"", "snap/17", ""}.matches(kInstall)));
   EXPECT_TRUE((FilePoint{"rename", "s*p/*", "create *"}.matches(kInstall)));
   EXPECT_FALSE((FilePoint{"rename", "*.tmp", ""}.matches(kInstall)));
