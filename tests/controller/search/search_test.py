@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import select
+import shutil
 import signal
 import subprocess
 import sys
@@ -93,6 +94,14 @@ class FileCalls(ProgramTest):
         event = {"when": "file-call", "call": "sync", "file": "*.log", **KILL}
         self.run_plan(0, [event], system=None, workload=None, nodes=3)
         self.assertEqual([call["call"] for call in self.held_calls()], ["sync"])
+
+    def test_data_that_cannot_be_removed_is_reported(self):
+        if os.geteuid() != 0:
+            self.skipTest("a node needs root to mount a file system")
+        folder = shutil.copytree(TOY, self.top / "toy")
+        mount = 'node:\n  before_first_start:\n    - run: [mount, -m, -t, tmpfs, busy, "{{data}}/busy"]\n'
+        (folder / "system.yaml").write_text((TOY / "system.yaml").read_text().replace("node:\n", mount))
+        self.assertIn("cannot remove", self.run_plan(0, [], system={"folder": str(folder)}, time_limit="1s"))
 
     def test_mistakes_say_what_to_do(self):
         for change, advice in (({"call": "fsync"}, "sync"), ({"file": "/var/log"}, "data folder"),
