@@ -14,8 +14,8 @@ CharClass class_of(char c) {
   return c >= 'A' && c <= 'Z' ? CharClass::kUpper : CharClass::kOther;
 }
 
-/// Its six characters are too few to change their class often. Each name that is missed becomes a crash point
-/// that no node ever reaches again.
+/// The six characters at the end of its names are too few to change their class often. Each name that is
+/// missed becomes a crash point that no node ever reaches again.
 bool is_like_mkstemp(std::string_view word) {
   if (word.size() != 6) return false;
   const auto has = [](std::string_view part, CharClass wanted) {
@@ -30,7 +30,6 @@ bool is_like_mkstemp(std::string_view word) {
 bool is_number_or_random(std::string_view word) {
   const bool has_digit = word.find_first_of("0123456789") != std::string_view::npos;
   if (has_digit && word.find_first_not_of("0123456789abcdefABCDEF") == std::string_view::npos) return true;
-  if (is_like_mkstemp(word)) return true;
   int changes = 0;
   for (std::size_t i = 1; i < word.size(); ++i) changes += class_of(word[i]) == class_of(word[i - 1]) ? 0 : 1;
   return word.size() >= 6 && changes >= 3;
@@ -61,7 +60,8 @@ std::string file_pattern(std::string_view path) {
     const std::string_view word =
         path.substr(0, std::max<std::size_t>(1, static_cast<std::size_t>(end - path.begin())));
     path.remove_prefix(word.size());
-    if (is_number_or_random(word)) {
+    const bool is_suffix = !pattern.empty() && !pattern.ends_with('/') && path.empty();
+    if (is_number_or_random(word) || (is_suffix && is_like_mkstemp(word))) {
       add_number();
       continue;
     }
