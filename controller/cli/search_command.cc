@@ -43,11 +43,10 @@ void report_search(const search::Outcome& outcome) {
                               {"runs", count(problem.repeats.runs)}}});
   }
   for (const std::string& note : outcome.notes) fmt::print("not checked: {}\n", printable(note));
-  fmt::print("{}\n", summary.text());
-  if (summary.exit_code() == kExitUnknown) fmt::print("{}\n", summary.shortfall());
+  fmt::print("{}\n", summary.conclusion());
   fmt::print("page: {}\n", printable(outcome.page.string()));
-  record_result({outcome.system, summary.exit_code(), verdict_of_exit(summary.exit_code()), summary.text(),
-                 "", std::nullopt, outcome.page,
+  record_result({outcome.system, summary.exit_code(), verdict_of_exit(summary.exit_code()),
+                 summary.conclusion(), "", std::nullopt, outcome.page,
                  Value::Map{{"runs", count(summary.runs)},
                             {"decided", count(summary.decided)},
                             {"points", count(summary.points)},

@@ -109,10 +109,13 @@ void merge_explained(std::vector<Problem>& problems, const Trials& trials, const
   }
 }
 
-/// `cause` is that of the problem which the failure would belong to.
-bool is_known(Cause cause, const Record& failure, const std::vector<std::string>& known) {
-  cause.last_words = failure.crash_words();
-  return std::ranges::count(known, cause.name()) + std::ranges::count(known, failure.symptom) > 0;
+/// Whether the user has accepted the failure, whichever of these causes it has. What is merely like a known
+/// problem does not count, or that would hide other bugs.
+bool is_known(const std::vector<Cause>& causes, const Record& failure,
+              const std::vector<std::string>& known) {
+  const auto is_listed = [&](const std::string& name) { return std::ranges::count(known, name) > 0; };
+  return is_listed(failure.symptom) ||
+         std::ranges::all_of(causes, [&](const Cause& cause) { return is_listed(cause.name()); });
 }
 
 std::string_view verb_of(std::string_view call) {
@@ -188,6 +191,8 @@ std::string Problem::repeat_text() const {
   }
   const std::string control =
       fmt::format(", and in {} of {} without its last fault", shrunk.control.failed, shrunk.control.runs);
+  if (shrunk.stage == Shrunk::Stage::kConfirming)
+    return fmt::format("not confirmed yet, failed in {} of {} runs so far", failed, runs);
   return fmt::format("fails in {} of {} runs{}", failed, runs, shrunk.control.runs == 0 ? "" : control);
 }
 
@@ -198,11 +203,16 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
   for (const Record& record : records) {
     if (!record.failed()) continue;
     const std::vector<Cause> suspects = suspects_of(record);
-    // What the user has accepted must not hide anything else.
+    // A plan that is being shrunk has more faults than its problem's name.
+    const auto names_it = [&](const Problem& each) {
+      return each.known && trials.fail_alike(record, *each.shrunk.example) &&
+             record.symptom == each.cause.symptom;
+    };
+    bool is_accepted = is_known(suspects, record, known) ||
+                       (!record.job.explores && std::ranges::any_of(problems, names_it));
     const auto find_problem = [&](const auto& fits) {
-      return std::ranges::find_if(problems, [&](const Problem& each) {
-        return fits(each) && (!each.known || is_known(each.cause, record, known));
-      });
+      return std::ranges::find_if(
+          problems, [&](const Problem& each) { return fits(each) && (!each.known || is_accepted); });
     };
     // A run that shrinks one failure may show another.
     auto same = find_problem([&](const Problem& each) {
@@ -218,7 +228,8 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
         problem.cause = cause_of(problem.shrunk.job.rounds, *problem.shrunk.example);
       // A point that did not repeat the crash says nothing about it.
       if (problem.shrunk.is_long_shot && record.last_words) problem.cause.aim.reset();
-      problem.known = is_known(problem.cause, record, known);
+      is_accepted = is_accepted || (problem.shrunk.has_repeated && is_known({problem.cause}, record, known));
+      problem.known = is_accepted;
       same = find_problem(
           [&](const Problem& each) { return is_same_cause(each.cause, problem.cause, catalogue); });
       if (same == problems.end()) {

@@ -147,8 +147,13 @@ int Summary::exit_code() const {
   return shortfall().empty() ? kExitValid : kExitUnknown;
 }
 
+std::string Summary::conclusion() const {
+  return exit_code() == kExitUnknown ? text() + " " + shortfall() : text();
+}
+
 std::string Summary::shortfall() const {
-  if (decided < kDecidedMin || decided * 2 < runs) return "Too few runs had a verdict. The page says why.";
+  if (decided * 2 < runs) return "Too few runs had a verdict. The page lists the reasons.";
+  if (decided < kDecidedMin) return "Too few runs took place. Search longer.";
   return points > 0 && points_tried == 0 ? "No crash point was tried. Search longer." : "";
 }
 
@@ -165,7 +170,8 @@ Summary summarise(const Planner& planner) {
   for (const auto& [point, entry] : planner.catalogue().entries()) {
     if (!planner.is_in_shard(point)) continue;
     ++summary.points;
-    if (entry.hits() > 0) ++summary.points_tried;
+    const auto has_result = [](const auto& each) { return each.second.passed + each.second.failed > 0; };
+    if (std::ranges::any_of(entry.tries, has_result)) ++summary.points_tried;
   }
   summary.problems = planner.problems().size();
   summary.known = static_cast<std::uint64_t>(std::ranges::count_if(planner.problems(), &Problem::known));
@@ -181,7 +187,7 @@ std::string render_search_page(const std::string& system, const Planner& planner
                                const std::vector<std::string>& notes, const std::string& flags) {
   report::Page page{"Search of " + system, "Search of " + system};
   page.summary =
-      fmt::format(R"(<section aria-label="Summary"><p class="says">{}</p>)", summarise(planner).text());
+      fmt::format(R"(<section aria-label="Summary"><p class="says">{}</p>)", summarise(planner).conclusion());
   for (const std::string& note : notes)
     page.summary += fmt::format(R"(<p class="lead">Not checked: {}.</p>)", escape_html(note));
   page.summary += "</section>";

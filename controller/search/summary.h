@@ -23,6 +23,8 @@ struct Summary {
   [[nodiscard]] std::string text() const;
   /// 1 for a problem that is not known, 2 if little was tested.
   [[nodiscard]] int exit_code() const;
+  /// The text, and the reason for an exit code of 2.
+  [[nodiscard]] std::string conclusion() const;
   /// Why too little was tested. Empty: it was enough.
   [[nodiscard]] std::string shortfall() const;
 };

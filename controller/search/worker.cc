@@ -3,6 +3,7 @@
 #include "checkers/final_reads.h"
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/finding_builder.h"
+#include "common/byte_text.h"
 #include "controller/campaign/file_calls.h"
 #include "controller/report/faults.h"
 #include "controller/store/document.h"
@@ -11,6 +12,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <map>
 #include <tuple>
 
@@ -177,6 +179,11 @@ class FolderObserver final : public campaign::Observer {
  public:
   void started(const report::RunInfo& /*info*/, const std::filesystem::path& directory) override {
     folder = directory;
+  }
+  /// What a run leaves behind would pile up unseen during a night.
+  void note(campaign::NoteKind kind, const std::string& text) override {
+    if (kind == campaign::NoteKind::kCleanup)
+      std::fprintf(stderr, "ordeal search: %s\n", printable(text).c_str());
   }
 
   std::filesystem::path folder;

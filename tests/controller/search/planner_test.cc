@@ -140,6 +140,30 @@ TEST(SearchPlanner, AKnownProblemHidesNoOtherSymptom) {
   }
 }
 
+TEST(SearchPlanner, AKnownProblemHidesNoOtherFault) {
+  Scope scope = imagined_scope();
+  scope.known = {"kill"};
+  const auto round = [](FaultRequest request) {
+    return make_round("", {{{}, kBrief, std::move(request)}}, seconds(2));
+  };
+  const Round kill = round({"kill", "", "n1"});
+  for (const std::vector<Round>& others :
+       {std::vector{round({"power", "", "all"})}, {kill, round({"pause", "", "n1"})}}) {
+    Planner planner(scope, {});
+    const auto fail = [&](const Job& job) {
+      Record record = imagine(job, [](const auto&) { return true; });
+      record.symptom_at = record.load;
+      planner.add({record});
+    };
+    fail({1, true, scope.bases.front(), {kill}});
+    fail(planner.next({}));
+    ASSERT_TRUE(planner.problems().front().shrunk.has_repeated);
+    ASSERT_EQ(summarise(planner).known, 1U);
+    fail({3, true, scope.bases.front(), others});
+    EXPECT_EQ(summarise(planner).exit_code(), 1);
+  }
+}
+
 TEST(SearchPlanner, WhatNeedsNoFaultHidesNoOtherProblem) {
   Planner planner(imagined_scope(), {});
   for (int i = 0; i < 80; ++i) {
@@ -318,6 +342,7 @@ TEST(FilePoint, HasTheSameNameInEveryRun) {
   EXPECT_EQ(file_pattern("db/#.log"), "db/#.log");
   for (const std::string random : {"mgWIEG", "SBgw12", "soa1xr", "X123MQ"})
     EXPECT_EQ(file_pattern("sentinel.conf." + random), "sentinel.conf.#");
+  EXPECT_EQ(file_pattern("raftDB/nodeId"), "raftDB/nodeId");
   EXPECT_EQ(file_pattern("Table1/LOG001.backup"), "Table#/LOG#.backup");
   EXPECT_TRUE((FilePoint{"", "snap/17", ""}.matches(kInstall)));
   EXPECT_TRUE((FilePoint{"rename", "s*p/*", "create *"}.matches(kInstall)));
