@@ -7,5 +7,5 @@ if [ "$2" = n1 ] && [ ! -e "$1/db/grastate.dat" ] && [ ! -e "$1/created" ]; then
 fi
 [ -e "$1/db/grastate.dat" ] || exec mariadbd "$config"
 # After a crash, only InnoDB knows the last transaction that this node committed.
-position=$(mariadbd "$config" --wsrep-recover 2>&1 | tee /dev/stderr | sed -n 's/.*Recovered position: *//p')
+position=$(mariadbd "$config" --wsrep-recover 2>&1 | tee -a "$1/recovery.log" | sed -n 's/.*Recovered position: *//p')
 exec mariadbd "$config" ${position:+"--wsrep-start-position=$position"}

@@ -43,6 +43,7 @@ node:
     - run: [mariadb-install-db, "--defaults-file={{data}}/my.cnf", --skip-test-db, --wsrep-on=OFF]
   processes:
     mariadb: [sh, "{{folder}}/start.sh", "{{data}}", "{{name}}"]
+  logs: ["{{data}}/recovery.log"]
   version: [mariadbd, --no-defaults, --version]
 client: [/usr/bin/python3, client.py, --galera, --isolation, "{{isolation}}", --think-ms, "{{think_ms}}", --for-update, "{{for_update}}"]
 ready_check: true

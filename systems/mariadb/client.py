@@ -130,6 +130,11 @@ def roll_back(address: str) -> None:
 
 for line in sys.stdin:
     request = json.loads(line)
+    if len(request["nodes"]) > 1 and not flags.galera:
+        print(json.dumps({"id": request["id"], "type": "fail", "fatal": True,
+                          "error": "MariaDB servers share no data. Use one node, or --system galera"}),
+              flush=True)
+        continue
     try:
         answer = {"type": "ok", "value": run(request)}
     except (Refused, pymysql.Error, OSError) as problem:

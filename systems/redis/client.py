@@ -117,9 +117,11 @@ def run(op):
         return sorted(int(element) for element in ask("smembers", key or "elements"))
     else:
         raise Refused("unsupported")
-    # WAIT counts the replicas that have the last write of its connection. Too few do not undo that write.
-    if WAIT_FOR and ask("wait", WAIT_FOR, op["timeout_ms"] // 2) < WAIT_FOR:
-        raise RuntimeError("too few replicas acknowledged the write")
+    try:  # The write has happened, so neither too few replicas nor a refusal of WAIT makes it a failure.
+        if WAIT_FOR and ask("wait", WAIT_FOR, op["timeout_ms"] // 2) < WAIT_FOR:
+            raise RuntimeError("too few replicas acknowledged the write")
+    except Refused as refusal:
+        raise RuntimeError(str(refusal)) from refusal
     return value
 
 

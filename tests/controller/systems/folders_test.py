@@ -215,10 +215,10 @@ class Folders(FolderTest):
 
     def test_a_value_in_needs_is_not_executed(self):
         self.describe(options={"binary": "sleep"},
-                      needs={"{{binary}}": "install {{binary}}",
+                      needs={"{{binary}}": "first:\ninstall {{binary}}",
                              "test -x '{{binary}}' -o -n '{{binary}}'": "?"})
         self.finish(self.start_run("--dry-run", "--set", "binary=echo '$(touch MARK)"), 255,
-                    "is missing: install echo")
+                    "is missing: first:\ninstall echo")
         self.assertFalse((self.top / "MARK").exists())
         program = self.write("my tools/db", "")
         self.finish(self.start_run("--dry-run", "--set", f"binary={program}"), 0)

@@ -12,9 +12,9 @@ from unittest import mock
 SYSTEMS = pathlib.Path(__file__).resolve().parents[3] / "systems"
 
 
-def outcome(system, arguments, f, value):
+def outcome(system, arguments, f, value, **members):
     request = {"id": 1, "f": f, "key": "r1", "value": value, "node": "n1", "nodes": {"n1": "db"},
-               "workload": "register", "timeout_ms": 60000}
+               "workload": "register", "timeout_ms": 60000, **members}
     printed = io.StringIO()
     with mock.patch.object(sys, "stdin", io.StringIO(json.dumps(request))), \
             mock.patch.object(sys, "argv", ["client.py", *arguments]), contextlib.redirect_stdout(printed):
@@ -95,6 +95,13 @@ class Mariadb(unittest.TestCase):
         for code, expected in (1213, "fail"), (1180, "info"), (2013, "info"):
             self.assertEqual(self.ask(commit_error=DriverError(code, "")), expected, code)
 
+    def test_several_servers_need_galera(self):
+        two = {"n1": "a", "n2": "b"}
+        with mock.patch.dict(sys.modules, {"pymysql": mock.MagicMock(Error=DriverError)}):
+            for more, expected in ([], "fail"), (["--galera"], "ok"):
+                flags = ["--isolation", "serializable", *more]
+                self.assertEqual(outcome("mariadb", flags, "setup", None, nodes=two), expected)
+
     def test_a_lock_wait_timeout_rolls_back_the_whole_transaction(self):
         self.assertEqual(self.ask(statement_error=DriverError(1205, "")), "fail")
         self.connection.rollback.assert_called_once()
@@ -122,8 +129,8 @@ class Rabbitmq(unittest.TestCase):
 
 class Redis(unittest.TestCase):
     def test_a_write_that_too_few_replicas_have_is_not_undone(self):
-        for replicas, expected in (0, "info"), (1, "ok"):
-            replies = {26379: b"*2\r\n+db\r\n+6379\r\n", 6379: b"+OK\r\n:%d\r\n" % replicas}
+        for waited, expected in (b":0", "info"), (b"-LOADING the dataset", "info"), (b":1", "ok"):
+            replies = {26379: b"*2\r\n+db\r\n+6379\r\n", 6379: b"+OK\r\n%s\r\n" % waited}
             with mock.patch("socket.create_connection",
                             lambda address, _: mock.Mock(makefile=lambda _: io.BytesIO(replies[address[1]]))):
                 self.assertEqual(outcome("redis", ["1"], "write", 5), expected)
