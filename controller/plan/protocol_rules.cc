@@ -178,6 +178,11 @@ std::optional<PlanProblem> find_problem_of_settings(const Plan& plan) {
     if (std::ranges::count(plan.client.policy.nodes, twin) > 0)
       return PlanProblem{"client.nodes", fmt::format("has {}, which is a twin. Remove it", node_name(twin))};
   }
+  if (protocol.refuse_workload != nullptr) {
+    if (const auto why =
+            protocol.refuse_workload(cluster_config(plan.nodes, plan.node_flags), plan.workload.name))
+      return PlanProblem{"workload.name", fmt::format("is {}, but {}", plan.workload.name, *why)};
+  }
   return protocol.powers.transactions ? std::nullopt : problem_of_plain_registers(plan, protocol);
 }
 

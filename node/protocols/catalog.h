@@ -156,6 +156,9 @@ struct ProtocolRow {
   // These may be null. Of their `config`, only the voters and the settings are set.
   /// The first setting that this cluster would refuse, where check_value sees one value alone.
   std::optional<RefusedSetting> (*refuse_settings)(const CoreConfig& config) = nullptr;
+  /// Why a cluster with these settings cannot run the workload.
+  std::optional<std::string> (*refuse_workload)(const CoreConfig& config,
+                                                std::string_view workload) = nullptr;
   /// Why these settings give up what this checker looks for. Requires: they are not refused.
   std::optional<std::string> (*waives_promise)(const CoreConfig& config, std::string_view checker) = nullptr;
   /// Settings that keep the promise. `workload`: the one that the plan must have; empty: any.

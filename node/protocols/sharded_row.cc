@@ -83,6 +83,13 @@ std::optional<RefusedSetting> refuse_settings(const CoreConfig& core) {
   return RefusedSetting{"shards", shards.error().message};
 }
 
+std::optional<std::string> refuse_workload(const CoreConfig& core, std::string_view workload) {
+  if (!runs_sagas(core) ||
+      (workload != "list-append" && workload != "rw-register" && workload != "causal-session"))
+    return std::nullopt;
+  return "a saga can undo only additions. Use bank, or two-phase commit";
+}
+
 std::optional<std::string> waives_promise(const CoreConfig& core, std::string_view checker) {
   if (!runs_sagas(core) || checker != "bank") return std::nullopt;
   return "sagas are not isolated, so a read can see one halfway. Use --model bank-transfers to check what "
@@ -124,6 +131,7 @@ const ProtocolRow& sharded_row() {
       .endurance = endurance_of,
       .read_message = read_message,
       .refuse_settings = refuse_settings,
+      .refuse_workload = refuse_workload,
       .waives_promise = waives_promise,
       .random_setup = random_setup,
   };
