@@ -28,6 +28,16 @@ Value writes_of(const Value::List& steps) {
   return writes;
 }
 
+/// The first step of a transaction that no checker knows. Null if there is none.
+const Value* find_unknown_step(const Value::List* steps) {
+  if (steps == nullptr) return nullptr;
+  const auto found = std::ranges::find_if(*steps, [](const Value& step) {
+    const std::optional<MicroOp> micro = as_micro_op(step);
+    return !micro || (micro->f != "r" && micro->f != "w" && micro->f != "append");
+  });
+  return found == steps->end() ? nullptr : &*found;
+}
+
 }  // namespace
 
 Status check_completion(const HistoryTable& history, const OperationRow& operation) {
@@ -42,6 +52,13 @@ Status check_completion(const HistoryTable& history, const OperationRow& operati
   if (is_answer_to(question, said)) return {};
   const Value::List* asked_for = question.as_list();
   const Value::List* told = said.as_list();
+  for (const Value* step : {find_unknown_step(asked_for), find_unknown_step(told)}) {
+    if (step == nullptr || history.f_text(operation.invoke) != "txn") continue;
+    return invalid_argument(
+        fmt::format("operation {} has the step {}, but a step must be [r KEY VALUE], [w KEY VALUE] or "
+                    "[append KEY ELEMENT]. Others, such as predicate reads, cannot be checked",
+                    history.number(operation.invoke), to_text(*step)));
+  }
   const bool only_reads = asked_for != nullptr && told != nullptr && !asked_for->empty() &&
                           as_micro_op(asked_for->front()) && writes_of(*asked_for) == writes_of(*told);
   return invalid_argument(fmt::format("operation {} is {} {}, but its completion says {}: {}",

@@ -142,15 +142,32 @@ class HistoryLoader {
       text_ += piece;
       return text_.size() * memory_of_a_byte() > memory_max_ ? too_large() : Status();
     }
-    if (!lines_) lines_.emplace(bytes_expected_);
+    if (!lines_) lines_.emplace(bytes_expected_).allow_gaps();
     if (Status fed = lines_->feed(piece); !fed.ok()) return malformed(fed.error());
     return lines_->bytes() > memory_max_ ? too_large() : Status();
   }
 
+  /// Our own histories have no gaps, so these events were removed.
+  [[nodiscard]] std::uint64_t events_cut() const {
+    const HistoryTable& history = loaded_.history;
+    if (loaded_.format != HistoryFormat::kJsonl || history.size() == 0) return 0;
+    const std::uint64_t indexes = history.number(history.size() - 1) + (history.number(0) == 1 ? 0 : 1);
+    return indexes - std::min<std::uint64_t>(indexes, history.size());
+  }
+
   Result<LoadedHistory> judge() {
+    const std::uint64_t cut = events_cut();
+    if (cut > 0) {
+      loaded_.notes.emplace_back(
+          "the index has gaps. If a write was removed, a read of its value looks like a violation");
+      loaded_.unchecked.push_back(
+          {"events-removed", fmt::format("the events that the index skips, {} in all", cut)});
+    }
     if (const Status status = loaded_.history.check_well_formed(); !status.ok()) {
       const std::string_view counted = by_line() ? " (operation N is on line N + 1)" : " (counted from 0)";
-      return Error{status.error().code, fmt::format("{}{}", status.error().message, counted)};
+      return Error{status.error().code,
+                   fmt::format("{}{}{}", status.error().message, counted,
+                               cut > 0 ? ". Keep or remove both lines of each operation" : "")};
     }
     if (const Status named = check_names_ ? check_member_names(loaded_.history, by_line()) : Status();
         !named.ok())
@@ -325,7 +342,8 @@ Status refuse_one_client(const std::string& path) {
 
 std::string find_history(const std::string& path) {
   std::error_code ignored;  // Ignored: what is not there is not found.
-  for (const char* name : {"history.jsonl", "history.edn", "history.txt"}) {
+  for (const char* name : {"history.jsonl", "history.edn", "history.txt", "history.jsonl.gz",
+                           "history.edn.gz", "history.txt.gz"}) {
     const std::string in_run = fmt::format("{}/{}", path, name);
     if (std::filesystem::exists(in_run, ignored)) return in_run;
   }

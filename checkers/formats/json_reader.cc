@@ -128,6 +128,23 @@ class Builder {
   std::string problem_;
 };
 
+/// What another language has printed where the parser stopped. Empty if it is nothing known.
+std::string foreign_spelling(std::string_view text, std::size_t at) {
+  text.remove_prefix(text.substr(0, at).find_last_of(":,[{ \t\n") + 1);
+  for (const auto& [word, json] : {std::pair{"nil", "null"},
+                                   {"<nil>", "null"},
+                                   {"None", "null"},
+                                   {"NULL", "null"},
+                                   {"undefined", "null"},
+                                   {"True", "true"},
+                                   {"False", "false"},
+                                   {"NaN", "a number or null"},
+                                   {"'", "double quotes"}}) {
+    if (text.starts_with(word)) return fmt::format("{} is not JSON. Write {}", word, json);
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<JsonDocument> read_json(std::string_view text) {
@@ -140,7 +157,8 @@ Result<JsonDocument> read_json(std::string_view text) {
          std::string_view(" \t\r\n").find(text[used]) != std::string_view::npos)
     ++used;
   if (!error && used == text.size()) return parser.handler().take();
-  const std::string& problem = parser.handler().problem();
+  std::string problem = parser.handler().problem();
+  if (problem.empty()) problem = foreign_spelling(text, used);
   return Error{ErrorCode::kInvalidArgument, fmt::format("byte {}: {}", used + 1,
                                                         !problem.empty() ? problem
                                                         : error          ? error.message()

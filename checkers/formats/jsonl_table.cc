@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
 namespace ordeal {
 namespace {
 
@@ -19,17 +21,24 @@ Status JsonlTableReader::feed(std::string_view bytes) {
 Status JsonlTableReader::read_line(std::string_view line) {
   bytes_read_ += line.size() + 1;
   if (lines_.count() == kLinesMeasured) reserve();
-  if (add_plain_event(line, static_cast<std::int64_t>(parsed_.table.size()), parsed_.table)) return {};
-  return read_long_way(line);
+  const std::size_t position = parsed_.table.size();
+  if (!add_plain_event(line, next_index_, parsed_.table)) {
+    if (Status read = read_long_way(line); !read.ok()) return read;
+  }
+  const auto index = static_cast<std::uint64_t>(next_index_);
+  if (index != position) parsed_.table.set_number(position, index);
+  if (next_index_ < INT64_MAX) ++next_index_;
+  return {};
 }
 
 Status JsonlTableReader::read_long_way(std::string_view line) {
-  const Result<Op> op = parse_jsonl_op(line);
+  Result<Op> op = parse_jsonl_op(line);
   if (!op.ok()) return op.error();
-  if (op->index != static_cast<std::int64_t>(parsed_.table.size())) {
-    return invalid_argument(fmt::format("operation {}: its index is {}, expected {}", parsed_.table.size(),
-                                        op->index, parsed_.table.size()));
+  if (op->index < next_index_ || (op->index > next_index_ && !gaps_allowed_)) {
+    return invalid_argument(fmt::format("operation {}: its index is {}, expected {}{}", parsed_.table.size(),
+                                        op->index, next_index_, gaps_allowed_ ? kIndexAdvice : ""));
   }
+  next_index_ = std::exchange(op->index, static_cast<std::int64_t>(parsed_.table.size()));
   return parsed_.table.add(*op);
 }
 

@@ -12,11 +12,17 @@
 
 namespace ordeal {
 
+/// Follows "its index is 3, expected 5".
+inline constexpr const char* kIndexAdvice = " or more. Sort the lines by index, or remove every index";
+
 /// Reads a history as its bytes arrive. After an error nothing more is read.
 class JsonlTableReader {
  public:
   /// `bytes_expected`: of the whole text, to reserve memory for; 0 when that is not known.
   explicit JsonlTableReader(std::size_t bytes_expected = 0) : bytes_expected_(bytes_expected) {}
+
+  /// Accepts a history from which lines were removed. Its events keep their index as their number.
+  void allow_gaps() { gaps_allowed_ = true; }
 
   /// The error names the line and what was expected.
   Status feed(std::string_view bytes);
@@ -33,6 +39,8 @@ class JsonlTableReader {
   ParsedTable parsed_;
   std::size_t bytes_expected_;
   std::size_t bytes_read_ = 0;
+  std::int64_t next_index_ = 0;
+  bool gaps_allowed_ = false;
   JsonlLines lines_;
 };
 

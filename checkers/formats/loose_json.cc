@@ -10,6 +10,7 @@
 #include "checkers/formats/json_objects.h"
 #include "checkers/formats/json_text.h"
 #include "checkers/formats/jsonl.h"
+#include "checkers/formats/jsonl_table.h"
 
 namespace ordeal {
 namespace {
@@ -225,6 +226,7 @@ Result<ParsedHistory> parse_loose_jsonl(std::string_view text) {
   std::map<Value, NodeId> nodes;
   std::optional<bool> named_nodes;
   std::int64_t first_index = 0;
+  std::int64_t last_index = -1;
   while (true) {
     Result<std::optional<JsonObject>> object = objects.next();
     if (!object.ok()) return object.error();
@@ -244,9 +246,11 @@ Result<ParsedHistory> parse_loose_jsonl(std::string_view text) {
     if (!op.ok()) return refuse(op.error().message);
     const auto position = static_cast<std::int64_t>(parsed.history.size());
     if (position == 0 && op->index == 1) first_index = 1;
-    if (op->index != position + first_index)
-      return refuse(fmt::format("its index is {}, expected {}", op->index, position + first_index));
-    if (first_index != 0) op->extra.emplace("source-index", std::exchange(op->index, position));
+    if (op->index <= last_index)
+      return refuse(fmt::format("its index is {}, expected {}{}", op->index,
+                                static_cast<std::uint64_t>(last_index) + 1, kIndexAdvice));
+    last_index = std::exchange(op->index, position);
+    if (last_index != position) op->extra.emplace("source-index", last_index);
     parsed.history.push_back(*std::move(op));
   }
   loose.add_notes(parsed.notes);

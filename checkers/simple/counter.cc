@@ -40,9 +40,9 @@ class BestSince {
 /// One counter.
 class CounterRun {
  public:
-  CounterRun(const HistoryTable& history, const std::vector<OperationRow>& operations,
+  CounterRun(const HistoryTable& history, const std::vector<OperationRow>& operations, bool has_results,
              FindingBuilder& builder)
-      : history_(history), operations_(operations), builder_(builder) {}
+      : history_(history), operations_(operations), has_results_(has_results), builder_(builder) {}
 
   void judge() && {
     std::vector<std::pair<std::uint32_t, const OperationRow*>> events;
@@ -90,15 +90,20 @@ class CounterRun {
   void read(const OperationRow& operation) {
     ++reads_;
     const Value result = result_of(history_, operation);
-    const std::int64_t* seen = result.as_int();
+    // A counter that nobody has added to does not exist yet.
+    const std::int64_t zero = 0;
+    const std::int64_t* seen = result.is_nil() ? &zero : result.as_int();
     if (seen == nullptr)
       return give_up(fmt::format("operation {} read {}, which is not an integer",
                                  history_.number(operation.invoke), to_text(result)));
     // It may have read at any moment while it was open, so the widest bounds count.
     const Bounds allowed = {.low = lowest_.find(operation.invoke), .high = highest_.find(operation.invoke)};
     if (*seen >= allowed.low && *seen <= allowed.high) return;
-    const std::string text = fmt::format("{} read {}, but the counter was between {} and {} at that time",
-                                         who_and_when(history_, operation), *seen, allowed.low, allowed.high);
+    if (result.is_nil() && !has_results_)
+      return give_up("every read returned nil. Put the counter's value into the completion of each read");
+    const std::string text =
+        fmt::format("{} read {}, but the counter was between {} and {} at that time",
+                    who_and_when(history_, operation), to_text(result), allowed.low, allowed.high);
     Witness witness;
     witness.stuck = {step_of(operation, text)};
     builder_.accuse("out-of-bounds", std::move(witness), text);
@@ -111,6 +116,7 @@ class CounterRun {
 
   const HistoryTable& history_;
   const std::vector<OperationRow>& operations_;
+  bool has_results_;  ///< some read of some key returned a value, so nil is not a slip of the client
   Bounds bounds_;
   BestSince<std::less<>> lowest_;
   BestSince<std::greater<>> highest_;
@@ -127,8 +133,13 @@ class Counter final : public Checker {
   [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
     FindingBuilder builder(name());
     for (const char* figure : {"out-of-bounds", "reads", "adds"}) builder.count(figure, 0);
-    judge_keys(history, budget, {"add", "increment", "decrement", "read"}, builder,
-               [&](const auto& operations) { CounterRun(history, operations, builder).judge(); });
+    bool has_results = false;
+    for (std::size_t i = 0; i < history.size() && !has_results; ++i)
+      has_results =
+          history.type(i) == OpType::kOk && history.f_text(i) == "read" && !history.value(i).is_nil();
+    judge_keys(
+        history, budget, {"add", "increment", "decrement", "read"}, builder,
+        [&](const auto& operations) { CounterRun(history, operations, has_results, builder).judge(); });
     const std::int64_t reads = builder.figure("reads");
     if (reads == 0) builder.give_up("no read succeeded: nothing was checked");
     return std::move(builder).finish(

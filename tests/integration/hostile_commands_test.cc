@@ -261,10 +261,10 @@ TEST(HostileHistory, IsRefusedWithThePlace) {
        "line 1: \"process\" is -3, expected a non-negative integer"},
       {"unknown type", second(R"("process":0,"type":"maybe","f":"write")"),
        "line 2: \"type\" is \"maybe\", expected invoke, ok, fail or info"},
-      {"gap in the index",
-       std::string(kInvoke) + R"({"index":5,"time":6,"process":0,"type":"ok","f":"write"})"
+      {"repeated index",
+       std::string(kInvoke) + R"({"index":0,"time":6,"process":0,"type":"ok","f":"write"})"
                               "\n",
-       "its index is 5, expected 1"},
+       "its index is 0, expected 1"},
       {"time goes back",
        std::string(kInvoke) + R"({"index":1,"time":2,"process":0,"type":"ok","f":"write"})"
                               "\n",

@@ -164,9 +164,9 @@ TEST_F(CheckFile, SaysWhatIsWrongWithAFile) {
   EXPECT_THAT(error_of(write("html", "<html>")), HasSubstr("Choose one with --format: "));
   EXPECT_THAT(error_of(write("line", "{\"index\":0}\n")), HasSubstr("line: line 1: \"time\" is missing"));
   History history = good_history().history();
-  history[3].index = 7;
+  history[3].index = 2;
   EXPECT_THAT(error_of(write("index", print_jsonl(history))),
-              HasSubstr("operation 3: its index is 7, expected 3"));
+              HasSubstr("operation 3: its index is 2, expected 3 or more"));
 }
 
 TEST_F(CheckFile, AHistoryWithoutASuccessIsUnknown) {
