@@ -83,6 +83,7 @@ class Builder final : public YAML::EventHandler {
     charge({0, value.size(), 0}, node.line);
     node.text = value;
     node.plain = tag == "?";
+    if (!open_.empty() && open_.back().node.is_list()) check_comma(open_.back(), node, mark.pos);
     if (expects_key()) {
       const std::size_t next = text_.find_first_not_of(" \t\n", mark.pos + value.size());
       open_.back().merges = node.plain && value == "<<";
@@ -122,7 +123,29 @@ class Builder final : public YAML::EventHandler {
     bool bare = false;                     ///< that key has no colon
     std::map<std::string, int> seen = {};  ///< the line of each key
     std::vector<YamlNode> merged = {};     ///< members that apply unless the map has its own
+    bool spaced = false;                   ///< some item of this list follows a comma and a blank
+    std::string grouped = {};              ///< two items that look like one number, such as 1,500
   };
+
+  /// To YAML, [500, 10,000] has three items. [100,200,300] really has, so the other commas decide.
+  void check_comma(Open& list, const YamlNode& item, std::size_t at) const {
+    if (list.node.items.empty() || at == 0 || at > text_.size()) return;
+    const auto digits = [](const YamlNode& node) {
+      return node.plain ? std::min(node.text.find_first_not_of("0123456789"), node.text.size()) : 0;
+    };
+    const YamlNode& before = list.node.items.back();
+    const bool tight = text_[at - 1] == ',';
+    const bool grouped = tight && digits(item) == 3 && before.plain && before.text.size() <= 3 &&
+                         digits(before) == before.text.size();
+    if (grouped) list.grouped = before.text + "," + terminal_text(item.text);
+    list.spaced |= text_.substr(0, at).ends_with(", ");
+    if (list.grouped.empty() || !(list.spaced || (grouped && item.text.starts_with('0')))) return;
+    throw YamlRefusal{
+        item.line,
+        fmt::format(
+            "in a list, {} is two values. For one number, remove the comma. For two, put a space after it",
+            list.grouped)};
+  }
 
   [[nodiscard]] bool expects_key() const {
     return !open_.empty() && open_.back().node.is_map() && !open_.back().key;
@@ -293,6 +316,16 @@ std::string_view find_slip_in_key(std::string_view line) {
   return joined ? "a space is missing after the colon" : "";
 }
 
+/// Whether an unquoted value has a colon and a blank, as in `label: case one: fast`.
+bool has_colon_in_value(std::string_view line) {
+  for (std::size_t at = line.find(": "); at != std::string_view::npos;) {
+    const std::size_t next = line.find(": ", at + 1);
+    if (next < line.find_first_of(line.find('{') < at ? "{[\"#," : "{[\"#", at)) return true;
+    at = next;
+  }
+  return false;
+}
+
 /// Names the usual causes, for which the parser's own words mean little, and shows the line.
 YamlRefusal explain(const YAML::Exception& error, std::string_view text, int last_line) {
   const std::vector<std::string_view> lines = yaml_lines(text);
@@ -314,6 +347,7 @@ YamlRefusal explain(const YAML::Exception& error, std::string_view text, int las
     if (lines[before].find_first_not_of(" \t") != std::string_view::npos) break;
   }
   if (const std::string_view slip = find_slip_in_key(line); !slip.empty()) return at(index, slip);
+  if (has_colon_in_value(line)) return at(index, "a value contains a colon. Put quotes around the value");
   const std::string why = terminal_text(error.msg);
   return at(index, line.find("{{") == std::string_view::npos ? why : fmt::format("{}. {}", why, kBracesHint));
 }

@@ -51,11 +51,12 @@ std::size_t check_key(const YamlNode& member, const std::vector<std::string_view
                       std::string_view where) {
   const auto found = std::find(keys.begin(), keys.end(), member.key);
   if (found != keys.end()) return static_cast<std::size_t>(found - keys.begin());
-  const bool joined = member.key.find(':') != std::string::npos;
-  fail(member,
-       fmt::format("unknown key '{}'{}; allowed: {}{}", terminal_text(member.key), where,
-                   fmt::join(keys, ", "),
-                   joined ? ". Is a space missing after the colon?" : did_you_mean(member.key, keys)));
+  std::string hint = did_you_mean(member.key, keys);
+  if (member.is_null() && hint.empty())
+    hint = ". In braces, a comma ends a value. Put quotes around a value that contains one";
+  if (member.key.find(':') != std::string::npos) hint = ". Is a space missing after the colon?";
+  fail(member, fmt::format("unknown key '{}'{}; allowed: {}{}", terminal_text(member.key), where,
+                           fmt::join(keys, ", "), hint));
 }
 
 void read_map(const YamlNode& node, const std::string& path, const std::vector<Field>& fields) {

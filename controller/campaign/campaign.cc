@@ -82,8 +82,11 @@ Status load_system(CampaignOptions& options) {
     const std::vector<std::string> missing = options.system->missing_needs(options.plan);
     if (!missing.empty()) return Error{ErrorCode::kUnsupported, fmt::format("{}", fmt::join(missing, "\n"))};
   }
+  const Status nodes = runs_local_programs(options) ? options.system->check_nodes(options.plan) : Status();
   // There the clients may run on another machine.
-  return options.place->hand_over ? Status() : options.system->check_clients(options.plan);
+  const Status clients = options.place->hand_over ? Status() : options.system->check_clients(options.plan);
+  if (nodes.ok() || clients.ok()) return nodes.ok() ? clients : nodes;
+  return invalid_argument(nodes.error().message + "\n" + clients.error().message);
 }
 
 Result<env::FaultSupport> ask_faults(const CampaignOptions& options) {

@@ -208,12 +208,24 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
   const Result<std::string> system_plan =
       env::apply_system_plan(made->given, options.nodes.value_or(0), plan);
   if (!system_plan.ok()) return system_plan.error();
+  const auto says = [&](std::string_view path) {
+    return !made->given.empty() && plan_says(made->given, path);
+  };
+  if (!says("nodes")) plan.nodes = env::nodes_of_system(plan).value_or(plan.nodes);
   if (options.any_workload) env::choose_supported_workload(plan);
   if (Status status = apply_overrides(options, plan); !status.ok()) return status.error();
+  fit_random_faults(plan, says);
   const std::string& written = made->given.empty() ? *system_plan : made->given;
   adapt_expectations(options, written, plan);
   adapt_keys(options, made->given, plan);
-  if (made->given.empty() || !plan_says(made->given, "workload.mix")) fit_mix_to_protocol(plan);
+  if (!says("workload.mix")) fit_mix_to_protocol(plan);
+  if (const auto problem = find_problem(plan); problem && system_kind(plan).has_folder &&
+                                               problem->path.starts_with("faults.") && says(problem->path)) {
+    // The parser could not know the system's number of nodes.
+    if (const std::string place = place_in_plan(options, *made, problem->path); !place.empty())
+      return invalid_argument(
+          fmt::format("{}: {} {}", place, problem->path, terminal_text(problem->message, 2000)));
+  }
   if (Status status = check_plan(plan); !status.ok()) return status.error();
   if (options.simulated) {
     if (const auto settings = sim::Settings::read(plan); !settings.ok()) return settings.error();

@@ -312,6 +312,8 @@ void print_other_build(const Experiment& experiment) {
 }
 
 int run_experiments(const std::vector<ChosenExperiment>& chosen, const ExperimentOptions& options) {
+  if (const Status usable = report::check_store_folder(options.store); options.dry_run && !usable.ok())
+    return experiment_failed(usable, Stage::kBeforeRun);
   if (options.parallel.pods > 0) return experiments_in_pods(chosen, options);
   const Result<env::Place> real = real_place(options);
   if (!real.ok()) return experiment_failed(real.error(), Stage::kRun);

@@ -13,6 +13,7 @@
 #include "controller/plan/system_kind.h"
 #include "controller/shards/parallel_commands.h"
 #include "controller/shards/run_shards.h"
+#include "controller/store/store.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>
@@ -254,6 +255,7 @@ int run_command(const RunCommandOptions& given) {
   if (Status status = campaign::load_system(run); !status.ok()) return refuse_run(status.error());
   if (Status status = check_place(*made, options, run, where->nodes); !status.ok())
     return refuse_run(status.error());
+  if (Status status = report::check_store_folder(run.store); !status.ok()) return refuse_run(status.error());
   print_warnings(where->place);
   if (options.parallel.pods > 0) return runs_in_pods(run, options);
   if (!where->nodes.empty() && !options.dry_run && !options.yes) {

@@ -104,8 +104,9 @@ std::uint32_t rounds_of(const Tree& tree) {
   const std::string text = text_of(tree);
   const Result<std::uint64_t> rounds = parse_whole_number(text);
   if (!rounds.ok() || *rounds < kMedianSamplesMin || *rounds > kSimulatedRunsMax) {
-    fail(tree, fmt::format("runs.{} must be a whole number from {} to {}, not '{}'", tree.key,
-                           kMedianSamplesMin, kSimulatedRunsMax, terminal_text(text)));
+    fail(tree, fmt::format("{} must be a whole number from {} to {}, not '{}'",
+                           tree.key == "runs" ? tree.key : "runs." + tree.key, kMedianSamplesMin,
+                           kSimulatedRunsMax, terminal_text(text)));
   }
   return static_cast<std::uint32_t>(*rounds);
 }
@@ -133,11 +134,15 @@ Measure read_measure(const Tree& tree, bool control) {
   Words names;
   for (const MeasureKind& kind : measure_kinds()) names.push_back(kind.name);
   members_of(tree, what);
-  Measure measure{&measure_kinds()[choice_of(required(tree, "measure", what), names)]};
+  const Tree& name = required(tree, "measure", what);
+  const bool is_percentile = name.text.starts_with('p') && name.text.find_first_of("0123456789") == 1 &&
+                             std::ranges::count(names, name.text) == 0;
+  Measure measure = is_percentile ? value_or_fail(percentile_measure(name.text), name, "measure")
+                                  : Measure{&measure_kinds()[choice_of(name, names)]};
   Words keys = filters_of(*measure.kind);
   keys.insert(keys.begin(), {"measure", "least", "most", "label", "with", "against", "id", "in"});
   if (!control) keys.emplace_back("where");
-  allow_keys(tree, fmt::format("{} of '{}'", what, measure.kind->name), keys);
+  allow_keys(tree, fmt::format("{} of '{}'", what, name.text), keys);
 
   if (const Tree* from = tree.find("from")) measure.from = duration_of(*from);
   if (const Tree* to = tree.find("to")) measure.to = duration_of(*to);
@@ -304,7 +309,11 @@ void read_heading(const Tree& root, Experiment& experiment) {
 
 void read_rounds(const Tree& root, Experiment& experiment) {
   const Tree& runs = root.at("runs");
-  allow_keys(runs, "runs", {"sim", "real"});
+  if (runs.is_scalar()) {
+    experiment.simulated_rounds = experiment.real_rounds = rounds_of(runs);
+  } else {
+    allow_keys(runs, "runs", {"sim", "real"});
+  }
   if (const Tree* simulated = runs.find("sim")) experiment.simulated_rounds = rounds_of(*simulated);
   if (const Tree* real = runs.find("real")) experiment.real_rounds = rounds_of(*real);
   const Tree* environments = root.find("environments");
@@ -374,11 +383,13 @@ class Expander {
     for (const Tree& one : changes) {
       if (one.key == "seed") fail(one, "the experiment chooses the seeds. Use 'runs' to get more of them");
       // `system: etcd` is short for `system: {folder: etcd}`.
-      const Tree* system = plan.find("system");
-      if (one.key.starts_with("system.") && system != nullptr && system->kind == Kind::kScalar) {
-        Tree folder = *system;
-        folder.key = "folder";
-        change(plan, {Tree{Kind::kMap, "system", "", {folder}, folder.file, folder.line}});
+      for (const auto& [section, key] :
+           {std::pair<std::string, const char*>{"system", "folder"}, {"workload", "name"}}) {
+        const Tree* word = plan.find(section);
+        if (!one.key.starts_with(section + ".") || word == nullptr || !word->is_scalar()) continue;
+        Tree member = *word;
+        member.key = key;
+        change(plan, {Tree{Kind::kMap, section, "", {member}, member.file, member.line}});
       }
       if (const Status changed = apply_change(plan, one); !changed.ok())
         throw FieldError{changed.error().message};

@@ -10,6 +10,8 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
+#include <cmath>
 #include <limits>
 #include <set>
 
@@ -73,15 +75,19 @@ Result<double> take_share(const RunMeter& run, const Measure& measure) {
   });
 }
 
-template <std::size_t Percent>
+/// With `Percent` 0, the measure names its percentile.
+template <int Percent>
 Result<double> take_quantile(const RunMeter& run, const Measure& measure) {
-  return of_due(run, measure, [](const std::vector<Request>& due) {
+  // In millionths, so that the rank is exact.
+  const auto share =
+      static_cast<std::size_t>(std::llround((Percent == 0 ? measure.percentile : Percent) * 10'000));
+  return of_due(run, measure, [share](const std::vector<Request>& due) {
     std::vector<double> latencies;
     latencies.reserve(due.size());
     for (const Request& request : due)
       latencies.push_back(request.served ? (request.ended - request.due).seconds() : kNeverServed);
     std::sort(latencies.begin(), latencies.end());
-    return latencies[(latencies.size() * Percent + 99) / 100 - 1];
+    return latencies[(latencies.size() * share + 999'999) / 1'000'000 - 1];
   });
 }
 
@@ -253,8 +259,20 @@ std::span<const MeasureKind> measure_kinds() {
   return kMeasureKinds;
 }
 
+Result<Measure> percentile_measure(std::string_view name) {
+  static constexpr MeasureKind kPercentile = {"p", "latency", Unit::kTime, Source::kOperations,
+                                              take_quantile<0>};
+  Measure measure{&kPercentile};
+  const char* const end = name.data() + name.size();
+  if (std::from_chars(name.data() + 1, end, measure.percentile).ptr != end || measure.percentile < 1 ||
+      measure.percentile > 100)
+    return invalid_argument("write a percentile from p1 to p100, such as p95 or p99.9");
+  return measure;
+}
+
 std::string Measure::key() const {
   std::string text(kind->name);
+  if (percentile > 0) text += fmt::format("{}", percentile);
   if (!counter.empty()) text += " counter=" + counter;
   if (!checker.empty()) text += " checker=" + checker;
   if (!f.empty()) text += fmt::format(" f={}", fmt::join(f, ","));

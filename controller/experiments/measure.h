@@ -48,10 +48,14 @@ struct Measure {
   std::vector<NodeId> nodes = {};
   std::string checker = {};
   std::string counter = {};
+  double percentile = 0;  ///< of percentile_measure
 
   /// "p50 f=write from=1s": its name in a run's file.
   [[nodiscard]] std::string key() const;
 };
+
+/// The latency at a percentile such as "p95" or "p99.9".
+[[nodiscard]] Result<Measure> percentile_measure(std::string_view name);
 
 /// Why no run of this plan can give the measure. Empty: it can. Requires: check_plan accepts the plan.
 [[nodiscard]] std::string why_unmeasurable(const Measure& measure, const Plan& plan, bool simulated);

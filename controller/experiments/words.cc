@@ -151,6 +151,7 @@ std::string measure_words(const Rule& rule) {
   if (!rule.label.empty()) return rule.label;
   const Measure& measure = rule.measure;
   std::string words(measure.kind->noun);
+  if (measure.percentile > 0) words = fmt::format("p{} {}", measure.percentile, words);
   if (!measure.counter.empty()) words += " of " + measure.counter;
   if (!measure.checker.empty()) words += " found by the checker " + measure.checker;
   if (!measure.f.empty()) words += fmt::format(" of “{}”", fmt::join(measure.f, "” and “"));

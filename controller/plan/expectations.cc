@@ -39,6 +39,19 @@ std::uint64_t random_faults_expected(const Plan& plan, std::uint64_t most) {
   return std::clamp<std::uint64_t>(static_cast<std::uint64_t>(plan.time_limit.ns() / each.ns()), 1, most);
 }
 
+void fit_random_faults(Plan& plan, const std::function<bool(std::string_view path)>& written) {
+  if (!plan.random_faults) return;
+  RandomFaults& random = *plan.random_faults;
+  if (std::max(random.gap_max, random.duration_max) <= plan.time_limit) return;
+  const auto fit = [&](std::string_view path, Duration& least, Duration& most, std::int64_t share) {
+    if (written(path)) return;
+    most = std::min(most, milliseconds(plan.time_limit.ms() / share));
+    least = std::min(least, milliseconds(plan.time_limit.ms() / share / 2));
+  };
+  fit("faults.random.gap", random.gap_min, random.gap_max, 4);
+  fit("faults.random.duration", random.duration_min, random.duration_max, 2);
+}
+
 Duration recovery_expected(const Plan& plan) {
   const auto flag = plan.node_flags.find("election-timeout");
   if (flag == plan.node_flags.end()) return kRecovery;

@@ -5,6 +5,8 @@
 #include "controller/plan/plan.h"
 
 #include <cstdint>
+#include <functional>
+#include <string_view>
 
 namespace ordeal {
 
@@ -22,5 +24,8 @@ namespace ordeal {
 [[nodiscard]] inline Duration probe_timeout_min(const Plan& plan) {
   return seconds(plan.expect_operations == 0 ? 1 : 0);
 }
+
+/// Shortens the gaps and durations of random faults if they exceed the time limit, unless the plan says them.
+void fit_random_faults(Plan& plan, const std::function<bool(std::string_view path)>& written);
 
 }  // namespace ordeal

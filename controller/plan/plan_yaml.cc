@@ -67,7 +67,7 @@ void read_maelstrom(const YamlNode& node, const std::string& path, Plan& plan) {
 /// The workload reads what is said of it.
 void read_workload(const YamlNode& node, const std::string& path, WorkloadPlan& workload) {
   if (node.is_null()) return;
-  const Value value = yaml_value(node);
+  const Value value = node.is_scalar() ? Value(Value::Map{{"name", node.text}}) : yaml_value(node);
   OptionReader options(value, path);
   options.text("name", workload.name);
   std::optional<OptionProblem> problem;
@@ -321,6 +321,16 @@ Plan read_plan(const YamlNode& root) {
   return plan;
 }
 
+/// The system decides the number of nodes, and it has not been read. Until then, any number that fits will
+/// do.
+void assume_nodes(Plan& plan) {
+  Plan tried = plan;
+  for (std::uint32_t nodes = 1; find_problem(tried); tried.nodes = nodes++) {
+    if (nodes > system_kind(plan).nodes_max) return;
+  }
+  plan.nodes = tried.nodes;
+}
+
 /// Fills in what follows from the written settings, and checks the whole plan.
 Plan complete_plan(const YamlNode& root, std::string_view system) {
   Plan plan = read_plan(root);
@@ -335,10 +345,12 @@ Plan complete_plan(const YamlNode& root, std::string_view system) {
     plan.workload.name = protocol->workload;
   if (!written("workload.mix")) fit_mix_to_protocol(plan);
   apply_model(plan);
+  fit_random_faults(plan, written);
   if (!written("expect.operations"))
     plan.expect_operations = operations_expected(plan, plan.expect_operations);
   if (!written("expect.faults")) plan.expect_faults = faults_expected(plan);
   if (!written("expect.recovery")) plan.expect_recovery = recovery_expected(plan);
+  if (system_kind(plan).has_folder && !written("nodes")) assume_nodes(plan);
   if (const auto problem = find_problem(plan))
     fail_at(root, problem->path, terminal_text(fmt::format("{} {}", problem->path, problem->message), 2000));
   return plan;

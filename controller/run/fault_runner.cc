@@ -195,6 +195,9 @@ void FaultRunner::try_waiting(MonotonicTime now, const ClusterView& cluster, Run
     } else if (now >= waiting.give_up || spec.error().code != ErrorCode::kUnavailable) {
       record_skipped(waiting.due, spec.error().message, now, output);
     } else {
+      if (waiting.obstacle.empty() && !waiting.due.random)
+        output.notes.push_back(fmt::format("waiting up to {} to inject {}: {}", to_text(kChooseGiveUp),
+                                           waiting.due.request.fault, spec.error().message));
       waiting.again = now + kChooseAgain;
       waiting.obstacle = ": " + spec.error().message;
       still.push_back(std::move(waiting));

@@ -122,6 +122,14 @@ Status make_store_folder(const fs::path& path) {
   return error ? store_error(path, error.value()) : Status();
 }
 
+Status check_store_folder(const fs::path& path) {
+  std::error_code ignored;  // Ignored: access says why.
+  fs::path nearest = fs::absolute(path, ignored);
+  while (nearest.has_relative_path() && !fs::exists(fs::symlink_status(nearest, ignored)))
+    nearest = nearest.parent_path();
+  return ::access((nearest / ".").c_str(), W_OK) == 0 ? Status() : store_error(path, errno);
+}
+
 bool is_store_entry(const fs::path& path) {
   const auto is = [](const char* pattern, const fs::path& text) {
     return ::fnmatch(pattern, text.c_str(), 0) == 0;

@@ -37,6 +37,8 @@ inline constexpr const char* kLatest = "latest";
 /// Makes a folder of a store, and those above it. kResourceExhausted: the disk is full. kInvalidArgument: the
 /// store cannot be there.
 [[nodiscard]] Status make_store_folder(const std::filesystem::path& path);
+/// Whether a run could be stored there. It makes nothing.
+[[nodiscard]] Status check_store_folder(const std::filesystem::path& path);
 
 [[nodiscard]] bool is_plain_directory(const std::filesystem::path& path);
 /// Subdirectories that are no symbolic links and not hidden, sorted.

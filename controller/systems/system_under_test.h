@@ -100,6 +100,8 @@ class SystemUnderTest {
 
   /// kInvalidArgument: the run is certain to fail once the cluster is up. Requires: nothing is missing.
   [[nodiscard]] virtual Status check_clients(const Plan& /*plan*/) const { return {}; }
+  /// kInvalidArgument: this machine cannot start a program of the nodes or of their faults.
+  [[nodiscard]] virtual Status check_nodes(const Plan& /*plan*/) const { return {}; }
 
   /// The values that the run must neither store nor print.
   [[nodiscard]] virtual const Secrets& secrets() const {

@@ -16,6 +16,12 @@ if(ORDEAL_ROCKSDB)
   set_tests_properties(input_run_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
 endif()
 
+set(real_files_test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/real_files_test.py)
+add_test(NAME real_files_test COMMAND ${real_files_test} Histories Plans)
+set_tests_properties(real_files_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 300)
+add_test(NAME real_systems_test COMMAND ${real_files_test} Systems)
+set_tests_properties(real_systems_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
+
 set(shards_test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shards_test.py)
 add_test(NAME shards_test COMMAND ${shards_test} Sim Experiments)
 set_tests_properties(shards_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 600 COST 1000)

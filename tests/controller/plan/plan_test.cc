@@ -225,7 +225,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"version: 1\nnodes: [5]", "plan.yaml:2: nodes must be a single value, not a list"},
         Refused{"version: 1\nseed: 18446744073709551616",
                 "plan.yaml:2: seed is 18446744073709551616; allowed: up to 18446744073709551615"},
-        Refused{"version: 1\nworkload: register", "plan.yaml:2: workload must be a map, not a value"},
+        Refused{"version: 1\nworkload: [register]", "plan.yaml:2: workload must be a map, not a list"},
         Refused{"version: 1\nnodes:\n\nname: a", "plan.yaml:2: nodes must be a single value, not nothing"},
         Refused{"version: 1\nsystem: [a]", "plan.yaml:2: system must be a map, not a list"},
         Refused{"version: 1\nsystem: ''",

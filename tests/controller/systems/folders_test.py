@@ -225,7 +225,7 @@ class Folders(FolderTest):
 
     def test_a_client_that_cannot_be_executed_is_refused_before_the_start(self):
         self.describe(client=["{{folder}}/client.sh"])
-        self.finish(self.start_run("--dry-run"), 254, "client.sh does not exist")
+        self.finish(self.start_run("--dry-run"), 254, "client.sh, which does not exist")
         script = self.write("client.sh", "#!/bin/sh\r\ncat\r\n")
         self.finish(self.start_run("--dry-run"), 254, "chmod +x")
         script.chmod(0o755)
