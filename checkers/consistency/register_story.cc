@@ -96,7 +96,7 @@ class Story {
     if (violation.steps.empty()) {
       const std::string source =
           violation.source == kInitialWriter ? "" : fmt::format(", written by {}", name(violation.source));
-      return fmt::format("{} read an impossible value of {}{}", reader, key(violation.key), source);
+      return fmt::format("{} read an impossible value from key {}{}", reader, key(violation.key), source);
     }
     if (violation.source == kInitialWriter) {
       return fmt::format("{} read the initial value of {}, though it saw a write of it", reader,

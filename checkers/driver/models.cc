@@ -190,8 +190,7 @@ std::vector<ModelInfo> simple_model_infos() {
        "written]"},
       {"echo", "echo: every request returns its own text"},
       {"maelstrom-counter", "add and read: each final read is a possible sum of the additions"},
-      {"maelstrom-read-uncommitted",
-       "txn on registers: no read of a value that was never written, and no G0"},
+      {"maelstrom-read-uncommitted", "txn on registers: no G0, as far as Maelstrom detects it"},
       {"maelstrom-read-committed", "like maelstrom-read-uncommitted, and no G1a, G1b or G1c"},
   };
 }

@@ -4,4 +4,4 @@ ordeal_library(simple_checkers
   SOURCES availability.cc availability_limits.cc bank.cc bank_transfers.cc convergence.cc counter.cc crdt_counter.cc crdt_register.cc crdt_set.cc downtimes.cc fault_times.cc finding_builder.cc kafka_history.cc kafka_log.cc leave_out.cc lock_holds.cc lock_safety.cc
           monotonic.cc outages.cc probe_times.cc queue.cc service.cc set_full.cc unique_ids.cc maelstrom.cc
   DEPS ordeal::checker_base ordeal::common
-  PRIVATE_DEPS ordeal::transactions fmt::fmt)
+  PRIVATE_DEPS ordeal::consistency ordeal::transactions fmt::fmt)

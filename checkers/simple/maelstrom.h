@@ -19,9 +19,8 @@ namespace ordeal {
 enum class WeakLevel : std::uint8_t { kReadUncommitted, kReadCommitted };
 
 /// Named "maelstrom-read-uncommitted" and "maelstrom-read-committed", for transactions on registers whose
-/// values are written once per key. Both forbid values that nobody wrote and G0. The second also forbids G1a,
-/// G1b and G1c (Adya, "Weak consistency", 1999, chapter 3). The only known order of two writes is that a
-/// transaction that reads a key and then writes it has overwritten what it read. O(n log n).
+/// values are written once per key. Both forbid G0. The second also forbids G1a, G1b and G1c (Adya, "Weak
+/// consistency", 1999, chapter 3). They are models of consistency/elle.h.
 [[nodiscard]] std::unique_ptr<Checker> make_weak_register_checker(WeakLevel level);
 
 }  // namespace ordeal
