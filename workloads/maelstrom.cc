@@ -1,166 +1,17 @@
 #include "workloads/maelstrom.h"
 
-#include "checkers/consistency/consistency.h"
-#include "checkers/final_reads.h"
-#include "checkers/linearizability/linearizable.h"
-#include "checkers/simple/availability.h"
-#include "checkers/simple/crdt.h"
-#include "checkers/simple/finding_builder.h"
-#include "checkers/simple/kafka_log.h"
-#include "checkers/simple/maelstrom.h"
-#include "checkers/simple/set_full.h"
-#include "checkers/simple/unique_ids.h"
+#include "workloads/maelstrom_checks.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 #include <set>
-#include <tuple>
 #include <utility>
 
 namespace ordeal {
 namespace maelstrom_workloads {
 namespace {
-
-using Checkers = std::vector<std::unique_ptr<Checker>>;
-using Check = std::function<Finding(const HistoryTable&, const Budget&)>;
-
-// --- Checkers ---------------------------------------------------------------------------------------------
-
-class ComposedChecker final : public Checker {
- public:
-  ComposedChecker(std::string_view name, Check check) : name_(name), check_(std::move(check)) {}
-
-  [[nodiscard]] std::string_view name() const override { return name_; }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
-    return check_(history, budget);
-  }
-
- private:
-  std::string_view name_;
-  Check check_;
-};
-
-/// Events keep their positions, so witnesses of the copy also refer to the original.
-HistoryTable rewritten(const HistoryTable& history, void (*rewrite)(Op&)) {
-  HistoryTable copy;
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    Op op = history.op(i);
-    rewrite(op);
-    ORDEAL_CHECK(copy.add(op).ok());  // The original was within the same limits.
-  }
-  return copy;
-}
-
-/// Maelstrom treats the list that a read returns as a set, so a repeated element is no violation there.
-Finding check_set(const HistoryTable& history, const Budget& budget) {
-  const auto checker = make_set_full_checker(StaleReads::kAllowed);
-  Finding finding = checker->check(history, budget);
-  const Value* repeats = finding.details.find("duplicated");
-  if (repeats == nullptr || *repeats == Value(0)) return finding;
-  const auto drop_repeats = [](Op& op) {
-    Value::List* elements = op.f == "read" ? op.value.as_list() : nullptr;
-    if (elements == nullptr) return;
-    std::sort(elements->begin(), elements->end());
-    elements->erase(std::unique(elements->begin(), elements->end()), elements->end());
-  };
-  return checker->check(rewritten(history, drop_repeats), budget);
-}
-
-Finding check_set_strictly(const HistoryTable& history, const Budget& budget) {
-  Finding finding = make_set_full_checker(StaleReads::kAllowed)->check(history, budget);
-  if (finding.verdict == Verdict::kInvalid) return finding;
-  const auto as_add = [](Op& op) {
-    if (op.f == "broadcast") op.f = "add";
-  };
-  return make_crdt_set_checker()->check(rewritten(history, as_add), budget);
-}
-
-/// Maelstrom learns nothing from errors 20 and 22, although they say what the register did not hold.
-Finding check_register_strictly(const HistoryTable& history, const Budget& budget) {
-  const auto absent_as_nil = [](Op& op) {
-    if (op.f != "read" || op.type != OpType::kFail || !op.error.starts_with("key-does-not-exist")) return;
-    op.type = OpType::kOk;
-    op.error.clear();
-  };
-  return make_linearizable_register_checker({})->check(rewritten(history, absent_as_nil), budget);
-}
-
-Check check_of(std::shared_ptr<const Checker> checker) {
-  return [checker = std::move(checker)](const HistoryTable& history, const Budget& budget) {
-    return checker->check(history, budget);
-  };
-}
-
-/// Without a final read, data that is still on its way would be called lost.
-std::unique_ptr<Checker> after_final_reads(std::string_view name, Check check) {
-  auto guarded = [name, check = std::move(check)](const HistoryTable& history, const Budget& budget) {
-    if (history.find_name(kFinalReadsInterrupted))
-      return Finding{std::string(name), Verdict::kUnknown, "the final reads were interrupted", {}, {}};
-    for (const OperationRow& operation : history.operations()) {
-      if (history.extra(operation.invoke, "final") && outcome_of(history, operation) == OpType::kOk)
-        return check(history, budget);
-    }
-    return Finding{std::string(name),
-                   Verdict::kUnknown,
-                   "no final read was answered",
-                   {},
-                   Value::Map{{std::string(kNoFinalRead), true}}};
-  };
-  return std::make_unique<ComposedChecker>(name, std::move(guarded));
-}
-
-/// A second interrupt abandons the open requests, which the node might still have answered in time.
-std::unique_ptr<Checker> make_patient_availability_checker(const AvailabilityLimits& limits) {
-  auto guarded = [limits](const HistoryTable& history, const Budget& budget) {
-    Finding finding = make_availability_checker(limits)->check(history, budget);
-    if (finding.verdict != Verdict::kInvalid || !history.find_name(kFinalReadsInterrupted)) return finding;
-    finding.verdict = Verdict::kUnknown;
-    finding.why = "the run was interrupted and did not wait for the last answers";
-    finding.witnesses.clear();
-    return finding;
-  };
-  return std::make_unique<ComposedChecker>("availability", std::move(guarded));
-}
-
-/// Maelstrom skips a final read that failed, so a node that hangs escapes its check.
-Check with_every_final_read(std::string_view name, Check check) {
-  auto strict = [name, check = std::move(check)](const HistoryTable& history, const Budget& budget) {
-    Finding finding = check(history, budget);
-    if (finding.verdict == Verdict::kInvalid) return finding;
-    for (const OperationRow& read : history.operations()) {
-      if (!history.extra(read.invoke, "final") || outcome_of(history, read) == OpType::kOk) continue;
-      const std::string why = fmt::format("the final read of {} {} did not succeed",
-                                          node_name(history.node(read.invoke)), history.when(read.invoke));
-      Witness witness;
-      witness.stuck = {step_of(read, why)};
-      FindingBuilder builder(name);
-      builder.accuse("unread", std::move(witness), why);
-      return std::move(builder).finish("");
-    }
-    return finding;
-  };
-  return check_of(after_final_reads(name, std::move(strict)));
-}
-
-std::unique_ptr<Checker> second_opinion(Check check, bool counts) {
-  auto opinion = [check = std::move(check), counts](const HistoryTable& history, const Budget& budget) {
-    Finding finding = check(history, budget);
-    const bool violated = finding.verdict == Verdict::kInvalid;
-    finding.why = fmt::format("the stricter model {} says {}: {}", finding.checker, to_text(finding.verdict),
-                              finding.why);
-    finding.checker = kSecondOpinion;
-    finding.details = violated ? Value(Value::Map{{"violated", true}}) : Value();
-    if (violated && counts) return finding;
-    finding.verdict = Verdict::kValid;
-    finding.witnesses.clear();
-    return finding;
-  };
-  return std::make_unique<ComposedChecker>(kSecondOpinion, std::move(opinion));
-}
-
-// --- Generators -------------------------------------------------------------------------------------------
 
 struct Setting {
   std::string name;
@@ -184,18 +35,11 @@ class Base : public Workload {
   /// The client asks the host, so no node sees it.
   [[nodiscard]] Op probe() const override { return make_op({}, "ready", {}); }
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "ready"; }
-  [[nodiscard]] Checkers checkers() const final {
-    Checkers list;
-    add_checkers(list);
-    AvailabilityLimits limits;
-    limits.ok_fraction = options().availability;
-    if (options().availability > 0) list.push_back(make_patient_availability_checker(limits));
-    return list;
+  [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const final {
+    return make_maelstrom_checkers(name(), options());
   }
 
  protected:
-  virtual void add_checkers(Checkers& list) const = 0;
-
   [[nodiscard]] const Setting& setting() const { return setting_; }
   [[nodiscard]] const MaelstromWorkloadOptions& options() const { return setting_.options; }
   [[nodiscard]] std::int64_t client_of(ProcessId process) const { return process.value() % setting_.clients; }
@@ -215,9 +59,6 @@ class Echo final : public Base {
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override {
     return make_op(process, "echo", {}, fmt::format("Please echo {}", rng.below(128)));
   }
-
- private:
-  void add_checkers(Checkers& list) const override { list.push_back(make_echo_checker()); }
 };
 
 class Ids final : public Base {
@@ -226,9 +67,6 @@ class Ids final : public Base {
   [[nodiscard]] std::optional<Op> next(Rng& /*rng*/, ProcessId process) override {
     return make_op(process, "generate", {});
   }
-
- private:
-  void add_checkers(Checkers& list) const override { list.push_back(make_unique_ids_checker()); }
 };
 
 /// broadcast and g-set.
@@ -241,11 +79,6 @@ class GrowingSet final : public Base {
   }
 
  private:
-  void add_checkers(Checkers& list) const override {
-    list.push_back(after_final_reads("set-full", check_set));
-    list.push_back(second_opinion(with_every_final_read("crdt-set", check_set_strictly), options().strict));
-  }
-
   std::int64_t elements_ = 0;
 };
 
@@ -254,15 +87,10 @@ class Counter final : public Base {
  public:
   using Base::Base;
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override {
-    if (rng.chance(1, 2)) return make_op(process, "read", {});
-    return make_op(process, "add", {}, rng.between(name() == "g-counter" ? 0 : -5, 4));
-  }
-
- private:
-  void add_checkers(Checkers& list) const override {
-    list.push_back(make_final_counter_checker());
-    list.push_back(second_opinion(
-        with_every_final_read("crdt-counter", check_of(make_crdt_counter_checker())), options().strict));
+    // Maelstrom makes g-counter from pn-counter, by dropping the half of the additions that are negative.
+    const bool grows = name() == "g-counter";
+    if (!rng.chance(1, grows ? 3 : 2)) return make_op(process, "read", {});
+    return make_op(process, "add", {}, rng.between(grows ? 0 : -5, 4));
   }
 };
 
@@ -300,17 +128,12 @@ class LinKv final : public Base {
   Key& key_of(ProcessId process) {
     return groups_[client_of(process) / std::min(2 * setting().nodes, kGroupMax)];
   }
-  void add_checkers(Checkers& list) const override {
-    list.push_back(make_linearizable_register_checker(
-        {.initial = {}, .failed_cas = FailedCas::kNothing, .nil_read = NilRead::kNothing, .kind = {}}));
-    list.push_back(second_opinion(check_register_strictly, options().strict));
-  }
 
   std::map<std::int64_t, Key> groups_;
   std::int64_t keys_ = 0;
 };
 
-/// Integer keys whose values count from 1. Some are used more often than others, which makes for conflicts.
+/// Integer keys whose values count from 1. As in Elle, each is used twice as often as the one before.
 class CountingKeys {
  public:
   explicit CountingKeys(const MaelstromWorkloadOptions& options) : writes_max_(options.max_writes_per_key) {
@@ -328,12 +151,12 @@ class CountingKeys {
     ++key.value;
     return key;
   }
-  [[nodiscard]] std::int64_t made() const { return made_; }
 
  private:
   Key& draw(Rng& rng) {
-    const std::uint64_t first = rng.below(keys_.size());
-    return keys_[std::min(first, rng.below(keys_.size()))];
+    std::size_t back = 0;
+    while (rng.chance(1, 2)) ++back;
+    return keys_[keys_.size() - 1 - back % keys_.size()];
   }
 
   const std::int64_t writes_max_;
@@ -360,18 +183,6 @@ class Transactions final : public Base {
 
  private:
   [[nodiscard]] bool on_lists() const { return name() == "txn-list-append"; }
-  void add_checkers(Checkers& list) const override {
-    for (const std::string& model : options().consistency_models) {
-      if (!on_lists() && model == "read-uncommitted") {
-        list.push_back(make_weak_register_checker(WeakLevel::kReadUncommitted));
-      } else if (!on_lists() && model == "read-committed") {
-        list.push_back(make_weak_register_checker(WeakLevel::kReadCommitted));
-        list.push_back(second_opinion(check_of(make_consistency_checker(model)), options().strict));
-      } else {
-        list.push_back(make_consistency_checker(model));
-      }
-    }
-  }
 
   CountingKeys keys_{options()};
 };
@@ -382,12 +193,14 @@ class Kafka final : public Base {
   using Base::Base;
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override {
     // A client's crash is not ok, and would count against the nodes' availability.
-    if (options().availability == 0 && rng.chance(1, 1000)) return make_op(process, "crash", {});
-    if (rng.chance(1, 8)) {
-      std::set<std::string> names;
-      for (std::uint64_t left = 1 + rng.below(4); left > 0; --left)
-        names.insert(std::to_string(keys_.to_read(rng)));
-      return make_op(process, "assign", {}, Value::List(names.begin(), names.end()));
+    if (options().availability == 0 && rng.below(kOperationsPerCrash) < setting().clients)
+      return make_op(process, "crash", {});
+    // Without an early assign, the polls of a short run would have no keys.
+    const bool first = !unpolled_.empty() && assigned_.insert(client_of(process)).second;
+    if (first || rng.chance(1, 64)) {
+      Offsets keys = first || rng.chance(1, 3) ? unpolled_ : Offsets();
+      if (!first) keys.emplace(std::to_string(keys_.to_read(rng)), 0);
+      return assign(process, keys);
     }
     if (rng.chance(1, 2)) return poll(process);
     const CountingKeys::Key key = keys_.to_write(rng);
@@ -396,59 +209,80 @@ class Kafka final : public Base {
   }
 
   void completed(const Op& invoke, const Op& completion) override {
-    if (completion.type == OpType::kOk && invoke.f == "send") {
-      const Value::List& send = *invoke.value.as_list()->front().as_list();
-      sent_.emplace(*send[1].as_string(), send[2]);
-    }
+    if (completion.type != OpType::kOk) return;
+    if (invoke.f == "poll") remove_reached(completion, unpolled_);
+    if (invoke.f != "send") return;
+    const Value::List& send = *completion.value.as_list()->front().as_list();
+    const std::int64_t offset = *send[2].as_list()->front().as_int();
+    std::int64_t& end = ends_.try_emplace(*send[1].as_string(), offset).first->second;
+    end = std::max(end, offset);
+    unpolled_[*send[1].as_string()] = end;
   }
 
-  /// Every client polls all keys from offset 0, until each acknowledged message has been seen.
+  /// Every client polls all keys from offset 0, until it has reached the end of each.
   [[nodiscard]] std::optional<Op> next_final(Rng& /*rng*/, ProcessId process) override {
-    const bool drained = sent_.empty() && pollers_.size() == setting().clients;
-    if (drained || fruitless_ >= kFruitlessPerClient * setting().clients) return std::nullopt;
-    if (rewound_.contains(process)) return as_final(poll(process));
-    Value::List names;
-    for (std::int64_t key = 0; key < keys_.made(); ++key) names.emplace_back(std::to_string(key));
-    Op assign = make_op(process, "assign", {}, std::move(names));
-    assign.extra["seek-to-beginning?"] = true;
-    rewound_.insert(process);
-    return assign;
+    const Drain& drain = drains_.try_emplace(client_of(process), Drain{ends_}).first->second;
+    if (drain.left.empty() || drain.fruitless >= kFruitlessMax) return std::nullopt;
+    if (!rewound_.insert(process).second) return as_final(poll(process));
+    Op rewind = assign(process, ends_);
+    rewind.extra["seek-to-beginning?"] = true;
+    return rewind;
   }
 
   void completed_final(const Op& invoke, const Op& completion) override {
     if (invoke.f != "poll") return;
-    pollers_.insert(client_of(invoke.process));
-    const std::size_t before = seen_.size();
+    Drain& drain = drains_[client_of(invoke.process)];
+    const std::size_t before = drain.seen.size();
     if (completion.type == OpType::kOk) {
-      for (const auto& [key, records] : *completion.value.as_list()->front().as_list()->back().as_map()) {
-        for (const Value& record : *records.as_list()) {
-          sent_.erase({key, record.as_list()->back()});
-          seen_.emplace(client_of(invoke.process), key, record.as_list()->back());
-        }
+      remove_reached(completion, drain.left);
+      for (const auto& [key, records] : logs_of(completion)) {
+        for (const Value& record : *records.as_list()) drain.seen.emplace(key, record.as_list()->back());
       }
     }
-    if (seen_.size() == before) ++fruitless_;
+    if (drain.seen.size() == before) drain.fruitless += completion.error == "timeout" ? kFruitlessMax / 2 : 1;
   }
 
  private:
-  /// A client waits 200 ms after an empty final poll, so this is Maelstrom's 10 s.
-  static constexpr std::uint32_t kFruitlessPerClient = 50;
+  /// Maelstrom crashes each client every 30 s, which is this many operations at the challenges' rate.
+  static constexpr std::uint32_t kOperationsPerCrash = 30'000;
+  /// A client waits 200 ms after an empty final poll, so this is Maelstrom's 10 s. So are two timeouts.
+  static constexpr std::uint32_t kFruitlessMax = 50;
 
+  using Offsets = std::map<std::string, std::int64_t>;
+  /// The final polls of one client.
+  struct Drain {
+    Offsets left;  ///< the ends that it has not reached
+    std::set<std::pair<std::string, Value>> seen = {};
+    std::uint32_t fruitless = 0;  ///< polls that brought nothing new
+  };
+
+  static const Value::Map& logs_of(const Op& polled) {
+    return *polled.value.as_list()->front().as_list()->back().as_map();
+  }
+  static void remove_reached(const Op& polled, Offsets& ends) {
+    for (const auto& [key, records] : logs_of(polled)) {
+      for (const Value& record : *records.as_list()) {
+        const auto end = ends.find(key);
+        if (end != ends.end() && *record.as_list()->front().as_int() >= end->second) ends.erase(end);
+      }
+    }
+  }
+  static Op assign(ProcessId process, const Offsets& keys) {
+    Value::List names;
+    for (const auto& key : keys) names.emplace_back(key.first);
+    return make_op(process, "assign", {}, std::move(names));
+  }
   static Op poll(ProcessId process) {
     const Value step = Value::List{Value("poll")};
     return make_op(process, "poll", {}, Value::List{step});
   }
-  void add_checkers(Checkers& list) const override {
-    list.push_back(
-        after_final_reads("kafka-log-drained", check_of(make_kafka_log_checker(FinalPolls::kOfEverything))));
-  }
 
   CountingKeys keys_{options()};
-  std::set<std::pair<std::string, Value>> sent_;  ///< acknowledged, and not yet in a final poll
-  std::set<std::tuple<std::int64_t, std::string, Value>> seen_;  ///< in final polls, by client
+  Offsets ends_;                          ///< the highest acknowledged offset of each key
+  Offsets unpolled_;                      ///< those of them that no poll has reached
+  std::set<std::int64_t> assigned_;       ///< clients that have had their early assign
+  std::map<std::int64_t, Drain> drains_;  ///< by client
   std::set<ProcessId> rewound_;
-  std::set<std::int64_t> pollers_;  ///< clients that have made a final poll
-  std::uint32_t fruitless_ = 0;     ///< final polls that brought their client nothing new
 };
 
 }  // namespace

@@ -45,7 +45,9 @@ class Printer final : public campaign::Observer {
  public:
   explicit Printer(const Plan& plan) : plan_(plan), names_(maelstrom_node_names(plan)) {}
 
-  void started(const report::RunInfo& info, const std::filesystem::path& /*directory*/) override {
+  void started(const report::RunInfo& info, const std::filesystem::path& directory) override {
+    std::error_code ignored;  // Ignored: an earlier run made the link, or the name is taken.
+    std::filesystem::create_symlink(report::file_names::kLatest, directory / "../../current", ignored);
     show(fmt::format("Running {} on {} {} of {} for {:g} s, with seed {}.", plan_.workload.name, plan_.nodes,
                      plan_.nodes == 1 ? "node" : "nodes", info.protocol, plan_.time_limit.seconds(),
                      info.seed));
@@ -112,7 +114,8 @@ std::string complaints_text(const Finding& finding, const std::string& shown) {
     const std::string& text = *complaint.find("first")->as_string();
     const std::int64_t count = *complaint.find("count")->as_int();
     if (shown.find(text) != std::string::npos) continue;
-    out += fmt::format("protocol error: {}{}\n", text, count == 1 ? "" : fmt::format(" ({} times)", count));
+    out += fmt::format("{}protocol error: {}{}\n", finding.verdict == Verdict::kValid ? "warning: " : "",
+                       text, count == 1 ? "" : fmt::format(" ({} times)", count));
   }
   return out;
 }
@@ -125,9 +128,11 @@ std::string text_of(const Finding& finding, const std::string& shown) {
   if (finding.checker == kSecondOpinion && valid)
     return fmt::format("warning: Maelstrom's checker accepts this run, but --strict would not: {}\n",
                        finding.why);
+  if (finding.checker == kSecondOpinion && shown.find(finding.why) != std::string::npos)
+    return finding.checker + ": invalid\n";
   // The headline has told these, and the report has all their witnesses.
-  constexpr std::array<std::string_view, 6> kTold = {"set-full",          "echo",         "unique-ids",
-                                                     "maelstrom-counter", "availability", kSecondOpinion};
+  constexpr std::array<std::string_view, 5> kTold = {"set-full", "echo", "unique-ids", "maelstrom-counter",
+                                                     "availability"};
   const bool told = std::ranges::find(kTold, finding.checker) != kTold.end();
   if (finding.verdict == Verdict::kInvalid && told) return finding.checker + ": invalid\n";
   Finding brief = finding;
@@ -146,6 +151,7 @@ void print_result(const campaign::RunResult& result) {
       (result.directory / report::file_names::kReport).string(), report::to_text(verdict.verdict));
   // Scripts that grade Maelstrom's output look for these words.
   if (verdict.verdict == report::RunVerdict::kValid) out += "Everything looks good!\n";
+  if (verdict.verdict == report::RunVerdict::kInvalid) out += "Analysis invalid!\n";
   fmt::print("{}", printable(out));
   std::fflush(stdout);
 }

@@ -180,10 +180,16 @@ void schedule_faults(std::vector<std::vector<FaultRequest>> kinds, Duration inte
   // A fault that is due at the very end might come too late, and the run would be vacuous.
   const Duration last = plan.time_limit - std::min(Duration(mean / 2), seconds(1));
   std::vector<FaultEvent>& events = plan.fault_events;
-  for (Duration at(rng.between(0, mean / 2)); at <= last && events.size() < kFaultsMax;) {
+  // Maelstrom's first partition starts at once. A kill needs some load before it, to have something to lose.
+  const bool at_once = kinds.front().front().fault == "partition";
+  for (Duration at(at_once ? 0 : rng.between(mean / 4, mean / 2));
+       at <= last && events.size() < kFaultsMax;) {
     at = milliseconds(at.ms());
-    const Duration length = std::min(milliseconds(draw().ms()), plan.time_limit - at);
-    events.push_back({at, length, rng.pick(kinds[events.size() % kinds.size()])});
+    const FaultRequest fault = rng.pick(kinds[events.size() % kinds.size()]);
+    // A restarted node needs some load too.
+    const Duration room = (plan.time_limit - at) / (fault.fault == "kill" ? 2 : 1);
+    const Duration length = milliseconds(std::min(draw(), room).ms());
+    events.push_back({at, length, fault});
     at += length + draw();
   }
 }
@@ -239,11 +245,17 @@ std::string flag_of(std::string path) {
 /// Web pages turn two hyphens into a dash, and the flag then silently becomes an argument of the node.
 void warn_of_dashes(const std::vector<std::string>& args, std::vector<std::string>& notes) {
   for (const std::string& arg : args) {
-    if (!arg.starts_with("\u2013") && !arg.starts_with("\u2014")) continue;
+    // U+2010 to U+2015 are hyphens and dashes, and U+2212 is the minus sign.
+    const auto has_dash = [](std::string_view text) {
+      return (text >= "\u2010" && text < "\u2016") || text.starts_with("\u2212");
+    };
+    if (!has_dash(arg)) continue;
+    std::string_view flag = arg;
+    while (has_dash(flag) || flag.starts_with('-')) flag.remove_prefix(has_dash(flag) ? 3 : 1);
     notes.push_back(
         fmt::format("Warning: '{}' starts with a dash, not with two hyphens, so it goes to the node and "
-                    "has no effect on the test. Did you mean --{}?",
-                    terminal_text(arg), terminal_text(arg.substr(3))));
+                    "has no effect on the test. Did you mean {}{}?",
+                    terminal_text(arg), flag.size() == 1 ? "-" : "--", terminal_text(flag)));
   }
 }
 

@@ -1,6 +1,7 @@
 #include "controller/clients/maelstrom_client.h"
 
 #include "checkers/formats/json_text.h"
+#include "common/long_number.h"
 #include "common/user_text.h"
 
 #include <fmt/format.h>
@@ -61,10 +62,28 @@ bool is_log(const Value& value) {
   return value.as_list() == nullptr ? value.is_nil() : std::ranges::all_of(*value.as_list(), is_record);
 }
 
+/// `write` is "w" or "append".
+bool is_transaction(const Value& value, std::string_view write) {
+  if (value.as_list() == nullptr) return value.is_nil();
+  return std::ranges::all_of(*value.as_list(), [&](const Value& step) {
+    const Value::List* parts = step.as_list();
+    if (parts == nullptr || parts->size() != 3) return false;
+    return parts->front() == Value("r") ? write == "w" || is_list(parts->back())
+                                        : parts->front() == Value(write);
+  });
+}
+
 Payload payload_of(std::string_view workload, std::string_view type) {
   if (type == "echo") return {"echo"};
   if (type == "generate") return {"id"};
-  if (type == "txn") return {"txn", "a list", is_list};
+  if (workload == "txn-list-append") {
+    return {"txn", R"(a list of ["r", key, list] and ["append", key, element])",
+            [](const Value& value) { return is_transaction(value, "append"); }};
+  }
+  if (workload == "txn-rw-register") {
+    return {"txn", R"(a list of ["r", key, value] and ["w", key, value])",
+            [](const Value& value) { return is_transaction(value, "w"); }};
+  }
   if (type == "send") return {"offset", "an integer", is_integer};
   if (type == "poll") {
     return {"msgs", "a map from keys to lists of [offset, message]",
@@ -80,8 +99,8 @@ Payload payload_of(std::string_view workload, std::string_view type) {
   return workload == "lin-kv" ? Payload{"value"} : Payload{"value", "an integer", is_integer};
 }
 
-/// Empty if `done` is `asked` with its reads filled in.
-std::string transaction_problem(const Value::List& asked, const Value& done, bool on_lists) {
+/// Empty if `done` is `asked` with its reads filled in. Maelstrom checks whatever steps the reply has.
+std::string transaction_problem(const Value::List& asked, const Value& done) {
   const std::size_t size = done.as_list() == nullptr ? 0 : done.as_list()->size();
   if (size != asked.size())
     return fmt::format("\"txn\" must repeat all {} steps of the request, but has {}", asked.size(), size);
@@ -89,12 +108,8 @@ std::string transaction_problem(const Value::List& asked, const Value& done, boo
     const Value& step = (*done.as_list())[i];
     const Value::List* parts = step.as_list();
     Value::List wanted = *asked[i].as_list();
-    if (wanted[0] == Value("r") && parts != nullptr && parts->size() == 3) {
-      wanted[2] = parts->back();
-      if (!(on_lists ? is_list(wanted[2]) : wanted[2].is_nil() || is_integer(wanted[2])))
-        return fmt::format("a read must return null or {}", on_lists ? "a list" : "an integer");
-    }
-    if (parts == nullptr || *parts != wanted)
+    if (wanted[0] == Value("r")) wanted[2] = parts->back();
+    if (*parts != wanted)
       return fmt::format("step {} of \"txn\" does not match the request's {}", i + 1, print_json(asked[i]));
   }
   return {};
@@ -114,6 +129,7 @@ class NodeClient final : public Client {
   void take(const Invoke& invoke) {
     op_ = invoke.op;
     polled_.reset();
+    irregular_.clear();
     if (op_.f == "ready") {
       out_.sends.push_back({WireId(++step_), options_.home, kMaelstromReady, "", ""});
     } else if (op_.f == "crash") {
@@ -152,6 +168,8 @@ class NodeClient final : public Client {
     const Payload payload = payload_of(options_.workload, type_);
     if (const std::string problem = problem_of(*body, payload); !problem.empty())
       return malformed(problem, print_json(*body));
+    if (const std::string problem = irregularity_of(*body, payload); !problem.empty())
+      irregular_ = with_reply(problem, print_json(*body));
     take_payload(payload.name.empty() ? Value() : *body->find(payload.name));
   }
 
@@ -168,14 +186,14 @@ class NodeClient final : public Client {
     if (f == "assign") return ask("list_committed_offsets", {{"keys", value}});
     if (f == "poll") return ask(f, {{"offsets", offsets_}});
     if (f == "send") return ask(f, {{"key", first_step()[1]}, {"msg", first_step()[2]}});
-    ask(f, op_.key.is_nil() ? Value::Map() : Value::Map{{"key", op_.key}});
+    ask(f, op_.key.is_nil() ? OrderedBody() : OrderedBody{{"key", op_.key}});
   }
 
-  void ask(const std::string& type, Value::Map body) {
+  void ask(const std::string& type, OrderedBody body) {
     type_ = type;
-    body["type"] = type;
+    body.emplace(type == "broadcast" ? body.begin() : body.end(), "type", type);
     out_.sends.push_back(
-        {WireId(++step_), options_.home, kMaelstromRequest, options_.name, print_json(std::move(body))});
+        {WireId(++step_), options_.home, kMaelstromRequest, options_.name, print_body(body)});
     out_.timers.push_back({TimerId(step_), now_ + options_.timeout});
   }
 
@@ -188,22 +206,30 @@ class NodeClient final : public Client {
       return fmt::format("its type must be \"{}_ok\"", type_);
     const Value* value = payload.name.empty() ? nullptr : body.find(payload.name);
     if (!payload.name.empty() && value == nullptr) return fmt::format("it lacks \"{}\"", payload.name);
-    for (const auto& member : *body.as_map()) {
-      const std::string& name = member.first;
-      if (name != "type" && name != "msg_id" && name != "in_reply_to" && name != payload.name)
-        return fmt::format("\"{}\" is not allowed in {}_ok, so remove it", terminal_text(name, 40), type_);
-    }
     if (value == nullptr) return {};
     if (payload.fits != nullptr && !payload.fits(*value))
       return fmt::format("\"{}\" must be {}", payload.name, payload.shape);
-    if (type_ != "txn") return {};
-    return transaction_problem(*op_.value.as_list(), *value, options_.workload == "txn-list-append");
+    return {};
+  }
+
+  /// What is wrong with a body that has no problem, and so can be used.
+  [[nodiscard]] std::string irregularity_of(const Value& body, const Payload& payload) const {
+    if (std::string refusal = refusal_of_members(body, payload.name); !refusal.empty()) return refusal;
+    if (type_ == "txn") return transaction_problem(*op_.value.as_list(), *body.find("txn"));
+    if ((type_ == "poll" || type_ == "list_committed_offsets") && body.find(payload.name)->is_nil())
+      return fmt::format("Maelstrom refuses null for \"{}\", so send an empty map", payload.name);
+    return {};
+  }
+
+  [[nodiscard]] std::string with_reply(std::string_view problem, std::string_view reply) const {
+    return fmt::format("{}. The reply to {} was: {}", problem, type_, terminal_text(reply));
   }
 
   void take_payload(Value payload) {
     if (polled_) return end(OpType::kOk, *polled_);
     if (op_.f == "poll") return take_poll(payload);
-    if (op_.f == "assign") return assign(/*keep=*/true);
+    if (op_.f == "assign")
+      return assign(/*keep=*/true, {{"committed", payload.is_nil() ? Value(Value::Map()) : payload}});
     if (op_.f == "send") {
       const Value send = Value::List{"send", first_step()[1], Value::List{payload, first_step()[2]}};
       return end(OpType::kOk, Value::List{send});
@@ -212,12 +238,12 @@ class NodeClient final : public Client {
     if (op_.f == "echo" && payload.as_map() != nullptr)
       return end(OpType::kOk, Value::Map{{"echo", payload}});
     const Payload wanted = payload_of(options_.workload, type_);
-    if (wanted.fits == is_list && payload.is_nil()) payload = Value::List();
+    if ((wanted.fits == is_list || type_ == "txn") && payload.is_nil()) payload = Value::List();
     end(OpType::kOk, wanted.name.empty() ? op_.value : payload);
   }
 
   /// Like Maelstrom's client, this one asks for the committed offsets but starts a new key at 0.
-  void assign(bool keep) {
+  void assign(bool keep, Value::Map extra = {}) {
     Value::Map offsets;
     for (const Value& key : *op_.value.as_list()) {
       const auto known = offsets_.find(*key.as_string());
@@ -225,7 +251,7 @@ class NodeClient final : public Client {
     }
     offsets_ = std::move(offsets);
     caught_up_ = false;
-    end(OpType::kOk, op_.value);
+    end(OpType::kOk, op_.value, "", std::move(extra));
   }
 
   void take_poll(const Value& payload) {
@@ -263,8 +289,7 @@ class NodeClient final : public Client {
   }
 
   void malformed(std::string_view problem, std::string_view reply) {
-    std::string error =
-        fmt::format("{}{}. The reply to {} was: {}", kMalformedReply, problem, type_, terminal_text(reply));
+    std::string error = std::string(kMalformedReply) + with_reply(problem, reply);
     if (polled_) return end(OpType::kOk, *polled_, "", {{"commit", std::move(error)}});
     end(OpType::kInfo, op_.value, std::move(error));
   }
@@ -287,6 +312,7 @@ class NodeClient final : public Client {
     outcome.error = std::move(error);
     outcome.node = options_.home;
     outcome.extra = std::move(extra);
+    if (!irregular_.empty()) outcome.extra[kIrregularReply] = irregular_;
     if (op_.extra.contains("final")) outcome.extra["final"] = true;
   }
 
@@ -296,6 +322,7 @@ class NodeClient final : public Client {
   Op op_;
   std::uint64_t step_ = 0;  ///< names the open request and its timer; only grows
   std::string type_;        ///< of the open request; empty during the pause before a poll
+  std::string irregular_;   ///< what was wrong with a usable reply of the open operation
 
   Value::Map offsets_;           ///< for each assigned key, where the next poll starts
   std::optional<Value> polled_;  ///< the result of a poll whose offsets are being committed
@@ -304,6 +331,26 @@ class NodeClient final : public Client {
 
 }  // namespace
 }  // namespace maelstrom_client
+
+std::string refusal_of_members(const Value& body, std::string_view payload) {
+  for (const auto& [name, member] : *body.as_map()) {
+    if (name == "msg_id") {
+      const bool wide = member.as_map() != nullptr && as_long_number(*member.as_map()) != nullptr;
+      if (member.as_int() == nullptr && !wide)
+        return "Maelstrom refuses a \"msg_id\" that is not an integer, so leave it out";
+    } else if (name != "type" && name != "in_reply_to" && (name != payload || name.empty())) {
+      return fmt::format("Maelstrom refuses the member \"{}\", so remove it", terminal_text(name, 40));
+    }
+  }
+  return {};
+}
+
+std::string print_body(const OrderedBody& body) {
+  std::string out;
+  for (const auto& [name, member] : body)
+    out += fmt::format("{}\"{}\":{}", out.empty() ? "" : ",", name, print_json(member));
+  return "{" + out + "}";
+}
 
 std::unique_ptr<Client> make_maelstrom_client(MaelstromClientOptions options) {
   return std::make_unique<maelstrom_client::NodeClient>(std::move(options));

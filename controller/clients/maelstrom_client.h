@@ -8,6 +8,8 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace ordeal {
 
@@ -17,6 +19,17 @@ inline constexpr const char* kMaelstromReady = "ready";
 
 /// The error of an operation whose reply breaks the protocol starts with this. A sentence follows.
 inline constexpr std::string_view kMalformedReply = "malformed reply: ";
+
+/// A member of a completion whose reply breaks the protocol but could be used. It holds the same sentence.
+inline constexpr const char* kIrregularReply = "irregular";
+
+/// Why Maelstrom's schema refuses the members of a reply that may have only `payload` besides its type and
+/// numbers. Empty if it accepts them. Requires: `body` is a map.
+[[nodiscard]] std::string refusal_of_members(const Value& body, std::string_view payload);
+
+/// A body whose members keep their order. Hand-made parsers rely on the order that Maelstrom prints.
+using OrderedBody = std::vector<std::pair<std::string, Value>>;
+[[nodiscard]] std::string print_body(const OrderedBody& body);
 
 struct MaelstromClientOptions {
   std::string workload;  ///< Maelstrom's name for it

@@ -48,6 +48,6 @@ ordeal_library(env_pipes
   HEADERS pipes/envelope.h pipes/host.h pipes/network.h pipes/node_program.h pipes/pipes.h pipes/services.h
   SOURCES pipes/envelope.cc pipes/host.cc pipes/network.cc pipes/node_program.cc pipes/pipes.cc pipes/routing.cc pipes/services.cc
   DEPS ordeal::env_core
-  PRIVATE_DEPS ordeal::formats ordeal::os_json Boost::json)
+  PRIVATE_DEPS ordeal::clients ordeal::formats ordeal::os_json Boost::json)
 
 ordeal_library(env HEADERS places.h SOURCES places.cc DEPS ordeal::env_docker ordeal::env_k8s ordeal::env_pipes ordeal::env_ssh)

@@ -1,5 +1,5 @@
 ordeal_library(maelstrom
-  HEADERS conclusion.h story.h
-  SOURCES conclusion.cc diagram.cc story.cc
+  HEADERS carriers.h conclusion.h results.h story.h
+  SOURCES carriers.cc conclusion.cc diagram.cc results.cc story.cc
   DEPS ordeal::plan ordeal::report
   PRIVATE_DEPS ordeal::env ordeal::formats ordeal::simple_checkers)

@@ -6,8 +6,10 @@
 #include "common/user_text.h"
 #include "controller/clients/maelstrom_client.h"
 #include "controller/env/pipes/host.h"
+#include "controller/maelstrom/results.h"
 #include "controller/maelstrom/story.h"
 #include "controller/plan/maelstrom_rules.h"
+#include "controller/report/faults.h"
 #include "controller/report/headline/headline.h"
 #include "controller/report/node_names.h"
 #include "controller/report/wording.h"
@@ -48,19 +50,6 @@ Value::List list_in(const Value& map, std::string_view name) {
 
 Value validity(Verdict verdict) {
   return verdict == Verdict::kUnknown ? Value(":unknown") : Value(verdict == Verdict::kValid);
-}
-
-/// The results hold only maps, numbers, booleans and keywords.
-std::string print_results(const Value& value, std::size_t indent) {
-  if (value.as_string() != nullptr) return *value.as_string();
-  if (value.as_map() == nullptr) return print_json(value);
-  std::string out;
-  for (const auto& [name, member] : *value.as_map()) {
-    const std::string key = name.front() == '0' || name.front() == '1' ? name : ":" + name;
-    if (!out.empty()) out += ",\n" + std::string(indent + 1, ' ');
-    out += key + " " + print_results(member, indent + key.size() + 2);
-  }
-  return "{" + out + "}";
 }
 
 /// The line of a crashed node's log that most likely names the cause. Empty if the log is.
@@ -117,7 +106,9 @@ class Conclusion {
       by_f_[history_.f_text(operation.invoke)].add(operation, outcome_of(history_, operation));
     }
     gather_complaints();
-    Value::Map results = {{"workload", workload_results()}, {"stats", stats()}, {"net", net()}};
+    name_clients();
+    Value::Map details = workload_details(plan_.workload.name, history_, input_.findings);
+    Value::Map results = {{"workload", workload_results(details)}, {"stats", stats()}, {"net", net()}};
     Story story = part_of(network_, "failure").is_nil() ? judge_load(results) : judge_failure();
     if (!complaints_.empty()) {
       const std::string all = fmt::format("{}", fmt::join(complaints_, "\n"));
@@ -139,8 +130,8 @@ class Conclusion {
     add(kResultsFinding, Verdict::kValid, "", figures(results), results);
     if (!story.headline.text.empty()) input_.headline = story.headline;
     input_.diagram = report::with_node_names(draw_messages(story, history_, plan_), input_.info.node_names);
-    const Status written =
-        os::replace_file(run_ / kResultsFile, print_results(results, 0) + "\n", os::Durable::kNo);
+    results["workload"].as_map()->merge(details);
+    const Status written = os::replace_file(run_ / kResultsFile, print_results(results), os::Durable::kNo);
     return written.ok() ? os::replace_file(run_ / kDiagramFile, input_.diagram, os::Durable::kNo) : written;
   }
 
@@ -193,7 +184,7 @@ class Conclusion {
                       {"servers", counts({"servers"}, true)}};
   }
 
-  [[nodiscard]] Value workload_results() const {
+  [[nodiscard]] Value workload_results(const Value::Map& details) const {
     Verdict verdict = Verdict::kValid;
     for (const Finding& finding : input_.findings) {
       if (finding.checker != "availability") verdict = worst(verdict, finding.verdict);
@@ -201,10 +192,9 @@ class Conclusion {
     Value::Map out = {{"valid?", validity(verdict)}};
     const Finding* set = find("set-full");
     if (set == nullptr) return out;
-    out["attempt-count"] = number_in(set->details, "attempted");
-    for (const char* name : {"lost", "stale", "never-read"})
-      out[fmt::format("{}-count", name)] = number_in(set->details, name);
-    out["stable-count"] = number_in(set->details, "stable") + number_in(set->details, "stale");
+    for (const auto& [name, member] : details) {
+      if (member.as_int() != nullptr) out[name] = member;
+    }
     if (const Value::Map* quantiles = part_of(set->details, "stable-latencies").as_map()) {
       Value::Map in_ms;
       for (const auto& [quantile, ns] : *quantiles) in_ms[quantile] = Duration(*ns.as_int()).ms();
@@ -245,6 +235,22 @@ class Conclusion {
 
   // --- Findings -------------------------------------------------------------------------------------------
 
+  void name_clients() {
+    const auto rename = [&](std::string& text) {
+      text = with_client_names(report::with_node_names(text, input_.info.node_names), plan_);
+    };
+    for (Finding& finding : input_.findings) {
+      rename(finding.why);
+      for (Witness& witness : finding.witnesses) {
+        rename(witness.why);
+        rename(witness.summary);
+        for (auto* steps : {&witness.stuck, &witness.longest}) {
+          for (WitnessStep& step : *steps) rename(step.text);
+        }
+      }
+    }
+  }
+
   void gather_complaints() {
     const auto add_complaint = [&](std::string text, std::int64_t count) {
       counted_.emplace_back(Value::Map{{"first", text}, {"count", count}});
@@ -254,19 +260,61 @@ class Conclusion {
       add_complaint(text_in(complaint, "first"), number_in(complaint, "count"));
     std::map<std::string, std::pair<std::string, std::int64_t>> malformed;  // by f: the first, and how many
     for (const OperationRow& operation : history_.operations()) {
-      const std::string error = error_of(history_, operation);
-      if (!error.starts_with(kMalformedReply)) continue;
+      if (!operation.completed()) continue;
+      const bool unusable = error_of(history_, operation).starts_with(kMalformedReply);
+      const std::optional<Cell> irregular = history_.extra(operation.complete, kIrregularReply);
+      if (!unusable && !irregular) continue;
       auto& seen = malformed[history_.f_text(operation.invoke)];
-      if (++seen.second == 1) seen.first = explain_miss(history_, operation, plan_);
+      if (++seen.second > 1) continue;
+      seen.first = unusable ? explain_miss(history_, operation, plan_)
+                            : fmt::format("{} sent a malformed reply at {:.2f} s: {}",
+                                          input_.info.node_names[history_.node(operation.invoke).value() - 1],
+                                          history_.time(operation.complete).seconds(),
+                                          *history_.pool().value(*irregular).as_string());
     }
     for (const auto& [f, seen] : malformed) add_complaint(seen.first, seen.second);
+  }
+
+  /// Whether its node answered it with success. A kafka client rewinds without asking.
+  [[nodiscard]] bool is_served(const OperationRow& operation) const {
+    return outcome_of(history_, operation) == OpType::kOk &&
+           !history_.extra(operation.invoke, "seek-to-beginning?");
+  }
+
+  /// A kill tests what a node knows after its restart, which only an answer can show.
+  void require_request_after_restart() {
+    std::map<NodeId, Duration> killed;  // for the first time
+    for (const report::FaultRecord& fault : report::faults_of(history_)) {
+      if (fault.kind != "kill" || !fault.began) continue;
+      for (const NodeId node : fault.nodes) killed.emplace(node, fault.began->latest);
+    }
+    const auto is_after = [&](const OperationRow& operation) {
+      const auto kill = killed.find(history_.node(operation.invoke));
+      return kill != killed.end() && history_.time(operation.invoke) > kill->second && is_served(operation);
+    };
+    if (killed.empty() || std::ranges::any_of(history_.operations(), is_after)) return;
+    input_.summary.vacuous.emplace_back(
+        "restart-untested",
+        "No request succeeded on a node after its restart, so the kills tested nothing. Raise --time-limit "
+        "or --rate, and give each node a client");
   }
 
   /// A time-out is often caused by a message that the host had to drop.
   [[nodiscard]] std::string explain(const OperationRow& operation) const {
     std::string text = explain_miss(history_, operation, plan_);
     if (error_of(history_, operation) != "timeout") return text;
-    if (!complaints_.empty()) return text + " " + complaints_.front();
+    for (const Value& complaint : list_in(network_, "complaints")) {
+      if (part_of(complaint, "dropped") == Value(true)) return text + " " + text_in(complaint, "first");
+    }
+    const std::string type = request_of(history_, operation);
+    const auto answered = std::ranges::count_if(history_.operations(), [&](const OperationRow& other) {
+      return history_.node(other.invoke) == history_.node(operation.invoke) && is_served(other) &&
+             error_of(history_, other).empty() && request_of(history_, other) == type;
+    });
+    if (answered > 0)
+      return text + fmt::format(" It answered {} of this type in time.",
+                                report::count_words(static_cast<std::uint64_t>(answered), "other request",
+                                                    "other requests"));
     if (input_.summary.progress.faults_asked > 0) return text;
     return text + " Check that the node handles this type, replies to it, and flushes standard output.";
   }
@@ -311,6 +359,7 @@ class Conclusion {
       });
       vacuous.insert(vacuous.begin(), never.begin(), never.end());
     }
+    require_request_after_restart();
     explain_missing_final_reads();
     Story story = tell_violation();
     judge_marks(results, story);
@@ -367,8 +416,15 @@ class Conclusion {
     }
     if (!story && invalid != nullptr) story = tell_by_witness(*worst_finding);
     // A second opinion that adds nothing is left out.
+    const bool only_doubt =
+        opinion != nullptr && std::ranges::all_of(input_.findings, [&](const Finding& each) {
+          return &each == opinion || each.verdict == Verdict::kValid;
+        });
+    const bool kept = doubted || (only_doubt && opinion->verdict == Verdict::kUnknown);
+    if (only_doubt && !kept)
+      std::ranges::copy(opinion->unchecked, std::back_inserter(input_.summary.unchecked));
     std::erase_if(input_.findings,
-                  [&](const Finding& finding) { return finding.checker == kSecondOpinion && !doubted; });
+                  [&](const Finding& finding) { return finding.checker == kSecondOpinion && !kept; });
     return story ? *std::move(story) : tell_beginning(run_, history_);
   }
 
@@ -376,6 +432,7 @@ class Conclusion {
   Story tell_by_witness(Finding& finding) const {
     // Here keys are numbers, as values are.
     report::Headline usual = report::make_headline(history_, {finding}, {}, plan_.nodes, "key ");
+    usual.text = with_client_names(usual.text, plan_);
     const auto witness = std::ranges::find(finding.witnesses, usual.key, &Witness::key);
     if (witness != finding.witnesses.end() && witness != finding.witnesses.begin()) {
       std::iter_swap(finding.witnesses.begin(), witness);

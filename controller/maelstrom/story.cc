@@ -4,12 +4,14 @@
 #include "checkers/simple/finding_builder.h"
 #include "common/user_text.h"
 #include "controller/clients/maelstrom_client.h"
+#include "controller/maelstrom/carriers.h"
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/report/faults.h"
 #include "controller/report/wording.h"
 #include "controller/store/store.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
@@ -174,20 +176,32 @@ std::optional<Missing> find_missing(const HistoryTable& history) {
   return std::nullopt;
 }
 
-/// Nodes may send an element in any form. This finds it as a number, a string or the name of a member.
-bool mentions(const Value& value, const Value& element, const std::string& digits) {
-  if (const Value::List* list = value.as_list())
-    return std::ranges::any_of(*list, [&](const Value& item) { return mentions(item, element, digits); });
-  if (const Value::Map* map = value.as_map()) {
-    return std::ranges::any_of(*map, [&](const auto& member) {
-      return member.first == digits || mentions(member.second, element, digits);
-    });
+/// None if the nodes sent each other nothing that the journal has.
+std::optional<std::set<std::string>> find_carriers(const std::filesystem::path& run,
+                                                   const HistoryTable& history) {
+  std::map<std::int64_t, Duration> added;
+  for (const OperationRow& add : history.operations()) {
+    const Value element = argument_of(history, add);
+    if (element.as_int() != nullptr) added.emplace(*element.as_int(), history.time(add.invoke));
   }
-  return value == element || value == Value(digits);
+  CarrierSearch search(std::move(added));
+  bool any = false;
+  choose_flights(run, [&](const Sent& sent) {
+    any = any || !is_with_client(sent);
+    if (!is_with_client(sent)) search.observe(sent.time, payload_in(sent.json));
+    return Choice::kSkip;
+  });
+  return any ? std::optional(search.carriers()) : std::nullopt;
+}
+
+/// `7 in "message" or "batch"`.
+std::string element_in(const std::string& element, const std::set<std::string>& members) {
+  return fmt::format("{} in \"{}\"", element,
+                     terminal_text(fmt::format("{}", fmt::join(members, "\" or \""))));
 }
 
 /// What the journal says of the element's way to `reader`, as sentences with a space before each. Sets
-/// `known` to when the element last reached that node.
+/// `known` to when the element last reached that node. `element` says where the messages have it.
 std::string trace_element(const Chosen& chosen, const std::string& element, const std::string& reader,
                           std::optional<Duration>& known) {
   const Flight* arrived = nullptr;
@@ -205,22 +219,21 @@ std::string trace_element(const Chosen& chosen, const std::string& element, cons
   }
   if (arrived != nullptr) {
     known = arrived->ended->time;
-    return fmt::format(" A message from {} that contained {} reached {} at {}.", arrived->from, element,
-                       reader, seconds_text(*known));
+    return fmt::format(" A message from {} with {} reached {} at {}.", arrived->from, element, reader,
+                       seconds_text(*known));
   }
   if (!chosen.whole || known) return "";
-  if (under_way)
-    return fmt::format(" A message to {} that contained {} was still under way.", reader, element);
+  if (under_way) return fmt::format(" A message to {} with {} was still under way.", reader, element);
   if (dropped != nullptr) {
     const std::string which =
-        drops == 1 ? fmt::format("The only message to {} that contained {} was dropped", reader, element)
-                   : fmt::format("All {} messages to {} that contained {} were dropped, the last", drops,
-                                 reader, element);
-    return fmt::format(" {} at {} ({}). No node sent it again after that.", which,
-                       seconds_text(dropped->ended->time), dropped->lost);
+        drops == 1
+            ? fmt::format("the only message to {} with {} was dropped", reader, element)
+            : fmt::format("all {} messages to {} with {} were dropped, the last", drops, reader, element);
+    return fmt::format(" Before that read, {} at {} ({}).", which, seconds_text(dropped->ended->time),
+                       dropped->lost);
   }
-  return spread ? fmt::format(" Nodes passed {} on, but no message to {} contained it.", element, reader)
-                : fmt::format(" No message between nodes contained {}.", element);
+  return fmt::format(" Before that read, no message {} had {}.", spread ? "to " + reader : "between nodes",
+                     element);
 }
 
 std::string tell_kill(const HistoryTable& history, NodeId node, Duration since, const std::string& name) {
@@ -268,11 +281,16 @@ std::string tell_unseen(const HistoryTable& history, const OperationRow& send, c
   const Value steps = result_of(history, send);
   const Value::List& step = *steps.as_list()->front().as_list();
   const Value::List& record = *step[2].as_list();
+  std::string failed;
+  for (const OperationRow& poll : history.operations()) {
+    if (failed.empty() && history.extra(poll.invoke, "final") && outcome_of(history, poll) != OpType::kOk)
+      failed = " " + explain_miss(history, poll, plan);
+  }
   return fmt::format(
       "{} acknowledged message {} of key {} with offset {} at {}, but no poll returned it. The final polls "
-      "began at offset 0. A poll must also return the message at the requested offset.",
+      "asked for everything from offset 0 on.{}",
       node_asked(history, send, plan), print_json(record[1]), print_json(step[1]), print_json(record[0]),
-      seconds_text(history.time(send.complete)));
+      seconds_text(history.time(send.complete)), failed);
 }
 
 }  // namespace
@@ -293,6 +311,35 @@ std::string error_of(const HistoryTable& history, const OperationRow& operation)
   return error.as_string() != nullptr ? *error.as_string() : "";
 }
 
+std::string request_of(const HistoryTable& history, const OperationRow& operation) {
+  if (operation.completed() && history.extra(operation.complete, "commit")) return "commit_offsets";
+  const std::string& f = history.f_text(operation.invoke);
+  return f == "assign" ? "list_committed_offsets" : f;
+}
+
+std::string with_client_names(std::string_view text, const Plan& plan) {
+  const std::vector<std::string> nodes = maelstrom_node_ids(plan);
+  std::string out;
+  bool quoted = false;  // A node's own text stays.
+  while (!text.empty()) {
+    const bool starts_word =
+        !quoted && text.front() == 'p' && (out.empty() || out.back() == ' ' || out.back() == '(');
+    const std::string_view digits = text.substr(text.starts_with("process ") ? text.find(' ') + 1 : 1);
+    std::uint32_t process = 0;
+    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), process);
+    if (starts_word && error == std::errc()) {
+      out += fmt::format("{} on {}", maelstrom_client_name(plan, ProcessId(process)),
+                         nodes[process % plan.load.concurrency % plan.nodes]);
+      text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+      continue;
+    }
+    if (text.front() == '"' && !out.ends_with('\\')) quoted = !quoted;
+    out += text.front();
+    text.remove_prefix(1);
+  }
+  return out;
+}
+
 std::string explain_miss(const HistoryTable& history, const OperationRow& operation, const Plan& plan) {
   const std::string error = error_of(history, operation);
   const std::string node = node_asked(history, operation, plan);
@@ -300,10 +347,9 @@ std::string explain_miss(const HistoryTable& history, const OperationRow& operat
   if (error.starts_with(kMalformedReply))
     return fmt::format("{} sent a malformed reply at {}: {}", node, when,
                        error.substr(kMalformedReply.size()));
-  const bool of_commit = operation.completed() && history.extra(operation.complete, "commit");
-  const std::string request = fmt::format(
-      "the {} that {} sent at {}", of_commit ? "commit_offsets" : history.f_text(operation.invoke),
-      maelstrom_client_name(plan, history.process(operation.invoke)), when);
+  const std::string request =
+      fmt::format("the {} that {} sent at {}", request_of(history, operation),
+                  maelstrom_client_name(plan, history.process(operation.invoke)), when);
   if (error == "timeout")
     return fmt::format("{} did not answer {} within {}.", node, request,
                        print_duration(plan.client.operation_timeout));
@@ -387,10 +433,12 @@ Story tell_finding(const std::filesystem::path& run, const HistoryTable& history
     story.headline = headline_of("wrong sum", own_words + hint_at_stale_read(history, story.flights));
   if (finding.checker.starts_with("kafka-") && witness.anomaly == "unseen")
     story.headline = headline_of("lost message", tell_unseen(history, operations.front(), plan));
-  if (finding.checker.starts_with("maelstrom-read-")) {
-    std::string name = witness.anomaly;
-    if (name == "g0" || name.starts_with("g1")) name[0] = 'G';  // As Adya and Maelstrom write it.
-    story.headline = headline_of("anomaly " + name, own_words);
+  if (witness.anomaly == "invented-commit" || witness.anomaly == "lost-commit")
+    story.headline = headline_of("wrong committed offset", own_words);
+  if (finding.checker.starts_with("maelstrom-read-") || witness.anomaly == "garbage-read") {
+    const std::size_t colon = witness.why.find(": ");  // after the anomaly's name, as Adya writes it
+    story.headline =
+        headline_of("anomaly " + witness.why.substr(0, colon), witness.why.substr(colon + 2) + ".");
   }
   if (finding.checker == "unique-ids" && operations.size() == 2) {
     story.headline =
@@ -415,6 +463,8 @@ std::optional<Story> tell_missing_element(const std::filesystem::path& run, cons
   const std::string reader = node_asked(history, missing->read, plan);
   const Span add(history, missing->add, plan);
   const Span read(history, missing->read, plan);
+  const std::optional<std::set<std::string>> carriers = find_carriers(run, history);
+  const auto is_carrier = [&](const std::string& member) { return carriers && carriers->contains(member); };
   std::size_t owned = 0;
   std::size_t others = 0;
   std::size_t attempts = 0;
@@ -424,7 +474,8 @@ std::optional<Story> tell_missing_element(const std::filesystem::path& run, cons
       return read.owns(sent) ? Choice::kOffending : Choice::kKeep;
     if (sent.time < add.from || sent.time > read.from || is_with_client(sent)) return Choice::kSkip;
     if (sent.to != reader && others == kFlightsMax / 2) return Choice::kSkip;
-    if (sent.json.find(digits) == std::string_view::npos || !mentions(payload_in(sent.json), element, digits))
+    if (sent.json.find(digits) == std::string_view::npos ||
+        std::ranges::none_of(members_with(payload_in(sent.json), *element.as_int()), is_carrier))
       return Choice::kSkip;
     ++(sent.to == reader ? attempts : others);
     return Choice::kKeep;
@@ -440,7 +491,9 @@ std::optional<Story> tell_missing_element(const std::filesystem::path& run, cons
   if (std::ranges::count(*elements.as_list(), Value(digits)) > 0)
     text += fmt::format(" It has the string \"{}\" in place of the number.", digits);
   std::optional<Duration> known = origin == reader ? std::optional(add.from) : std::nullopt;
-  text += trace_element(chosen, digits, reader, known);
+  if (carriers && !carriers->empty())
+    text += trace_element(chosen, element_in(digits, *carriers), reader, known);
+  if (!carriers && chosen.whole && !known) text += " The nodes sent each other no messages.";
   if (known) text += tell_kill(history, history.node(missing->read.invoke), *known, reader);
   thin_out(chosen.flights, reader);
   return Story{headline_of(of_broadcast ? "lost broadcast" : "lost element", text),

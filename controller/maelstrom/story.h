@@ -42,9 +42,14 @@ struct Story {
 
 /// Why the operation, or the commit of a poll, did not succeed. Empty if both did.
 [[nodiscard]] std::string error_of(const HistoryTable& history, const OperationRow& operation);
-/// The same as a sentence that names the node.
+/// The type of the last request that the operation made.
+[[nodiscard]] std::string request_of(const HistoryTable& history, const OperationRow& operation);
+/// `error_of` as a sentence that names the node.
 [[nodiscard]] std::string explain_miss(const HistoryTable& history, const OperationRow& operation,
                                        const Plan& plan);
+
+/// Replaces the checkers' "p3" and "process 3" with the names that the nodes know: "c5 on n1".
+[[nodiscard]] std::string with_client_names(std::string_view text, const Plan& plan);
 
 // `run` is the run's directory. Without a readable journal, a story has no messages.
 

@@ -1,6 +1,7 @@
 #include "controller/plan/maelstrom_rules.h"
 
 #include "common/user_text.h"
+#include "workloads/maelstrom_checks.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -86,33 +87,36 @@ Problem check_names(const Plan& plan) {
 }
 
 Problem check_models(const std::vector<std::string>& models) {
-  const std::vector<std::string_view> known = {"read-uncommitted",
-                                               "read-committed",
-                                               "monotonic-atomic-view",
-                                               "read-atomic",
-                                               "repeatable-read",
-                                               "snapshot-isolation",
-                                               "strong-session-snapshot-isolation",
-                                               "strong-snapshot-isolation",
-                                               "serializable",
-                                               "strong-session-serializable",
-                                               "strict-serializable"};
+  const std::vector<std::string_view> known = maelstrom_model_names();
   for (const std::string& model : models) {
     if (Problem problem = one_of("consistency_models", model, known)) return problem;
   }
   return unless(!models.empty(), "maelstrom.consistency_models", "is empty");
 }
 
-bool are_neighbours(std::string_view topology, std::size_t low, std::size_t high, std::size_t nodes) {
-  if (topology == "total") return true;
-  if (topology == "line") return high == low + 1;
-  if (topology == "grid") {
+/// In Maelstrom's order, which for a grid is below, above, right, left.
+std::vector<std::size_t> neighbours_of(std::string_view topology, std::size_t node, std::size_t nodes) {
+  std::vector<std::size_t> all;
+  const auto add = [&](bool exists, std::size_t other) {
+    if (exists && other < nodes) all.push_back(other);
+  };
+  if (topology == "total") {
+    for (std::size_t other = 0; other < nodes; ++other) add(other != node, other);
+  } else if (topology == "grid") {
     std::size_t side = 1;
     while (side * side < nodes) ++side;
-    return high == low + side || (high == low + 1 && high % side != 0);
+    add(true, node + side);
+    add(node >= side, node - side);
+    add((node + 1) % side != 0, node + 1);
+    add(node % side != 0, node - 1);
+  } else {
+    const std::size_t branches = topology == "line"   ? 1
+                                 : topology == "tree" ? 2
+                                                      : static_cast<std::size_t>(topology.back() - '0');
+    add(node > 0, (node - 1) / branches);
+    for (std::size_t child = 1; child <= branches; ++child) add(true, node * branches + child);
   }
-  const std::size_t branches = topology == "tree" ? 2 : static_cast<std::size_t>(topology.back() - '0');
-  return (high - 1) / branches == low;
+  return all;
 }
 
 }  // namespace
@@ -244,11 +248,8 @@ Value maelstrom_topology(const Plan& plan) {
   Value::Map topology;
   for (std::size_t i = 0; i < names.size(); ++i) {
     Value::List neighbours;
-    for (std::size_t j = 0; j < names.size(); ++j) {
-      if (i != j && maelstrom_rules::are_neighbours(plan.maelstrom->topology, std::min(i, j), std::max(i, j),
-                                                    names.size()))
-        neighbours.emplace_back(names[j]);
-    }
+    for (const std::size_t other : maelstrom_rules::neighbours_of(plan.maelstrom->topology, i, names.size()))
+      neighbours.emplace_back(names[other]);
     topology[names[i]] = std::move(neighbours);
   }
   return topology;

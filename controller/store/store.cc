@@ -99,7 +99,8 @@ std::string directory_name(std::string_view name) {
   for (const char c : name.substr(0, kSizeMax)) out += kAllowed.find(c) == std::string_view::npos ? '-' : c;
   if (out.empty()) out = "run";
   if (out.front() == '.') out.front() = '-';
-  if (out == file_names::kLatest) out += "-run";
+  // Maelstrom runs add the link "current".
+  if (out == file_names::kLatest || out == "current") out += "-run";
   return out;
 }
 
@@ -136,6 +137,7 @@ bool is_store_entry(const fs::path& path) {
   };
   std::error_code error;
   const fs::path name = path.filename();
+  if (name == "current") return fs::read_symlink(path, error) == file_names::kLatest;
   const fs::path target = name == file_names::kLatest ? fs::read_symlink(path, error).filename() : name;
   if (is("[0-9]???????T??????Z*", target))
     return fs::is_symlink(path.parent_path() / file_names::kLatest, error) ||

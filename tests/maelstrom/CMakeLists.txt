@@ -1,3 +1,5 @@
-add_test(NAME maelstrom_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/maelstrom_test.py)
-set_tests_properties(maelstrom_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 400 RUN_SERIAL TRUE)
+foreach(name maelstrom_test maelstrom_parity_test)
+  add_test(NAME ${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
+  set_tests_properties(${name} PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 400 RUN_SERIAL TRUE)
+endforeach()
 add_dependencies(tests_sim ordeal)

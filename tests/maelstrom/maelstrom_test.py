@@ -63,6 +63,9 @@ class Case(unittest.TestCase):
     def journal(self):
         return [json.loads(line) for line in (self.last / "messages.jsonl").read_text().splitlines()[1:]]
 
+    def history(self):
+        return [json.loads(line) for line in (self.last / "history.jsonl").read_text().splitlines()]
+
     def plan(self, node, workload, events, more="", nodes=2):
         program, *args = node.split() if ".py" in node else (ODD, node)
         (self.folder / "plan.yaml").write_text(
@@ -75,9 +78,9 @@ class Case(unittest.TestCase):
 class Workloads(Case):
     def test_echo(self):
         self.check("echo.py", "-w echo", 0, "verdict: valid")
-        self.assertRegex((self.last / "results.edn").read_text(), r"\n :valid\? true,")
+        self.assertRegex((self.last / "results.edn").read_text(), r"\n :valid\? true}\n$")
         self.check("wrong", "-w echo", 1, r"Wrong echo: n0 was asked to echo \"Please echo \d+\"")
-        self.assertRegex((self.last / "results.edn").read_text(), r"\n :valid\? false,")
+        self.assertRegex((self.last / "results.edn").read_text(), r"\n :valid\? false}\n$")
         for page in ("report.html", "messages.svg"):
             self.assertNotIn("[2J<script>", (self.last / page).read_text())
         xml.dom.minidom.parse(str(self.last / "messages.svg"))
@@ -95,7 +98,7 @@ class Workloads(Case):
         self.check("gossip.py", "-w broadcast --node-count 3 --nemesis partition --final-wait 3", 0,
                    "stable-latencies: median")
         self.check("plain", "-w broadcast", 1, r"Lost broadcast: n\d acknowledged message \d+ at",
-                   r"No message between nodes contained \d+\.")
+                   "The nodes sent each other no messages")
 
     def test_set(self):
         self.check("primary.py", "-w g-set", 0)
@@ -119,12 +122,14 @@ class Workloads(Case):
         self.check("primary.py local", "-w txn-rw-register", 1, "strict-serializable: invalid")
         weak = "-w txn-rw-register --consistency-models read-uncommitted,read-committed"
         self.check("primary.py local", weak, 0, "This shows little")
-        self.check("plain", weak, 1, "read 12345 from key .*, which no transaction wrote",
+        self.check("plain", f"{weak} --strict", 1, "read 12345 from key .*, which no transaction wrote",
                    "Anomaly garbage-read: ")
 
     def test_kafka(self):
-        self.check("primary.py", "-w kafka --concurrency 2n --rate 500", 0, "kafka-log-drained: valid")
-        self.check("primary.py local", "-w kafka --concurrency 2n", 1, "kafka-log-drained: invalid")
+        self.check("primary.py", "-w kafka --concurrency 2n --rate 500 --strict", 0, "kafka-log-drained: valid")
+        self.check("primary.py local", "-w kafka --concurrency 2n", 1, "kafka-log-drained: invalid",
+                   "c[24] on n0")
+        self.assertNotRegex((self.last / "verdict.json").read_text(), r"\bp\d\b")
 
     def test_kafka_client(self):
         flags = "-w kafka --node-count 1"
@@ -156,13 +161,13 @@ class Protocol(Case):
         self.assertEqual(messages[0], {"id": 1, "src": "c0", "dest": "n0", "body": {
             "type": "init", "msg_id": 1, "node_id": "n0", "node_ids": ["n0"]}})
         self.assertEqual([each["body"]["type"] for each in messages].index("topology"), 1)
-        history = [json.loads(line) for line in (self.last / "history.jsonl").read_text().splitlines()]
+        history = self.history()
         invoked = [op for op in history if op.get("type") == "invoke" and op["process"] != "nemesis"]
         self.assertEqual([each["body"]["type"] for each in messages[2:]], [op["f"] for op in invoked])
         self.assertEqual(sum("final" in op for op in invoked), 2)
 
     def test_topologies(self):
-        expected = {"grid": ["n0", "n2", "n4"], "line": ["n0", "n2"], "tree": ["n0", "n3", "n4"],
+        expected = {"grid": ["n4", "n2", "n0"], "line": ["n0", "n2"], "tree": ["n0", "n3", "n4"],
                     "tree3": ["n0", "n4"], "tree4": ["n0"], "total": ["n0", "n2", "n3", "n4"]}
         for topology, neighbours in expected.items():
             self.check("plain", f"-w broadcast --node-count 5 --rate 0 --topology {topology}", 2,
@@ -204,7 +209,7 @@ class Faults(Case):
     def test_partition_is_traced(self):
         cut = "{at: 0s, for: 2s, fault: partition, target: n1}"
         self.ordeal(self.plan("flood.py", "broadcast", cut, "final_wait: 100ms"), 1,
-                    r"The only message to n\d that contained \d+ was dropped at .* \(partition\)")
+                    r'the only message to n\d with \d+ in "message" was dropped at .* \(partition\)')
         self.assertIn("dropped: partition", (self.last / "messages.svg").read_text())
         report = (self.last / "report.html").read_text()
         self.assertIn("dropped: partition", report)
@@ -219,7 +224,7 @@ class Faults(Case):
 
     def test_pause_stops_the_node(self):
         self.ordeal(self.plan("plain", "echo", "{at: 0s, for: 1s, fault: pause, target: n1}"), 0)
-        history = [json.loads(line) for line in (self.last / "history.jsonl").read_text().splitlines()]
+        history = self.history()
         start = next(op for op in history if op.get("f") == "start-pause" and op["type"] == "ok")
         stop = next(op for op in history if op.get("f") == "stop-pause")
         during = [line["from"] for line in self.journal() if line["kind"] == "echo_ok"
@@ -285,7 +290,8 @@ class Mistakes(Case):
         self.check("chatty", "-w echo --strict", 1, "Protocol error: ")
 
     def test_member_too_many(self):
-        self.check("extra", "-w unique-ids", 2, 'No generate succeeded.*"colour" is not allowed in generate')
+        self.check("extra", "-w echo", 0, 'warning: .*Maelstrom refuses the member "colour"')
+        self.check("extra", "-w echo --strict", 1, "Protocol error: ")
 
     def test_no_in_reply_to(self):
         self.check("unaddressed", "-w echo", 1, 'did not answer the echo .* without "in_reply_to"')
@@ -318,7 +324,7 @@ class Mistakes(Case):
 
     def test_program_cannot_run(self):
         for text, mode, says in (("#!/bin/sh\n", 0o644, "chmod \\+x"), ("#!/bin/sh\r\n", 0o755, "Windows"),
-                                 ("print(1)\n", 0o755, "#!"), ("#!/no/ruby\n", 0o755, "/no/ruby")):
+                                 ("MZ\0\0", 0o755, "#!"), ("#!/no/ruby\n", 0o755, "/no/ruby")):
             (self.folder / "my node").write_text(text)
             (self.folder / "my node").chmod(mode)
             self.ordeal("maelstrom test --bin 'my node'", 254, says)
@@ -335,7 +341,8 @@ class Mistakes(Case):
                             ("--challenge 3d --latency 0", "sets --latency 100"),
                             ("--consistency-models strong", "read-committed")):
             self.ordeal(f"maelstrom test --bin {ODD} {flags}", 254, says)
-        self.check("plain", "-w echo \u2013nemesis partition", 0, "Did you mean --nemesis")
+        self.check("plain", "-w echo \u2013nemesis partition \u2014-rate \u2212\u2212seed \u2013w", 0,
+                   "mean --nemesis", "mean --rate", "mean --seed", "mean -w")
         self.ordeal("run --env pipes", 254, "only Maelstrom nodes")
 
     def test_nothing_outlives_a_killed_run(self):
@@ -433,11 +440,15 @@ def run_test(test):
     return "".join(f"FAILED {test.id()}\n{trace}\n" for _, trace in result.errors + result.failures)
 
 
-if __name__ == "__main__":
-    suites = unittest.defaultTestLoader.loadTestsFromModule(sys.modules[__name__])
+def main():
+    suites = unittest.defaultTestLoader.loadTestsFromModule(sys.modules["__main__"])
     tests = [test for suite in suites for test in suite
              if any(part in test.id() for part in sys.argv[1:] or [""])]
     with ThreadPoolExecutor(4) as pool:
         failures = [text for text in pool.map(run_test, tests) if text]
     print(*failures, f"{len(tests) - len(failures)} of {len(tests)} tests passed", sep="")
     sys.exit(1 if failures or not tests else 0)
+
+
+if __name__ == "__main__":
+    main()

@@ -8,11 +8,15 @@ import time
 
 MODE = sys.argv[1]
 seen = []
+registers = {}
+peers = []
 name = None
 
 
 def send(dest, body, **more):
     line = json.dumps({"src": name, "dest": dest, "body": body} | more)
+    if MODE == "untidy":
+        line = line.replace('"type"', '"type": 0, "type"') + ",\n"
     os.write(1, line.encode() + (b"" if MODE == "no-line-feed" else b"\n"))
 
 
@@ -26,7 +30,7 @@ def call(service, **body):
 def try_services():
     send("lin-kv", {"type": "error", "code": 10})  # A reply to this would confuse the next call.
     assert [call("lin-tso", type="ts")["ts"] for _ in range(3)] == [0, 1, 2]
-    key, value = {"a": [1]}, {"x": 0.1, "y": [None, 2**62]}
+    key, value = {"a": [1]}, {"x": 0.1, "y": [None, 2**62, 2**64 + 1]}
     assert call("lin-kv", type="read", key=key)["code"] == 20
     assert call("lin-kv", type="cas", key=key, to=1, **{"from": 0})["code"] == 20
     create = {"type": "cas", "key": key, "from": 0, "to": value, "create_if_not_exists": True}
@@ -62,6 +66,13 @@ def read_stale():
 def before_init_ok(body):
     if MODE == "services":
         try_services()
+    peers.extend(other for other in body["node_ids"] if other != name)
+    if MODE == "handshake":
+        text = r'''{ "body": {"z": 1, "a": [ [ ], { }, [1e3, "\\", " \" }"] ], "z": {"k": 0, "k": 1.50}},'''
+        os.write(1, f'{text} "dest": "{peers[0]}", "id": 999, "src": "{name}" }}\n'.encode())
+        print(sys.stdin.readline(), end="", file=sys.stderr, flush=True)
+    if MODE == "deep":
+        call("lin-kv", type="write", key=0, value=json.loads("[" * 80 + "]" * 80))
     if MODE == "stale":
         read_stale()
     if MODE == "early":
@@ -83,8 +94,29 @@ def flood():
         os.write(target, chunk)
 
 
+def transact(steps):
+    for f, key, value in steps:
+        if f == "w" and MODE != "forgetful":
+            registers[key] = value
+        if f == "r":
+            yield [f, key, registers.get(key, {"zero": 0, "blank": ""}.get(MODE))]
+        elif MODE != "reads-only":
+            yield [f, key, value]
+
+
 def answer(body):
     kind = body["type"]
+    if kind == "txn" and MODE != "plain":
+        return {"txn": list(transact(body["txn"]))}
+    if kind == "topology" and MODE == "loose":
+        return {"neighbours": []}
+    if kind == "broadcast" and MODE == "counted":
+        for other in peers:
+            send(other, {"type": "pass", "item": {"value": body["message"]}, "previous": len(seen) // 4})
+    if kind == "read" and MODE == "padded":
+        return {"messages": ["end", *seen]}
+    if kind == "list_committed_offsets" and MODE == "invents":
+        return {"offsets": dict.fromkeys(body["keys"], 777777)}
     if kind == "echo" and MODE == "nested":
         return {"echo": body}
     if kind == "echo":
@@ -125,6 +157,10 @@ for text in sys.stdin:
         name = asked["node_id"]
         before_init_ok(asked)
     assert name is not None, "a message came before init"
+    if asked["type"] == "pass":
+        seen.append(asked["item"]["value"])
+    if MODE == "stalls" and len(seen) == 3:
+        continue
     if "msg_id" not in asked:
         continue
     reply = {"type": asked["type"] + "_ok", "in_reply_to": asked["msg_id"]} | answer(asked)
@@ -143,6 +179,8 @@ for text in sys.stdin:
         if MODE == "off-by-one":
             print("sending to n2", file=sys.stderr, flush=True)
             send("n2", {"type": "hello"})
+        if MODE == "loose" and asked["type"] == "read":
+            reply["msg_id"] = "7"
         if MODE == "extra":
             reply["colour"] = "red"
         if MODE == "unaddressed":

@@ -3,6 +3,7 @@
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
 #include "common/user_text.h"
+#include "controller/clients/maelstrom_client.h"
 #include "controller/plan/maelstrom_rules.h"
 #include "os/clocks.h"
 #include "os/files.h"
@@ -125,9 +126,9 @@ void Host::send_init(Node& node) {
   node.stage = Stage::kInit;
   node.deadline = now() + options_.init_timeout;
   const std::vector<std::string> ids = maelstrom_node_ids(plan_);
-  const Value body = Value::Map{
+  const OrderedBody body = {
       {"type", "init"}, {"node_id", name(node)}, {"node_ids", Value::List(ids.begin(), ids.end())}};
-  ask(network_.name(node.client), NodeId(node.address + 1), print_json(body),
+  ask(network_.name(node.client), NodeId(node.address + 1), print_body(body),
       [this, &node](const HttpAnswer& answer) { initialised(node, answer); });
 }
 
@@ -145,8 +146,8 @@ void Host::initialised(Node& node, const HttpAnswer& answer) {
   }
   node.stage = Stage::kTopology;
   node.deadline = now_ + kTopologyTimeout;
-  const Value body = Value::Map{{"type", "topology"}, {"topology", maelstrom_topology(plan_)}};
-  ask(network_.name(node.client), NodeId(node.address + 1), print_json(body),
+  const OrderedBody body = {{"type", "topology"}, {"topology", maelstrom_topology(plan_)}};
+  ask(network_.name(node.client), NodeId(node.address + 1), print_body(body),
       [this, &node](const HttpAnswer& reply) {
         if (is_answer_ok(node, "topology", reply)) node.stage = Stage::kReady;
       });
@@ -157,7 +158,13 @@ bool Host::is_answer_ok(const Node& node, const std::string& request, const Http
   const Result<Value> message = parse_json(answer.body);
   const Value* body = message.ok() ? message->find("body") : nullptr;
   const Value* type = body != nullptr ? body->find("type") : nullptr;
-  if (type != nullptr && *type == Value(request + "_ok")) return true;
+  if (type != nullptr && *type == Value(request + "_ok")) {
+    // Maelstrom has no schema for init_ok.
+    const std::string refusal = request == "init" ? "" : refusal_of_members(*body, "");
+    if (!refusal.empty())
+      complain(node.address, "sent a malformed topology_ok: " + refusal, answer.body, /*dropped=*/false);
+    return true;
+  }
   fail(&node, "wrong answer to " + request,
        fmt::format("{} must answer {} with the type {}_ok, but sent: {}", name(node), request, request,
                    terminal_text(answer.body)));
@@ -170,12 +177,14 @@ void Host::give_up_on(Node& node) {
   const std::string request = of_topology ? "topology" : "init";
   int unread = 0;
   if (node.program->input.open()) ::ioctl(node.program->input.get(), FIONREAD, &unread);
+  const auto dropped =
+      std::ranges::find_if(complaints_, [](const auto& each) { return each.second.dropped; });
   std::string reason;
   if (!node.partial.empty()) {
     reason =
         "It printed this without a line feed, which must end every message: " + terminal_text(node.partial);
-  } else if (!complaints_.empty()) {
-    reason = complaints_.begin()->second.first;
+  } else if (dropped != complaints_.end()) {
+    reason = dropped->second.first;
   } else if (unread > 0) {
     reason = "It has not read the request from standard input.";
   } else if (node.stage == Stage::kInit) {
@@ -245,6 +254,10 @@ void Host::take_down(Node& node) {
   node.written = 0;
   node.partial = std::string();
   clients_[node.client].callback = nullptr;
+  // As over a real connection. A client that waited for its timeout would miss the restarted node.
+  for (const auto& [client, requests] : clients_) {
+    if (requests.callback && requests.node == node.address && !failed()) cut_off_.push_back(client);
+  }
 }
 
 bool Host::settled() const {
@@ -277,6 +290,10 @@ void Host::run_due() {
   }
   for (const Transport::Callback& callback : std::exchange(refused_, {}))
     callback({.answered = false, .status = 0, .body = {}, .sent = false, .reason = "the node is down"});
+  for (const Address client : std::exchange(cut_off_, {})) {
+    if (const Transport::Callback callback = std::exchange(clients_[client].callback, nullptr))
+      callback({.answered = false, .status = 0, .body = {}, .sent = true, .reason = "the node was killed"});
+  }
   deliver_due();
   if (now_ >= next_inspection_) {
     next_inspection_ = now_ + kInspectEvery;
@@ -291,12 +308,14 @@ void Host::run_due() {
 }
 
 MonotonicTime Host::next_due() const {
-  if (!refused_.empty()) return zero_;
+  if (!refused_.empty() || !cut_off_.empty()) return zero_;
   const std::optional<Duration> arrival = failed() ? std::nullopt : network_.next_due();
   return zero_ + std::min(next_inspection_, arrival.value_or(next_inspection_));
 }
 
 void Host::inspect(Node& node) {
+  // The node may be waiting for its peers before it answers init, which works in Maelstrom.
+  if (node.stage == Stage::kInit && now_ >= node.deadline - options_.init_timeout / 2) release(node);
   const std::optional<std::string> end = node.program->ended();
   const bool overdue =
       node.stage != Stage::kReady && node.stage != Stage::kDown && !node.paused && now_ >= node.deadline;
@@ -309,6 +328,8 @@ void Host::inspect(Node& node) {
     const char* when = node.stage == Stage::kInit ? ", before it answered init" : "";
     const char* hint =
         node.program->exited_with_zero() ? " A node must keep reading its input until it is killed." : "";
+    if (node.stage == Stage::kInit && needs_shell(options_.bin))
+      hint = " The file does not start with a line like #!/usr/bin/env python3, so /bin/sh ran it.";
     return fail(&node, "crash",
                 fmt::format("{} {} at {:.2f} s{}.{}", name(node), *end, now_.seconds(), when, hint));
   }
@@ -402,7 +423,8 @@ Status Host::stop() {
   Value::Map summary = network_.summary();
   Value::List complaints;
   for (const auto& [what, complaint] : complaints_)
-    complaints.emplace_back(Value::Map{{"count", complaint.count}, {"first", complaint.first}});
+    complaints.emplace_back(
+        Value::Map{{"count", complaint.count}, {"first", complaint.first}, {"dropped", complaint.dropped}});
   summary["format"] = 1;
   summary["complaints"] = std::move(complaints);
   summary["processor_ns"] = processor_time_ns();

@@ -91,11 +91,13 @@ class Host {
   };
   struct Requests {
     std::int64_t last_id = 0;
+    Address node = 0;              ///< that got the last request
     Transport::Callback callback;  ///< null: no request is open
   };
   struct Complaint {
     std::int64_t count = 0;
     std::string first;
+    bool dropped = true;  ///< the message was not delivered
   };
 
   // host.cc
@@ -128,7 +130,7 @@ class Host {
   void answer_client(const Message& message);
   void write_input(Node& node);
   void send(Message message);
-  void complain(Address sender, const std::string& what, std::string_view line);
+  void complain(Address sender, const std::string& what, std::string_view line, bool dropped = true);
 
   const Plan plan_;
   const MaelstromPlan& options_;
@@ -147,6 +149,7 @@ class Host {
   std::map<FaultId, FaultSpec> faults_;
   std::map<Address, Requests> clients_;
   std::vector<Transport::Callback> refused_;  ///< requests to nodes that are down
+  std::vector<Address> cut_off_;              ///< clients whose node was killed while their request was open
   std::uint64_t backlog_ = 0;                 ///< bytes that have arrived and wait for a node
   std::uint64_t replied_ = 0;                 ///< bytes that clients got, and the history holds
   std::uint64_t log_lines_ = 0;

@@ -24,9 +24,8 @@ using Address = std::uint32_t;
 struct Message {
   Address from = 0;  ///< who really sent it, whatever its `src` says
   Address to = 0;
-  std::string kind;     ///< its body's type
-  std::string json;     ///< as it was printed, without the line feed
-  bool has_id = false;  ///< `json` has the member `id`, as a forwarded message does
+  std::string kind;  ///< its body's type
+  std::string json;  ///< compact, without the member `id` and the line feed
   std::optional<std::int64_t> in_reply_to = {};
   std::uint64_t id = 0;
   Duration due = {};

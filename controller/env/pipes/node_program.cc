@@ -24,20 +24,25 @@ namespace {
 /// Above the descriptors that a shell script redirects.
 constexpr int kLifelineDescriptorMin = 100;
 
+/// Empty if the file cannot be read.
+std::string head_of(const std::string& path) {
+  std::array<char, 256> buffer{};
+  const os::Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  const ssize_t size = ::read(file.get(), buffer.data(), buffer.size());
+  return {buffer.data(), static_cast<std::size_t>(std::max<ssize_t>(size, 0))};
+}
+
 /// Empty if nothing speaks against executing the file. The kernel's own errors for these cases mislead.
 std::string why_not_executable(const std::string& path) {
   if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored))
     return "is not a file. Name the program itself";
   if (::access(path.c_str(), X_OK) != 0) return "is not executable. Run chmod +x on it, or compile it first";
-  std::array<char, 256> buffer{};
-  const os::Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  const ssize_t size = ::read(file.get(), buffer.data(), buffer.size());
-  if (size < 0) return {};
-  const std::string_view head(buffer.data(), static_cast<std::size_t>(size));
-  if (head.starts_with("\177ELF")) return {};
+  if (std::error_code ignored; std::filesystem::is_empty(path, ignored)) return "is empty";
+  const std::string head = head_of(path);
+  if (head.empty() || head.starts_with("\177ELF") || needs_shell(path)) return {};
   if (!head.starts_with("#!"))
     return "is neither a Linux program nor a script whose first line is like #!/usr/bin/env python3";
-  std::string_view line = head.substr(0, head.find('\n'));
+  std::string_view line = std::string_view(head).substr(0, head.find('\n'));
   if (line.ends_with('\r')) return "has Windows line ends. Save it with Unix line ends";
   line.remove_prefix(std::min(line.find_first_not_of(" \t", 2), line.size()));
   const std::string interpreter(line.substr(0, line.find_first_of(" \t")));
@@ -62,6 +67,11 @@ siginfo_t peek_child(pid_t pid, int states) {
 
 }  // namespace
 
+bool needs_shell(const std::string& path) {
+  const std::string head = head_of(path);
+  return !head.empty() && !head.starts_with("#!") && head.find('\0') == std::string::npos;
+}
+
 Result<std::string> find_node_program(const std::string& bin) {
   std::error_code error;
   std::string path = std::filesystem::absolute(bin, error);
@@ -70,6 +80,10 @@ Result<std::string> find_node_program(const std::string& bin) {
     if (!found) return invalid_argument(fmt::format("--bin {} does not exist", terminal_text(bin)));
     path = std::filesystem::absolute(*found, error);
   }
+  // Maelstrom resolves links, so a launcher finds the files beside it. A compiled program can do that itself,
+  // and may need the link's name, as the python of a virtual environment does.
+  if (std::filesystem::is_regular_file(path, error) && !head_of(path).starts_with("\177ELF"))
+    path = std::filesystem::canonical(path, error);
   const std::string problem = why_not_executable(path);
   if (problem.empty()) return path;
   return invalid_argument(fmt::format("--bin {} {}", terminal_text(bin), problem));
@@ -88,8 +102,9 @@ Result<std::unique_ptr<NodeProgram>> NodeProgram::start(const std::vector<std::s
   if (!inherited.open())
     return Error{ErrorCode::kResourceExhausted, "too many open files; raise `ulimit -n`"};
   os::SpawnOptions options;
-  options.name = options.program = command.front();
   options.command = command;
+  if (needs_shell(command.front())) options.command.insert(options.command.begin(), "/bin/sh");
+  options.name = options.program = options.command.front();
   options.environment = environment_with(data_folder);
   options.input = in.read.get();
   options.output = out.write.get();

@@ -18,6 +18,9 @@ namespace ordeal::env::pipes {
 /// cannot be executed, and what to do.
 [[nodiscard]] Result<std::string> find_node_program(const std::string& bin);
 
+/// Whether this is a text file without #!. Java runs such a file with /bin/sh, and so does NodeProgram.
+[[nodiscard]] bool needs_shell(const std::string& path);
+
 class NodeProgram {
  public:
   /// It works in the temporary folder, and finds `data_folder` in the variable ORDEAL_DATA.

@@ -3,6 +3,7 @@
 
 #include "checkers/formats/json_text.h"
 #include "common/user_text.h"
+#include "controller/clients/maelstrom_client.h"
 #include "controller/env/pipes/envelope.h"
 #include "controller/env/pipes/host.h"
 
@@ -57,9 +58,13 @@ void Host::read_output(Node& node) {
 
 void Host::route(const Node& node, std::string_view line) {
   line = without_blanks(line);
-  if (line.empty()) return;
+  if (line.empty())
+    return complain(node.address, "printed an empty line, which Maelstrom refuses", "\"\"",
+                    /*dropped=*/false);
   Result<Envelope> envelope = read_envelope(line);
   if (!envelope.ok()) return complain(node.address, "printed " + envelope.error().message, line);
+  if (!envelope->warning.empty())
+    complain(node.address, fmt::format("printed {}", envelope->warning), line, /*dropped=*/false);
   // `src` may be that of a client: a node can forward a request unchanged.
   if (!network_.find(envelope->src)) {
     return complain(node.address, "sent a message with an unknown \"src\". Use the node_id from init", line);
@@ -73,8 +78,7 @@ void Host::route(const Node& node, std::string_view line) {
   send({.from = node.address,
         .to = *to,
         .kind = std::move(envelope->type),
-        .json = std::string(line),
-        .has_id = envelope->has_id,
+        .json = std::move(envelope->json),
         .in_reply_to = envelope->in_reply_to});
 }
 
@@ -88,6 +92,7 @@ Transport::Id Host::ask(const std::string& client, NodeId node, std::string_view
     return from;
   }
   Requests& requests = clients_[from];
+  requests.node = target.address;
   requests.callback = std::move(callback);
   std::string json = fmt::format(R"({{"src":"{}","dest":"{}","body":{},"msg_id":{}}}}})", client,
                                  name(target), body.substr(0, body.size() - 1), ++requests.last_id);
@@ -97,6 +102,7 @@ Transport::Id Host::ask(const std::string& client, NodeId node, std::string_view
 }
 
 void Host::cancel(Transport::Id id) {
+  std::erase(cut_off_, static_cast<Address>(id));
   clients_[static_cast<Address>(id)].callback = nullptr;
 }
 
@@ -111,9 +117,10 @@ void Host::send(Message message) {
   network_.send(now_, std::move(message));
 }
 
-void Host::complain(Address sender, const std::string& what, std::string_view line) {
+void Host::complain(Address sender, const std::string& what, std::string_view line, bool dropped) {
   Complaint& complaint = complaints_[what];
   if (++complaint.count > 1) return;
+  complaint.dropped = dropped;
   complaint.first =
       fmt::format("{} {}. At {:.2f} s: {}", network_.name(sender), what, now_.seconds(), terminal_text(line));
 }
@@ -163,12 +170,8 @@ void Host::hand_over(Node& node, const Message& message) {
   network_.arrived(now_, message);
   if (options_.log_net_recv) log("recv " + message.json);
   const std::size_t before = node.unsent.size();
-  if (message.has_id) {
-    node.unsent += message.json;
-  } else {
-    const fmt::format_int id(message.id);
-    node.unsent.append("{\"id\":").append(id.data(), id.size()).append(",").append(message.json, 1);
-  }
+  const fmt::format_int id(message.id);
+  node.unsent.append("{\"id\":").append(id.data(), id.size()).append(",").append(message.json, 1);
   node.unsent += '\n';
   backlog_ += node.unsent.size() - before;
 }
@@ -199,22 +202,24 @@ void Host::serve(const Message& message) {
   const auto caller =
       src != nullptr && src->as_string() != nullptr ? network_.find(*src->as_string()) : std::nullopt;
   if (body == nullptr || !caller) {
-    return complain(message.from,
-                    "sent a service a request that it cannot store. Names must not repeat, and nesting must "
-                    "be less than 64 deep",
-                    message.json);
+    return fail(
+        nullptr, "service limit",
+        fmt::format(
+            "{} sent a service a request that Ordeal cannot store. Nesting must be less than 64 deep: {}",
+            network_.name(message.from), terminal_text(message.json)));
   }
   const std::string& service = network_.name(message.to);
   Value::Map reply = services_.handle(service, network_.name(*caller), *body);
   const Value* id = body->find("msg_id");
-  reply["in_reply_to"] = id != nullptr ? *id : Value();
-  std::string kind = *reply["type"].as_string();
+  std::string kind = *reply.extract("type").mapped().as_string();
+  OrderedBody members = {{"type", kind}};
+  members.insert(members.end(), reply.begin(), reply.end());
+  members.emplace_back("in_reply_to", id != nullptr ? *id : Value());
   send({.from = message.to,
         .to = *caller,
         .kind = std::move(kind),
         .json = fmt::format(R"({{"src":"{}","dest":"{}","body":{}}})", service, network_.name(*caller),
-                            print_json(std::move(reply))),
-        .has_id = false,
+                            print_body(members)),
         .in_reply_to =
             id != nullptr && id->as_int() != nullptr ? std::optional(*id->as_int()) : std::nullopt});
 }
@@ -236,6 +241,7 @@ void Host::answer_client(const Message& message) {
   }
   // A second reply, or one after the time-out, is allowed.
   if (*message.in_reply_to < requests.last_id || !requests.callback) return;
+  std::erase(cut_off_, message.to);
   replied_ += message.json.size();
   if (replied_ > kRepliedMax) {
     return fail(nullptr, "history too large",

@@ -40,8 +40,8 @@ Effect effect_of(const Value& body, const Stored& current, bool may_create) {
   if (type == Value("write")) return {{{"type", "write_ok"}}, print_json(member_of(body, "value"))};
   if (type != Value("read") && type != Value("cas"))
     return {error_body(10, "this service supports only read, write and cas")};
-  const bool creates =
-      may_create && type == Value("cas") && member_of(body, "create_if_not_exists") == Value(true);
+  const Value create = member_of(body, "create_if_not_exists");  // Clojure takes any other value for true.
+  const bool creates = may_create && type == Value("cas") && !create.is_nil() && create != Value(false);
   if (!current && !creates) return {error_body(20, "key does not exist")};
   if (type == Value("read")) return {{{"type", "read_ok"}, {"value", parse_json(*current).value()}}};
   const std::string from = print_json(member_of(body, "from"));

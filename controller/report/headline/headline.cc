@@ -277,7 +277,7 @@ class Writer {
 
   void compose_sentence(const std::string& key, const std::string& tale) {
     std::string text = capitalised(headline_.kind);
-    if (!key.empty()) text += fmt::format(" of {}{}", headline_.key.is_nil() ? "" : key_noun_, key);
+    if (!key.empty()) text += fmt::format(" of {}{}", key_noun_, key);
     if (headline_.time) text += " at " + short_moment(*headline_.time);
     text += ": " + tale;
     add_damage(text);
