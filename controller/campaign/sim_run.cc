@@ -48,6 +48,9 @@ class Onlookers : public sim::Spectator {
   }
   void stopped(MonotonicTime at, NodeId node) override {
     for (sim::Spectator* other : others_) other->stopped(at, node);
+    NodeObservation gone;
+    gone.node = node;
+    observed(at, gone);
   }
   void stepped(MonotonicTime at, NodeId node, const Standing& standing) override {
     for (sim::Spectator* other : others_) other->stepped(at, node, standing);

@@ -335,6 +335,12 @@ void World::stepped(NodeId node, const Protocol& protocol) {
   if (standing.leader && wants_members()) queue_.push(now_, AskForMembers{});
   here.leader = standing.leader;
   here.term = standing.term;
+  // The run loop hears of it later, as on real nodes. A report must agree with the messages that it shows.
+  if (options_.spectator != nullptr) {
+    const ProtocolStatus status = protocol.status();
+    options_.spectator->observed(now_, {node, true, std::string(status.role), status.term, status.leader,
+                                        status.commit, status.applied});
+  }
   observe_soon(node);
 }
 
