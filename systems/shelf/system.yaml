@@ -1,4 +1,4 @@
-# The small store of docs/guides/your-own-database.md. `--set reads=first` fixes its bug.
+# A small replicated store. `--set reads=first` fixes its bug.
 version: 1
 name: shelf
 options: {reads: [nearest, first]}

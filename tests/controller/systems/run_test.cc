@@ -1,5 +1,4 @@
-// `ordeal run --system`, as a user starts it, on the small store of docs/guides/your-own-database.md, and on
-// etcd where that is installed.
+// `ordeal run --system`, as a user starts it, on the two small stores, and on etcd where that is installed.
 
 #include "tests/support/program.h"
 
@@ -26,6 +25,18 @@ TEST(SystemRun, FindsTheBugOfTheSmallStore) {
   const Finished run = run_system("shelf", store, {"--time-limit", "15"});
   EXPECT_EQ(run.exit_code, 1) << run.out << run.err;
   EXPECT_THAT(run.out, HasSubstr("verdict: invalid"));
+}
+
+TEST(SystemRun, TheStoreOfTheGuideLosesWritesUnlessItFlushes) {
+  const TemporaryDirectory store;
+  const std::string plan = store.write("plan.yaml", R"(version: 1
+time_limit: 2s
+load: {concurrency: 3, rate: 50}
+faults: {events: [{at: 1500ms, for: 300ms, fault: kill, target: all}]}
+expect: {operations: 1}
+)");
+  EXPECT_EQ(run_system("pantry", store, {"--plan", plan}).exit_code, 1);
+  EXPECT_EQ(run_system("pantry", store, {"--plan", plan, "--set", "flush=always"}).exit_code, 0);
 }
 
 TEST(SystemRun, TheMendedStoreIsValidAndItsRunCanBeRepeated) {
