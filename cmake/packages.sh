@@ -6,6 +6,7 @@
 ORDEAL_BUILD_PACKAGES=(
   g++ cmake ninja-build boost-json
   librocksdb-dev libcurl4-openssl-dev libyaml-cpp-dev libfmt-dev libspdlog-dev prometheus-cpp-dev libcli11-dev zlib1g-dev libsodium-dev
+  libarchive-dev libbz2-dev liblzma-dev libzstd-dev nettle-dev # see cmake/libarchive.cmake
   libgtest-dev libgmock-dev # ./run configures the build that ./test uses too
 )
 ORDEAL_RUN_PACKAGES=(iproute2 iptables e2fsprogs)

@@ -5,6 +5,7 @@
 #include "controller/cli/numbers.h"
 #include "controller/cli/output_file.h"
 #include "controller/learn/grade_formats.h"
+#include "controller/learn/unpack.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -43,7 +44,7 @@ void add_grade_action(CLI::App& command, LearnCommandOptions& options) {
       add_learn_action(command, options, "grade", "Run a student's or a class's work again and give points.");
   grade
       ->add_option("folder", options.submissions,
-                   "Grade this course folder, or this folder with one course for each student.")
+                   "Grade this folder, .zip or .tar.gz. It has one course, or one for each student.")
       ->required();
   add_value(*grade, "--format", "FORMAT", options.format,
             fmt::format("Write the grades in this format: {}. Default: text.",
@@ -51,8 +52,8 @@ void add_grade_action(CLI::App& command, LearnCommandOptions& options) {
       ->check(one_of(learn::grade_formats()));
   add_text(*grade, "--output", "FILE", options.output,
            "Write the grades to this file. Default: standard output.");
-  add_number(*grade, "--only", {1, 1'000'000}, options.only,
-             "Grade only these lessons, such as 1,2,3. Default: all.")
+  add_text(*grade, "--only", "LESSONS", options.only,
+           "Grade only these lessons, such as 1-3,7. Default: all.")
       ->delimiter(',')
       ->allow_extra_args(false);
   grade->add_option(
@@ -96,18 +97,66 @@ int learn_command(const LearnCommandOptions& options) {
 
 namespace {
 
-Result<std::vector<learn::Submission>> submissions_to_grade(const LearnCommandOptions& options) {
-  Result<std::vector<learn::Submission>> found = learn::find_submissions(options.submissions);
-  if (options.format != "gradescope" && options.name.empty()) return found;
+/// A range is written 1-3, or 1..3 like a range of seeds. Both ends must exist.
+Result<std::vector<std::uint32_t>> lessons_to_grade(const std::vector<std::string>& only,
+                                                    const learn::Syllabus& syllabus) {
+  std::vector<std::uint32_t> numbers;
+  for (std::string item : only) {
+    item.erase(0, item.find_first_not_of(' '));
+    if (const std::size_t dots = item.find(".."); dots != std::string::npos) item.replace(dots, 2, "-");
+    const std::size_t dash = item.find('-');
+    const auto first = learn::parse_small_number(item.substr(0, dash));
+    const auto last = dash == std::string::npos ? first : learn::parse_small_number(item.substr(dash + 1));
+    if (!first || !last || *last < *first)
+      return invalid_argument(
+          fmt::format("--only takes numbers and rising ranges, such as 1-3,7. It got '{}'.", item));
+    for (const std::uint32_t end : {*first, *last}) {
+      if (const Result<const learn::Lesson*> lesson = syllabus.find(end); !lesson.ok()) return lesson.error();
+    }
+    for (const learn::Lesson& lesson : syllabus.lessons) {
+      if (lesson.number >= *first && lesson.number <= *last) numbers.push_back(lesson.number);
+    }
+  }
+  return numbers;
+}
+
+Result<std::vector<learn::Submission>> submissions_to_grade(const LearnCommandOptions& options,
+                                                            learn::ScratchFolders& scratch) {
+  const Result<learn::Collected> collected = learn::find_submissions(options.submissions, scratch);
+  if (!collected.ok()) return collected.error();
+  if (!collected->ignored.empty()) {
+    fmt::print(stderr, "These files are not folders or archives, and were not graded: {}\n",
+               learn::printable_line(fmt::format("{}", fmt::join(collected->ignored, ", "))));
+  }
+  std::vector<learn::Submission> courses;
+  std::vector<std::string> notes;
+  for (const learn::Submission& one : collected->submissions) {
+    if (!one.course.empty()) courses.push_back(one);
+    notes.insert(notes.end(), one.notes.begin(), one.notes.end());
+  }
+  if (options.format != "gradescope" && options.name.empty()) {
+    if (!courses.empty() || !notes.empty()) return collected->submissions;
+    return Error{
+        ErrorCode::kNotFound,
+        fmt::format("Found no student.yaml in or below {}. Name a course folder, or a folder with one "
+                    "folder or archive for each student.",
+                    options.submissions)};
+  }
   // One student is meant. Gradescope needs a result even if they handed in the wrong files.
-  if (!found.ok() && found.error().code == ErrorCode::kNotFound)
-    return std::vector<learn::Submission>{{"submission", {}}};
-  if (!found.ok()) return found;
-  std::erase_if(*found, [](const learn::Submission& one) { return one.course.empty(); });
-  if (found->size() == 1) return found;
+  if (courses.empty()) courses.push_back({"submission", {}});
+  // They may also have handed in their folder together with an archive of it.
+  const auto is_packed = [&](const learn::Submission& one) {
+    return learn::is_archive(std::filesystem::path(options.submissions) / one.label);
+  };
+  if (courses.size() == 2 && std::ranges::count_if(courses, is_packed) == 1) {
+    std::erase_if(courses, is_packed);
+    notes.push_back(fmt::format("Only {} was graded, and not the archive beside it.", courses.front().label));
+  }
+  courses.front().notes = notes;
+  if (courses.size() == 1) return courses;
   return invalid_argument(fmt::format(
       "{} is for one student, but {} has {} courses. Name one student's folder.",
-      options.name.empty() ? "--format gradescope" : "--name", options.submissions, found->size()));
+      options.name.empty() ? "--format gradescope" : "--name", options.submissions, courses.size()));
 }
 
 }  // namespace
@@ -116,23 +165,22 @@ Result<int> learn_grade(const LearnCommandOptions& options) {
   const Result<learn::Syllabus> syllabus =
       learn::load_syllabus(options.lessons.empty() ? campaign::shipped_lessons() : options.lessons);
   if (!syllabus.ok()) return syllabus.error();
-  for (const std::uint32_t number : options.only) {
-    if (const Result<const learn::Lesson*> lesson = syllabus->find(number); !lesson.ok())
-      return lesson.error();
-  }
+  const Result<std::vector<std::uint32_t>> only = lessons_to_grade(options.only, *syllabus);
+  if (!only.ok()) return only.error();
   if (!options.output.empty()) {
     // Before the grading, which can take long.
     if (Status usable = check_output_file("--output", options.output, {}); !usable.ok())
       return usable.error();
   }
-  const Result<std::vector<learn::Submission>> submissions = submissions_to_grade(options);
+  learn::ScratchFolders scratch;
+  const Result<std::vector<learn::Submission>> submissions = submissions_to_grade(options, scratch);
   if (!submissions.ok()) return submissions.error();
 
   std::vector<learn::Grade> grades;
   int code = kExitValid;
   for (const learn::Submission& submission : *submissions) {
-    const learn::Grade& grade = grades.emplace_back(learn::grade_student(
-        *syllabus, submission, {options.only, options.salt, options.name, options.version}));
+    const learn::Grade& grade = grades.emplace_back(
+        learn::grade_student(*syllabus, submission, {*only, options.salt, options.name, options.version}));
     const auto skipped = [](const learn::StepGrade& step) {
       return step.result.outcome == learn::Outcome::kCannotRun;
     };
@@ -142,7 +190,7 @@ Result<int> learn_grade(const LearnCommandOptions& options) {
                  learn::printable_line(submission.label));
     }
   }
-  learn::note_shared_names(grades);
+  learn::note_copies(grades);
   const std::string text = learn::print_grades(grades, options.format);
   if (options.output.empty()) {
     fmt::print("{}", text);

@@ -24,7 +24,7 @@ struct LearnCommandOptions {
   std::string format = "text";
   std::string output;
   std::string salt;
-  std::vector<std::uint32_t> only;
+  std::vector<std::string> only;  ///< numbers and ranges
 };
 
 void add_learn_options(CLI::App& command, LearnCommandOptions& options);

@@ -77,7 +77,8 @@ int shrink_to_file(const SimCommandOptions& options, const Plan& plan, std::uint
   fmt::print("shrunk in {} runs and {:.1f}s: {}\n{}", shrunk->runs, wall_seconds_since(begin),
              *options.shrink, text);
   // The same words at the head of the file, for whoever finds it later.
-  const std::string content = commented(text) + print_plan(shrunk->plan);
+  const std::string content =
+      commented(text + fmt::format("found with seed {}\n", seed)) + print_plan(shrunk->plan);
   std::ofstream file(*options.shrink);
   file << content;
   file.close();

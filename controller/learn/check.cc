@@ -15,17 +15,20 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kMessageBytesMax = 4000;
 
-/// Only what is printed leaves the step's process. The message comes last, since it can contain any byte.
+/// The evidence stays in the step's process. The message comes last, since it can contain any byte.
 std::string pack_result(const StepResult& result) {
-  return fmt::format("{}{}{}{}", static_cast<char>(result.outcome), result.hint.substr(0, kMessageBytesMax),
-                     '\0', result.message.substr(0, kMessageBytesMax));
+  return fmt::format("{}{}\n{}{}{}", static_cast<char>(result.outcome), result.problem,
+                     result.hint.substr(0, kMessageBytesMax), '\0',
+                     result.message.substr(0, kMessageBytesMax));
 }
 
 StepResult unpack_result(const std::string& text) {
-  const std::size_t end = text.find('\0', 1);
+  const std::size_t hint = text.find('\n', 1) + 1;
+  const std::size_t end = text.find('\0', hint);
   return {.outcome = static_cast<Outcome>(text.front()),
+          .problem = text.substr(1, hint - 2),
           .message = text.substr(end + 1),
-          .hint = text.substr(1, end - 1)};
+          .hint = text.substr(hint, end - hint)};
 }
 
 StepResult with_advice(StepResult result, const Step& step, const Work& work, const Variables& variables) {

@@ -1,40 +1,23 @@
 #include "controller/learn/grade.h"
 
 #include "controller/learn/check.h"
-#include "os/files.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <set>
 
 namespace ordeal::learn {
 namespace {
 
 namespace fs = std::filesystem;
 
-/// Sorted, without hidden folders and the one that the zip program of macOS adds.
-std::vector<fs::path> folders_in(const fs::path& folder) {
-  std::vector<fs::path> folders = os::list_folder(folder);
-  std::error_code ignored;
-  std::erase_if(folders, [&](const fs::path& one) {
-    return one.filename() == "__MACOSX" || !fs::is_directory(one, ignored);
-  });
-  return folders;
-}
-
-fs::path course_below(const fs::path& folder, int levels) {
-  if (is_course(folder)) return folder;
-  if (levels == 0) return {};
-  for (const fs::path& inner : folders_in(folder)) {
-    // A link could lead to the work of another student.
-    if (std::error_code ignored; fs::is_symlink(inner, ignored)) continue;
-    if (fs::path course = course_below(inner, levels - 1); !course.empty()) return course;
-  }
-  return {};
-}
-
 Result<Student> identify(const Submission& submission, const GradeOptions& options) {
+  if (submission.course.empty() && !submission.notes.empty())
+    return invalid_argument("No work could be read.");
   if (submission.course.empty())
     return invalid_argument("The submission has no student.yaml. Hand in the whole folder `course`.");
   Result<Student> student = read_student(submission.course);
@@ -46,6 +29,7 @@ Result<Student> identify(const Submission& submission, const GradeOptions& optio
 void grade_lesson(const Work& work, std::optional<StepResult> refusal, Grade& grade) {
   if (std::error_code ignored; !refusal && !fs::is_directory(work.folder, ignored))
     refusal = failed("not-started", "The lesson was not started.");
+  if (!refusal) add_origins(work, grade.origins);
   const Result<Variables> variables = refusal ? Result<Variables>(Variables()) : variables_of(work);
   if (!variables.ok()) refusal = cannot_run(variables.error().message);
   std::size_t number = 0;
@@ -60,26 +44,27 @@ void grade_lesson(const Work& work, std::optional<StepResult> refusal, Grade& gr
   }
 }
 
-}  // namespace
-
-Result<std::vector<Submission>> find_submissions(const fs::path& folder) {
-  std::error_code error;
-  const fs::path whole = fs::canonical(folder, error);
-  if (error) return invalid_argument(os::path_error("read", folder, error.value()).message);
-  if (is_course(whole)) return std::vector<Submission>{{whole.filename(), folder}};
-  std::vector<Submission> submissions;
-  for (const fs::path& inner : folders_in(folder))
-    submissions.push_back({inner.filename(), course_below(inner, 3)});
-  if (std::all_of(submissions.begin(), submissions.end(),
-                  [](const Submission& one) { return one.course.empty(); })) {
-    return Error{
-        ErrorCode::kNotFound,
-        fmt::format("Found no student.yaml in or below {}. Name a course folder, or a folder with one "
-                    "folder for each student.",
-                    folder.string())};
+void note_foreign_files(Grade& grade, const std::vector<Grade>& grades) {
+  std::map<std::string, std::set<std::string>> by_owner;
+  std::set<std::string> unowned;
+  for (const Origins::Foreign& foreign : grade.origins.foreign) {
+    const auto owner = std::ranges::find_if(
+        grades, [&](const Grade& other) { return other.origins.own.contains(foreign.mark); });
+    if (owner != grades.end()) {
+      by_owner[fmt::format("{} ({})", owner->submission, owner->student)].insert(foreign.file);
+    } else if (foreign.generated) {
+      unowned.insert(foreign.file);
+    }
   }
-  return submissions;
+  for (const auto& [owner, files] : by_owner)
+    grade.notes.push_back(fmt::format("Made with the seeds of {}: {}.", owner, fmt::join(files, ", ")));
+  if (!unowned.empty()) {
+    grade.notes.push_back(fmt::format("Edited, or made under another name or by another build of Ordeal: {}.",
+                                      fmt::join(unowned, ", ")));
+  }
 }
+
+}  // namespace
 
 std::uint64_t Grade::points() const {
   std::uint64_t sum = 0;
@@ -95,11 +80,11 @@ std::uint64_t Grade::points_max() const {
 
 Grade grade_student(const Syllabus& syllabus, const Submission& submission, const GradeOptions& options) {
   const Result<Student> student = identify(submission, options);
-  Grade grade{submission.label, student.ok() ? student->name : "", {}, {}};
+  Grade grade{submission.label, student.ok() ? student->name : "", submission.notes, {}};
   std::optional<StepResult> refusal;
   if (!student.ok()) {
     grade.notes.push_back(student.error().message);
-    refusal = failed("unreadable", student.error().message);
+    refusal = failed("no-student", student.error().message);
   } else if (student->version != options.version) {
     grade.notes.push_back(
         fmt::format("Started with Ordeal {} and graded with {}. Answers about sample runs may not match.",
@@ -113,8 +98,9 @@ Grade grade_student(const Syllabus& syllabus, const Submission& submission, cons
   return grade;
 }
 
-void note_shared_names(std::vector<Grade>& grades) {
+void note_copies(std::vector<Grade>& grades) {
   for (Grade& grade : grades) {
+    note_foreign_files(grade, grades);
     for (const Grade& other : grades) {
       if (&other != &grade && !grade.student.empty() && other.student == grade.student)
         grade.notes.push_back(

@@ -2,7 +2,9 @@
 // Grades a student, or a class, by running all of their work again.
 
 #include "common/result.h"
+#include "controller/learn/origins.h"
 #include "controller/learn/step.h"
+#include "controller/learn/submissions.h"
 
 #include <cstdint>
 #include <filesystem>
@@ -10,14 +12,6 @@
 #include <vector>
 
 namespace ordeal::learn {
-
-struct Submission {
-  std::string label;             ///< the name of the folder that the student handed in
-  std::filesystem::path course;  ///< empty: that folder has no course
-};
-
-/// `folder` is a course, or has one folder for each student, with their course at most three levels down.
-[[nodiscard]] Result<std::vector<Submission>> find_submissions(const std::filesystem::path& folder);
 
 struct GradeOptions {
   std::vector<std::uint32_t> lessons;  ///< empty: all
@@ -41,6 +35,7 @@ struct Grade {
   std::string student;
   std::vector<std::string> notes;  ///< for the teacher
   std::vector<StepGrade> steps;    ///< the same steps for every student
+  Origins origins = {};
 
   [[nodiscard]] std::uint64_t points() const;
   [[nodiscard]] std::uint64_t points_max() const;
@@ -50,7 +45,7 @@ struct Grade {
 [[nodiscard]] Grade grade_student(const Syllabus& syllabus, const Submission& submission,
                                   const GradeOptions& options);
 
-/// Adds a note to submissions with the same student name, since they have the same seeds.
-void note_shared_names(std::vector<Grade>& grades);
+/// Adds a note to submissions with the same student name, and to those with files from other seeds.
+void note_copies(std::vector<Grade>& grades);
 
 }  // namespace ordeal::learn

@@ -24,6 +24,11 @@ std::string notes_of(const Grade& grade) {
   for (const StepGrade& step : grade.steps) {
     if (step.result.outcome == Outcome::kCannotRun)
       notes.push_back(fmt::format("Step {} could not run on this machine.", step_number(step)));
+    // A slip in a file can cost the points for right work.
+    if (const std::string& why = step.result.message;
+        step.result.problem == "unreadable" && step.points_max > 0)
+      notes.push_back(
+          fmt::format("Step {} was not judged ({}).", step_number(step), why.substr(0, why.find('\n'))));
   }
   return printable_line(fmt::format("{}", fmt::join(notes, " ")));
 }

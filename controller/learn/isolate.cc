@@ -30,6 +30,17 @@ constexpr int kJobCrashed = 1;
 constexpr int kJobLate = 2;
 constexpr int kJobNotStarted = 3;
 
+/// Empty if none can be made.
+fs::path make_temporary_folder() {
+  std::error_code error;
+  std::string name = fs::temp_directory_path(error) / "ordeal-learn-XXXXXX";
+  return error || ::mkdtemp(name.data()) == nullptr ? fs::path() : fs::absolute(name);
+}
+
+Error no_room_to_work() {
+  return {ErrorCode::kResourceExhausted, "Could not create a process or a temporary folder. Check TMPDIR."};
+}
+
 /// False if this process has no child that it may kill.
 bool kill_own_children() {
   bool any = false;
@@ -92,16 +103,16 @@ int be_keeper(const Job& job, Duration limit, int out) {
   ::sigprocmask(SIG_BLOCK, &signals, &before);
   ::prctl(PR_SET_PDEATHSIG, SIGTERM);
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  std::error_code error;
-  std::string scratch = fs::temp_directory_path(error) / "ordeal-learn-XXXXXX";
-  if (error || ::mkdtemp(scratch.data()) == nullptr) return kJobNotStarted;
+  const fs::path scratch = make_temporary_folder();
+  if (scratch.empty()) return kJobNotStarted;
   const pid_t pid = ::fork();
   if (pid == 0) {
     ::sigprocmask(SIG_SETMASK, &before, nullptr);
-    be_job(job, fs::absolute(scratch), out);
+    be_job(job, scratch, out);
   }
   const int code = pid < 0 ? kJobNotStarted : await_job(pid, signals, limit);
   end_descendants();
+  std::error_code error;
   fs::remove_all(scratch, error);  // Ignored: leftovers in the temporary folder do not change the result.
   return code;
 }
@@ -120,8 +131,35 @@ Result<std::string> run_isolated(const Job& job, Duration limit) {
   if (code == kJobDone) return os::read_to_end(pipe->read.get());
   if (code == kJobLate) return Error{ErrorCode::kUnavailable, "The time limit passed."};
   if (code == kJobCrashed) return Error{ErrorCode::kIndeterminate, "The process crashed or was killed."};
-  return Error{ErrorCode::kResourceExhausted,
-               "Could not create a process or a temporary folder. Check TMPDIR."};
+  return no_room_to_work();
+}
+
+ScratchFolders::~ScratchFolders() {
+  lifeline_.close();
+  if (cleanup_ > 0) (void)os::wait_for_child(cleanup_);
+}
+
+Result<fs::path> ScratchFolders::make() {
+  std::error_code error;
+  if (cleanup_ < 0) {
+    Result<os::Pipe> pipe = os::make_pipe();
+    if (!pipe.ok()) return pipe.error();
+    root_ = make_temporary_folder();
+    if (root_.empty()) return no_room_to_work();
+    cleanup_ = ::fork();
+    if (cleanup_ == 0) {
+      ::setsid();  // Ctrl-C must not reach it.
+      pipe->write.close();
+      (void)os::read_to_end(pipe->read.get());
+    }
+    if (cleanup_ <= 0) fs::remove_all(root_, error);  // Ignored: leftovers do not change a grade.
+    if (cleanup_ == 0) ::_exit(0);
+    if (cleanup_ < 0) return no_room_to_work();
+    lifeline_ = std::move(pipe->write);
+  }
+  fs::path folder = root_ / std::to_string(++made_);
+  if (!fs::create_directory(folder, error)) return no_room_to_work();
+  return folder;
 }
 
 }  // namespace ordeal::learn

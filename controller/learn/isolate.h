@@ -4,6 +4,9 @@
 
 #include "common/result.h"
 #include "common/time.h"
+#include "os/fd.h"
+
+#include <sys/types.h>
 
 #include <filesystem>
 #include <functional>
@@ -19,5 +22,23 @@ inline constexpr std::size_t kIsolatedBytesMax = 16'000;
 /// error: it could not be started. Requires: no other thread.
 [[nodiscard]] Result<std::string> run_isolated(
     const std::function<std::string(const std::filesystem::path&)>& job, Duration limit);
+
+/// Temporary folders. A process of their own removes them, so they also go if the caller is killed.
+class ScratchFolders {
+ public:
+  ScratchFolders() = default;
+  ScratchFolders(const ScratchFolders&) = delete;
+  ScratchFolders& operator=(const ScratchFolders&) = delete;
+  ~ScratchFolders();
+
+  /// A new empty folder. Requires: no other thread.
+  [[nodiscard]] Result<std::filesystem::path> make();
+
+ private:
+  std::filesystem::path root_;
+  std::size_t made_ = 0;
+  os::Fd lifeline_;  ///< the cleanup process waits until this pipe is closed
+  pid_t cleanup_ = -1;
+};
 
 }  // namespace ordeal::learn

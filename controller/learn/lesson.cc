@@ -132,6 +132,7 @@ Task read_verdict_step(const YamlNode& node, const std::string& path, const Less
   read_keys(node, path, {},
             {map_field("labels", step.labels, read_text_or_nothing),
              list_field("expect", step.expect, read_verdict_row, folder), text_field("part_of", step.part_of),
+             list_field("differs_from", step.differs_from, read_name, lesson.folder / "start"),
              value_field("operations_min", step.operations_min, read_number),
              value_field("operations_max", step.operations_max, read_number)});
   if (step.expect.empty()) refuse(node, path, "expect", "must list at least one verdict");
@@ -151,6 +152,7 @@ Task read_separates(const YamlNode& node, const std::string& path, const Lesson&
       {value_field("plan", step.plan.file, read_name, plan_folder(node, lesson)),
        value_field("may_change", step.plan.may_change, read_texts), text_field("plant", step.plant),
        value_field("seeds", step.seeds, read_seeds), value_field("found_min", step.found_min, read_count),
+       value_field("shrunk_from", step.shrunk_from, read_name, lesson.folder / "start"),
        value_field("faults_max", step.faults_max, read_number),
        value_field("operations_max", step.operations_max, read_number)});
   const std::uint64_t runs = std::max<std::uint64_t>(step.seeds, 1);
@@ -170,11 +172,11 @@ Task read_holds(const YamlNode& node, const std::string& path, const Lesson& les
 
 Task read_agrees(const YamlNode& node, const std::string& path, const Lesson& lesson) {
   AgreesStep step{{}, {}, "", "", 40};
-  read_keys(
-      node, path, {"command", "files", "model", "plan"},
-      {value_field("command", step.command, read_texts), value_field("files", step.files, read_names),
-       value_field("plan", step.plan, read_name, lesson.folder / "given"),
-       value_field("model", step.model, read_model), value_field("histories", step.histories, read_count)});
+  read_keys(node, path, {"command", "files", "model", "plan"},
+            {value_field("command", step.command, read_texts), value_field("files", step.files, read_names),
+             value_field("plan", step.plan, read_name, lesson.folder / "given"),
+             value_field("without", step.without, read_names), value_field("model", step.model, read_model),
+             value_field("histories", step.histories, read_count)});
   if (step.command.empty()) refuse(node, path, "command", "must name a program");
   return step;
 }

@@ -46,9 +46,10 @@ struct VerdictStep {
   std::vector<ExpectedVerdict> expect;
   /// Error text -> key of the answer that gives its outcome. With labels, the histories are the lesson's.
   std::map<std::string, std::string> labels;
-  std::string part_of;               ///< name of a sample; empty: any history
-  std::uint64_t operations_min = 0;  ///< of the history
-  std::uint64_t operations_max = 0;  ///< 0: no limit
+  std::string part_of;                         ///< name of a sample; empty: any history
+  std::uint64_t operations_min = 0;            ///< of the history
+  std::uint64_t operations_max = 0;            ///< 0: no limit
+  std::vector<std::string> differs_from = {};  ///< histories in start/
 };
 
 /// A plan that the student edits.
@@ -67,6 +68,7 @@ struct SweepStep {
   std::uint64_t found_min = 0;
   std::uint64_t faults_max = 0;      ///< 0: no limit
   std::uint64_t operations_max = 0;  ///< 0: no limit
+  std::string shrunk_from = {};      ///< a plan in start/; empty: any plan
 };
 
 /// The student's program must give the verdict of `model` on simulated histories.
@@ -76,6 +78,7 @@ struct AgreesStep {
   std::string plan;  ///< in given/
   std::string model;
   std::uint64_t histories = 0;
+  std::vector<std::string> without = {};  ///< programs that the student's must not call
 };
 
 /// Runs real processes. The system folder is start/ with the student's `files` in place of the lesson's.

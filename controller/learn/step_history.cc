@@ -1,5 +1,6 @@
 #include "checkers/driver/load_history.h"
 #include "common/history.h"
+#include "controller/learn/own_history.h"
 #include "controller/learn/sample.h"
 #include "controller/learn/step.h"
 
@@ -45,18 +46,50 @@ Result<History> labelled_history(const VerdictStep& step, const Work& work, cons
 std::optional<StepResult> find_foreign_event(const History& part, const History& whole,
                                              const std::string& name) {
   for (const Op& op : part) {
-    const auto same = [&op](const Op& other) {
-      return op.time == other.time && op.process == other.process && op.type == other.type &&
-             op.key == other.key && op.value == other.value;
-    };
+    const auto same = [&op](const Op& other) { return is_same_event(op, other); };
     if (op.type != OpType::kInfo && std::none_of(whole.begin(), whole.end(), same))
       return failed("foreign", fmt::format("Event {} of {} is not from your own run.", op.index, name));
   }
   return std::nullopt;
 }
 
+std::optional<StepResult> find_false_excerpt(const History& part, const History& whole,
+                                             const ExpectedVerdict& expected) {
+  if (auto foreign = find_foreign_event(part, whole, expected.history)) return foreign;
+  const auto is = [&](const History& history, Verdict verdict) {
+    const Result<Finding> finding = check_model(history, expected.model);
+    return finding.ok() && finding->verdict == verdict;
+  };
+  if (!is(part, Verdict::kInvalid) || !is(with_sources(part, whole), Verdict::kValid)) return std::nullopt;
+  return failed("bad-cut",
+                fmt::format("{} is invalid only because of the lines that were cut. In your run, these "
+                            "operations do not contradict each other.",
+                            expected.history));
+}
+
+/// Models differ in which of the two values they believe.
+std::optional<StepResult> find_half_edited_write(const History& history, const std::string& name) {
+  for (const Operation& operation : pair_operations(history)) {
+    const Op& asked = history[operation.invoke];
+    const Op& answer = history[operation.complete.value_or(operation.invoke)];
+    if (asked.f != "write" || answer.value.is_nil() || answer.value == asked.value) continue;
+    return failed("unreadable",
+                  fmt::format("In {}, a write of {} ends as a write of {}. Give both lines the same value.",
+                              name, to_text(asked.value), to_text(answer.value)));
+  }
+  return std::nullopt;
+}
+
 std::optional<StepResult> find_wrong_shape(const VerdictStep& step, const Work& work, const History& history,
-                                           const std::string& name) {
+                                           const ExpectedVerdict& expected) {
+  const std::string& name = expected.history;
+  for (const std::string& other : step.differs_from) {
+    const Result<History> given = supplied_history(work, other);
+    if (!given.ok()) return cannot_run(given.error().message);
+    if (is_renamed_copy(history, *given))
+      return failed("copied",
+                    fmt::format("{} is the same history as {}. Write one of your own.", name, other));
+  }
   const std::size_t operations = pair_operations(history).size();
   if (operations < step.operations_min) {
     return failed("too-small", fmt::format("{} needs at least {} operations. It has {}.", name,
@@ -70,9 +103,9 @@ std::optional<StepResult> find_wrong_shape(const VerdictStep& step, const Work& 
     if (sample.name != step.part_of) continue;
     const Result<campaign::RunResult> run = run_sample(work, sample);
     if (!run.ok()) return cannot_run(run.error().message);
-    return find_foreign_event(history, run->history.to_history(), name);
+    return find_false_excerpt(history, run->history.to_history(), expected);
   }
-  return std::nullopt;
+  return step.labels.empty() ? find_half_edited_write(history, name) : std::nullopt;
 }
 
 /// Requires: `order` has each operation of the history once.
@@ -109,7 +142,11 @@ Result<StepResult> run_step(const OrderStep& step, const StepContext& context) {
   for (const Operation& operation : pair_operations(*history))
     unplaced[std::to_string((*history)[operation.invoke].process.value())] = operation;
   const std::size_t count = unplaced.size();
-  const std::vector<std::string> words = answer_words(*answer);
+  // Only the numbers matter, as in `p2 < p1` and `p2, then p1`.
+  std::string numbers = *answer;
+  std::ranges::replace_if(
+      numbers, [](char c) { return c < '0' || c > '9'; }, ' ');
+  const std::vector<std::string> words = answer_words(numbers);
   std::vector<Operation> order;
   for (const std::string& word : words) {
     if (auto found = unplaced.extract(word)) order.push_back(found.mapped());
@@ -128,9 +165,8 @@ Result<StepResult> run_step(const VerdictStep& step, const StepContext& context)
     const Result<History> history = labelled ? labelled_history(step, context.work, expected.history)
                                              : written_history(context.work, expected.history);
     if (!history.ok()) return history.error();
-    if (auto wrong = find_wrong_shape(step, context.work, *history, expected.history))
-      return *std::move(wrong);
-    const Result<Finding> finding = check_model(*history, expected.model);
+    if (auto wrong = find_wrong_shape(step, context.work, *history, expected)) return *std::move(wrong);
+    const Result<Finding> finding = check_with_repeated_values(*history, expected.model);
     if (!finding.ok()) return cannot_run(finding.error().message);
     const std::string verdict(to_text(finding->verdict));
     if (verdict == report::to_text(expected.verdict)) continue;

@@ -9,6 +9,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+#include <cstdlib>
 #include <set>
 
 namespace ordeal::learn {
@@ -72,9 +74,31 @@ Result<std::vector<JudgedHistory>> make_histories(const AgreesStep& step, const 
   // Otherwise a program that always prints the same word would pass.
   if (verdicts.size() < 2)
     return invalid_argument(fmt::format("{} must give both valid and invalid histories.", file.string()));
+  const auto simulated = std::ssize(histories);
   if (Status added = add_given_histories(file.parent_path(), step.model, histories); !added.ok())
     return added.error();
+  // The given ones come first, because a short history is easier to debug with.
+  std::rotate(histories.begin(), histories.begin() + simulated, histories.end());
   return histories;
+}
+
+/// Puts a script of each name first in this process's PATH. When it is called, it creates NAME.called.
+Status shadow_programs(const std::vector<std::string>& names, const std::filesystem::path& folder) {
+  if (Status made = os::make_folder(folder); !made.ok()) return made;
+  for (const std::string& name : names) {
+    Status written =
+        os::replace_file(folder / name, "#!/bin/sh\n: >\"$0.called\"\nexit 127\n", os::Durable::kNo);
+    if (!written.ok()) return written;
+    std::error_code error;
+    std::filesystem::permissions(folder / name, std::filesystem::perms::owner_all, error);
+    if (error) return os::path_error("write", folder / name, error.value());
+  }
+  // NOLINTBEGIN(concurrency-mt-unsafe): the step's process has one thread
+  const char* path = std::getenv("PATH");
+  ::setenv("PATH", fmt::format("{}:{}", folder.string(), path != nullptr ? path : "/usr/bin:/bin").c_str(),
+           1);
+  // NOLINTEND(concurrency-mt-unsafe)
+  return {};
 }
 
 StepResult judge_output(const os::Captured& run, const JudgedHistory& history, const std::string& model) {
@@ -108,6 +132,9 @@ Result<StepResult> run_step(const AgreesStep& step, const StepContext& context) 
   if (!program) return cannot_run(fmt::format("This step needs {}. Install it.", step.command.front()));
   const Result<std::vector<JudgedHistory>> histories = make_histories(step, context.work);
   if (!histories.ok()) return cannot_run(histories.error().message);
+  const std::filesystem::path shadows = context.scratch / ".without";
+  if (Status made = shadow_programs(step.without, shadows); !made.ok())
+    return cannot_run(made.error().message);
   os::SpawnOptions spawn{.name = step.command.front(), .program = *program, .command = step.command};
   spawn.command.emplace_back(kJudgedFile);
   spawn.folder = context.scratch;
@@ -118,6 +145,11 @@ Result<StepResult> run_step(const AgreesStep& step, const StepContext& context) 
     const Result<os::Captured> run =
         os::capture(spawn, {.errors_apart = true, .limit = kProgramTime, .bytes_max = kProgramOutputMax});
     if (!run.ok()) return run.error();
+    for (const std::string& name : step.without) {
+      if (std::error_code ignored; std::filesystem::exists(shadows / (name + ".called"), ignored))
+        return failed("delegates",
+                      fmt::format("Your program calls `{}`. It must find the verdict itself.", name));
+    }
     StepResult result = judge_output(*run, history, step.model);
     if (result.outcome == Outcome::kPassed) continue;
     if (!context.keep.empty() && os::replace_file(context.keep / kMisjudgedFile, history.lines).ok()) {

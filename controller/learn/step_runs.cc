@@ -2,11 +2,13 @@
 #include "controller/campaign/make_plan.h"
 #include "controller/env/places.h"
 #include "controller/learn/step.h"
+#include "controller/report/faults.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <optional>
 
 namespace ordeal::learn {
@@ -23,6 +25,24 @@ std::uint64_t count_outcomes(const HistoryTable& history, OpType type, const std
   return count;
 }
 
+/// Such as "stale read during partition with writes". Different mistakes show at different moments.
+std::string circumstances_of(const campaign::RunResult& run) {
+  const report::Headline& headline = run.verdict.headline;
+  if (!headline.time) return headline.kind;
+  const Duration shown = *headline.time;
+  std::vector<report::FaultRecord> faults = report::faults_of(run.history);
+  std::erase_if(faults, [&](const report::FaultRecord& fault) { return fault.asked > shown; });
+  if (faults.empty()) return headline.kind + " before faults";
+  const report::FaultRecord& last = faults.back();
+  const History history = run.history.to_history();
+  const bool wrote = std::ranges::any_of(history, [&](const Op& op) {
+    return op.type == OpType::kOk && op.f == "write" && op.time > last.probed && op.time <= shown;
+  });
+  return fmt::format("{} {} {} {} writes", headline.kind,
+                     last.stop_asked.value_or(shown) < shown ? "after" : "during", last.kind,
+                     wrote ? "with" : "without");
+}
+
 /// Why a run does not count as valid.
 std::optional<StepResult> find_flaw(const RunsStep& step, const campaign::RunResult& run) {
   const report::VerdictRecord& record = run.verdict;
@@ -32,7 +52,7 @@ std::optional<StepResult> find_flaw(const RunsStep& step, const campaign::RunRes
   if (record.verdict != report::RunVerdict::kValid) {
     return failed(std::string(to_text(record.verdict)),
                   fmt::format("The run is {}. {}", to_text(record.verdict), record.headline.text),
-                  record.headline.kind);
+                  circumstances_of(run));
   }
   for (const OpType type : {OpType::kOk, OpType::kFail}) {
     for (const auto& [name, least] : type == OpType::kOk ? step.ok_min : step.fail_min) {

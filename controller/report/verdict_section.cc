@@ -90,6 +90,8 @@ Words words_of(const ReportFacts& facts) {
     case RunVerdict::kInvalid:
       return {"✗", "Invalid", invalid_words(facts)};
     case RunVerdict::kUnknown:
+      if (std::ranges::count(facts.input.findings, std::string("lesson"), &Finding::checker) != 0)
+        return {"?", "Hidden", "This run is an exercise."};
       return {"?", "Unknown", "The check could not decide whether this run is valid."};
     case RunVerdict::kVacuous:
       return {"∅", "Vacuous", "No violation was found, but the run proves nothing:"};

@@ -43,6 +43,7 @@ steps:
   - title: Write a history that is sequential but not linearizable
     points: 2
     verdict:
+      differs_from: [b.jsonl, d.jsonl, e.jsonl]
       expect:
         - {history: mine.jsonl, model: sequential, is: valid}
         - {history: mine.jsonl, model: register, is: invalid}
@@ -56,3 +57,6 @@ steps:
       - name: still-linearizable
         problem: valid
         say: Marks can still be placed. You need a read that is out of date, with no overlap to excuse it.
+      - name: given-history
+        problem: copied
+        say: Other numbers do not make another history. Can you do it with fewer operations?

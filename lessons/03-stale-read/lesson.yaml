@@ -55,3 +55,6 @@ steps:
       - name: another-run
         problem: foreign
         say: Every student has a different run. Minimise your own run.jsonl.
+      - name: read-without-write
+        problem: bad-cut
+        say: Any read looks wrong without its write. Keep the stale read, and what shows that its value was old.

@@ -10,6 +10,8 @@ steps:
 
         K1 needs more than a transaction. The store must refuse a later step, as it does when a transfer would overdraw an account.
 
+        To see half of a saga, run: ordeal claims run steps-need-undoing
+
   - title: Expose R19 with at most three operations
     points: 3
     separates: {plan: script.yaml, may_change: [workload], plant: R19, seeds: 20, found_min: 18, operations_max: 3}

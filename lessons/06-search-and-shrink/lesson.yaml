@@ -9,7 +9,7 @@ steps:
 
   - title: Find a failure and shrink it
     points: 3
-    separates: {plan: small.yaml, plant: R19, seeds: own, faults_max: 2, operations_max: 3}
+    separates: {plan: small.yaml, shrunk_from: search.yaml, plant: R19, seeds: own, faults_max: 2, operations_max: 3}
     hints:
       - The command under Make writes small.yaml. Did you run it in the lesson's folder?
       - If the result is too large, start the range after the seed that failed, and shrink the next failure.
@@ -17,6 +17,9 @@ steps:
       - name: not-shrunk
         problem: too-many-faults
         say: Hand in the plan that --shrink wrote. If it is still too large, shrink another seed.
+      - name: another-plan
+        problem: foreign
+        say: This time the search must find the bug. Run the command under Make on the lesson's search.yaml.
       - name: cut-too-much
         problem: missed
         say: A smaller plan is of use only if it still fails. Did you change its seed, or remove something that it needs?
@@ -24,7 +27,7 @@ steps:
   - title: Tell the story
     points: 2
     answers:
-      expect: {story: [D B C A, DBCA], bug: C, symptom: A}
+      expect: {story: [D B C A, DBCA, D-B-C-A, D - B - C - A, D > B > C > A, D < B < C < A, D then B then C then A], bug: C, symptom: A}
     hints:
       - What makes the leader answer at all, if no majority has the write? Which of the events does a client see?
       - "`ordeal list bugs` describes R19. A history holds only requests and answers, and an `ok` alone contradicts nothing."

@@ -13,7 +13,7 @@ steps:
   - title: Agree with set-full
     points: 5
     seconds: 120
-    agrees: {command: [python3, checker.py], files: [checker.py], plan: plan.yaml, model: set-full, histories: 40}
+    agrees: {command: [python3, checker.py], files: [checker.py], plan: plan.yaml, model: set-full, histories: 40, without: [ordeal]}
     hints:
       - Which `type` is an acknowledgement? Which read must contain them all?
       - Collect the values of one `type` of `add`. Subtract the value of the last read that succeeded.
@@ -25,6 +25,10 @@ steps:
         problem: missed
         shows: vanishes
         say: One read returned the element. Is it still there in the end?
+      - name: only-counts
+        problem: missed
+        shows: same-size
+        say: The last read has enough elements. Are they the right ones?
       - name: demands-too-little
         problem: missed
         say: Run `ordeal check` on that history with `--model set-full`. Was the lost element ever in any read?

@@ -33,8 +33,8 @@ steps:
   - title: Name each store's guarantee
     points: 2
     answers:
-      choices: [register, linearizable, sequential, causal]
-      expect: {raft: [register, linearizable], crdt: causal}
+      choices: [register, linearizable, linearisable, sequential, causal]
+      expect: {raft: [register, linearizable, linearisable], crdt: causal}
     hints:
       - Run the three commands on each history. Which is the first to say `valid`?
     advice:

@@ -29,9 +29,31 @@ steps:
       - Can n3 tell "nothing was written" from "I missed a write"? Which node always knows?
       - Use `ask` for reads too. Do not hold `lock` while you wait for n1, because n1 may be waiting for you.
     advice:
+      - name: forgets
+        problem: invalid
+        shows: kill
+        say: All nodes were killed just before. What does n1 know when it starts again?
+      - name: wrong-without-faults
+        problem: invalid
+        shows: before faults
+        say: No fault had begun yet. Can two nodes give different answers while a write is on its way?
+      - name: never-catches-up
+        problem: invalid
+        shows: after partition
+        say: The network was whole again. Does a follower that can reach n1 have every write?
+      - name: only-refuses-writes
+        problem: invalid
+        shows: partition without writes
+        say: A write without an `ok` still counts once a read has seen it. Which nodes show it, and which do not?
       - name: still-stale
         problem: invalid
         say: Some node still answers from a copy that may be old. What does each follower do when it cannot reach n1?
       - name: answers-too-little
         problem: too-few-ok
         say: A store that never answers is never wrong. Yours must serve while the network is whole.
+      - name: does-not-serve
+        problem: vacuous
+        say: Too few requests were answered. Look for an exception in the nodes' logs, or for two nodes that wait for each other.
+      - name: does-not-start
+        problem: no-run
+        say: Run the exam yourself, and read the nodes' logs in ../store/latest/nodes.

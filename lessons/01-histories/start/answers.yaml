@@ -10,6 +10,6 @@ d:
 e:
 f:
 
-# Processes in the order in which their operations took effect, such as: p2 p1 p3
+# Processes in the order in which their operations took effect, such as: p1 p2 p3
 order_c:
 order_f:

@@ -14,7 +14,8 @@ data: dict[str, int] = {}
 if os.path.exists(path) and disk == "keeps":
     data.update(json.loads(line) for line in open(path))
 log = open(path, "a")
-answers = itertools.count(1)
+mishaps = {"get": itertools.cycle([None] * 9 + ["lose answer"]),
+           "put": itertools.cycle([None] * 5 + ["lose answer", None, "lose request", None, "hang up"])}
 
 
 def answer(request: dict) -> object:
@@ -30,10 +31,13 @@ def answer(request: dict) -> object:
 class Connection(socketserver.StreamRequestHandler):
     def handle(self) -> None:
         for line in self.rfile:
-            reply = answer(json.loads(line))
-            if network == "resets" and next(answers) % 10 == 0:  # Lose this answer, as a proxy might.
+            request = json.loads(line)
+            mishap = next(mishaps[request["do"]]) if network == "resets" else None
+            reply = None if mishap == "lose request" else answer(request)
+            if mishap in ("lose request", "lose answer"):  # Reset the connection, as a proxy might.
                 self.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
                 os.close(self.connection.detach())
+            if mishap:
                 return
             self.wfile.write(json.dumps(reply).encode() + b"\n")
 

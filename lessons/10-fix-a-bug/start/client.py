@@ -5,7 +5,7 @@ import sys
 
 
 def ask(op: dict, node: str, request: dict) -> object:
-    """Sends one request. Raises ConnectionRefusedError, TimeoutError, or another error if the line breaks."""
+    """Sends one request. Raises an error if no answer comes."""
     with socket.create_connection((op["nodes"][node], 7070), op["timeout_ms"] / 1000) as connection:
         connection.sendall(json.dumps(request).encode() + b"\n")
         return json.loads(connection.makefile().readline())
@@ -29,8 +29,6 @@ for line in sys.stdin:
         outcome = {"type": "ok", "value": perform(op)}
     except NotImplementedError:  # Ordeal also offers operations that shelf does not have.
         outcome = {"type": "fail", "error": "unsupported"}
-    except ConnectionRefusedError:  # Nothing was sent.
-        outcome = {"type": "fail", "error": "connection refused"}
-    except Exception as error:  # The request may have arrived, or may still arrive.
+    except Exception as error:  # Never wrong, but less exact than your client of lesson 9.
         outcome = {"type": "info", "error": str(error)}
     print(json.dumps({"id": op["id"], **outcome}), flush=True)

@@ -1,6 +1,7 @@
 version: 1
 name: shelf
 nodes: 3
+passive_nodes: [n2, n3]
 lists: {everybody: {each: "{{host}}", between: ","}}
 needs: {python3: apt-get install python3}
 node:

@@ -13,6 +13,12 @@ add_dependencies(lessons_class_test ordeal)
 set(system_python ENVIRONMENT_MODIFICATION PATH=path_list_prepend:/usr/bin)
 set_tests_properties(lessons_test lessons_class_test PROPERTIES ${system_python})
 
+foreach(name answers real_answers submissions)
+  add_test(NAME learn_${name}_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
+  set_tests_properties(learn_${name}_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> ${system_python} LABELS sim TIMEOUT 900)
+endforeach()
+set_tests_properties(learn_real_answers_test PROPERTIES LABELS long RUN_SERIAL TRUE)
+
 if(TARGET ordeal-agent AND TARGET ordeal-supervisor)
   ordeal_test(lessons_run_test SOURCES real_lessons_test.cc DEPS ordeal::lesson_trial LABEL integration TIMEOUT 600)
   add_dependencies(lessons_run_test ordeal ordeal-agent ordeal-supervisor)

@@ -12,7 +12,7 @@ lock = threading.Lock()
 data: dict[str, int] = {}
 if os.path.exists(path):
     data.update(json.loads(line) for line in open(path))
-log = open(path, "a")
+log = open(os.devnull, "a")
 
 
 def ask(host: str, request: dict) -> object:
@@ -25,10 +25,7 @@ def ask(host: str, request: dict) -> object:
 
 def answer(request: dict) -> object:
     if request["do"] == "get" and own != primary:
-        try:
-            return ask(primary, request)
-        except OSError:
-            pass
+        return ask(primary, request)
     with lock:
         if request["do"] == "get":
             return data.get(request["key"])
