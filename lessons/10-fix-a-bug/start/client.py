@@ -26,7 +26,7 @@ def perform(op: dict) -> object:
 for line in sys.stdin:
     op = json.loads(line)
     try:
-        outcome = {"type": "ok", "value": perform(op)}
+        outcome = {"type": "ok", "value": perform(op), "node": "n1" if op["f"] == "write" else op.get("node")}
     except NotImplementedError:  # Ordeal also offers operations that shelf does not have.
         outcome = {"type": "fail", "error": "unsupported"}
     except Exception as error:  # Never wrong, but less exact than your client of lesson 9.
