@@ -52,13 +52,17 @@ void blame_hung_clients(const Plan& plan, const std::vector<Finding>& findings,
 }
 
 Status write_result(const report::RunDirectory& run, report::ReportInput& input,
-                    const report::VerdictRecord& verdict) {
+                    const report::VerdictRecord& verdict, const PlayerSource& player) {
   Status status = run.write_run_info(input.info);
   if (status.ok()) status = run.write_verdict(verdict);
   if (!status.ok()) return status;
+  // Before the report, which links to it. A run whose player fails still gets its report.
+  const Status played =
+      player.plan != nullptr ? write_player(run.path(), player, input.history, verdict) : Status();
   for (const report::RunFile& file : report::list_files(run.path())) input.files.push_back(file.path);
   const Result<std::string> html = report::render_report(input);
-  return html.ok() ? run.write_report(*html) : Status(html.error());
+  status = html.ok() ? run.write_report(*html) : Status(html.error());
+  return status.ok() ? played : status;
 }
 
 }  // namespace
@@ -93,7 +97,8 @@ Result<RunResult> finish_run(report::ReportInput input, const FinishOptions& opt
 
   result.verdict = report::make_verdict(input);
   if (options.directory != nullptr) {
-    if (Status written = write_result(*options.directory, input, result.verdict); !written.ok())
+    if (Status written = write_result(*options.directory, input, result.verdict, options.player);
+        !written.ok())
       return written.error();
     result.directory = options.directory->path();
   }

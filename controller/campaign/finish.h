@@ -2,6 +2,7 @@
 // The last step of every run, whether it was real, simulated, or read from a file: findings become a verdict.
 
 #include "common/result.h"
+#include "controller/campaign/play_run.h"
 #include "controller/campaign/result.h"
 #include "controller/plan/plan.h"
 #include "controller/report/report.h"
@@ -18,6 +19,7 @@ struct FinishOptions {
   std::optional<Finding> own_finding = std::nullopt;
   /// Gets run.json, verdict.json and report.html. Null: nothing is written, and finishing cannot fail.
   const report::RunDirectory* directory = nullptr;
+  PlayerSource player = {};  ///< for player.html in that directory
 };
 
 /// Tells the report which options and planted bugs the plan gives the system.

@@ -319,7 +319,10 @@ class Campaign {
     if (masks_.any()) input.history = *std::move(history);
     input.summary = masked(std::move(input.summary), secrets_);
     for (Finding& finding : input.findings) finding = masked(std::move(finding), secrets_);
-    Result<RunResult> result = finish_run(std::move(input), {.plan = &options_.plan, .directory = &run_});
+    Result<RunResult> result =
+        finish_run(std::move(input), {.plan = &options_.plan,
+                                      .directory = &run_,
+                                      .player = {options_.plan.maelstrom ? &options_.plan : nullptr}});
     if (result.ok()) result->driver = driven_;
     return result;
   }

@@ -161,8 +161,9 @@ Result<Watched> watch(const Plan& plan, std::uint64_t seed, const sim::SimResult
 }
 
 /// `input` has what only the caller knows: the info, and for a stored run the plan and the diagram.
-Result<RunResult> finish_simulated(const Plan& plan, report::ReportInput input, sim::SimResult simulated,
-                                   const report::RunDirectory* directory) {
+Result<RunResult> finish_simulated(const CampaignOptions& options, report::ReportInput input,
+                                   sim::SimResult simulated, const report::RunDirectory* directory) {
+  const Plan& plan = options.plan;
   input.info.counts = simulated.counts_of_load;
   input.history = simulated.history;
   input.findings = simulated.findings;
@@ -171,7 +172,9 @@ Result<RunResult> finish_simulated(const Plan& plan, report::ReportInput input, 
   // The simulator knows more ways to exceed the guarantee than the plan shows, and has marked its findings.
   input.beyond_promise = simulated.beyond_promise.has_value();
   Result<RunResult> result =
-      finish_run(std::move(input), {.own_finding = own_finding(simulated), .directory = directory});
+      finish_run(std::move(input), {.own_finding = own_finding(simulated),
+                                    .directory = directory,
+                                    .player = {&plan, &simulated, options.for_real_nodes}});
   if (result.ok()) result->simulation = std::move(simulated);
   return result;
 }
@@ -198,7 +201,7 @@ Result<RunResult> store_simulated(const CampaignOptions& options, report::Report
       !written.ok())
     return written.error();
   // A disk that has no room for the messages may have room for the verdict.
-  Result<RunResult> result = finish_simulated(plan, std::move(input), std::move(simulated), &*run);
+  Result<RunResult> result = finish_simulated(options, std::move(input), std::move(simulated), &*run);
   if (result.ok() && !watched->logged.ok()) return watched->logged.error();
   return result;
 }
@@ -215,7 +218,7 @@ Result<RunResult> run_simulated(const CampaignOptions& options, Observer& observ
   input.info = describe_simulated(options);
   input.info.leaders = onlookers.leaders().intervals(simulated->length);
   if (options.store.empty())
-    return finish_simulated(options.plan, std::move(input), *std::move(simulated), nullptr);
+    return finish_simulated(options, std::move(input), *std::move(simulated), nullptr);
   return store_simulated(options, std::move(input), *std::move(simulated), observer);
 }
 

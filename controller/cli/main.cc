@@ -9,6 +9,7 @@
 #include "controller/cli/maelstrom_command.h"
 #include "controller/cli/merge_command.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/player_command.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_command.h"
 #include "controller/cli/search_command.h"
@@ -219,6 +220,7 @@ int run_program(int argc, char** argv) {
   commands.add_run(app, argc, argv);
   add_search_command(app, commands.run.argv, commands.chosen);
   commands.add_sim(app);
+  add_player_command(app, commands.chosen);
   commands.add_check(app);
   commands.add_convert(app);
   add_experiment_commands(app, commands.run.argv, commands.chosen);

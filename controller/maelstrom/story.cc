@@ -5,6 +5,7 @@
 #include "common/user_text.h"
 #include "controller/clients/maelstrom_client.h"
 #include "controller/maelstrom/carriers.h"
+#include "controller/maelstrom/journal.h"
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/report/faults.h"
 #include "controller/report/wording.h"
@@ -42,24 +43,6 @@ struct Chosen {
   std::vector<Flight> flights;  ///< in the order of sending
   bool whole = false;           ///< the journal covers the run and was read to its end
 };
-
-/// The host prints its own members first, so the first match is never inside a node's text.
-std::string_view after(std::string_view line, std::string_view label) {
-  const std::size_t at = line.find(label);
-  return at == std::string_view::npos ? std::string_view() : line.substr(at + label.size());
-}
-
-std::string_view word_after(std::string_view line, std::string_view label) {
-  const std::string_view rest = after(line, label);
-  return rest.substr(0, rest.find('"'));
-}
-
-std::int64_t number_after(std::string_view line, std::string_view label) {
-  const std::string_view rest = after(line, label);
-  std::int64_t number = 0;
-  std::from_chars(rest.data(), rest.data() + rest.size(), number);
-  return number;
-}
 
 /// Without the members that number messages. Nil if it cannot be read.
 Value payload_in(std::string_view json) {
@@ -114,10 +97,6 @@ Chosen choose_flights(const std::filesystem::path& run, const std::function<Choi
   }
   chosen.whole = chosen.whole && !enough;
   return chosen;
-}
-
-bool is_client_name(std::string_view name) {
-  return name.starts_with('c') && name.find_first_not_of("0123456789", 1) == std::string_view::npos;
 }
 
 bool is_with_client(const Sent& sent) {

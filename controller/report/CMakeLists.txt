@@ -1,5 +1,7 @@
 # The files of the pages are compiled in, so that a report needs nothing beside it.
-set(assets assets/report.css assets/data.js assets/plot.js assets/operations.js assets/timeline.js assets/latency.js assets/violation.js assets/serve.css assets/experiment.css)
+set(assets assets/report.css assets/data.js assets/plot.js assets/operations.js assets/timeline.js assets/latency.js assets/violation.js assets/serve.css assets/experiment.css
+           assets/page.js ../player/assets/player.html ../player/assets/player.css ../player/assets/player_model.js
+           ../player/assets/player_words.js ../player/assets/player_scene.js ../player/assets/player.js)
 list(TRANSFORM assets PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ OUTPUT_VARIABLE asset_paths)
 string(REPLACE ";" "|" asset_list "${asset_paths}")
 add_custom_command(
@@ -25,6 +27,8 @@ ordeal_library(report
           ${CMAKE_CURRENT_BINARY_DIR}/assets.cc
   DEPS ordeal::faults ordeal::store ordeal::simple_checkers ordeal::transactions
   PRIVATE_DEPS Boost::headers ZLIB::ZLIB)
+# By itself, so that a change to a script does not compile the library again.
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/assets.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # A library of its own, so that the report of a run does not depend on experiments.
 ordeal_library(experiment_pages

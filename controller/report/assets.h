@@ -21,6 +21,13 @@ extern const Asset latency_js;
 extern const Asset violation_js;
 extern const Asset serve_css;
 extern const Asset experiment_css;
+extern const Asset page_js;
+extern const Asset player_html;
+extern const Asset player_css;
+extern const Asset player_model_js;
+extern const Asset player_words_js;
+extern const Asset player_scene_js;
+extern const Asset player_js;
 }  // namespace assets
 // NOLINTEND(readability-identifier-naming)
 

@@ -1,6 +1,6 @@
 #pragma once
 // Numbers and texts made small for a page: columns, deflated, in base64. The browser unpacks them with what
-// it has, DecompressionStream (assets/data.js).
+// it has, DecompressionStream (assets/page.js).
 
 #include <cstdint>
 #include <string>

@@ -11,6 +11,9 @@
 
 namespace ordeal::report {
 
+/// The page of controller/player, beside the report of a run.
+inline constexpr const char* kPlayerFile = "player.html";
+
 /// A section without a heading is left out, together with its link.
 struct SectionContent {
   std::string heading;

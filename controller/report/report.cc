@@ -83,8 +83,8 @@ std::string assemble(const ReportFacts& facts, std::string data) {
             .heading = name,
             .summary = verdict_section(facts),
             .sections = make_sections(facts),
-            .scripts = {&assets::data_js, &assets::plot_js, &assets::operations_js, &assets::timeline_js,
-                        &assets::latency_js, &assets::violation_js},
+            .scripts = {&assets::page_js, &assets::data_js, &assets::plot_js, &assets::operations_js,
+                        &assets::timeline_js, &assets::latency_js, &assets::violation_js},
             .data = std::move(data)};
   const std::vector<std::string>& names = facts.input.info.node_names;
   page.summary = with_node_names(page.summary, names);

@@ -189,11 +189,18 @@ std::string options_html(const ReportFacts& facts) {
   return fmt::format(R"({} <a href="#plan">all {}</a>)", escape_html(shown), settings.size());
 }
 
+std::string player_link(const ReportFacts& facts) {
+  if (std::ranges::count(facts.input.files, kPlayerFile) == 0) return "";
+  return fmt::format(R"(<a href="./{}{}"><strong>▶ Watch step by step</strong></a>)", kPlayerFile,
+                     facts.verdict.verdict == RunVerdict::kInvalid ? "#violation" : "");
+}
+
 /// What was tested. Nothing for the history of another tool.
 std::string system_html(const ReportFacts& facts) {
   const RunInfo& info = facts.input.info;
   if (info.environment.empty()) return "";
-  return R"(<dl class="system">)" + fact_html("System", "protocol", escape_html(info.protocol)) +
+  return R"(<dl class="system">)" + fact_html("Player", "player", player_link(facts)) +
+         fact_html("System", "protocol", escape_html(info.protocol)) +
          fact_html("Version", "version", version_html(info, info.protocol)) +
          fact_html("Nodes", "nodes", info.nodes == 0 ? "" : fmt::format("{}", info.nodes)) +
          fact_html("Workload", "workload", escape_html(info.workload)) +

@@ -1,6 +1,7 @@
 #include "controller/serve/browse.h"
 
 #include "controller/report/assets.h"
+#include "controller/report/page.h"
 #include "controller/serve/pages.h"
 #include "controller/store/live.h"
 #include "os/files.h"
@@ -190,7 +191,8 @@ BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at
 BrowseResponse Browser::file(const std::filesystem::path& run, const std::vector<std::string>& parts) const {
   std::unique_ptr<OpenFile> opened = open_below(run, parts);
   if (opened == nullptr) return failure(404, "file not found in this run");
-  const bool is_report = parts.size() == 1 && parts[0] == file_names::kReport;
+  const bool is_report =
+      parts.size() == 1 && (parts[0] == file_names::kReport || parts[0] == report::kPlayerFile);
   BrowseResponse result = is_report ? response(200, "text/html; charset=utf-8", kReportPolicy, "")
                                     : response(200, content_type(parts.back()), kFilePolicy, "");
   result.file = std::move(opened);

@@ -55,6 +55,7 @@ void World::watch_outage(const Op& op) {
 }
 
 void World::pass(Duration length) {
+  tell_settled();  // This phase injects its faults between events.
   const MonotonicTime end = now_ + length;
   while (goes_on() && queue_.next_time() <= end) happen_next();
   now_ = std::max(now_, end);

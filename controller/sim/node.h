@@ -53,8 +53,10 @@ class Node : private host::CoreOutlet, private host::StorageSink {
   [[nodiscard]] std::uint64_t life() const { return storage_.incarnation(); }
   [[nodiscard]] const Protocol& protocol() const { return *protocol_; }
   [[nodiscard]] NodeClock& clock() { return clock_; }
+  [[nodiscard]] const NodeClock& clock() const { return clock_; }
   [[nodiscard]] const DiskHealth& disk_health() const { return storage_.health(); }
   [[nodiscard]] DiskStorage& storage() { return storage_; }
+  [[nodiscard]] const DiskStorage& storage() const { return storage_; }
 
   /// Requires: not running.
   void start(MonotonicTime now);

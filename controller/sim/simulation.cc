@@ -155,6 +155,7 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
        options.liveness && settings->endurance().nodes_needed > 0 && judges_recovery(plan, *settings)});
   RunLoop loop(plan, seed, std::move(*workload), &make_client, MonotonicTime());
   world.run(loop, plan.time_limit + plan.expect_recovery + kBesideTheLoad);
+  if (world.seen_enough()) return result;
   result.summary = loop.summary();
   result.counts_of_load = world.counts();
   result.length = world.now() - MonotonicTime();

@@ -59,6 +59,7 @@ void World::run(RunLoop& loop, Duration length_max) {
   loop_ = &loop;
   for (std::uint32_t n = 1; n <= plan_.nodes; ++n) start_node(NodeId(n));
   step_loop(Wake{});
+  tell_settled();
   const MonotonicTime end = now_ + length_max;
   while (!finished_ && goes_on() && now_ < end) happen_next();
   if (at_load_end_.empty()) at_load_end_ = read_counters();  // A broken invariant has ended the load.
@@ -73,6 +74,7 @@ void World::happen_next() {
     std::visit([this](auto& event) { on(event); }, happening);
   });
   tell_node_events();
+  tell_settled();
   if (events_ % kPaceEvents == 0) watch_pace();
 }
 

@@ -35,6 +35,8 @@ inline constexpr WallTime kWallZero(std::int64_t{1'700'000'000} * 1'000'000'000)
 /// Names a cluster that does not serve, whether the history, the world or the liveness phase shows it.
 inline constexpr std::string_view kLivenessKind = "liveness";
 
+class World;
+
 /// Who wants to look on. Everything is called in the order of the events.
 class Spectator {
  public:
@@ -56,6 +58,8 @@ class Spectator {
   virtual void happened(MonotonicTime /*at*/, NodeId /*node*/, const Event& /*event*/) {}
   virtual void operation(MonotonicTime /*at*/, const Op& /*op*/) {}
   virtual void observed(MonotonicTime /*at*/, const NodeObservation& /*seen*/) {}
+  /// After each event, and once before the first. False stops the run, whose result then means nothing.
+  virtual bool settled(const World& /*world*/) { return true; }
 };
 
 struct WorldOptions {
@@ -91,6 +95,7 @@ class World : private NodeOutlet {
   [[nodiscard]] std::optional<std::string> check_liveness();
 
   [[nodiscard]] const std::optional<Broken>& broken() const { return broken_; }
+  [[nodiscard]] bool seen_enough() const { return seen_enough_; }
   /// Why the world stopped although nothing is broken: its events outgrew what can be simulated. None: it did
   /// not.
   [[nodiscard]] const std::optional<std::string>& overrun() const { return overrun_; }
@@ -104,6 +109,8 @@ class World : private NodeOutlet {
   /// A fold over every event.
   [[nodiscard]] std::uint64_t trace_hash() const { return hash_; }
   [[nodiscard]] const Marks& marks() const { return marks_; }
+  [[nodiscard]] const Node& inspect(NodeId id) const { return *place(id).node; }
+  [[nodiscard]] const Network& network() const { return network_; }
   /// Of the load. Empty until `run` has returned.
   [[nodiscard]] NodeCounts counts() const { return counts_between(at_load_start_, at_load_end_); }
 
@@ -174,8 +181,11 @@ class World : private NodeOutlet {
 
   // --- Events
   void happen_next();
+  void tell_settled() {
+    if (options_.spectator != nullptr && !options_.spectator->settled(*this)) seen_enough_ = true;
+  }
   void watch_pace();
-  [[nodiscard]] bool goes_on() const { return !broken_ && !overrun_ && !queue_.empty(); }
+  [[nodiscard]] bool goes_on() const { return !broken_ && !overrun_ && !seen_enough_ && !queue_.empty(); }
   void on(PeerArrival& event);
   void on(const DiskRound& event);
   void on(const NodeWake& event);
@@ -287,6 +297,7 @@ class World : private NodeOutlet {
   RunLoop* loop_ = nullptr;
   MonotonicTime loop_wake_;
   bool finished_ = false;
+  bool seen_enough_ = false;  ///< the spectator has stopped the run
   History history_;
   std::map<std::uint64_t, NodeId> calls_;               ///< that a node has taken and not answered
   std::map<std::uint64_t, std::optional<int>> checks_;  ///< of the liveness phase: call -> status

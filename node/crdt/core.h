@@ -14,6 +14,7 @@
 #include "node/crdt/transaction.h"
 #include "node/crdt/update_log.h"
 #include "node/crdt/workspace.h"
+#include "node/kv/state_view.h"
 
 #include <cstdint>
 #include <map>
@@ -23,7 +24,7 @@
 
 namespace ordeal::crdt {
 
-class Core final : public Protocol {
+class Core final : public Protocol, public kv::Viewable {
  public:
   /// What the store holds.
   struct Recovered {
@@ -38,6 +39,7 @@ class Core final : public Protocol {
 
   Output step(Now now, Rng& rng, std::span<const Input> inputs) override;
   [[nodiscard]] ProtocolStatus status() const override;
+  [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const override;
   [[nodiscard]] Inspection inspect() const { return {config_.self, has_.sum(), has_.mark(), census_.digest}; }
 
  private:

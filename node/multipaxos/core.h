@@ -16,6 +16,7 @@
 // together.
 
 #include "common/replay_window.h"
+#include "node/kv/state_view.h"
 #include "node/multipaxos/inspection.h"
 #include "node/multipaxos/message.h"
 #include "node/multipaxos/multipaxos.h"
@@ -35,7 +36,7 @@
 
 namespace ordeal::multipaxos {
 
-class Core final : public Protocol, public LeadershipControl, public MembershipControl {
+class Core final : public Protocol, public kv::Viewable, public LeadershipControl, public MembershipControl {
  public:
   /// What the store remembers.
   struct Recovered {
@@ -48,6 +49,7 @@ class Core final : public Protocol, public LeadershipControl, public MembershipC
 
   Output step(Now now, Rng& rng, std::span<const Input> inputs) override;
   [[nodiscard]] ProtocolStatus status() const override;
+  [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const override;
   LeadershipControl* leadership() override { return this; }
   MembershipControl* membership() override { return this; }
   Result<Output> transfer(Now now, Rng& rng, NodeId target) override;
@@ -327,7 +329,8 @@ class Core final : public Protocol, public LeadershipControl, public MembershipC
   void confirm_rounds();
   void restart_rounds();
   void confirm(std::vector<Request> reads, LogIndex index);
-  [[nodiscard]] bool lease_holds() const;
+  [[nodiscard]] bool lease_holds() const { return lease_left(clock()) > Duration(); }
+  [[nodiscard]] Duration lease_left(MonotonicTime now) const;
 
   // --- changes.cc ----------------------------------------------------------------------------------------
   [[nodiscard]] Error not_leading() const;

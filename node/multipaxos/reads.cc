@@ -20,21 +20,21 @@ void Core::start_reads() {
   lead.rounds.push_back({lead.round, chosen(), std::exchange(lead.arrived_reads, {})});
 }
 
-bool Core::lease_holds() const {
-  if (config_.read_mode != ReadMode::kLease) return false;
+Duration Core::lease_left(MonotonicTime now) const {
+  if (config_.read_mode != ReadMode::kLease) return {};
   // A successor that was told to take over does not wait for the lease to run out, and the telling may arrive
   // late, so that the lease is not taken up again in this ballot.
-  if (proposing_->transfer || proposing_->lease_void) return false;
+  if (proposing_->transfer || proposing_->lease_void) return {};
   // Live 5.2. Counted from when the round was sent: the acceptors' promise to hold back began at some time
   // after that. Their clocks may run ahead of this one.
-  const auto lease_from = [this](NodeId node) {
-    if (node == config_.self) return clock();
+  const auto lease_from = [&](NodeId node) {
+    if (node == config_.self) return now;
     const auto peer = proposing_->peers.find(node);
     return peer == proposing_->peers.end() ? MonotonicTime(INT64_MIN / 2) : peer->second.lease_from;
   };
   const std::vector<NodeId>& voters = members().voters;
   const auto since = reached<MonotonicTime>(voters, accept_quorum(voters.size(), quorum_), lease_from);
-  return clock() < since + config_.election_timeout - config_.clock_drift_max;
+  return since + config_.election_timeout - config_.clock_drift_max - now;
 }
 
 void Core::confirm_rounds() {

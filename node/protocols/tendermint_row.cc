@@ -76,10 +76,7 @@ std::unique_ptr<Invariants> make_invariants() {
   return std::make_unique<TendermintInvariants>();
 }
 
-/// The simulator's ids, shortened.
-std::string block_name(const tendermint::BlockId& id) {
-  return id.empty() ? "nil" : fmt::format("{:04x}", stable_hash(id) % 0x10000);
-}
+using tendermint::block_name;
 
 MessageWords words_of(const tendermint::Requests& message) {
   return {"requests", "requests", fmt::format("{} from clients", message.requests.size())};

@@ -1,8 +1,11 @@
 #include "node/quorum/quorum.h"
 
 #include "node/kv/codec.h"
+#include "node/kv/state_view.h"
 #include "node/quorum/message.h"
 #include "node/quorum/plants.h"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <deque>
@@ -17,7 +20,7 @@ namespace {
 constexpr std::uint32_t kDoublingsMax = 2;
 constexpr Duration kSeemsAliveFor = seconds(1);  // PLANT Q2
 
-class Quorum final : public Protocol {
+class Quorum final : public Protocol, public kv::Viewable {
  public:
   Quorum(Config config, PlantSet planted, const StoreView& store, std::uint64_t life)
       : config_(std::move(config)), plants_(planted), store_(store), life_(life) {}
@@ -41,6 +44,26 @@ class Quorum final : public Protocol {
     for (const auto& [number, operation] : operations_)
       out_.next_wake = std::min({out_.next_wake, operation.send_at, operation.until});
     return std::exchange(out_, {});
+  }
+
+  [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const override {
+    kv::StateView shown{.role = "replica"};
+    shown.legend =
+        "Each value has a stamp, and the higher stamp wins. The node that a client asks first queries a read "
+        "quorum for the newest value. It then makes sure that a write quorum stores the result.";
+    for (const auto& [number, operation] : operations_) {
+      if (shown.facts.size() == kv::kViewedEntries) break;
+      const bool queries = operation.phase == Kind::kQuery;
+      shown.facts.emplace_back(fmt::format("{} {} (#{})", to_text(operation.phase), operation.key, number),
+                               fmt::format("{} of {} answers", operation.answered.size(),
+                                           queries ? config_.read_quorum : config_.write_quorum));
+    }
+    shown.facts.emplace_back("coordinates", std::to_string(operations_.size()));
+    shown.values = kv::view_values(request, "", [](std::string_view record) {
+      const Copy copy = decode_copy(record).value_or(Copy());
+      return fmt::format("{} (stamp {}.{})", copy.value, copy.stamp.counter, node_name(copy.stamp.writer));
+    });
+    return {shown};
   }
 
   [[nodiscard]] ProtocolStatus status() const override {

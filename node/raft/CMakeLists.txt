@@ -3,5 +3,5 @@ ordeal_library(raft
           stable_mark.h
   SOURCES apply.cc configuration.cc core.cc election.cc entry.cc follower.cc invariants.cc leader.cc log.cc membership.cc message.cc
           message_text.cc plants.cc progress.cc quorum.cc raft.cc reads.cc requests.cc snapshots.cc stable_mark.cc
-          transfer.cc
-  DEPS ordeal::node_contract ordeal::common)
+          transfer.cc view.cc
+  DEPS ordeal::node_contract ordeal::common ordeal::kv)

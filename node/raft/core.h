@@ -16,6 +16,7 @@
 // together.
 
 #include "common/replay_window.h"
+#include "node/kv/state_view.h"
 #include "node/protocol.h"
 #include "node/raft/inspection.h"
 #include "node/raft/log.h"
@@ -35,7 +36,7 @@
 
 namespace ordeal::raft {
 
-class Core final : public Protocol, public LeadershipControl, public MembershipControl {
+class Core final : public Protocol, public kv::Viewable, public LeadershipControl, public MembershipControl {
  public:
   /// What the store remembers.
   struct Recovered {
@@ -49,6 +50,7 @@ class Core final : public Protocol, public LeadershipControl, public MembershipC
 
   Output step(Now now, Rng& rng, std::span<const Input> inputs) override;
   [[nodiscard]] ProtocolStatus status() const override;
+  [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const override;
   LeadershipControl* leadership() override { return this; }
   MembershipControl* membership() override { return this; }
   Result<Output> transfer(Now now, Rng& rng, NodeId target) override;
@@ -282,8 +284,9 @@ class Core final : public Protocol, public LeadershipControl, public MembershipC
   void confirm(ReadBatch reads, LogIndex index);
   void refuse_all(std::vector<Request>& requests, RefusalCode code);
   void refuse_reads(ReadBatch& reads);
-  [[nodiscard]] bool lease_holds() const;
-  [[nodiscard]] bool lease_holds_on_wall_clock() const;
+  [[nodiscard]] bool lease_holds() const { return lease_left(now_) > Duration(); }
+  [[nodiscard]] Duration lease_left(Now now) const;
+  [[nodiscard]] Duration lease_left_on_wall_clock(WallTime now) const;
   void handle(NodeId from, Term term, ReadIndexRequest& m);
   void handle(NodeId from, Term term, ReadIndexReply& m);
 

@@ -25,32 +25,32 @@ void Core::start_reads() {
   lead_->rounds.push_back({lead_->round, commit_, std::exchange(arrived, {})});
 }
 
-bool Core::lease_holds() const {
-  if (config_.read_mode != ReadMode::kLease) return false;
+Duration Core::lease_left(Now now) const {
+  if (config_.read_mode != ReadMode::kLease) return {};
   // A successor that was told to stand does not wait for the lease to run out, and the telling may arrive
   // late, so that the lease is not taken up again in this term.
   // PLANT R8: it is kept.
-  if ((lead_->transfer || lead_->lease_void) && !plants_.has(Bug::kR8)) return false;
+  if ((lead_->transfer || lead_->lease_void) && !plants_.has(Bug::kR8)) return {};
   // PLANT R9, continued: and compared with it.
-  if (plants_.has(Bug::kR9)) return lease_holds_on_wall_clock();
+  if (plants_.has(Bug::kR9)) return lease_left_on_wall_clock(now.wall);
   // Counted from when the round was sent: the followers' promise began at some time after that. Their clocks
   // may run ahead of this one.
-  const auto promised_at = [this](NodeId node) {
+  const auto promised_at = [&](NodeId node) {
     const auto peer = lead_->peers.find(node);
-    return peer == lead_->peers.end() ? clock() : peer->second.promised_at();
+    return peer == lead_->peers.end() ? now.monotonic : peer->second.promised_at();
   };
   const auto since = joint_reached<MonotonicTime>(members().voters, members().outgoing, promised_at, quorum_);
-  return clock() < since.value_or(clock()) + config_.election_timeout - config_.clock_drift_max;
+  return since.value_or(now.monotonic) + config_.election_timeout - config_.clock_drift_max - now.monotonic;
 }
 
-bool Core::lease_holds_on_wall_clock() const {
-  const auto promised_at = [this](NodeId node) {
-    if (node == config_.self) return now_.wall;
+Duration Core::lease_left_on_wall_clock(WallTime now) const {
+  const auto promised_at = [&](NodeId node) {
+    if (node == config_.self) return now;
     const auto promise = lead_->wall_promises.find(node);
     return promise == lead_->wall_promises.end() ? WallTime(INT64_MIN / 2) : promise->second;
   };
   const auto since = joint_reached<WallTime>(members().voters, members().outgoing, promised_at, quorum_);
-  return now_.wall < since.value_or(now_.wall) + config_.election_timeout - config_.clock_drift_max;
+  return since.value_or(now) + config_.election_timeout - config_.clock_drift_max - now;
 }
 
 void Core::confirm_rounds() {

@@ -78,6 +78,16 @@ bool LockTable::change(Entry& lock, const kv::Step& step, Now now) const {
   return true;
 }
 
+std::vector<kv::StateView::Timer> LockTable::view(Now now) const {
+  std::vector<kv::StateView::Timer> timers;
+  for (const auto& [name, lock] : locks_) {
+    const Duration left =
+        rules_.wall_clock ? lock.expiry.wall - now.wall : lock.expiry.monotonic - now.monotonic;
+    if (!lock.owner.empty()) timers.push_back({name + " for " + lock.owner, left, lock.ttl});
+  }
+  return timers;
+}
+
 bool LockTable::has_expired(const Entry& lock, Now now) const {
   if (lock.owner.empty()) return false;
   return rules_.wall_clock ? lock.expiry.wall <= now.wall : lock.expiry.monotonic <= now.monotonic;

@@ -6,6 +6,7 @@
 
 #include "common/kv_api.h"
 #include "common/time.h"
+#include "node/kv/state_view.h"
 #include "node/protocol.h"
 
 #include <cstdint>
@@ -33,6 +34,8 @@ class LockTable {
   [[nodiscard]] kv::StepResult apply(const kv::Step& step, Now now, Batch& batch, std::vector<Event>& events);
 
   [[nodiscard]] std::size_t size() const { return locks_.size(); }
+  /// The locks that have an owner.
+  [[nodiscard]] std::vector<kv::StateView::Timer> view(Now now) const;
 
  private:
   struct Entry {

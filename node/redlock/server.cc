@@ -3,6 +3,7 @@
 #include "common/codec.h"
 #include "node/kv/codec.h"
 #include "node/kv/state_machine.h"
+#include "node/kv/state_view.h"
 #include "node/redlock/lock_table.h"
 #include "node/redlock/plants.h"
 
@@ -18,7 +19,7 @@ namespace {
 constexpr std::string_view kCountKey = "count";  // of commands that changed the store: the versions of values
 constexpr Duration kIdle = seconds(10);          // Locks expire when they are asked for, so nothing is due.
 
-class Server : public Protocol {
+class Server : public Protocol, public kv::Viewable {
  public:
   Server(ServerConfig config, LockTable table, const StoreView& store, LogIndex count)
       : config_(std::move(config)), table_(std::move(table)), store_(store), count_(count) {}
@@ -33,6 +34,16 @@ class Server : public Protocol {
       serve_store(waiting_.front(), out);
     out.next_wake = waiting_.empty() ? now.monotonic + kIdle : now.monotonic;
     return out;
+  }
+
+  [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const override {
+    kv::StateView shown{.role = "lock server", .timers = table_.view(request.now)};
+    shown.legend =
+        "The servers never talk to each other. A client holds a lock while a majority of them have granted "
+        "it. Each server lets its grant expire by its own clock.";
+    shown.facts = {{"granted locks", std::to_string(shown.timers.size())}};
+    shown.values = kv::view_values(request);
+    return {shown};
   }
 
   [[nodiscard]] ProtocolStatus status() const override {

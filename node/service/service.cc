@@ -5,6 +5,7 @@
 #include "node/kv/codec.h"
 #include "node/kv/request_notes.h"
 #include "node/kv/state_machine.h"
+#include "node/kv/state_view.h"
 #include "node/service/cache.h"
 #include "node/service/message.h"
 
@@ -58,7 +59,7 @@ struct Counters {
   std::uint64_t limited = 0;
 };
 
-class Service : public Protocol {
+class Service : public Protocol, public kv::Viewable {
  public:
   Service(Config config, const StoreView& store, std::uint64_t life, LogIndex writes)
       : config_(std::move(config)),
@@ -90,6 +91,18 @@ class Service : public Protocol {
     out.next_wake = timers_.empty() ? now + kIdleWake : std::max(now, timers_.begin()->first);
     out.next_wake = std::min(out.next_wake, scaler_.next_change().value_or(out.next_wake));
     return out;
+  }
+
+  [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const override {
+    kv::StateView shown{.role = "service", .values = kv::view_values(request)};
+    shown.legend = "A request waits in the queue for a worker, and keeps it while it calls other nodes.";
+    shown.facts = {
+        {"queue", std::to_string(queue_.size())},
+        {"busy workers", std::to_string(active_.size()) + " of " + std::to_string(scaler_.workers())},
+        {"completed", std::to_string(counters_.completed)},
+        {"dropped", std::to_string(counters_.dropped)},
+        {"cache hits", std::to_string(counters_.cache_hits)}};
+    return {shown};
   }
 
   [[nodiscard]] ProtocolStatus status() const override {

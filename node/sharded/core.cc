@@ -2,6 +2,10 @@
 
 #include "common/codec.h"
 #include "node/kv/codec.h"
+#include "node/sharded/parts.h"
+
+#include <algorithm>
+#include <map>
 
 namespace ordeal::sharded {
 namespace {
@@ -46,6 +50,27 @@ void Core::take(const ClientRequest& request) {
   const Result<kv::Command> command = kv::decode_command(request.command);
   if (!command.ok() || kv::find_fault(*command)) return refuse(request.id, RefusalCode::kUnsupported);
   begin({config().self, setup_.life, ++last_number_}, request.id, *command);
+}
+
+std::vector<kv::StateView> Core::view(const kv::ViewRequest& request) const {
+  kv::StateView shown{.role =
+                          std::ranges::count(config().shards, config().self) > 0 ? "shard" : "coordinator"};
+  shown.legend =
+      "Each key lives on one shard. The node that a client asks coordinates the transaction: n1.7 is the "
+      "seventh of n1. A shard that has voted yes is in doubt, and keeps its locks until it learns the "
+      "outcome. "
+      "A saga takes no locks, and undoes its steps if one fails.";
+  std::map<TransactionId, std::string> open;
+  for (const auto& [id, doing] : doings()) open[id] += (open[id].empty() ? "" : "; ") + doing;
+  shown.facts = {{"open transactions", std::to_string(open.size())}};
+  for (const auto& [id, doing] : open) {
+    if (shown.facts.size() <= kv::kViewedEntries)
+      shown.facts.emplace_back(node_name(id.coordinator) + "." + std::to_string(id.number), doing);
+  }
+  shown.values = kv::view_values(request);
+  std::erase_if(shown.values,
+                [&](const auto& value) { return home_of(value.first, config().shards) != config().self; });
+  return {shown};
 }
 
 ProtocolStatus Core::status() const {

@@ -4,6 +4,7 @@
 
 #include "common/kv_api.h"
 #include "node/kv/state_machine.h"
+#include "node/kv/state_view.h"
 #include "node/protocol.h"
 #include "node/sharded/message.h"
 #include "node/sharded/plants.h"
@@ -24,13 +25,14 @@ struct Setup {
   std::uint64_t life = 0;  ///< tells this process's transactions from those of earlier ones
 };
 
-class Core : public Protocol {
+class Core : public Protocol, public kv::Viewable {
  public:
   /// Reads what the store holds. Before the first step.
   [[nodiscard]] Status open();
 
   Output step(Now now, Rng& rng, std::span<const Input> inputs) final;
   [[nodiscard]] ProtocolStatus status() const final;
+  [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const final;
 
  protected:
   explicit Core(Setup setup) : setup_(std::move(setup)) {}
@@ -42,6 +44,9 @@ class Core : public Protocol {
   [[nodiscard]] virtual Status handle(NodeId from, Message message) = 0;
   /// Does what is due, and returns when to look again.
   [[nodiscard]] virtual MonotonicTime on_time() = 0;
+  /// What it is doing for each open transaction, for the player.
+  using Doings = std::vector<std::pair<TransactionId, std::string>>;
+  [[nodiscard]] virtual Doings doings() const = 0;
 
   [[nodiscard]] const Config& config() const { return setup_.config; }
   [[nodiscard]] bool planted(Bug bug) const { return setup_.plants.has(bug); }

@@ -8,10 +8,14 @@
 
 namespace ordeal::sharded {
 
+NodeId home_of(std::string_view key, std::span<const NodeId> shards) {
+  return shards[stable_hash(key) % shards.size()];
+}
+
 Parts::Parts(const kv::Command& command, std::span<const NodeId> shards, Split split) {
   std::vector<kv::Command> commands;
   for (const kv::Step& step : command.steps) {
-    const NodeId home = shards[stable_hash(step.key) % shards.size()];
+    const NodeId home = home_of(step.key, shards);
     const auto found = split == Split::kByHome ? std::ranges::find(parts_, home, &Part::home) : parts_.end();
     const auto part = static_cast<std::size_t>(found - parts_.begin());
     if (part == parts_.size()) {

@@ -11,6 +11,8 @@
 
 namespace ordeal::sharded {
 
+[[nodiscard]] NodeId home_of(std::string_view key, std::span<const NodeId> shards);
+
 class Parts {
  public:
   enum class Split : std::uint8_t { kByHome, kByStep };

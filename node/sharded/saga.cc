@@ -58,6 +58,16 @@ class Sagas final : public Core {
   };
   using Running = std::map<TransactionId, Saga>::iterator;
 
+  [[nodiscard]] Doings doings() const override {
+    Doings all;
+    for (const auto& [id, saga] : sagas_) {
+      const std::string step =
+          saga.phase == Phase::kAtOnce ? "all steps" : "step " + std::to_string(saga.position + 1);
+      all.emplace_back(id, (saga.phase == Phase::kBackward ? "undoes " : "does ") + step);
+    }
+    return all;
+  }
+
   Status recover() override {
     return load(kSagaPrefix, [this](std::string_view bytes) {
       std::optional<CoordinatorRecord> record = decode_coordinator_record(bytes);

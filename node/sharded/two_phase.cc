@@ -40,6 +40,18 @@ class TwoPhase final : public Core {
     MonotonicTime retry_at = {};
   };
 
+  [[nodiscard]] Doings doings() const override {
+    Doings all;
+    for (const auto& [id, voting] : voting_) all.emplace_back(id, "collects votes");
+    for (const auto& [id, committing] : committing_) all.emplace_back(id, "committed, awaits acks");
+    for (const auto& [id, doubt] : in_doubt_) {
+      all.emplace_back(id, "in doubt, locks");
+      for (const Lock& lock : doubt.record.locks)
+        all.back().second += " " + lock.key + (lock.exclusive ? "" : " (shared)");
+    }
+    return all;
+  }
+
   Status recover() override {
     Status status = load(kCommitPrefix, [this](std::string_view bytes) {
       std::optional<CoordinatorRecord> record = decode_coordinator_record(bytes);

@@ -2,6 +2,7 @@
 // One Tendermint node. rounds.cc has the rules of Algorithm 1, gossip.cc what nodes tell each other, and
 // core.cc the clients' requests and the stored record.
 
+#include "node/kv/state_view.h"
 #include "node/protocol.h"
 #include "node/tendermint/ledger.h"
 #include "node/tendermint/message.h"
@@ -25,7 +26,7 @@ struct Acts {
   std::vector<std::pair<Height, BlockId>> decisions;
 };
 
-class Core final : public Protocol {
+class Core final : public Protocol, public kv::Viewable {
  public:
   Core(Config config, PlantSet planted, const StoreView& store, std::uint64_t life);
   /// Before the first step.
@@ -33,6 +34,7 @@ class Core final : public Protocol {
 
   Output step(Now now, Rng& rng, std::span<const Input> inputs) override;
   [[nodiscard]] ProtocolStatus status() const override;
+  [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const override;
   [[nodiscard]] Standing standing() const override;
 
   [[nodiscard]] NodeId self() const { return config_.self; }

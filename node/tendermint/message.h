@@ -20,6 +20,8 @@ using Round = StrongInt<struct RoundTag, std::int64_t>;
 inline constexpr Round kNoRound{-1};
 /// The hash of an encoded block. Empty: nil.
 using BlockId = Bytes;
+/// The simulator's ids, shortened.
+[[nodiscard]] std::string block_name(const BlockId& id);
 
 enum class Step : std::uint8_t { kPropose, kPrevote, kPrecommit };
 

@@ -380,6 +380,9 @@ void Host::read_errors(Node& node) {
   if (node.logged <= kLogBytesMax) {
     (void)os::write_all(node.log.get(), bytes);
     node.logged += bytes.size();
+    if (log_times_.size() < 32 * kMiB)
+      log_times_ +=
+          fmt::format(R"({{"time":{},"node":"{}","bytes":{}}})", now_.ns(), name(node), node.logged) + "\n";
     if (node.logged > kLogBytesMax)
       (void)os::write_all(node.log.get(), "\n(Ordeal drops the rest: this log has 64 MiB.)\n");
   }
@@ -417,6 +420,7 @@ Status Host::stop() {
   }
   for (Node& node : nodes_) take_down(node);
   store_journal();
+  if (stored_.ok()) stored_ = os::replace_file(run_ / kLogTimesFile, log_times_, os::Durable::kNo);
   std::error_code ignored;  // Ignored: the store's sweep removes what is left.
   std::filesystem::remove_all(data_, ignored);
 

@@ -24,6 +24,7 @@ namespace ordeal::env::pipes {
 
 inline constexpr const char* kNetworkFile = "network.json";
 inline constexpr const char* kLogFolder = "node-logs";
+inline constexpr const char* kLogTimesFile = "log-times.jsonl";
 /// Starts each line of Host::on_log.
 inline constexpr std::string_view kLogPrefix = "log: ";
 
@@ -153,6 +154,7 @@ class Host {
   std::uint64_t backlog_ = 0;                 ///< bytes that have arrived and wait for a node
   std::uint64_t replied_ = 0;                 ///< bytes that clients got, and the history holds
   std::uint64_t log_lines_ = 0;
+  std::string log_times_;  ///< the content of kLogTimesFile
   std::map<std::string, Complaint> complaints_;
   Value failure_;  ///< set once
   bool stopped_ = false;

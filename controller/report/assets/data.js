@@ -1,17 +1,8 @@
 "use strict";
-// Unpacks the data of the page, and small things that all pictures use.
+// Unpacks the data of the page.
 
 /** Filled by `ready`, which everything that draws waits for. */
 let data;
-
-/** Raw deflate in base64, as bytes. */
-async function inflate(text) {
-  const packed = atob(text);
-  const bytes = new Uint8Array(packed.length);
-  for (let i = 0; i < packed.length; i++) bytes[i] = packed.charCodeAt(i);
-  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"));
-  return new Uint8Array(await new Response(stream).arrayBuffer());
-}
 
 /** Reads columns of `count` numbers, the lowest byte of each number first, then the next one of each. */
 class ColumnReader {
@@ -76,36 +67,3 @@ ready.catch((error) => {
 
 const OK = 0, FAIL = 1, INFO = 2;
 const outcomeNames = ["ok", "fail", "info"];
-
-/** An element with attributes and children; strings become text, never markup. */
-function element(name, attributes = {}, ...children) {
-  const node = document.createElement(name);
-  for (const [key, value] of Object.entries(attributes)) {
-    if (key.startsWith("on")) node.addEventListener(key.slice(2), value);
-    else node.setAttribute(key, value);
-  }
-  node.append(...children);
-  return node;
-}
-
-/** A moment or a length in seconds, with three digits that count. */
-function timeText(s) {
-  const short = (x) => x.toFixed(x < 10 ? 2 : x < 100 ? 1 : 0);
-  if (s < 1e-3) return short(s * 1e6) + " µs";
-  if (s < 1) return short(s * 1e3) + " ms";
-  return short(s) + " s";
-}
-
-/** Round steps for an axis of `span` with about `wanted` ticks. */
-function roundStep(span, wanted) {
-  const raw = span / Math.max(1, wanted);
-  const power = 10 ** Math.floor(Math.log10(raw));
-  const step = [1, 2, 5, 10].find((m) => m * power >= raw) * power;
-  return step;
-}
-
-function tickText(value, step) {
-  if (step >= 1) return value.toFixed(0) + " s";
-  if (step >= 1e-3) return value.toFixed(Math.max(0, Math.ceil(-Math.log10(step) - 1e-9))) + " s";
-  return (value * 1e3).toFixed(3) + " ms";
-}

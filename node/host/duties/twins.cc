@@ -4,6 +4,7 @@
 #include "node/host/duties/core.h"
 #include "node/host/duties/memory_storage.h"
 #include "node/kv/state_machine.h"
+#include "node/kv/state_view.h"
 #include "node/protocols/twin_settings.h"
 
 #include <fmt/format.h>
@@ -41,6 +42,7 @@ class TwinCopy final : private CoreOutlet, private StorageSink {
   }
 
   [[nodiscard]] const Protocol& protocol() const { return *protocol_; }
+  [[nodiscard]] const StoreView& store() const { return storage_->view(); }
   [[nodiscard]] MonotonicTime next_wake() const { return core_->next_wake(); }
 
   Inbox inbox;
@@ -67,7 +69,7 @@ class TwinCopy final : private CoreOutlet, private StorageSink {
   bool failed_ = false;
 };
 
-class Twins final : public Protocol {
+class Twins final : public Protocol, public kv::Viewable {
  public:
   Twins(const ProtocolRow& row, CoreConfig config, TwinSettings settings)
       : row_(row), config_(std::move(config)), settings_(std::move(settings)) {
@@ -99,6 +101,20 @@ class Twins final : public Protocol {
     }
     out.next_wake = std::max(now.monotonic, std::min(copies_[0]->next_wake(), copies_[1]->next_wake()));
     return out;
+  }
+
+  [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const override {
+    std::vector<kv::StateView> views;
+    for (const std::size_t copy : {0, 1}) {
+      const TwinCopy& twin = *copies_[copy];
+      views.push_back(kv::view_of(twin.protocol(), {request.now, twin.store(), request.keys}).front());
+      std::string peers;
+      for (const auto& [peer, copies] : talks_with_) {
+        if (copies[copy] && !is_twin(peer)) peers += " " + node_name(peer);
+      }
+      views.back().facts.emplace_back("talks with", peers.empty() ? "no honest node" : peers.substr(1));
+    }
+    return views;
   }
 
   [[nodiscard]] ProtocolStatus status() const override { return foremost().status(); }

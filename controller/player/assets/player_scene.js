@@ -1,0 +1,280 @@
+"use strict";
+// Draws a state of the run: the ring of nodes, a card for each node, and the lanes of the timeline.
+/* global element, roundStep, tickText, Run, clip, lengthText, leftText, operationText, outcomeText */
+/* exported Ring, nodeCards, timelineLanes */
+
+function shape(name, attributes, ...children) {
+  const node = document.createElementNS("http://www.w3.org/2000/svg", name);
+  for (const [key, value] of Object.entries(attributes)) node.setAttribute(key, value);
+  node.append(...children);
+  return node;
+}
+
+/** The page's policy forbids the attribute `style`, but not the property. */
+function styled(node, style) {
+  Object.assign(node.style, style);
+  return node;
+}
+
+const span = (name, ...children) => element("span", { class: name }, ...children);
+const percent = (share) => 100 * Math.min(Math.max(share, 0), 1) + "%";
+
+function lookOf(state, node) {
+  const roles = state.roles(node).join();
+  if (state.life(node) !== "up") return state.life(node);
+  return /leader|proposer/.test(roles) ? "leader" : /candidate/.test(roles) ? "candidate" : "plain";
+}
+
+class Ring {
+  constructor(run) {
+    this.run = run;
+    this.names = [...run.nodes, ...run.services];
+    this.radius = Math.min(35, 300 / this.names.length);
+    this.places = new Map(
+      this.names.map((name, i) => {
+        const angle = (2 * Math.PI * i) / this.names.length;
+        return [name, { x: 140 * Math.sin(angle), y: -112 * Math.cos(angle) + 6 }];
+      }),
+    );
+  }
+
+  /** Clients stand in the corner that is nearest to the node that they talk to. */
+  place(name, other) {
+    const near = this.places.get(other) || { x: 0, y: 0 };
+    return this.places.get(name) || { x: near.x > 1 ? 165 : -165, y: near.y > 6 ? 170 : -176, client: true };
+  }
+
+  /** A point between the rims of two nodes. Each direction keeps to its right. */
+  point(from, to, share, aside = 5) {
+    const [a, b] = [this.place(from, to), this.place(to, from)];
+    if (from === to) return { x: a.x + this.radius + 8, y: a.y - 12 + 24 * share, angle: 90 };
+    const angle = Math.atan2(b.y - a.y, b.x - a.x);
+    const [start, end] = [a, b].map((place) =>
+      place.client ? Math.min(20 / Math.abs(Math.sin(angle)), 48) : this.radius + 3,
+    );
+    const along = start + share * (Math.hypot(b.x - a.x, b.y - a.y) - start - end);
+    const [cos, sin] = [Math.cos(angle), Math.sin(angle)];
+    return { x: a.x + along * cos - aside * sin, y: a.y + along * sin + aside * cos, angle: (angle * 180) / Math.PI };
+  }
+
+  line(from, to, look, share, aside) {
+    const [a, b] = [0, share].map((at) => this.point(from, to, at, aside));
+    return shape("line", { x1: a.x, y1: a.y, x2: b.x, y2: b.y, class: look });
+  }
+
+  sign(point, look, d) {
+    return shape("path", { d, class: look, transform: `translate(${point.x} ${point.y}) rotate(${point.angle})` });
+  }
+
+  links(state) {
+    const nodes = this.run.nodes;
+    return nodes.flatMap((from, i) =>
+      nodes.flatMap((to, j) => {
+        const [cut, back] = [state.isCut(from, to), state.isCut(to, from)];
+        if (!cut) return i < j || back ? [this.line(from, to, "wire", 1, 0)] : [];
+        const parts = back
+          ? [this.line(from, to, "cut", 0.5, 0)]
+          : [this.line(from, to, "cut", 0.6), this.sign(this.point(from, to, 0.6), "cross", "M-6-5 0 0-6 5M3-7V7")];
+        return [
+          shape("g", { "data-cut": `${from}>${to}` }, shape("title", {}, `${from} cannot reach ${to}`), ...parts),
+        ];
+      }),
+    );
+  }
+
+  node(state, name) {
+    const { x, y } = this.places.get(name);
+    const roles = state.roles(name);
+    const role = state.life(name) !== "up" ? state.life(name) : roles.length > 1 ? "twins" : roles[0];
+    const words = this.radius > 28 && role;
+    return shape(
+      "g",
+      { class: `disc ${lookOf(state, name)}`, transform: `translate(${x} ${y})` },
+      shape("circle", { r: this.radius }),
+      shape("text", { class: this.radius > 20 ? "name" : "", y: words ? -2 : 5 }, clip(name, 8)),
+      shape("text", { y: 13 }, words || ""),
+    );
+  }
+
+  /** A message that never arrives stops halfway. */
+  dot(state, message, time) {
+    const end = message.end;
+    const share = end ? Math.min((time - message.time) / Math.max(end.time - message.time, 1), 1) : 0.3;
+    const reach = end && end.what === "arrived" && !state.isCut(message.from, message.to) ? 0.84 : 0.4;
+    const point = this.point(message.from, message.to, 0.08 + share * reach);
+    const dot = this.sign(point, message.heartbeat ? "dot heartbeat" : "dot", "M9 0 2-5A5.4 5.4 0 1 0 2 5Z");
+    dot.dataset.message = message.opens;
+    dot.append(shape("title", {}, clip(message.label, 200)));
+    return dot;
+  }
+
+  /** What the step itself does, as labelled arrows. */
+  arrows(step) {
+    const labels = [];
+    const arrows = step.events.flatMap((event) => {
+      const source = event.of || event;
+      const way = {
+        sent: () => [source.from, source.to, source.label, 0.5],
+        lost: () => [source.from, source.to, source.label, 0.5],
+        arrived: () => [source.from, source.to, source.label, 1],
+        invoked: () => [source.client, source.node, operationText(source), 1],
+        completed: () => [
+          event.node || source.node,
+          source.client,
+          `${operationText(source)} → ${outcomeText(event)}`,
+          1,
+        ],
+      }[event.what];
+      const [from, to, text, share] = way ? way() : [];
+      if (!from || !to) return [];
+      const look = event.what === "lost" || (step.violation && event.of) ? "arrow wrong" : "arrow";
+      const client = [from, to].find((name) => !this.places.has(name));
+      const corner = client && this.place(client, client === from ? to : from);
+      const at = client ? { x: Math.sign(corner.x) * 120, y: corner.y + 2 } : this.point(from, to, 0.5, 14);
+      if (!labels.some((other) => other.text === text || Math.abs(other.y - at.y) < 15)) {
+        labels.push({ ...at, text, look, anchor: !client ? "middle" : at.x < 0 ? "start" : "end" });
+      }
+      const head = event.what === "lost" ? "M-6-6 6 6M-6 6 6-6" : "M-8-5 0 0-8 5";
+      const parts = [this.line(from, to, look, share), this.sign(this.point(from, to, share), look, head)];
+      if (!client) return parts;
+      const box = shape("rect", { x: corner.x - 38, y: corner.y - 11, width: 76, height: 22, rx: 6, class: "client" });
+      return [...parts, box, shape("text", { x: corner.x, y: corner.y + 4 }, client)];
+    });
+    const label = ({ x, y, text, look, anchor }) =>
+      styled(shape("text", { x, y, class: `label ${look}` }, clip(text, anchor === "middle" ? 26 : 42)), {
+        textAnchor: anchor,
+      });
+    return [...arrows, ...labels.map(label)];
+  }
+
+  draw(state, flights, time) {
+    const dotsMax = 300;
+    return [
+      ...this.links(state),
+      ...this.names.map((name) => this.node(state, name)),
+      ...flights.slice(-dotsMax).map((message) => this.dot(state, message, time)),
+      ...this.arrows(state.step),
+    ];
+  }
+}
+
+function troublesOf(run, state, node) {
+  const others = run.nodes.filter((other) => other !== node);
+  const unreached = others.filter((other) => state.isCut(node, other));
+  const alone = unreached.length === others.length && others.every((other) => state.isCut(other, node));
+  const clock = state.value("clock", node, 0);
+  return [
+    unreached.length > 0 && (alone ? "cut off from all nodes" : clip(`cannot reach ${unreached.join(" ")}`, 40)),
+    clock !== 0 && `wall clock ${lengthText(Math.abs(clock))} ${clock < 0 ? "behind" : "ahead"}`,
+  ].filter(Boolean);
+}
+
+function pairsOf(state, what, node, copy) {
+  const change = state.step.events.find((event) => event.what === what && event.node === node && event.before);
+  const before = change && new Map(change.before.value[copy]);
+  return (state.value(what, node, [])[copy] || []).map(([name, value]) => {
+    const look = `of-${what}` + (before && before.get(name) !== value ? " changed" : "");
+    return element(
+      "span",
+      { class: look, "data-name": name },
+      what === "values" ? `key ${name} = ` : `${name} `,
+      element("b", {}, value),
+    );
+  });
+}
+
+function timerOf([name, end, length, note], time) {
+  const bar = span("bar", styled(span(""), { width: percent((end - time) / length) }));
+  const look = "timer" + (end - time > length ? " overlong" : "") + (note ? " noted" : "");
+  const left = element("b", {}, leftText(end, time));
+  return element(
+    "span",
+    { class: look, "data-name": name },
+    name,
+    bar,
+    left,
+    note ? ` (a full one has ${lengthText(length)}). ${note}` : "",
+  );
+}
+
+function entryOf([index, term, text, committed]) {
+  const title = `Entry ${index} of term ${term}, ${committed ? "committed" : "not committed"}: ${text}`;
+  const look = `entry term-${term % 5}` + (committed ? " committed" : "");
+  return element("span", { class: look, title }, element("small", {}, `#${index} term ${term}`), text);
+}
+
+/** The state of a built-in node, or of one of its twins. */
+function coreRows(state, node, copy, time) {
+  const part = (what) => state.value(what, node, [])[copy] || [];
+  const row = (name, items) =>
+    items.length ? element("div", { class: `row ${name}` }, span("heading", name), ...items) : "";
+  const roles = state.roles(node);
+  const twin = roles.length > 1 ? element("b", { class: "twin" }, `twin ${copy + 1}: ${roles[copy]}`) : "";
+  return [
+    element(
+      "div",
+      { class: "row" },
+      twin,
+      ...pairsOf(state, "facts", node, copy),
+      ...part("timers").map((timer) => timerOf(timer, time)),
+    ),
+    row("log", part("entries").map(entryOf)),
+    row("data", pairsOf(state, "values", node, copy)),
+  ];
+}
+
+function nodeCards(run, state, time) {
+  const logs = state.all("log").sort((a, b) => a.number - b.number);
+  return run.nodes.map((node) => {
+    const roles = state.roles(node);
+    const status = [roles.length > 1 ? "twins" : roles[0], state.life(node) !== "up" && state.life(node)].filter(
+      Boolean,
+    );
+    const rows = roles.flatMap((role, copy) => coreRows(state, node, copy, time));
+    for (const line of logs.filter((event) => event.node === node)) {
+      rows.push(
+        element(
+          "div",
+          { class: state.step.events.includes(line) ? "line changed" : "line", title: line.text },
+          line.text,
+        ),
+      );
+    }
+    if (rows.length === 0 && state.life(node) !== "down")
+      rows.push(span("help", "Lines on standard error appear here."));
+    const troubles = troublesOf(run, state, node).map((text) => span("trouble", text));
+    return element(
+      "div",
+      { class: `card ${lookOf(state, node)}` + (state.step.actor === node ? " acts" : ""), "data-node": node },
+      element("div", {}, span("name", node), " ", span("role", status.join(", ")), ...troubles),
+      element("div", {}, ...rows),
+    );
+  });
+}
+
+/** Faults and leaders as bands, above the axis. */
+function timelineLanes(run) {
+  const [from, to] = [run.steps[0].time, run.steps[run.last].time];
+  const share = (time) => (time - from) / Math.max(to - from, 1);
+  const at = (time, node) => styled(node, { left: percent(share(time)) });
+  const lanes = [];
+  for (const event of run.held.filter((held) => held.what === "fault" || (held.what === "role" && Run.leads(held)))) {
+    // A leader that dies keeps its last role until it starts again.
+    const dies = (step) =>
+      step.events.some((other) => other.node === event.node && other.what === "life" && other.value === "down");
+    const death = event.node && run.find(event.step, 1, (step) => step.number >= event.until || dies(step));
+    if (event.node && event.step === 0 && run.stateAt(0).life(event.node) === "down") continue;
+    const [start, end] = [run.steps[event.step].time, (death || run.steps[Math.min(event.until, run.last)]).time];
+    let lane = lanes.find((other) => other.what === event.what && other.end <= start);
+    if (!lane) lanes.push((lane = { what: event.what, node: element("div") }));
+    lane.end = end;
+    const band = span(`band of-${event.what}`, event.text || `${event.node} leads`);
+    lane.node.append(styled(at(start, band), { width: percent(share(end) - share(start)) }));
+  }
+  const axis = element("div", { class: "axis" });
+  const gap = roundStep(Math.max(to - from, 1e6) / 1e9, 8);
+  for (let i = Math.ceil(from / 1e9 / gap); i * gap * 1e9 <= to; i++)
+    axis.append(at(i * gap * 1e9, span("tick", tickText(i * gap, gap))));
+  const flag = run.violationStep ? at(run.violationStep.time, span("flag", "violation")) : "";
+  return [...lanes.sort((a, b) => a.what.localeCompare(b.what)).map((lane) => lane.node), axis, flag];
+}

@@ -1,0 +1,160 @@
+"use strict";
+// Says in sentences what a step does. All results are plain text.
+/* global timeText, Run */
+/* exported momentText, narrate */
+
+const clip = (text, length) => (text.length > length ? text.slice(0, length - 1) + "…" : text);
+const momentText = (time, digits = 3) => (time / 1e9).toFixed(digits) + " s";
+const lengthText = (length) => timeText(length / 1e9);
+const leftText = (end, time) => (end > time ? lengthText(end - time) + " left" : "expired");
+
+function operationText(invoked) {
+  const value = invoked.key && invoked.f === "write" ? `= ${invoked.value}` : invoked.value;
+  return [invoked.f, invoked.key && `key ${invoked.key}`, value].filter((word) => word !== undefined).join(" ");
+}
+
+function outcomeText(completed) {
+  if (completed.outcome !== "ok") {
+    return (completed.outcome === "fail" ? "failed" : "unknown") + (completed.error ? ` (${completed.error})` : "");
+  }
+  if (completed.value === undefined) return completed.of.f === "read" ? "empty" : "ok";
+  return completed.value === completed.of.value ? "ok" : completed.value;
+}
+
+const lifeWords = { up: "runs again", down: "is down", paused: "is paused" };
+const sentenceOf = {
+  arrived: ({ of }, state) =>
+    state && state.life(of.to) === "paused"
+      ? `${clip(of.label, 90)} from ${of.from} waits for ${of.to}, which is paused`
+      : `${of.to} receives ${clip(of.label, 90)} from ${of.from}`,
+  invoked: (event) => `${event.client} asks ${event.node || "the cluster"}: ${operationText(event)}`,
+  completed: (event) =>
+    (event.outcome === "ok" && event.node ? `${event.node} answers ` : "") +
+    `${event.of.client}: ${operationText(event.of)} → ${outcomeText(event)}`,
+  fault: (event) => `Fault: ${event.text}`,
+  healed: (event) => `Healed: ${event.of.text}`,
+  life: (event) => `${event.node} ${lifeWords[event.value]}`,
+  note: (event) => (event.text.startsWith(event.node) ? event.text : `${event.node}: ${event.text}`),
+  log: (event) => `${event.node} logs: ${clip(event.text, 120)}`,
+  sent: (event) => event.claim && `${event.from} acts as the leader of term ${event.claim}`,
+  entries: ({ node, value, before }) => {
+    const known = new Set((before ? before.value.flat() : []).map((entry) => String(entry.slice(0, 3))));
+    const highest = (entries) => entries.slice(-1).filter((entry) => !known.has(String(entry.slice(0, 3))));
+    return value.flatMap(highest).map(([index, , text]) => `The log of ${node} now ends with #${index}, ${text}`)[0];
+  },
+  role: (event) => event.before && `${event.node} becomes ${event.value.join(" and ")}`,
+};
+
+/** One sentence for all receivers of the same message. */
+function messageSentences(step) {
+  const receivers = new Map();
+  for (const event of step.events.filter(({ what }) => what === "sent" || what === "lost")) {
+    const { from, to, label } = event.of || event;
+    const start = event.of
+      ? `Lost (${event.text}): ${clip(label, 90)} from ${from}`
+      : `${from} sends ${clip(label, 90)}`;
+    receivers.set(start, [...(receivers.get(start) || []), to]);
+  }
+  return [...receivers].map(([start, names]) => `${start} to ${names.join(", ")}`);
+}
+
+/** Timers are reset all the time, so they are mentioned only when a fault moves them. */
+function changeSentences(step) {
+  const parts = ["facts", "values", ...(step.events.some(({ what }) => what === "clock") ? ["timers"] : [])];
+  return step.events
+    .filter((event) => event.before && parts.includes(event.what))
+    .flatMap((event) =>
+      event.value.flatMap((pairs, copy) => {
+        const before = new Map(event.before.value[copy]);
+        const text = (value) => (event.what === "timers" ? leftText(value, step.time) : value);
+        return pairs
+          .filter(([name, value]) => before.has(name) && text(before.get(name)) !== text(value))
+          .map(([name, value]) => `On ${event.node}, ${name}: ${text(before.get(name))} → ${text(value)}`);
+      }),
+    );
+}
+
+function expirySentences(step) {
+  return step.events
+    .filter((event) => event.what === "timers" && event.before)
+    .flatMap((event) =>
+      event.before.value
+        .flat()
+        .filter(([, end]) => end === step.time)
+        .map(([name]) => `The ${name} of ${event.node} has run out`),
+    );
+}
+
+/** What is odd about the state, whichever step led to it. */
+function warningsOf(run, state) {
+  const warnings = [];
+  const leaders = run.nodes.filter((node) => state.roles(node).includes("leader"));
+  const named = (node) => `${node} (${state.value("facts", node)[state.roles(node).indexOf("leader")][0].join(" ")})`;
+  if (leaders.length > 1) warnings.push(`${leaders.map(named).join(" and ")} each believe that they lead`);
+  for (const node of run.nodes.filter((name) => state.roles(name).length > 0)) {
+    for (const [name, end, length] of state.value("timers", node, []).flat()) {
+      if (end - state.step.time <= length || state.value("clock", node, 0) === 0) continue;
+      warnings.push(
+        `The ${name} of ${node} should last ${lengthText(length)}, but its wrong clock shows ${leftText(end, state.step.time)}`,
+      );
+    }
+  }
+  const answer = state.step.events.find((event) => event.what === "completed" && event.of.offending);
+  if (answer && answer.node && answer.of.step > 0 && run.nodes.length > 1) {
+    const hears = (event) =>
+      event.what === "arrived" && event.of.to === answer.node && event.of.from !== answer.of.client;
+    const heard = run.find(answer.step, -1, (step) => step.events.some(hears));
+    if (heard && heard.number < answer.of.step) {
+      warnings.push(
+        `${answer.node} answered on its own, ${lengthText(answer.time - heard.time)} after it last heard from another node`,
+      );
+    }
+  }
+  return warnings;
+}
+
+/** What an offending answer contradicts. */
+function contextOf(run, state) {
+  const answer = state.step.events.find((event) => event.what === "completed" && event.of.offending);
+  if (!answer) return [];
+  const isOver = (event) => event.end && event.end.outcome === "ok" && event.end.step < answer.of.step;
+  const earlier = run.held.filter((event) => event.what === "invoked" && event.marked && isOver(event)).pop();
+  const sentences = earlier
+    ? [`Before it began, ${operationText(earlier)} had succeeded at ${momentText(earlier.end.time)}`]
+    : [];
+  const holders = new Map();
+  for (const node of run.nodes.filter((name) => state.roles(name).length === 1)) {
+    const value = new Map(state.value("values", node, [])[0]).get(answer.of.key);
+    if (value !== undefined) holders.set(value, [...(holders.get(value) || []), node]);
+  }
+  const copies = [...holders].map(([value, nodes]) => `${value} on ${nodes.join(" ")}`);
+  return copies.length > 1 ? [...sentences, `By now, key ${answer.of.key} is ${copies.join(", but ")}`] : sentences;
+}
+
+/** `title` is the most notable thing in the step. Without a state there are no warnings. */
+function narrate(run, step, state) {
+  const warnings = state ? warningsOf(run, state) : [];
+  if (step.number === 0 && !step.moment) {
+    return {
+      title: run.droppedUntil === null ? "The run begins" : "This part of the run begins",
+      details: [],
+      warnings,
+    };
+  }
+  const rank = (event) => (Run.isFault(event) ? 0 : event.what === "role" || event.claim ? 1 : 2);
+  const sentences = [...step.events]
+    .sort((a, b) => rank(a) - rank(b))
+    .map((event) => sentenceOf[event.what] && sentenceOf[event.what](event, state))
+    .concat(expirySentences(step), messageSentences(step), changeSentences(step), state ? contextOf(run, state) : [])
+    .filter(Boolean);
+  const otherwise = step.violation
+    ? "the run fails here"
+    : step.fault
+      ? "The cut links change"
+      : `${step.actor} updates its state`;
+  return {
+    title: (step.violation ? "Violation: " : "") + (sentences[0] || otherwise),
+    details: sentences.slice(1),
+    warnings,
+  };
+}

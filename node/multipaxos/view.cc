@@ -1,0 +1,36 @@
+// What the player shows of a node.
+
+#include "node/multipaxos/core.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ordeal::multipaxos {
+
+std::vector<kv::StateView> Core::view(const kv::ViewRequest& request) const {
+  kv::StateView shown{.role = status().role, .values = kv::view_values(request)};
+  shown.legend =
+      "A node leads once a quorum has promised its ballot. Ballot 4.2 is round 4 of n2, and the log shows "
+      "the round as the term. A slot is chosen, or committed, once a quorum has accepted its value.";
+  shown.facts = {{"promised ballot", to_text(promised_)}, {"chosen up to", fmt::to_string(chosen())}};
+  if (role_ != Role::kLeader) {
+    shown.timers.push_back(
+        {"election timer", election_deadline_ - request.now.monotonic, config_.election_timeout * 2});
+  } else if (config_.read_mode == ReadMode::kLease) {
+    shown.timers.push_back({"lease", lease_left(request.now.monotonic),
+                            config_.election_timeout - config_.clock_drift_max,
+                            "While it lasts, the leader answers reads without asking the others."});
+  }
+  const std::uint64_t last = slots_.last().value();
+  for (std::uint64_t slot = last - std::min(last, kv::kViewedEntries) + 1; slot <= last; ++slot) {
+    const Entry* entry = slots_.find(LogIndex(slot));
+    if (entry == nullptr) continue;
+    std::string text = entry->kind == EntryKind::kNoOp ? "no-op" : "members";
+    if (entry->kind == EntryKind::kCommand) text = kv::command_text(entry->data);
+    shown.log.push_back({entry->index, Term(entry->ballot.round), text, entry->index <= chosen()});
+  }
+  return {shown};
+}
+
+}  // namespace ordeal::multipaxos
