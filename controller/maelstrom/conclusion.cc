@@ -244,6 +244,7 @@ class Conclusion {
       for (Witness& witness : finding.witnesses) {
         rename(witness.why);
         rename(witness.summary);
+        rename(witness.state);
         for (auto* steps : {&witness.stuck, &witness.longest}) {
           for (WitnessStep& step : *steps) rename(step.text);
         }

@@ -113,9 +113,13 @@ class Faults(Case):
 
 class Explanations(Case):
     def test_a_counter_is_not_taken_for_the_element(self):
-        cut = "{at: 200ms, for: 300ms, fault: partition, target: n1}"
+        cut = "{at: 200ms, for: 800ms, fault: partition, target: n1}"
         self.ordeal(self.plan("counted", "broadcast", cut, "final_wait: 1s"), 1,
                     r'the only message to n\d with \d+ in "item.value" was dropped')
+
+    def test_a_key_is_called_a_key(self):
+        self.check("plain", f"{REGISTERS} read-committed", 0)
+        self.ordeal("check store/latest --model read-committed", 1, r"an impossible value from key \d")
 
     def test_a_node_that_answered_before_handles_the_type(self):
         output = self.check("stalls", "-w unique-ids --node-count 1 --availability total", 1,

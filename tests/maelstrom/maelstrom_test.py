@@ -112,6 +112,7 @@ class Workloads(Case):
     def test_lin_kv(self):
         self.check("primary.py", "--concurrency 2n --strict", 0, "linearizable: valid")
         self.check("primary.py local", "--concurrency 2n", 1, "linearizable: invalid", " of key 0 at ")
+        self.assertNotRegex((self.last / "verdict.json").read_text(), r"\bp\d\b")
 
     def test_list_append(self):
         self.check("primary.py", "-w txn-list-append", 0, "strict-serializable: valid")
@@ -126,7 +127,8 @@ class Workloads(Case):
                    "Anomaly garbage-read: ")
 
     def test_kafka(self):
-        self.check("primary.py", "-w kafka --concurrency 2n --rate 500 --strict", 0, "kafka-log-drained: valid")
+        self.check("primary.py", "-w kafka --concurrency 2n --rate 500 --strict", 0,
+                   "kafka-log-drained: valid")
         self.check("primary.py local", "-w kafka --concurrency 2n", 1, "kafka-log-drained: invalid",
                    "c[24] on n0")
         self.assertNotRegex((self.last / "verdict.json").read_text(), r"\bp\d\b")
