@@ -27,6 +27,10 @@ steps:
         problem: invalid
         shows: dirty read
         say: A read saw a write that your client had ruled out. How did it know?
+      - name: fails-after-it-was-read
+        problem: invalid
+        shows: linearizability violation
+        say: A read saw a write that your client had ruled out. How did it know?
       - name: invented-answer
         problem: invalid
         say: This server is correct. Does your client ever report `ok` without an answer from it?
