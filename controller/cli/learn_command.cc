@@ -5,6 +5,7 @@
 #include "controller/cli/numbers.h"
 #include "controller/cli/output_file.h"
 #include "controller/learn/grade_formats.h"
+#include "controller/learn/handout.h"
 #include "controller/learn/unpack.h"
 
 #include <fmt/format.h>
@@ -53,7 +54,7 @@ void add_grade_action(CLI::App& command, LearnCommandOptions& options) {
   add_text(*grade, "--output", "FILE", options.output,
            "Write the grades to this file. Default: standard output.");
   add_text(*grade, "--only", "LESSONS", options.only,
-           "Grade only these lessons, such as 1-3,7. Default: all.")
+           "Grade only these lessons, such as 1-3,7. Default: all, except labs that nobody has started.")
       ->delimiter(',')
       ->allow_extra_args(false);
   grade->add_option(
@@ -61,6 +62,28 @@ void add_grade_action(CLI::App& command, LearnCommandOptions& options) {
       "Run plans and programs with other seeds, derived from this text. Default: the students' own seeds.");
   add_text(*grade, "--name", "NAME", options.name,
            "Grade a single submission under this name. Default: the name in its student.yaml.");
+}
+
+Result<int> learn_handout(const LearnCommandOptions& options) {
+  const Status written = learn::write_handout(
+      options.lessons.empty() ? campaign::shipped_lessons() : options.lessons, options.handout);
+  if (!written.ok()) return written.error();
+  fmt::print("Wrote the lessons to {}. Students name that folder with --lessons.\n",
+             learn::printable_line(options.handout));
+  return kExitValid;
+}
+
+/// So that a class which was not set the labs has the same maximum as in a course without them.
+void drop_unstarted_optional_lessons(learn::Syllabus& syllabus,
+                                     const std::vector<learn::Submission>& submissions) {
+  const auto is_unused = [&](const learn::Lesson& lesson) {
+    return lesson.optional && std::ranges::none_of(submissions, [&](const learn::Submission& one) {
+             std::error_code ignored;
+             return !one.course.empty() &&
+                    std::filesystem::exists(learn::work_of(syllabus, lesson, one.course, "").folder, ignored);
+           });
+  };
+  if (!std::ranges::all_of(syllabus.lessons, is_unused)) std::erase_if(syllabus.lessons, is_unused);
 }
 
 }  // namespace
@@ -84,10 +107,16 @@ void add_learn_options(CLI::App& command, LearnCommandOptions& options) {
   add_student_action(command, options, "check", "Check your work and say what is missing.", current);
   add_student_action(command, options, "hint", "Show the next hint. The last one is the solution.", current);
   add_grade_action(command, options);
+  add_learn_action(command, options, "handout", "Copy the lessons without their solutions.")
+      ->add_option("folder", options.handout, "Create this folder.")
+      ->required()
+      ->check(not_empty());
 }
 
 int learn_command(const LearnCommandOptions& options) {
-  const Result<int> code = options.action == "grade" ? learn_grade(options) : learn_as_student(options);
+  const Result<int> code = options.action == "grade"     ? learn_grade(options)
+                           : options.action == "handout" ? learn_handout(options)
+                                                         : learn_as_student(options);
   if (code.ok()) return *code;
   fmt::print(stderr, "{}",
              campaign::with_manual_paths(
@@ -162,7 +191,7 @@ Result<std::vector<learn::Submission>> submissions_to_grade(const LearnCommandOp
 }  // namespace
 
 Result<int> learn_grade(const LearnCommandOptions& options) {
-  const Result<learn::Syllabus> syllabus =
+  Result<learn::Syllabus> syllabus =
       learn::load_syllabus(options.lessons.empty() ? campaign::shipped_lessons() : options.lessons);
   if (!syllabus.ok()) return syllabus.error();
   const Result<std::vector<std::uint32_t>> only = lessons_to_grade(options.only, *syllabus);
@@ -175,6 +204,7 @@ Result<int> learn_grade(const LearnCommandOptions& options) {
   learn::ScratchFolders scratch;
   const Result<std::vector<learn::Submission>> submissions = submissions_to_grade(options, scratch);
   if (!submissions.ok()) return submissions.error();
+  if (options.only.empty()) drop_unstarted_optional_lessons(*syllabus, *submissions);
 
   std::vector<learn::Grade> grades;
   int code = kExitValid;

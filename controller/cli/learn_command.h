@@ -12,12 +12,13 @@
 namespace ordeal::cli {
 
 struct LearnCommandOptions {
-  std::string action;        ///< start, check, hint or grade; empty: the overview
+  std::string action;        ///< start, check, hint, grade or handout; empty: the overview
   std::uint32_t lesson = 0;  ///< 0: the current one
   std::string course;        ///< empty: found from the working directory
   std::string lessons;       ///< empty: those that the course was started with, or the shipped ones
   std::string name;
   std::string version;  ///< of this program
+  std::string handout;  ///< the folder to create
 
   // Of grade.
   std::string submissions;

@@ -53,6 +53,7 @@ StepResult with_advice(StepResult result, const Step& step, const Work& work, co
 struct StepInputs {
   std::vector<std::string> answers;
   std::vector<std::string> files;
+  bool whole_folder = false;
 
   void operator()(const PredictStep& /*step*/) {}
   void operator()(const AnswersStep& step) {
@@ -68,6 +69,8 @@ struct StepInputs {
   }
   void operator()(const SweepStep& step) { files = {step.plan.file}; }
   void operator()(const AgreesStep& step) { files = step.files; }
+  void operator()(const ScriptStep& /*step*/) { whole_folder = true; }
+  void operator()(const ClusterStep& /*step*/) { whole_folder = true; }
   void operator()(const RunsStep& step) {
     files = step.files;
     if (!step.plan.may_change.empty()) files.push_back(step.plan.file);
@@ -106,7 +109,8 @@ StepResult check_step(const Work& work, const Step& step, const Variables& varia
   const auto job = [&](const fs::path& scratch) {
     StepContext context{work, variables, scratch, {}};
     const bool has_feedback =
-        std::holds_alternative<AgreesStep>(step.task) || std::holds_alternative<RunsStep>(step.task);
+        std::holds_alternative<AgreesStep>(step.task) || std::holds_alternative<RunsStep>(step.task) ||
+        std::holds_alternative<ScriptStep>(step.task) || std::holds_alternative<ClusterStep>(step.task);
     if (std::error_code error; leave == Leave::kFeedback && has_feedback) {
       fs::create_directory(work.folder / "feedback", error);
       if (!error) context.keep = fs::absolute(work.folder / "feedback");
@@ -136,6 +140,9 @@ std::string solution_of(const Work& work, const Step& step, const Variables& var
   std::visit(inputs, step.task);
   Work solved = work;
   solved.folder = work.lesson->folder / "solution";
+  if (inputs.whole_folder) {
+    for (const fs::path& file : os::list_folder(solved.folder)) inputs.files.push_back(file.filename());
+  }
   std::string text;
   for (const std::string& key : inputs.answers) {
     if (const Result<std::string> answer = read_answer(solved, key); answer.ok())

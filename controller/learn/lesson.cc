@@ -195,6 +195,21 @@ Task read_runs(const YamlNode& node, const std::string& path, const Lesson& less
   return step;
 }
 
+Task read_script(const YamlNode& node, const std::string& path, const Lesson& /*lesson*/) {
+  ScriptStep step;
+  list_field("", step.scenarios, script::read_scenario).second(node, path);
+  if (step.scenarios.empty()) fail(node, path + " must list at least one scenario");
+  return step;
+}
+
+Task read_cluster(const YamlNode& node, const std::string& path, const Lesson& lesson) {
+  ClusterStep step;
+  read_keys(node, path, {"plan"},
+            {value_field("plan", step.plan, read_name, lesson.folder / "start"),
+             value_field("runs", step.runs, read_count)});
+  return step;
+}
+
 struct TaskReader {
   const char* key;
   Task (*read)(const YamlNode& node, const std::string& path, const Lesson& lesson);
@@ -204,7 +219,8 @@ constexpr std::array kTaskReaders = {
     TaskReader{"predict", read_predict},     TaskReader{"answers", read_answers},
     TaskReader{"order", read_order},         TaskReader{"verdict", read_verdict_step},
     TaskReader{"separates", read_separates}, TaskReader{"holds", read_holds},
-    TaskReader{"agrees", read_agrees},       TaskReader{"runs", read_runs}};
+    TaskReader{"agrees", read_agrees},       TaskReader{"runs", read_runs},
+    TaskReader{"script", read_script},       TaskReader{"cluster", read_cluster}};
 
 Advice read_advice(const YamlNode& node, const std::string& path) {
   Advice advice;
@@ -222,7 +238,7 @@ Step read_step(const YamlNode& node, const std::string& path, const Lesson& less
   const auto has = [&](std::string_view key) { return !node.at(key).is_null(); };
   Step step;
   step.points = has("predict") ? 0 : 1;
-  std::uint32_t limit = has("runs") ? 180 : 60;
+  std::uint32_t limit = has("runs") || has("script") || has("cluster") ? 180 : 60;
   std::string needs_previous;
   std::vector<Field> fields;
   std::vector<std::string_view> kinds;
@@ -265,6 +281,7 @@ Result<Lesson> load_lesson(const fs::path& folder, std::uint32_t number) {
         std::string version;
         read_keys(root, "", {"title"},
                   {text_field("version", version), text_field("title", lesson.title),
+                   yaml::boolean_field("optional", lesson.optional),
                    list_field("samples", lesson.samples, read_sample, folder / "given"),
                    list_field("steps", lesson.steps, read_step, std::cref(lesson))});
         if (lesson.steps.empty()) refuse(root, "", "steps", "must list at least one step");

@@ -4,6 +4,7 @@
 #include "common/result.h"
 #include "common/time.h"
 #include "common/yaml/document.h"
+#include "controller/learn/script.h"
 #include "controller/store/run_info.h"
 
 #include <cstdint>
@@ -93,6 +94,17 @@ struct RunsStep {
   std::map<std::string, std::uint64_t> fail_min;  ///< the same for the outcome `fail`
 };
 
+/// The student's nodes must do what each scenario expects.
+struct ScriptStep {
+  std::vector<script::Scenario> scenarios;
+};
+
+/// The student's nodes must give valid runs of a plan for Maelstrom nodes.
+struct ClusterStep {
+  std::string plan;  ///< in start/
+  std::uint64_t runs = 1;
+};
+
 /// A hint for a known wrong answer. It applies when all of its nonempty conditions hold.
 struct Advice {
   std::string name;     ///< also the folder in wrong/ that has an example
@@ -105,7 +117,9 @@ struct Advice {
 
 struct Step {
   std::string title;
-  std::variant<PredictStep, AnswersStep, OrderStep, VerdictStep, SweepStep, AgreesStep, RunsStep> task;
+  std::variant<PredictStep, AnswersStep, OrderStep, VerdictStep, SweepStep, AgreesStep, RunsStep, ScriptStep,
+               ClusterStep>
+      task;
   std::uint64_t points = 0;
   Duration time_limit;
   bool needs_previous = false;  ///< earns no points unless the step before it is passed
@@ -128,6 +142,7 @@ struct Lesson {
   std::string title;
   std::vector<Sample> samples;
   std::vector<Step> steps;
+  bool optional = false;  ///< by default, it is graded only if a student of the class has started it
 };
 
 struct Syllabus {

@@ -175,7 +175,7 @@ const std::vector<Folder> kFolders = {
      false},
     {"controller/learn",
      {"common", "os", "checkers", "controller/plan", "controller/env/*", "controller/store",
-      "controller/report", "controller/campaign"},
+      "controller/report", "controller/campaign", "controller/env/pipes", "controller/player"},
      {"fmt", "libarchive"},
      false},
     {"controller/experiments",

@@ -1,0 +1,223 @@
+"""The labs of `ordeal learn`, as students and teachers use them. ORDEAL names the program."""
+
+import csv
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from urllib.parse import unquote
+
+from lab_variants import RIGHT, WRONG
+
+LESSONS = Path(__file__).resolve().parents[3] / "lessons"
+LABS = range(11, 16)
+NAMES = ["Ada", "Bo Li", "Zoë", "Cy", "Di"]
+
+
+class LabTest(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(tempfile.mkdtemp(prefix="ordeal labs "))
+        self.addCleanup(shutil.rmtree, self.root)
+
+    def learn(self, folder, *words, code=0):
+        done = subprocess.run([os.environ["ORDEAL"], "learn", *map(str, words)], cwd=folder, encoding="utf-8",
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.assertEqual(done.returncode, code, done.stdout)
+        return done.stdout
+
+    def start(self, lab, *flags, name="Ada"):
+        home = Path(tempfile.mkdtemp(dir=self.root))
+        self.learn(home, "start", lab, "--name", name, *flags)
+        return home / "course" / f"{lab:02}"
+
+    def solve(self, lab, name, edits):
+        folder = self.start(lab, name=name)
+        files = [Path(shutil.copy(file, folder)) for file in LESSONS.glob(f"{lab}-*/solution/*.py")]
+        for old, new in edits:
+            self.assertEqual(sum(file.read_text().count(old) for file in files), 1, old)
+            for file in files:
+                file.write_text(file.read_text().replace(old, new))
+        return folder
+
+    def passes(self, lab, name, variant=None):
+        folder = self.solve(lab, name, RIGHT[variant][1:] if variant else [])
+        before = sorted(folder.iterdir())
+        out = self.learn(folder, "grade", "..", "--only", lab)
+        self.assertRegex(out, r"\): (\d0) of \1 points")
+        self.assertEqual(sorted(folder.iterdir()), before)
+        if "second try" in out or "vacuous" in out:
+            print(variant, out)
+
+    def fails(self, lab, name, variant):
+        told, *edits = WRONG[lab, variant]
+        out = self.learn(self.solve(lab, name, edits), "check", code=1)
+        self.assertIn(told, out)
+        self.assertNotIn("Traceback", out)
+        self.assert_player(out)
+
+    def assert_player(self, out):
+        self.assertTrue(Path(unquote(re.search(r"file://(\S+)#violation", out)[1])).is_file(), out)
+
+    def side_by_side(self, count, jobs):
+        with ThreadPoolExecutor(count) as pool:
+            for job, future in [(job, pool.submit(*job)) for job in jobs]:
+                with self.subTest(job[1:]):
+                    future.result()
+
+
+class Sample(LabTest):
+    def test_solutions_pass_and_classic_mistakes_fail(self):
+        wrong = [(14, "commits without a majority"), (14, "reads locally"), (15, "does not save the vote"),
+                 (13, "votes twice")]
+        self.side_by_side(6, [(self.passes, lab, "Ada") for lab in LABS] +
+                          [(self.fails, lab, "Ada", variant) for lab, variant in wrong])
+
+
+class Matrix(LabTest):
+    def keep_busy(self):
+        for _ in range(2):
+            spin = f"import os\nwhile os.getppid() == {os.getpid()}: pass"
+            process = subprocess.Popen([sys.executable, "-c", spin])
+            self.addCleanup(process.wait)
+            self.addCleanup(process.kill)
+
+    def test_solutions_pass_five_times_beside_two_busy_processes(self):
+        self.keep_busy()
+        self.side_by_side(3, [(self.passes, lab, name) for name in NAMES for lab in LABS])
+
+    def test_other_correct_programs_pass(self):
+        self.side_by_side(3, [(self.passes, lab, how, how) for how in RIGHT for lab in RIGHT[how][0]])
+
+    def test_wrong_programs_fail_three_times(self):
+        self.side_by_side(3, [(self.fails, lab, name, how) for name in NAMES[:3] for lab, how in WRONG])
+
+    def test_starters_earn_nothing(self):
+        def grade(lab):
+            folder = self.start(lab)
+            if lab > 13:
+                for file in LESSONS.glob(f"{lab - 1}-*/solution/*.py"):
+                    shutil.copy(file, folder)
+            self.assertIn("): 0 of ", self.learn(folder, "grade", "..", "--only", lab))
+        self.side_by_side(3, [(grade, lab) for lab in LABS])
+
+
+ECHO = """from node import Node
+class Echo(Node):
+    def on_echo(self, request):
+        self.reply(request, echo=request["echo"])
+Echo().run()
+"""
+ASK = "send: {src: c1, dest: n1, type: echo, echo: [1, {a: '2'}]}"
+
+
+class OwnLab(LabTest):
+    def write_lab(self, step):
+        lab = self.root / "lessons/1-echo"
+        (lab / "start").mkdir(parents=True, exist_ok=True)
+        shutil.copy(LESSONS / "node.py", lab / "start")
+        (lab / "start/plan.yaml").write_text(
+            "{version: 1, nodes: 1, time_limit: 1s, load: {rate: 50}, maelstrom: {bin: x, workload: echo}}")
+        (lab / "lesson.md").write_text("# Echo\n")
+        (lab / "lesson.yaml").write_text(f"version: 1\ntitle: Echo\nsteps:\n- title: Echo\n  {step}\n")
+        return lab.parent
+
+    def script(self, actions=f"{{{ASK}, reply: {{type: echo_ok}}}}"):
+        return self.write_lab(f"script: [{{name: One, do: [{actions}]}}]")
+
+    def check(self, lessons, code, program="run: python3 echo.py", source=ECHO):
+        folder = self.start(1, "--lessons", lessons)
+        (folder / "program.yaml").write_text(program, encoding="utf-8")
+        (folder / "src").mkdir()
+        (folder / "link.py").symlink_to(folder / "echo.py")
+        for name in "echo.py", "src/main.txt":
+            (folder / name).write_text(source)
+        return self.learn(folder, "check", code=code)
+
+    def test_patterns(self):
+        for right, wrong in [("[1, {a: '2'}]", "[1, {a: 2}]"), ("[$x, $y]", "[$x, $x]"),
+                             ("{$has: {$above: 0}}", "{$has: {$above: 1}}"),
+                             ("{$not: [1]}", "{$not: {$any: [3, {$has: 1}]}}")]:
+            for code, pattern in enumerate([right, wrong]):
+                with self.subTest(pattern):
+                    self.check(self.script(f"{{{ASK}, reply: {{echo: {pattern}}}}}"), code)
+
+    def test_a_ban_begins_after_its_condition(self):
+        actions = f"{{after: {{echo: $x}}, never: {{echo: $x}}, else: Only once.}}, &a {{{ASK}, reply: {{}}}}"
+        self.check(self.script(actions), 0)
+        self.assertIn("Only once.", self.check(self.script(actions + ", *a"), 1))
+
+    def test_a_missed_reply_gets_a_second_try_and_a_forbidden_message_does_not(self):
+        program = "run: python3 echo.py $(mkdir once && echo bad)"
+        source = "import sys\n" + ECHO.replace('request["echo"]', "len(sys.argv)")
+        ask = f"{{{ASK}, reply: {{echo: 1}}}}"
+        self.assertIn("second try", self.check(self.script(ask), 0, program, source))
+        self.check(self.script("{never: {echo: 2}}, " + ask), 1, program, source)
+
+    def test_mistakes_in_a_script_name_their_line(self):
+        for actions, told in [("{sned: {}}", "needs one of"), ("{wait: 1s}", "does nothing"),
+                              ("{expect: {a: {$abov: 1}}}", "$above"), ("{restart: [n2]}", "'n2'"),
+                              ("{expect: {a: {$not: $x}}}", "$x has no value"), ("{expect: a}", "a map"),
+                              ("{expect: {a: {$any: 1}}}", "a list"), ("{send: {dest: n1}}", "send.src"),
+                              ("{expect: {}, count: 0}", "at least 1"), ("{expect: {}, wait: 1s}", "wait")]:
+            out = self.learn(self.root, "--lessons", self.script(actions), code=254)
+            self.assertRegex(out, r"lesson.yaml:5: .*" + re.escape(told))
+
+    def test_builds_from_a_subfolder_with_a_file_from_windows(self):
+        self.check(self.script(), 0, "\ufeffbuild: cp src/main.txt made.py\r\nrun: A=1 python3 made.py")
+
+    def test_broken_programs_are_explained(self):
+        for program, code, told in [("build: true", 1, "run is missing"),
+                                    ("{build: echo oops; false, run: cat}", 1, "oops"),
+                                    ("run: no-such-language main", 2, "needs `no-such-language`"),
+                                    ("run: python3 link.py", 1, "No such file"),
+                                    ("run: echo hello; cat", 1, "standard error"),
+                                    ("run: yes ''", 1, "more than 8 MiB")]:
+            with self.subTest(program):
+                self.assertIn(told, self.check(self.script(), code, program))
+
+    def test_a_service_cannot_do_the_work(self):
+        source = ECHO.replace("self.reply(", 'self.send("lin-kv", {"type": "read"}); self.reply(')
+        self.assertIn("neither a client nor", self.check(self.script(), 1, source=source))
+
+    def test_a_failed_cluster_links_to_the_player(self):
+        lessons = self.write_lab("cluster: {plan: plan.yaml}")
+        self.assert_player(self.check(lessons, 1, source=ECHO.replace('request["echo"]', '"other"')))
+
+
+class Course(LabTest):
+    def hints(self, folder):
+        return [self.learn(folder, "hint") for _ in range(3)][-1]
+
+    def test_a_handout_has_no_solutions_and_replaces_nothing(self):
+        out = self.root / "out"
+        self.learn(self.root, "handout", out)
+        self.assertEqual([p for p in out.rglob("*") if p.is_symlink() or p.name in ("solution", "wrong")], [])
+        self.assertIn("exists already", self.learn(self.root, "handout", out, code=254))
+        folder = self.start(13, "--lessons", out)
+        self.assertIn("no more hints", self.hints(folder))
+        self.assertIn("first candidate", self.learn(folder, "check", code=1))
+
+    def test_a_lab_does_not_give_away_the_one_before(self):
+        folder = self.start(14)
+        self.assertEqual(sorted(file.name for file in folder.glob("*.py")), ["node.py", "replication.py"])
+        self.assertEqual(re.findall(r"^--- (.*)", self.hints(folder), re.M), ["replication.py"])
+
+    def test_a_lab_counts_once_it_is_started_or_named(self):
+        course = self.start(1).parent
+
+        def maximum(*flags):
+            out = self.learn(course, "grade", ".", "--format", "csv", *flags)
+            return next(csv.DictReader(out.splitlines()))["points_max"]
+        self.assertEqual(maximum(), "51")
+        self.assertEqual(maximum("--only", "14"), "20")
+        self.learn(course, "start", 15)
+        self.assertEqual(maximum(), "61")
+
+
+if __name__ == "__main__":
+    unittest.main()
