@@ -59,7 +59,7 @@ class Quorum final : public Protocol, public kv::Viewable {
                                            queries ? config_.read_quorum : config_.write_quorum));
     }
     shown.facts.emplace_back("coordinates", std::to_string(operations_.size()));
-    shown.values = kv::view_values(request, "", [](std::string_view record) {
+    shown.values = kv::view_values(request, "k", [](std::string_view record) {
       const Copy copy = decode_copy(record).value_or(Copy());
       return fmt::format("{} (stamp {}.{})", copy.value, copy.stamp.counter, node_name(copy.stamp.writer));
     });

@@ -149,7 +149,6 @@ class StaleRead(Case):
                     self.assertEqual("not committed" in entry, int(entry.split()[1]) > commit["index"])
 
     def test_violation_shows_its_cause(self):
-        self.assertIn('href="./player.html#violation"', (self.r9.path / "report.html").read_text())
         shown = self.r9.open("#violation")
         headline = json.loads((self.r9.path / "verdict.json").read_text())["violation"]
         read, = (op for op in self.r9.history if op["time"] == shown["time"] and op["type"] == "ok")
@@ -189,6 +188,18 @@ class StaleRead(Case):
         browser.click(f'#flights [data-message="m{vote}"]')
         self.assertEqual(browser.text("dialog[open] h2"), f"{sent['from']} → {sent['to']}")
 
+    def test_served_report_leads_to_the_player(self):
+        # The server also ends if this process is killed.
+        command = ["setpriv", "--pdeathsig", "KILL", ORDEAL, "serve", "--port", "0"]
+        server = self.enterContext(subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE,
+                                                    stderr=subprocess.STDOUT, text=True))
+        self.addCleanup(server.terminate)
+        address = re.search(r"http://127[\d.:]+", server.stdout.readline())[0]
+        browser.open(f"{address}/runs/R9/{self.r9.path.name}/report.html")
+        browser.wait("document.querySelector('#timeline-view canvas')")
+        link = browser.evaluate("document.querySelector('[data-testid=player] a').href")
+        self.assertEqual(visit(link), self.r9.open("#violation"))
+
     def test_the_trace_hash_is_that_of_a_search(self):
         ordeal("sim --plan plants/R9 --seeds 1..1 --stop-at-violation --no-store --hashes hashes", 1)
         self.assertIn("trace " + (folder / "hashes").read_text().split()[1], self.r9.output)
@@ -226,10 +237,10 @@ class Simulated(Case):
             "crdt": r"version vector [1-9].* = [\[\d]",
             "redlock": r"granted locks [1-9].* left",
             "single-copy": r"commands [1-9].* = \d",
-            "service": r"queue \d.*busy workers \d+ of.*completed [1-9]",
+            "service": r"queue \d.*busy workers \d+ of.*completed [1-9].* = \d",
             "sharded": r"n\d\.\d+ [a-z ;,]*in doubt, locks \w",
             "tendermint": r"height \d+round \d+step pre.*block \d+ is \w{4}.*prevotes for [0-9a-f]{4} n\d",
-            "quorum": r"\d of \d answers",
+            "quorum": r"\d of \d answers.*\(stamp \d+\.n\d\)",
         }
         self.assertCountEqual(re.findall(r"^([a-z-]+) ", ordeal("list protocols", 0), re.M), expected)
         plans = {f"protocol: {name}": pattern for name, pattern in expected.items()}
