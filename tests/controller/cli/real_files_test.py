@@ -12,7 +12,8 @@ from input_test import EXPERIMENT, REFUSED, Case, cap_memory, history, lines
 def edn(*operations):
     """Each operation is (f, asked, answered), and ends before the next begins."""
     return "".join(f"{{:type :{kind}, :process 0, :f :{f}, :value {value}}}\n"
-                   for f, asked, answered in operations for kind, value in (("invoke", asked), ("ok", answered)))
+                   for f, asked, answered in operations
+                   for kind, value in (("invoke", asked), ("ok", answered)))
 
 
 class Histories(Case):
@@ -46,10 +47,12 @@ class Histories(Case):
     def test_only_an_invoked_read_may_lack_its_value(self):
         append = ("txn", "[[:append 1 5]]", "[[:append 1 5]]")
         for answered, code in (("[[:r 1 [5]]]", 0), ("[[:r 1 nil]]", 1), ("[[:r 1]]", 2)):
-            self.check(edn(append, ("txn", "[[:r 1]]", answered)), "--model", "strict-serializable", code=code)
+            self.check(edn(append, ("txn", "[[:r 1]]", answered)), "--model", "strict-serializable",
+                       code=code)
 
     def test_a_predicate_read_is_named(self):
-        self.check(edn(("txn", "[[:w 1 5]]", "[[:w 1 5]]"), ("txn", "[[:rp :odd nil]]", "[[:rp :odd {1 5}]]")),
+        self.check(edn(("txn", "[[:w 1 5]]", "[[:w 1 5]]"),
+                       ("txn", "[[:rp :odd nil]]", "[[:rp :odd {1 5}]]")),
                    "--model", "serializable", code=2, says="predicate reads")
 
     def test_words_of_other_languages_are_named(self):
@@ -63,17 +66,21 @@ class Plans(Case):
 
     def test_a_thousands_separator_never_splits_a_number(self):
         for rates in ("[500, 10,000]", "[1,500, 200]", "[200, 1,500]", "[2,000]"):
-            self.experiment(f"{EXPERIMENT}factors: {{load.rate: {rates}}}", code=REFUSED, says="is two values")
-        self.experiment(EXPERIMENT + "factors: {load.rate: [100,200,300]}", "--dry-run", says="load.rate = 200")
+            self.experiment(f"{EXPERIMENT}factors: {{load.rate: {rates}}}", code=REFUSED,
+                            says="is two values")
+        self.experiment(EXPERIMENT + "factors: {load.rate: [100,200,300]}", "--dry-run",
+                        says="load.rate = 200")
 
     def test_short_forms(self):
         text = EXPERIMENT.replace("{sim: 6}", "7").replace("nodes: 3", "nodes: 3, workload: set")
         self.experiment(text + "factors: {workload.keys: [3, 4]}", "--dry-run", says="14 runs")
-        self.ordeal("sim", self.write("p.yaml", "version: 1\ntime_limit: 1s\nworkload: counter"), "--no-store",
+        self.ordeal("sim", self.write("p.yaml", "version: 1\ntime_limit: 1s\nworkload: counter"),
+                    "--no-store",
                     says="name: counter")
 
     def test_slips_are_explained(self):
-        self.experiment(EXPERIMENT.replace("least", "f: write,cas, least"), code=REFUSED, says="a comma ends a value")
+        self.experiment(EXPERIMENT.replace("least", "f: write,cas, least"), code=REFUSED,
+                        says="a comma ends a value")
         for slip in (EXPERIMENT.replace("least", "label: one: two, least"), EXPERIMENT + "setup: a, b: c"):
             self.experiment(slip, code=REFUSED, says="a value contains a colon")
 
@@ -88,7 +95,8 @@ class Plans(Case):
     def test_faults_that_nobody_timed_fit_a_short_run(self):
         plan = "version: 1\ntime_limit: 2s\nfaults: {random: {kinds: [pause]%s}}"
         self.ordeal("sim", self.write("p.yaml", plan % ""), "--no-store", "--seed", "1")
-        self.ordeal("sim", self.write("p.yaml", plan % ", duration: [1s, 4s]"), code=REFUSED, says="time_limit")
+        self.ordeal("sim", self.write("p.yaml", plan % ", duration: [1s, 4s]"), code=REFUSED,
+                    says="time_limit")
 
     def test_an_unusable_store_is_a_wrong_argument(self):
         self.ordeal("sim", "plan.yaml", "--store", "plan.yaml/s", code=REFUSED, says="plan.yaml/s")
@@ -110,8 +118,9 @@ for line in sys.stdin:
     print(json.dumps({"id": op["id"], **answer}), flush=True)
 """
     SCRIPTS = {"client.py": CLIENT, "server.sh": "exec sleep 600\n", "flag.sh": 'touch "$1"\n',
-               "generate.py": 'import os\nprint(\'{"f": "ping"}\\n\' * int(os.environ["ORDEAL_COUNT"]), end="")\n'
-                              'print(\'{"f": "ping", "final": true}\')\n',
+               "generate.py":
+               'import os\nprint(\'{"f": "ping"}\\n\' * int(os.environ["ORDEAL_COUNT"]), end="")\n'
+               'print(\'{"f": "ping", "final": true}\')\n',
                "check.py": 'print(\'{"verdict": "valid"}\')\n'}
 
     def setUp(self):
@@ -130,8 +139,10 @@ for line in sys.stdin:
 
     def run_system(self, *words, **expected):
         self.write("db/system.yaml", json.dumps(self.system))
-        self.write("p.yaml", json.dumps({"version": 1, "time_limit": "4s", "workload": "pings", "system": "db",
-                                         "load": {"concurrency": 1, "rate": 20}, "faults": {"events": self.events}}))
+        self.write("p.yaml",
+                   json.dumps({"version": 1, "time_limit": "4s", "workload": "pings", "system": "db",
+                               "load": {"concurrency": 1, "rate": 20},
+                               "faults": {"events": self.events}}))
         return self.ordeal("run", "p.yaml", *words, **expected)
 
     def test_every_missing_program_is_named_at_once(self):
@@ -176,8 +187,10 @@ for line in sys.stdin:
         self.system["node"]["version"] = ["sh", "-c", "echo a warning >&2; echo db 1.2"]
         self.events.insert(0, {"at": "100ms", "for": "1s", "fault": "kill", "target": "n1"})
         self.run_system(says="to inject flag")
-        self.assertEqual(json.loads((self.folder / "store/latest/run.json").read_text())["versions"]["db"], "db 1.2")
-        self.write("db/check.py", """print('{"operations": [' + '0,' * 30_000_000 + '0], "verdict": "invalid"}')""")
+        self.assertEqual(json.loads((self.folder / "store/latest/run.json").read_text())["versions"]["db"],
+                         "db 1.2")
+        self.write("db/check.py",
+                   """print('{"operations": [' + '0,' * 30_000_000 + '0], "verdict": "invalid"}')""")
         self.ordeal("check", "store/latest", "--system", "db", code=1, preexec_fn=cap_memory)
 
 
