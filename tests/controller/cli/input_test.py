@@ -248,7 +248,7 @@ class Files(Case):
         events = history(3)
         del events[2:4]
         self.write("h", lines(events, indent=1))
-        self.ordeal("check", "h", code=REFUSED, says="index is 4, expected 2")
+        self.ordeal("check", "h", says="the events that the index skips, 2 in all")
 
     def test_other_compression_is_named(self):
         self.write("h", lzma.compress(b"{}"))
