@@ -13,7 +13,8 @@ std::vector<kv::StateView> Core::view(const kv::ViewRequest& request) const {
   shown.legend =
       "A follower that hears from no leader until its election timer runs out asks for votes. A "
       "pre-candidate only asks whether it could win. A majority makes it the leader of a new, higher term.\n"
-      "The leader copies each write into every log. An entry is committed once a majority has it, and only "
+      "The leader copies each write into every log. An entry is committed once the leader hears that a "
+      "majority has it, and only "
       "then changes the data.";
   shown.facts = {{"term", fmt::to_string(term_)},
                  {"voted for", vote_ == kNoNode ? "nobody" : node_name(vote_)},
@@ -26,8 +27,10 @@ std::vector<kv::StateView> Core::view(const kv::ViewRequest& request) const {
         {"lease", lease_left(request.now), config_.election_timeout - config_.clock_drift_max,
          fmt::format("While it lasts, {} answers reads from its own data without asking the others. "
                      "A majority's replies renew it. It must end before they can elect another leader, and "
-                     "is timed by the {} clock.",
-                     node_name(config_.self), plants_.has(Bug::kR9) ? "wall" : "monotonic")});
+                     "is timed by the {}.",
+                     node_name(config_.self),
+                     plants_.has(Bug::kR9) ? "wall clock, which can jump. It needs a monotonic clock"
+                                           : "monotonic clock")});
   }
   const LogIndex last = log_.last_index();
   const std::uint64_t count = std::min(kv::kViewedEntries, last.value() - log_.start().index.value());

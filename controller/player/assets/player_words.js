@@ -6,7 +6,7 @@
 const clip = (text, length) => (text.length > length ? text.slice(0, length - 1) + "…" : text);
 const momentText = (time, digits = 3) => (time / 1e9).toFixed(digits) + " s";
 const lengthText = (length) => timeText(length / 1e9);
-const leftText = (end, time) => (end > time ? lengthText(end - time) + " left" : "expired");
+const leftText = (end, time) => (end > time ? lengthText(end - time) + " left" : "not running");
 
 function operationText(invoked) {
   const value = invoked.key && invoked.f === "write" ? `= ${invoked.value}` : invoked.value;
@@ -81,7 +81,7 @@ function expirySentences(step) {
       event.before.value
         .flat()
         .filter(([, end]) => end === step.time)
-        .map(([name]) => `The ${name} of ${event.node} has run out`),
+        .map(([name]) => `The previous ${name} of ${event.node} has run out`),
     );
 }
 
