@@ -89,7 +89,7 @@ TEST(ExperimentFile, RefusesAMistakeWithItsLine) {
            {"protocol: [", "seed: [", 11, "chooses the seeds"},
            {"events.0.for", "events.7.for", 12, "not an index"},
            {"{faults: ~}", "{fault: ~}", 12, "no such setting to remove"},
-           {"measure: p50", "measure: p51", 14, "Allowed: served"},
+           {"measure: p50", "measure: speed", 14, "Allowed: served"},
            {"measure: p50", "measure: gray", 14, "the simulator has no health checks"},
            {"measure: p50", "measure: invalid", 14, "no ratio"},
            {", most: 1.5", "", 14, "a bound is missing"},

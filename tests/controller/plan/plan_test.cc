@@ -266,7 +266,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "plan.yaml:2: faults.events[0].for is 0s; allowed: at least 100ms"},
         Refused{"version: 1\nfaults:\n  random:\n    gap: [3s, 1s]",
                 "plan.yaml:4: faults.random.gap is [3s, 1s], but the minimum must come first"},
-        Refused{"version: 1\ntime_limit: 1s\nfaults:\n  random: {}",
+        Refused{"version: 1\ntime_limit: 1s\nfaults:\n  random: {gap: [1s, 3s]}",
                 "plan.yaml:4: faults.random.gap is [1s, 3s]; allowed: up to time_limit, which is 1s"}));
 
 INSTANTIATE_TEST_SUITE_P(
