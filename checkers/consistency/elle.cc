@@ -151,6 +151,13 @@ class ModelChecker final : public Checker {
       return each.completed() && history.type(each.complete) == OpType::kOk;
     });
     if (committed == 0) return unknown("no transaction succeeded: nothing was checked");
+    const auto has_steps = [&](const OperationRow& each) {
+      if (!each.completed() || history.type(each.complete) != OpType::kOk) return false;
+      const Value steps = history.pool().value(history.value(each.complete));
+      return !steps.is_nil() && steps != Value(Value::List());
+    };
+    if (std::ranges::none_of(operations, has_steps))
+      return unknown("every transaction came back empty: nothing was checked");
     const RecordedOperations recorded(history, operations);
     const AnomalyNames names{.position = [&](std::uint32_t t) { return operations[t].invoke; },
                              .name = [&](std::uint32_t t) { return recorded.name(operations[t].invoke); },

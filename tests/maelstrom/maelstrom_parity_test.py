@@ -23,6 +23,9 @@ class Warnings(Case):
     def test_reply_without_its_writes(self):
         self.warns("reads-only", f"{REGISTERS} read-committed", "must repeat all")
 
+    def test_empty_transactions_prove_nothing(self):
+        self.check("no-steps", f"--node-count 1 {REGISTERS} read-committed", 2, "came back empty")
+
     def test_unknown_element(self):
         self.warns("padded", "-w broadcast", '"end", which was never added')
 

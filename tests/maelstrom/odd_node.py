@@ -98,6 +98,8 @@ def transact(steps):
     for f, key, value in steps:
         if f == "w" and MODE != "forgetful":
             registers[key] = value
+        if MODE == "no-steps":
+            return
         if f == "r":
             yield [f, key, registers.get(key, {"zero": 0, "blank": ""}.get(MODE))]
         elif MODE != "reads-only":
