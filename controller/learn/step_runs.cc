@@ -76,7 +76,11 @@ StepResult explain_refusal(const Error& error) {
 }
 
 StepResult run_real(const RunsStep& step, campaign::CampaignOptions options, bool kept) {
-  if (const Status fit = campaign::prepare_campaign(options); !fit.ok()) return explain_refusal(fit.error());
+  if (const Status fit = campaign::prepare_campaign(options); !fit.ok()) {
+    // None of the student's programs has run yet, so only a wrong file is the student's fault.
+    const bool wrong_file = fit.error().code == ErrorCode::kInvalidArgument;
+    return explain_refusal(wrong_file ? fit.error() : Error{ErrorCode::kUnsupported, fit.error().message});
+  }
   const bool seeks_bug = step.verdict == report::RunVerdict::kInvalid;
   for (std::uint64_t valid = 0, inconclusive = 0;; options.plan.seed = options.seed() + 1) {
     const Result<campaign::RunResult> run = campaign::run_campaign(options);

@@ -2,6 +2,7 @@
 import csv
 import io
 import json
+import pathlib
 import shutil
 import subprocess
 import tarfile
@@ -30,6 +31,19 @@ def tarred(files, mode="w:gz"):
             entry.size = len(content)
             archive.addfile(entry, io.BytesIO(content))
     return out.getvalue()
+
+
+class Installation(CourseTest):
+    lesson = 9
+
+    def test_a_missing_agent_is_not_the_fault_of_the_student(self):
+        (self.root / "bin").mkdir()
+        (self.root / "share").symlink_to(pathlib.Path(ORDEAL).parents[1] / "share")
+        for name in ("answers.yaml", "client.py"):
+            self.student.write(name, self.student.solution(name))
+        done = subprocess.run([shutil.copy(ORDEAL, self.root / "bin"), "learn", "check", "9"],
+                              cwd=self.student.folder, capture_output=True, text=True)
+        self.assertIn("This machine cannot run real nodes", done.stdout + done.stderr)
 
 
 class Grading(CourseTest):
