@@ -53,7 +53,8 @@ std::size_t check_key(const YamlNode& member, const std::vector<std::string_view
   if (found != keys.end()) return static_cast<std::size_t>(found - keys.begin());
   std::string hint = did_you_mean(member.key, keys);
   if (member.is_null() && hint.empty())
-    hint = ". In braces, a comma ends a value. Put quotes around a value that contains one";
+    hint =
+        ". If it is the rest of a value in braces, where a comma ends a value, put quotes around that value";
   if (member.key.find(':') != std::string::npos) hint = ". Is a space missing after the colon?";
   fail(member, fmt::format("unknown key '{}'{}; allowed: {}{}", terminal_text(member.key), where,
                            fmt::join(keys, ", "), hint));

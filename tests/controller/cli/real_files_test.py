@@ -156,6 +156,11 @@ for line in sys.stdin:
                 self.assertIn(f"{name}, which does not exist", said)
         self.assertFalse((self.folder / "store").exists())
 
+    def test_a_program_behind_env_or_a_flag_is_checked(self):
+        for client in (["python3", "-I", "absent.py"], ["python3", "absent"], ["env", "A=1", "absent"]):
+            self.system["client"] = client
+            self.run_system("--dry-run", code=REFUSED, says="absent")
+
     def test_a_program_that_a_step_builds_need_not_exist(self):
         self.system["node"]["processes"]["server"] = "{{folder}}/bin/server"
         self.run_system("--dry-run", code=REFUSED, says="bin/server, which does not exist")
