@@ -308,7 +308,8 @@ class Maelstrom(Case):
         self.assertTrue(self.walk(run, 80))
         element, reader = re.search(r"message (\d+) .*? read of (n\d)", " ".join(run.output.split())).groups()
         stories = [shown["story"] for shown in jumps("k")]
-        self.assertRegex("\n".join(stories), rf"Lost \(partition\): tell message={element} .* to {reader}")
+        self.assertRegex("\n".join(stories),
+                         rf"Lost \(partition\): tell message={element} .* to (n\d, )*{reader}")
         self.assertRegex(run.open("#violation")["story"],
                          rf"^Violation: c\d+ receives read_ok .*from {reader}")
         leader, = jumps("l")

@@ -206,7 +206,8 @@ class Dashboard(Case):
 
     def check_successful_operations(self, series: Series) -> None:
         share = sum(count for key, count in self.counts.items() if key[1] == "ok") / self.counts.total()
-        self.assertTrue(0 <= min(series["ok"]) <= share <= max(series["ok"]) <= 1, (share, series))
+        # Prometheus may add the same rates in two orders, which round differently.
+        self.assertTrue(0 <= min(series["ok"]) <= share <= max(series["ok"]) <= 1 + 1e-12, (share, series))
 
     def check_open_operations(self, series: Series) -> None:
         self.assertGreater(max(series["open"]), 0)  # The paused node answers nobody.
