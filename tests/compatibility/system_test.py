@@ -8,6 +8,7 @@ import os
 import pathlib
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -124,7 +125,11 @@ class ShippedSystems(SystemTest):
             set(os.listdir(release / "systems")),
         )
         for name, *flags in map(shlex.split, lines):
-            for system in release / "systems" / name, name:
+            # A dry run looks for the programs, and the data has only system.yaml.
+            old = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / name
+            for root in RELEASE.parents[2], release:
+                shutil.copytree(root / "systems" / name, old, dirs_exist_ok=True)
+            for system in old, name:
                 with self.subTest(system=system, flags=flags):
                     finished = ordeal_run(
                         "--dry-run", "--system", system, *flags
