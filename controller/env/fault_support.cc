@@ -162,7 +162,7 @@ Result<FaultSupport> parse_fault_support(std::string_view body) {
   const boost::json::value root = boost::json::parse({body.data(), body.size()}, error);
   if (error || !root.is_object() || !root.get_object().contains("capabilities"))
     return Error{ErrorCode::kInvalidArgument,
-                 "the agent's capabilities do not match docs/formats/agent-api.md"};
+                 "the agent's capabilities do not match docs/internals/agent-api.md"};
   const auto* faults = root.get_object().if_contains("faults");
   if (faults == nullptr || !faults->is_object()) return support_of_old_agents();
   FaultSupport support;

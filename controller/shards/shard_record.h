@@ -1,7 +1,7 @@
 #pragma once
-// What a shard leaves in its store (docs/formats/shards.md): a record of which work it did and how it ended,
-// and a log with one line for each seed or run. The log is written and read line by line, because it may have
-// a million of them.
+// What a shard leaves in its store (docs/internals/shards.md): a record of which work it did and how it
+// ended, and a log with one line for each seed or run. The log is written and read line by line, because it
+// may have a million of them.
 
 #include "common/result.h"
 #include "common/time.h"

@@ -1,5 +1,5 @@
 #pragma once
-// The JSON of docs/formats/agent-api.md: request bodies to types, results to bodies. Every error of reading
+// The JSON of docs/internals/agent-api.md: request bodies to types, results to bodies. Every error of reading
 // names the member and what it must be.
 
 #include "common/result.h"

@@ -138,8 +138,8 @@ void Routes::dispatch(const HttpRequest& request, const HttpServer::Reply& reply
         },
         reply);
   }
-  reply(failure(
-      {ErrorCode::kNotFound, fmt::format("unknown path {}. See docs/formats/agent-api.md", shown(target))}));
+  reply(failure({ErrorCode::kNotFound,
+                 fmt::format("unknown path {}. See docs/internals/agent-api.md", shown(target))}));
 }
 
 void Routes::faults(const HttpRequest& request, const HttpServer::Reply& reply) {

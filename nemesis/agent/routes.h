@@ -1,6 +1,6 @@
 #pragma once
-// The routes of docs/formats/agent-api.md: which request asks what of whom. Faults are the service's, on the
-// worker thread; probes over the network are the probe port's, on the I/O thread, so that waiting for one
+// The routes of docs/internals/agent-api.md: which request asks what of whom. Faults are the service's, on
+// the worker thread; probes over the network are the probe port's, on the I/O thread, so that waiting for one
 // never delays a fault.
 
 #include "nemesis/agent/api.h"

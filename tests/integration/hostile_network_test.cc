@@ -404,7 +404,7 @@ Rows bad_commands() {
        "count must be an integer from 1 to 100"},
       {"probe that is no UTF-8", probe("{\"kind\":\"\xff\"}"), 400, "invalid JSON"},
       {"deep probe", probe(times(60'000, "[")), 400, "too deep"},
-      {"unknown path", ask("GET", "/etc/passwd"), 404, "See docs/formats/agent-api.md"},
+      {"unknown path", ask("GET", "/etc/passwd"), 404, "See docs/internals/agent-api.md"},
       {"path that is no UTF-8", ask("GET", "/\xff\xfe"), 404, "unknown path /\?\?. See docs"},
       {"wrong method", ask("PATCH", "/faults"), 405, "/faults accepts GET, DELETE, not PATCH"},
       {"body over the limit, announced", ask("PUT", "/faults/f1", "", "Content-Length: 65537\r\n"), 413,

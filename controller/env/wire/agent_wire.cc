@@ -25,7 +25,7 @@ bool is_general(json::string_view member) {
 
 Error not_understood(const HttpAnswer& answer, NodeId node) {
   return {ErrorCode::kInternal,
-          fmt::format("the response of {}'s agent does not match docs/formats/agent-api.md: {}",
+          fmt::format("the response of {}'s agent does not match docs/internals/agent-api.md: {}",
                       node_name(node), answer.body.substr(0, 200))};
 }
 
@@ -343,7 +343,7 @@ Result<std::vector<Capability>> parse_capabilities(std::string_view body) {
   const json::value root = os::read_json(body);
   const json::object* all = os::part_at(root, "/capabilities").if_object();
   const Error wrong{ErrorCode::kInvalidArgument,
-                    "the agent's capabilities do not match docs/formats/agent-api.md"};
+                    "the agent's capabilities do not match docs/internals/agent-api.md"};
   if (all == nullptr) return wrong;
   std::vector<Capability> found;
   for (const auto& entry : *all) {

@@ -1,5 +1,5 @@
 #pragma once
-// The agent API (docs/formats/agent-api.md), as bytes: bodies of requests, and what answers mean.
+// The agent API (docs/internals/agent-api.md), as bytes: bodies of requests, and what answers mean.
 
 #include "common/environment.h"
 #include "common/result.h"
