@@ -33,7 +33,7 @@ struct ProcessStat {
   [[nodiscard]] bool alive() const { return state != 'Z' && state != 'X'; }
 };
 
-/// What `ordeal-node --supervised` writes (docs/formats/node-api.md).
+/// What `ordeal-node --supervised` writes (node/supervisor/README.md).
 struct PidFile {
   pid_t supervisor = 0;
   pid_t replica = 0;  ///< 0: not running

@@ -1,5 +1,5 @@
 // Stands in for `ordeal-node --supervised --pid-file FILE`: a supervisor and a replica of three threads that
-// does nothing but use some CPU. The contract with the agent is docs/formats/node-api.md, section Program.
+// does nothing but use some CPU. The contract with the agent is in node/supervisor/README.md.
 
 #include <fmt/format.h>
 #include <signal.h>
