@@ -1,4 +1,4 @@
-# Makes ZooKeeper 3.8.0 lose committed writes. docs/guides/extending.md explains the steps.
+# Makes ZooKeeper 3.8.0 lose committed writes. docs/findings.md explains the steps.
 version: 1
 name: zookeeper-data-loss
 system: zookeeper
