@@ -24,3 +24,12 @@ ordeal_library(os_ed25519
   SOURCES ed25519.cc
   PRIVATE_DEPS ordeal::common ${SODIUM_LIBRARY})
 target_include_directories(ordeal_os_ed25519 SYSTEM PRIVATE ${SODIUM_INCLUDE_DIR})
+
+set(version_source ${CMAKE_CURRENT_BINARY_DIR}/version.cc)
+add_custom_target(ordeal_build_commit
+  COMMAND ${CMAKE_COMMAND} -DOUTPUT=${version_source} -DSOURCE_DIR=${PROJECT_SOURCE_DIR} -DVERSION=${PROJECT_VERSION} -P
+          ${CMAKE_CURRENT_SOURCE_DIR}/version.cmake
+  BYPRODUCTS ${version_source}
+  VERBATIM)
+ordeal_library(os_version HEADERS version.h SOURCES ${version_source})
+add_dependencies(ordeal_os_version ordeal_build_commit)

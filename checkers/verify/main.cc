@@ -5,6 +5,7 @@
 #include <string>
 
 #include "checkers/verify/verify.h"
+#include "os/version.h"
 
 namespace {
 
@@ -27,6 +28,10 @@ bool is_jsonl(std::istream& history) {
 
 int main(int argc, char** argv) {
   const std::string first = argc > 1 ? argv[1] : "";
+  if (first == "--version") {
+    std::cout << "ordeal-verify " << ordeal::os::version_and_commit() << "\n";
+    return 0;
+  }
   const bool help = first == "--help" || first == "-h";
   if (help || argc != 3) {
     (help ? std::cout : std::cerr) << kUsage;

@@ -12,5 +12,4 @@ ordeal_library(cli
   DEPS ordeal::campaign ordeal::learn ordeal::search ordeal::serve ordeal::shards CLI11::CLI11
   PRIVATE_DEPS ordeal::duties ordeal::faults ordeal::large_blocks ordeal::protocols ordeal::workloads)
 
-ordeal_program(ordeal SOURCES main.cc DEPS ordeal::cli ordeal::systems)
-target_compile_definitions(ordeal PRIVATE "ORDEAL_VERSION=\"${PROJECT_VERSION}\"")
+ordeal_program(ordeal SOURCES main.cc DEPS ordeal::cli ordeal::os_version ordeal::systems)

@@ -21,6 +21,7 @@
 #include "controller/shards/shard_pod.h"
 #include "controller/systems/holder_process.h"
 #include "controller/systems/http/http_command.h"
+#include "os/version.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -168,7 +169,7 @@ struct Commands {
     CLI::App* command =
         app.add_subcommand("learn", "Take a course in testing distributed systems, or grade one.");
     add_learn_options(*command, learn);
-    learn.version = ORDEAL_VERSION;
+    learn.version = os::version();
     command->callback([this] { chosen = [this] { return learn_command(learn); }; });
   }
 
@@ -210,8 +211,8 @@ int run_program(int argc, char** argv) {
   CLI::App app(
       "Test a distributed system by injecting faults and checking its history for consistency violations.",
       "ordeal");
-  app.set_version_flag("--version", std::string("ordeal ") + ORDEAL_VERSION)
-      ->description("Print the version and exit.");
+  app.set_version_flag("--version", std::string("ordeal ") + os::version_and_commit())
+      ->description("Print the version and the commit, and exit.");
   app.require_subcommand(1);
   app.footer(
       "Exit codes: 0 valid, 1 invalid, 2 unknown or vacuous, 254 bad arguments or input,\n"

@@ -36,7 +36,7 @@ ordeal_library(env_k8s
           k8s/folder_lines.cc k8s/obstacles.cc k8s/pod_settings.cc k8s/secret_sources.cc k8s/services.cc k8s/mailbox.cc k8s/store_transfer.cc
           k8s/hand_over.cc k8s/shard_job.cc k8s/shard_job_follow.cc k8s/extra_agents.cc k8s/succession.cc k8s/target_pods.cc
   DEPS ordeal::env_core
-  PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 CURL::libcurl Boost::json ordeal::yaml ZLIB::ZLIB)
+  PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 ordeal::os_version CURL::libcurl Boost::json ordeal::yaml ZLIB::ZLIB)
 
 ordeal_library(env_ssh
   HEADERS ssh/login_script.h ssh/machine_cluster.h ssh/machines.h ssh/payload.h ssh/place.h ssh/session.h ssh/settings.h

@@ -1,7 +1,7 @@
 #include "controller/store/machine.h"
 
-#include "controller/store/build_commit.h"
 #include "os/files.h"
+#include "os/version.h"
 
 #include <fmt/format.h>
 
@@ -46,11 +46,11 @@ MachineInfo describe_machine() {
 }
 
 std::map<std::string, std::string> build_versions() {
-  std::map<std::string, std::string> versions{{"ordeal", kBuildVersion}, {"compiler", "g++ " __VERSION__}};
+  std::map<std::string, std::string> versions{{"ordeal", os::version()}, {"compiler", "g++ " __VERSION__}};
 #ifdef __clang__
   versions["compiler"] = __VERSION__;
 #endif
-  if (kBuildCommit[0] != '\0') versions["commit"] = kBuildCommit;
+  if (*os::commit() != '\0') versions["commit"] = os::commit();
   return versions;
 }
 

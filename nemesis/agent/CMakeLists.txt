@@ -19,7 +19,6 @@ ordeal_library(agent
           target_faults.cc trace/holder.cc
           damage.cc data_files.cc memory_limit.cc power_loss.cc request_resets.cc silence.cc sockets.cc ssh_rules.cc write_watch.cc
   DEPS ordeal::common ordeal::os ordeal::shim Boost::json
-  PRIVATE_DEPS ordeal::os_sha256 fmt::fmt spdlog::spdlog prometheus-cpp::core CLI11::CLI11 Threads::Threads)
-target_compile_definitions(ordeal_agent PRIVATE "ORDEAL_VERSION=\"${PROJECT_VERSION}\"")
+  PRIVATE_DEPS ordeal::os_sha256 ordeal::os_version fmt::fmt spdlog::spdlog prometheus-cpp::core CLI11::CLI11 Threads::Threads)
 
 ordeal_program(ordeal-agent SOURCES main.cc DEPS ordeal::agent fmt::fmt spdlog::spdlog)

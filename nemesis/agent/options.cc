@@ -1,6 +1,7 @@
 #include "nemesis/agent/options.h"
 
 #include "nemesis/agent/target_faults.h"
+#include "os/version.h"
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
@@ -81,7 +82,7 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
   std::vector<std::string> peers;
   std::vector<std::string> clients;
   CLI::App app("ordeal-agent injects faults into the node that it runs next to.", "ordeal-agent");
-  app.set_version_flag("--version", std::string("ordeal-agent ") + ORDEAL_VERSION);
+  app.set_version_flag("--version", std::string("ordeal-agent ") + os::version_and_commit());
   app.add_option("--node", node, "Set the name of this node, such as n1 or etcd-0.");
   app.add_option("--listen", options.listen, "Serve the API on IP:PORT.");
   app.add_option("--token-file", options.token_file,

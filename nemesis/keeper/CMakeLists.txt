@@ -5,4 +5,4 @@ ordeal_library(keeper
   DEPS ordeal::common ordeal::os
   PRIVATE_DEPS ordeal::os_json Boost::json)
 
-ordeal_program(ordeal-keeper SOURCES main.cc DEPS ordeal::keeper fmt::fmt)
+ordeal_program(ordeal-keeper SOURCES main.cc DEPS ordeal::keeper ordeal::os_version fmt::fmt)

@@ -6,6 +6,7 @@
 #include "nemesis/keeper/protocol.h"
 #include "os/capture.h"
 #include "os/own_addresses.h"
+#include "os/version.h"
 
 #include <fmt/format.h>
 
@@ -75,6 +76,10 @@ void carry_out(std::string_view mode, const std::string& folder) {
 int run_program(const std::vector<std::string>& arguments) {
   if (arguments.size() == 1 && (arguments[0] == "--help" || arguments[0] == "-h")) {
     std::fputs(kUsage, stdout);
+    return 0;
+  }
+  if (arguments.size() == 1 && arguments[0] == "--version") {
+    fmt::print("ordeal-keeper {}\n", os::version_and_commit());
     return 0;
   }
   const bool is_known =

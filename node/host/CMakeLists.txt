@@ -8,7 +8,7 @@ ordeal_library(host
           metrics.cc node.cc options.cc options_yaml.cc overlay.cc peer_frame.cc peers.cc protocols.cc
           supervisor.cc
   DEPS ordeal::common ordeal::node_contract ordeal::kv ordeal::protocols ordeal::duties Boost::headers Threads::Threads
-  PRIVATE_DEPS ordeal::os ordeal::os_ed25519 ordeal::os_sha256 ordeal::supervisor Boost::json fmt::fmt spdlog::spdlog ordeal::yaml CLI11::CLI11 prometheus-cpp::core)
+  PRIVATE_DEPS ordeal::os ordeal::os_ed25519 ordeal::os_sha256 ordeal::os_version ordeal::supervisor Boost::json fmt::fmt spdlog::spdlog ordeal::yaml CLI11::CLI11 prometheus-cpp::core)
 
 if(ORDEAL_ROCKSDB)
   ordeal_library(host_rocksdb

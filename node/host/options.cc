@@ -4,6 +4,7 @@
 #include "node/protocols/catalog.h"
 #include "node/protocols/twin_settings.h"
 #include "os/files.h"
+#include "os/version.h"
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
@@ -245,6 +246,7 @@ Status check_complete(NodeOptions& options) {
 
 Result<CommandLine> parse_command_line(int argc, const char* const* argv) {
   CLI::App app("Run one node of a cluster with a built-in protocol.", "ordeal-node");
+  app.set_version_flag("--version", std::string("ordeal-node ") + os::version_and_commit());
   std::map<std::string, std::vector<std::string>> given;
   NodeOptions options;
   std::string config;
@@ -266,6 +268,8 @@ Result<CommandLine> parse_command_line(int argc, const char* const* argv) {
     app.parse(argc, argv);
   } catch (const CLI::CallForHelp&) {
     return CommandLine{std::nullopt, app.help()};
+  } catch (const CLI::CallForVersion&) {
+    return CommandLine{std::nullopt, app.version() + "\n"};
   } catch (const CLI::ParseError& error) {
     return invalid_argument(error.what());
   }

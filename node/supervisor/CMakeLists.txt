@@ -11,7 +11,7 @@ ordeal_library(supervisor_task
   PRIVATE_DEPS Boost::headers)
 set_source_files_properties(task.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-ordeal_program(ordeal-supervisor SOURCES main.cc DEPS ordeal::supervisor_task)
+ordeal_program(ordeal-supervisor SOURCES main.cc DEPS ordeal::supervisor_task ordeal::os_version)
 if(NOT ORDEAL_SANITIZE)
   target_link_options(ordeal-supervisor PRIVATE -static)
 endif()

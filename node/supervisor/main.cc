@@ -4,6 +4,7 @@
 #include "node/supervisor/pid_note.h"
 #include "node/supervisor/run_task.h"
 #include "node/supervisor/supervise.h"
+#include "os/version.h"
 
 #include <unistd.h>
 
@@ -50,6 +51,10 @@ int main(int argc, char** argv) {
     const std::string word = argv[i];
     if (word == "--help" || word == "-h") {
       std::fputs(kUsage, stdout);
+      return 0;
+    }
+    if (word == "--version") {
+      std::printf("ordeal-supervisor %s\n", ordeal::os::version_and_commit());
       return 0;
     }
     std::string* into = word == "--task" ? &task : word == "--pid-file" ? &pid_file : nullptr;

@@ -24,6 +24,10 @@ if(ORDEAL_ROCKSDB)
   endforeach()
 endif()
 
+add_test(NAME compatibility_version_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/version_test.py)
+set_tests_properties(compatibility_version_test PROPERTIES
+  ENVIRONMENT "ORDEAL=$<TARGET_FILE:ordeal>;CMAKE=${CMAKE_COMMAND}" LABELS sim TIMEOUT 120)
+
 # As tests/checkers/package: the package is for projects without our instrumentation.
 if(NOT ORDEAL_SANITIZE)
   include(GNUInstallDirs)

@@ -6,6 +6,7 @@
 #include "os/files.h"
 #include "os/process.h"
 #include "os/sha256.h"
+#include "os/version.h"
 
 #include <fmt/format.h>
 
@@ -36,8 +37,9 @@ Result<std::string> make_image_archive(const std::string& tag, const docker::Ima
   if (!layer.ok()) return layer.error();
   const std::string config = fmt::format(
       R"({{"architecture":"{}","os":"linux","rootfs":{{"type":"layers","diff_ids":["{}"]}},)"
-      R"("config":{{"Entrypoint":["ordeal"],"Env":["PATH={}:/usr/local/bin:/usr/bin:/usr/sbin:/bin"]}}}})",
-      kArchitecture, os::sha256_digest(*layer), docker::kProgramFolder);
+      R"("config":{{"Entrypoint":["ordeal"],"Env":["PATH={}:/usr/local/bin:/usr/bin:/usr/sbin:/bin"],)"
+      R"("Labels":{{"org.opencontainers.image.version":"{}","org.opencontainers.image.revision":"{}"}}}}}})",
+      kArchitecture, os::sha256_digest(*layer), docker::kProgramFolder, os::version(), os::commit());
   docker::Archive archive;
   Status done = archive.add_file(
       "manifest.json", fmt::format(R"([{{"Config":"config.json","RepoTags":[{}],"Layers":["layer.tar"]}}])",
