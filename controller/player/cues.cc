@@ -1,6 +1,7 @@
 #include "controller/player/cues.h"
 
 #include "controller/report/events.h"
+#include "controller/report/headline/subject.h"
 #include "controller/report/node_names.h"
 #include "controller/report/wording.h"
 
@@ -12,27 +13,6 @@
 
 namespace ordeal::player {
 namespace {
-
-Violation violation_of(const HistoryTable& history, const Witness& witness,
-                       std::optional<Duration> shown_at) {
-  constexpr std::size_t kOperationsMax = 8;
-  Violation violation;
-  for (const WitnessStep& step : witness.stuck) {
-    const std::size_t last = step.complete.value_or(step.invoke);
-    if (last >= history.size()) continue;
-    if (violation.operations.size() >= kOperationsMax && history.time(last) != shown_at) continue;
-    violation.operations.emplace(step.invoke, !step.bystander);
-    if (step.bystander || (shown_at && violation.at == shown_at)) continue;
-    violation.at = history.time(last) == shown_at ? shown_at : std::max(violation.at, {history.time(last)});
-  }
-  // The last update in the order that the checker built has left what the offending operations contradict.
-  for (auto step = witness.longest.rbegin(); step != witness.longest.rend(); ++step) {
-    if (step->invoke >= history.size() || history.f_text(step->invoke) == "read") continue;
-    violation.operations.emplace(step->invoke, false);
-    break;
-  }
-  return violation;
-}
 
 /// ", wall clock jumps back 30.0 s, loss-percent 20", from the value of a fault's invocation.
 std::string parameters_of(const Value& value) {
@@ -56,17 +36,16 @@ std::string parameters_of(const Value& value) {
 
 Violation find_violation(const HistoryTable& history, const report::VerdictRecord& verdict) {
   if (verdict.verdict != report::RunVerdict::kInvalid) return {};
-  const std::optional<Duration> shown_at = verdict.headline.time;
-  Violation found;
-  for (const Finding& finding : verdict.findings) {
-    if (finding.verdict != Verdict::kInvalid) continue;
-    for (const Witness& witness : finding.witnesses) {
-      Violation violation = violation_of(history, witness, shown_at);
-      if (violation.at && (!shown_at || violation.at == shown_at)) return violation;
-      if (!found.at && witness.key == verdict.headline.key) found = std::move(violation);
-    }
+  const report::Headline headline = report::with_subject(history, verdict.findings, verdict.headline);
+  Violation found{.at = headline.time};
+  for (const std::size_t invoke : headline.operations) {
+    if (!report::is_operation(history, invoke)) continue;  // The verdict may be of a longer history.
+    const bool offending = invoke == headline.offending;
+    found.operations.emplace(invoke, offending);
+    if (offending && !found.at)
+      found.at = history.time(report::completion_of(history, invoke).value_or(invoke));
   }
-  found.at = shown_at.value_or(report::last_time(history));
+  if (!found.at) found.at = report::last_time(history);
   return found;
 }
 

@@ -16,7 +16,7 @@ namespace ordeal::player {
 
 struct Violation {
   std::optional<Duration> at = {};  ///< none: the run is not invalid
-  /// The operations that show it, by the position of their invocation. True: it is an offending one.
+  /// The operations that show it, by the position of their invocation. True: it is the offending one.
   std::map<std::size_t, bool> operations = {};
 };
 

@@ -21,16 +21,15 @@ struct LockScene {
   bool violation = false;
 };
 
-const Witness* lock_witness(const std::vector<Finding>& findings) {
-  const Witness* chosen = nullptr;
-  for (const Finding& finding : findings) {
-    if (!finding.checker.starts_with("lock-")) continue;
-    for (const Witness& witness : finding.witnesses) {
-      if (witness.anomaly == "harm") return &witness;
-      if (chosen == nullptr) chosen = &witness;
-    }
+/// The headline's witness if it is about a lock, or else the first that is.
+const Witness* lock_witness(const VerdictRecord& verdict) {
+  const auto of_lock = [](const Finding& finding) { return finding.checker.starts_with("lock-"); };
+  const Subject subject = subject_of(verdict);
+  if (subject.witness != nullptr && of_lock(*subject.finding)) return subject.witness;
+  for (const Finding& finding : verdict.findings) {
+    if (of_lock(finding) && !finding.witnesses.empty()) return &finding.witnesses.front();
   }
-  return chosen;
+  return nullptr;
 }
 
 LockScene scene_of_witness(const HistoryTable& history, const Witness& witness) {
@@ -48,9 +47,9 @@ LockScene scene_of_witness(const HistoryTable& history, const Witness& witness) 
   return scene;
 }
 
-std::optional<LockScene> choose_lock_scene(const ReportInput& input, const HistoryTable& history,
+std::optional<LockScene> choose_lock_scene(const VerdictRecord& verdict, const HistoryTable& history,
                                            const LockHistory& locks) {
-  if (const Witness* witness = lock_witness(input.findings)) return scene_of_witness(history, *witness);
+  if (const Witness* witness = lock_witness(verdict)) return scene_of_witness(history, *witness);
   std::optional<LockScene> longest;
   for (const auto& [key, operations] : locks.resources) {
     for (const GuardedOperation& used : operations) {
@@ -208,7 +207,7 @@ SectionContent lock_section(const ReportFacts& facts) {
   if (!input.timed || !input.history.find_name("acquire")) return {};
   const HistoryTable& history = input.history;
   const LockHistory locks = read_locks(history);
-  const auto scene = choose_lock_scene(input, history, locks);
+  const auto scene = choose_lock_scene(facts.verdict, history, locks);
   if (!scene || !locks.locks.contains(scene->lock)) return {};
   LockFigure figure(history, *scene);
   for (const FaultRecord& fault : facts.faults) figure.add(fault, input.info.nodes);

@@ -5,6 +5,7 @@
 #include "controller/report/assets.h"
 #include "controller/report/events.h"
 #include "controller/report/headline/headline.h"
+#include "controller/report/headline/subject.h"
 #include "controller/report/health/disagreements.h"
 #include "controller/report/health/health_section.h"
 #include "controller/report/lock_section.h"
@@ -131,7 +132,7 @@ VerdictRecord make_verdict(const ReportInput& input) {
   record.unchecked = gather_unchecked(input.summary.unchecked, input.findings);
   if (record.verdict == RunVerdict::kInvalid)
     record.headline =
-        input.headline ? *input.headline
+        input.headline ? with_subject(input.history, input.findings, *input.headline)
                        : make_headline(input.history, input.findings, input.info.leaders, input.info.nodes);
   use_node_names(input.info.node_names, record);
   return record;
@@ -149,14 +150,16 @@ Result<std::string> render_report(const ReportInput& input, const ReportLimits& 
   const VerdictRecord verdict = make_verdict(input);
   const std::vector<FaultRecord> faults = faults_of(input.history);
   const Digest summary = digest(input.history);
-  const std::set<std::size_t> always = witness_invokes(input.findings);
-  const std::set<std::size_t> guilty = guilty_invokes(input.findings);
+  std::set<std::size_t> always = witness_invokes(input.findings);
+  always.insert(verdict.headline.operations.begin(), verdict.headline.operations.end());
+  std::set<std::size_t> guilty = guilty_invokes(input.findings);
+  if (verdict.headline.offending) guilty.insert(*verdict.headline.offending);
   std::vector<std::size_t> shown;
   std::string data;
   for (std::size_t shown_max = limits.operations_max;;) {
     shown = choose_shown(summary, always, shown_max);
     data = print_report_data({input.history, summary, faults, input.info.leaders, shown, guilty,
-                              input.info.nodes, input.info.node_names});
+                              input.info.nodes, input.info.node_names, verdict.headline.offending});
     if (data.size() <= limits.bytes_max || shown.size() <= always.size() + 1) break;
     // Some operations are longer than others, so this aims a little lower.
     shown_max = std::min(shown.size() - 1, shown.size() * (limits.bytes_max / 10 * 9) / data.size());

@@ -74,6 +74,7 @@ Value::Map operations_json(const ReportData& data, std::int64_t unit) {
   Columns columns;
   Texts texts;
   std::int64_t before = 0;
+  std::int64_t offending = -1;  // its number among those shown
   for (const std::size_t i : data.shown) {
     const DigestOperation& operation = data.digest.operations[i];
     const OperationEvents events(data.history, operation.invoke, operation.complete);
@@ -92,10 +93,12 @@ Value::Map operations_json(const ReportData& data, std::int64_t unit) {
     columns.lane.push_back(operation.lane);
     columns.node.push_back(static_cast<std::uint16_t>(events.node().value()));
     columns.outcome.push_back(static_cast<std::uint8_t>(operation.outcome));
+    if (operation.invoke == data.offending) offending = static_cast<std::int64_t>(columns.guilty.size());
     columns.guilty.push_back(data.guilty.contains(operation.invoke) ? 1 : 0);
   }
   return {{"count", count_value(data.shown.size())},
           {"total", count_value(data.digest.operations.size())},
+          {"offending", offending},
           {"packed", pack(columns.bytes() + texts.joined())}};
 }
 

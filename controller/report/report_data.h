@@ -5,6 +5,7 @@
 #include "controller/report/digest.h"
 #include "controller/report/faults.h"
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -19,7 +20,8 @@ struct ReportData {
   const std::vector<std::size_t>& shown;  ///< positions in digest.operations
   const std::set<std::size_t>& guilty;    ///< positions of invocations
   std::uint32_t nodes = 0;
-  std::vector<std::string> node_names = {};  ///< as in RunInfo
+  std::vector<std::string> node_names = {};   ///< as in RunInfo
+  std::optional<std::size_t> offending = {};  ///< the member of `guilty` that the headline names
 };
 
 /// JSON, not yet safe inside HTML: see escape_script.

@@ -3,6 +3,7 @@
 #include "controller/report/accesses.h"
 #include "controller/report/encode.h"
 #include "controller/report/events.h"
+#include "controller/report/headline/subject.h"
 #include "controller/report/violation_layout.h"
 #include "controller/report/wording.h"
 
@@ -19,19 +20,6 @@ namespace {
 constexpr std::size_t kTransactionsMax = 12;
 constexpr std::size_t kLinesMax = 8;
 constexpr std::size_t kLineCharactersMax = 40;
-
-bool is_operation(const HistoryTable& history, std::size_t invoke) {
-  return invoke < history.size() && history.type(invoke) == OpType::kInvoke &&
-         history.process(invoke) != kNemesisProcess;
-}
-
-/// The next event of its process.
-std::optional<std::size_t> completion_of(const HistoryTable& history, std::size_t invoke) {
-  for (std::size_t i = invoke + 1; i < history.size(); ++i) {
-    if (history.process(i) == history.process(invoke)) return i;
-  }
-  return std::nullopt;
-}
 
 bool contains(const Value& list, const Value& element) {
   const Value::List* elements = list.as_list();

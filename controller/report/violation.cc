@@ -1,8 +1,8 @@
 #include "controller/report/violation.h"
 
-#include "checkers/shown_at.h"
 #include "controller/report/encode.h"
 #include "controller/report/events.h"
+#include "controller/report/headline/subject.h"
 #include "controller/report/sections.h"
 #include "controller/report/transaction_figure.h"
 #include "controller/report/transaction_story.h"
@@ -12,7 +12,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <tuple>
 
 namespace ordeal::report {
 namespace {
@@ -198,28 +197,16 @@ std::string how_to_read(const HistoryTable& history, const Witness& witness) {
                      text);
 }
 
-struct FoundWitness {
-  const Finding* finding = nullptr;
-  const Witness* witness = nullptr;
-};
-
-/// All witnesses, beginning with the one that the headline describes.
-std::vector<FoundWitness> witnesses_of(const ReportFacts& facts) {
-  std::vector<FoundWitness> all;
-  for (const Finding& finding : facts.input.findings) {
-    for (const Witness& witness : finding.witnesses) all.push_back({&finding, &witness});
+/// All witnesses, beginning with `told` in the place of the headline's.
+std::vector<Subject> witnesses_of(const VerdictRecord& verdict, const std::optional<Witness>& told) {
+  const Subject subject = subject_of(verdict);
+  std::vector<Subject> all;
+  if (told) all.push_back({subject.finding, &*told});
+  for (const Finding& finding : verdict.findings) {
+    for (const Witness& witness : finding.witnesses) {
+      if (&witness != subject.witness) all.push_back({&finding, &witness});
+    }
   }
-  if (all.empty()) return all;
-  const HistoryTable& history = facts.input.history;
-  const Headline& headline = facts.verdict.headline;
-  const auto rank = [&](const FoundWitness& found) {
-    const std::size_t shown = shown_at(*found.witness);
-    const bool same_time = shown < history.size() && headline.time == history.time(shown);
-    return std::tuple(found.finding->verdict != Verdict::kInvalid, found.finding->checker == "availability",
-                      found.witness->key != headline.key, !same_time, shown);
-  };
-  const auto first = std::ranges::min_element(all, {}, rank);
-  std::rotate(all.begin(), first, first + 1);
   return all;
 }
 
@@ -245,7 +232,8 @@ std::string violation_html(const HistoryTable& history, const Witness& witness,
 }
 
 SectionContent violation_section(const ReportFacts& facts) {
-  const std::vector<FoundWitness> all = witnesses_of(facts);
+  const std::optional<Witness> told = told_witness(facts.input.history, facts.verdict);
+  const std::vector<Subject> all = witnesses_of(facts.verdict, told);
   if (all.empty()) return {};
   const auto draw = [&](std::size_t i) {
     return violation_html(facts.input.history, *all[i].witness, facts.faults, facts.input.info.nodes, i,

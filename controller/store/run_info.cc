@@ -71,6 +71,16 @@ RunVerdict judge(const std::vector<Finding>& findings, const std::vector<Vacuous
   return vacuous.empty() ? RunVerdict::kValid : RunVerdict::kVacuous;
 }
 
+Subject subject_of(const VerdictRecord& record) {
+  const Headline& headline = record.headline;
+  for (const Finding& finding : record.findings) {
+    if (finding.verdict != Verdict::kInvalid || finding.checker != headline.checker) continue;
+    const bool has_witness = headline.witness && *headline.witness < finding.witnesses.size();
+    return {&finding, has_witness ? &finding.witnesses[*headline.witness] : nullptr};
+  }
+  return {};
+}
+
 std::vector<Unchecked> gather_unchecked(const std::vector<Unchecked>& of_run,
                                         const std::vector<Finding>& findings) {
   std::vector<Unchecked> all;

@@ -134,6 +134,14 @@ struct Headline {
   NodeId node;                      ///< that gave this answer; kNoNode when not known
   NodeId leader;                    ///< the newest that called itself so then; the same
   std::vector<std::string> faults;  ///< in force then: "partition n1 | n2 n3"
+  /// The checker of the finding that it tells. Empty in a verdict that an earlier release stored.
+  std::string checker = {};
+  /// A position in that finding's witnesses. None: it has no witness, or `operations` are not those of one.
+  std::optional<std::size_t> witness = {};
+  /// Up to five client operations that tell the violation, as the ascending positions of their invocations.
+  /// Empty if none does, as for a crash or a broken invariant of the simulator.
+  std::vector<std::size_t> operations = {};
+  std::optional<std::size_t> offending = {};  ///< the member of `operations` whose answer is wrong
 
   friend bool operator==(const Headline&, const Headline&) = default;
 };
@@ -152,6 +160,14 @@ struct VerdictRecord {
   std::vector<std::string> gray_failures = {};  ///< a sentence each; they do not change the verdict
   std::vector<Unchecked> unchecked = {};        ///< of the run and of all its findings
 };
+
+/// What a headline is about. Each is null if the headline names none.
+struct Subject {
+  const Finding* finding = nullptr;
+  const Witness* witness = nullptr;
+};
+/// Points into `record`.
+[[nodiscard]] Subject subject_of(const VerdictRecord& record);
 
 /// The run's own entries, then those of the findings, each once.
 [[nodiscard]] std::vector<Unchecked> gather_unchecked(const std::vector<Unchecked>& of_run,

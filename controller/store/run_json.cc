@@ -72,6 +72,12 @@ Value violation_value(const Headline& headline) {
   if (headline.time) out["time_ns"] = headline.time->ns();
   if (headline.node != kNoNode) out["node"] = node_name(headline.node);
   if (headline.leader != kNoNode) out["leader"] = node_name(headline.leader);
+  if (!headline.checker.empty()) out["checker"] = headline.checker;
+  if (headline.witness) out["witness"] = count_value(*headline.witness);
+  Value::List operations;
+  for (const std::size_t invoke : headline.operations) operations.push_back(count_value(invoke));
+  if (!operations.empty()) out["operations"] = std::move(operations);
+  if (headline.offending) out["offending"] = count_value(*headline.offending);
   return out;
 }
 
@@ -160,6 +166,15 @@ Headline read_headline(const Value::Map& document) {
   headline.node = parse_node_name(text_member(violation, "node"));
   headline.leader = parse_node_name(text_member(violation, "leader"));
   headline.faults = texts_member(violation, "faults");
+  headline.checker = text_member(violation, "checker");
+  if (violation.contains("witness")) headline.witness = count_member(violation, "witness");
+  if (const Value operations = any_member(violation, "operations"); operations.as_list() != nullptr) {
+    for (const Value& invoke : *operations.as_list()) {
+      if (invoke.as_int() != nullptr)
+        headline.operations.push_back(static_cast<std::size_t>(*invoke.as_int()));
+    }
+  }
+  if (violation.contains("offending")) headline.offending = count_member(violation, "offending");
   return headline;
 }
 

@@ -38,6 +38,7 @@ const ready = (async () => {
   data = {
     count: raw.operations.count,
     total: raw.operations.total,
+    offending: raw.operations.offending, // the operation that the headline names, or -1
     seconds: Math.max(raw.end_ns / 1e9, 0.001),
     lanes: raw.lanes,
     nodes: raw.nodes,

@@ -22,6 +22,7 @@ ready.then(() => {
     if (data.outcome[i] !== OK || data.guilty[i]) notable.push(i);
   }
   const guilty = notable.filter((i) => data.guilty[i]);
+  const isTold = (i) => (data.offending >= 0 ? i === data.offending : data.guilty[i]);
 
   // Labels of faults go in as few rows as keep them apart while the whole run is shown.
   const labelRows = data.faults.length === 0 ? 0 : 2;
@@ -165,7 +166,7 @@ ready.then(() => {
       for (let lane = 0; lane < data.lanes; lane++) drawLane(context, lane, outcome, wide, seen);
     }
     drawWords(context, colours, wide.filter((i) => data.outcome[i] === OK));
-    for (const i of guilty) drawRing(context, i, colours.guilty, 2.5);
+    for (const i of guilty) drawRing(context, i, colours.guilty, isTold(i) ? 2.5 : 1);
     if (selected >= 0) drawRing(context, selected, colours.ink, 1.5);
   }
 
@@ -189,7 +190,7 @@ ready.then(() => {
     context.lineWidth = width;
     context.strokeRect(place[0] - 2, y - 1, place[1] - place[0] + 4, lanePitch);
     context.lineWidth = 1;
-    if (!data.guilty[i]) return;
+    if (!isTold(i)) return;
     context.fillStyle = colour;
     context.beginPath();
     context.moveTo(place[0] - 4, y - 9);
@@ -279,6 +280,12 @@ ready.then(() => {
     select(list[next], true);
   }
 
+  /** Goes to the headline's operation first, and from there on to the other offending ones. */
+  function toViolation() {
+    if (data.offending >= 0 && !guilty.includes(selected)) select(data.offending, true);
+    else step(guilty, 1);
+  }
+
   function operationAt(x, y) {
     const line = Math.floor((y - lanesTop) / lanePitch);
     if (line < 0 || line >= lines || x < gutter) return -1;
@@ -357,7 +364,7 @@ ready.then(() => {
       button("−", "Zoom out", () => zoom(2, middle())), button("+", "Zoom in", () => zoom(0.5, middle())),
       button("◂", "Earlier", () => pan(-0.3)), button("▸", "Later", () => pan(0.3)),
       button("Whole run", "Show the whole run", () => show(0, data.seconds)));
-    if (guilty.length > 0) bar.append(button("To the violation", "Show the offending operation", () => step(guilty, 1)));
+    if (guilty.length > 0) bar.append(button("To the violation", "Show the offending operation", toViolation));
     outcomeNames.forEach((name, outcome) => {
       const tick = element("input", { type: "checkbox", checked: "", onchange: () => filter(() => { selection.outcomes[outcome] = tick.checked; }) });
       bar.append(element("label", {}, tick, element("span", { class: "swatch " + name, "aria-hidden": "true" }), " " + name));

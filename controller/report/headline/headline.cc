@@ -1,6 +1,5 @@
 #include "controller/report/headline/headline.h"
 
-#include "checkers/shown_at.h"
 #include "controller/report/encode.h"
 #include "controller/report/faults.h"
 #include "controller/report/headline/lock_tale.h"
@@ -10,6 +9,7 @@
 #include "controller/report/headline/register_kind.h"
 #include "controller/report/headline/register_tale.h"
 #include "controller/report/headline/situation.h"
+#include "controller/report/headline/subject.h"
 #include "controller/report/wording.h"
 
 #include <fmt/format.h>
@@ -18,52 +18,24 @@
 #include <cctype>
 #include <limits>
 #include <set>
-#include <tuple>
 
 namespace ordeal::report {
 namespace {
 
 constexpr std::size_t kNever = std::numeric_limits<std::size_t>::max();
 
-/// What the sentence is about: a finding, and the first of its witnesses.
-struct Subject {
-  const Finding* finding = nullptr;
-  const Witness* witness = nullptr;
-  std::size_t shown = kNever;  ///< position of the answer that showed it
-};
-
 const Value* detail_of(const Finding& finding, std::string_view name) {
   return finding.details.find(name);
 }
 
-Subject subject_of(const Finding& finding) {
-  Subject subject{&finding, nullptr, kNever};
-  for (const Witness& witness : finding.witnesses) {
-    const std::size_t shown = shown_at(witness);
-    if (subject.witness == nullptr || shown < subject.shown) subject = {&finding, &witness, shown};
+/// The invocations of all operations that the witness's picture shows.
+std::set<std::size_t> invocations_of(const Witness* witness) {
+  std::set<std::size_t> invocations;
+  if (witness == nullptr) return invocations;
+  for (const std::vector<WitnessStep>* steps : {&witness->longest, &witness->stuck}) {
+    for (const WitnessStep& step : *steps) invocations.insert(step.invoke);
   }
-  // What was seen during the load names its answer in the details.
-  const Value* complete = detail_of(finding, "complete");
-  if (subject.witness == nullptr && complete != nullptr && complete->as_int() != nullptr)
-    subject.shown = static_cast<std::size_t>(*complete->as_int());
-  return subject;
-}
-
-/// What was answered wrongly says more than that nobody answered, and a checker more than the monitor of the
-/// load; then the first in time.
-std::optional<Subject> choose(const std::vector<Finding>& findings) {
-  std::optional<Subject> best;
-  const auto rank = [](const Subject& subject) {
-    const std::string& checker = subject.finding->checker;
-    const int silence = checker == "liveness" ? 2 : checker == "availability" ? 1 : 0;
-    return std::tuple(silence, checker == "live", subject.shown);
-  };
-  for (const Finding& finding : findings) {
-    if (finding.verdict != Verdict::kInvalid) continue;
-    const Subject subject = subject_of(finding);
-    if (!best || rank(subject) < rank(*best)) best = subject;
-  }
-  return best;
+  return invocations;
 }
 
 std::string capitalised(std::string text) {
@@ -99,7 +71,7 @@ class Writer {
                    history.empty() ? Duration() : history.time(history.size() - 1)) {}
 
   Headline write(const Subject& subject) {
-    if (subject.witness != nullptr) headline_.key = subject.witness->key;
+    follow(subject);
     if (!write_outage(subject) && !write_register(subject) && !write_object(subject) &&
         !write_lock(subject) && !write_loss(subject))
       write_named(subject);
@@ -107,11 +79,34 @@ class Writer {
   }
 
  private:
+  void follow(const Subject& subject) {
+    record_subject(history_, subject, headline_);
+    if (subject.witness != nullptr) headline_.key = subject.witness->key;
+    shown_ = answer_of(subject);
+  }
+
+  /// The position of the offending operation's last event.
+  [[nodiscard]] std::size_t answer_of(const Subject& subject) const {
+    if (subject.witness != nullptr) {
+      const WitnessStep* step = offending_step(history_, *subject.witness);
+      return step == nullptr ? kNever : step->complete.value_or(step->invoke);
+    }
+    // What was seen during the load names its answer in the details.
+    const Value* complete = detail_of(*subject.finding, "complete");
+    return complete != nullptr && complete->as_int() != nullptr
+               ? static_cast<std::size_t>(*complete->as_int())
+               : kNever;
+  }
+
   /// False: it is no outage, or one of a limit that says all by itself.
   bool write_outage(const Subject& subject) {
     if (subject.finding->checker != "availability") return false;
     const auto tale = tell_outage(read_outages(subject.finding->details), faults_, nodes_);
     if (!tale) return false;
+    // The tale is of the first crash or outage, and witnesses are in order of time.
+    const std::vector<Witness>& witnesses = subject.finding->witnesses;
+    const auto witness = std::ranges::find(witnesses, tale->anomaly, &Witness::anomaly);
+    follow({subject.finding, witness == witnesses.end() ? nullptr : &*witness});
     headline_.kind = tale->kind;
     place(tale->at);
     headline_.node = tale->node;
@@ -122,11 +117,16 @@ class Writer {
 
   /// False: it shows no write to a set or a list to be lost.
   bool write_loss(const Subject& subject) {
-    if (subject.witness == nullptr || subject.shown >= history_.size()) return false;
+    if (subject.witness == nullptr || shown_ >= history_.size()) return false;
     const std::optional<LostWrite> loss = find_lost_write(history_, *subject.finding, *subject.witness);
     if (!loss) return false;
     headline_.kind = "lost write";
     headline_.key = loss->key;
+    if (!loss->of_witness) headline_.witness.reset();
+    std::vector<std::size_t> others = loss->context;
+    if (loss->of_witness)
+      others.insert(others.end(), headline_.operations.begin(), headline_.operations.end());
+    record_operations(history_, loss->reader, others, headline_);
     place(loss->missed);
     // The faults that matter are those of the write, not those of the read that missed it.
     headline_.faults = situation_.in_force(history_.time(loss->known));
@@ -136,35 +136,42 @@ class Writer {
   }
 
   struct RegisterCase {
+    Subject subject;
     std::vector<RegisterOperation> operations;
     RegisterViolation violation;
   };
 
-  [[nodiscard]] std::optional<RegisterCase> register_case(std::size_t shown) const {
+  [[nodiscard]] std::optional<RegisterCase> register_case(const Subject& subject) const {
+    const std::size_t shown = answer_of(subject);
     if (shown >= history_.size()) return std::nullopt;
     std::vector<RegisterOperation> operations = register_operations(history_, shown);
+    const std::set<std::size_t> witnessed = invocations_of(subject.witness);
+    for (RegisterOperation& each : operations) each.witnessed = witnessed.contains(each.row.invoke);
     const auto guilty = std::ranges::find_if(
         operations, [&](const RegisterOperation& each) { return each.row.complete == shown; });
     if (guilty == operations.end()) return std::nullopt;
     const auto violation =
         classify(operations, static_cast<std::size_t>(guilty - operations.begin()), situation_, nodes_);
     if (!violation) return std::nullopt;
-    return RegisterCase{std::move(operations), *violation};
+    return RegisterCase{subject, std::move(operations), *violation};
   }
 
   /// False: it is about no register.
   bool write_register(const Subject& subject) {
     const std::string& checker = subject.finding->checker;
     if (checker != "linearizable" && checker != "live") return false;
-    std::optional<RegisterCase> found = register_case(subject.shown);
+    std::optional<RegisterCase> found = register_case(subject);
     if (!found) return false;
     // A key that is soon written again hides a loss, which another key may show.
     for (const Witness& witness : subject.finding->witnesses) {
       if (found->violation.kind != RegisterKind::kStaleOrLost) break;
-      std::optional<RegisterCase> other = register_case(shown_at(witness));
+      std::optional<RegisterCase> other = register_case({subject.finding, &witness});
       if (other && other->violation.kind == RegisterKind::kLostWrite) found = std::move(other);
     }
+    follow(found->subject);
     const RegisterOperation& answer = found->operations[found->violation.answer];
+    if (const auto context = context_of(found->operations, found->violation); !context.empty())
+      record_operations(history_, answer.row.invoke, context, headline_);
     const RegisterTale tale = tell(found->operations, found->violation, situation_);
     headline_.key = history_.pool().value(history_.key(answer.row.invoke));
     headline_.kind = to_text(found->violation.kind);
@@ -178,11 +185,11 @@ class Writer {
     if (subject.finding->checker != "linearizable" || subject.witness == nullptr) return false;
     const std::vector<WitnessStep>& steps = subject.witness->stuck;
     const auto guilty = std::ranges::find_if(
-        steps, [&](const WitnessStep& step) { return !step.bystander && step.complete == subject.shown; });
-    if (guilty == steps.end() || subject.shown >= history_.size()) return false;
+        steps, [&](const WitnessStep& step) { return !step.bystander && step.complete == shown_; });
+    if (guilty == steps.end() || shown_ >= history_.size()) return false;
     const Op invoke = history_.op(guilty->invoke);
-    const Op complete = history_.op(subject.shown);
-    place(subject.shown);
+    const Op complete = history_.op(shown_);
+    place(shown_);
     const std::vector<WitnessStep>& before = subject.witness->longest;
     const bool locked = invoke.f == "acquire" && !before.empty() && before.back().invoke < history_.size() &&
                         history_.f_text(before.back().invoke) == "acquire";
@@ -199,12 +206,12 @@ class Writer {
   /// False: it is about no lock.
   bool write_lock(const Subject& subject) {
     if (!subject.finding->checker.starts_with("lock-") || subject.witness == nullptr ||
-        subject.shown >= history_.size())
+        shown_ >= history_.size())
       return false;
     const auto tale = tell_of_lock(history_, *subject.witness, faults_, !leaders_.empty());
     if (!tale) return false;
     headline_.kind = tale->kind;
-    place(subject.shown);
+    place(shown_);
     // The tale names the faults that matter, which are mostly over by then.
     compose_sentence(keys_of(*subject.witness), tale->text);
     return true;
@@ -222,8 +229,8 @@ class Writer {
     const std::string& summary = witness == nullptr ? finding.summary : witness->summary;
     const std::string& sentence = known.kind.empty() || summary.empty() ? why : summary;
     headline_.kind = known.kind.empty() ? finding.checker + " violation" : std::string(known.kind);
-    if (subject.shown < history_.size()) {
-      place(subject.shown);
+    if (shown_ < history_.size()) {
+      place(shown_);
     } else if (const Value* time = detail_of(finding, "time_ns");
                time != nullptr && time->as_int() != nullptr) {
       place(nanoseconds(*time->as_int()));
@@ -295,6 +302,7 @@ class Writer {
   const std::vector<FaultRecord> faults_;
   const Situation situation_;
   Headline headline_;
+  std::size_t shown_ = kNever;  ///< position of the answer that showed the violation
 };
 
 }  // namespace
@@ -302,9 +310,9 @@ class Writer {
 Headline make_headline(const HistoryTable& history, const std::vector<Finding>& findings,
                        const std::vector<LeaderInterval>& leaders, std::uint32_t nodes,
                        std::string_view key_noun) {
-  const std::optional<Subject> subject = choose(findings);
-  if (!subject) return {};
-  return Writer(history, leaders, nodes, key_noun).write(*subject);
+  const Subject subject = choose_subject(findings);
+  if (subject.finding == nullptr) return {};
+  return Writer(history, leaders, nodes, key_noun).write(subject);
 }
 
 }  // namespace ordeal::report

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 
 namespace ordeal::report {
 namespace {
@@ -24,6 +25,8 @@ std::optional<LostWrite> lost_set_element(const HistoryTable& history, const Fin
   loss.key = witness.key;
   loss.element = history.pool().value(history.value(steps[1].invoke));
   loss.missed = *steps[0].complete;
+  loss.reader = steps[0].invoke;
+  loss.context = {steps[1].invoke, steps.back().invoke};
   loss.acknowledged = steps[1].complete && history.type(*steps[1].complete) == OpType::kOk &&
                       *steps[1].complete < steps[0].invoke;
   const std::optional<std::size_t> known = loss.acknowledged ? steps[1].complete : steps.back().complete;
@@ -32,6 +35,15 @@ std::optional<LostWrite> lost_set_element(const HistoryTable& history, const Fin
   if (const Value* count = finding.details.find("lost"); count != nullptr && count->as_int() != nullptr)
     loss.count = *count->as_int();
   return loss;
+}
+
+bool is_in(const Witness& witness, std::size_t invoke) {
+  return std::ranges::find(witness.stuck, invoke, &WitnessStep::invoke) != witness.stuck.end();
+}
+
+/// The lowest is told: one that the witness reads and writes, and then the first to be acknowledged.
+std::tuple<bool, bool, std::size_t> rank_of(const LostWrite& loss, const Witness& witness) {
+  return {!loss.of_witness, !is_in(witness, loss.context.front()), loss.known};
 }
 
 /// The committed appends to one list, and the reads of it.
@@ -46,17 +58,32 @@ class ListLosses {
     }
   }
 
-  /// The one that was acknowledged first, with their number.
-  [[nodiscard]] std::optional<LostWrite> first() const {
+  /// The loss that the witness shows best, with the number of all.
+  [[nodiscard]] std::optional<LostWrite> best(const Witness& witness) const {
     std::optional<LostWrite> found;
     std::int64_t count = 0;
+    std::vector<std::size_t> witnessed;  // positions in reads_
+    for (std::size_t i = 0; i < reads_.size(); ++i) {
+      if (is_in(witness, lists_.transactions[reads_[i].transaction].invoke)) witnessed.push_back(i);
+    }
     for (const auto& [element, append] : appends_) {
-      const std::optional<std::size_t> missed = lost_from(append);
-      if (!missed) continue;
+      const ListTransaction* first = lost_from(append);
+      if (first == nullptr) continue;
       ++count;
-      if (found && found->known < append.by->complete) continue;
-      found = LostWrite{lists_.keys.value(key_), lists_.element_names.value(element), true,
-                        append.by->complete, *missed};
+      const auto read = std::ranges::find_if(witnessed, [&, &append = append](std::size_t i) {
+        return i >= append.reads_until_last &&
+               lists_.transactions[reads_[i].transaction].invoke >= first->invoke;
+      });
+      const ListTransaction& reader =
+          read == witnessed.end() ? *first : lists_.transactions[reads_[*read].transaction];
+      const LostWrite loss{.key = lists_.keys.value(key_),
+                           .element = lists_.element_names.value(element),
+                           .known = append.by->complete,
+                           .missed = reader.complete,
+                           .reader = reader.invoke,
+                           .context = {append.by->invoke},
+                           .of_witness = read != witnessed.end()};
+      if (!found || rank_of(loss, witness) <= rank_of(*found, witness)) found = loss;
     }
     if (!found) return std::nullopt;
     found->count = count;
@@ -84,20 +111,21 @@ class ListLosses {
       appends_[element].reads_until_last = reads_.size();
   }
 
-  /// That no later read has it is not enough, since a few stale reads look the same.
-  [[nodiscard]] std::optional<std::size_t> lost_from(const Append& append) const {
-    if (append.by == nullptr) return std::nullopt;
-    std::optional<std::size_t> first;
+  /// The first reader from which on it is gone; null if it is not lost. That no later read has it is not
+  /// enough, since a few stale reads look the same.
+  [[nodiscard]] const ListTransaction* lost_from(const Append& append) const {
+    if (append.by == nullptr) return nullptr;
+    const ListTransaction* first = nullptr;
     for (std::size_t i = append.reads_until_last; i < reads_.size(); ++i) {
       const ListTransaction& reader = lists_.transactions[reads_[i].transaction];
       if (reader.invoke < append.by->complete) continue;
-      if (!first) first = reader.complete;
+      if (first == nullptr) first = &reader;
       const bool writes = std::ranges::any_of(lists_.accesses_of(reads_[i].transaction), &ListAccess::append);
       const bool taken_back = append.reads_until_last > 0 && writes;
       if (taken_back || is_marked_final(history_, reader.invoke) || went_on(*reads_[i].access, append))
         return first;
     }
-    return std::nullopt;
+    return nullptr;
   }
 
   /// Whether the list ends with an element that was appended after this one had been acknowledged.
@@ -126,8 +154,8 @@ std::optional<LostWrite> lost_list_element(const HistoryTable& history, const Wi
   std::optional<LostWrite> first;
   for (KeyIndex key = 0; key < lists->keys.size(); ++key) {
     if (!keys.contains(lists->keys.value(key))) continue;
-    std::optional<LostWrite> loss = ListLosses(history, *lists, key).first();
-    if (loss && (!first || loss->known < first->known)) first = std::move(loss);
+    std::optional<LostWrite> loss = ListLosses(history, *lists, key).best(witness);
+    if (loss && (!first || rank_of(*loss, witness) < rank_of(*first, witness))) first = std::move(loss);
   }
   return first;
 }

@@ -17,9 +17,12 @@ struct LostWrite {
   Value element;
   bool acknowledged = true;  ///< else only a read shows that it happened
   std::size_t known = 0;     ///< position of the acknowledgement, or of that read's answer
-  std::size_t missed = 0;    ///< position of the answer to the first read from which on it is gone
+  std::size_t missed = 0;    ///< position of the answer to a read from which on it is gone
   std::int64_t count = 1;    ///< of all lost writes, or of those to this key
   bool counts_one_key = false;
+  std::size_t reader = 0;                 ///< position of the invocation that `missed` answers
+  std::vector<std::size_t> context = {};  ///< positions of the invocations that wrote it and last read it
+  bool of_witness = true;                 ///< that read is in the checker's witness
 };
 
 /// Of a witness of `set-full` or of an isolation level over lists. None: the history does not show that a

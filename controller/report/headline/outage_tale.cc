@@ -30,7 +30,8 @@ OutageTale tell_crash(const Crash& crash, const std::vector<FaultRecord>& faults
           .text = fmt::format("{} exited unexpectedly with {}, {}", node_name(crash.node),
                               printable(crash.how), fault_before_crash(faults, nodes, crash.at)),
           .at = crash.at,
-          .node = crash.node};
+          .node = crash.node,
+          .anomaly = "crashed"};
 }
 
 /// "after the last fault (kill n4) was over, ", or what stands for it.
@@ -59,7 +60,8 @@ OutageTale tell_silence(const Outage& outage, const std::vector<FaultRecord>& fa
   return {.kind = outage.answered ? "long outage" : "no recovery",
           .text = std::move(text),
           .at = outage.time.from,
-          .node = kNoNode};
+          .node = kNoNode,
+          .anomaly = "recovery-too-long"};
 }
 
 }  // namespace

@@ -15,8 +15,9 @@ namespace ordeal::report {
 struct OutageTale {
   std::string kind;  ///< "no recovery", "long outage", "crash"
   std::string text;
-  Duration at;  ///< since when nobody was served; when the node ended
-  NodeId node;  ///< that crashed
+  Duration at;          ///< since when nobody was served; when the node ended
+  NodeId node;          ///< that crashed
+  std::string anomaly;  ///< the code of its witness
 };
 
 /// Of the first in time; nothing when there is none.

@@ -28,7 +28,12 @@ class Classifier {
                               : is_still_there(*newer)  ? RegisterKind::kStaleRead
                               : old_value_stays(*newer) ? RegisterKind::kLostWrite
                                                         : RegisterKind::kStaleOrLost;
-    return {kind, guilty_, newer, {}};
+    const std::optional<std::size_t> witnessed = replaced_by(/*witnessed_only=*/true);
+    const bool fits =
+        witnessed &&
+        (kind != RegisterKind::kLostWrite ||
+         (is_unique(*all_[*witnessed].gives) && (is_lost(*witnessed) || old_value_stays(*witnessed))));
+    return {kind, guilty_, fits ? witnessed : newer, {}};
   }
 
  private:
@@ -85,7 +90,7 @@ class Classifier {
       if (better) shows = i;
     }
     if (!shows) return std::nullopt;
-    return RegisterViolation{RegisterKind::kDuplicateWrite, *shows, writer_of(*all_[*shows].saw), {}};
+    return RegisterViolation{RegisterKind::kDuplicateWrite, guilty_, writer_of(*all_[*shows].saw), shows};
   }
 
   /// Whether at most one operation writes the value, so that whoever sees it saw that one.
@@ -96,7 +101,7 @@ class Classifier {
 
   /// The last write that was over when the read began, and that nobody who wrote the value that it saw can
   /// have followed.
-  [[nodiscard]] std::optional<std::size_t> replaced_by() const {
+  [[nodiscard]] std::optional<std::size_t> replaced_by(bool witnessed_only = false) const {
     const bool unique = is_unique(*read_.saw);
     std::vector<const RegisterOperation*> sources;  // of the value that it saw
     for (const RegisterOperation& each : all_) {
@@ -112,6 +117,7 @@ class Classifier {
     for (std::size_t i = 0; i < all_.size(); ++i) {
       const RegisterOperation& each = all_[i];
       if (!each.made() || i == guilty_ || each.gives == read_.saw || !each.before(read_)) continue;
+      if (witnessed_only && !each.witnessed) continue;
       if (last && all_[*last].row.complete > each.row.complete) continue;
       if (follows(each)) last = i;
     }
@@ -130,7 +136,10 @@ class Classifier {
       if (each.outcome != OpType::kOk || !each.saw || each.saw->is_nil() || !each.before(read_)) continue;
       const std::optional<std::size_t> writer = is_unique(*each.saw) ? writer_of(*each.saw) : std::nullopt;
       const bool is_newer = writer && (!source || all_[*source].before(all_[*writer]));
-      if (is_newer && (!last || all_[*last].row.complete < each.row.complete)) last = i;
+      const auto rank = [](const RegisterOperation& read) {
+        return std::pair(read.witnessed, read.row.complete);
+      };
+      if (is_newer && (!last || rank(all_[*last]) < rank(each))) last = i;
     }
     return last;
   }
@@ -213,6 +222,29 @@ std::string_view to_text(RegisterKind kind) {
       return "thin-air read";
   }
   return "wrong answer";
+}
+
+std::vector<std::size_t> context_of(const std::vector<RegisterOperation>& operations,
+                                    const RegisterViolation& violation) {
+  std::vector<std::size_t> context;
+  for (const std::optional<std::size_t>& named : {violation.write, violation.other}) {
+    if (named) context.push_back(operations[*named].row.invoke);
+  }
+  // The value that the answer should have had. Its write and a read of it both show that it was there.
+  const std::optional<Value>& newer = violation.write   ? operations[*violation.write].gives
+                                      : violation.other ? operations[*violation.other].saw
+                                                        : operations[violation.answer].saw;
+  if (violation.kind == RegisterKind::kLostUpdate || newer == operations[violation.answer].saw ||
+      std::ranges::count(operations, newer, &RegisterOperation::gives) != 1)
+    return context;
+  context.push_back(std::ranges::find(operations, newer, &RegisterOperation::gives)->row.invoke);
+  if (violation.other) return context;
+  const RegisterOperation* reader = nullptr;
+  for (const RegisterOperation& each : operations) {
+    if (each.saw == newer && (reader == nullptr || (each.witnessed && !reader->witnessed))) reader = &each;
+  }
+  if (reader != nullptr) context.push_back(reader->row.invoke);
+  return context;
 }
 
 std::optional<RegisterViolation> classify(const std::vector<RegisterOperation>& operations,

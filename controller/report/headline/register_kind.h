@@ -31,8 +31,14 @@ struct RegisterViolation {
   std::size_t answer = 0;            ///< whose answer shows it
   std::optional<std::size_t> write;  ///< lost, replaced-by, or done twice
   /// Of a lost update: the other one on the same value. Without a write: a read that had seen a newer value.
+  /// Of a duplicate write: the answer that has the value in its second version.
   std::optional<std::size_t> other;
 };
+
+/// The positions in the history of the invocations that explain why the answer is wrong. Empty: the kind
+/// names none.
+[[nodiscard]] std::vector<std::size_t> context_of(const std::vector<RegisterOperation>& operations,
+                                                  const RegisterViolation& violation);
 
 /// Nothing when `guilty` shows no value. Requires: guilty < operations.size().
 [[nodiscard]] std::optional<RegisterViolation> classify(const std::vector<RegisterOperation>& operations,

@@ -21,6 +21,7 @@ struct RegisterOperation {
   std::optional<Value> gives;  ///< what a write or cas makes, be it known to have happened or not
   std::optional<std::uint64_t> version;  ///< of the value given, else of the one seen
   std::uint64_t attempts = 1;
+  bool witnessed = false;  ///< it is in the checker's witness, so a tale prefers it to its equals
 
   [[nodiscard]] bool made() const { return gives && outcome == OpType::kOk; }
   /// Whether this one had its answer before the other was asked.

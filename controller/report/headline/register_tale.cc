@@ -93,11 +93,14 @@ class Teller {
   }
 
   std::string duplicate_write() {
+    const std::string node = strip(who(*other_));
     return fmt::format(
-        "the write of {}{} took effect a second time and undid a newer one. This shows in an answer of {}",
-        quoted(*answer_.saw),
-        write_ != nullptr && write_->attempts > 1 ? ", which its client had retried," : "",
-        strip(who(answer_)));
+        "the write of {}{} took effect a second time and undid a newer one. This shows in an answer of {}{}",
+        quoted(*other_->saw),
+        write_ != nullptr && write_->attempts > 1 ? ", which its client had retried," : "", node,
+        other_ == &answer_
+            ? ""
+            : (node.find(',') == std::string::npos ? " " : ", ") + situation_.when(other_->to));
   }
 
   /// Without the comma at the end of a sentence.

@@ -174,6 +174,7 @@ TEST(Report, ExplainsAPlantedBug) {
 TEST(Report, BeginsWithTheWitnessOfTheHeadlineAndFoldsTheOthers) {
   ReportInput input = make_sample({.length = seconds(2), .violation = true});
   input.headline = make_verdict(input).headline;
+  input.headline->checker.clear();  // as an earlier release stored it
   std::vector<Witness>& witnesses = input.findings[0].witnesses;
   Witness other = witnesses[0];
   other.key = "other";

@@ -9,6 +9,7 @@
 #include "checkers/simple/outages.h"
 #include "checkers/simple/queue.h"
 #include "checkers/simple/set_full.h"
+#include "controller/report/headline/subject.h"
 #include "tests/checkers/history_builder.h"
 
 #include <gmock/gmock.h>
@@ -18,6 +19,7 @@ namespace ordeal::report {
 namespace {
 
 using ::ordeal::testing::HistoryBuilder;
+using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::StartsWith;
 
@@ -426,6 +428,56 @@ TEST(Headline, TellsWhatWasSeenDuringTheLoadWhenNoCheckerGotSoFar) {
   live.verdict = Verdict::kInvalid;
   live.details = Value::Map{{"invoke", 0}, {"complete", 1}};
   EXPECT_EQ(make_headline(story.slow(), {live}, {}, 5).kind, "thin-air read");
+}
+
+TEST(Headline, TellsAStaleReadByTheWriteAReadOfItAndTheStaleRead) {
+  Story story;
+  story.write(1, "a", 1);
+  story.write(1, "b", 1);
+  story.read(2, "a", 2);
+  story.read(3, "b", 1);
+  VerdictRecord verdict;
+  verdict.findings = {outage(), make_linearizable_register_checker()->check(story.slow(), {})};
+  verdict.headline = make_headline(story.slow(), verdict.findings, {}, 5);
+  EXPECT_THAT(verdict.headline.operations, ElementsAre(2, 4, 6));
+  EXPECT_EQ(verdict.headline.offending, 4U);
+  EXPECT_EQ(subject_of(verdict).finding, &verdict.findings[1]);
+  EXPECT_EQ(subject_of(verdict).witness, &verdict.findings[1].witnesses.at(0));
+  const Witness told = told_witness(story.slow(), verdict).value();
+  EXPECT_EQ(told.stuck.front().invoke, 4U);
+  EXPECT_EQ(std::ranges::count(told.stuck, 6U, &WitnessStep::invoke), 1) << "the checker needs no later read";
+}
+
+TEST(Headline, BlamesTheReadOfAWriteThatFailsLater) {
+  Story story;
+  story.invoke(1, "write", "a");
+  story.read(2, "a", 2);
+  story.fail(1);
+  EXPECT_EQ(story.headline().kind, "dirty read");
+  EXPECT_EQ(story.headline().offending, 1U);
+  EXPECT_THAT(story.headline().operations, ElementsAre(0, 1));
+}
+
+TEST(Headline, DrawsTheLostElementThatItTells) {
+  HistoryBuilder story{Value()};
+  const auto commit = [&](const char* f, const Value& asked, const Value& answered) {
+    story.invoke(0, "txn", transaction({micro(f, "x", asked)}));
+    story.ok(0, transaction({micro(f, "x", answered)}));
+  };
+  commit("append", 1, 1);
+  commit("append", 2, 2);
+  commit("r", {}, Value::List{});
+  commit("append", 3, 3);
+  commit("r", {}, Value::List{3});
+  VerdictRecord verdict;
+  verdict.findings = {make_consistency_checker("strict-serializable")->check(story.history(), {})};
+  verdict.headline = make_headline(story.history(), verdict.findings, {}, 0);
+  EXPECT_EQ(verdict.headline.kind, "lost write");
+  EXPECT_EQ(verdict.headline.offending, 4U);
+  const Witness told = told_witness(story.history(), verdict).value();
+  ASSERT_EQ(told.stuck.size(), 2U);
+  EXPECT_THAT(verdict.headline.operations, ElementsAre(told.stuck[0].invoke, told.stuck[1].invoke));
+  EXPECT_THAT(verdict.headline.text, HasSubstr(told.stuck[0].invoke == 0 ? "write of 1" : "write of 2"));
 }
 
 TEST(Headline, IsEmptyWhereNothingIsViolated) {
