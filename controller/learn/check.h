@@ -17,6 +17,9 @@ enum class Leave : std::uint8_t {
 [[nodiscard]] StepResult check_step(const Work& work, const Step& step, const Variables& variables,
                                     Leave leave);
 
+/// Fails if this process was started by a student's program that may not call `ordeal`, and tells its step.
+[[nodiscard]] Status refuse_call_from_homework();
+
 /// The parts of solution/ that this step checks. Empty if the lesson has no solution.
 [[nodiscard]] std::string solution_of(const Work& work, const Step& step, const Variables& variables);
 

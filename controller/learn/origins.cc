@@ -16,7 +16,15 @@ namespace {
 
 constexpr std::uint64_t kSeedsOfAStudent = 1000;
 
-/// As in `seed: 5`, `seed 5` and `--seeds 5..9`.
+/// The same after an editor or Git has changed the line ends.
+std::string history_mark(const std::string& saved) {
+  std::string text = to_utf8(saved).value_or(saved);
+  std::erase_if(text, [](char c) { return c == '\r' || c == '\n'; });
+  return fmt::format("history {}", stable_hash(text));
+}
+
+}  // namespace
+
 std::set<std::uint64_t> seeds_named_in(const std::string& text) {
   std::set<std::uint64_t> seeds;
   for (auto at = text.find("seed"); at != std::string::npos; at = text.find("seed", at + 1)) {
@@ -27,15 +35,6 @@ std::set<std::uint64_t> seeds_named_in(const std::string& text) {
   }
   return seeds;
 }
-
-/// The same after an editor or Git has changed the line ends.
-std::string history_mark(const std::string& saved) {
-  std::string text = to_utf8(saved).value_or(saved);
-  std::erase_if(text, [](char c) { return c == '\r' || c == '\n'; });
-  return fmt::format("history {}", stable_hash(text));
-}
-
-}  // namespace
 
 void add_origins(const Work& work, Origins& origins) {
   const auto seed_mark = [&](std::uint64_t seed) {

@@ -22,6 +22,9 @@ struct Origins {
   std::vector<Foreign> foreign;
 };
 
+/// As in `seed: 5`, `seed 5` and `--seeds 5..9`.
+[[nodiscard]] std::set<std::uint64_t> seeds_named_in(const std::string& text);
+
 void add_origins(const Work& work, Origins& origins);
 
 }  // namespace ordeal::learn

@@ -1,4 +1,5 @@
 #include "controller/learn/sample.h"
+#include "controller/learn/shrunk_plan.h"
 #include "controller/learn/step.h"
 #include "controller/plan/yaml_tree.h"
 #include "os/files.h"
@@ -54,33 +55,19 @@ std::optional<StepResult> find_excess(const SweepStep& step, const Plan& plan) {
   return std::nullopt;
 }
 
-/// The shrinker changes seeds, times and settings, so a plan cannot be traced to one run. But it adds no
-/// node, no expectation, and no kind of operation or key.
 std::optional<StepResult> find_other_origin(const SweepStep& step, const Plan& plan,
-                                            const StepContext& context) {
+                                            const std::string& plan_text, const StepContext& context) {
   if (step.shrunk_from.empty()) return std::nullopt;
   const Result<std::string> text = os::read_file(context.work.lesson->folder / "start" / step.shrunk_from);
   if (!text.ok()) return cannot_run(text.error().message);
   const Result<Plan> search = simulated_plan(expand(*text, context.variables), step.shrunk_from);
   if (!search.ok()) return cannot_run(search.error().message);
-  const auto kind_of = [](const std::string& f, const std::string& key) {
-    return f + " " + key.substr(0, key.find_first_of("0123456789"));
-  };
-  std::set<std::string> unseen;
-  for (const auto& op : plan.workload.operations) unseen.insert(kind_of(op.f, op.key));
-  const Status swept = sweep(*search, context.work.seed, 10, [&](const campaign::RunResult& run) {
-    for (const Op& op : run.history.to_history()) {
-      if (const std::string* key = op.key.as_string()) unseen.erase(kind_of(op.f, *key));
-    }
-    return !unseen.empty();
-  });
-  if (!swept.ok()) return cannot_run(swept.error().message);
-  if (unseen.empty() && plan.protocol == search->protocol && plan.nodes <= search->nodes &&
-      plan.expect_faults <= search->expect_faults && plan.expect_recovery == search->expect_recovery)
-    return std::nullopt;
+  const Result<bool> traced = was_shrunk_from(*search, plan, plan_text, context.work.seed);
+  if (!traced.ok()) return cannot_run(traced.error().message);
+  if (*traced) return std::nullopt;
   return failed(
       "foreign",
-      fmt::format("{0} was not shrunk from {1}. It has operations, nodes or expectations that {1} lacks.",
+      fmt::format("{} was not shrunk from {}. Hand in the file that --shrink wrote, with its comments.",
                   step.plan.file, step.shrunk_from));
 }
 
@@ -164,7 +151,7 @@ Result<StepResult> run_step(const SweepStep& step, const StepContext& context) {
   if (!made.ok()) return made.error();
   const Plan& plan = *made;
   if (auto excess = find_excess(step, plan)) return *std::move(excess);
-  if (auto other = find_other_origin(step, plan, context)) return *std::move(other);
+  if (auto other = find_other_origin(step, plan, text, context)) return *std::move(other);
   const std::uint64_t first = step.seeds == 0 ? *plan.seed : context.work.sweep_seed;
   const std::uint64_t count = std::max<std::uint64_t>(step.seeds, 1);
   result = sweep_correct(step, plan, first, count);

@@ -1,5 +1,6 @@
 #include "checkers/driver/load_history.h"
 #include "checkers/formats/jsonl.h"
+#include "controller/learn/check.h"
 #include "controller/learn/sample.h"
 #include "controller/learn/step.h"
 #include "os/capture.h"
@@ -18,6 +19,7 @@ namespace {
 
 constexpr Duration kProgramTime = seconds(10);
 constexpr std::size_t kProgramOutputMax = std::size_t{1} << 20;
+constexpr const char* kCalledVariable = "ORDEAL_LESSON_CALLED";
 constexpr const char* kJudgedFile = "history.jsonl";
 constexpr const char* kMisjudgedFile = "misjudged.jsonl";
 
@@ -97,6 +99,9 @@ Status shadow_programs(const std::vector<std::string>& names, const std::filesys
   const char* path = std::getenv("PATH");
   ::setenv("PATH", fmt::format("{}:{}", folder.string(), path != nullptr ? path : "/usr/bin:/bin").c_str(),
            1);
+  // In a checkout, `ordeal` is not in PATH, and people call it by its path.
+  if (std::ranges::find(names, "ordeal") != names.end())
+    ::setenv(kCalledVariable, (folder / "ordeal.called").c_str(), 1);
   // NOLINTEND(concurrency-mt-unsafe)
   return {};
 }
@@ -125,6 +130,13 @@ StepResult judge_output(const os::Captured& run, const JudgedHistory& history, c
 }
 
 }  // namespace
+
+Status refuse_call_from_homework() {
+  const char* mark = std::getenv(kCalledVariable);  // NOLINT(concurrency-mt-unsafe): before any thread
+  if (mark == nullptr) return {};
+  if (Status noted = os::replace_file(mark, "", os::Durable::kNo); !noted.ok()) return noted;
+  return invalid_argument("in this lesson, your program must find the verdict itself");
+}
 
 Result<StepResult> run_step(const AgreesStep& step, const StepContext& context) {
   if (Status assembled = assemble_files(context, step.files); !assembled.ok()) return assembled.error();

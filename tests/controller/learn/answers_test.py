@@ -3,7 +3,7 @@ import json
 import re
 import unittest
 
-from student import ROOT, CourseTest, Student, edited
+from student import ORDEAL, ROOT, CourseTest, Student, edited
 
 
 def lines(events):
@@ -172,18 +172,28 @@ class Shrinking(CourseTest):
     def test_plans_from_elsewhere(self):
         script = Student(self.student.course, 5).solution("script.yaml")
         shipped = (ROOT / "plans/shrunk/R19.yaml").read_text()
-        for text in script, edited(script, "key: x", "key: r1", "\nname: script", "\nname: shrunk"), shipped:
+        disguised = edited(script, "key: x", "key: r2", '"a"', '"1-1"', "\nname: script", "\nname: shrunk",
+                           "faults: 2", "faults: 0")
+        moved = self.student.solution("small.yaml", "for: 500ms", "for: 900ms")
+        for text in script, "# found with seed 16\n" + disguised, shipped, moved:
             self.wrong(2, "small.yaml", text, "was not shrunk from")
 
     def test_what_the_shrinker_writes(self):
         self.student.run("sim", "--plan", "search.yaml", "--seeds", self.student.seeds(), "--shrink", "out")
-        self.right(2, "small.yaml", self.student.read("out"))
+        written = self.student.read("out")
+        self.right(2, "small.yaml", written)
+        self.right(2, "small.yaml", re.sub(r"(?m)^#.*\n", "", written).replace("\n", "\r\n"))
+        self.student.run("sim", "--plan", "out", "--shrink", "again")
+        self.right(2, "small.yaml", self.student.read("again"))
+        # Many failures after the first, and outside the student's range.
+        self.student.run("sim", "--plan", "search.yaml", "--seeds", "80..200", "--shrink", "late")
+        self.right(2, "small.yaml", self.student.read("late"))
 
     def test_the_report_has_the_leader_step_down_before_its_answer(self):
         self.student.write("small.yaml", self.student.solution("small.yaml"))
         run = self.student.run("sim", "--plan", "small.yaml")
         events = map(json.loads, self.student.read("store/latest/history.jsonl").splitlines())
-        asked, told = [event["time"] for event in events if event["f"] == "write" and event["value"] == "5-1"]
+        asked, told = [event["time"] for event in events if event["f"] == "write" and event["value"] == "1-1"]
         leaders = json.loads(self.student.read("store/latest/run.json"))["leaders"]
         led = next(one for one in leaders if one["from_ns"] < asked < one["to_ns"])
         self.assertLess(led["to_ns"], told)
@@ -213,7 +223,8 @@ class Checker(CourseTest):
 
     def test_asking_ordeal(self):
         call = "[1] * __import__('subprocess').call(['ordeal', 'check', sys.argv[1], '--model', 'set-full'])"
-        self.wrong(2, "checker.py", self.returning(call), "find the verdict itself")
+        for program in "ordeal", ORDEAL:
+            self.wrong(2, "checker.py", self.returning(call.replace("ordeal", program)), "find the verdict itself")
 
     def test_a_stricter_checker_that_exits_with_its_verdict(self):
         stricter = self.returning("added.union(*reads) - set(reads[-1])")
