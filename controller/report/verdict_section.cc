@@ -158,7 +158,8 @@ std::string figures(const ReportFacts& facts) {
                                count_words(static_cast<std::uint64_t>(static_cast<double>(of_load) / length)))
                  : "");
   html += figure("ok", "ok", count_words(ops.ok), "succeeded");
-  html += figure("fail", "fail", count_words(ops.fail), "had no effect");
+  html += figure("fail", "fail", count_words(ops.fail),
+                 ops.mismatch == 0 ? "had no effect" : failure_words(ops.fail, ops.mismatch));
   html += figure("info", "info", count_words(ops.info + ops.open), "outcome unknown");
   html += figure("faults-asked", "Faults", count_words(faults.asked), "requested");
   html += figure("faults-verified", "took effect", count_words(faults.verified), "verified by a probe");

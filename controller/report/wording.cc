@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 
 namespace ordeal::report {
@@ -57,6 +58,12 @@ std::string count_words(std::uint64_t count) {
 
 std::string count_words(std::uint64_t count, std::string_view one, std::string_view many) {
   return fmt::format("{} {}", count_words(count), count == 1 ? one : many);
+}
+
+std::string failure_words(std::uint64_t fail, std::uint64_t mismatch) {
+  std::string errors = count_words(fail - std::min(fail, mismatch), "error", "errors");
+  if (mismatch == 0) return errors;
+  return count_words(mismatch, "failed comparison", "failed comparisons") + ", " + errors;
 }
 
 std::string node_list_words(const std::vector<NodeId>& nodes) {

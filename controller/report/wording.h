@@ -20,6 +20,9 @@ namespace ordeal::report {
 [[nodiscard]] std::string count_words(std::uint64_t count);
 /// "1 fault", "2 faults".
 [[nodiscard]] std::string count_words(std::uint64_t count, std::string_view one, std::string_view many);
+/// "120 failed comparisons, 20 errors". A compare-and-set that finds another value is an answer, not an
+/// error.
+[[nodiscard]] std::string failure_words(std::uint64_t fail, std::uint64_t mismatch);
 /// "n1 n3 n4". A list of more than nine nodes writes consecutive ones as a range: "n1 n3..n25".
 [[nodiscard]] std::string node_list_words(const std::vector<NodeId>& nodes);
 /// "12.345 s": a moment of the run.

@@ -344,7 +344,6 @@ std::optional<Duration> RunLoop::State::phase_limit() const {
 
 void RunLoop::State::begin_final_reads() {
   enter(RunPhase::kFinalReads);
-  output->notes.push_back("final reads");
   live.reset();  // They also go to keys that it has forgotten; the checkers judge them a moment later.
 }
 
@@ -367,7 +366,6 @@ void RunLoop::State::begin_done() {
   enter(RunPhase::kDone);
   abandon_operations();
   examiner.stop(now.monotonic, *output);
-  output->notes.push_back("run ended");
 }
 
 /// What is still open has no known outcome.
@@ -456,6 +454,7 @@ RunProgress RunLoop::progress() const {
   progress.invoked = total.invoked;
   progress.ok = total.ok;
   progress.fail = total.fail;
+  progress.mismatch = total.mismatch;
   progress.info = total.info;
   progress.open = state.open_operations();
   progress.leader = state.cluster.leader();

@@ -17,8 +17,8 @@ namespace {
 /// Below this, that none succeeded may be chance.
 constexpr std::uint64_t kNeverOkMin = 10;
 
-void add(Tally::Count& count, OpType type) {
-  switch (type) {
+void add(Tally::Count& count, const Op& op) {
+  switch (op.type) {
     case OpType::kInvoke:
       ++count.invoked;
       break;
@@ -27,6 +27,7 @@ void add(Tally::Count& count, OpType type) {
       break;
     case OpType::kFail:
       ++count.fail;
+      if (op.error == "mismatch") ++count.mismatch;
       break;
     case OpType::kInfo:
       ++count.info;
@@ -53,12 +54,12 @@ Tally::Count& Tally::count_of(const Op& op, bool final) {
 
 void Tally::invoked(const Op& op, bool final) {
   ORDEAL_CHECK(op.type == OpType::kInvoke);
-  add(count_of(op, final), op.type);
+  add(count_of(op, final), op);
 }
 
 void Tally::completed(const Op& op, bool final) {
   ORDEAL_CHECK(op.type != OpType::kInvoke);
-  add(count_of(op, final), op.type);
+  add(count_of(op, final), op);
   if (op.error == "disk_full") ++disk_full_;
 }
 
@@ -69,6 +70,7 @@ Tally::Count Tally::total() const {
     total.ok += count.ok;
     total.fail += count.fail;
     total.info += count.info;
+    total.mismatch += count.mismatch;
   };
   include(examiner_);
   for (const auto& [f, count] : load_) include(count);

@@ -18,6 +18,7 @@ class Tally {
     std::uint64_t ok = 0;
     std::uint64_t fail = 0;
     std::uint64_t info = 0;
+    std::uint64_t mismatch = 0;  ///< a part of `fail`
   };
 
   void invoked(const Op& op, bool final);

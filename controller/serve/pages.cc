@@ -121,7 +121,7 @@ std::string live_html(const LiveRecord& record) {
              R"(<section aria-labelledby="live-h"><h2 id="live-h">Running: {}</h2>{}<dl class="identity" data-testid="live">)",
              to_text(live.phase), violation) +
          fact("Elapsed", length_words(live.elapsed)) + fact("Operations", count_words(live.invoked)) +
-         fact("ok", count_words(live.ok)) + fact("fail", count_words(live.fail)) +
+         fact("ok", count_words(live.ok)) + fact("fail", failure_words(live.fail, live.mismatch)) +
          fact("info", count_words(live.info)) + fact("open", count_words(live.open)) +
          fact("Leader", live.leader == kNoNode
                             ? "none known"

@@ -21,6 +21,7 @@ std::string print_live(const RunProgress& progress) {
                       {"invoked", count_value(progress.invoked)},
                       {"ok", count_value(progress.ok)},
                       {"fail", count_value(progress.fail)},
+                      {"mismatch", count_value(progress.mismatch)},
                       {"info", count_value(progress.info)},
                       {"open", count_value(progress.open)},
                       {"leader", progress.leader == kNoNode ? "" : node_name(progress.leader)},
@@ -47,6 +48,7 @@ Result<LiveRecord> parse_live(std::string_view text) {
   progress.invoked = count_member(document, "invoked");
   progress.ok = count_member(document, "ok");
   progress.fail = count_member(document, "fail");
+  progress.mismatch = count_member(document, "mismatch");
   progress.info = count_member(document, "info");
   progress.open = count_member(document, "open");
   progress.leader = parse_node_name(text_member(document, "leader"));

@@ -101,6 +101,8 @@ OutcomeCounts count_outcomes(const HistoryTable& history) {
     if (history.type(i) == OpType::kInvoke) ++counts.invoked;
     if (history.type(i) == OpType::kOk) ++counts.ok;
     if (history.type(i) == OpType::kFail) ++counts.fail;
+    if (history.type(i) == OpType::kFail && history.pool().as_string(history.error(i)) == "mismatch")
+      ++counts.mismatch;
     if (history.type(i) == OpType::kInfo) ++counts.info;
   }
   counts.open = counts.invoked - std::min(counts.invoked, counts.ok + counts.fail + counts.info);

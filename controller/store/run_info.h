@@ -111,6 +111,7 @@ struct OutcomeCounts {
   std::uint64_t fail = 0;
   std::uint64_t info = 0;
   std::uint64_t open = 0;
+  std::uint64_t mismatch = 0;  ///< the part of `fail` whose comparison found another value
 
   friend bool operator==(const OutcomeCounts&, const OutcomeCounts&) = default;
 };

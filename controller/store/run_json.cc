@@ -53,11 +53,9 @@ Value node_counts_value(const RunInfo& info) {
 }
 
 Value outcomes_value(const OutcomeCounts& counts) {
-  return Value::Map{{"invoked", count_value(counts.invoked)},
-                    {"ok", count_value(counts.ok)},
-                    {"fail", count_value(counts.fail)},
-                    {"info", count_value(counts.info)},
-                    {"open", count_value(counts.open)}};
+  return Value::Map{{"invoked", count_value(counts.invoked)}, {"ok", count_value(counts.ok)},
+                    {"fail", count_value(counts.fail)},       {"mismatch", count_value(counts.mismatch)},
+                    {"info", count_value(counts.info)},       {"open", count_value(counts.open)}};
 }
 
 Value faults_value(const FaultCounts& counts) {
@@ -344,8 +342,8 @@ Result<VerdictRecord> parse_verdict(std::string_view text) {
   record.headline = read_headline(document);
   const Value::Map operations = map_member(document, "operations");
   record.operations = {count_member(operations, "invoked"), count_member(operations, "ok"),
-                       count_member(operations, "fail"), count_member(operations, "info"),
-                       count_member(operations, "open")};
+                       count_member(operations, "fail"),    count_member(operations, "info"),
+                       count_member(operations, "open"),    count_member(operations, "mismatch")};
   const Value::Map faults = map_member(document, "faults");
   record.faults = {count_member(faults, "asked"), count_member(faults, "verified"),
                    count_member(faults, "healed"), count_member(faults, "declined")};
