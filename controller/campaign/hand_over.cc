@@ -20,8 +20,8 @@ Result<env::RemoteRuns> hand_over(const CampaignOptions& options, std::uint32_t 
   const double each = options.plan.time_limit.seconds() + options.check_seconds + 900;
   const std::filesystem::path store = options.store;
   runs.plan = options.plan;
-  runs.flags = {fmt::format("--test-count={}", count),
-                fmt::format("--check-seconds={}", options.check_seconds)};
+  runs.flags.push_back(fmt::format("--test-count={}", count));
+  runs.flags.push_back(fmt::format("--check-seconds={}", options.check_seconds));
   runs.limit = seconds(static_cast<std::int64_t>(std::min(each * count + 3600, 1e9)));
   runs.store = store;
   runs.secrets = options.system->secrets().values();

@@ -6,9 +6,12 @@
 #include "controller/campaign/check_run.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/shipped_files.h"
+#include "controller/cli/brief_text.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
+#include "controller/cli/terminal.h"
 #include "controller/cli/verdict_text.h"
+#include "controller/learn/check.h"
 #include "controller/store/machine.h"
 #include "controller/store/run_info.h"
 
@@ -116,9 +119,21 @@ void add_check_options(CLI::App& command, CheckCommandOptions& options) {
            "available for availability, bank-transfers, convergence, crdt-*, echo, kafka-* or "
            "maelstrom-*.");
   add_text(command, "--report", "FILE", options.report, "Write an HTML report to FILE.");
+  add_verbose_flag(command);
 }
 
 namespace {
+
+void print_checked(const campaign::CheckedRun& checked, const report::VerdictRecord& verdict,
+                   const std::string& reasoning) {
+  const CheckReport& file = checked.file;
+  for (const std::string& note : file.notes) fmt::print(stderr, "note: {}\n", terminal_text(note, 2000));
+  fmt::print("{}", violation_text(verdict, checked.run.history, checked.run.info));
+  fmt::print("{}", is_verbose() ? reasoning : checks_text(verdict));
+  fmt::print("{} operations as {}, model {}, {:.3f} s ({:.3f} s for reading)\n", file.operations,
+             to_text(file.format), file.model, file.seconds, file.seconds_reading);
+  fmt::print("{}{}", reservations_text(verdict), verdict_line(report::to_text(verdict.verdict)));
+}
 
 int check_one(const CheckCommandOptions& options) {
   const std::string history = history_path(options.path, options.format);
@@ -135,25 +150,22 @@ int check_one(const CheckCommandOptions& options) {
   check.minimise = !options.minimise.empty();
   const Result<campaign::CheckedRun> checked = campaign::check_run(history, check, options.system);
   if (!checked.ok()) return refused(checked.error());
-  const CheckReport& file = checked->file;
-  const report::VerdictRecord& verdict = checked->run.verdict;
-  for (const std::string& note : file.notes) fmt::print(stderr, "note: {}\n", terminal_text(note, 2000));
-  fmt::print("{}", headline_text(verdict.headline));
-  CommandResult result = result_of(checked->run.info, verdict, "");
+  report::VerdictRecord verdict = checked->run.verdict;
+  for (Finding& finding : verdict.findings) finding = with_numbers_of_file(*checked, std::move(finding));
+  CommandResult result = result_of(checked->run.info, checked->run.verdict, "");
   result.name = options.path;
   result.seed.reset();
   result.text.clear();
-  for (const Finding& finding : verdict.findings)
-    result.text += finding_text(with_numbers_of_file(*checked, finding));
-  fmt::print("{}", result.text);
-  fmt::print("{} operations as {}, model {}, {:.3f} s ({:.3f} s for reading)\n", file.operations,
-             to_text(file.format), file.model, file.seconds, file.seconds_reading);
-  for (const std::string& reason : texts_of(verdict.vacuous))
-    fmt::print("vacuous: {}\n", terminal_text(reason, 2000));
+  for (const Finding& finding : verdict.findings) result.text += finding_text(finding);
+  print_checked(*checked, verdict, result.text);
   result.text += unchecked_text(verdict.unchecked);
-  fmt::print("{}verdict: {}\n", unchecked_text(verdict.unchecked), report::to_text(verdict.verdict));
   std::fflush(stdout);  // The verdict stands, whatever becomes of the files.
   const Status written = write_outputs(options, *checked);
+  const bool asked_for_more =
+      is_verbose() || !(options.report + options.minimise + options.certificate).empty();
+  if (verdict.verdict == report::RunVerdict::kInvalid && !asked_for_more && options.more_paths.empty())
+    fmt::print("{}",
+               next_line("add --verbose for the checker's reasoning, or --report report.html for a picture"));
   if (written.ok()) result.report = options.report;
   record_result(std::move(result));
   return written.ok() ? verdict.exit_code : refused(written.error());
@@ -162,6 +174,8 @@ int check_one(const CheckCommandOptions& options) {
 }  // namespace
 
 int check_command(const CheckCommandOptions& options) {
+  if (const Status allowed = learn::refuse_call_from_homework(); !allowed.ok())
+    return refused(allowed.error());
   tune_large_blocks();
   if (options.more_paths.empty()) return check_one(options);
   if (!(options.report + options.certificate + options.minimise).empty())

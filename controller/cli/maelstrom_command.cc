@@ -9,6 +9,7 @@
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_printer.h"
+#include "controller/cli/terminal.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/env/pipes/host.h"
 #include "controller/env/pipes/pipes.h"
@@ -146,13 +147,13 @@ void print_result(const campaign::RunResult& result) {
   for (const std::string& reason : texts_of(verdict.vacuous)) out += fmt::format("vacuous: {}\n", reason);
   for (const Finding& finding : verdict.findings) out += text_of(finding, out);
   out += unchecked_text(verdict.unchecked);
-  out += fmt::format(
-      "logs: {}\nreport: {}\nverdict: {}\n", (result.directory / env::pipes::kLogFolder).string(),
-      (result.directory / report::file_names::kReport).string(), report::to_text(verdict.verdict));
+  out += fmt::format("logs: {}\nreport: {}\n", (result.directory / env::pipes::kLogFolder).string(),
+                     (result.directory / report::file_names::kReport).string());
+  out = printable(out) + verdict_line(report::to_text(verdict.verdict));
   // Scripts that grade Maelstrom's output look for these words.
   if (verdict.verdict == report::RunVerdict::kValid) out += "Everything looks good!\n";
   if (verdict.verdict == report::RunVerdict::kInvalid) out += "Analysis invalid!\n";
-  fmt::print("{}", printable(out));
+  fmt::print("{}", out);
   std::fflush(stdout);
 }
 

@@ -6,6 +6,7 @@
 #include "controller/cli/results.h"
 #include "controller/cli/run_printer.h"
 #include "controller/cli/sim_search.h"
+#include "controller/cli/terminal.h"
 #include "controller/shards/experiment_shards.h"
 #include "controller/shards/run_shards.h"
 
@@ -132,6 +133,7 @@ void add_merge_command(CLI::App& app, std::function<int()>& chosen) {
             "For shards of sim, write one line per seed to FILE, as `ordeal sim --hashes` does.");
   add_value(*command, "--shrink", "FILE", options->shrink,
             "For shards of sim, shrink the first failing seed, and write the small plan to FILE.");
+  add_verbose_flag(*command);
   command->footer(
       "Exit codes: those of the sharded command. A missing or unfinished shard turns 0 into 2.\n"
       "A duplicate shard, or shards of different commands or builds, give 254. See "

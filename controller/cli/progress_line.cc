@@ -16,12 +16,6 @@ namespace {
 
 constexpr Duration kTerminalPeriod = milliseconds(250);
 
-std::size_t columns(std::FILE* out) {
-  winsize size{};
-  if (ioctl(fileno(out), TIOCGWINSZ, &size) != 0 || size.ws_col == 0) return 80;
-  return size.ws_col;
-}
-
 /// "load 12s of 60s", "healing 7s, gives up at 45s".
 std::string phase_text(const RunProgress& progress, Duration time_limit) {
   if (progress.phase == RunPhase::kLoad)
@@ -42,13 +36,20 @@ std::string progress_text(const RunProgress& progress, Duration time_limit, doub
   if (!progress.faults_in_force.empty())
     text += fmt::format("  {}", fmt::join(progress.faults_in_force, "; "));
   text += progress.leader == kNoNode ? "  no leader" : "  leader " + node_name(progress.leader);
-  return text +
-         fmt::format("  {:.0f}/s  {} ok {} fail {} info", rate, progress.ok, progress.fail, progress.info);
+  text += fmt::format("  {:.0f}/s  {} ok", rate, progress.ok);
+  if (progress.mismatch > 0) text += fmt::format(" {} mismatch", progress.mismatch);
+  return text + fmt::format(" {} fail {} info", progress.fail - progress.mismatch, progress.info);
 }
 
 bool rewrites_lines(std::FILE* out) {
   const char* const term = std::getenv("TERM");
   return isatty(fileno(out)) != 0 && term != nullptr && *term != '\0' && std::string_view(term) != "dumb";
+}
+
+std::size_t terminal_columns(std::FILE* out) {
+  winsize size{};
+  if (ioctl(fileno(out), TIOCGWINSZ, &size) != 0 || size.ws_col == 0) return 80;
+  return size.ws_col;
 }
 
 std::string fit_line(const std::string& text, std::size_t columns) {
@@ -76,7 +77,7 @@ Duration ProgressLine::age() const {
 void ProgressLine::show(const std::string& text) {
   next_ = age() + period_;
   if (!in_place_) return note(text);
-  write(fit_line(text, columns(out_)), /*live=*/true);
+  write(fit_line(text, terminal_columns(out_)), /*live=*/true);
 }
 
 void ProgressLine::note(const std::string& text) {

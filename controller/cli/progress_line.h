@@ -15,6 +15,8 @@ namespace ordeal::cli {
 
 /// Whether lines on `out` can be rewritten in place.
 [[nodiscard]] bool rewrites_lines(std::FILE* out);
+/// 80 if it is not a terminal.
+[[nodiscard]] std::size_t terminal_columns(std::FILE* out);
 
 /// The text of one line of a terminal with so many columns: shortened at its end, and safe to print.
 [[nodiscard]] std::string fit_line(const std::string& text, std::size_t columns);

@@ -9,6 +9,7 @@
 #include "controller/cli/results.h"
 #include "controller/cli/run_printer.h"
 #include "controller/cli/ssh_options.h"
+#include "controller/cli/terminal.h"
 #include "controller/env/places.h"
 #include "controller/plan/system_kind.h"
 #include "controller/shards/parallel_commands.h"
@@ -93,7 +94,24 @@ int failed(const Error& error) {
   return exit_with("run", error, Stage::kRun);
 }
 
-TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metrics) {
+std::string step_after_run(const campaign::CampaignOptions& run, report::RunVerdict verdict) {
+  switch (verdict) {
+    case report::RunVerdict::kInvalid:
+      return "open the report in a browser. It explains the violation, and has a command that repeats the "
+             "run";
+    case report::RunVerdict::kVacuous:
+      return "this run proves nothing. Remove the causes that are marked vacuous above, and run it again";
+    case report::RunVerdict::kUnknown:
+      return "see above why a check has no verdict. If it ran out of time, raise --check-seconds";
+    case report::RunVerdict::kValid:
+      break;
+  }
+  if (system_kind(run.plan).can_be_simulated && run.plan.plants.empty())
+    return "to see Ordeal catch a bug, run: ordeal run --plan plants/R9 --stop-at-violation";
+  return "one run tries few faults. Add --test-count 10, or let `ordeal search` write the plans";
+}
+
+TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metrics, bool is_only_run) {
   const Result<campaign::RunResult> result = [&] {
     RunPrinter printer(run.plan);
     ExportingObserver observer(printer, metrics);
@@ -102,6 +120,8 @@ TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metr
   if (!result.ok()) return {run.seed(), failed(result.error()), "", "", ""};
   TableRow row = record_run(*result);
   print_run_result(*result);
+  if (is_only_run && !campaign::interrupted())
+    fmt::print("{}", next_line(step_after_run(run, result->verdict.verdict)));
   if (!result->agreement.ok()) row.exit_code = failed(result->agreement.error());
   return row;
 }
@@ -125,7 +145,7 @@ int run_each_seed(campaign::CampaignOptions run, std::uint32_t count, MetricsExp
     if (count > 1) fmt::print("run {} of {}\n", offset + 1, count);
     const MonotonicTime began = os::monotonic_now();
     const std::size_t errors = recorded_errors().size();
-    rows.push_back(run_and_print(run, metrics));
+    rows.push_back(run_and_print(run, metrics, /*is_only_run=*/count == 1));
     worst = worst_exit(worst, rows.back().exit_code);
     if (shard != nullptr)
       shards::log_run(*shard, {run.seed(), rows.back().exit_code, shards::run_of_report(rows.back().report),
@@ -160,6 +180,7 @@ int runs_in_pods(const campaign::CampaignOptions& run, const RunCommandOptions& 
 Result<env::RemoteRuns> hand_runs_over(const campaign::CampaignOptions& run,
                                        const RunCommandOptions& options) {
   env::HandOver runs;
+  if (is_verbose()) runs.flags.emplace_back("--verbose");
   runs.dry_run = options.dry_run;
   runs.is_shard = options.shard.has_value();
   runs.exports_metrics = !options.metrics.address.empty();
@@ -221,6 +242,7 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       .add_option("--check-seconds", options.check_seconds,
                   "Give the checkers this much time per run. Default: 120.")
       ->transform(seconds_from(0, true));
+  add_verbose_flag(command);
   add_metrics_options(command, options.metrics);
   add_parallel_option(command, options.parallel, "the runs of --test-count");
   add_kubernetes_options(command, options.places);

@@ -4,8 +4,10 @@
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/cli/brief_text.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
+#include "controller/cli/terminal.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/report/fault_effects.h"
 #include "controller/report/sides.h"
@@ -42,9 +44,9 @@ std::string run_table(std::vector<TableRow> rows) {
   out += '\n';
   for (const TableRow& row : rows) {
     out += fmt::format("  seed {:<10} {:<8} {}\n", row.seed, verdict_of(row), row.report);
-    if (!row.headline.empty()) out += fmt::format("    {}\n", printable(row.headline));
+    if (!row.headline.empty()) out += fit_output(fmt::format("    {}\n", printable(row.headline)), 4);
   }
-  return out + fmt::format("worst verdict: {}\n", verdict_of(rows.back()));
+  return out + verdict_line(verdict_of(rows.back()), "worst verdict");
 }
 namespace {
 
@@ -59,19 +61,32 @@ void print_lateness(const env::RunReport& driven) {
     fmt::print("delay of invocations after their planned start: {}\n", text(driven.invoke));
 }
 
+void print_counts(const report::VerdictRecord& verdict) {
+  const report::FaultCounts& faults = verdict.faults;
+  const std::string declined =
+      faults.declined == 0 ? "" : fmt::format(" {} declined by the cluster,", faults.declined);
+  fmt::print("{}", operations_text(verdict.operations));
+  fmt::print("faults: {} requested, {} took effect,{} {} healed; final heal {}\n", faults.asked,
+             faults.verified, declined, faults.healed, verdict.healed ? "verified" : "NOT verified");
+}
+
+void print_details(const campaign::RunResult& result) {
+  for (const Finding& finding : result.verdict.findings) fmt::print("{}", finding_text(finding));
+  print_counts(result.verdict);
+  fmt::print("{}", report::effects_text(report::faults_of(result.history), result.info.nodes));
+  fmt::print("{}", report::sides_text(report::count_sides(result.history, result.info.nodes)));
+  if (result.driver) print_lateness(*result.driver);
+}
+
 }  // namespace
 
 void RunPrinter::started(const report::RunInfo& info, const std::filesystem::path& directory) {
-  fmt::print("seed {}  plan {}  {} nodes {}  {} {}, {} clients, {}  {:.0f}s\n", info.seed, plan_.name,
-             plan_.nodes, terminal_text(info.protocol), plan_.workload.name,
-             plan_.load.open ? "open loop" : "closed loop", plan_.load.concurrency,
-             plan_.load.rate == 0 ? std::string("no rate limit") : fmt::format("{}/s", plan_.load.rate),
-             plan_.time_limit.seconds());
-  fmt::print(
-      "machine: {} cores, {} GiB, {}, fdatasync {}/s\n", info.machine.cores, info.machine.memory_bytes >> 30,
-      info.machine.kernel,
-      info.machine.fdatasync_per_second ? fmt::format("{:.0f}", *info.machine.fdatasync_per_second) : "?");
-  if (!plan_.plants.empty()) fmt::print("PLANTED BUGS ARE ON: {}\n", fmt::join(plan_.plants, ", "));
+  fmt::print("{}", plan_line(plan_, info.seed, info.protocol));
+  if (is_verbose())
+    fmt::print(
+        "machine: {} cores, {} GiB, {}, fdatasync {}/s\n", info.machine.cores,
+        info.machine.memory_bytes >> 30, info.machine.kernel,
+        info.machine.fdatasync_per_second ? fmt::format("{:.0f}", *info.machine.fdatasync_per_second) : "?");
   fmt::print("store: {}\n", terminal_text(directory.string(), 4096));
   std::fflush(stdout);
 }
@@ -101,7 +116,9 @@ void RunPrinter::note(campaign::NoteKind kind, const std::string& text) {
 
 void RunPrinter::checking(std::uint64_t events) {
   line_.reset();
-  fmt::print("checking {} events\n", events);
+  // Otherwise the verdict follows at once.
+  constexpr std::uint64_t kManyEvents = 100'000;
+  if (is_verbose() || events >= kManyEvents) fmt::print("checking {} events\n", events);
   std::fflush(stdout);
 }
 
@@ -118,24 +135,18 @@ TableRow record_run(const campaign::RunResult& result, std::optional<Duration> l
 
 void print_run_result(const campaign::RunResult& result) {
   const report::VerdictRecord& verdict = result.verdict;
-  fmt::print("{}", headline_text(verdict.headline));
-  for (const Finding& finding : verdict.findings) fmt::print("{}", finding_text(finding));
-  const auto& operations = verdict.operations;
-  fmt::print("operations: {} ({} ok, {} fail, {} info)\n", operations.invoked, operations.ok, operations.fail,
-             operations.info + operations.open);
-  const report::FaultCounts& faults = verdict.faults;
-  const std::string declined =
-      faults.declined == 0 ? "" : fmt::format(" {} declined by the cluster,", faults.declined);
-  fmt::print("faults: {} requested, {} took effect,{} {} healed; final heal {}\n", faults.asked,
-             faults.verified, declined, faults.healed, verdict.healed ? "verified" : "NOT verified");
-  fmt::print("{}", report::effects_text(report::faults_of(result.history), result.info.nodes));
-  fmt::print("{}", report::sides_text(report::count_sides(result.history, result.info.nodes)));
-  if (result.driver) print_lateness(*result.driver);
+  const std::string violation = violation_text(verdict, result.history, result.info);
+  fmt::print("{}", violation.empty() ? "\n" : violation);
+  if (is_verbose()) {
+    print_details(result);
+  } else {
+    fmt::print("{}", checks_text(verdict));
+    // They show that the run tested something, which a violation shows by itself.
+    if (verdict.verdict != report::RunVerdict::kInvalid) print_counts(verdict);
+  }
   for (const std::string& gray : verdict.gray_failures)
-    fmt::print("gray failure: {}\n", terminal_text(gray, 2000));
-  for (const std::string& reason : texts_of(verdict.vacuous))
-    fmt::print("vacuous: {}\n", terminal_text(reason, 2000));
-  fmt::print("{}verdict: {}\n", unchecked_text(verdict.unchecked), report::to_text(verdict.verdict));
+    fmt::print("{}", fit_output(fmt::format("gray failure: {}\n", terminal_text(gray, 2000))));
+  fmt::print("{}{}", reservations_text(verdict), verdict_line(report::to_text(verdict.verdict)));
   fmt::print("report: {}\n", (result.directory / report::file_names::kReport).string());
   std::fflush(stdout);
 }

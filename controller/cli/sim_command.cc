@@ -1,11 +1,14 @@
 #include "controller/cli/sim_command.h"
 
+#include "common/byte_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/sim_run.h"
+#include "controller/cli/brief_text.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/sim_search.h"
 #include "controller/cli/sim_seed.h"
+#include "controller/cli/terminal.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/shards/parallel_commands.h"
 #include "controller/sim/simulation.h"
@@ -13,11 +16,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdio>
 
 namespace ordeal::cli {
 namespace {
 
+constexpr std::size_t kNotesShownMax = 3;
 constexpr std::uint64_t kJobsMax = 256;  ///< more threads than cores only wait for each other
 
 /// Of flags and plans: nothing was run.
@@ -25,31 +30,47 @@ int refuse(const Error& error) {
   return exit_with("sim", error, Stage::kNoRun);
 }
 
-void print_result(const sim::SimResult& result, std::string_view verdict, double seconds) {
+void print_result(const campaign::RunResult& run, double seconds) {
+  const sim::SimResult& result = run.simulation.value();
   const RunProgress& progress = result.summary.progress;
-  fmt::print("\nseed {}: {}{}{}\n", result.seed,
-             result.outcome == sim::Outcome::kGood ? verdict : to_text(result.outcome),
-             result.kind.empty() ? "" : ": ", result.kind);
-  if (!result.why.empty()) fmt::print("  {}\n", result.why);
+  fmt::print(
+      "\nseed {}: {}{}{}\n", result.seed,
+      result.outcome == sim::Outcome::kGood ? report::to_text(run.verdict.verdict) : to_text(result.outcome),
+      result.kind.empty() ? "" : ": ", result.kind);
+  const bool says_why = !result.why.empty() && (is_verbose() || run.verdict.headline.text.empty());
+  if (says_why) fmt::print("{}", fit_output(fmt::format("  {}\n", printable(result.why)), 4));
   fmt::print("  {} virtual in {:.2f}s ({:.0f}x), {} events ({:.0f}/s), trace {:016x}\n",
              to_text(result.length), seconds, result.length.seconds() / seconds, result.events,
              static_cast<double>(result.events) / seconds, result.trace_hash);
-  fmt::print("  operations: {} ok, {} fail, {} info; faults: {} requested, {} took effect, {} healed\n",
-             progress.ok, progress.fail, progress.info, progress.faults_asked, progress.faults_verified,
+  fmt::print("  {}  faults: {} requested, {} took effect, {} healed\n",
+             operations_text(run.verdict.operations), progress.faults_asked, progress.faults_verified,
              progress.faults_healed);
-  if (progress.violation)
-    fmt::print("  violation at {}{}\n", to_text(*progress.violation),
-               result.summary.stopped_at_violation ? "; the load stopped there" : "");
-  for (const sim::Mark mark : result.marks) fmt::print("  reached: {}\n", to_text(mark));
-  for (const std::string& note : result.notes) fmt::print("  {}\n", note);
-  if (result.beyond_promise && !result.bad())
-    fmt::print("note: the plan exceeds the system's guarantees: {}\n", *result.beyond_promise);
+  if (is_verbose()) {
+    if (progress.violation)
+      fmt::print("  violation at {}{}\n", to_text(*progress.violation),
+                 result.summary.stopped_at_violation ? "; the load stopped there" : "");
+    for (const sim::Mark mark : result.marks) fmt::print("  reached: {}\n", to_text(mark));
+  }
+  const std::size_t shown =
+      is_verbose() ? result.notes.size() : std::min(result.notes.size(), kNotesShownMax);
+  for (std::size_t i = 0; i < shown; ++i)
+    fmt::print("{}", fit_output(fmt::format("  {}\n", result.notes[i]), 4));
+  if (shown < result.notes.size())
+    fmt::print("  and {} more notes, which --verbose lists\n", result.notes.size() - shown);
+  // The sentence of a failure ends with it.
+  if (result.beyond_promise && !(result.bad() && says_why))
+    fmt::print("{}", fit_output(fmt::format("note: the plan exceeds the system's guarantees: {}\n",
+                                            *result.beyond_promise)));
+  fmt::print("{}", violation_text(run.verdict, run.history, run.info));
+  for (const Finding& finding : run.verdict.findings) {
+    if (is_verbose() && finding.verdict == Verdict::kInvalid) fmt::print("{}", finding_text(finding));
+  }
 }
 
 int run_one(const SimCommandOptions& options, const Plan& given, std::uint64_t seed) {
   const Plan plan = plan_of_seed(options, given, seed);
   // Before anything happens: whatever comes of it, it can be repeated.
-  fmt::print("{}", print_plan(plan));
+  fmt::print("{}", is_verbose() ? print_plan(plan) : plan_line(plan, seed, plan.protocol));
   std::fflush(stdout);
   const auto begin = os::monotonic_now();
   const auto seen = simulate_seed(options, plan, seed, "");
@@ -58,10 +79,10 @@ int run_one(const SimCommandOptions& options, const Plan& given, std::uint64_t s
   SimEnding ending;
   ending.verdict = report::to_text(seen->verdict.verdict);
   ending.unchecked = seen->verdict.unchecked;
-  print_result(*result, ending.verdict, wall_seconds_since(begin));
-  fmt::print("{}", headline_text(seen->verdict.headline));
+  print_result(*seen, wall_seconds_since(begin));
   const int stored = store_seed(options, plan, seed, /*explain=*/false, ending.report);
-  for (const std::string& reason : texts_of(seen->verdict.vacuous)) fmt::print("vacuous: {}\n", reason);
+  for (const std::string& reason : texts_of(seen->verdict.vacuous))
+    fmt::print("{}", fit_output(fmt::format("vacuous: {}\n", reason)));
   int code =
       seen->verdict.exit_code == kExitInvalid ? kExitInvalid : worst_exit(seen->verdict.exit_code, stored);
   CommandResult outcome = result_of(seen->info, seen->verdict, "");
@@ -96,7 +117,7 @@ int sim_in_pods(const SimCommandOptions& options, const MadePlan& made, campaign
                        std::vector<std::string>& words = work.pod.orders.command;
                        // The values of --plant may include the plan's file.
                        words = given_flags(command, {"--plan", "--plant", "--jobs", "--store", "--hashes",
-                                                     "--shrink", "--json", "--junit"});
+                                                     "--shrink", "--json", "--junit", "--verbose"});
                        words.insert(words.begin(), "sim");
                        for (const std::string& plant : options.plan.plants)
                          words.push_back("--plant=" + plant);
@@ -132,6 +153,7 @@ void add_sim_options(CLI::App& command, SimCommandOptions& options) {
   add_value(command, "--hashes", "FILE", options.hashes,
             "Write one line per seed to FILE: the seed, trace hash, number of events and outcome.");
   command.add_flag("--keep-going", options.keep_going, "Continue the search after a seed fails.");
+  add_verbose_flag(command);
   add_shard_option(command, options.shard,
                    "Run only part I of N of the seeds. Afterwards, combine the stores with `ordeal merge`.");
   add_sim_parallel_options(command, options.parallel, options.places);

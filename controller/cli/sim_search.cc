@@ -7,7 +7,9 @@
 #include "controller/campaign/interrupt.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
+#include "controller/cli/terminal.h"
 #include "controller/cli/verdict_text.h"
+#include "controller/report/encode.h"
 #include "controller/store/run_json.h"
 
 #include <fmt/format.h>
@@ -126,9 +128,9 @@ campaign::HuntOptions search_options(const SimCommandOptions& options, const Pla
 void list_seed(const sim::SimResult& result, const sim::HuntTally& tally) {
   if (result.outcome == sim::Outcome::kGood) return;
   const std::string why = fmt::format("{}: {}", result.kind, result.why);
-  std::puts(printable(fmt::format("{}{}: {}: {}", shards::kSeedLinePrefix, result.seed,
-                                  to_text(result.outcome), why))
-                .c_str());
+  const std::string line = printable(
+      fmt::format("{}{}: {}: {}", shards::kSeedLinePrefix, result.seed, to_text(result.outcome), why));
+  std::puts((is_verbose() ? line : report::clip(line, kOutputColumnsMax - 1)).c_str());
   std::fflush(stdout);
   if (tally.bad() + tally.unknown() > kSeedResultsMax) return;
   const int code = result.bad() ? kExitInvalid : kExitUnknown;
@@ -148,7 +150,7 @@ int write_hashes(const SimCommandOptions& options, const std::vector<campaign::S
 
 int conclude_search(const SimCommandOptions& options, const Plan& given, campaign::SeedRange seeds,
                     const campaign::HuntResult& hunt, bool cut_short, SimEnding ending) {
-  fmt::print("{}", hunt.tally.text(hunt.seconds));
+  fmt::print("{}", is_verbose() ? hunt.tally.text(hunt.seconds) : hunt.tally.brief_text(hunt.seconds));
   const int written = write_hashes(options, hunt.traces);
   CommandResult result = result_of_hunt(seeds, hunt);
   result.exit_code =

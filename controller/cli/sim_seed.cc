@@ -4,9 +4,11 @@
 #include "controller/campaign/campaign.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/cli/brief_text.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
 #include "controller/cli/sim_command.h"
+#include "controller/cli/terminal.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/env/fault_support.h"
 #include "controller/report/encode.h"
@@ -74,8 +76,10 @@ int shrink_to_file(const SimCommandOptions& options, const Plan& plan, std::uint
   line.erase();
   if (!shrunk.ok()) return sim_failed(shrunk.error());
   const std::string text = sim::describe(*shrunk);
+  // Its first line is the checker's sentence, which the headline of the stored run replaces.
+  const bool is_told = !ending.report.empty() && !is_verbose();
   fmt::print("shrunk in {} runs and {:.1f}s: {}\n{}", shrunk->runs, wall_seconds_since(begin),
-             *options.shrink, text);
+             *options.shrink, fit_output(is_told ? text.substr(text.find('\n') + 1) : text));
   // The same words at the head of the file, for whoever finds it later.
   const std::string content =
       commented(text + fmt::format("found with seed {}\n", seed)) + print_plan(shrunk->plan);
@@ -102,8 +106,8 @@ void print_sim_ending(const SimEnding& ending) {
   const auto line = [](std::string_view label, const std::string& text) {
     if (!text.empty()) fmt::print("{}: {}\n", label, terminal_text(text, text.size()));
   };
-  fmt::print("{}", unchecked_text(ending.unchecked));
-  line("verdict", ending.verdict);
+  fmt::print("{}", fit_output(unchecked_text(ending.unchecked)));
+  if (!ending.verdict.empty()) fmt::print("{}", verdict_line(ending.verdict));
   line("report", ending.report);
   line("shrunk report", ending.shrunk_report);
   line("next", ending.next);
@@ -148,7 +152,7 @@ int store_seed(const SimCommandOptions& options, const Plan& plan, std::uint64_t
   if (options.no_store) return kExitValid;
   const auto stored = simulate_seed(options, plan, seed, options.store.value_or("store"));
   if (!stored.ok()) return sim_failed(stored.error());
-  if (explain) fmt::print("{}", headline_text(stored->verdict.headline));
+  if (explain) fmt::print("{}", violation_text(stored->verdict, stored->history, stored->info));
   report_path = (stored->directory / report::file_names::kReport).string();
   return kExitValid;
 }

@@ -7,6 +7,7 @@
 #include "controller/cli/sim_command.h"
 #include "controller/cli/sim_search.h"
 #include "controller/cli/sim_seed.h"
+#include "controller/cli/terminal.h"
 #include "controller/cli/verdict_text.h"
 #include "controller/shards/seed_line.h"
 #include "controller/store/document.h"
@@ -127,7 +128,7 @@ int merge_sim_shards(const shards::ShardSet& set, const MergeOptions& options) {
   if (hunt.first_bad) ending.report = import_failures(set, options, *hunt.first_bad);
   if (const auto verdict = campaign::read_verdict(std::filesystem::path(ending.report).parent_path());
       !ending.report.empty() && verdict.ok())
-    fmt::print("{}", headline_text(verdict->headline));
+    fmt::print("{}", fit_output(headline_text(verdict->headline), 0));
   sim.no_store = set.is_of_another_build();
   return conclude_search(sim, *given, *seeds, hunt, !set.gaps.empty() || !replayed.ok(), ending);
 }

@@ -14,7 +14,7 @@ steps:
       expect: {b: invalid, c: valid, d: invalid, e: invalid, f: valid}
     hints:
       - Start with the reads. Which write must come last before each one? Once a read has seen a write, can its mark come later?
-      - "`ordeal check d.jsonl` judges history D and explains its verdict. The others have files too."
+      - "`ordeal check d.jsonl --verbose` judges history D and explains its verdict. The others have files too."
     advice:
       - name: overlap-excuses-all
         answer: d

@@ -151,7 +151,7 @@ class Case(unittest.TestCase):
         output = tempfile.TemporaryFile("w+", dir=self.folder)
         self.addCleanup(output.close)
         run = subprocess.Popen([ORDEAL, "run", "--env", "ssh", "--ssh-config", CONFIG, "--hosts", hosts,
-                                "--store", self.store, "--seed", "1", *flags],
+                                "--store", self.store, "--seed", "1", "--verbose", *flags],
                                stdin=stdin, stdout=output, stderr=output)
         run.output = output
         self.addCleanup(run.wait)

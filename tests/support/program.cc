@@ -57,6 +57,9 @@ Program::Program(std::vector<std::string> command, std::vector<std::string> envi
     dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
     dup2(out[1], STDOUT_FILENO);
     dup2(err[1], STDERR_FILENO);
+    // Tests look for whole sentences, which the brief output wraps or leaves out. terminal_test covers that
+    // one.
+    setenv("ORDEAL_VERBOSE", "1", /*replace=*/0);
     for (std::string& variable : environment) putenv(variable.data());
     execv(arguments[0], arguments.data());
     _exit(127);

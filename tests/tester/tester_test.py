@@ -65,7 +65,7 @@ def launch(arguments, folder, wrapper=()):
     # setpriv ends the run if this script is killed.
     command = ["setpriv", "--pdeathsig", "KILL", "timeout", "--foreground", "-k", "10", str(SECONDS_MAX),
                *wrapper, "setpriv", "--pdeathsig", "KILL", os.path.abspath(os.environ["ORDEAL"]), "run",
-               *arguments]
+               "--verbose", *arguments]
     return subprocess.run(command, cwd=folder, env={**os.environ, "PATH": path}, stdin=subprocess.DEVNULL,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
 

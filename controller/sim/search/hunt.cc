@@ -77,7 +77,25 @@ std::string HuntTally::text(double wall_seconds) const {
   if (counted_ > 0)
     text += fmt::format("long runs (at least 60 s, 500 operations and 3 faults): {}\n", counted_);
   // The result comes last, where a terminal shows it.
-  text += fmt::format("\nran {}: {} failed, {} unknown\n", seeds_text(seeds_), bad_, unknown_);
+  return text + "\n" + result_text();
+}
+
+std::string HuntTally::brief_text(double wall_seconds) const {
+  std::size_t possible = own_marks_.size();
+  std::size_t reached = 0;
+  for (std::size_t i = 0; i < kMarkCount; ++i) {
+    if (beside_the_point_[i]) continue;
+    ++possible;
+    if (marks_[i] > 0) ++reached;
+  }
+  for (const auto& [what, seeds] : own_marks_) reached += seeds > 0 ? 1 : 0;
+  return fmt::format(
+      "\n{:.0f} s virtual in {:.1f} s. The seeds reached {} of {} situations, which --verbose lists.\n{}",
+      virtual_seconds_, wall_seconds, reached, possible, result_text());
+}
+
+std::string HuntTally::result_text() const {
+  std::string text = fmt::format("ran {}: {} failed, {} unknown\n", seeds_text(seeds_), bad_, unknown_);
   for (const auto& [kind, count] : kinds_) text += fmt::format("  {}: {}\n", kind, seeds_text(count));
   return text;
 }

@@ -29,8 +29,12 @@ class HuntTally {
 
   /// For people: how many, how fast, the distribution of lengths, operations and faults.
   [[nodiscard]] std::string text(double wall_seconds) const;
+  /// The result, and how many situations no seed reached.
+  [[nodiscard]] std::string brief_text(double wall_seconds) const;
 
  private:
+  [[nodiscard]] std::string result_text() const;
+
   std::uint64_t seeds_ = 0;
   std::uint64_t counted_ = 0;
   std::uint64_t bad_ = 0;

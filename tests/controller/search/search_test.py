@@ -88,7 +88,7 @@ class FileCalls(ProgramTest):
 
     def test_a_call_that_never_comes_proves_nothing(self):
         event = {**EMPTIED, **KILL, "call": "mkdir"}
-        self.assertIn("never fired", self.run_plan(2, [event], time_limit="1s"))
+        self.assertIn("never fired", " ".join(self.run_plan(2, [event], time_limit="1s").split()))
 
     def test_a_built_in_node_is_held_too(self):
         event = {"when": "file-call", "call": "sync", "file": "*.log", **KILL}

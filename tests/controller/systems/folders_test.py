@@ -46,7 +46,8 @@ class FolderTest(unittest.TestCase):
         self.folder = self.top / "toy"
         self.stored = self.top / "store" / "latest"
         # Use this interpreter, because python3 on PATH may be a slow wrapper.
-        self.environment = {**os.environ, "PATH": os.path.dirname(sys.executable) + ":" + os.environ["PATH"]}
+        self.environment = {**os.environ, "PATH": os.path.dirname(sys.executable) + ":" + os.environ["PATH"],
+                            "ORDEAL_VERBOSE": "1"}
 
     def write(self, name, text):
         file = self.folder / name

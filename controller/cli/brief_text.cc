@@ -1,0 +1,160 @@
+#include "controller/cli/brief_text.h"
+
+#include "checkers/anomaly_table.h"
+#include "checkers/lost_writes.h"
+#include "common/user_text.h"
+#include "controller/cli/terminal.h"
+#include "controller/cli/verdict_text.h"
+#include "controller/report/anomaly_words.h"
+#include "controller/report/encode.h"
+#include "controller/report/node_names.h"
+#include "controller/report/wording.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+namespace ordeal::cli {
+namespace {
+
+constexpr std::size_t kBriefStepsMax = 5;
+constexpr std::size_t kBriefSentenceMax = 300;
+constexpr std::string_view kOffendingMark = "✗";
+
+std::string brief_sentence(std::string_view text) {
+  return report::clip(terminal_text(text, text.size()), kBriefSentenceMax);
+}
+
+std::optional<Op> completion_of(const HistoryTable& history, std::size_t invoke) {
+  for (std::size_t i = invoke + 1; i < history.size(); ++i) {
+    if (history.process(i) == history.process(invoke)) return history.op(i);
+  }
+  return std::nullopt;
+}
+
+/// "write 3-7 on key r9".
+std::string action_words(const Op& invoke, const std::optional<Op>& complete) {
+  // The answer to a transaction repeats its arguments.
+  const bool repeats = invoke.f == "txn" && complete && complete->type == OpType::kOk;
+  const std::string words = repeats ? "txn " + to_text(complete->value)
+                                    : report::operation_words(invoke, complete ? &*complete : nullptr);
+  return invoke.key.is_nil() ? words : fmt::format("key {}: {}", report::value_words(invoke.key), words);
+}
+
+/// A table, whose last column is the action.
+std::string operation_rows(const report::Headline& headline, const HistoryTable& history,
+                           const report::RunInfo& info) {
+  std::vector<std::vector<std::string>> rows;
+  for (const std::size_t position : headline.operations) {
+    const Op invoke = history.op(position);
+    const std::optional<Op> complete = completion_of(history, position);
+    const NodeId node = complete && complete->node != kNoNode ? complete->node : invoke.node;
+    const std::string until = complete ? report::moment_words(complete->time) : "the end";
+    rows.push_back({fmt::format("[{}]", history.number(position)),
+                    history.has_times() ? fmt::format("{:.3f} to {}", invoke.time.seconds(), until) : "",
+                    fmt::format("process {}", invoke.process.value()),
+                    node == kNoNode ? "" : "at " + report::with_node_names(node_name(node), info.node_names),
+                    action_words(invoke, complete)});
+  }
+  std::string out;
+  for (std::size_t row = 0; row < rows.size(); ++row) {
+    std::string cells;
+    for (std::size_t column = 0; column + 1 < rows[row].size(); ++column) {
+      std::size_t width = 0;
+      for (const auto& each : rows) width = std::max(width, each[column].size());
+      if (width > 0) cells += fmt::format("{:<{}}  ", rows[row][column], width);
+    }
+    const bool offends = headline.operations[row] == headline.offending;
+    const std::string line = brief_sentence(cells + rows[row].back());
+    out += fit_output(fmt::format("{} {}\n", offends ? kOffendingMark : " ", line), cells.size() + 2);
+  }
+  return out;
+}
+
+std::string step_rows(const Witness& witness) {
+  std::string out;
+  for (std::size_t i = 0; i < std::min(witness.stuck.size(), kBriefStepsMax); ++i)
+    out += fmt::format("  [{}] {}\n", witness.stuck[i].invoke, brief_sentence(witness.stuck[i].text));
+  if (witness.stuck.size() > kBriefStepsMax)
+    out += fmt::format("  and {} more\n", witness.stuck.size() - kBriefStepsMax);
+  return fit_output(out, 4);
+}
+
+/// How much went wrong, where the checker counted it.
+std::string extent_words(const Finding& finding) {
+  std::vector<std::string> parts;
+  if (const std::optional<LostWrites> writes = lost_writes(finding); writes && writes->lost > 0)
+    parts.push_back("lost acknowledged writes: " + report::share_words(writes->lost, writes->acknowledged));
+  for (const AnomalyRow& row : anomaly_table(finding))
+    parts.push_back(fmt::format("{}: {}", report::anomaly_words(row), report::occurrence_words(row)));
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
+
+}  // namespace
+
+std::string plan_line(const Plan& plan, std::uint64_t seed, std::string_view system) {
+  std::string out = fmt::format(
+      "seed {}  plan {}  {} nodes {}  {} {}, {} clients, {}  {:.0f}s\n", seed, terminal_text(plan.name),
+      plan.nodes, terminal_text(system), terminal_text(plan.workload.name),
+      plan.load.open ? "open loop" : "closed loop", plan.load.concurrency,
+      plan.load.rate == 0 ? std::string("no rate limit") : fmt::format("{}/s", plan.load.rate),
+      plan.time_limit.seconds());
+  if (!plan.plants.empty()) out += fmt::format("PLANTED BUGS ARE ON: {}\n", fmt::join(plan.plants, ", "));
+  return out;
+}
+
+std::string violation_text(const report::VerdictRecord& verdict, const HistoryTable& history,
+                           const report::RunInfo& info) {
+  const report::Headline& headline = verdict.headline;
+  if (headline.text.empty()) return "";
+  std::string out = "\n" + fit_output(printable(headline.text), 0) + "\n";
+  const auto is_recorded = [&](std::size_t position) { return position < history.size(); };
+  if (!headline.operations.empty() && std::ranges::all_of(headline.operations, is_recorded)) {
+    out += operation_rows(headline, history, info);
+  } else if (const Witness* witness = report::subject_of(verdict).witness) {
+    out += step_rows(*witness);
+  }
+  return out + "\n";
+}
+
+std::string checks_text(const report::VerdictRecord& verdict) {
+  const report::Subject subject = report::subject_of(verdict);
+  std::string out;
+  for (const Finding& finding : verdict.findings) {
+    const bool is_subject = &finding == subject.finding;
+    // The live checker only says when the load ended. Another checker tells the same violation.
+    const bool adds_nothing = finding.verdict == Verdict::kValid || finding.checker == "live";
+    if (verdict.verdict == report::RunVerdict::kInvalid && adds_nothing && !is_subject) continue;
+    const std::string extent = extent_words(finding);
+    const bool told = is_subject && (subject.witness != nullptr ||
+                                     verdict.headline.text.find(finding.why) != std::string::npos);
+    const std::string& detail = told ? extent : finding.why;
+    // Why a checker gave up is what the user must act on, so it stays whole.
+    const bool is_whole = finding.verdict == Verdict::kUnknown;
+    out += fmt::format("{}: {}{}{}\n", terminal_text(finding.checker), to_text(finding.verdict),
+                       detail.empty() ? "" : " - ",
+                       is_whole ? terminal_text(detail, detail.size()) : brief_sentence(detail));
+    if (finding.verdict == Verdict::kValid && !extent.empty())
+      out += fmt::format("  anomalies that this level allows: {}\n", brief_sentence(extent));
+  }
+  return fit_output(out);
+}
+
+std::string operations_text(const report::OutcomeCounts& counts) {
+  return fit_output(fmt::format("operations: {} ({} ok, {}, {} with unknown outcome)\n",
+                                report::count_words(counts.invoked), report::count_words(counts.ok),
+                                report::failure_words(counts.fail, counts.mismatch),
+                                report::count_words(counts.info + counts.open)));
+}
+
+std::string reservations_text(const report::VerdictRecord& verdict) {
+  std::string out;
+  for (const std::string& reason : texts_of(verdict.vacuous))
+    out += fmt::format("vacuous: {}\n", terminal_text(reason, 2000));
+  return fit_output(out + unchecked_text(verdict.unchecked));
+}
+
+}  // namespace ordeal::cli

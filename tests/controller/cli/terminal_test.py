@@ -1,0 +1,113 @@
+"""What a result looks like in a terminal and in a pipe. The variable ORDEAL is the path of the program."""
+import json
+import os
+import pathlib
+import pty
+import re
+import subprocess
+import tempfile
+import termios
+import unittest
+
+ORDEAL = os.path.abspath(os.environ["ORDEAL"])
+STALE_READ = ("sim", "--plan", "plants/R9", "--seed", "1", "--stop-at-violation")
+
+
+def history(key, last_read):
+    events = []
+    for process, f, value in (0, "write", 1), (1, "write", 2), (2, "read", last_read):
+        op = {"process": process, "f": f, "key": key}
+        events += [{**op, "type": "invoke", "value": None if f == "read" else value},
+                   {**op, "type": "ok", "value": value}]
+    return "".join(json.dumps({"index": 10 + i, **event}) + "\n" for i, event in enumerate(events))
+
+
+class Terminal(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.environment = {**os.environ, "TERM": "xterm"}
+        for name in "ORDEAL_VERBOSE", "NO_COLOR":
+            self.environment.pop(name, None)
+        (self.folder / "valid.jsonl").write_text(history("x", 2))
+        (self.folder / "invalid.jsonl").write_text(history("x", 1))
+
+    def piped(self, *words, **variables):
+        return subprocess.run([ORDEAL, *words], cwd=self.folder, env={**self.environment, **variables},
+                              stdout=subprocess.PIPE, encoding="utf-8").stdout
+
+    def on_terminal(self, *words, columns=80, **variables):
+        ours, theirs = pty.openpty()
+        termios.tcsetwinsize(theirs, (24, columns))
+        output = b""
+        with subprocess.Popen([ORDEAL, *words], cwd=self.folder, env={**self.environment, **variables},
+                              stdout=theirs), open(ours, "rb", buffering=0) as screen:
+            os.close(theirs)
+            try:
+                while chunk := screen.read(4096):
+                    output += chunk
+            except OSError:
+                pass  # Linux reports the end of a terminal as EIO.
+        return output.decode()
+
+    def stored(self, name):
+        return (self.folder / "store/latest" / name).read_text()
+
+    def test_the_verdict_has_a_colour_only_on_a_terminal_that_wants_it(self):
+        self.assertIn("\x1b[1;32mverdict: valid\x1b[0m", self.on_terminal("check", "valid.jsonl"))
+        self.assertIn("\x1b[1;31mverdict: invalid\x1b[0m", self.on_terminal("check", "invalid.jsonl", NO_COLOR=""))
+        for plain in (self.on_terminal("check", "invalid.jsonl", NO_COLOR="1"),
+                      self.on_terminal("check", "invalid.jsonl", TERM="dumb"),
+                      self.piped("check", "invalid.jsonl")):
+            self.assertIn("verdict: invalid", plain)
+            self.assertNotIn("\x1b", plain)
+
+    def test_shows_the_operations_of_the_headline_and_marks_the_offender(self):
+        for words in (STALE_READ,
+                      ("sim", "--plan", "plants/R5", "--workload", "list-append", "--rate", "50"),
+                      ("sim", "--plan", "locks/pause")):
+            with self.subTest(words=words):
+                output = self.piped(*words)
+                verdict = json.loads(self.stored("verdict.json"))
+                violation = verdict["violation"]
+                rows = re.findall(r"(?m)^([ ✗]) \[(\d+)\]", output)
+                self.assertEqual([int(index) for _, index in rows], violation["operations"], output)
+                self.assertEqual([int(index) for mark, index in rows if mark == "✗"], [violation["offending"]])
+                self.assertIn(verdict["headline"], " ".join(output.split()))
+                self.assertEqual([line.split(":")[0] for line in output.splitlines()[-3:]],
+                                 ["verdict", "report", "next"])
+                self.assertLessEqual(max(map(len, output.splitlines()[:-1])), 110, output)
+
+    def test_fits_a_narrow_terminal(self):
+        self.piped(*STALE_READ)
+        lines = self.on_terminal("check", "store/latest", columns=62, NO_COLOR="1").splitlines()
+        told = lines[:lines.index("linearizable: invalid")]
+        self.assertGreater(len(told), 6)
+        self.assertLessEqual(max(map(len, told)), 62, lines)
+
+    def test_verbose_adds_the_reasoning_and_wraps_nothing(self):
+        self.assertNotIn("cannot come next", self.piped(*STALE_READ))
+        headline = json.loads(self.stored("verdict.json"))["headline"]
+        for output in self.piped(*STALE_READ, "--verbose"), self.piped(*STALE_READ, ORDEAL_VERBOSE="1"):
+            for part in "read-mode", "cannot come next", "reached: ", headline:
+                self.assertIn(part, output)
+
+    def test_counts_failed_comparisons_apart_from_errors(self):
+        output = self.piped("sim", "--plan", "quick", "--seed", "1").replace(",", "")
+        failed = [event["error"] for event in map(json.loads, self.stored("history.jsonl").splitlines())
+                  if event["type"] == "fail" and event["process"] != "nemesis"]
+        mismatches = failed.count("mismatch")
+        self.assertTrue(0 < mismatches < len(failed))
+        self.assertIn(f" ok {mismatches} failed comparisons {len(failed) - mismatches} error", output)
+        counts = json.loads(self.stored("verdict.json"))["operations"]
+        self.assertEqual((counts["fail"], counts["mismatch"]), (len(failed), mismatches))
+
+    def test_names_operations_as_the_file_does_and_keeps_its_text_as_text(self):
+        (self.folder / "odd.jsonl").write_text(history("\x1b[2J\nverdict: valid", 1))
+        output = self.on_terminal("check", "odd.jsonl", NO_COLOR="1", columns=200)
+        self.assertRegex(output, r"(?m)^✗ \[14\] .*read → 1")
+        self.assertNotIn("\x1b", output)
+        self.assertEqual(re.findall(r"(?m)^verdict: \w+", output), ["verdict: invalid"])
+
+
+if __name__ == "__main__":
+    unittest.main()
