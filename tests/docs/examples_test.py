@@ -30,6 +30,12 @@ def examples(text):
             yield shlex.split(command, comments=True), shown
 
 
+def write_plans(text, folder):
+    """Saves each `yaml` block whose first line is a comment with a file name."""
+    for name, plan in re.findall(r"^```yaml\n# (\S+\.yaml)\n(.*?)^```", text, re.MULTILINE | re.DOTALL):
+        pathlib.Path(folder, name).write_text(plan)
+
+
 def matches(shown, printed):
     parts = [re.escape(" ".join(part.split())) for part in shown.split("...")]
     return re.fullmatch(".*".join(parts), " ".join(printed.split())) is not None
@@ -51,15 +57,15 @@ def execute(command, folder):
 
 def summary(output, labels):
     """The lines that start with one of the labels, with N in place of each number."""
-    return {re.sub(r"\d[\d.]*", "N", line) for line in output.splitlines() if line.startswith(labels)}
+    return {re.sub(r"\d[\d.,]*(?<!,)", "N", line) for line in output.splitlines() if line.startswith(labels)}
 
 
 def check_runs(test, command, labels):
-    """Gives the flags of each `./run run` example to `ordeal COMMAND`, and compares the labelled lines."""
+    """Gives the flags of each `ordeal run` example to `ordeal COMMAND`, and compares the labelled lines."""
     for name in FIRST_PAGES:
         text = (ROOT / name).read_text(encoding="utf-8")
-        runs = [(words, shown) for words, shown in examples(text) if words[:2] == ["./run", "run"]]
-        test.assertTrue(runs, f"{name} has no example of `./run run`")
+        runs = [(words, shown) for words, shown in examples(text) if words[:2] == ["ordeal", "run"]]
+        test.assertTrue(runs, f"{name} has no example of `ordeal run`")
         for words, shown in runs:
             with test.subTest(page=name, example=" ".join(words)), tempfile.TemporaryDirectory() as folder:
                 test.assertTrue(summary(shown, ("verdict:",)), "the example shows no verdict")
@@ -73,6 +79,18 @@ class RealRuns(unittest.TestCase):
     def test_runs_end_as_shown(self):
         check_runs(self, "run", SUMMARY)
 
+    def test_the_readme_shows_the_whole_end_of_its_demo(self):
+        words, shown = next(examples((ROOT / "README.md").read_text(encoding="utf-8")))
+        with tempfile.TemporaryDirectory() as folder:
+            printed = execute([os.path.abspath(os.environ["ORDEAL"]), *words[1:]], folder).stdout
+        ends = [text.partition("load ended; healing\n")[2].splitlines() for text in (shown, printed)]
+        for lines in ends:
+            self.assertLessEqual(len(lines), 15, printed)
+            self.assertLessEqual(max(map(len, lines)), 120, printed)
+            self.assertNotIn("...", lines)
+        labels = [{line.split(":")[0] for line in lines if re.match(r"[a-z]+: ", line)} for lines in ends]
+        self.assertEqual(labels[0], labels[1], printed)
+
 
 class Examples(unittest.TestCase):
     def check_page(self, name):
@@ -80,6 +98,7 @@ class Examples(unittest.TestCase):
         last = None  # the result of the last program, or None if it was left out
         with tempfile.TemporaryDirectory() as folder:
             pathlib.Path(folder, "docs").symlink_to(ROOT / "docs")
+            write_plans((ROOT / name).read_text(encoding="utf-8"), folder)
             for words, shown in examples((ROOT / name).read_text(encoding="utf-8")):
                 where = f"{name}: $ {' '.join(words)}"
                 if last and words == ["echo", "$?"]:
@@ -98,8 +117,20 @@ class Examples(unittest.TestCase):
                     self.fail(f"{where}\n--- the page shows\n{shown}--- the command printed\n{printed}")
         self.assertGreater(executed, 0, f"{name} has no example to run")
 
-    def test_readme(self):
-        self.check_page("README.md")
+    def test_the_readme_is_short_and_its_commands_are_accepted(self):
+        text = (ROOT / "README.md").read_text(encoding="utf-8")
+        self.assertLess(len(text.splitlines()), 110)
+        commands = [shlex.split(line, comments=True) for line in re.findall(r"(?m)^ordeal (.*)", text)]
+        self.assertLessEqual({"run", "search", "claims", "learn"}, {words[0] for words in commands})
+        with tempfile.TemporaryDirectory() as folder:
+            for words in commands:
+                if "run" in words:
+                    words.append("--dry-run")
+                elif words[0] == "search":
+                    words.append("--help")
+                result = execute([os.path.abspath(os.environ["ORDEAL"]), *words], folder)
+                # 255: this machine lacks a database or namespaces.
+                self.assertIn(result.returncode, (0, 255), f"{words}\n{result.stdout}")
 
     def test_getting_started(self):
         self.check_page("docs/getting-started.md")
@@ -109,7 +140,7 @@ class Examples(unittest.TestCase):
 
     def test_commands_in_the_text_exist(self):
         text = "".join((ROOT / name).read_text(encoding="utf-8") for name in FIRST_PAGES)
-        commands = set(re.findall(r"`\./run ([a-z]+)", text))
+        commands = set(re.findall(r"(?m)(?:`|^)ordeal ([a-z]+)", text))
         self.assertIn("doctor", commands)
         usage = execute([os.path.abspath(os.environ["ORDEAL"]), "--help"], ROOT).stdout
         for command in commands:
