@@ -4,6 +4,7 @@
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/shipped_files.h"
+#include "controller/cli/help.h"
 #include "controller/cli/numbers.h"
 
 #include <fmt/format.h>
@@ -12,7 +13,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
-#include <memory>
 #include <sstream>
 
 namespace ordeal::cli {
@@ -20,61 +20,6 @@ namespace {
 
 constexpr std::array<std::string_view, 8> kVerdictCommands = {"run",        "search", "sim",       "check",
                                                               "experiment", "claims", "maelstrom", "merge"};
-
-/// Wraps long lines, and names a flag's value by one word. CLI11 would add its validators and exclusions.
-class HelpFormatter final : public CLI::Formatter {
- public:
-  std::string make_description(const CLI::App* app) const override {
-    return wrapped("", app->get_description(), 0);
-  }
-
-  std::string make_subcommand(const CLI::App* command) const override {
-    const std::string text = command->get_description();
-    const std::size_t stop = text.find(". ");
-    return wrapped("  " + command->get_name(), stop == std::string::npos ? text : text.substr(0, stop + 1),
-                   kCommandColumn);
-  }
-
-  std::string make_option(const CLI::Option* option, bool is_positional) const override {
-    std::string label = "  " + make_option_name(option, is_positional);
-    if (!is_positional && option->get_items_expected_max() > 0) label += " " + value_name(*option);
-    return wrapped(std::move(label), option->get_description(), kFlagColumn);
-  }
-
- private:
-  static constexpr std::size_t kCommandColumn = 14;
-  static constexpr std::size_t kFlagColumn = 30;
-  static constexpr std::size_t kWidth = 100;
-
-  static std::string value_name(const CLI::Option& option) {
-    const std::string type = option.get_type_name();
-    if (type.starts_with("UINT") || type.starts_with("INT")) return "N";
-    return type.starts_with("FLOAT") ? "SECONDS" : type.substr(0, type.find(':'));
-  }
-
-  /// The text starts at `column`: beside the label if two spaces fit between them, else on the next line.
-  /// It always ends with a period.
-  static std::string wrapped(std::string label, const std::string& text, std::size_t column) {
-    std::string out;
-    std::string line = std::move(label);
-    bool full = !line.empty() && line.size() + 2 > column;
-    std::istringstream words(text.empty() || text.ends_with('.') ? text : text + ".");
-    for (std::string word; words >> word; full = false) {
-      if (full || (line.size() > column && line.size() + 1 + word.size() > kWidth)) {
-        out += line + "\n";
-        line.clear();
-      }
-      line.resize(line.size() > column ? line.size() + 1 : column, ' ');
-      line += word;
-    }
-    return out + line + "\n";
-  }
-};
-
-void format_help(CLI::App& command) {
-  command.formatter(std::make_shared<HelpFormatter>());
-  command.get_help_ptr()->description("Print this help and exit.");
-}
 
 /// CLI11 would read 0042 as octal.
 std::string as_decimal(std::string text) {
@@ -141,13 +86,20 @@ std::vector<std::string> take_plan_from_lists(PlanOptions& options) {
 }
 
 int refuse_command(const CLI::App& app) {
-  const std::vector<std::string> words = app.remaining();
-  const std::vector<std::string_view> names = command_names(app);
-  fmt::print(
-      stderr, "ordeal: {}; allowed: {}\n{}",
-      words.empty() ? "a command is missing" : fmt::format("unknown command '{}'", terminal_text(words[0])),
-      fmt::join(names, ", "), suggestions(app));
+  fmt::print(stderr, "ordeal: unknown command '{}'; allowed: {}\n{}", terminal_text(app.remaining().front()),
+             fmt::join(command_names(app), ", "), suggestions(app));
   return kExitArguments;
+}
+
+/// Nothing follows `ordeal`, or `ordeal maelstrom`.
+bool lacks_command(const CLI::App& app) {
+  const CLI::App* last = &app;
+  while (!last->get_subcommands().empty()) last = last->get_subcommands().front();
+  return last->get_require_subcommand_min() > 0 && app.remaining(/*recurse=*/true).empty();
+}
+
+void print_help(const std::string& help) {
+  std::fputs(campaign::with_manual_paths(help).c_str(), stdout);  // main reports a failed write.
 }
 
 }  // namespace
@@ -191,10 +143,14 @@ int explain_parse_error(CLI::App& app, const CLI::ParseError& error) {
   if (error.get_exit_code() == 0) {
     std::ostringstream help;
     const int code = app.exit(error, help);
-    std::fputs(campaign::with_manual_paths(help.str()).c_str(), stdout);  // main reports a failed write.
+    print_help(help.str());
     return code;
   }
-  if (app.get_subcommands().empty()) return refuse_command(app);
+  if (lacks_command(app) && dynamic_cast<const CLI::RequiredError*>(&error) != nullptr) {
+    print_help(app.help());
+    return kExitArguments;  // A script that lost its arguments must not pass.
+  }
+  if (app.get_subcommands().empty() && !app.remaining().empty()) return refuse_command(app);
   fmt::print(stderr, "{}\n{}Run with --help for more information.\n", terminal_text(error.what(), 4000),
              suggestions(app));
   return kExitArguments;

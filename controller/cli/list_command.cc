@@ -31,12 +31,7 @@ std::string table(const std::vector<Info>& infos) {
 std::string bugs() {
   std::string text =
       "Planted bugs are off by default. Switch one on with --plant ID, or with `plants` in a plan.\n\n";
-  std::vector<Plant> plants;
-  for (const ProtocolRow* row : protocol_rows())
-    plants.insert(plants.end(), row->plants.begin(), row->plants.end());
-  plants.insert(plants.end(), host::storage_plants().begin(), host::storage_plants().end());
-  plants.insert(plants.end(), kv::plants().begin(), kv::plants().end());
-  for (const Plant& plant : plants) {
+  for (const Plant& plant : all_plants()) {
     text += fmt::format("{:<4} {}: {}\n", plant.id, plant.protocol, plant.text);
     text += fmt::format("       trigger:   {}\n       caught by: {}\n       origin:    {}\n", plant.needs,
                         plant.caught_by, plant.origin);
@@ -114,20 +109,25 @@ std::string workloads() {
   return text;
 }
 
-using Printer = std::string (*)();
+struct ListTopic {
+  std::string_view text;
+  std::string (*print)();
+};
 
-const std::map<std::string, Printer>& printers() {
-  static const std::map<std::string, Printer> all = {
-      {"bugs", bugs},
-      {"events", node_events},
-      {"faults", faults},
-      {"formats", [] { return table(list_formats()); }},
-      {"models", [] { return table(list_models()); }},
-      {"output-formats", [] { return table(list_output_formats()); }},
-      {"plans", campaign::shipped_plans_text},
-      {"protocols", protocols},
-      {"systems", campaign::shipped_systems_text},
-      {"workloads", workloads},
+const std::map<std::string, ListTopic>& topic_table() {
+  static const std::map<std::string, ListTopic> all = {
+      {"bugs", {"Planted bugs of the built-in protocols, for --plant", bugs}},
+      {"events", {"Events of a node that can trigger a fault in a plan", node_events}},
+      {"faults", {"Kinds of faults and their shapes, for --nemesis and plans", faults}},
+      {"formats", {"History formats that Ordeal reads, for --format", [] { return table(list_formats()); }}},
+      {"models", {"Consistency models, for --model", [] { return table(list_models()); }}},
+      {"output-formats",
+       {"History formats that Ordeal writes, for `ordeal convert --to`",
+        [] { return table(list_output_formats()); }}},
+      {"plans", {"Included plans, for --plan", campaign::shipped_plans_text}},
+      {"protocols", {"Built-in protocols and their settings, for --protocol", protocols}},
+      {"systems", {"Included external systems, for --system", campaign::shipped_systems_text}},
+      {"workloads", {"Workloads and their operations, for --workload", workloads}},
   };
   return all;
 }
@@ -136,14 +136,29 @@ const std::map<std::string, Printer>& printers() {
 
 std::vector<std::string> list_topics() {
   std::vector<std::string> topics;
-  for (const auto& [topic, printer] : printers()) topics.push_back(topic);
+  for (const auto& [name, topic] : topic_table()) topics.push_back(name);
   return topics;
 }
 
+std::string topics_text() {
+  std::string text = "Run `ordeal list TOPIC` with one of these topics.\n\n";
+  for (const auto& [name, topic] : topic_table()) text += fmt::format("{:<18} {}\n", name, topic.text);
+  return text;
+}
+
 std::string list_text(const std::string& topic) {
-  const auto it = printers().find(topic);
-  ORDEAL_CHECK(it != printers().end());
-  return campaign::with_manual_paths(it->second());
+  const auto it = topic_table().find(topic);
+  ORDEAL_CHECK(it != topic_table().end());
+  return campaign::with_manual_paths(it->second.print());
+}
+
+std::vector<Plant> all_plants() {
+  std::vector<Plant> plants;
+  for (const ProtocolRow* row : protocol_rows())
+    plants.insert(plants.end(), row->plants.begin(), row->plants.end());
+  plants.insert(plants.end(), host::storage_plants().begin(), host::storage_plants().end());
+  plants.insert(plants.end(), kv::plants().begin(), kv::plants().end());
+  return plants;
 }
 
 }  // namespace ordeal::cli

@@ -3,6 +3,7 @@
 #include "controller/campaign/exit_code.h"
 #include "controller/cli/check_command.h"
 #include "controller/cli/command_line.h"
+#include "controller/cli/completion.h"
 #include "controller/cli/experiment_run.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/learn_command.h"
@@ -120,14 +121,12 @@ struct Commands {
 
   void add_list(CLI::App& app) {
     CLI::App* command = app.add_subcommand("list", "List the available faults, models, workloads and more.");
-    command->add_option("topic", topic, "List the entries of this topic.")
-        ->required()
+    command->add_option("topic", topic, "List the entries of this topic. Default: list the topics.")
         ->check(one_of(list_topics()));
-    // The completion script for bash reads this line.
     command->footer(fmt::format("Topics: {}", fmt::join(list_topics(), ", ")));
     command->callback([this] {
       chosen = [this] {
-        fmt::print("{}", list_text(topic));
+        fmt::print("{}", topic.empty() ? topics_text() : list_text(topic));
         return kExitValid;
       };
     });
@@ -238,6 +237,10 @@ int run_program(int argc, char** argv) {
              "\n\nRun `ordeal help COMMAND` for a command's flags. To begin, read docs/getting-started.md.");
   ResultOptions results;
   finish_options(app, results);
+  if (argc > 1 && std::string(argv[1]) == kCompleteCommand) {
+    fmt::print("{}", completions(app, {argv + 2, argv + argc}));
+    return kExitValid;
+  }
   try {
     parse_words(app, words_after_program(commands.run.argv));
   } catch (const CLI::ParseError& error) {

@@ -34,7 +34,7 @@ void add_plan_options(CLI::App& command, PlanOptions& options) {
   add_value(command, "--protocol", "NAME", options.protocol,
             fmt::format("Test this built-in protocol: {}. Default: {}.", protocol_names(), Plan().protocol));
   add_value(command, "--system", "SYSTEM", options.system,
-            "Test an external system with `ordeal run`. Give a folder with a system.yaml, or an "
+            "Test an external system. Give a folder with a system.yaml, or an "
             "included system such as etcd. See `ordeal list systems`.")
       ->transform(found_by(campaign::find_system));
   add_value(command, "--set", "KEY=VALUE", options.settings,

@@ -1,6 +1,8 @@
 #pragma once
 // The commands that test nothing: `ordeal doctor`, `ordeal init` and `ordeal list`.
 
+#include "common/plant.h"
+
 #include <string>
 #include <vector>
 
@@ -16,7 +18,12 @@ namespace ordeal::cli {
 [[nodiscard]] int init_command(const std::string& folder);
 
 [[nodiscard]] std::vector<std::string> list_topics();
+/// A line for each topic.
+[[nodiscard]] std::string topics_text();
 /// Requires: one of list_topics(). Lines to print.
 [[nodiscard]] std::string list_text(const std::string& topic);
+
+/// The planted bugs of all protocols, of the storage and of the state machine.
+[[nodiscard]] std::vector<Plant> all_plants();
 
 }  // namespace ordeal::cli

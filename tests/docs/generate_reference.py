@@ -49,8 +49,10 @@ def table(columns: list[str], rows: list[list[str]]) -> str:
 class Help:
     description: str
     usage: str
-    groups: dict[str, Entries]
-    footer: list[str]
+    footer: list[str] = dataclasses.field(default_factory=list)
+    commands: Entries = dataclasses.field(default_factory=list)
+    examples: Entries = dataclasses.field(default_factory=list)
+    groups: dict[str, Entries] = dataclasses.field(default_factory=dict)  # of operands and flags
 
 
 def parse_entries(lines: str) -> Entries:
@@ -64,11 +66,16 @@ def parse_entries(lines: str) -> Entries:
 def parse_help(text: str) -> Help:
     head, *paragraphs = re.split(r"\n\n+", re.sub(r"(?m)^Manual: .*\n", "", text).strip())
     description, usage = head.split("\nUsage: ")
-    parsed = Help(" ".join(description.split()), usage, {}, [])
+    parsed = Help(" ".join(description.split()), usage)
     for paragraph in paragraphs:
         if group := re.match(r"(\w[\w ]*):\n(?=  )", paragraph):
             entries = parse_entries(paragraph[group.end():])
-            parsed.groups[group[1]] = [entry for entry in entries if entry[0] != "-h,--help"]
+            if group[1] == "Examples":
+                parsed.examples = entries
+            elif group[1] == "Positionals" or entries[0][0].startswith("-"):
+                parsed.groups[group[1]] = [entry for entry in entries if entry[0] != "-h,--help"]
+            else:
+                parsed.commands += entries
         else:
             parsed.footer += [" ".join(part.split()) for part in re.split(r"\n(?=Exit codes)", paragraph)]
     return parsed
@@ -100,7 +107,7 @@ def field(lines: list[str], label: str) -> str:
 
 def command_rows(program: Program) -> Rows:
     return {name: {"Command": f"[`{name}`](#ordeal-{name})", "Purpose": sentence(text)}
-            for name, text in program.help().groups["Subcommands"]}
+            for name, text in program.help().commands}
 
 
 def fault_rows(program: Program) -> Rows:
@@ -157,35 +164,82 @@ TABLES = {"commands": command_rows, "faults": fault_rows, "events": event_rows, 
           "workloads": workload_rows, "protocols": protocol_rows, "bugs": bug_rows}
 
 
-def flag_table(entries: Entries) -> str:
-    rows = []
+def flag_list(entries: Entries) -> str:
+    lines = []
     for label, text in entries:
         names, space, value = label.partition(" ")
-        rows.append([f"`{names.replace(',', ', ')}{space}{value}`".replace("|", "\\|"), markdown(text)])
-    return table(["Argument", "Meaning"], rows)
+        lines.append(f"- `{names.replace(',', ', ')}{space}{value}`: {markdown(text)}\n")
+    return "".join(lines)
 
 
-def help_sections(program: Program, command: list[str], seen: dict[str, Entries]) -> list[str]:
-    """The paragraphs about a command and its subcommands. `seen` has the groups of flags shown so far."""
-    shown = program.help(*command)
-    parts = [f"## ordeal {' '.join(command)}\n", markdown(shown.description) + "\n", f"    {shown.usage}\n"]
-    subcommands = shown.groups.pop("Subcommands", [])
-    flags = shown.groups.pop("Positionals", []) + shown.groups.pop("Options", [])
-    groups = []
-    for group, entries in shown.groups.items():
-        if group not in seen:
-            seen[group] = entries
-            groups += [f"### {group} flags\n", flag_table(entries)]
-        elif entries == seen[group]:
-            groups.append(f"It also takes the [{group} flags](#{group.lower().replace(' ', '-')}-flags).\n")
-        else:
-            flags += entries
-    parts += [flag_table(flags)] if flags else []
-    usual = program.help(*command[:-1]).footer  # A command inherits the footer of its parent.
-    parts += [markdown(line) + "\n" for line in shown.footer if line not in usual] + groups
-    for name, _ in subcommands:
-        parts += help_sections(program, [*command, name], seen)
-    return parts
+def link(heading: str) -> str:
+    return f"[{heading.removeprefix('ordeal ')}](#{heading.lower().replace(' ', '-')})"
+
+
+def flag_names(entries: Entries) -> str:
+    return ", ".join(f"`{label.split()[0].split(',')[-1]}`" for label, _ in entries)
+
+
+def all_helps(program: Program, command: list[str]) -> dict[str, Help]:
+    """The help of a command and of all commands below it, by their words."""
+    helps = {" ".join(["ordeal", *command]): (shown := program.help(*command))}
+    for name, _ in shown.commands:
+        helps |= all_helps(program, [*command, name])
+    return helps
+
+
+class CommandPages:
+    """Prints each flag once, under the first command that has it. Later commands refer to it there."""
+
+    def __init__(self, program: Program) -> None:
+        self.helps = all_helps(program, [])
+        self.printed: dict[str, Entries] = {}  # by heading, as printed so far
+
+    def is_taken_elsewhere(self, command: str, group: str) -> bool:
+        """Whether another command has this heading, and only flags of this command under it."""
+        entries = set(self.helps[command].groups[group])
+        return any(name != command and group in other.groups and entries.issuperset(other.groups[group])
+                   for name, other in self.helps.items())
+
+    def references(self, entries: Entries) -> str:
+        """A sentence that names those of the entries that were printed before."""
+        parts = []
+        for heading, printed in self.printed.items():
+            taken = [entry for entry in printed if entry in entries]
+            left_out = [entry for entry in printed if entry not in entries]
+            if not taken:
+                continue
+            if heading.startswith("ordeal") or len(left_out) >= len(taken):
+                parts.append(f"{flag_names(taken)} of {link(heading)}")
+            else:
+                parts.append(f"{link(heading)}{' except ' if left_out else ''}{flag_names(left_out)}")
+        return f"Also: {'; '.join(parts)}.\n" if parts else ""
+
+    def section(self, command: str) -> list[str]:
+        shown = self.helps[command]
+        references = self.references([entry for entries in shown.groups.values() for entry in entries])
+        printed = {entry for entries in self.printed.values() for entry in entries}
+        own: dict[str, Entries] = {command: []}
+        for group, entries in shown.groups.items():
+            heading = f"{group} flags"
+            if group in ("Positionals", "Options") or heading in self.printed \
+                    or not self.is_taken_elsewhere(command, group):
+                heading = command
+            own.setdefault(heading, []).extend(entry for entry in entries if entry not in printed)
+        self.printed |= own
+        parts = [f"## {command}\n", markdown(shown.description) + "\n"]
+        parts += [f"    {shown.usage}\n"] if "Positionals" in shown.groups else []
+        parts += [flag_list(own[command])] if own[command] else []
+        parts += [references] if references else []
+        # A command inherits the footer of its parent.
+        usual = self.helps[command.rpartition(" ")[0]].footer + self.helps["ordeal"].footer
+        parts += [markdown(line) + "\n" for line in shown.footer if line not in usual]
+        for heading, entries in own.items():
+            parts += [f"### {heading}\n", flag_list(entries)] if heading != command and entries else []
+        return parts
+
+    def text(self) -> str:
+        return "\n".join(part for command in list(self.helps)[1:] for part in self.section(command))
 
 
 def fill_tables(blocks: list[str], rows: Rows) -> list[str]:
@@ -208,9 +262,7 @@ def fill_tables(blocks: list[str], rows: Rows) -> list[str]:
 
 def generate(program: Program, kind: str, blocks: list[str]) -> list[str]:
     if kind == "help":
-        seen: dict[str, Entries] = {}
-        return ["\n".join(part for name in command_rows(program)
-                          for part in help_sections(program, [name], seen))]
+        return [CommandPages(program).text()]
     if kind.startswith("settings "):
         return fill_tables(blocks, setting_rows(program, kind.split()[1]))
     return fill_tables(blocks, TABLES[kind](program))

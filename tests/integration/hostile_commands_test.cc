@@ -94,7 +94,7 @@ void expect_refusals(const std::vector<CommandRow>& rows) {
 TEST(HostileFlag, OfOrdealIsRefused) {
   const BusyPort busy;
   expect_refusals({
-      {"no command", {"ordeal"}, kArguments, "a command is missing; allowed: run, search, sim"},
+      {"no command", {"ordeal"}, kArguments, "Usage: ordeal "},
       {"unknown command",
        {"ordeal", "dance"},
        kArguments,
