@@ -8,12 +8,24 @@ foreach(folder claims lessons plans systems)
 endforeach()
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/doc/ordeal)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/docs ${CMAKE_BINARY_DIR}/share/doc/ordeal/docs SYMBOLIC) # messages point to it
-install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
-install(FILES README.md CONTRIBUTING.md THIRD_PARTY.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
+install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal PATTERN __pycache__ EXCLUDE)
+install(FILES README.md CONTRIBUTING.md LICENSE THIRD_PARTY.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
 install(DIRECTORY claims controller/serve/grafana k8s lessons plans systems
-        DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal)
+        DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal PATTERN __pycache__ EXCLUDE)
+# The pages link to each other, and to source files, as they lie in a checkout.
+install(CODE "
+  set(data \"${CMAKE_INSTALL_DATADIR}\")
+  cmake_path(ABSOLUTE_PATH data BASE_DIRECTORY \"\${CMAKE_INSTALL_PREFIX}\")
+  execute_process(COMMAND python3 -B \"${PROJECT_SOURCE_DIR}/cmake/package/relink.py\"
+                          \"\$ENV{DESTDIR}\${data}/doc/ordeal\" \"\$ENV{DESTDIR}\${data}/ordeal\" COMMAND_ERROR_IS_FATAL ANY)"
+  COMPONENT ordeal)
+
 install(FILES cmake/package/completion.bash RENAME ordeal
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT ordeal)
+install(FILES cmake/package/completion.zsh RENAME _ordeal
+        DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions COMPONENT ordeal)
+install(FILES cmake/package/completion.fish RENAME ordeal.fish
+        DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d COMPONENT ordeal)
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_VENDOR Ordeal)

@@ -10,7 +10,7 @@ ORDEAL_BUILD_PACKAGES=(
   libgtest-dev libgmock-dev # ./run configures the build that ./test uses too
 )
 ORDEAL_RUN_PACKAGES=(iproute2 iptables e2fsprogs)
-ORDEAL_PACKAGE_PACKAGES=(dpkg-dev file git help2man patchelf)
+ORDEAL_PACKAGE_PACKAGES=(dpkg-dev file git help2man patchelf python3)
 ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy git python3 shellcheck flake8 mypy)
 ORDEAL_TEST_PACKAGES=('mold?' procps python3 pkgconf git)
 ORDEAL_BENCH_PACKAGES=(libgrpc++-dev protobuf-compiler protobuf-compiler-grpc libprotobuf-dev)

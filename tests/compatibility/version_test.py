@@ -1,7 +1,7 @@
 """The programs, the image, the CMake package and the folders of the releases agree on the version.
 
-ORDEAL is the path of the program under test, and CMAKE that of cmake. tests/package/check_packages compares
-the names of the packages.
+ORDEAL is the path of the program under test, and CMAKE that of cmake. tests/package/packages_test.py
+compares the names of the packages.
 """
 import json
 import os

@@ -1,4 +1,7 @@
-"""Every relative link and anchor in the repository's Markdown files has a target."""
+"""Every relative link and anchor in the repository's Markdown files has a target.
+
+tests/package/packages_test.py applies the same rule to the Debian packages and the archive.
+"""
 import os
 import pathlib
 import re
@@ -9,6 +12,7 @@ import urllib.parse
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 INLINE_LINK = re.compile(r"\]\(<?([^()\s>]+)>?(?:\s+\"[^\"]*\")?\)")
+HTML_LINK = re.compile(r"""<(?:a|img|source)\b[^>]*\b(?:href|src|srcset)=["']([^"']+)""")
 LINK_DEFINITION = re.compile(r"^ {0,3}\[[^\]]+\]:\s+<?([^\s>]+)")
 
 
@@ -56,19 +60,24 @@ def anchors(page):
     return found
 
 
-def broken_links(page):
+def broken_links(page, root):
+    """A target outside of `root` is missing on another machine."""
     for number, line in prose_lines(page):
         line = re.sub(r"`[^`]*`", "code", line)
-        for link in INLINE_LINK.findall(line) + LINK_DEFINITION.findall(line):
+        for link in INLINE_LINK.findall(line) + LINK_DEFINITION.findall(line) + HTML_LINK.findall(line):
             url = urllib.parse.urlsplit(link)
             if url.scheme or url.netloc:
                 continue
             target = page.parent / urllib.parse.unquote(url.path) if url.path else page
-            if not target.exists():
+            if not target.exists() or not target.resolve().is_relative_to(root.resolve()):
                 yield f"{number}: {link}: no such file"
             elif url.fragment and target.suffix == ".md":
                 if urllib.parse.unquote(url.fragment) not in anchors(target):
                     yield f"{number}: {link}: no such heading"
+
+
+def all_broken_links(pages, root):
+    return [f"{page.relative_to(root)}:{problem}" for page in pages for problem in broken_links(page, root)]
 
 
 class Links(unittest.TestCase):
@@ -76,8 +85,7 @@ class Links(unittest.TestCase):
         # The files of a release never change, so their links cannot be repaired.
         pages = [page for page in markdown_files() if "tests/compatibility/0." not in str(page)]
         self.assertIn(ROOT / "README.md", pages)
-        broken = [f"{page.relative_to(ROOT)}:{problem}" for page in pages for problem in broken_links(page)]
-        if broken:
+        if broken := all_broken_links(pages, ROOT):
             self.fail("broken links:\n" + "\n".join(broken))
 
     def test_reports_exactly_the_broken_links(self):
@@ -89,13 +97,15 @@ class Links(unittest.TestCase):
                  "[bad]: none.yaml",
                  "```",
                  "# comment [code](none.md)",
-                 "```"]
+                 "```",
+                 '<img src="none.svg"> [outside](..)']
         with tempfile.TemporaryDirectory() as folder:
             page = pathlib.Path(folder, "page.md")
             page.write_text("\n".join(lines))
-            self.assertEqual(list(broken_links(page)),
+            self.assertEqual(list(broken_links(page, page.parent)),
                              ["4: none.md: no such file", "4: none.png: no such file",
-                              "5: page.md#comment: no such heading", "6: none.yaml: no such file"])
+                              "5: page.md#comment: no such heading", "6: none.yaml: no such file",
+                              "10: ..: no such file", "10: none.svg: no such file"])
 
 
 if __name__ == "__main__":
