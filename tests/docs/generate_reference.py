@@ -215,6 +215,15 @@ class CommandPages:
                 parts.append(f"{link(heading)}{' except ' if left_out else ''}{flag_names(left_out)}")
         return f"Also: {'; '.join(parts)}.\n" if parts else ""
 
+    def footer(self, command: str) -> list[str]:
+        inherited = self.helps[command.rpartition(" ")[0]].footer + self.helps["ordeal"].footer
+        parts = []
+        for line in [line for line in self.helps[command].footer if line not in inherited]:
+            first = next(name for name, other in self.helps.items() if line in other.footer)
+            is_repeated = first != command and line.startswith("Exit codes")
+            parts.append(f"Exit codes: as for {link(first)}.\n" if is_repeated else markdown(line) + "\n")
+        return parts
+
     def section(self, command: str) -> list[str]:
         shown = self.helps[command]
         references = self.references([entry for entries in shown.groups.values() for entry in entries])
@@ -227,13 +236,13 @@ class CommandPages:
                 heading = command
             own.setdefault(heading, []).extend(entry for entry in entries if entry not in printed)
         self.printed |= own
-        parts = [f"## {command}\n", markdown(shown.description) + "\n"]
+        parts = [f"## {command}\n"]
+        if shown.description not in dict(self.helps["ordeal"].commands).values():  # Their table has it.
+            parts.append(markdown(shown.description) + "\n")
         parts += [f"    {shown.usage}\n"] if "Positionals" in shown.groups else []
         parts += [flag_list(own[command])] if own[command] else []
         parts += [references] if references else []
-        # A command inherits the footer of its parent.
-        usual = self.helps[command.rpartition(" ")[0]].footer + self.helps["ordeal"].footer
-        parts += [markdown(line) + "\n" for line in shown.footer if line not in usual]
+        parts += self.footer(command)
         for heading, entries in own.items():
             parts += [f"### {heading}\n", flag_list(entries)] if heading != command and entries else []
         return parts

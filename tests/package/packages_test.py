@@ -1,4 +1,4 @@
-"""What cmake/package/make has written to the folder PACKAGES: versions, links, manual pages and completion."""
+"""What cmake/package/make wrote to the folder PACKAGES: versions, links, manual pages and completion."""
 import gzip
 import os
 import pathlib
@@ -57,7 +57,8 @@ class Unpacked:
             name = command.replace(" ", "-")
             page = gzip.decompress((self.prefix / f"share/man/man1/{name}.1.gz").read_bytes()).decode()
             self.assertRegex(page, rf'(?m)^\.TH {name.upper()} .*"Ordeal {re.escape(self.version())}"')
-            self.assertRegex(page, rf"(?m)^\.SH NAME\n{name} \\- \w+ \w+")
+            self.assertRegex(page, rf"(?m)^\.SH NAME\n{name} \\- \S+ \S+")
+            self.assertNotIn(str(SOURCE).replace("-", "\\-"), page)
 
     def test_each_shell_has_its_completion(self):
         for shell, path in (("bash", "bash-completion/completions/ordeal"),
