@@ -217,8 +217,10 @@ class Lessons(Compared):
 
     def test_the_shipped_lessons_give_the_old_points(self):
         old = csv.DictReader((RELEASE / "grades/grades.csv").read_text().splitlines())
-        new = csv.DictReader(self.grade("csv").splitlines())
-        self.assert_values_kept(plain_values(list(old)), plain_values(list(new)))
+        (new,) = csv.DictReader(self.grade("csv").splitlines())
+        # The teacher is told that the course was begun with another version.
+        self.assertRegex(new["notes"], r"^Started with Ordeal 0\.1\.0 [^;]*$")
+        self.assert_values_kept(plain_values(list(old)), plain_values([{**new, "notes": ""}]))
 
     def test_a_copy_of_the_lessons_gives_the_old_grades(self):
         old = read_json(RELEASE / "grades/gradescope.json")
