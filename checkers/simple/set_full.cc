@@ -187,10 +187,11 @@ class SetFullRun {
       const OperationRow& present = reads_[element.last_present].operation;
       const std::string why = fmt::format("{} still lacked {} in its last final read, {}", last.reader,
                                           text(number), history_.when(operation.invoke));
-      return accuse("diverged",
-                    {step_of(operation, why),
-                     step_of(present, fmt::format("{} read it", who_and_when(history_, present)))},
-                    why);
+      std::vector<WitnessStep> steps = {
+          step_of(operation, why),
+          step_of(present, fmt::format("{} read it", who_and_when(history_, present)))};
+      steps.back().bystander = true;
+      return accuse("diverged", std::move(steps), why);
     }
   }
 
@@ -263,6 +264,8 @@ class SetFullRun {
       const OperationRow& present = reads_[element.last_present].operation;
       steps.push_back(
           step_of(present, fmt::format("{} was the last to read it", who_and_when(history_, present))));
+      // That read is right, and may come long after the stale one showed the violation.
+      steps.back().bystander = name == "stale";
     }
     accuse(name, std::move(steps), why);
   }

@@ -102,6 +102,16 @@ double label_left(const EventAxis& axis, const Band& band) {
   return std::max(kGutter, std::min(band.left, axis.width - text_width(band.label) - 12)) + 6;
 }
 
+constexpr double kOutlineWidthMin = 3;
+
+bool shows_injection(const Band& band) {
+  return band.verified && band.proven_left - band.left >= kOutlineWidthMin;
+}
+
+bool shows_heal(const Band& band) {
+  return band.verified && band.right - band.proven_right >= kOutlineWidthMin;
+}
+
 struct Interval {
   Duration from;
   Duration to;
@@ -163,9 +173,14 @@ void place_bands(const std::vector<Mark>& marks, const std::vector<const FaultRe
     axis.bands.push_back(std::move(band));
   }
   for (std::size_t i = 0; i < faults.size(); ++i) {
-    const Duration to = faults[i]->to(marks.back().time + seconds(1));
-    axis.bands[i].left = position_of(faults[i]->from(), marks, kGutter, axis.width);
-    axis.bands[i].right = position_of(to, marks, kGutter, axis.width);
+    const auto x = [&](Duration time) { return position_of(time, marks, kGutter, axis.width); };
+    const Duration end = marks.back().time + seconds(1);
+    Band& band = axis.bands[i];
+    band.left = x(faults[i]->from());
+    band.right = x(faults[i]->to(end));
+    if (!band.verified) continue;
+    band.proven_left = x(faults[i]->proven_from());
+    band.proven_right = x(faults[i]->proven_to(end));
   }
   assign_rows(axis);
 }
@@ -214,15 +229,18 @@ std::string axis_svg(const EventAxis& axis, double top, double bottom) {
   std::string svg;
   for (const Band& band : axis.bands) {
     const double row = 4 + kBandLabelHeight * static_cast<double>(band.row);
-    const std::string shape =
-        fmt::format(R"(x="{:.1f}" y="{:.1f}" width="{:.1f}" height="{:.1f}"/>)", band.left, row,
-                    std::max(2.0, band.right - band.left), bottom - row);
+    const auto shape = [&](std::string_view kind, double left, double right) {
+      return fmt::format(R"(<rect class="{}" x="{:.1f}" y="{:.1f}" width="{:.1f}" height="{:.1f}"/>)", kind,
+                         left, row, std::max(2.0, right - left), bottom - row);
+    };
     if (band.verified) {
-      fills += R"(<rect class="band" )" + shape;
+      fills += shape("band", band.proven_left, band.proven_right);
       svg += fmt::format(R"(<line class="band-edge" x1="{0:.1f}" x2="{0:.1f}" y1="{1:.1f}" y2="{2:.1f}"/>)",
-                         band.left, row, bottom);
+                         band.proven_left, row, bottom);
+      if (shows_injection(band)) svg += shape("changing", band.left, band.proven_left);
+      if (shows_heal(band)) svg += shape("changing", band.proven_right, band.right);
     } else {
-      svg += R"(<rect class="unverified" )" + shape;
+      svg += shape("unverified", band.left, band.right);
     }
     svg += fmt::format(R"(<text class="band-label" x="{:.1f}" y="{:.1f}">{}</text>)", label_left(axis, band),
                        row + 14, escape_html(band.label));
@@ -245,12 +263,14 @@ std::string lane_svg(const EventAxis& axis, std::string_view name, double middle
 
 std::string figure_html(const EventAxis& axis, double height, std::string_view title, std::string_view svg,
                         std::size_t id) {
-  const std::string more =
+  std::string more =
       axis.faults_left_out == 0
           ? ""
           : fmt::format(
                 R"(<p class="when">{} began and ended between these operations. See <a href="#faults">Faults</a>.</p>)",
                 count_words(axis.faults_left_out, "more fault", "more faults"));
+  if (std::ranges::any_of(axis.bands, shows_injection) || std::ranges::any_of(axis.bands, shows_heal))
+    more += R"(<p class="when">Within the dashed edge of a fault, it was being injected or healed.</p>)";
   return fmt::format(
       R"(<p class="hint">The drawing scrolls sideways.</p><div class="scroll" tabindex="0" role="group" aria-label="Drawing of the violation">)"
       R"(<svg class="violation" data-testid="violation-figure" role="img" aria-labelledby="violation-title{0}" )"

@@ -31,6 +31,8 @@ struct Tick {
 struct Band {
   double left = 0;
   double right = 0;
+  double proven_left = 0;  ///< of a verified fault: between these two it was certainly active
+  double proven_right = 0;
   std::size_t row = 0;  ///< of its name, above the lanes
   std::string label;
   bool verified = false;

@@ -250,6 +250,10 @@ Duration FaultRecord::to(Duration history_end) const {
   return history_end;
 }
 
+Duration FaultRecord::proven_to(Duration history_end) const {
+  return std::max(proven_from(), ended ? ended->earliest : stop_asked.value_or(history_end));
+}
+
 std::vector<FaultRecord> faults_of(const HistoryTable& history) {
   std::vector<FaultRecord> faults;
   for (std::size_t i = 0; i < history.size(); ++i) {

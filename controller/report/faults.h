@@ -48,9 +48,13 @@ struct FaultRecord {
 
   [[nodiscard]] const FaultTraits& traits() const { return fault_traits(kind); }
   [[nodiscard]] const ShapeTraits& shape_traits() const { return traits().shape(shape); }
-  /// Where the fault may have been in force, for a band in a picture: as wide as the bounds allow.
+  /// Where the fault may have been in force: as wide as the bounds allow.
   [[nodiscard]] Duration from() const { return began ? began->earliest : asked; }
   [[nodiscard]] Duration to(Duration history_end) const;
+  /// Where the probes prove that it was active. Outside of this and within the bounds above, it was being
+  /// injected or healed. Requires: began.
+  [[nodiscard]] Duration proven_from() const { return began->latest; }
+  [[nodiscard]] Duration proven_to(Duration history_end) const;
 };
 
 /// In the order of asking. A verified final heal ends every fault that was not seen gone before.

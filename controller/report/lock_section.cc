@@ -85,8 +85,8 @@ class LockFigure {
     const Duration to = fault.to(scene_.to);
     if (!fault.began || !shows(fault.from(), to) || rows_ >= kRowsMax / 2) return;
     const int y = add_row("fault");
-    add_bar("lock-fault", fault.from(), to, y);
-    add_label(fault.from(), y,
+    add_bar("lock-fault", fault.proven_from(), fault.proven_to(scene_.to), y);
+    add_label(fault.proven_from(), y,
               fmt::format("{} {} {}", fault.kind, fault.shape, describe_targets(fault, nodes)));
   }
 

@@ -128,6 +128,10 @@ Value::List faults_json(const ReportData& data) {
                    {"from_ns", fault.from().ns()},
                    {"to_ns", fault.to(data.digest.end).ns()},
                    {"verified", fault.began.has_value()}});
+    if (fault.began) {
+      out.back().as_map()->emplace("proven_from_ns", fault.proven_from().ns());
+      out.back().as_map()->emplace("proven_to_ns", fault.proven_to(data.digest.end).ns());
+    }
     if (!fault.remote.empty()) out.back().as_map()->emplace("remote", true);
   }
   return out;

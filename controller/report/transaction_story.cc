@@ -60,6 +60,10 @@ class StoryTeller {
       for (const std::size_t invoke : invokes) fresh += number_of_.contains(invoke) ? 0 : 1;
       return number_of_.size() + fresh <= kTransactionsMax;
     };
+    // The first steps are those that the headline tells.
+    for (std::size_t i = 0; i < std::min(kHeadlineOperationsMax, witness_.stuck.size()); ++i) {
+      if (is_operation(history_, witness_.stuck[i].invoke)) number_of_[witness_.stuck[i].invoke] = 0;
+    }
     for (const WitnessEdge& edge : witness_.edges) {
       std::set<std::size_t> invokes = {edge.from, edge.to};
       if (edge.observer) invokes.insert(*edge.observer);

@@ -44,7 +44,10 @@ const ready = (async () => {
     nodes: raw.nodes,
     nodeName: (n) => raw.names[n - 1] ?? "n" + n,
     slices: raw.slices,
-    faults: raw.faults.map((f) => ({ ...f, from: f.from_ns / 1e9, to: f.to_ns / 1e9 })),
+    faults: raw.faults.map((f) => ({
+      ...f, from: (f.proven_from_ns ?? f.from_ns) / 1e9, to: (f.proven_to_ns ?? f.to_ns) / 1e9,
+      earliest: f.from_ns / 1e9, latest: f.to_ns / 1e9,
+    })),
     leaders: raw.leaders.map((l) => ({ ...l, from: l.from_ns / 1e9, to: l.to_ns / 1e9 })),
     start: (i) => start[i] / second,
     end: (i) => (length[i] === none ? raw.end_ns / 1e9 : (start[i] + length[i]) / second),

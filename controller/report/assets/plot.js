@@ -63,24 +63,27 @@ matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => redr
 
 /**
  * Faults as bands from y to y + height; one that no probe saw has no filling. `at` maps seconds to pixels. They are
- * filled together: where several overlap it is no darker.
+ * filled together: where several overlap it is no darker. A dashed line marks when a fault may have begun or ended.
  */
 function drawBands(context, at, left, right, y, height, colours) {
   const bands = new Path2D();
   for (const fault of data.faults) {
     const x1 = Math.max(left, at(fault.from));
     const x2 = Math.min(right, at(fault.to));
-    if (x2 < left || x1 > right) continue;
-    if (fault.verified) bands.rect(x1, y, Math.max(1, x2 - x1), height);
+    if (fault.verified && x1 <= x2) bands.rect(x1, y, Math.max(1, x2 - x1), height);
     context.strokeStyle = colours["band-edge"];
-    context.setLineDash(fault.verified ? [] : [3, 3]);
     context.lineWidth = 1;
-    for (const [x, edge] of [[x1, at(fault.from)], [x2, at(fault.to)]]) {
-      if (x !== edge) continue; // it lies beyond what is shown
+    const edge = (x, dashed) => {
+      if (x < left || x > right) return;
+      context.setLineDash(dashed ? [3, 3] : []);
       context.beginPath();
       context.moveTo(Math.round(x) + 0.5, y);
       context.lineTo(Math.round(x) + 0.5, y + height);
       context.stroke();
+    };
+    for (const [proven, possible] of [[fault.from, fault.earliest], [fault.to, fault.latest]]) {
+      edge(at(proven), !fault.verified);
+      if (Math.abs(at(proven) - at(possible)) >= 3) edge(at(possible), true);
     }
     context.setLineDash([]);
   }

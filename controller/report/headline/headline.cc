@@ -28,16 +28,6 @@ const Value* detail_of(const Finding& finding, std::string_view name) {
   return finding.details.find(name);
 }
 
-/// The invocations of all operations that the witness's picture shows.
-std::set<std::size_t> invocations_of(const Witness* witness) {
-  std::set<std::size_t> invocations;
-  if (witness == nullptr) return invocations;
-  for (const std::vector<WitnessStep>* steps : {&witness->longest, &witness->stuck}) {
-    for (const WitnessStep& step : *steps) invocations.insert(step.invoke);
-  }
-  return invocations;
-}
-
 std::string capitalised(std::string text) {
   if (!text.empty()) text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
   return text;
@@ -67,8 +57,7 @@ class Writer {
         nodes_(nodes),
         key_noun_(key_noun),
         faults_(faults_of(history)),
-        situation_(faults_, leaders_, nodes,
-                   history.empty() ? Duration() : history.time(history.size() - 1)) {}
+        situation_(history, faults_, leaders_, nodes) {}
 
   Headline write(const Subject& subject) {
     follow(subject);
@@ -110,8 +99,8 @@ class Writer {
     headline_.kind = tale->kind;
     place(tale->at);
     headline_.node = tale->node;
-    // Nobody leads where nobody serves, whatever they say.
-    compose("", {.text = tale->text, .told = {}, .names_leader = true, .names_calm = true});
+    // The tale names the faults. Nobody leads where nobody serves, whatever they say.
+    compose_sentence("", tale->text);
     return true;
   }
 
@@ -145,8 +134,7 @@ class Writer {
     const std::size_t shown = answer_of(subject);
     if (shown >= history_.size()) return std::nullopt;
     std::vector<RegisterOperation> operations = register_operations(history_, shown);
-    const std::set<std::size_t> witnessed = invocations_of(subject.witness);
-    for (RegisterOperation& each : operations) each.witnessed = witnessed.contains(each.row.invoke);
+    if (subject.witness != nullptr) mark_witnessed(*subject.witness, operations);
     const auto guilty = std::ranges::find_if(
         operations, [&](const RegisterOperation& each) { return each.row.complete == shown; });
     if (guilty == operations.end()) return std::nullopt;
@@ -220,8 +208,7 @@ class Writer {
   void write_named(const Subject& subject) {
     const Finding& finding = *subject.finding;
     const Witness* witness = subject.witness;
-    NamedKind known = witness == nullptr ? named_kind(finding.anomaly)
-                                         : named_kind(witness->anomaly, witness->edges.size());
+    NamedKind known = witness == nullptr ? named_kind(finding.anomaly) : named_kind(history_, *witness);
     if (known.kind.empty()) known = named_kind(finding.checker);
     // Where each key is a database, only the checker's sentence tells the database from the keys within it.
     if (detail_of(finding, "invalid-keys") != nullptr) known = {};
@@ -263,23 +250,31 @@ class Writer {
         const std::string leader = node_name(headline_.leader);
         add_sentence(text, tale.deposed ? leader + " had taken over" : "The leader was " + leader);
       }
-      if (const std::string others = situation_.others(tale.told, *headline_.time); !others.empty())
-        add_sentence(text, "At that time, " + others);
-      if (!tale.names_calm && !faults_.empty() && situation_.calm(*headline_.time))
-        add_sentence(text, "No fault was active");
+      const std::string others = situation_.others(tale.told, *headline_.time);
+      if (!others.empty()) add_sentence(text, "At that time, " + others);
+      const bool calm = !faults_.empty() && situation_.calm(*headline_.time);
+      if (calm) add_sentence(text, "No fault was active");
+      // What is said of the faults of that moment reads as the cause, which may as well lie earlier.
+      const bool suggests_cause = !tale.explains && (calm || !others.empty() || !tale.told.empty());
+      if (const std::string earlier = situation_.earlier(*headline_.time); suggests_cause && !earlier.empty())
+        add_sentence(text, earlier);
     }
     compose_sentence(key, text);
   }
 
-  /// Damage may show long after its fault is over.
+  /// Damage may show long after its fault is over, and the history does not tell which damage shows.
   void add_damage(std::string& text) const {
-    for (auto fault = faults_.rbegin(); fault != faults_.rend(); ++fault) {
-      const std::string damage = describe_damage(*fault);
-      const Duration when =
-          fault->shape == "restore" ? fault->stop_asked.value_or(fault->from()) : fault->from();
+    constexpr std::size_t kToldMax = 2;
+    std::vector<std::string> sentences;
+    for (const FaultRecord& fault : faults_) {
+      const std::string damage = describe_damage(fault);
+      const Duration when = fault.shape == "restore" ? fault.stop_asked.value_or(fault.from()) : fault.from();
       if (!damage.empty() && when <= headline_.time.value_or(when))
-        return add_sentence(text, fmt::format("At {}, a fault {}", short_moment(when), damage));
+        sentences.push_back(fmt::format("At {}, a fault {}", short_moment(when), damage));
     }
+    if (sentences.size() > kToldMax)
+      sentences = {fmt::format("{} faults had damaged files", sentences.size())};
+    for (const std::string& sentence : sentences) add_sentence(text, sentence);
   }
 
   void compose_sentence(const std::string& key, const std::string& tale) {

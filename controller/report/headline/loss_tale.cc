@@ -4,6 +4,7 @@
 #include "checkers/transactions/list_history.h"
 #include "controller/report/encode.h"
 #include "controller/report/headline/situation.h"
+#include "controller/report/headline/subject.h"
 #include "controller/report/wording.h"
 
 #include <fmt/format.h>
@@ -63,7 +64,8 @@ class ListLosses {
     std::optional<LostWrite> found;
     std::int64_t count = 0;
     std::vector<std::size_t> witnessed;  // positions in reads_
-    for (std::size_t i = 0; i < reads_.size(); ++i) {
+    // A long cycle hides the loss, which the write and a read show by themselves.
+    for (std::size_t i = 0; i < reads_.size() && witness.stuck.size() <= kHeadlineOperationsMax; ++i) {
       if (is_in(witness, lists_.transactions[reads_[i].transaction].invoke)) witnessed.push_back(i);
     }
     for (const auto& [element, append] : appends_) {
@@ -71,7 +73,7 @@ class ListLosses {
       if (first == nullptr) continue;
       ++count;
       const auto read = std::ranges::find_if(witnessed, [&, &append = append](std::size_t i) {
-        return i >= append.reads_until_last &&
+        return is_in(witness, append.by->invoke) && i >= append.reads_until_last &&
                lists_.transactions[reads_[i].transaction].invoke >= first->invoke;
       });
       const ListTransaction& reader =
@@ -160,25 +162,31 @@ std::optional<LostWrite> lost_list_element(const HistoryTable& history, const Wi
   return first;
 }
 
-/// ", during the partition (n1 | n2 n3)": the faults at the acknowledgement, or else the next one before the
-/// miss.
-std::string faults_at_loss(const std::vector<FaultRecord>& faults, std::uint32_t nodes, Duration known,
-                           Duration missed) {
-  const auto name = [&](const FaultRecord& fault) {
-    const std::string targets = describe_targets(fault, nodes);
-    return fmt::format("{}{}", printable(fault.kind), targets.empty() ? "" : " " + targets);
-  };
-  std::vector<std::string> active;
-  const FaultRecord* next = nullptr;
+struct LossFaults {
+  std::string clause;    ///< ", during a fault (partition n1 | n2 n3)", of the acknowledgement
+  std::string sentence;  ///< ". There was 1 other fault before that read (kill n1)"
+};
+
+/// Any fault before the miss may have lost the write, so one is named alone only if it is the only one.
+LossFaults faults_at_loss(const std::vector<FaultRecord>& faults, std::uint32_t nodes, Duration known,
+                          Duration missed) {
+  std::vector<const FaultRecord*> active;
+  std::vector<const FaultRecord*> others;
   for (const FaultRecord& fault : faults) {
-    if (!fault.began || fault.from() > missed) continue;
-    if (fault.from() <= known && known <= fault.to(missed)) active.push_back(name(fault));
-    if (fault.from() > known && next == nullptr) next = &fault;
+    if (fault.began && fault.from() <= missed) (is_proven(fault, known) ? active : others).push_back(&fault);
+  }
+  LossFaults told;
+  if (active.empty() && others.size() == 1 && others.front()->from() > known) {
+    told.clause = fmt::format(", {} before a fault ({})", length_words(others.front()->from() - known),
+                              list_faults(others, nodes));
+    return told;
   }
   if (!active.empty())
-    return fmt::format(", during {} ({})", active.size() == 1 ? "a fault" : "faults", join_words(active));
-  if (next == nullptr) return "";
-  return fmt::format(", {} before a fault ({})", length_words(next->from() - known), name(*next));
+    told.clause = fmt::format(", during {} ({})", active.size() == 1 ? "a fault" : "faults",
+                              list_faults(active, nodes));
+  if (!others.empty())
+    told.sentence = ". " + tell_faults(others, nodes, active.empty() ? "" : "other ", " before that read");
+  return told;
 }
 
 }  // namespace
@@ -204,9 +212,9 @@ std::string tell_loss(const HistoryTable& history, const LostWrite& loss,
                                                      by_node ? "by" : "to", who(loss.known))
                                        : fmt::format("{} was last read {} {}", element, by_node ? "on" : "by",
                                                      who(loss.known));
-  text += fmt::format(" {}{}. It is missing from the read {} and from all later reads", when(loss.known),
-                      faults_at_loss(faults, nodes, history.time(loss.known), history.time(loss.missed)),
-                      when(loss.missed));
+  const LossFaults told = faults_at_loss(faults, nodes, history.time(loss.known), history.time(loss.missed));
+  text += fmt::format(" {}{}. It is missing from the read {} and from all later reads{}", when(loss.known),
+                      told.clause, when(loss.missed), told.sentence);
   if (loss.count <= 1) return text;
   return fmt::format("{}. In total, {} writes{} were lost", text, loss.count,
                      loss.counts_one_key ? " to this key" : "");

@@ -22,7 +22,7 @@ struct LostWrite {
   bool counts_one_key = false;
   std::size_t reader = 0;                 ///< position of the invocation that `missed` answers
   std::vector<std::size_t> context = {};  ///< positions of the invocations that wrote it and last read it
-  bool of_witness = true;                 ///< that read is in the checker's witness
+  bool of_witness = true;                 ///< the checker's witness has that read and the write
 };
 
 /// Of a witness of `set-full` or of an isolation level over lists. None: the history does not show that a

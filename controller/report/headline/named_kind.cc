@@ -1,7 +1,12 @@
 #include "controller/report/headline/named_kind.h"
 
+#include "checkers/micro_op.h"
+#include "controller/report/headline/subject.h"
+
 #include <algorithm>
 #include <array>
+#include <utility>
+#include <vector>
 
 namespace ordeal::report {
 namespace {
@@ -18,6 +23,18 @@ constexpr std::string_view kOwnWrite = "a transaction contradicted its own earli
 constexpr std::string_view kAnomaly = "serialization anomaly";
 constexpr std::string_view kNoOrder =
     "transactions missed each other's writes, so no serial order explains them";
+constexpr std::string_view kNoRealTimeOrder =
+    "transactions missed each other's writes, so no serial order explains them and respects real time";
+constexpr std::string_view kNoSessionOrder =
+    "transactions missed each other's writes, so no serial order explains them and respects their sessions";
+
+constexpr NamedKind kOwnWriteMissedKind = {"own write missed",
+                                           "a transaction did not read its own earlier write"};
+constexpr NamedKind kAgainstRealTime = {
+    "real-time violation", "transactions took effect in another order than the one in which they ran"};
+constexpr NamedKind kAgainstSession = {
+    "session order violation",
+    "transactions took effect in another order than the one in which a session ran them"};
 
 constexpr std::array kRows = {
     // Transactions: checkers/transactions, checkers/consistency.
@@ -25,17 +42,25 @@ constexpr std::array kRows = {
         {"lost update",
          "two transactions read the same value and both overwrote it, so one update was lost"}},
     Row{"g0", {"dirty write", "transactions overwrote each other's uncommitted writes"}},
+    Row{"g0-realtime", kAgainstRealTime},
+    Row{"g0-process", kAgainstSession},
     Row{"g1a", {"dirty read", "a transaction read a value that an aborted transaction had written"}},
     Row{"g1b", {"dirty read", "a transaction read an intermediate value of another transaction"}},
     Row{"dirty-update",
         {"dirty write", "a transaction updated a value that an aborted transaction had written"}},
     Row{"g1c", {"circular reads", "transactions read from each other in a cycle"}},
+    Row{"g1c-realtime", kAgainstRealTime},
+    Row{"g1c-process", kAgainstSession},
     Row{"g-single",
-        {"read skew", "a transaction saw some writes of other transactions but missed an earlier one"}},
+        {"read skew", "a transaction missed a write, although it saw or overwrote one that was not earlier"}},
     Row{"g-single-realtime", {"stale read", kMissed}},
     Row{"g-single-process", {"stale read", kOwnMissed}},
     Row{"g2-item", {"write skew", "two transactions each read a value that the other one then changed"}},
+    Row{"g2-item-realtime", {kAnomaly, kNoRealTimeOrder}},
+    Row{"g2-item-process", {kAnomaly, kNoSessionOrder}},
     Row{"g-nonadjacent", {kAnomaly, kNoOrder}},
+    Row{"g-nonadjacent-realtime", {kAnomaly, kNoRealTimeOrder}},
+    Row{"g-nonadjacent-process", {kAnomaly, kNoSessionOrder}},
     Row{"non-repeatable-read",
         {"non-repeatable read", "a transaction read a key twice and found two values"}},
     Row{"fractured-read", {"fractured read", "a transaction saw only some of the writes of another"}},
@@ -44,11 +69,12 @@ constexpr std::array kRows = {
     Row{"long-fork", {"long fork", "two readers saw two writes in opposite orders"}},
     Row{"thin-air-read", {"thin-air read", "a read returned a value that no client had written"}},
     Row{"future-read", {"future read", "a transaction read a value before writing it"}},
-    Row{"internal", {"own write missed", kOwnWrite}},
-    Row{"not-my-own-write", {"own write missed", kOwnWrite}},
-    Row{"not-my-last-write", {"own write missed", kOwnWrite}},
+    Row{"internal", {"internal inconsistency", kOwnWrite}},
+    Row{"not-my-own-write", kOwnWriteMissedKind},
+    Row{"not-my-last-write", {"own write missed", "a transaction read its own write after overwriting it"}},
     Row{"duplicate-elements", {"duplicate write", "an element that was appended once appears twice"}},
-    Row{"incompatible-order", {"diverged reads", "two readers saw the same writes in different orders"}},
+    Row{"incompatible-order",
+        {"diverged reads", "reads of one list disagree about its elements or their order"}},
     Row{"read-not-your-write", {"own write missed", "a session did not see its own earlier write"}},
     Row{"non-monotonic-read", {"non-monotonic read", "a session saw a newer value and then an older one"}},
     // One object: checkers/simple. Their sentences name the elements.
@@ -93,15 +119,61 @@ const Row* find_row(std::string_view name) {
   return row == kRows.end() ? nullptr : row;
 }
 
+/// Of a transaction that contradicts itself on this key. A list may have all of the transaction's own
+/// elements and still differ from what it should be, by an element of another transaction.
+NamedKind internal_kind(const Value& steps, const Value& key) {
+  std::vector<Value> appended;
+  bool was_read = false;
+  bool read_again = false;
+  if (steps.as_list() == nullptr) return find_row("internal")->what;
+  for (const Value& step : *steps.as_list()) {
+    const std::optional<MicroOp> micro = as_micro_op(step);
+    if (!micro || *micro->key != key) continue;
+    if (micro->f == "w") return kOwnWriteMissedKind;
+    if (micro->f == "append") {
+      appended.push_back(*micro->value);
+      continue;
+    }
+    const Value::List* list = micro->value->as_list();
+    const auto is_read = [&](const Value& own) {
+      return list != nullptr && std::ranges::count(*list, own) > 0;
+    };
+    if (!std::ranges::all_of(appended, is_read)) return kOwnWriteMissedKind;
+    read_again = std::exchange(was_read, true);
+  }
+  return find_row(read_again ? "non-repeatable-read" : "internal")->what;
+}
+
 }  // namespace
 
 NamedKind named_kind(std::string_view name, std::size_t dependencies) {
   const Row* row = find_row(name);
-  // "g1c-realtime" is a G1c that takes real time to see.
-  if (row == nullptr) row = find_row(name.substr(0, name.rfind('-')));
   if (row == nullptr) return {};
-  // Write skew is between two; a longer cycle has no name of its own.
-  return row->name == "g2-item" && dependencies > 2 ? NamedKind{kAnomaly, kNoOrder} : row->what;
+  if (dependencies <= 2) return row->what;
+  // These tales are of two transactions. A longer cycle shows less.
+  if (name == "g2-item") return {kAnomaly, kNoOrder};
+  if (name == "g-single-realtime")
+    return {row->what.kind, "a transaction missed a write that real-time order puts before it"};
+  if (name == "g-single-process")
+    return {row->what.kind, "a transaction missed a write that the order of a session puts before it"};
+  return row->what;
+}
+
+NamedKind named_kind(const HistoryTable& history, const Witness& witness) {
+  const auto answered = [&](const WitnessStep& step) {
+    return step.complete && *step.complete < history.size();
+  };
+  const auto failed = [&](const WitnessStep& step) {
+    return answered(step) && history.type(*step.complete) == OpType::kFail;
+  };
+  // The value does come from somewhere: from a write that failed.
+  if ((witness.anomaly == "unexpected" || witness.anomaly == "phantom") &&
+      std::ranges::any_of(witness.stuck, failed))
+    return {"dirty read", ""};
+  const WitnessStep* step = witness.anomaly == "internal" ? offending_step(history, witness) : nullptr;
+  if (step != nullptr && answered(*step))
+    return internal_kind(history.pool().value(history.value(*step->complete)), witness.key);
+  return named_kind(witness.anomaly, witness.edges.size());
 }
 
 }  // namespace ordeal::report

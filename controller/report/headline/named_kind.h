@@ -1,6 +1,8 @@
 #pragma once
 // Violations that a checker has given a name, G-single or wrong-total, in words that need no glossary.
 
+#include "checkers/checker.h"
+
 #include <cstddef>
 #include <string_view>
 
@@ -15,5 +17,7 @@ struct NamedKind {
 /// Of an anomaly's code; empty for a code that is not known. `dependencies`: how many contradict each
 /// other, where it is a cycle.
 [[nodiscard]] NamedKind named_kind(std::string_view name, std::size_t dependencies = 0);
+/// Of a witness. Some codes cover several anomalies, which its operations tell apart.
+[[nodiscard]] NamedKind named_kind(const HistoryTable& history, const Witness& witness);
 
 }  // namespace ordeal::report

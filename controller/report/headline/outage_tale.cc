@@ -1,6 +1,7 @@
 #include "controller/report/headline/outage_tale.h"
 
 #include "controller/report/encode.h"
+#include "controller/report/headline/situation.h"
 #include "controller/report/wording.h"
 
 #include <fmt/format.h>
@@ -10,19 +11,37 @@
 namespace ordeal::report {
 namespace {
 
+std::vector<const FaultRecord*> faults_until(const std::vector<FaultRecord>& faults, Duration at) {
+  std::vector<const FaultRecord*> before;
+  for (const FaultRecord& fault : faults) {
+    if (fault.began && fault.asked <= at) before.push_back(&fault);
+  }
+  return before;
+}
+
+/// "the last fault (kill n4)". Of several, none is named alone, since any of them may have done the damage.
+std::string last_fault_words(const std::vector<const FaultRecord*>& faults, std::uint32_t nodes) {
+  return fmt::format("the last {} ({})",
+                     faults.size() == 1 ? "fault" : fmt::format("of {} faults", faults.size()),
+                     list_faults(faults, nodes));
+}
+
 /// "1.02 s after the last fault (power n3)", or what stands for it.
 std::string fault_before_crash(const std::vector<FaultRecord>& faults, std::uint32_t nodes, Duration at) {
-  const FaultRecord* last = nullptr;
-  for (const FaultRecord& fault : faults) {
-    const bool later = last == nullptr || std::min(fault.to(at), at) >= std::min(last->to(at), at);
-    if (fault.began && fault.asked <= at && later) last = &fault;
+  const std::vector<const FaultRecord*> before = faults_until(faults, at);
+  if (before.empty()) return "before any fault was injected";
+  std::vector<const FaultRecord*> active;
+  std::vector<const FaultRecord*> over;
+  Duration healed;
+  for (const FaultRecord* fault : before) {
+    (fault->to(at) >= at ? active : over).push_back(fault);
+    healed = std::max(healed, fault->to(at));
   }
-  if (last == nullptr) return "before any fault was injected";
-  const std::string targets = describe_targets(*last, nodes);
-  const std::string fault =
-      fmt::format("({}{})", printable(last->kind), targets.empty() ? "" : " " + targets);
-  if (last->to(at) >= at) return "during a fault " + fault;
-  return fmt::format("{} after the last fault {}", length_words(at - last->to(at)), fault);
+  if (active.empty())
+    return fmt::format("{} after {}", length_words(at - healed), last_fault_words(over, nodes));
+  return fmt::format("during {} ({}){}", active.size() == 1 ? "a fault" : "faults",
+                     list_faults(active, nodes),
+                     over.empty() ? "" : ". " + tell_faults(over, nodes, "earlier "));
 }
 
 OutageTale tell_crash(const Crash& crash, const std::vector<FaultRecord>& faults, std::uint32_t nodes) {
@@ -36,15 +55,10 @@ OutageTale tell_crash(const Crash& crash, const std::vector<FaultRecord>& faults
 
 /// "after the last fault (kill n4) was over, ", or what stands for it.
 std::string after_fault(const std::vector<FaultRecord>& faults, std::uint32_t nodes, Duration at) {
-  const FaultRecord* last = nullptr;
-  for (const FaultRecord& fault : faults) {
-    if (fault.began && fault.ended && fault.asked <= at && (last == nullptr || fault.to(at) >= last->to(at)))
-      last = &fault;
-  }
-  if (last == nullptr) return "although no fault was active, ";
-  const std::string targets = describe_targets(*last, nodes);
-  return fmt::format("after the last fault ({}{}) was healed, ", printable(last->kind),
-                     targets.empty() ? "" : " " + targets);
+  std::vector<const FaultRecord*> healed = faults_until(faults, at);
+  std::erase_if(healed, [](const FaultRecord* fault) { return !fault->ended; });
+  if (healed.empty()) return "although no fault was active, ";
+  return fmt::format("after {} was healed, ", last_fault_words(healed, nodes));
 }
 
 OutageTale tell_silence(const Outage& outage, const std::vector<FaultRecord>& faults, std::uint32_t nodes) {

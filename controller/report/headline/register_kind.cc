@@ -28,15 +28,24 @@ class Classifier {
                               : is_still_there(*newer)  ? RegisterKind::kStaleRead
                               : old_value_stays(*newer) ? RegisterKind::kLostWrite
                                                         : RegisterKind::kStaleOrLost;
-    const std::optional<std::size_t> witnessed = replaced_by(/*witnessed_only=*/true);
-    const bool fits =
-        witnessed &&
-        (kind != RegisterKind::kLostWrite ||
-         (is_unique(*all_[*witnessed].gives) && (is_lost(*witnessed) || old_value_stays(*witnessed))));
-    return {kind, guilty_, fits ? witnessed : newer, {}};
+    return as_witnessed(kind).value_or(RegisterViolation{kind, guilty_, newer, {}});
   }
 
  private:
+  /// The same violation, told by the newer value that the checker's witness has.
+  [[nodiscard]] std::optional<RegisterViolation> as_witnessed(RegisterKind kind) const {
+    const bool lost = kind == RegisterKind::kLostWrite;
+    for (const Witnessed least : {Witnessed::kProof, Witnessed::kContext}) {
+      const std::optional<std::size_t> write = replaced_by(least);
+      if (write &&
+          (!lost || (is_unique(*all_[*write].gives) && (is_lost(*write) || old_value_stays(*write)))))
+        return RegisterViolation{kind, guilty_, write, {}};
+      const std::optional<std::size_t> read = lost ? std::nullopt : newer_answer();
+      if (read && all_[*read].witnessed >= least) return RegisterViolation{kind, guilty_, {}, read};
+    }
+    return std::nullopt;
+  }
+
   [[nodiscard]] std::optional<std::size_t> writer_of(const Value& value) const {
     for (std::size_t i = 0; i < all_.size(); ++i) {
       if (i != guilty_ && all_[i].gives == value) return i;
@@ -101,7 +110,7 @@ class Classifier {
 
   /// The last write that was over when the read began, and that nobody who wrote the value that it saw can
   /// have followed.
-  [[nodiscard]] std::optional<std::size_t> replaced_by(bool witnessed_only = false) const {
+  [[nodiscard]] std::optional<std::size_t> replaced_by(Witnessed least = Witnessed::kNo) const {
     const bool unique = is_unique(*read_.saw);
     std::vector<const RegisterOperation*> sources;  // of the value that it saw
     for (const RegisterOperation& each : all_) {
@@ -117,7 +126,7 @@ class Classifier {
     for (std::size_t i = 0; i < all_.size(); ++i) {
       const RegisterOperation& each = all_[i];
       if (!each.made() || i == guilty_ || each.gives == read_.saw || !each.before(read_)) continue;
-      if (witnessed_only && !each.witnessed) continue;
+      if (each.witnessed < least) continue;
       if (last && all_[*last].row.complete > each.row.complete) continue;
       if (follows(each)) last = i;
     }
@@ -241,7 +250,7 @@ std::vector<std::size_t> context_of(const std::vector<RegisterOperation>& operat
   if (violation.other) return context;
   const RegisterOperation* reader = nullptr;
   for (const RegisterOperation& each : operations) {
-    if (each.saw == newer && (reader == nullptr || (each.witnessed && !reader->witnessed))) reader = &each;
+    if (each.saw == newer && (reader == nullptr || each.witnessed > reader->witnessed)) reader = &each;
   }
   if (reader != nullptr) context.push_back(reader->row.invoke);
   return context;

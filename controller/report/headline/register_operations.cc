@@ -1,5 +1,8 @@
 #include "controller/report/headline/register_operations.h"
 
+#include <algorithm>
+#include <set>
+
 namespace ordeal::report {
 namespace {
 
@@ -49,6 +52,23 @@ std::vector<RegisterOperation> register_operations(const HistoryTable& history, 
     operations.push_back(std::move(operation));
   }
   return operations;
+}
+
+void mark_witnessed(const Witness& witness, std::vector<RegisterOperation>& operations) {
+  std::set<Value> seen;
+  for (const std::vector<WitnessStep>* steps : {&witness.stuck, &witness.longest}) {
+    for (const WitnessStep& step : *steps) {
+      const auto operation = std::ranges::find_if(
+          operations, [&](const RegisterOperation& each) { return each.row.invoke == step.invoke; });
+      if (operation == operations.end()) continue;
+      operation->witnessed = step.bystander ? Witnessed::kContext : Witnessed::kProof;
+      if (!step.bystander && operation->saw) seen.insert(*operation->saw);
+    }
+  }
+  for (const Value& value : seen) {
+    if (std::ranges::count(operations, value, &RegisterOperation::gives) == 1)
+      std::ranges::find(operations, value, &RegisterOperation::gives)->witnessed = Witnessed::kProof;
+  }
 }
 
 }  // namespace ordeal::report

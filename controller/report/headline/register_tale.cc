@@ -49,6 +49,8 @@ class Teller {
   std::string stale_read() {
     const std::string node = who(answer_);
     const std::string leader = as_leader(answer_);
+    const std::optional<Duration> cut = situation_.cut_off_since(answer_.node, answer_.to);
+    tale_.explains = cut && *cut <= (write_ != nullptr ? write_ : other_)->to;
     tale_.deposed = !leader.empty() && !tale_.names_leader;
     const std::string old =
         answer_.saw->is_nil() ? " that the key was empty" : " with the old value " + quoted(*answer_.saw);
@@ -64,6 +66,8 @@ class Teller {
   std::string lost_write() {
     const std::string node = who(*write_);
     const std::string leader = as_leader(*write_);
+    const std::optional<Duration> cut = situation_.cut_off_since(write_->node, write_->to);
+    tale_.explains = cut && *cut <= write_->from;
     // Whoever confirmed it may believe for a while yet that it leads.
     const std::optional<LeaderInterval> now = situation_.leader(answer_.to);
     tale_.names_leader = now && now->node == write_->node;

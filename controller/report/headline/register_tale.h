@@ -13,8 +13,8 @@ struct RegisterTale {
   std::string text;  ///< "n1, cut off from the majority since 3.20 s, still answered as leader with ..."
   std::vector<NodeId> told;   ///< whose condition it gives
   bool names_leader = false;  ///< it says who led when the answer was given
-  bool names_calm = false;    ///< it says by itself that no fault was in force
   bool deposed = false;       ///< who answered thought that it led, and another one did
+  bool explains = false;      ///< the history shows that a partition kept the write from the answering node
 };
 
 [[nodiscard]] RegisterTale tell(const std::vector<RegisterOperation>& operations,

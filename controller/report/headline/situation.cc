@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 namespace ordeal::report {
@@ -14,7 +15,36 @@ bool has(const std::vector<NodeId>& nodes, NodeId node) {
   return std::ranges::find(nodes, node) != nodes.end();
 }
 
+std::string name_of(const FaultRecord& fault, std::uint32_t nodes) {
+  const std::string targets = describe_targets(fault, nodes);
+  return printable(fault.kind) + (targets.empty() ? "" : " " + targets);
+}
+
 }  // namespace
+
+bool is_proven(const FaultRecord& fault, Duration at) {
+  return fault.began && fault.proven_from() <= at && at <= fault.proven_to(at);
+}
+
+std::string list_faults(const std::vector<const FaultRecord*>& faults, std::uint32_t nodes) {
+  constexpr std::size_t kNamedMax = 3;
+  std::vector<std::string> words;
+  if (faults.size() <= kNamedMax) {
+    for (const FaultRecord* fault : faults) words.push_back(name_of(*fault, nodes));
+    return join_words(words);
+  }
+  std::map<std::string, int> kinds;
+  for (const FaultRecord* fault : faults) ++kinds[printable(fault->kind)];
+  for (const auto& [kind, count] : kinds) words.push_back(fmt::format("{} {}", count, kind));
+  return join_words(words);
+}
+
+std::string tell_faults(const std::vector<const FaultRecord*>& faults, std::uint32_t nodes,
+                        std::string_view adjective, std::string_view rest) {
+  const bool one = faults.size() == 1;
+  return fmt::format("There {} {} {}{}{} ({})", one ? "was" : "were", faults.size(), adjective,
+                     one ? "fault" : "faults", rest, list_faults(faults, nodes));
+}
 
 std::string short_moment(Duration time) {
   return fmt::format("{:.2f} s", time.seconds());
@@ -36,6 +66,18 @@ bool Situation::holds(const FaultRecord& fault, Duration at) const {
   // A transfer of leadership is over as soon as it is asked for; what lasts to the end does so at the end,
   // too.
   return fault.began && fault.traits().lasts && fault.from() <= at && (at < to || to == end_);
+}
+
+std::string Situation::start_words(const FaultRecord& fault) const {
+  constexpr std::int64_t kShownNs = 10'000'000;
+  const Duration start = fault.proven_from();
+  const Duration rounded(start.ns() - start.ns() % kShownNs);
+  // Rounding down must not put an operation after the start that may have come before it.
+  for (std::size_t i = 0; i < history_.size() && history_.time(i) < start; ++i) {
+    if (history_.time(i) >= rounded && history_.process(i) != kNemesisProcess)
+      return short_moment(rounded + Duration(kShownNs));
+  }
+  return short_moment(rounded);
 }
 
 std::vector<NodeId> Situation::unreachable(const FaultRecord& fault, NodeId node) const {
@@ -63,23 +105,26 @@ std::string Situation::of_node(const FaultRecord& fault, NodeId node) const {
 std::string Situation::condition(NodeId node, Duration at) const {
   for (const FaultRecord& fault : faults_) {
     // Whoever answers while a fault comes was not struck yet.
-    const bool struck = node != kNoNode && holds(fault, at) && fault.began->latest <= at;
+    const bool struck = node != kNoNode && holds(fault, at) && fault.proven_from() <= at;
     const std::string state = struck ? of_node(fault, node) : "";
-    if (!state.empty()) return fmt::format("{} since {}", state, short_moment(fault.from()));
+    if (state.empty()) continue;
+    if (is_proven(fault, at)) return fmt::format("{} since {}", state, start_words(fault));
+    return fmt::format("{} from {} to {}", state, start_words(fault), short_moment(fault.proven_to(end_)));
   }
   return "";
 }
 
 std::optional<Duration> Situation::cut_off_since(NodeId node, Duration at) const {
   for (const FaultRecord& fault : faults_) {
-    if (fault.traits().cuts_links && fault.remote.empty() && holds(fault, at) &&
+    if (fault.traits().cuts_links && fault.remote.empty() && holds(fault, at) && at <= fault.proven_to(at) &&
         !of_node(fault, node).empty())
-      return fault.began->latest;
+      return fault.proven_from();
   }
   return std::nullopt;
 }
 
-std::string Situation::of_others(const FaultRecord& fault, const std::vector<NodeId>& told) const {
+std::string Situation::of_others(const FaultRecord& fault, const std::vector<NodeId>& told,
+                                 Duration at) const {
   std::vector<std::string> struck;
   std::set<std::string> states;
   for (const NodeId node : fault.nodes) {
@@ -89,10 +134,14 @@ std::string Situation::of_others(const FaultRecord& fault, const std::vector<Nod
     struck.push_back(node_name(node));
     states.insert(state);
   }
-  if (struck.empty() || states.size() != 1) {
+  const bool proven = is_proven(fault, at);
+  if (!proven || struck.empty() || states.size() != 1) {
     const std::string targets = describe_targets(fault, nodes_);
-    return fmt::format("{} was active{}",
+    return fmt::format("{} was {}{}",
                        fault.kind == "fault" ? "a fault" : "the " + printable(fault.kind) + " fault",
+                       proven                     ? "active"
+                       : at < fault.proven_from() ? "being injected"
+                                                  : "being healed",
                        targets.empty() ? "" : " (" + targets + ")");
   }
   constexpr std::size_t kNamedMax = 5;
@@ -105,7 +154,7 @@ std::string Situation::others(const std::vector<NodeId>& told, Duration at) cons
   std::vector<std::string> texts;
   for (const FaultRecord& fault : faults_) {
     if (!holds(fault, at)) continue;
-    if (std::string text = of_others(fault, told); !text.empty()) texts.push_back(std::move(text));
+    if (std::string text = of_others(fault, told, at); !text.empty()) texts.push_back(std::move(text));
   }
   if (texts.size() > kToldMax) {
     const std::size_t more = texts.size() - kToldMax;
@@ -115,6 +164,14 @@ std::string Situation::others(const std::vector<NodeId>& told, Duration at) cons
   // Each clause may have an "and" of its own.
   if (texts.size() > 1) texts[texts.size() - 2] += ',';
   return join_words(texts);
+}
+
+std::string Situation::earlier(Duration at) const {
+  std::vector<const FaultRecord*> over;
+  for (const FaultRecord& fault : faults_) {
+    if (fault.began && fault.from() <= at && !holds(fault, at)) over.push_back(&fault);
+  }
+  return over.empty() ? "" : tell_faults(over, nodes_, "earlier ");
 }
 
 std::optional<LeaderInterval> Situation::leader(Duration at) const {
@@ -141,9 +198,7 @@ bool Situation::calm(Duration at) const {
 std::vector<std::string> Situation::in_force(Duration at) const {
   std::vector<std::string> texts;
   for (const FaultRecord& fault : faults_) {
-    if (!holds(fault, at)) continue;
-    const std::string targets = describe_targets(fault, nodes_);
-    texts.push_back(printable(fault.kind) + (targets.empty() ? "" : " " + targets));
+    if (holds(fault, at)) texts.push_back(name_of(fault, nodes_));
   }
   return texts;
 }

@@ -67,6 +67,16 @@ std::vector<std::size_t> operations_of(const HistoryTable& history, const Witnes
   return operations;
 }
 
+/// The cycle of a transaction that missed an earlier one's write. Empty if the headline tells something else.
+std::vector<WitnessEdge> missed_write_edges(const HistoryTable& history, const Headline& headline) {
+  const std::vector<std::size_t>& told = headline.operations;
+  if (headline.kind != "lost write" || told.size() != 2 || !is_operation(history, told[1]) ||
+      history.f_text(told[1]) != "txn")
+    return {};
+  return {{told[0], told[1], OrderReason::kRealTime, {}, {}},
+          {told[1], told[0], OrderReason::kReadWrite, headline.key, {}}};
+}
+
 }  // namespace
 
 bool is_operation(const HistoryTable& history, std::size_t invoke) {
@@ -99,6 +109,8 @@ const WitnessStep* offending_step(const HistoryTable& history, const Witness& wi
   const std::string& anomaly = witness.anomaly;
   if (anomaly == "non-linearizable" && witness.longest.empty() && witness.state.empty())
     return accused.front();
+  // The read that lacks an element comes first. The addition may time out after it.
+  if (anomaly == "stale" || anomaly == "lost") return accused.front();
   const auto reader = std::ranges::find(accused, only_reader(witness), &WitnessStep::invoke);
   if (reader != accused.end()) return *reader;
   std::ranges::stable_sort(accused, {}, [](const WitnessStep* step) { return last_event(*step); });
@@ -128,13 +140,12 @@ void record_subject(const HistoryTable& history, const Subject& subject, Headlin
 
 void record_operations(const HistoryTable& history, std::optional<std::size_t> offending,
                        const std::vector<std::size_t>& others, Headline& headline) {
-  constexpr std::size_t kOperationsMax = 5;
   headline.offending = offending && is_operation(history, *offending) ? offending : std::nullopt;
   std::vector<std::size_t>& operations = headline.operations;
   operations.clear();
   if (headline.offending) operations.push_back(*headline.offending);
   for (const std::size_t invoke : others) {
-    if (operations.size() == kOperationsMax) break;
+    if (operations.size() == kHeadlineOperationsMax) break;
     if (is_operation(history, invoke) && std::ranges::count(operations, invoke) == 0)
       operations.push_back(invoke);
   }
@@ -158,13 +169,14 @@ std::optional<Witness> told_witness(const HistoryTable& history, const VerdictRe
   const Subject subject = subject_of(verdict);
   if (subject.witness == nullptr && headline.operations.empty()) return std::nullopt;
   Witness witness = subject.witness != nullptr ? *subject.witness : Witness();
-  if (subject.witness == nullptr) witness.key = headline.key;
+  if (!headline.key.is_nil()) witness.key = headline.key;
   for (const std::size_t invoke : headline.operations) {
     if (!is_operation(history, invoke) || is_among(witness.stuck, invoke) ||
         is_among(witness.longest, invoke))
       continue;
     witness.stuck.push_back({invoke, completion_of(history, invoke), "", invoke != headline.offending});
   }
+  if (subject.witness == nullptr) witness.edges = missed_write_edges(history, headline);
   // A picture has room for only the first steps.
   std::ranges::stable_partition(witness.stuck, [&](const WitnessStep& step) {
     return std::ranges::count(headline.operations, step.invoke) > 0;

@@ -11,6 +11,8 @@
 
 namespace ordeal::report {
 
+inline constexpr std::size_t kHeadlineOperationsMax = 5;
+
 /// Whether the event at this position is the invocation of a client's operation.
 [[nodiscard]] bool is_operation(const HistoryTable& history, std::size_t invoke);
 /// The position of the operation's completion. None: the history ended first.

@@ -54,6 +54,20 @@ TEST(ViolationLayout, EveryLabelFitsItsBarAndEveryBarTheFigure) {
   for (const Band& band : layout.bands) EXPECT_LE(kGutter + text_width(band.label), layout.width);
 }
 
+TEST(ViolationLayout, ShadesAFaultOnlyFromWhenItIsProven) {
+  Violated violated;
+  const Bar last = violated.layout().bars.back();
+  const HistoryTable& history = violated.input.history;
+  FaultRecord fault;
+  fault.kind = "kill";
+  fault.began = TimeBounds{Duration(), history.time(*last.complete)};
+  const ViolationLayout layout = lay_out(history, violated.witness(), {fault}, 5);
+  ASSERT_THAT(layout.bands, SizeIs(1));
+  EXPECT_LT(layout.bands[0].left, last.left);
+  EXPECT_DOUBLE_EQ(layout.bands[0].proven_left, last.right);
+  EXPECT_THAT(violation_html(history, violated.witness(), {fault}, 5, 0), HasSubstr("class=\"changing\""));
+}
+
 TEST(ViolationLayout, ShowsTheFaultThatOverlaps) {
   const Violated violated;
   const ViolationLayout layout = violated.layout();

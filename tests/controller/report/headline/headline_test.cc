@@ -9,6 +9,7 @@
 #include "checkers/simple/outages.h"
 #include "checkers/simple/queue.h"
 #include "checkers/simple/set_full.h"
+#include "controller/report/headline/named_kind.h"
 #include "controller/report/headline/subject.h"
 #include "tests/checkers/history_builder.h"
 
@@ -21,6 +22,7 @@ namespace {
 using ::ordeal::testing::HistoryBuilder;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
+using ::testing::Not;
 using ::testing::StartsWith;
 
 constexpr int kNemesis = -1;
@@ -50,7 +52,7 @@ class Story : public HistoryBuilder {
   }
   void nemesis(std::string f, const Value& value) {
     invoke(kNemesis, std::move(f), value);
-    ok(kNemesis);
+    ok(kNemesis, value);
   }
   /// Nothing passes between the node and the others from here on.
   void cut_off(int node) {
@@ -65,6 +67,16 @@ class Story : public HistoryBuilder {
   void join() { nemesis("stop-partition", Value::Map{{"fault", 1}}); }
   void kill(int node) {
     nemesis("start-kill", Value::Map{{"fault", 2}, {"kind", "kill"}, {"nodes", Value::List{name(node)}}});
+  }
+  /// The fault that was just injected or healed changed between these times, in milliseconds.
+  void between(std::int64_t earliest, std::int64_t latest) {
+    Value::Map& value = *(*this)[history().size() - 1].value.as_map();
+    value["earliest"] = milliseconds(earliest).ns();
+    value["latest"] = milliseconds(latest).ns();
+  }
+  void kill_and_restart(int node) {
+    kill(node);
+    nemesis("stop-kill", Value::Map{{"fault", 2}});
   }
   void leads(int node, int term, double from, double to) {
     leaders.push_back({NodeId(static_cast<std::uint32_t>(node)), Term(static_cast<std::uint64_t>(term)),
@@ -448,6 +460,19 @@ TEST(Headline, TellsAStaleReadByTheWriteAReadOfItAndTheStaleRead) {
   EXPECT_EQ(std::ranges::count(told.stuck, 6U, &WitnessStep::invoke), 1) << "the checker needs no later read";
 }
 
+TEST(Headline, TellsAStaleReadByTheValueThatTheWitnessHas) {
+  Story story;
+  story.cut_off(1);
+  story.write(1, "a", 2);
+  story.write(1, "b", 2);
+  story.read(2, "b", 3);
+  story.read(3, Value(), 1);
+  const Witness witness = make_linearizable_register_checker()->check(story.slow(), {}).witnesses.at(0);
+  const Headline headline = story.headline();
+  EXPECT_THAT(headline.operations, ElementsAre(4, 6, 8));
+  EXPECT_THAT(headline.operations, ::testing::Contains(witness.longest.back().invoke));
+}
+
 TEST(Headline, BlamesTheReadOfAWriteThatFailsLater) {
   Story story;
   story.invoke(1, "write", "a");
@@ -478,6 +503,126 @@ TEST(Headline, DrawsTheLostElementThatItTells) {
   ASSERT_EQ(told.stuck.size(), 2U);
   EXPECT_THAT(verdict.headline.operations, ElementsAre(told.stuck[0].invoke, told.stuck[1].invoke));
   EXPECT_THAT(verdict.headline.text, HasSubstr(told.stuck[0].invoke == 0 ? "write of 1" : "write of 2"));
+}
+
+TEST(Headline, DatesAFaultFromWhenItIsProven) {
+  const auto text_with = [](std::int64_t latest) {
+    Story story;
+    story.write(1, "a", 1);
+    story.cut_off(1);
+    story.between(300, latest);
+    story.write(2, "b", 2);
+    story.read(1, "a", 1);
+    return story.headline().text;
+  };
+  EXPECT_THAT(text_with(387), HasSubstr("cut off from all other nodes since 0.38 s"));
+  EXPECT_THAT(text_with(504), HasSubstr("since 0.51 s")) << "the write of 0.50 s may have crossed the cut";
+}
+
+TEST(Headline, DoesNotCallAFaultActiveWhileItComesOrGoes) {
+  Story coming;
+  coming.kill(1);
+  coming.between(100, 450);
+  coming.read(2, "a", 2);
+  EXPECT_THAT(coming.headline().text, HasSubstr("At that time, the kill fault was being injected (n1)."));
+  Story going;
+  going.cut_off(2);
+  going.join();
+  going.between(300, 650);
+  going.read(2, "a", 2);
+  EXPECT_THAT(going.headline().text,
+              HasSubstr("n2, cut off from all other nodes from 0.20 s to 0.30 s, answered"));
+}
+
+TEST(Headline, NamesNoFaultAloneWhereAnEarlierOneMayBeTheCause) {
+  Story story;
+  story.kill_and_restart(1);
+  story.cut_off(3);
+  story.read(2, "a", 2);
+  EXPECT_THAT(
+      story.headline().text,
+      HasSubstr("At that time, n3 was cut off from all other nodes. There was 1 earlier fault (kill n1)."));
+}
+
+TEST(Headline, NamesAllFaultsBeforeALoss) {
+  const auto text_after = [](int kills) {
+    Story story;
+    story.invoke(1, "add", 7);
+    story.ok(1);
+    story.cut_off(3);
+    story.join();
+    for (int i = 0; i < kills; ++i) story.kill_and_restart(1);
+    story.read(2, Value::List{}, 2);
+    const Finding finding = make_set_full_checker(StaleReads::kForbidden)->check(story.slow(), {});
+    return make_headline(story.slow(), {finding}, {}, 5).text;
+  };
+  EXPECT_THAT(text_after(0), HasSubstr(" before a fault (partition n1 n2 n4 n5 | n3). It is missing"));
+  EXPECT_THAT(text_after(1), Not(HasSubstr("before a fault")));
+  EXPECT_THAT(text_after(1),
+              HasSubstr("There were 2 faults before that read (partition n1 n2 n4 n5 | n3 and kill n1)."));
+  EXPECT_THAT(text_after(4), HasSubstr("There were 5 faults before that read (4 kill and 1 partition)."));
+}
+
+TEST(Headline, NamesAllFaultsBeforeACrash) {
+  Outages outages;
+  outages.crashes = {{NodeId(3), milliseconds(5200), "signal 11"}};
+  Value::Map details;
+  note_outages(outages, details);
+  Finding finding = outage();
+  finding.details = details;
+  Story story;
+  story.kill_and_restart(3);
+  story.kill_and_restart(1);
+  EXPECT_THAT(make_headline(story.slow(), {finding}, {}, 5).text,
+              HasSubstr(" s after the last of 2 faults (kill n3 and kill n1)."));
+}
+
+TEST(Headline, SaysThatAnOwnWriteWasMissedOnlyIfAReadLacksIt) {
+  const auto kind_of = [](const Value& last_read) {
+    HistoryBuilder story{Value()};
+    story.invoke(1, "txn", transaction({micro("append", "x", 2)}));
+    story.invoke(0, "txn", transaction({micro("r", "x", {}), micro("append", "x", 1), micro("r", "x", {})}));
+    story.ok(1, transaction({micro("append", "x", 2)}));
+    story.ok(0, transaction(
+                    {micro("r", "x", Value::List{}), micro("append", "x", 1), micro("r", "x", last_read)}));
+    Finding finding = make_consistency_checker("snapshot-isolation")->check(story.history(), {});
+    std::erase_if(finding.witnesses, [](const Witness& witness) { return witness.anomaly != "internal"; });
+    EXPECT_FALSE(finding.witnesses.empty());
+    return make_headline(story.history(), {finding}, {}, 0).kind;
+  };
+  EXPECT_EQ(kind_of(Value::List{1, 2}), "non-repeatable read");
+  EXPECT_EQ(kind_of(Value::List{2}), "own write missed");
+}
+
+TEST(Headline, CallsTheReadOfAFailedAddDirty) {
+  HistoryBuilder story;
+  story.invoke(1, "add", 7);
+  story.read(2, Value::List{7});
+  story.fail(1);
+  const Finding finding = make_set_full_checker(StaleReads::kForbidden)->check(story.history(), {});
+  const Headline headline = make_headline(story.history(), {finding}, {}, 0);
+  EXPECT_EQ(headline.kind, "dirty read");
+  EXPECT_EQ(headline.offending, 1U);
+}
+
+TEST(Headline, BlamesTheReadThatLacksAnElementAndNotTheOneThatHasIt) {
+  Story story;
+  story.invoke(1, "add", 7);
+  story.ok(1);
+  story.read(2, Value::List{}, 2);
+  story.read(3, Value::List{7}, 1);
+  const Finding finding = make_set_full_checker(StaleReads::kForbidden)->check(story.slow(), {});
+  const Headline headline = make_headline(story.slow(), {finding}, {}, 5);
+  EXPECT_THAT(headline.text, StartsWith("Stale read of x at 0.40 s"));
+  EXPECT_EQ(headline.node, NodeId(2));
+  EXPECT_THAT(headline.operations, ElementsAre(0, 2, 4));
+}
+
+TEST(Headline, DoesNotTakeTheNameOfACodeThatOnlyBeginsAlike) {
+  EXPECT_THAT(named_kind("lost-commit").kind, Not("lost write"));
+  EXPECT_THAT(named_kind("g0-realtime").tale, Not(HasSubstr("uncommitted")));
+  EXPECT_THAT(named_kind("g1c-realtime").tale, Not(HasSubstr("read from each other")));
+  EXPECT_THAT(named_kind("g-single-realtime", 3).tale, Not(HasSubstr("completed before it began")));
 }
 
 TEST(Headline, IsEmptyWhereNothingIsViolated) {
