@@ -88,6 +88,7 @@ History Excerpts::only(std::vector<std::uint32_t> invocations) const {
       }
       if (answer.version && is_renewed_by_others(asked.key, value_after(asked, answer), invocations))
         answer.version.reset();
+      if (!fails) leave_out_questions(asked, answer, invocations);
       if (!fails) leave_out_others(answer, invocations);
       events[complete] = std::move(answer);
     }
@@ -120,6 +121,19 @@ bool Excerpts::answers_with_others(const Op& op, const std::vector<std::uint32_t
   const bool failed_cas = op.type == OpType::kFail && seen != op.extra.end();
   if (!failed_cas && op.f != "read") return false;
   return is_of_others("w", op.key, failed_cas ? seen->second : op.value, kept);
+}
+
+void Excerpts::leave_out_questions(Op& asked, const Op& answer,
+                                   const std::vector<std::uint32_t>& kept) const {
+  Value::List* questions = asked.value.as_list();
+  const Value::List* answers = answer.value.as_list();
+  if (asked.f == "read" || asked.f == "write" || asked.f == "cas") return;
+  if (questions == nullptr || answers == nullptr || questions->size() != answers->size()) return;
+  for (std::size_t i = answers->size(); i-- > 0;) {
+    const std::optional<MicroOp> micro = as_micro_op((*answers)[i]);
+    if (micro && micro->f == "r" && is_of_others("w", key_of_step(answer, *micro->key), *micro->value, kept))
+      questions->erase(questions->begin() + static_cast<std::ptrdiff_t>(i));
+  }
 }
 
 void Excerpts::leave_out_others(Op& op, const std::vector<std::uint32_t>& kept) const {

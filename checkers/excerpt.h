@@ -43,6 +43,8 @@ class Excerpts {
                                           const std::vector<std::uint32_t>& kept) const;
   /// Who wrote what an operation read; of a list, its last element.
   void add_writers(std::uint32_t invoke, std::vector<std::uint32_t>& writers) const;
+  /// Takes the reads from an invocation that leave_out_others takes from its completion. The two must match.
+  void leave_out_questions(Op& asked, const Op& answer, const std::vector<std::uint32_t>& kept) const;
   void leave_out_others(Op& op, const std::vector<std::uint32_t>& kept) const;
   [[nodiscard]] bool is_of_others(const char* f, const Value& key, const Value& value,
                                   const std::vector<std::uint32_t>& kept) const;

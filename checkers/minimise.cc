@@ -2,6 +2,7 @@
 
 #include "checkers/completion.h"
 #include "checkers/excerpt.h"
+#include "checkers/find_needed.h"
 
 #include <algorithm>
 #include <map>
@@ -206,11 +207,23 @@ History minimise(const HistoryTable& history, std::span<const KeyProof> proofs) 
 std::optional<History> minimise_level(const HistoryTable& history, const Checker& level,
                                       const Finding& finding, const Budget& budget) {
   const Excerpts excerpts(history, ExcerptOf::kEverything);
+  const auto stop = [&] { return budget.stopped(); };
   const auto found = excerpts.find_violated(
       finding, [&](const History& some) { return level.check(some, budget).verdict == Verdict::kInvalid; },
-      [&] { return budget.stopped(); });
+      stop);
   if (!found) return std::nullopt;
-  return excerpts.only(*found);
+  if (finding.witnesses.empty() || finding.witnesses.front().stuck.empty()) return excerpts.only(*found);
+  const std::size_t wanted = finding.witnesses.front().stuck.front().invoke;
+  if (std::ranges::count(*found, wanted) > 0) return excerpts.only(*found);
+  // Another violation nearby needed fewer operations. This search is second because it may find nothing.
+  const auto accuses_wanted = [&](const History& some) {
+    // An excerpt has new positions, but keeps processes and times.
+    return std::ranges::any_of(suspects_of(level.check(some, budget)), [&](std::uint32_t invoke) {
+      return some[invoke].process == history.process(wanted) && some[invoke].time == history.time(wanted);
+    });
+  };
+  const auto same = excerpts.find_violated(finding, accuses_wanted, stop);
+  return excerpts.only(same && !stop() ? *same : *found);
 }
 
 }  // namespace ordeal

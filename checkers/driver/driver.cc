@@ -94,14 +94,18 @@ bool can_minimise(const Checker& checker) {
          dynamic_cast<const HistoryProver*>(&checker) != nullptr || can_leave_out(checker.name());
 }
 
+Error not_minimisable(std::string_view model) {
+  return {ErrorCode::kUnsupported,
+          fmt::format("histories cannot be minimised for the model \"{}\", because part of a history "
+                      "can be invalid even if the whole history is valid",
+                      model)};
+}
+
 /// What is wrong with what is asked for besides the verdict.
 Status check_extras(const Checker& checker, const CheckOptions& options) {
   if (options.prove && !has_proofs(checker)) return no_proofs(checker.name());
   if (!options.minimise || can_minimise(checker)) return {};
-  return Error{ErrorCode::kUnsupported,
-               fmt::format("histories cannot be minimised for the model \"{}\", because part of a history "
-                           "can be invalid even if the whole history is valid",
-                           checker.name())};
+  return not_minimisable(checker.name());
 }
 
 /// Keys that are judged at the same time share the memory.
@@ -380,29 +384,67 @@ Result<Finding> check_loaded(const LoadedHistory& loaded, const std::string& mod
 
 namespace {
 
+Result<History> minimise_key(const HistoryTable& history, const KeyedChecker& checker, const Finding& finding,
+                             const Budget& budget) {
+  std::vector<KeyProof> proofs;
+  for (const KeySlice& slice : split_by_key(history)) {
+    if (!finding.witnesses.empty() && slice.key != finding.witnesses.front().key) continue;
+    Result<KeyProof> proof = checker.prove_key(history, slice, budget);
+    if (!proof.ok()) return proof.error();
+    proofs.push_back(*std::move(proof));
+  }
+  return minimise(history, proofs);
+}
+
 /// A part that is invalid by itself, and from which little or nothing can be left out. Empty when none was
 /// found within the limits.
-Result<History> minimise_report(const CheckReport& report, const Checker& checker,
-                                const CheckLimits& limits) {
-  if (dynamic_cast<const KeyedChecker*>(&checker) != nullptr) {
-    if (!report.proofs.empty()) return minimise(report.history, report.proofs);
-    const Result<std::vector<KeyProof>> proofs = prove_history(report.history, checker, limits);
-    if (!proofs.ok()) return proofs.error();
-    return minimise(report.history, *proofs);
-  }
+Result<History> minimise_by(const CheckReport& report, const HistoryTable& checked, const Checker& checker,
+                            Finding finding, const CheckLimits& limits) {
   const BudgetClock clock(limits);
   const HistoryTable made = report.transactions ? to_history_table(*report.transactions) : HistoryTable();
-  const HistoryTable& history = report.transactions ? made : report.history;
-  const bool level = dynamic_cast<const HistoryProver*>(&checker) != nullptr;
-  // Of transactions alone it names lines and not positions.
-  const Finding finding =
-      report.transactions ? checker.check(history, clock.budget()) : report.findings.front();
+  const HistoryTable& history = report.transactions ? made : checked;
+  if (report.transactions) {
+    // Of transactions alone, the witness names lines and not positions.
+    const Witness wanted = finding.witnesses.empty() ? Witness() : finding.witnesses.front();
+    finding = checker.check(history, clock.budget());
+    std::ranges::stable_partition(finding.witnesses, [&](const Witness& witness) {
+      return witness.anomaly == wanted.anomaly && witness.key == wanted.key;
+    });
+  }
   if (finding.verdict != Verdict::kInvalid) return History();
-  if (!level) return leave_out(history, checker, finding, clock.budget());
+  if (finding.witnesses.size() > 1) finding.witnesses.resize(1);
+  if (const auto* keyed = dynamic_cast<const KeyedChecker*>(&checker))
+    return minimise_key(history, *keyed, finding, clock.budget());
+  if (dynamic_cast<const HistoryProver*>(&checker) == nullptr)
+    return leave_out(history, checker, finding, clock.budget());
   return minimise_level(history, checker, finding, clock.budget()).value_or(History());
 }
 
 }  // namespace
+
+Status check_minimisable(const std::string& model) {
+  const auto checker = make_model_checker(model_meant(model, HistoryFormat::kJsonl));
+  if (!checker.ok()) return checker.error();
+  return can_minimise(**checker) ? Status() : Status(not_minimisable((*checker)->name()));
+}
+
+Result<History> minimise_finding(const CheckReport& report, const HistoryTable& history,
+                                 const Finding& finding, const CheckOptions& options) {
+  const Finding& first = report.findings.front();
+  const bool given = !options.checkers.empty() && !report.transactions;
+  if (given) {
+    for (const std::unique_ptr<Checker>& checker : options.checkers) {
+      if (checker->name() == finding.checker && can_minimise(*checker))
+        return minimise_by(report, history, *checker, finding, options.limits);
+    }
+    return minimise_by(report, history, *options.checkers.front(), first, options.limits);
+  }
+  const Result<std::unique_ptr<Checker>> checker =
+      make_model_checker(report.transactions ? level_without_times(report.model) : report.model);
+  if (!checker.ok()) return checker.error();
+  return minimise_by(report, history, **checker, finding.checker == first.checker ? finding : first,
+                     options.limits);
+}
 
 Result<CheckReport> check_file(const std::string& path, const CheckOptions& options) {
   const Clock::time_point start = Clock::now();
@@ -442,10 +484,7 @@ Result<CheckReport> check_file(const std::string& path, const CheckOptions& opti
     report.proofs = *std::move(proofs);
   }
   if (options.minimise && report.findings.front().verdict == Verdict::kInvalid) {
-    const Result<std::unique_ptr<Checker>> checker =
-        make_model_checker(report.transactions ? level_without_times(report.model) : report.model);
-    Result<History> small =
-        minimise_report(report, given ? *options.checkers.front() : **checker, options.limits);
+    Result<History> small = minimise_finding(report, report.history, report.findings.front(), options);
     if (!small.ok()) return small.error();
     report.minimised = *std::move(small);
   }

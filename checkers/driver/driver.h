@@ -56,6 +56,16 @@ struct CheckReport : LoadedHistory {
 /// cannot decide is a finding, not an error.
 [[nodiscard]] Result<CheckReport> check_file(const std::string& path, const CheckOptions& options);
 
+/// The error says that there is no such model, or that its histories cannot be minimised.
+[[nodiscard]] Status check_minimisable(const std::string& model);
+
+/// A small part of `history` that is invalid by itself. It has the key of the finding's first witness, and
+/// if possible that witness's operations and anomaly. A finding that cannot be minimised gives way to the
+/// report's first. Empty when no part was found within the limits. Requires: check_file made the report of
+/// this history with these options.
+[[nodiscard]] Result<History> minimise_finding(const CheckReport& report, const HistoryTable& history,
+                                               const Finding& finding, const CheckOptions& options);
+
 /// What a checker's verdict rests on, key by key. The error says that the checker gives no proofs. Requires:
 /// history.check_well_formed().
 [[nodiscard]] Result<std::vector<KeyProof>> prove_history(const HistoryTable& history, const Checker& checker,

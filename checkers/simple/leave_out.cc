@@ -179,7 +179,7 @@ class Parts {
   }
 
   /// All, in the order in which they are suspected: first what was read and comes from nowhere.
-  [[nodiscard]] std::vector<std::uint32_t> order(const Finding& finding) const {
+  [[nodiscard]] std::vector<std::uint32_t> order(const std::vector<std::uint32_t>& suspects) const {
     std::vector<std::uint32_t> order;
     for (std::uint32_t part = changed_; part < numbers_.size(); ++part) order.push_back(part);
     std::vector<std::uint32_t> positions;
@@ -187,7 +187,7 @@ class Parts {
       if (part_[i] < kStays && history_.type(i) == OpType::kInvoke) positions.push_back(i);
     }
     std::vector<bool> there(changed_);
-    for (const std::uint32_t position : by_distance(positions, suspects_of(finding))) {
+    for (const std::uint32_t position : by_distance(positions, suspects)) {
       if (!there[part_[position]]) order.push_back(part_[position]);
       there[part_[position]] = true;
     }
@@ -213,6 +213,20 @@ class Parts {
     return out;
   }
 
+  /// Where these events are in only(parts). Those that it lacks are left out. Requires: `parts` ascends.
+  [[nodiscard]] std::vector<std::uint32_t> follow(const std::vector<std::uint32_t>& parts,
+                                                  std::vector<std::uint32_t> positions) const {
+    std::ranges::sort(positions);
+    std::vector<std::uint32_t> moved;
+    std::uint32_t next = 0;
+    for (std::uint32_t i = 0; i < part_.size(); ++i) {
+      if (part_[i] != kStays && !std::ranges::binary_search(parts, part_[i])) continue;
+      if (std::ranges::binary_search(positions, i)) moved.push_back(next);
+      ++next;
+    }
+    return moved;
+  }
+
  private:
   static constexpr std::uint32_t kGone = UINT32_MAX;  ///< faults
   static constexpr std::uint32_t kStays = kGone - 1;
@@ -236,29 +250,32 @@ bool can_leave_out(std::string_view checker) {
   return steps_of(checker) != nullptr;
 }
 
-History leave_out(const HistoryTable& history, const Checker& checker, Finding finding,
+History leave_out(const HistoryTable& history, const Checker& checker, const Finding& finding,
                   const Budget& budget) {
   HistoryTable left;
   const HistoryTable* before = &history;
+  std::vector<std::uint32_t> suspects = suspects_of(finding);
+  const std::string anomaly = finding.witnesses.empty() ? "" : finding.witnesses.front().anomaly;
+  const auto shows_anomaly = [&](const Finding& found) {
+    return found.verdict == Verdict::kInvalid &&
+           (anomaly.empty() || std::ranges::count(found.witnesses, anomaly, &Witness::anomaly) > 0);
+  };
   for (const Step& step : *steps_of(checker.name())) {
     const std::unique_ptr<Checker> narrow =
         step.only_for ? make_lock_safety_checker(*step.only_for) : nullptr;
     const Checker& judge = narrow ? *narrow : checker;
-    if (narrow) {
-      finding = judge.check(*before, budget);
-      if (finding.verdict != Verdict::kInvalid) continue;
-    }
+    if (narrow && !shows_anomaly(judge.check(*before, budget))) continue;
     Parts parts(*before, step);
-    const std::vector<std::uint32_t> order = parts.order(finding);
+    const std::vector<std::uint32_t> order = parts.order(suspects);
     const auto is_bad = [&](const std::vector<std::uint32_t>& some) {
-      return judge.check(parts.only(some), budget).verdict == Verdict::kInvalid;
+      return shows_anomaly(judge.check(parts.only(some), budget));
     };
     const auto needed = find_needed(
         order, is_bad, [&] { return budget.stopped(); }, true);
     if (needed->size() == order.size()) continue;
+    suspects = parts.follow(*needed, std::move(suspects));
     left = parts.only(*needed);
     before = &left;
-    finding = checker.check(left, budget);
   }
   return before->to_history();
 }

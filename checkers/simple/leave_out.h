@@ -14,9 +14,10 @@ namespace ordeal {
 [[nodiscard]] bool can_leave_out(std::string_view checker);
 
 /// What is left, with times as they were and new positions; when time runs out, what is left by then.
+/// It has the anomaly of the finding's first witness, and if possible the operations of its witnesses.
 /// Requires: can_leave_out(checker.name()), history.check_well_formed(), and the finding is that of the
 /// checker on the history, and invalid.
-[[nodiscard]] History leave_out(const HistoryTable& history, const Checker& checker, Finding finding,
+[[nodiscard]] History leave_out(const HistoryTable& history, const Checker& checker, const Finding& finding,
                                 const Budget& budget);
 
 }  // namespace ordeal

@@ -5,6 +5,7 @@
 #include "controller/campaign/finish.h"
 #include "controller/campaign/stored_run.h"
 #include "controller/plan/system_kind.h"
+#include "controller/report/headline/subject.h"
 #include "controller/systems/external/own_parts.h"
 #include "controller/systems/external/program_checker.h"
 #include "controller/systems/system_under_test.h"
@@ -116,6 +117,23 @@ Result<std::vector<std::unique_ptr<Checker>>> planned_checkers(const std::filesy
   return checkers;
 }
 
+/// Reduces the history to the violation that the headline tells.
+Status minimise_headline(const RunResult& run, const CheckOptions& options, CheckReport& file) {
+  const report::Subject subject = report::subject_of(run.verdict);
+  Finding told = subject.finding != nullptr ? *subject.finding : file.findings.front();
+  if (std::optional<Witness> witness = report::told_witness(run.history, run.verdict)) {
+    // The minimiser tries hardest to keep the first step.
+    std::ranges::stable_partition(witness->stuck, [&](const WitnessStep& step) {
+      return step.invoke == run.verdict.headline.offending;
+    });
+    told.witnesses = {*std::move(witness)};
+  }
+  Result<History> small = minimise_finding(file, run.history, told, options);
+  if (!small.ok()) return small.error();
+  file.minimised = *std::move(small);
+  return {};
+}
+
 }  // namespace
 
 Result<CheckedRun> check_run(const std::string& history, CheckOptions options, const std::string& system) {
@@ -132,6 +150,9 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
     checkers = *std::move(planned);
     options.checkers = checkers;
   }
+  // Not by check_file, because the headline chooses the violation.
+  const bool minimise = std::exchange(options.minimise, false);
+  if (Status fit = minimise ? check_minimisable(options.model) : Status(); !fit.ok()) return fit.error();
   report::ReportInput input;
   // Before the history is read: a run that ends meanwhile must not lend its verdict to a part of its history.
   if (run) input.summary.vacuous = vacuous_reasons(*run);
@@ -160,6 +181,8 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   Result<RunResult> result = finish_run(std::move(input), {.plan = plan ? &*plan : nullptr});
   if (!result.ok()) return result.error();
   if (run && read_run_info(*run).ok()) result->directory = run->empty() ? "." : *run;
+  if (Status made = minimise ? minimise_headline(*result, options, *file) : Status(); !made.ok())
+    return made.error();
   return CheckedRun{*std::move(result), *std::move(file)};
 }
 

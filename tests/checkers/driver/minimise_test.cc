@@ -105,7 +105,7 @@ const std::map<std::string_view, Planted>& planted() {
       {"set-full",
        {{"add 1 1", "read null [1]"}, {"add 1 1", "add 2 2", "read null [1,2]", "read null [1]"}, 6}},
       {"set-full-linearizable",
-       {{"add 1 1", "read null [1]"}, {"add 1 1", "add 2 2", "read null [1]", "read null [1,2]"}, 4}},
+       {{"add 1 1", "read null [1]"}, {"add 1 1", "add 2 2", "read null [1]", "read null [1,2]"}, 6}},
       {"total-queue",
        {{"enqueue 1 1", "dequeue null 1"}, {"enqueue 1 1", "enqueue 2 2", "dequeue null 2"}, 2}},
       {"emptied-queue",
@@ -233,6 +233,18 @@ TEST_F(MinimiseFile, ACompareAndSetInPlaceExplainsAVersion) {
   const History small = minimised(text, "strict-serializable");
   EXPECT_EQ(small.size(), 6U);
   EXPECT_THAT(print_jsonl(small), HasSubstr("[1,2]"));
+}
+
+// An invocation lists its reads without their values, so only the completion shows which of them must go.
+TEST_F(MinimiseFile, AReadOfAnotherTransactionLeavesTheInvocationToo) {
+  const std::string text = R"({"index":0,"time":0,"process":0,"type":"invoke","f":"txn","value":[["w","y",1]]}
+{"index":1,"time":1,"process":0,"type":"ok","f":"txn","value":[["w","y",1]]}
+{"index":2,"time":2,"process":0,"type":"invoke","f":"txn","value":[["r","y",null],["w","x",2]]}
+{"index":3,"time":3,"process":0,"type":"ok","f":"txn","value":[["r","y",1],["w","x",2]]}
+{"index":4,"time":4,"process":1,"type":"invoke","f":"txn","value":[["r","x",null]]}
+{"index":5,"time":5,"process":1,"type":"ok","f":"txn","value":[["r","x",null]]}
+)";
+  EXPECT_EQ(minimised(text, "strict-serializable").size(), 4U);
 }
 
 // It was invoked before the write of the value that it expects, and wrote nothing: the value is not its own.
