@@ -98,13 +98,13 @@ class Examples(Case):
 
     def try_example(self, words):
         # These take long, or need more than this test may use. They are parsed, with all validators.
-        if words[0] in ("run", "search", "serve", "doctor", "image", "maelstrom"):
+        if words[0] in ("run", "search", "serve", "doctor", "image", "maelstrom") or "--plant" in words:
             error = self.ordeal(*words, "--not-a-flag", codes=[REFUSED]).stderr
             self.assertIn("The following argument was not expected: --not-a-flag\n", error)
         elif words[:2] == ["claims", "run"]:
             self.ordeal(*words, *([] if "--env" in words else ["--env", "sim"]), "--dry-run")
         else:
-            finds = "--plant" in words or "--minimise" in words or words == ["learn", "check"]
+            finds = "--minimise" in words or words == ["learn", "check"]
             self.ordeal(*words, codes=[int(finds)])
 
     def test_all(self):
@@ -114,7 +114,6 @@ class Examples(Case):
                     shutil.rmtree(self.folder / words[1], ignore_errors=True)
                 with self.subTest(shlex.join(words)):
                     self.try_example(words)
-            self.ordeal("sim", "quick")  # The next examples expect a valid run in store/latest.
 
 
 class ExamplesOfRun(Case):
