@@ -12,7 +12,7 @@ ORDEAL_BUILD_PACKAGES=(
 ORDEAL_RUN_PACKAGES=(iproute2 iptables e2fsprogs)
 ORDEAL_PACKAGE_PACKAGES=(dpkg-dev file git help2man patchelf python3)
 ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy git python3 shellcheck flake8 mypy)
-ORDEAL_TEST_PACKAGES=('mold?' procps python3 pkgconf git)
+ORDEAL_TEST_PACKAGES=('mold?' 'zsh?' 'fish?' procps python3 pkgconf git)
 ORDEAL_BENCH_PACKAGES=(libgrpc++-dev protobuf-compiler protobuf-compiler-grpc libprotobuf-dev)
 ORDEAL_SANITIZER_PACKAGES=(clang libclang-rt-dev)
 # The systems of other makers in systems/. Installed without starting what they would run by themselves.
