@@ -12,6 +12,7 @@
 #include "controller/report/headline/named_kind.h"
 #include "controller/report/headline/subject.h"
 #include "tests/checkers/history_builder.h"
+#include "tests/controller/report/headline/story.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -24,83 +25,6 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Not;
 using ::testing::StartsWith;
-
-constexpr int kNemesis = -1;
-
-/// Five nodes, an event every tenth of a second.
-class Story : public HistoryBuilder {
- public:
-  Story() : HistoryBuilder("x") {}
-
-  /// The last event, and the invocation that it answers, were at this node.
-  void at(int node, std::optional<std::uint64_t> version = {}) {
-    const std::size_t last = history().size() - 1;
-    (*this)[last].node = NodeId(static_cast<std::uint32_t>(node));
-    (*this)[last].version = version;
-  }
-  void write(int process, const char* value, int node, std::optional<std::uint64_t> version = {}) {
-    HistoryBuilder::write(process, value);
-    at(node, version);
-  }
-  void read(int process, Value value, int node, std::optional<std::uint64_t> version = {}) {
-    HistoryBuilder::read(process, std::move(value));
-    at(node, version);
-  }
-  void cas(int process, const char* from, const char* to, int node) {
-    HistoryBuilder::cas(process, from, to);
-    at(node);
-  }
-  void nemesis(std::string f, const Value& value) {
-    invoke(kNemesis, std::move(f), value);
-    ok(kNemesis, value);
-  }
-  /// Nothing passes between the node and the others from here on.
-  void cut_off(int node) {
-    Value::List cuts;
-    for (int other = 1; other <= 5; ++other) {
-      if (other == node) continue;
-      cuts.push_back(Value::List{name(node), name(other)});
-      cuts.push_back(Value::List{name(other), name(node)});
-    }
-    nemesis("start-partition", Value::Map{{"fault", 1}, {"kind", "partition"}, {"cuts", std::move(cuts)}});
-  }
-  void join() { nemesis("stop-partition", Value::Map{{"fault", 1}}); }
-  void kill(int node) {
-    nemesis("start-kill", Value::Map{{"fault", 2}, {"kind", "kill"}, {"nodes", Value::List{name(node)}}});
-  }
-  /// The fault that was just injected or healed changed between these times, in milliseconds.
-  void between(std::int64_t earliest, std::int64_t latest) {
-    Value::Map& value = *(*this)[history().size() - 1].value.as_map();
-    value["earliest"] = milliseconds(earliest).ns();
-    value["latest"] = milliseconds(latest).ns();
-  }
-  void kill_and_restart(int node) {
-    kill(node);
-    nemesis("stop-kill", Value::Map{{"fault", 2}});
-  }
-  void leads(int node, int term, double from, double to) {
-    leaders.push_back({NodeId(static_cast<std::uint32_t>(node)), Term(static_cast<std::uint64_t>(term)),
-                       milliseconds(static_cast<std::int64_t>(from * 1000)),
-                       milliseconds(static_cast<std::int64_t>(to * 1000))});
-  }
-
-  [[nodiscard]] History slow() const {
-    History slow = history();
-    for (Op& op : slow) op.time = op.time * 100;
-    return slow;
-  }
-  [[nodiscard]] Headline headline(std::uint32_t nodes = 5) const {
-    const History history = slow();
-    const Finding finding = make_linearizable_register_checker()->check(history, {});
-    EXPECT_EQ(finding.verdict, Verdict::kInvalid);
-    return make_headline(history, {finding}, leaders, nodes);
-  }
-
-  std::vector<LeaderInterval> leaders;
-
- private:
-  static std::string name(int node) { return "n" + std::to_string(node); }
-};
 
 TEST(Headline, NamesAStaleReadOfALeaderThatIsCutOff) {
   Story story;
@@ -374,16 +298,6 @@ TEST(Headline, KeepsItsKindWhenTheSentencesAreReworded) {
     expect(*make_consistency_checker(level), aborted, "g1a", "dirty read");
 }
 
-Finding outage() {
-  Finding finding;
-  finding.checker = "availability";
-  finding.verdict = Verdict::kInvalid;
-  finding.why = "no request was served for 20s (recovery-too-long)";
-  finding.summary = "no request was served for 20s";
-  finding.anomaly = "recovery-too-long";
-  return finding;
-}
-
 TEST(Headline, TellsAWrongAnswerBeforeAnOutage) {
   EXPECT_EQ(make_headline({}, {outage()}, {}, 0).text, "No recovery: no request was served for 20s.");
   Story story;
@@ -503,78 +417,6 @@ TEST(Headline, DrawsTheLostElementThatItTells) {
   ASSERT_EQ(told.stuck.size(), 2U);
   EXPECT_THAT(verdict.headline.operations, ElementsAre(told.stuck[0].invoke, told.stuck[1].invoke));
   EXPECT_THAT(verdict.headline.text, HasSubstr(told.stuck[0].invoke == 0 ? "write of 1" : "write of 2"));
-}
-
-TEST(Headline, DatesAFaultFromWhenItIsProven) {
-  const auto text_with = [](std::int64_t latest) {
-    Story story;
-    story.write(1, "a", 1);
-    story.cut_off(1);
-    story.between(300, latest);
-    story.write(2, "b", 2);
-    story.read(1, "a", 1);
-    return story.headline().text;
-  };
-  EXPECT_THAT(text_with(387), HasSubstr("cut off from all other nodes since 0.38 s"));
-  EXPECT_THAT(text_with(504), HasSubstr("since 0.51 s")) << "the write of 0.50 s may have crossed the cut";
-}
-
-TEST(Headline, DoesNotCallAFaultActiveWhileItComesOrGoes) {
-  Story coming;
-  coming.kill(1);
-  coming.between(100, 450);
-  coming.read(2, "a", 2);
-  EXPECT_THAT(coming.headline().text, HasSubstr("At that time, the kill fault was being injected (n1)."));
-  Story going;
-  going.cut_off(2);
-  going.join();
-  going.between(300, 650);
-  going.read(2, "a", 2);
-  EXPECT_THAT(going.headline().text,
-              HasSubstr("n2, cut off from all other nodes from 0.20 s to 0.30 s, answered"));
-}
-
-TEST(Headline, NamesNoFaultAloneWhereAnEarlierOneMayBeTheCause) {
-  Story story;
-  story.kill_and_restart(1);
-  story.cut_off(3);
-  story.read(2, "a", 2);
-  EXPECT_THAT(
-      story.headline().text,
-      HasSubstr("At that time, n3 was cut off from all other nodes. There was 1 earlier fault (kill n1)."));
-}
-
-TEST(Headline, NamesAllFaultsBeforeALoss) {
-  const auto text_after = [](int kills) {
-    Story story;
-    story.invoke(1, "add", 7);
-    story.ok(1);
-    story.cut_off(3);
-    story.join();
-    for (int i = 0; i < kills; ++i) story.kill_and_restart(1);
-    story.read(2, Value::List{}, 2);
-    const Finding finding = make_set_full_checker(StaleReads::kForbidden)->check(story.slow(), {});
-    return make_headline(story.slow(), {finding}, {}, 5).text;
-  };
-  EXPECT_THAT(text_after(0), HasSubstr(" before a fault (partition n1 n2 n4 n5 | n3). It is missing"));
-  EXPECT_THAT(text_after(1), Not(HasSubstr("before a fault")));
-  EXPECT_THAT(text_after(1),
-              HasSubstr("There were 2 faults before that read (partition n1 n2 n4 n5 | n3 and kill n1)."));
-  EXPECT_THAT(text_after(4), HasSubstr("There were 5 faults before that read (4 kill and 1 partition)."));
-}
-
-TEST(Headline, NamesAllFaultsBeforeACrash) {
-  Outages outages;
-  outages.crashes = {{NodeId(3), milliseconds(5200), "signal 11"}};
-  Value::Map details;
-  note_outages(outages, details);
-  Finding finding = outage();
-  finding.details = details;
-  Story story;
-  story.kill_and_restart(3);
-  story.kill_and_restart(1);
-  EXPECT_THAT(make_headline(story.slow(), {finding}, {}, 5).text,
-              HasSubstr(" s after the last of 2 faults (kill n3 and kill n1)."));
 }
 
 TEST(Headline, SaysThatAnOwnWriteWasMissedOnlyIfAReadLacksIt) {
