@@ -21,6 +21,8 @@ std::vector<MicroOp> transaction_steps(const Value& key, const Value& argument) 
 }
 
 bool has_final_marks(const HistoryTable& history) {
+  // Asking every event would take as long as checking a register.
+  if (std::ranges::count(history.extra_names(), "final") == 0) return false;
   for (std::size_t i = history.size(); i > 0; --i) {
     if (is_marked_final(history, i - 1)) return true;
   }

@@ -192,6 +192,10 @@ std::optional<Cell> HistoryTable::extra(std::size_t i, std::string_view name) co
   return std::nullopt;
 }
 
+std::span<const std::string> HistoryTable::extra_names() const {
+  return std::span(member_names_.texts).subspan(kErrorMember + 1);
+}
+
 std::optional<std::uint64_t> HistoryTable::version(std::size_t i) const {
   return versions_.get(i);
 }

@@ -70,6 +70,8 @@ class HistoryTable {
   [[nodiscard]] std::optional<std::uint64_t> version(std::size_t i) const;
   /// A member that the format does not name.
   [[nodiscard]] std::optional<Cell> extra(std::size_t i, std::string_view name) const;
+  /// The names of all such members in the table.
+  [[nodiscard]] std::span<const std::string> extra_names() const;
   /// What the file calls the event, for sentences: its index there, which may leave out numbers, or else its
   /// position.
   [[nodiscard]] std::uint64_t number(std::size_t i) const { return numbers_.get(i).value_or(i); }

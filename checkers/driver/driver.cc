@@ -169,25 +169,25 @@ void add_model_note(CheckReport& report) {
 void require_answers(const HistoryTable& history, std::string_view model, Finding& finding) {
   if (finding.checker == "availability") return;    // It measures just that.
   std::vector<std::optional<std::size_t>> invoked;  // by name: one of its invocations
-  std::vector<bool> answered;
+  std::vector<char> answered;                       // not bits, which are slow to test for every event
   for (std::size_t i = 0; i < history.size(); ++i) {
-    if (history.process(i) == kNemesisProcess) continue;
     const std::size_t f = history.f(i);
+    if ((f < answered.size() && answered[f] != 0) || history.process(i) == kNemesisProcess) continue;
     if (f >= invoked.size()) {
       invoked.resize(f + 1);
       answered.resize(f + 1);
     }
     invoked[f] = i;
-    if (!answered[f]) answered[f] = history.type(i) == OpType::kOk;
+    if (history.type(i) == OpType::kOk) answered[f] = 1;
   }
   std::vector<Value> never;
   for (std::size_t f = 0; f < invoked.size(); ++f) {
-    if (invoked[f] && !answered[f]) never.emplace_back(history.f_text(*invoked[f]));
+    if (invoked[f] && answered[f] == 0) never.emplace_back(history.f_text(*invoked[f]));
   }
   if (never.empty()) return;
   finding.unchecked.push_back(
       {"operation-never-ok", fmt::format("a successful {}, because the history has none", name_keys(never))});
-  if (finding.verdict != Verdict::kValid || model == "cas-register" || std::ranges::count(answered, true) > 0)
+  if (finding.verdict != Verdict::kValid || model == "cas-register" || std::ranges::count(answered, 1) > 0)
     return;
   finding.verdict = Verdict::kUnknown;
   finding.why =

@@ -63,6 +63,31 @@ std::optional<Fields> split(std::string_view line) {
   return fields;
 }
 
+/// Nothing unless the text is nil or a small number, written in the usual way.
+std::optional<Value> parse_plain_value(std::string_view text) {
+  if (text == "nil") return Value();
+  std::uint32_t number = 0;
+  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (failure != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  if (text.size() > 1 && text.front() == '0') return std::nullopt;
+  return Value(std::int64_t{number});
+}
+
+/// Nothing unless the text is one EDN value. Nearly all are plain or a pair of plain ones, which are not
+/// worth starting the parser for.
+std::optional<Value> parse_log_value(std::string_view text) {
+  if (std::optional<Value> plain = parse_plain_value(text)) return plain;
+  if (const std::size_t space = text.find(' ');
+      text.starts_with('[') && text.ends_with(']') && space != std::string_view::npos) {
+    std::optional<Value> first = parse_plain_value(text.substr(1, space - 1));
+    std::optional<Value> second = parse_plain_value(text.substr(space + 1, text.size() - space - 2));
+    if (first && second) return Value(Value::List{*std::move(first), *std::move(second)});
+  }
+  Result<std::vector<EdnForm>> forms = parse_edn(text);
+  if (!forms.ok() || forms->size() != 1) return std::nullopt;
+  return std::move(forms->front().value);
+}
+
 class LogReader {
  public:
   Status read(std::string_view line) {
@@ -124,9 +149,9 @@ class LogReader {
   Status read_value(std::string_view text, Op& op) {
     const std::size_t tab = text.find('\t');
     const std::string_view error = tab == std::string_view::npos ? std::string_view() : text.substr(tab + 1);
-    Result<std::vector<EdnForm>> forms = parse_edn(text.substr(0, tab));
-    if (!forms.ok() || forms->size() != 1) return wrong(text, "one EDN value");
-    op.value = std::move(forms->front().value);
+    std::optional<Value> value = parse_log_value(text.substr(0, tab));
+    if (!value) return wrong(text, "one EDN value");
+    op.value = *std::move(value);
     op.error = error.starts_with(':') ? error.substr(1) : error;
     if (op.type == OpType::kInvoke) {
       invoked_[op.process] = op.value;

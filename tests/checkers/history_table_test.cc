@@ -74,6 +74,20 @@ History random_events(std::uint64_t number) {
 }
 
 // An extra member may even be called error.
+TEST(HistoryTable, NamesEachExtraMemberOnceButNotTheError) {
+  HistoryTable table;
+  Op op;
+  op.error = "timeout";
+  ASSERT_TRUE(table.add(op).ok());
+  EXPECT_TRUE(table.extra_names().empty());
+  for (const char* name : {"seen", "final", "seen"}) {
+    op.extra = {{name, true}};
+    ASSERT_TRUE(table.add(op).ok());
+  }
+  const std::span<const std::string> names = table.extra_names();
+  EXPECT_EQ(std::vector(names.begin(), names.end()), (std::vector<std::string>{"seen", "final"}));
+}
+
 TEST(HistoryTable, KeepsManyNamesApart) {
   History history;
   for (std::int64_t i = 0; i < 20'000; ++i) {

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checkers/formats/edn_text.h"
 #include "checkers/formats/jepsen_log.h"
 
 namespace ordeal {
@@ -80,6 +81,19 @@ TEST(JepsenLog, AFailedCasMetAnotherValue) {
   ASSERT_EQ(parsed.history.size(), 2u);
   EXPECT_EQ(parsed.history[1].type, OpType::kFail);
   EXPECT_EQ(parsed.history[1].error, "mismatch");
+}
+
+TEST(JepsenLog, ReadsAValueAsTheEdnParserDoes) {
+  for (const std::string text :
+       {"nil",        "nile",       "0",      "7",    "007",  "010", "-1",    "+1",
+        "4294967295", "4294967296", "12N",    "1.5",  "1x",   "1 2", "[0 3]", "[nil 3]",
+        "[0 03]",     "[0 3 4]",    "[0  3]", "[ 3]", "[3 ]", "[ ]", "[0 3",  "[0 3]]"}) {
+    const Result<std::vector<EdnForm>> forms = parse_edn(text);
+    const Result<ParsedHistory> parsed = parse_jepsen_log("INFO  jepsen.util - 1\t:invoke\t:write\t" + text);
+    ASSERT_EQ(parsed.ok(), forms.ok() && forms->size() == 1) << text;
+    if (!parsed.ok()) continue;
+    EXPECT_EQ(parsed->history.at(0).value, forms->front().value) << text;
+  }
 }
 
 TEST(JepsenLog, TimedOutIsAFailureForReadsAlone) {
