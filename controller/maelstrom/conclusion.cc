@@ -11,6 +11,7 @@
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/report/faults.h"
 #include "controller/report/headline/headline.h"
+#include "controller/report/headline/subject.h"
 #include "controller/report/node_names.h"
 #include "controller/report/wording.h"
 #include "os/files.h"
@@ -75,6 +76,12 @@ std::string cause_in(const std::filesystem::path& log) {
       return line;
   }
   return lines.empty() ? "" : lines.back();
+}
+
+/// The invocation that added the element of the first witness of a loss, which `ordeal check` tells too.
+std::optional<std::size_t> lost_addition(const Finding& set) {
+  const auto witness = std::ranges::find(set.witnesses, "lost", &Witness::anomaly);
+  return witness == set.witnesses.end() ? std::nullopt : std::optional(witness->stuck.at(1).invoke);
 }
 
 struct Tally {
@@ -401,7 +408,8 @@ class Conclusion {
                          (invalid == nullptr || invalid == opinion);
     std::optional<Story> story;
     if (set != nullptr && (doubted || number_in(set->details, "lost") > 0))
-      story = tell_missing_element(run_, history_, plan_);
+      story = tell_missing_element(run_, history_, plan_, lost_addition(*set));
+    if (story) story->headline.checker = doubted ? opinion->checker : set->checker;
     if (story && doubted) opinion->why = story->headline.text;
     const bool unanswered =
         invalid != nullptr && (invalid->checker == "availability" ||
@@ -414,6 +422,8 @@ class Conclusion {
           of_echo ? "failed echo" : "unavailable",
           fmt::format("{} of {} requests did not succeed{}. {}", total_.count() - total_.ok, total_.count(),
                       of_echo ? "" : ", which is more than --availability allows", explain(miss)));
+      story->headline.checker = invalid->checker;
+      report::record_operations(history_, miss.invoke, {}, story->headline);
     }
     if (!story && invalid != nullptr) story = tell_by_witness(*worst_finding);
     // A second opinion that adds nothing is left out.
@@ -434,13 +444,16 @@ class Conclusion {
     // Here keys are numbers, as values are.
     report::Headline usual = report::make_headline(history_, {finding}, {}, plan_.nodes, "key ");
     usual.text = with_client_names(usual.text, plan_);
-    const auto witness = std::ranges::find(finding.witnesses, usual.key, &Witness::key);
-    if (witness != finding.witnesses.end() && witness != finding.witnesses.begin()) {
-      std::iter_swap(finding.witnesses.begin(), witness);
+    if (usual.witness.value_or(0) > 0) {
+      std::swap(finding.witnesses.front(), finding.witnesses[*std::exchange(usual.witness, 0)]);
       if (!finding.witnesses.front().why.empty()) finding.why = finding.witnesses.front().why;
     }
     Story story = tell_finding(run_, history_, plan_, finding);
-    if (story.headline.text.empty()) story.headline = std::move(usual);
+    if (story.headline.text.empty()) {
+      story.headline = std::move(usual);
+    } else {
+      report::record_subject(history_, {&finding, &finding.witnesses.front()}, story.headline);
+    }
     return story;
   }
 

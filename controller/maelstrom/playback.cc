@@ -117,7 +117,9 @@ player::Recording play_back(const Plan& plan, const std::filesystem::path& run, 
   for (const Finding& finding : verdict.findings) {
     if (!violation.at) break;
     if (finding.checker == "set-full") {
-      const std::optional<Story> story = tell_missing_element(run, history, plan);
+      const std::vector<std::size_t>& told = verdict.headline.operations;
+      const std::optional<Story> story =
+          tell_missing_element(run, history, plan, told.empty() ? std::nullopt : std::optional(told.front()));
       if (story && story->headline.kind == verdict.headline.kind) marked = follow_element(*story, violation);
     }
     const Value* at = finding.details.find("at_ns");

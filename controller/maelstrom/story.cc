@@ -8,6 +8,7 @@
 #include "controller/maelstrom/journal.h"
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/report/faults.h"
+#include "controller/report/headline/subject.h"
 #include "controller/report/wording.h"
 #include "controller/store/store.h"
 
@@ -136,7 +137,7 @@ struct Missing {
   std::uint64_t count = 0;  ///< of elements that this read lacks
 };
 
-std::optional<Missing> find_missing(const HistoryTable& history) {
+std::optional<Missing> find_missing(const HistoryTable& history, std::optional<std::size_t> wanted) {
   std::vector<OperationRow> operations = history.operations();
   std::erase_if(operations,
                 [&](const OperationRow& each) { return outcome_of(history, each) != OpType::kOk; });
@@ -148,11 +149,12 @@ std::optional<Missing> find_missing(const HistoryTable& history) {
     for (const OperationRow& add : operations) {
       if (history.f_text(add.invoke) == "read" || elements.contains(argument_of(history, add))) continue;
       if (!missing) missing = Missing{add, *read};
+      if (add.invoke == wanted) missing->add = add;
       ++missing->count;
     }
-    if (missing) return missing;
+    if (missing && (!wanted || missing->add.invoke == wanted)) return missing;
   }
-  return std::nullopt;
+  return wanted ? find_missing(history, std::nullopt) : std::nullopt;
 }
 
 /// None if the nodes sent each other nothing that the journal has.
@@ -432,9 +434,9 @@ Story tell_finding(const std::filesystem::path& run, const HistoryTable& history
 }
 
 std::optional<Story> tell_missing_element(const std::filesystem::path& run, const HistoryTable& history,
-                                          const Plan& plan) {
+                                          const Plan& plan, std::optional<std::size_t> wanted) {
   constexpr std::size_t kAttemptsMax = 100'000;
-  const std::optional<Missing> missing = find_missing(history);
+  const std::optional<Missing> missing = find_missing(history, wanted);
   if (!missing) return std::nullopt;
   const Value element = argument_of(history, missing->add);
   const std::string digits = to_text(element);
@@ -475,7 +477,9 @@ std::optional<Story> tell_missing_element(const std::filesystem::path& run, cons
   if (!carriers && chosen.whole && !known) text += " The nodes sent each other no messages.";
   if (known) text += tell_kill(history, history.node(missing->read.invoke), *known, reader);
   thin_out(chosen.flights, reader);
-  return Story{headline_of(of_broadcast ? "lost broadcast" : "lost element", text),
+  report::Headline headline = headline_of(of_broadcast ? "lost broadcast" : "lost element", text);
+  report::record_operations(history, missing->read.invoke, {missing->add.invoke}, headline);
+  return Story{std::move(headline),
                fmt::format("The messages that contain {}: the first ones, and the first and last ones to {}",
                            digits, reader),
                std::move(chosen.flights)};

@@ -63,9 +63,11 @@ struct Story {
 /// The same for the operations of the finding's first witness.
 [[nodiscard]] Story tell_finding(const std::filesystem::path& run, const HistoryTable& history,
                                  const Plan& plan, const Finding& finding);
-/// Follows an acknowledged element that a final read lacks. None if there is no such element.
+/// Follows an acknowledged element that a final read lacks. None if there is no such element. It prefers
+/// the one whose addition was invoked at the position `wanted`.
 [[nodiscard]] std::optional<Story> tell_missing_element(const std::filesystem::path& run,
-                                                        const HistoryTable& history, const Plan& plan);
+                                                        const HistoryTable& history, const Plan& plan,
+                                                        std::optional<std::size_t> wanted);
 
 /// A Lamport diagram in SVG, with the history's faults between the messages.
 [[nodiscard]] std::string draw_messages(const Story& story, const HistoryTable& history, const Plan& plan);
