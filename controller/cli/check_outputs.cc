@@ -1,5 +1,6 @@
 #include "controller/cli/check_command.h"
 
+#include "checkers/driver/driver.h"
 #include "checkers/formats/certificate.h"
 #include "checkers/formats/jsonl.h"
 #include "controller/campaign/check_report.h"
@@ -64,8 +65,12 @@ Status write_minimised(const std::string& path, const campaign::CheckedRun& chec
   if (Status written = write_output_file(path, print_jsonl(small)); !written.ok()) return written;
   const std::size_t events = report.transactions ? std::size_t{2} * report.transactions->transaction_count()
                                                  : checked.run.history.size();
-  fmt::print("minimised: {} ({} of {} events{})\n", path, small.size(), events,
-             report.transactions ? ", with synthetic times" : "");
+  // The headline may tell the finding of another of the run's checkers.
+  const std::string& told = checked.run.verdict.headline.checker;
+  const bool is_other =
+      !told.empty() && told != report.findings.front().checker && check_minimisable(told).ok();
+  fmt::print("minimised: {} ({} of {} events{}{})\n", path, small.size(), events,
+             report.transactions ? ", with synthetic times" : "", is_other ? ", for --model " + told : "");
   return {};
 }
 

@@ -33,12 +33,14 @@ void add_writes(const History& history, const Operation& offender, Variables& fa
 }
 
 /// Empty unless the history is not linearizable.
-std::string minimised_text(const HistoryTable& history) {
+std::string minimised_text(const HistoryTable& history, const Value& key) {
   const Result<std::unique_ptr<Checker>> checker = make_model_checker("register");
   CheckLimits limits;
   limits.threads = 1;
-  const Result<std::vector<KeyProof>> proofs = prove_history(history, **checker, limits);
-  return proofs.ok() ? print_jsonl(minimise(history, *proofs)) : "";
+  Result<std::vector<KeyProof>> proofs = prove_history(history, **checker, limits);
+  if (!proofs.ok()) return "";
+  std::erase_if(*proofs, [&](const KeyProof& proof) { return proof.key != key; });
+  return print_jsonl(minimise(history, *proofs));
 }
 
 /// The offending operation is the one whose answer the headline names.
@@ -58,7 +60,7 @@ Variables facts_of(const campaign::RunResult& run) {
     facts["key"] = {fact_text(answer.key)};
     facts["argument"] = {fact_text(asked.value)};
     facts["result"] = {fact_text(answer.value)};
-    if (run.info.workload == "register") facts["minimised"] = {minimised_text(run.history)};
+    if (run.info.workload == "register") facts["minimised"] = {minimised_text(run.history, headline.key)};
     add_writes(history, operation, facts);
     break;
   }
