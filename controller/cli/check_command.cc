@@ -174,7 +174,7 @@ int check_one(const CheckCommandOptions& options) {
 }  // namespace
 
 int check_command(const CheckCommandOptions& options) {
-  if (const Status allowed = learn::refuse_call_from_homework(); !allowed.ok())
+  if (const Status allowed = learn::refuse_call_from_homework(options.path); !allowed.ok())
     return refused(allowed.error());
   tune_large_blocks();
   if (options.more_paths.empty()) return check_one(options);

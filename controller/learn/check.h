@@ -4,6 +4,7 @@
 #include "controller/learn/step.h"
 
 #include <cstdint>
+#include <filesystem>
 #include <string>
 
 namespace ordeal::learn {
@@ -17,8 +18,9 @@ enum class Leave : std::uint8_t {
 [[nodiscard]] StepResult check_step(const Work& work, const Step& step, const Variables& variables,
                                     Leave leave);
 
-/// Fails if this process was started by a student's program that may not call `ordeal`, and tells its step.
-[[nodiscard]] Status refuse_call_from_homework();
+/// In a checkout, people call `ordeal` by its path, which a script in PATH cannot notice. This fails if the
+/// current folder or that of `history` belongs to a step that forbids the call, and tells that step.
+[[nodiscard]] Status refuse_call_from_homework(const std::filesystem::path& history);
 
 /// The parts of solution/ that this step checks. Empty if the lesson has no solution.
 [[nodiscard]] std::string solution_of(const Work& work, const Step& step, const Variables& variables);

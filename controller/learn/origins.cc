@@ -14,8 +14,6 @@
 namespace ordeal::learn {
 namespace {
 
-constexpr std::uint64_t kSeedsOfAStudent = 1000;
-
 /// The same after an editor or Git has changed the line ends.
 std::string history_mark(const std::string& saved) {
   std::string text = to_utf8(saved).value_or(saved);

@@ -10,6 +10,8 @@
 
 namespace ordeal::learn {
 
+inline constexpr std::uint64_t kSeedsOfAStudent = 1000;
+
 /// A mark stands for one lesson's range of seeds, or for the history of one sample run.
 struct Origins {
   struct Foreign {

@@ -14,14 +14,20 @@ namespace {
 constexpr std::size_t kReadingsMax = 20'000;
 constexpr std::size_t kRepeatingEventsMax = 200;
 
-/// Names each process, key and value by the order of its first use.
+/// The operations that succeeded. Names each process, key and value by the order of its first use.
 std::string history_shape(const History& history) {
   std::map<std::string, std::size_t> names = {{"value " + to_full_text(Value()), 0}};
   const auto number = [&](const std::string& name) {
     return names.emplace(name, names.size()).first->second;
   };
+  std::set<std::size_t> answered;
+  for (const Operation& operation : pair_operations(history)) {
+    if (operation.complete && history[*operation.complete].type == OpType::kOk)
+      answered.insert({operation.invoke, *operation.complete});
+  }
   std::string shape;
-  for (const Op& op : history) {
+  for (const std::size_t position : answered) {
+    const Op& op = history[position];
     const std::size_t process = number(fmt::format("process {}", op.process.value()));
     const std::size_t key = number("key " + to_full_text(op.key));
     const bool counts = op.type == (op.f == "read" ? OpType::kOk : OpType::kInvoke);

@@ -84,6 +84,7 @@ std::vector<std::string> answer_words(const std::string& text) {
                                     {",", ";", "-->", "->", "=>", "\u2192", "`", "\"", "'", "\u2018",
                                      "\u2019", "\u201c", "\u201d", "\u201e"},
                                     " ");
+  plain = with_replaced(with_replaced(std::move(plain), {"<"}, " < "), {">"}, " > ");
   plain.erase(plain.find_last_not_of(". \n") + 1);
   std::vector<std::string> words;
   std::istringstream in(plain);

@@ -58,17 +58,13 @@ std::optional<StepResult> find_excess(const SweepStep& step, const Plan& plan) {
 std::optional<StepResult> find_other_origin(const SweepStep& step, const Plan& plan,
                                             const std::string& plan_text, const StepContext& context) {
   if (step.shrunk_from.empty()) return std::nullopt;
-  const Result<std::string> text = os::read_file(context.work.lesson->folder / "start" / step.shrunk_from);
-  if (!text.ok()) return cannot_run(text.error().message);
-  const Result<Plan> search = simulated_plan(expand(*text, context.variables), step.shrunk_from);
-  if (!search.ok()) return cannot_run(search.error().message);
-  const Result<bool> traced = was_shrunk_from(*search, plan, plan_text, context.work.seed);
+  const Result<bool> traced = was_shrunk(context.work, step, context.variables, plan, plan_text);
   if (!traced.ok()) return cannot_run(traced.error().message);
   if (*traced) return std::nullopt;
-  return failed(
-      "foreign",
-      fmt::format("{} was not shrunk from {}. Hand in the file that --shrink wrote, with its comments.",
-                  step.plan.file, step.shrunk_from));
+  return failed("foreign",
+                fmt::format("{} was not shrunk from {} with one of your seeds, which begin at {}. Hand in "
+                            "the file that --shrink wrote, with its comments.",
+                            step.plan.file, step.shrunk_from, context.work.seed));
 }
 
 /// Without a planted bug every run must be valid.

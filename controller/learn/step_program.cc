@@ -19,7 +19,7 @@ namespace {
 
 constexpr Duration kProgramTime = seconds(10);
 constexpr std::size_t kProgramOutputMax = std::size_t{1} << 20;
-constexpr const char* kCalledVariable = "ORDEAL_LESSON_CALLED";
+constexpr const char* kShadowFolder = ".without";
 constexpr const char* kJudgedFile = "history.jsonl";
 constexpr const char* kMisjudgedFile = "misjudged.jsonl";
 
@@ -99,9 +99,6 @@ Status shadow_programs(const std::vector<std::string>& names, const std::filesys
   const char* path = std::getenv("PATH");
   ::setenv("PATH", fmt::format("{}:{}", folder.string(), path != nullptr ? path : "/usr/bin:/bin").c_str(),
            1);
-  // In a checkout, `ordeal` is not in PATH, and people call it by its path.
-  if (std::ranges::find(names, "ordeal") != names.end())
-    ::setenv(kCalledVariable, (folder / "ordeal.called").c_str(), 1);
   // NOLINTEND(concurrency-mt-unsafe)
   return {};
 }
@@ -131,11 +128,15 @@ StepResult judge_output(const os::Captured& run, const JudgedHistory& history, c
 
 }  // namespace
 
-Status refuse_call_from_homework() {
-  const char* mark = std::getenv(kCalledVariable);  // NOLINT(concurrency-mt-unsafe): before any thread
-  if (mark == nullptr) return {};
-  if (Status noted = os::replace_file(mark, "", os::Durable::kNo); !noted.ok()) return noted;
-  return invalid_argument("in this lesson, your program must find the verdict itself");
+Status refuse_call_from_homework(const std::filesystem::path& history) {
+  for (const std::filesystem::path& folder : {std::filesystem::path(), history.parent_path()}) {
+    const std::filesystem::path shadow = folder / kShadowFolder / "ordeal";
+    if (std::error_code ignored; !std::filesystem::exists(shadow, ignored)) continue;
+    if (Status noted = os::replace_file(shadow.string() + ".called", "", os::Durable::kNo); !noted.ok())
+      return noted;
+    return invalid_argument("in this lesson, your program must find the verdict itself");
+  }
+  return {};
 }
 
 Result<StepResult> run_step(const AgreesStep& step, const StepContext& context) {
@@ -144,7 +145,7 @@ Result<StepResult> run_step(const AgreesStep& step, const StepContext& context) 
   if (!program) return cannot_run(fmt::format("This step needs {}. Install it.", step.command.front()));
   const Result<std::vector<JudgedHistory>> histories = make_histories(step, context.work);
   if (!histories.ok()) return cannot_run(histories.error().message);
-  const std::filesystem::path shadows = context.scratch / ".without";
+  const std::filesystem::path shadows = context.scratch / kShadowFolder;
   if (Status made = shadow_programs(step.without, shadows); !made.ok())
     return cannot_run(made.error().message);
   os::SpawnOptions spawn{.name = step.command.front(), .program = *program, .command = step.command};

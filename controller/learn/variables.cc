@@ -6,6 +6,7 @@
 #include "checkers/minimise.h"
 #include "common/history.h"
 #include "controller/learn/sample.h"
+#include "controller/learn/shrunk_plan.h"
 
 #include <fmt/format.h>
 
@@ -76,6 +77,13 @@ Result<Variables> variables_of(const Work& work) {
     const Result<campaign::RunResult> run = run_sample(work, sample);
     if (!run.ok()) return run.error();
     for (auto& [name, values] : facts_of(*run)) variables[sample.name + "." + name] = std::move(values);
+  }
+  for (const Step& step : work.lesson->steps) {
+    const auto* sweep_step = std::get_if<SweepStep>(&step.task);
+    if (sweep_step == nullptr || sweep_step->shrunk_from.empty()) continue;
+    const Result<std::string> plan = shrunk_solution(work, *sweep_step, variables);
+    if (!plan.ok()) return plan.error();
+    variables[std::filesystem::path(sweep_step->shrunk_from).stem().string() + ".shrunk"] = {*plan};
   }
   return variables;
 }

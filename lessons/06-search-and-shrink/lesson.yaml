@@ -19,7 +19,7 @@ steps:
         say: Hand in the plan that --shrink wrote. If it is still too large, shrink another seed.
       - name: another-plan
         problem: foreign
-        say: This time the search must find the bug. Run the command under Make on the lesson's search.yaml.
+        say: This time your own search must find the bug. Run the command under Make, with its seeds and the lesson's search.yaml.
       - name: cut-too-much
         problem: missed
         say: A smaller plan is of use only if it still fails. Did you change its seed, or remove something that it needs?

@@ -33,7 +33,7 @@ steps:
         say: A read saw a write that your client had ruled out. How did it know?
       - name: invented-answer
         problem: invalid
-        say: This server is correct. Does your client ever report `ok` without an answer from it?
+        say: This server is correct. Does your client ever report `ok` without an answer from it, or send a write twice?
       - name: all-unknown
         problem: too-few-fail
         say: Each needless `info` is an excuse for a broken server. Which error proves that the request was never sent?

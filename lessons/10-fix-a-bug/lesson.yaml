@@ -37,6 +37,10 @@ steps:
         problem: invalid
         shows: before faults
         say: No fault had begun yet. Can two nodes give different answers while a write is on its way?
+      - name: slow-copy
+        problem: invalid
+        shows: packets
+        say: No message was lost, but those to n3 were slow. Can two nodes give different answers while a write is on its way?
       - name: never-catches-up
         problem: invalid
         shows: after partition

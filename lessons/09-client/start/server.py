@@ -14,8 +14,11 @@ data: dict[str, int] = {}
 if os.path.exists(path) and disk == "keeps":
     data.update(json.loads(line) for line in open(path))
 log = open(path, "a")
-mishaps = {"get": itertools.cycle([None] * 9 + ["lose answer"]),
-           "put": itertools.cycle([None] * 5 + ["lose answer", None, "lose request", None, "hang up"])}
+# With network=resets: when the request is executed, and what its client sees in place of an answer.
+mishaps = {"get": itertools.cycle([None] * 9 + [("now", "reset")]),
+           "put": itertools.cycle([None, None, None, ("late", "reset"), None, ("never", "silence"),
+                                   None, ("late", "end"), None, ("never", "reset"),
+                                   None, ("now", "reset"), None, ("never", "end")])}
 
 
 def answer(request: dict) -> object:
@@ -32,14 +35,17 @@ class Connection(socketserver.StreamRequestHandler):
     def handle(self) -> None:
         for line in self.rfile:
             request = json.loads(line)
-            mishap = next(mishaps[request["do"]]) if network == "resets" else None
-            reply = None if mishap == "lose request" else answer(request)
-            if mishap in ("lose request", "lose answer"):  # Reset the connection, as a proxy might.
+            when, signal = (network == "resets" and next(mishaps[request["do"]])) or ("now", "answer")
+            reply = answer(request) if when == "now" else None
+            if when == "late":  # As if a proxy passed it on after it had dropped the client.
+                threading.Timer(0.2, answer, [request]).start()
+            if signal == "answer":
+                self.wfile.write(json.dumps(reply).encode() + b"\n")
+            if signal == "reset":
                 self.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
                 os.close(self.connection.detach())
-            if mishap:
+            if signal in ("reset", "end"):
                 return
-            self.wfile.write(json.dumps(reply).encode() + b"\n")
 
 
 class Server(socketserver.ThreadingTCPServer):

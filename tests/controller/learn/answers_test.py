@@ -53,6 +53,8 @@ class Histories(CourseTest):
             says = "same history" if name in "bde" else "is valid under"
             self.wrong(5, "mine.jsonl", self.student.read(name + ".jsonl"), says)
         self.wrong(5, "mine.jsonl", history("7w8 5w9 6r8"), "same history as b.jsonl")
+        unanswered = lines([{"process": 9, "type": "invoke", "f": "read", "value": None}])
+        self.wrong(5, "mine.jsonl", history("7w8 5w9 6r8") + unanswered, "same history as b.jsonl")
 
     def test_own_histories(self):
         for text in "1w1 1w1 2r", "1w1 1w2 1w1 2r2", "1w1 2w1 1w2 3r1", "2r1 1w1", "1w1 1w 2r1":
@@ -169,28 +171,39 @@ class Workload(CourseTest):
 class Shrinking(CourseTest):
     lesson = 6
 
+    def shrunk(self, seeds):
+        self.student.run("sim", "--plan", "search.yaml", "--seeds", seeds, "--no-store", "--shrink", "out")
+        return self.student.read("out")
+
     def test_plans_from_elsewhere(self):
         script = Student(self.student.course, 5).solution("script.yaml")
         shipped = (ROOT / "plans/shrunk/R19.yaml").read_text()
         disguised = edited(script, "key: x", "key: r2", '"a"', '"1-1"', "\nname: script", "\nname: shrunk",
                            "faults: 2", "faults: 0")
-        moved = self.student.solution("small.yaml", "for: 500ms", "for: 900ms")
-        for text in script, "# found with seed 16\n" + disguised, shipped, moved:
+        own = self.shrunk(self.student.seeds())
+        moved = re.sub(r"\{at: \w+, client", "{at: 7ms, client", own)
+        other = Student(self.root / "other", 6, "Bo").seeds()
+        for text in (script, own[:own.index("version")] + disguised, shipped, moved, self.shrunk(other),
+                     self.shrunk("1..100"), edited(own, "[R19]", "[]")):
             self.wrong(2, "small.yaml", text, "was not shrunk from")
 
     def test_what_the_shrinker_writes(self):
-        self.student.run("sim", "--plan", "search.yaml", "--seeds", self.student.seeds(), "--shrink", "out")
-        written = self.student.read("out")
-        self.right(2, "small.yaml", written)
+        first, last = map(int, self.student.seeds().split(".."))
+        self.right(2, "small.yaml", self.shrunk(f"{first + 800}..{last}"))
+        written = self.shrunk(f"{first}..{last}")
         self.right(2, "small.yaml", re.sub(r"(?m)^#.*\n", "", written).replace("\n", "\r\n"))
         self.student.run("sim", "--plan", "out", "--shrink", "again")
         self.right(2, "small.yaml", self.student.read("again"))
-        # Many failures after the first, and outside the student's range.
-        self.student.run("sim", "--plan", "search.yaml", "--seeds", "80..200", "--shrink", "late")
-        self.right(2, "small.yaml", self.student.read("late"))
+
+    def test_a_plan_that_was_cut_too_much(self):
+        first, last = map(int, self.student.seeds().split(".."))
+        plans = (self.shrunk(f"{seed}..{last}") for seed in range(first, last, 50))
+        plan = next(plan for plan in plans if "fault: " in plan and "\nsim: " not in plan)
+        cut = re.sub(r"faults:\n  events:\n(    - .*\n)+", "", plan).replace("plants:", "faults: {}\nplants:")
+        self.wrong(2, "small.yaml", cut, "only if it still fails")
 
     def test_the_report_has_the_leader_step_down_before_its_answer(self):
-        self.student.write("small.yaml", self.student.solution("small.yaml"))
+        self.student.write("small.yaml", self.shrunk("16..16"))
         run = self.student.run("sim", "--plan", "small.yaml")
         events = map(json.loads, self.student.read("store/latest/history.jsonl").splitlines())
         asked, told = [event["time"] for event in events if event["f"] == "write" and event["value"] == "1-1"]
@@ -200,7 +213,8 @@ class Shrinking(CourseTest):
         self.assertNotIn("as leader", run.stdout)
 
     def test_stories(self):
-        for story in "d, b, c, a", "D->B->C->A", "D \u2192 B \u2192 C \u2192 A", "D-B-C-A", "[D, B, C, A]":
+        for story in ("d, b, c, a", "D->B->C->A", "D \u2192 B \u2192 C \u2192 A", "D-B-C-A", "D>B>C>A",
+                      "[D, B, C, A]"):
             self.right(3, "answers.yaml", self.student.solution("answers.yaml", "D B C A", story))
         for change in ("D B C A", "A B C D"), ("bug: C", "bug: A B C D"), ("symptom: A", "symptom: C"):
             self.wrong(3, "answers.yaml", self.student.solution("answers.yaml", *change), "Not right")
@@ -222,9 +236,10 @@ class Checker(CourseTest):
             self.wrong(2, "checker.py", self.returning(f"[1] if {invalid} else []"), "calls a history")
 
     def test_asking_ordeal(self):
-        call = "[1] * __import__('subprocess').call(['ordeal', 'check', sys.argv[1], '--model', 'set-full'])"
-        for program in "ordeal", ORDEAL:
-            self.wrong(2, "checker.py", self.returning(call.replace("ordeal", program)), "find the verdict itself")
+        call = "[1] * __import__('subprocess').call(['ordeal', 'check', sys.argv[1], '--model', 'set-full']"
+        by_path = call.replace("ordeal", ORDEAL)
+        for whole in call + ")", by_path + ", env={})":
+            self.wrong(2, "checker.py", self.returning(whole), "find the verdict itself")
 
     def test_a_stricter_checker_that_exits_with_its_verdict(self):
         stricter = self.returning("added.union(*reads) - set(reads[-1])")

@@ -17,8 +17,15 @@ class Client(CourseTest):
     def test_a_broken_connection_proves_nothing(self):
         for error in "ConnectionResetError", "ValueError":
             self.wrong(2, "client.py", self.reporting(error, "'fail'"), "had ruled out")
-        hopeful = self.reporting("ConnectionResetError", "'ok' if op['f'] == 'write' else 'fail'")
-        self.wrong(2, "client.py", hopeful, "without an answer")
+        for error in "ConnectionResetError", "ValueError", "TimeoutError":
+            hopeful = self.reporting(error, "'ok' if op['f'] == 'write' else 'fail'")
+            self.wrong(2, "client.py", hopeful, "The run is invalid")
+
+    def test_sending_a_write_again(self):
+        put = '        return ask(op, {"do": "put", "key": op["key"], "value": op["value"]})\n'
+        for error in "ConnectionResetError", "ValueError":
+            retry = f"        try:\n    {put}        except {error}:\n    {put}"
+            self.wrong(2, "client.py", self.student.solution("client.py", put, retry), "The run is invalid")
 
     def test_copied_clients(self):
         next_lesson = (ROOT / "lessons/10-fix-a-bug/start/client.py").read_text()
@@ -54,6 +61,12 @@ class Repair(CourseTest):
     def test_refusing_a_write_that_was_not_copied(self):
         server = edited(self.student.read("server.py"), "pass  #", "raise  #")
         self.wrong(3, "server.py", server, "without an `ok`|on its way")
+
+    def test_writing_only_while_all_followers_answer(self):
+        check = ('        for host in everybody[1:] if request["do"] == "put" else []:\n'
+                 '            ask(host, {"do": "get", "key": request["key"]})\n')
+        server = edited(self.student.read("server.py"), "        log.write(", check + "        log.write(")
+        self.wrong(3, "server.py", server, "The run is invalid")
 
     def test_only_pinging_the_primary(self):
         server = self.server(FORWARD, "        ask(primary, request)\n")

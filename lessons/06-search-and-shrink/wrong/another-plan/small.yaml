@@ -20,7 +20,9 @@ client:
   retry: false
   sticky: true
   tokens: true
-faults: {}
+faults:
+  events:
+    - {at: 0s, for: 500ms, fault: partition, shape: isolate-one, target: "leader"}
 node:
   election-timeout: "500ms"
 plants: [R19]
