@@ -113,6 +113,12 @@ const WitnessStep* offending_step(const HistoryTable& history, const Witness& wi
   if (anomaly == "stale" || anomaly == "lost") return accused.front();
   const auto reader = std::ranges::find(accused, only_reader(witness), &WitnessStep::invoke);
   if (reader != accused.end()) return *reader;
+  // Without real time, the last operation of the cycle may be a write. The one that missed a write offends.
+  const auto missed = std::ranges::find(witness.edges, OrderReason::kReadWrite, &WitnessEdge::reason);
+  if (anomaly == "g-single-process" && missed != witness.edges.end()) {
+    const auto stale = std::ranges::find(accused, missed->from, &WitnessStep::invoke);
+    if (stale != accused.end()) return *stale;
+  }
   std::ranges::stable_sort(accused, {}, [](const WitnessStep* step) { return last_event(*step); });
   if (anomaly == "unexpected" || anomaly == "phantom" || anomaly == "g1a") {
     for (const WitnessStep* step : accused) {
