@@ -7,6 +7,7 @@
 #include "controller/cli/verdict_text.h"
 #include "controller/report/anomaly_words.h"
 #include "controller/report/encode.h"
+#include "controller/report/headline/subject.h"
 #include "controller/report/node_names.h"
 #include "controller/report/wording.h"
 
@@ -28,14 +29,7 @@ std::string brief_sentence(std::string_view text) {
   return report::clip(terminal_text(text, text.size()), kBriefSentenceMax);
 }
 
-std::optional<Op> completion_of(const HistoryTable& history, std::size_t invoke) {
-  for (std::size_t i = invoke + 1; i < history.size(); ++i) {
-    if (history.process(i) == history.process(invoke)) return history.op(i);
-  }
-  return std::nullopt;
-}
-
-/// "write 3-7 on key r9".
+/// "key r9: write 3-7".
 std::string action_words(const Op& invoke, const std::optional<Op>& complete) {
   // The answer to a transaction repeats its arguments.
   const bool repeats = invoke.f == "txn" && complete && complete->type == OpType::kOk;
@@ -50,7 +44,8 @@ std::string operation_rows(const report::Headline& headline, const HistoryTable&
   std::vector<std::vector<std::string>> rows;
   for (const std::size_t position : headline.operations) {
     const Op invoke = history.op(position);
-    const std::optional<Op> complete = completion_of(history, position);
+    const std::optional<std::size_t> end = report::completion_of(history, position);
+    const std::optional<Op> complete = end ? std::optional(history.op(*end)) : std::nullopt;
     const NodeId node = complete && complete->node != kNoNode ? complete->node : invoke.node;
     const std::string until = complete ? report::moment_words(complete->time) : "the end";
     rows.push_back({fmt::format("[{}]", history.number(position)),

@@ -98,7 +98,8 @@ void RunPrinter::progress(const RunProgress& progress) {
       shown_ ? static_cast<double>(progress.invoked - invoked_) / (age - *shown_).seconds() : 0.0;
   shown_ = age;
   invoked_ = progress.invoked;
-  line().show(progress_text(progress, plan_.time_limit, rate));
+  const std::string text = progress_text(progress, plan_.time_limit, rate);
+  line().show(is_verbose() || rewrites_lines(stderr) ? text : fit_line(text, kOutputColumnsMax));
 }
 
 void RunPrinter::note(campaign::NoteKind kind, const std::string& text) {
@@ -108,6 +109,9 @@ void RunPrinter::note(campaign::NoteKind kind, const std::string& text) {
       std::fflush(stdout);
       return;
     case campaign::NoteKind::kRun:
+      load_ended_ = load_ended_ || text == kNoteLoadEnded;
+      // The result follows, and says so if a fault was not healed.
+      if (load_ended_ && !is_verbose() && text.starts_with(kNoteHealed)) return;
       return line().note(text);
     case campaign::NoteKind::kCleanup:
       return line().note("note: " + text);
@@ -142,7 +146,7 @@ void print_run_result(const campaign::RunResult& result) {
   } else {
     fmt::print("{}", checks_text(verdict));
     // They show that the run tested something, which a violation shows by itself.
-    if (verdict.verdict != report::RunVerdict::kInvalid) print_counts(verdict);
+    if (verdict.verdict != report::RunVerdict::kInvalid || !verdict.healed) print_counts(verdict);
   }
   for (const std::string& gray : verdict.gray_failures)
     fmt::print("{}", fit_output(fmt::format("gray failure: {}\n", terminal_text(gray, 2000))));

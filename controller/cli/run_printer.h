@@ -44,6 +44,7 @@ class RunPrinter final : public campaign::Observer {
   std::optional<ProgressLine> line_;  ///< while the cluster runs
   std::optional<Duration> shown_;     ///< the line's age when it was last shown
   std::uint64_t invoked_ = 0;         ///< by then
+  bool load_ended_ = false;
 };
 
 /// For --json and --junit. `length` as for record_result.

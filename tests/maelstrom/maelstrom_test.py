@@ -33,6 +33,8 @@ class Case(unittest.TestCase):
         self.last = self.folder / "store/latest"
 
     def ordeal(self, words, code, *says, program=ORDEAL):
+        if words.startswith("check "):
+            words += " --verbose"  # These tests look for the checkers' sentences.
         done = subprocess.run([program, *shlex.split(words)], cwd=self.folder, env=ENVIRONMENT, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=120)
         self.assertEqual(done.returncode, code, f"{words}\n{done.stdout}")

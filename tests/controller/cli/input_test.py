@@ -103,7 +103,7 @@ class Case(unittest.TestCase):
 
 class Flags(Case):
     def plan_of(self, *words):
-        return self.ordeal("sim", *words, "--no-store").stdout
+        return self.ordeal("sim", *words, "--no-store", "--verbose").stdout
 
     def test_a_plan_file_may_follow_a_flag_that_takes_several_values(self):
         self.assertIn('name: "small"', self.plan_of("--plant", "none", "plan.yaml"))

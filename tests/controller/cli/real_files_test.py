@@ -76,7 +76,7 @@ class Plans(Case):
         self.experiment(text + "factors: {workload.keys: [3, 4]}", "--dry-run", says="14 runs")
         self.ordeal("sim", self.write("p.yaml", "version: 1\ntime_limit: 1s\nworkload: counter"),
                     "--no-store",
-                    says="name: counter")
+                    says="raft  counter closed loop")
 
     def test_slips_are_explained(self):
         self.experiment(EXPERIMENT.replace("least", "f: write,cas, least"), code=REFUSED,

@@ -42,6 +42,7 @@ PLANTED = ["sim", "--plant", "R5", "--seeds", "1..9"]
 def timeless(text: str) -> str:
     """Without what depends on the clock, and without the announcements of work, which a merge does not do."""
     text = re.sub(r"\d{8}T\d{6}Z(-\d+)?", "TIME", text)
+    text = re.sub(r"virtual in [\d.]+ s\. ", "virtual. ", text)
     text = re.sub(r"virtual in .*?, (\d+ events) \(\w+/s\)", r"virtual, \1", text)
     text = re.sub(r'time="[\d.]+"|"milliseconds":\d+', "", text)
     return re.sub(r"(?m)^(  \w+: .*(runs to do|left).*|simulating.*)\n", "", text)
