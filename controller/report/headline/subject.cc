@@ -50,6 +50,19 @@ bool is_among(const std::vector<WitnessStep>& steps, std::size_t invoke) {
   return std::ranges::find(steps, invoke, &WitnessStep::invoke) != steps.end();
 }
 
+/// The latest write of the value that this read returned.
+std::optional<std::size_t> write_seen_by(const HistoryTable& history, std::size_t read) {
+  const std::optional<std::size_t> answer =
+      is_operation(history, read) ? completion_of(history, read) : std::nullopt;
+  if (!answer) return std::nullopt;
+  const Op seen = history.op(*answer);
+  for (std::size_t i = *answer; i-- > 0;) {
+    if (!is_operation(history, i) || history.f_text(i) != "write") continue;
+    if (const Op write = history.op(i); write.key == seen.key && write.value == seen.value) return i;
+  }
+  return std::nullopt;
+}
+
 /// Those that matter most come first.
 std::vector<std::size_t> operations_of(const HistoryTable& history, const Witness& witness) {
   std::vector<std::size_t> operations;
@@ -61,6 +74,12 @@ std::vector<std::size_t> operations_of(const HistoryTable& history, const Witnes
     return step.invoke < history.size() && history.f_text(step.invoke) != "read";
   });
   if (update != witness.longest.rend()) operations.push_back(update->invoke);
+  // Concurrent updates have no order until a read shows one.
+  if (!witness.longest.empty() && update != witness.longest.rbegin()) {
+    const std::size_t read = witness.longest.back().invoke;
+    operations.push_back(read);
+    if (const std::optional<std::size_t> source = write_seen_by(history, read)) operations.push_back(*source);
+  }
   for (const WitnessStep& step : witness.stuck) {
     if (step.bystander) operations.push_back(step.invoke);
   }
