@@ -29,12 +29,24 @@ std::string brief_sentence(std::string_view text) {
   return report::clip(terminal_text(text, text.size()), kBriefSentenceMax);
 }
 
+/// The end of a long list, because the newest elements are usually the ones in question.
+std::optional<std::string> long_list_words(const Value& value) {
+  constexpr std::size_t kElementsShown = 8;
+  const Value::List* list = value.as_list();
+  if (list == nullptr || list->size() <= 2 * kElementsShown) return std::nullopt;
+  const Value::List last(list->end() - kElementsShown, list->end());
+  return fmt::format("{} elements, ending in {}", report::count_words(list->size()), to_text(Value(last)));
+}
+
 /// "key r9: write 3-7".
 std::string action_words(const Op& invoke, const std::optional<Op>& complete) {
-  // The answer to a transaction repeats its arguments.
-  const bool repeats = invoke.f == "txn" && complete && complete->type == OpType::kOk;
-  const std::string words = repeats ? "txn " + to_text(complete->value)
-                                    : report::operation_words(invoke, complete ? &*complete : nullptr);
+  std::string words = report::operation_words(invoke, complete ? &*complete : nullptr);
+  if (complete && complete->type == OpType::kOk) {
+    const std::optional<std::string> elements = long_list_words(complete->value);
+    if (invoke.f == "read" && elements) words = "read → " + *elements;
+    // The answer to a transaction repeats its arguments.
+    if (invoke.f == "txn") words = "txn " + to_text(complete->value);
+  }
   return invoke.key.is_nil() ? words : fmt::format("key {}: {}", report::value_words(invoke.key), words);
 }
 
@@ -69,13 +81,32 @@ std::string operation_rows(const report::Headline& headline, const HistoryTable&
   return out;
 }
 
-std::string step_rows(const Witness& witness) {
+std::string omission_row(std::size_t count) {
+  return count == 0 ? "" : fmt::format("  and {} more, which --verbose and the report show\n", count);
+}
+
+/// The steps of a crash are not operations, and have no number.
+std::string step_rows(const Witness& witness, bool numbered) {
+  const std::size_t shown = std::min(witness.stuck.size(), kBriefStepsMax);
   std::string out;
-  for (std::size_t i = 0; i < std::min(witness.stuck.size(), kBriefStepsMax); ++i)
-    out += fmt::format("  [{}] {}\n", witness.stuck[i].invoke, brief_sentence(witness.stuck[i].text));
-  if (witness.stuck.size() > kBriefStepsMax)
-    out += fmt::format("  and {} more\n", witness.stuck.size() - kBriefStepsMax);
-  return fit_output(out, 4);
+  for (std::size_t i = 0; i < shown; ++i) {
+    const WitnessStep& step = witness.stuck[i];
+    out +=
+        fmt::format("  {}{}\n", numbered ? fmt::format("[{}] ", step.invoke) : "", brief_sentence(step.text));
+  }
+  return fit_output(out, 4) + omission_row(witness.stuck.size() - shown);
+}
+
+std::size_t count_untold(const Witness& witness, const report::Headline& headline,
+                         const HistoryTable& history) {
+  if (headline.operations.size() < report::kHeadlineOperationsMax) return 0;
+  return static_cast<std::size_t>(std::ranges::count_if(witness.stuck, [&](const WitnessStep& step) {
+    // `ordeal check` has given the steps the numbers of their file.
+    const auto is_step = [&](std::size_t position) {
+      return position == step.invoke || history.number(position) == step.invoke;
+    };
+    return std::ranges::none_of(headline.operations, is_step);
+  }));
 }
 
 /// How much went wrong, where the checker counted it.
@@ -97,6 +128,7 @@ std::string plan_line(const Plan& plan, std::uint64_t seed, std::string_view sys
       plan.load.open ? "open loop" : "closed loop", plan.load.concurrency,
       plan.load.rate == 0 ? std::string("no rate limit") : fmt::format("{}/s", plan.load.rate),
       plan.time_limit.seconds());
+  out = fit_output(out);
   if (!plan.plants.empty()) out += fmt::format("PLANTED BUGS ARE ON: {}\n", fmt::join(plan.plants, ", "));
   return out;
 }
@@ -107,10 +139,12 @@ std::string violation_text(const report::VerdictRecord& verdict, const HistoryTa
   if (headline.text.empty()) return "";
   std::string out = "\n" + fit_output(printable(headline.text), 0) + "\n";
   const auto is_recorded = [&](std::size_t position) { return position < history.size(); };
+  const Witness* witness = report::subject_of(verdict).witness;
   if (!headline.operations.empty() && std::ranges::all_of(headline.operations, is_recorded)) {
     out += operation_rows(headline, history, info);
-  } else if (const Witness* witness = report::subject_of(verdict).witness) {
-    out += step_rows(*witness);
+    if (witness != nullptr) out += omission_row(count_untold(*witness, headline, history));
+  } else if (witness != nullptr) {
+    out += step_rows(*witness, /*numbered=*/history.empty());
   }
   return out + "\n";
 }
@@ -121,7 +155,9 @@ std::string checks_text(const report::VerdictRecord& verdict) {
   for (const Finding& finding : verdict.findings) {
     const bool is_subject = &finding == subject.finding;
     // The live checker only says when the load ended. Another checker tells the same violation.
-    const bool adds_nothing = finding.verdict == Verdict::kValid || finding.checker == "live";
+    // Beside an outage or a crash, it matters that the answers were right.
+    const bool adds_nothing = finding.checker == "live" || (finding.verdict == Verdict::kValid &&
+                                                            verdict.headline.checker != "availability");
     if (verdict.verdict == report::RunVerdict::kInvalid && adds_nothing && !is_subject) continue;
     const std::string extent = extent_words(finding);
     const bool told = is_subject && (subject.witness != nullptr ||

@@ -20,7 +20,7 @@ namespace ordeal::cli {
 [[nodiscard]] std::string violation_text(const report::VerdictRecord& verdict, const HistoryTable& history,
                                          const report::RunInfo& info);
 
-/// A line for each check. Beside a violation, it leaves out the checks that passed.
+/// A line for each check. Beside a wrong answer, it leaves out the checks that passed.
 [[nodiscard]] std::string checks_text(const report::VerdictRecord& verdict);
 
 /// "operations: 2,050 (1,891 ok, 120 failed comparisons, 20 errors, 19 with unknown outcome)".

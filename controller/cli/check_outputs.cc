@@ -3,6 +3,7 @@
 #include "checkers/driver/driver.h"
 #include "checkers/formats/certificate.h"
 #include "checkers/formats/jsonl.h"
+#include "common/user_text.h"
 #include "controller/campaign/check_report.h"
 #include "controller/cli/output_file.h"
 
@@ -52,14 +53,20 @@ Status remove_older(const std::string& path) {
                fmt::format("cannot remove {}, which an earlier check wrote: {}", path, error.message())};
 }
 
+std::string why_not_minimised(const campaign::CheckedRun& checked) {
+  const CheckReport& report = checked.file;
+  if (report.verdict() != Verdict::kInvalid) return "the history is not known to be invalid";
+  const std::string& told = checked.run.verdict.headline.checker;
+  if (report.findings.front().verdict == Verdict::kValid && !check_minimisable(told).ok())
+    return fmt::format("a violation of {} cannot be minimised", terminal_text(told));
+  return "no counterexample was found within the limits. Raise --seconds or --memory";
+}
+
 Status write_minimised(const std::string& path, const campaign::CheckedRun& checked) {
   const CheckReport& report = checked.file;
   const History& small = report.minimised;
   if (small.empty()) {
-    fmt::print("minimised: nothing was written, because {}\n",
-               report.verdict() == Verdict::kInvalid
-                   ? "no counterexample was found within the limits. Raise --seconds or --memory"
-                   : "the history is not known to be invalid");
+    fmt::print("minimised: nothing was written, because {}\n", why_not_minimised(checked));
     return remove_older(path);
   }
   if (Status written = write_output_file(path, print_jsonl(small)); !written.ok()) return written;
@@ -71,6 +78,8 @@ Status write_minimised(const std::string& path, const campaign::CheckedRun& chec
       !told.empty() && told != report.findings.front().checker && check_minimisable(told).ok();
   fmt::print("minimised: {} ({} of {} events{}{})\n", path, small.size(), events,
              report.transactions ? ", with synthetic times" : "", is_other ? ", for --model " + told : "");
+  if (small.size() == events && small.size() > 2 * checked.run.verdict.headline.operations.size())
+    fmt::print("note: no operation could be left out. The report shows the ones that matter\n");
   return {};
 }
 

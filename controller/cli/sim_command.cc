@@ -33,10 +33,9 @@ int refuse(const Error& error) {
 void print_result(const campaign::RunResult& run, double seconds) {
   const sim::SimResult& result = run.simulation.value();
   const RunProgress& progress = result.summary.progress;
-  fmt::print(
-      "\nseed {}: {}{}{}\n", result.seed,
-      result.outcome == sim::Outcome::kGood ? report::to_text(run.verdict.verdict) : to_text(result.outcome),
-      result.kind.empty() ? "" : ": ", result.kind);
+  fmt::print("\n{}\n", result.outcome == sim::Outcome::kGood
+                           ? fmt::format("seed {}: {}", result.seed, report::to_text(run.verdict.verdict))
+                           : failed_seed_words(result));
   const bool says_why = !result.why.empty() && (is_verbose() || run.verdict.headline.text.empty());
   if (says_why) fmt::print("{}", fit_output(fmt::format("  {}\n", printable(result.why)), 4));
   fmt::print("  {} virtual in {:.2f}s ({:.0f}x), {} events ({:.0f}/s), trace {:016x}\n",
@@ -62,6 +61,7 @@ void print_result(const campaign::RunResult& run, double seconds) {
     fmt::print("{}", fit_output(fmt::format("note: the plan exceeds the system's guarantees: {}\n",
                                             *result.beyond_promise)));
   fmt::print("{}", violation_text(run.verdict, run.history, run.info));
+  if (!is_verbose() && result.outcome == sim::Outcome::kHistory) fmt::print("{}", checks_text(run.verdict));
   for (const Finding& finding : run.verdict.findings) {
     if (is_verbose() && finding.verdict == Verdict::kInvalid) fmt::print("{}", finding_text(finding));
   }

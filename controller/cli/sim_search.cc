@@ -128,8 +128,9 @@ campaign::HuntOptions search_options(const SimCommandOptions& options, const Pla
 void list_seed(const sim::SimResult& result, const sim::HuntTally& tally) {
   if (result.outcome == sim::Outcome::kGood) return;
   const std::string why = fmt::format("{}: {}", result.kind, result.why);
-  const std::string line = printable(
-      fmt::format("{}{}: {}: {}", shards::kSeedLinePrefix, result.seed, to_text(result.outcome), why));
+  // A checker's sentence is too long for a list, and the headline of a single seed replaces it.
+  const bool says_why = is_verbose() || result.outcome != sim::Outcome::kHistory;
+  const std::string line = printable(failed_seed_words(result) + (says_why ? ": " + result.why : ""));
   std::puts((is_verbose() ? line : report::clip(line, kOutputColumnsMax - 1)).c_str());
   std::fflush(stdout);
   if (tally.bad() + tally.unknown() > kSeedResultsMax) return;

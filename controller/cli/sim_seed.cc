@@ -12,6 +12,7 @@
 #include "controller/cli/verdict_text.h"
 #include "controller/env/fault_support.h"
 #include "controller/report/encode.h"
+#include "controller/shards/shards.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/search/swarm.h"
 #include "controller/store/store.h"
@@ -101,6 +102,12 @@ int shrink_to_file(const SimCommandOptions& options, const Plan& plan, std::uint
 }
 
 }  // namespace
+
+std::string failed_seed_words(const sim::SimResult& result) {
+  const std::string outcome =
+      result.bad() && !is_verbose() ? "failed the check" : fmt::format("{}:", to_text(result.outcome));
+  return fmt::format("{}{}: {} {}", shards::kSeedLinePrefix, result.seed, outcome, result.kind);
+}
 
 void print_sim_ending(const SimEnding& ending) {
   const auto line = [](std::string_view label, const std::string& text) {

@@ -21,6 +21,10 @@ struct SimEnding {
   std::string next;  ///< what to do, with the command
 };
 
+/// "seed 3: failed the check linearizable". With --verbose, "seed 3: history: linearizable". Requires: the
+/// outcome is not good.
+[[nodiscard]] std::string failed_seed_words(const sim::SimResult& result);
+
 void print_sim_ending(const SimEnding& ending);
 
 [[nodiscard]] double wall_seconds_since(MonotonicTime begin);

@@ -12,7 +12,7 @@
 namespace ordeal::cli {
 namespace {
 
-constexpr std::size_t kOutputColumnsMin = 60;
+constexpr std::size_t kOutputColumnsMin = 40;
 
 bool& verbose_setting() {
   static bool verbose = false;

@@ -54,7 +54,8 @@ class Terminal(unittest.TestCase):
 
     def test_the_verdict_has_a_colour_only_on_a_terminal_that_wants_it(self):
         self.assertIn("\x1b[1;32mverdict: valid\x1b[0m", self.on_terminal("check", "valid.jsonl"))
-        self.assertIn("\x1b[1;31mverdict: invalid\x1b[0m", self.on_terminal("check", "invalid.jsonl", NO_COLOR=""))
+        self.assertIn("\x1b[1;31mverdict: invalid\x1b[0m",
+                      self.on_terminal("check", "invalid.jsonl", NO_COLOR=""))
         for plain in (self.on_terminal("check", "invalid.jsonl", NO_COLOR="1"),
                       self.on_terminal("check", "invalid.jsonl", TERM="dumb"),
                       self.piped("check", "invalid.jsonl")):
@@ -71,11 +72,41 @@ class Terminal(unittest.TestCase):
                 violation = verdict["violation"]
                 rows = re.findall(r"(?m)^([ ✗]) \[(\d+)\]", output)
                 self.assertEqual([int(index) for _, index in rows], violation["operations"], output)
-                self.assertEqual([int(index) for mark, index in rows if mark == "✗"], [violation["offending"]])
+                self.assertEqual([int(index) for mark, index in rows if mark == "✗"],
+                                 [violation["offending"]])
                 self.assertIn(verdict["headline"], " ".join(output.split()))
                 self.assertEqual([line.split(":")[0] for line in output.splitlines()[-3:]],
                                  ["verdict", "report", "next"])
                 self.assertLessEqual(max(map(len, output.splitlines()[:-1])), 110, output)
+
+    def test_the_operations_that_are_shown_are_invalid_by_themselves(self):
+        overlapping = [(0, "invoke", "write", 1), (1, "invoke", "write", 2), (0, "ok", "write", 1),
+                       (1, "ok", "write", 2), (2, "invoke", "read", None), (2, "ok", "read", 2),
+                       (3, "invoke", "read", None), (3, "ok", "read", 1)]
+        events = [dict(zip(("process", "type", "f", "value"), event)) for event in overlapping]
+        (self.folder / "both.jsonl").write_text("".join(json.dumps(event) + "\n" for event in events))
+        self.assertEqual(re.findall(r"(?m)^[ ✗] \[(\d+)\]", self.piped("check", "both.jsonl")), list("0146"))
+        for plan in "plants/Q1", "plants/R9":
+            self.piped("sim", "--plan", plan, "--seed", "1")
+            events = list(map(json.loads, self.stored("history.jsonl").splitlines()))
+            kept = set()
+            for at in json.loads(self.stored("verdict.json"))["violation"]["operations"]:
+                kept.update([event["index"] for event in events[at:]
+                             if event["process"] == events[at]["process"]][:2])
+            part = "".join(json.dumps(events[i]) + "\n" for i in sorted(kept))
+            (self.folder / "part.jsonl").write_text(part)
+            self.assertIn("verdict: invalid", self.piped("check", "part.jsonl"), plan)
+
+    def test_a_simulated_run_names_every_check_that_failed(self):
+        output = self.piped("sim", "--plan", "locks/clock-jump", "--seed", "1")
+        self.assertEqual(sorted(re.findall(r"(?m)^(\S+): invalid", output)),
+                         ["lock-harm", "lock-overlap", "verdict"])
+
+    def test_says_why_an_outage_is_not_minimised(self):
+        self.piped("sim", "--plan", "plants/R24", "--seed", "1")
+        output = self.piped("check", "store/latest", "--minimise", "small.jsonl")
+        self.assertIn("a violation of availability cannot be minimised", output)
+        self.assertIn("linearizable: valid", output)
 
     def test_fits_a_narrow_terminal(self):
         self.piped(*STALE_READ)
