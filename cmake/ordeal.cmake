@@ -189,6 +189,8 @@ function(ordeal_compile_options target)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # g++ 12 takes the alternatives of a std::variant that are not held for uninitialised reads.
     target_compile_options(${target} PRIVATE -Wno-maybe-uninitialized)
+    # At -O3 it also sees overlapping copies in `"a" + std::string(...)`.
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-Wno-restrict>)
   endif()
   # Without a build type, as in many a small project, CMake asks for no optimisation, and checkers take ten times as long.
   target_compile_options(${target} PRIVATE $<$<CONFIG:>:-O2>)
