@@ -20,8 +20,8 @@ struct Comparison {
   std::string title;
   std::string model;
   std::vector<std::string> files;
-  std::string smallest;  ///< a file with next to nothing in it, to tell the memory of the data from that of
-                         ///< the program; may be empty
+  std::string smallest = {};  ///< a file with next to nothing in it, to tell the memory of the data from that
+                              ///< of the program; may be empty
   std::uint32_t passes = 1;  ///< over all files, in one process; the first is told apart
 };
 

@@ -407,7 +407,7 @@ Result<History> minimise_by(const CheckReport& report, const HistoryTable& check
     // Of transactions alone, the witness names lines and not positions.
     const Witness wanted = finding.witnesses.empty() ? Witness() : finding.witnesses.front();
     finding = checker.check(history, clock.budget());
-    std::ranges::stable_partition(finding.witnesses, [&](const Witness& witness) {
+    std::stable_partition(finding.witnesses.begin(), finding.witnesses.end(), [&](const Witness& witness) {
       return witness.anomaly == wanted.anomaly && witness.key == wanted.key;
     });
   }

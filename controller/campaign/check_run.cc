@@ -123,7 +123,7 @@ Status minimise_headline(const RunResult& run, const CheckOptions& options, Chec
   Finding told = subject.finding != nullptr ? *subject.finding : file.findings.front();
   if (std::optional<Witness> witness = report::told_witness(run.history, run.verdict)) {
     // The minimiser tries hardest to keep the first step.
-    std::ranges::stable_partition(witness->stuck, [&](const WitnessStep& step) {
+    std::stable_partition(witness->stuck.begin(), witness->stuck.end(), [&](const WitnessStep& step) {
       return step.invoke == run.verdict.headline.offending;
     });
     told.witnesses = {*std::move(witness)};

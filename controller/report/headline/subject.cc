@@ -203,7 +203,7 @@ std::optional<Witness> told_witness(const HistoryTable& history, const VerdictRe
   }
   if (subject.witness == nullptr) witness.edges = missed_write_edges(history, headline);
   // A picture has room for only the first steps.
-  std::ranges::stable_partition(witness.stuck, [&](const WitnessStep& step) {
+  std::stable_partition(witness.stuck.begin(), witness.stuck.end(), [&](const WitnessStep& step) {
     return std::ranges::count(headline.operations, step.invoke) > 0;
   });
   return witness;
