@@ -22,7 +22,7 @@ struct Comparison {
   std::vector<std::string> files;
   std::string smallest = {};  ///< a file with next to nothing in it, to tell the memory of the data from that
                               ///< of the program; may be empty
-  std::uint32_t passes = 1;  ///< over all files, in one process; the first is told apart
+  std::uint32_t passes = 1;   ///< over all files, in one process; the first is told apart
 };
 
 struct Rounds {

@@ -104,7 +104,8 @@ class Workloads(Case):
         verdict = json.loads((self.last / "verdict.json").read_text())
         message = int(re.search(r"message (\d+)", verdict["headline"])[1])
         self.assertEqual(self.history()[verdict["violation"]["operations"][0]]["value"], message)
-        self.assertRegex((self.last / "report.html").read_text().split("</article>")[0], rf"broadcast {message}\b")
+        self.assertRegex((self.last / "report.html").read_text().split("</article>")[0],
+                         rf"broadcast {message}\b")
         self.ordeal("check store/latest", 1, f"the write of {message} was")
 
     def test_set(self):

@@ -35,7 +35,8 @@ class Connection(socketserver.StreamRequestHandler):
     def handle(self) -> None:
         for line in self.rfile:
             request = json.loads(line)
-            when, signal = (network == "resets" and next(mishaps[request["do"]])) or ("now", "answer")
+            mishap = next(mishaps[request["do"]]) if network == "resets" else None
+            when, signal = mishap or ("now", "answer")
             reply = answer(request) if when == "now" else None
             if when == "late":  # As if a proxy passed it on after it had dropped the client.
                 threading.Timer(0.2, answer, [request]).start()
