@@ -132,8 +132,10 @@ TEST(LockReport, FirstSentenceNamesTheCause) {
 
 TEST(LockReport, DrawsHoldersAndTheLateWrite) {
   Plan plan = shipped("locks/clock-jump");
-  EXPECT_THAT(report::render_report(report_of(plan)).value(),
-              AllOf(HasSubstr("overwrites the update"), HasSubstr(R"(class="lock-hold shared")")));
+  // The picture shows the headline's violation, which here is the double lock before the lost update.
+  EXPECT_THAT(report::render_report(report_of(plan)).value(), HasSubstr(R"(class="lock-hold shared")"));
+  EXPECT_THAT(report::render_report(report_of(shipped("locks/pause"))).value(),
+              HasSubstr("overwrites the update"));
   plan.lock.fencing = Fencing::kMajority;
   report::ReportInput fenced = report_of(plan);
   History history = fenced.history.to_history();
