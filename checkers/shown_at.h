@@ -22,4 +22,10 @@ namespace ordeal {
   return named ? last : std::numeric_limits<std::size_t>::max();
 }
 
+/// Whether what the witness misses came back later. That must not hide what is gone for good, so such a
+/// witness is told after the others of its finding, however early it is.
+[[nodiscard]] inline bool is_transient(const Witness& witness) {
+  return witness.anomaly == "stale";
+}
+
 }  // namespace ordeal

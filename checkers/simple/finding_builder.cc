@@ -33,8 +33,8 @@ void FindingBuilder::accuse(std::string_view name, Witness witness, const std::s
   witness.anomaly = anomaly_code(name);
   if (!key_.is_nil()) witness.key = key_;
   std::vector<Witness>& kept = finding_.witnesses;
-  const auto place = std::ranges::upper_bound(kept, shown_at(witness), {},
-                                              [](const Witness& each) { return shown_at(each); });
+  const auto rank = [](const Witness& each) { return std::pair(is_transient(each), shown_at(each)); };
+  const auto place = std::ranges::upper_bound(kept, rank(witness), {}, rank);
   if (place == kept.begin()) finding_.why = about_key(witness.why);
   kept.insert(place, std::move(witness));
   if (kept.size() > kWitnessesMax) kept.pop_back();

@@ -114,7 +114,9 @@ Subject choose_subject(const std::vector<Finding>& findings) {
   return best_subject(findings, [](const Subject& subject) {
     const std::string& checker = subject.finding->checker;
     const int silence = checker == "liveness" ? 2 : checker == "availability" ? 1 : 0;
-    return std::tuple(silence, checker == "live", came_to_light(subject));
+    const bool hides_worse = subject.witness != nullptr && is_transient(*subject.witness) &&
+                             !is_transient(subject.finding->witnesses.front());
+    return std::tuple(silence, checker == "live", hides_worse, came_to_light(subject));
   });
 }
 

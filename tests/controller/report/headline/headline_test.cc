@@ -285,6 +285,19 @@ TEST(Headline, KeepsItsKindWhenTheSentencesAreReworded) {
   set.read(2, Value::List{});
   expect(*make_set_full_checker(StaleReads::kForbidden), set, "lost", "lost write");
 
+  // However many reads were stale before it, the loss is told.
+  HistoryBuilder stale_first;
+  Value::List kept;
+  for (int element = 1; element <= 7; ++element) {
+    stale_first.invoke(1, "add", element);
+    stale_first.ok(1);
+    stale_first.read(2, kept);
+    kept.emplace_back(element);
+  }
+  expect(*make_set_full_checker(StaleReads::kForbidden), stale_first, "lost", "lost write");
+  stale_first.read(2, kept);
+  expect(*make_set_full_checker(StaleReads::kForbidden), stale_first, "stale", "stale read");
+
   HistoryBuilder made_up;
   made_up.read(2, 1);
   expect(*make_linearizable_register_checker(), made_up, "non-linearizable", "thin-air read");
