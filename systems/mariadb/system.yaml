@@ -4,8 +4,9 @@ name: mariadb
 nodes: 1
 options:
   isolation: [serializable, repeatable read, read committed]
-  snapshot: ["OFF", "ON"]      # innodb_snapshot_isolation, which is ON by default from 11.6.2
-  think_ms: 5                  # the longest pause between two statements of a transaction
+  snapshot: ["OFF", "ON"]          # innodb_snapshot_isolation, which is ON by default from 11.6.2
+  binlog: [skip-log-bin, log-bin]  # without it, a kill can undo a commit that others have read
+  think_ms: 5                      # the longest pause between two statements of a transaction
 needs:
   mariadbd: apt-get install mariadb-server
   /usr/bin/python3 -c "import pymysql": apt-get install python3-pymysql
@@ -22,6 +23,8 @@ node:
       innodb_log_file_size=8M
       innodb_lock_wait_timeout=1
       innodb_snapshot_isolation={{snapshot}}
+      {{binlog}}
+      sync_binlog=1
   before_first_start:
     - run: [mariadb-install-db, "--defaults-file={{data}}/my.cnf", --skip-test-db]
   processes:
