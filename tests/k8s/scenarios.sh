@@ -260,7 +260,7 @@ private_files() {
   sed -i 's|^connections = {}|&\nassert open(".env").read()|' etcd/src/client.py
   plan 3s 'at: 1s, for: 1s, fault: pause, target: n2'
   run 0 "${attached[@]}" "${job[@]}"
-  sed -i 's|^options: {|&password: {secret: true, file: .env}, |' etcd/system.yaml
+  sed -i 's|^options:$|&\n  password: {secret: true, file: .env}|' etcd/system.yaml
   sed -i 's|^assert \(.*\)|print(\1, file=sys.stderr)|' etcd/src/client.py
   run 254 --env k8s --system ./etcd --plan plan.yaml
   says "'password' is secret"
