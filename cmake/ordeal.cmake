@@ -192,13 +192,17 @@ function(ordeal_compile_options target)
     # At -O3 it also sees overlapping copies in `"a" + std::string(...)`.
     target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-Wno-restrict>)
   endif()
+  file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND folder MATCHES "^(node/(host/duties|kv|raft)|controller/(run|sim))$")
+    # The simulator's time goes into these. Their unity files use up g++'s budget for inlining, and then call even a string's move.
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:--param=inline-unit-growth=200>)
+  endif()
   # Without a build type, as in many a small project, CMake asks for no optimisation, and checkers take ten times as long.
   target_compile_options(${target} PRIVATE $<$<CONFIG:>:-O2>)
   if(ORDEAL_QUICK_BUILD)
     # One unity file for the whole target: most of the time goes into templates that all of its sources share.
     set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
     # These folders mostly wait for sockets and processes, or run once. Optimising them takes minutes and saves seconds.
-    file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
     if(folder MATCHES "^(controller/(campaign|cli|env|experiments|learn|report|serve|shards|systems)|nemesis/agent|node/supervisor)$")
       target_compile_options(${target} PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
     endif()

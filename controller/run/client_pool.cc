@@ -16,7 +16,7 @@ Plan for_examiner(Plan plan) {
 
 }  // namespace
 
-Op completion_of(ClientPool::Ended ended) {
+Op completion_of(ClientPool::Ended&& ended) {
   ClientOutcome& outcome = ended.outcome;
   Op op = std::move(ended.invoke);
   op.type = outcome.type;

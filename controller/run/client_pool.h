@@ -108,6 +108,6 @@ class ClientPool {
 };
 
 /// The history's event for it, without index and time.
-[[nodiscard]] Op completion_of(ClientPool::Ended ended);
+[[nodiscard]] Op completion_of(ClientPool::Ended&& ended);
 
 }  // namespace ordeal

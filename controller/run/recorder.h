@@ -9,7 +9,7 @@ class Recorder {
  public:
   explicit Recorder(MonotonicTime start) : start_(start) {}
 
-  void append(Op op, MonotonicTime now, RunOutput& output) {
+  void append(Op&& op, MonotonicTime now, RunOutput& output) {
     op.index = next_index_++;
     op.time = now - start_;
     output.history.push_back(std::move(op));

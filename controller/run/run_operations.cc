@@ -144,7 +144,7 @@ std::optional<MonotonicTime> RunLoop::State::next_growth() const {
   return std::max(arrivals.next(), last_growth) + kProgramGap;
 }
 
-void RunLoop::State::start(Slot slot, Op op, std::optional<MonotonicTime> planned) {
+void RunLoop::State::start(Slot slot, Op&& op, std::optional<MonotonicTime> planned) {
   op.type = OpType::kInvoke;
   op.process = clients.process(slot);
   if (planned) op.intended = recorder.since_start(*planned);
@@ -156,7 +156,7 @@ void RunLoop::State::start(Slot slot, Op op, std::optional<MonotonicTime> planne
   finish(std::move(started.ended));
 }
 
-void RunLoop::State::finish(std::optional<ClientPool::Ended> ended) {
+void RunLoop::State::finish(std::optional<ClientPool::Ended>&& ended) {
   if (!ended) return;
   if (readiness.owns(ended->slot)) {
     readiness.ended(*ended, now.monotonic);
@@ -196,7 +196,7 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended> ended) {
     examiner.load_completed(invoke, Op(output->history.back()), now.monotonic, *output);
 }
 
-void RunLoop::State::record(Op op) {
+void RunLoop::State::record(Op&& op) {
   recorder.append(std::move(op), now.monotonic, *output);
   examiner.recorded(output->history.back());
   const std::vector<Value> retired = workload->take_retired();

@@ -72,12 +72,12 @@ struct RunLoop::State {
   std::optional<Slot> free_slot();
   /// When an open loop may add a client, if nobody is free until then; none when there are enough.
   [[nodiscard]] std::optional<MonotonicTime> next_growth() const;
-  void start(Slot slot, Op op, std::optional<MonotonicTime> planned);
-  void finish(std::optional<ClientPool::Ended> ended);
+  void start(Slot slot, Op&& op, std::optional<MonotonicTime> planned);
+  void finish(std::optional<ClientPool::Ended>&& ended);
   void fire_due();
   void add_client();
   /// Appends to the history, and watches it while the load goes on.
-  void record(Op op);
+  void record(Op&& op);
   [[nodiscard]] std::uint64_t open_operations() const;
   [[nodiscard]] std::uint64_t open_final_reads() const;
 

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <deque>
+#include <memory>
 #include <utility>
 #include <vector>
 
@@ -21,11 +21,11 @@ class EventQueue {
   void push(MonotonicTime at, Given&& event) {
     if (free_.empty()) {
       free_.push_back(static_cast<std::uint32_t>(events_.size()));
-      events_.emplace_back();
+      events_.push_back(std::make_unique<Event>());
     }
     const std::uint32_t slot = free_.back();
     free_.pop_back();
-    events_[slot] = std::forward<Given>(event);
+    *events_[slot] = std::forward<Given>(event);
     heap_.push_back({at, ++pushed_, slot});
     std::push_heap(heap_.begin(), heap_.end(), Later());
   }
@@ -42,7 +42,7 @@ class EventQueue {
     std::pop_heap(heap_.begin(), heap_.end(), Later());
     const std::uint32_t slot = heap_.back().slot;
     heap_.pop_back();
-    happen(events_[slot]);
+    happen(*events_[slot]);
     free_.push_back(slot);
   }
 
@@ -59,7 +59,7 @@ class EventQueue {
   };
 
   std::vector<Place> heap_;
-  std::deque<Event> events_;  ///< where a place points; a push moves none of the others
+  std::vector<std::unique_ptr<Event>> events_;  ///< where a place points; a push moves none of the others
   std::vector<std::uint32_t> free_;
   std::uint64_t pushed_ = 0;
 };

@@ -27,8 +27,9 @@ void judge_history(const std::vector<std::unique_ptr<Checker>>& checkers, const 
                    SimResult& result) {
   Budget budget;
   budget.steps_max = options.checker_steps_max;
+  const HistoryTable table(result.history);
   for (const auto& checker : checkers) {
-    Finding finding = checker->check(result.history, budget);
+    Finding finding = checker->check(table, budget);
     const bool invalid = finding.verdict == Verdict::kInvalid;
     const bool first = result.outcome == Outcome::kGood || (invalid && !result.bad());
     if (finding.verdict != Verdict::kValid && first) {
@@ -178,7 +179,7 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
                              to_text(world.broken()->at - MonotonicTime()), result.broken_text);
     result.broken_at = world.broken()->at;
   }
-  result.history = world.history();
+  result.history = world.take_history();
   std::vector<std::unique_ptr<Checker>> checkers = make_checkers(loop.workload(), plan);
   add_replica_checker(result.summary.replicas, checkers);
   if (judges_recovery(plan, *settings)) checkers.push_back(make_recovery_checker(plan));

@@ -103,7 +103,7 @@ class World : private NodeOutlet {
   [[nodiscard]] const std::optional<std::string>& beyond_promise() const { return beyond_promise_; }
   /// Of faults that did not strike, and why.
   [[nodiscard]] const std::vector<std::string>& notes() const { return notes_; }
-  [[nodiscard]] const History& history() const { return history_; }
+  [[nodiscard]] History take_history() { return std::move(history_); }
   [[nodiscard]] MonotonicTime now() const { return now_; }
   [[nodiscard]] std::uint64_t events() const { return events_; }
   /// A fold over every event.
