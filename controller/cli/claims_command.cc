@@ -2,6 +2,8 @@
 
 #include "common/byte_text.h"
 #include "controller/campaign/shipped_files.h"
+#include "controller/cli/progress_line.h"
+#include "controller/cli/terminal.h"
 #include "controller/experiments/runner/claim_folder.h"
 #include "controller/report/encode.h"
 #include "controller/report/experiments/experiment_page.h"
@@ -92,9 +94,10 @@ Result<std::vector<ChosenExperiment>> choose_claims(const ClaimFolder& folder, c
 int list_claims_command(const ClaimsOptions& claims, const ExperimentOptions& options) {
   const Result<ClaimFolder> folder = read_measured_claims(claims, options.store);
   if (!folder.ok()) return experiment_failed(folder.error());
-  std::string text = folder->series.about + "\n\n";
+  std::string about = folder->series.about + "\n\n";
   if (const std::string tally = tally_words(folder->claims); !tally.empty())
-    text += fmt::format("{}. {}\n\n", tally, experiments::kOutcomesExplained);
+    about += fmt::format("{}. {}\n\n", tally, experiments::kOutcomesExplained);
+  std::string text;
   for (const experiments::Episode& episode : folder->series.episodes) {
     text += fmt::format("{}  {}\n", episode.id, episode.topic);
     for (const MeasuredClaim* claim : claims_of(episode, folder->claims)) {
@@ -104,7 +107,11 @@ int list_claims_command(const ClaimsOptions& claims, const ExperimentOptions& op
     const std::string untested = untested_words(episode, folder->claims);
     if (!untested.empty()) text += fmt::format("    not tested: {}\n", untested);
   }
-  fmt::print("{}\nTo test one, run `ordeal claims run NAME`.\n", printable(text));
+  // A pipe gets one line for each sentence, so that it can be searched.
+  const auto fit = [](const std::string& lines, std::size_t indent) {
+    return rewrites_lines(stdout) ? fit_output(printable(lines), indent) : printable(lines);
+  };
+  fmt::print("{}{}\nTo test one, run `ordeal claims run NAME`.\n", fit(about, 0), fit(text, 8));
   return kExitValid;
 }
 

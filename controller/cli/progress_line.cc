@@ -35,7 +35,8 @@ std::string progress_text(const RunProgress& progress, Duration time_limit, doub
   }
   if (!progress.faults_in_force.empty())
     text += fmt::format("  {}", fmt::join(progress.faults_in_force, "; "));
-  text += progress.leader == kNoNode ? "  no leader" : "  leader " + node_name(progress.leader);
+  if (progress.leader != kNoNode) text += "  leader " + node_name(progress.leader);
+  if (progress.leader == kNoNode && !progress.leaderless) text += "  no leader";
   text += fmt::format("  {:.0f}/s  {} ok", rate, progress.ok);
   if (progress.mismatch > 0) text += fmt::format(" {} mismatch", progress.mismatch);
   return text + fmt::format(" {} fail {} info", progress.fail - progress.mismatch, progress.info);

@@ -407,9 +407,8 @@ void ReadBack::name_unread_nodes() {
     tally_.leave_unchecked("nodes-unread",
                            "the data on each single node, because a lock client chooses its nodes itself");
   } else if (!unread.empty()) {
-    tally_.leave_unchecked(
-        "nodes-unread",
-        fmt::format("the data on {}, which left final reads to other nodes", name_nodes(unread)));
+    tally_.leave_unchecked("nodes-unread", fmt::format("the data on {}, which the final reads did not reach",
+                                                       name_nodes(unread)));
   }
 }
 

@@ -55,6 +55,12 @@ TEST(ProgressText, SaysWhenNobodyLeads) {
   EXPECT_NE(progress_text({}, seconds(60), 0.0).find("no leader"), std::string::npos);
 }
 
+TEST(ProgressText, DoesNotMissALeaderWhereThereIsNone) {
+  RunProgress progress;
+  progress.leaderless = true;
+  EXPECT_EQ(progress_text(progress, seconds(60), 0.0).find("leader"), std::string::npos);
+}
+
 TEST(ProgressLine, WritesWholeLinesWhereThereIsNoTerminal) {
   std::FILE* out = std::tmpfile();
   ASSERT_NE(out, nullptr);

@@ -115,6 +115,12 @@ class Terminal(unittest.TestCase):
         self.assertGreater(len(told), 6)
         self.assertLessEqual(max(map(len, told)), 62, lines)
 
+    def test_the_claims_are_wrapped_only_on_a_terminal(self):
+        shown, piped = self.on_terminal("claims"), self.piped("claims")
+        self.assertLessEqual(max(map(len, shown.splitlines())), 80)
+        self.assertGreater(max(map(len, piped.splitlines())), 110)
+        self.assertEqual(shown.split(), piped.split())
+
     def test_verbose_adds_the_reasoning_and_wraps_nothing(self):
         self.assertNotIn("cannot come next", self.piped(*STALE_READ))
         headline = json.loads(self.stored("verdict.json"))["headline"]
