@@ -70,7 +70,8 @@ class Repair(CourseTest):
 
     def test_only_pinging_the_primary(self):
         server = self.server(FORWARD, "        ask(primary, request)\n")
-        self.wrong(3, "server.py", server, "whole again|on its way")
+        # The kill, too, leaves a follower behind if it comes between a write and its copy.
+        self.wrong(3, "server.py", server, "whole again|on its way|were killed")
 
     def test_forgetting(self):
         self.wrong(3, "server.py", self.server("os.path.exists(path)", "False"), "starts again")
