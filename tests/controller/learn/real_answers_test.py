@@ -60,7 +60,8 @@ class Repair(CourseTest):
 
     def test_refusing_a_write_that_was_not_copied(self):
         server = edited(self.student.read("server.py"), "pass  #", "raise  #")
-        self.wrong(3, "server.py", server, "without an `ok`|on its way")
+        # A follower that missed such a write is still behind after the heal, which may be what shows first.
+        self.wrong(3, "server.py", server, "without an `ok`|on its way|whole again")
 
     def test_writing_only_while_all_followers_answer(self):
         check = ('        for host in everybody[1:] if request["do"] == "put" else []:\n'
