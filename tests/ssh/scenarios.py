@@ -312,13 +312,18 @@ class Long(Case):
     def test_a_killed_ssh_leaves_nothing_and_makes_the_run_vacuous(self):
         run = self.start_lasting_faults()
         for pid in [pid for pid in descendants(run.pid) if name_of(pid) == "ssh"]:
-            os.kill(pid, signal.SIGKILL)
+            # Ordeal ends the other sessions when it loses one.
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
         self.assert_clean_after("kill -9 of ssh")
         self.assert_vacuous(run)
 
     def set_links(self, state):
         for host in HOSTS:
             subprocess.run(["ip", "link", "set", host, state], check=True)
+        # An address lookup that began while the link was down may still fail the next connection.
+        for host in HOSTS if state == "up" else []:
+            wait_for(lambda: subprocess.run(["ssh", "-F", CONFIG, host, "true"]).returncode == 0, "a login")
 
     def test_a_dead_link_leaves_nothing(self):
         run = self.start_lasting_faults()
