@@ -27,7 +27,7 @@ std::string phase_text(const RunProgress& progress, Duration time_limit) {
 
 }  // namespace
 
-std::string progress_text(const RunProgress& progress, Duration time_limit, double rate) {
+std::string progress_text(const RunProgress& progress, Duration time_limit, double rate, bool has_leaders) {
   std::string text = phase_text(progress, time_limit);
   if (progress.violation) {
     text +=
@@ -36,7 +36,7 @@ std::string progress_text(const RunProgress& progress, Duration time_limit, doub
   if (!progress.faults_in_force.empty())
     text += fmt::format("  {}", fmt::join(progress.faults_in_force, "; "));
   if (progress.leader != kNoNode) text += "  leader " + node_name(progress.leader);
-  if (progress.leader == kNoNode && !progress.leaderless) text += "  no leader";
+  if (progress.leader == kNoNode && has_leaders) text += "  no leader";
   text += fmt::format("  {:.0f}/s  {} ok", rate, progress.ok);
   if (progress.mismatch > 0) text += fmt::format(" {} mismatch", progress.mismatch);
   return text + fmt::format(" {} fail {} info", progress.fail - progress.mismatch, progress.info);

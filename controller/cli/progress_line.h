@@ -10,8 +10,10 @@
 namespace ordeal::cli {
 
 /// "load 12s of 60s  partition n1|n2,n3  leader n2  431/s  4980 ok 190 fail 40 info". What matters most comes
-/// first, because a narrow terminal shows the beginning: a violation, then what is broken.
-[[nodiscard]] std::string progress_text(const RunProgress& progress, Duration time_limit, double rate);
+/// first, because a narrow terminal shows the beginning: a violation, then what is broken. Without
+/// `has_leaders`, it does not say that there is none.
+[[nodiscard]] std::string progress_text(const RunProgress& progress, Duration time_limit, double rate,
+                                        bool has_leaders = true);
 
 /// Whether lines on `out` can be rewritten in place.
 [[nodiscard]] bool rewrites_lines(std::FILE* out);

@@ -9,6 +9,7 @@
 #include "controller/cli/results.h"
 #include "controller/cli/terminal.h"
 #include "controller/cli/verdict_text.h"
+#include "controller/plan/protocol_rules.h"
 #include "controller/report/fault_effects.h"
 #include "controller/report/sides.h"
 #include "controller/store/store.h"
@@ -92,13 +93,16 @@ void RunPrinter::started(const report::RunInfo& info, const std::filesystem::pat
 }
 
 void RunPrinter::progress(const RunProgress& progress) {
+  // An external system has leaders if its client ever names one.
+  saw_leader_ = saw_leader_ || progress.leader != kNoNode;
   if (!line().is_due()) return;
   const Duration age = line().age();
   const double rate =
       shown_ ? static_cast<double>(progress.invoked - invoked_) / (age - *shown_).seconds() : 0.0;
   shown_ = age;
   invoked_ = progress.invoked;
-  const std::string text = progress_text(progress, plan_.time_limit, rate);
+  const std::string text =
+      progress_text(progress, plan_.time_limit, rate, saw_leader_ || powers_of(plan_).leader);
   line().show(is_verbose() || rewrites_lines(stderr) ? text : fit_line(text, kOutputColumnsMax));
 }
 

@@ -45,6 +45,7 @@ class RunPrinter final : public campaign::Observer {
   std::optional<Duration> shown_;     ///< the line's age when it was last shown
   std::uint64_t invoked_ = 0;         ///< by then
   bool load_ended_ = false;
+  bool saw_leader_ = false;
 };
 
 /// For --json and --junit. `length` as for record_result.

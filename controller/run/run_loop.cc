@@ -458,7 +458,6 @@ RunProgress RunLoop::progress() const {
   progress.info = total.info;
   progress.open = state.open_operations();
   progress.leader = state.cluster.leader();
-  progress.leaderless = !state.powers.leader;
   progress.term = state.cluster.term();
   progress.faults_in_force = state.faults.in_force();
   progress.faults_asked = state.faults.counts().asked;

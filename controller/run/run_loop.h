@@ -117,7 +117,6 @@ struct RunProgress {
   std::uint64_t faults_healed = 0;         ///< gone by probe
   std::optional<LiveViolation> violation;  ///< the first, where the workload can be watched
   std::uint64_t mismatch = 0;              ///< the part of `fail` whose comparison found another value
-  bool leaderless = false;                 ///< the system has no leader, or does not name it
 };
 
 /// When a phase began and ended, on the history's clock.

@@ -56,9 +56,7 @@ TEST(ProgressText, SaysWhenNobodyLeads) {
 }
 
 TEST(ProgressText, DoesNotMissALeaderWhereThereIsNone) {
-  RunProgress progress;
-  progress.leaderless = true;
-  EXPECT_EQ(progress_text(progress, seconds(60), 0.0).find("leader"), std::string::npos);
+  EXPECT_EQ(progress_text({}, seconds(60), 0.0, /*has_leaders=*/false).find("leader"), std::string::npos);
 }
 
 TEST(ProgressLine, WritesWholeLinesWhereThereIsNoTerminal) {
