@@ -3,7 +3,6 @@
 # Version: zookeeper 3.8.0, from Debian 12
 # Shows: non-linearizable
 # Cure: none known
-# Rare: it depends on the machine's timing, so add --test-count 10
 version: 1
 name: zookeeper-log-gap
 system: zookeeper

@@ -182,27 +182,18 @@ class Notes:
         for note in self.notes["outage"]:
             begin, end = note["at"], note["at"] + note["seconds"]
             longest = 0
-            faults, healed = self.fault_times()
-            if self.follows_recovery(begin, healed):
-                continue
-            for start, stop in sorted(faults) + [(end, end)]:
+            for start, stop in sorted(self.fault_times()) + [(end, end)]:
                 longest = max(longest, min(start, end) - begin)
                 begin = max(begin, stop)
             if longest >= CLEARLY_LONGER * self.combination.recovery:
                 yield f"an outage lasted {min(longest, 999):.1f} s without a fault"
 
-    def follows_recovery(self, outage, healed):
-        """Whether a write began the outage when the store had served another since the final heal. Some write
-        is the last of a run, and nothing can show what it causes."""
-        return self.combination.settings["trigger"] == "write" and any(
-            step.type == "ok" and healed <= step.begin < outage for step in self.steps if step.f != "read")
-
     def fault_times(self):
-        """When each fault may have been active, and when the final heal was, on the clock of the notes."""
+        """When each fault may have been active, on the clock of the notes."""
         history = read_lines(self.history_file)
         offset = self.clock_offset(history)
         if offset is None:
-            return [(-math.inf, math.inf)], math.inf
+            return [(-math.inf, math.inf)]
         starts, stops, healed = {}, {}, math.inf
         for event in (event for event in history if event["process"] == "nemesis"):
             time = event["time"] / 1e9 + offset
@@ -212,7 +203,7 @@ class Notes:
                 stops[event["value"]["fault"]] = time
             elif event["f"] == "heal" and event["type"] == "ok":
                 healed = time
-        return [(start, stops.get(fault, healed)) for fault, start in starts.items()], healed
+        return [(start, stops.get(fault, healed)) for fault, start in starts.items()]
 
     def clock_offset(self, history):
         """Aligns the clocks by the first operation of the load that succeeded and was not a read."""

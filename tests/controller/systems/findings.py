@@ -2,8 +2,7 @@
 """Runs the plans of plans/findings, and checks what their opening comments say.
 
 A plan must be invalid with the anomaly of `Shows` in most runs. With the flags of `Cure`, every run must be
-valid. A plan whose server is not installed is skipped. A plan with a line `Rare` depends on a race that
-it cannot force, so each of its runs must show the anomaly or be valid.
+valid. A plan whose server is not installed is skipped.
 """
 import argparse
 import concurrent.futures
@@ -60,14 +59,8 @@ def check(name):
     if code == ENVIRONMENT_ERROR:
         print(f"skipped: the finding {name}: {output.splitlines()[-1]}", flush=True)
         return True
-    runs = [run(name, []) for _ in range(options.runs)]
-    wanted = options.runs // 2 + 1
-    if "Rare" in said:
-        wanted = sum(each[0] != 0 for each in runs)
-    if wanted == 0:
-        print(f"skipped: the finding {name}, which is rare: all {len(runs)} runs were valid", flush=True)
-        return True
-    passed = report(name, said["Shows"], runs, wanted, lambda each: each[0] == 1 and said["Shows"] in each[1])
+    passed = report(name, said["Shows"], [run(name, []) for _ in range(options.runs)], options.runs // 2 + 1,
+                    lambda each: each[0] == 1 and said["Shows"] in each[1])
     if said["Cure"].startswith("--") and not options.no_cures:
         cured = [run(name, shlex.split(said["Cure"])) for _ in range(options.runs)]
         passed &= report(name, f"valid with {said['Cure']}", cured, options.runs, lambda each: each[0] == 0)
