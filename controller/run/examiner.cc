@@ -43,6 +43,7 @@ void Examiner::load_completed(const Op& invoke, const Op& completion, MonotonicT
 
 void Examiner::recorded(const Op& event) {
   if (!in_charge_) return;
+  probes_.recorded(event);
   read_back_.recorded(event);
   damage_reads_.recorded(event);
 }
@@ -153,8 +154,8 @@ std::vector<NodeId> Examiner::read_damage(const std::vector<NodeId>& flipped, No
 void Examiner::begin_recovery(bool thorough, MonotonicTime now, RunOutput& output) {
   stage_ = Stage::kRecovery;
   thorough_ = thorough;
-  if (in_charge_ && thorough && examiner_watches_load(plan_) && roll_.misses_nodes())
-    roll_call_until_ = now + plan_.expect_recovery;
+  must_confirm_ = in_charge_ && thorough && examiner_watches_load(plan_);
+  if (must_confirm_ && roll_.misses_nodes()) roll_call_until_ = now + plan_.expect_recovery;
   roll_.healed();
   probes_.begin_last(
       {.anything = in_charge_, .kinds = in_charge_ && thorough, .nodes = plan_.expect_every_node && thorough},
@@ -165,8 +166,13 @@ bool Examiner::run_recovery(Now now, RunOutput& output) {
   if (stage_ == Stage::kRollCall && !run_roll_call(now, output)) return false;
   const bool is_over = probes_.run_last(now, output);
   take_replies(now.monotonic, output);
-  if (!is_over || !roll_call_until_ || !tally_.blames().empty() || !probes_.recovered()) return is_over;
-  stage_ = Stage::kRollCall;
+  if (!is_over || !must_confirm_ || !tally_.blames().empty() || !probes_.recovered()) return is_over;
+  if (roll_call_until_) {
+    stage_ = Stage::kRollCall;
+  } else {
+    if (!probes_.begin_confirming(now.monotonic, output)) return false;
+    must_confirm_ = false;
+  }
   return run_recovery(now, output);
 }
 

@@ -234,6 +234,18 @@ bool RecoveryProbes::run_last(Now now, RunOutput& output) {
   return doubts_.empty();
 }
 
+bool RecoveryProbes::begin_confirming(MonotonicTime now, RunOutput& output) {
+  if (!confirm_at_) confirm_at_ = now + step_;
+  if (contested_.has_open_requests() && now < *confirm_at_) return false;
+  begin_last({}, now, output);
+  // One node is asked, so that no further refusal overlaps the success.
+  for (const auto& [kind, is_served] : kinds_) {
+    if (contested_.is_contested(kind))
+      doubts_.try_emplace({kind, kNoNode}, Doubt{now, contested_.last_server(kind)});
+  }
+  return true;
+}
+
 void RecoveryProbes::give_up(const Goal& goal, MonotonicTime now, RunOutput& output) {
   const std::string& told = doubts_.at(goal).error;
   const std::string when = fmt::format("within {} after the last fault. The last error was: {}",
@@ -265,7 +277,9 @@ void RecoveryProbes::begin_due(MonotonicTime now, RunOutput& output) {
 std::vector<RecoveryProbes::Goal> RecoveryProbes::goals_at(NodeId node) const {
   std::vector<Goal> goals;
   for (const auto& [goal, doubt] : doubts_) {
-    if ((deadline_ || doubt.is_asked) && (goal.node == kNoNode || goal.node == node)) goals.push_back(goal);
+    const bool is_due =
+        doubt.is_asked || (deadline_ && (doubt.asked_first == kNoNode || doubt.asked_first == node));
+    if (is_due && (goal.node == kNoNode || goal.node == node)) goals.push_back(goal);
   }
   return goals;
 }
@@ -363,7 +377,7 @@ void RecoveryProbes::record(const Goal& goal, const Doubt& doubt, OpType type, M
 }
 
 std::optional<MonotonicTime> RecoveryProbes::next_due(MonotonicTime now) const {
-  if (doubts_.empty()) return std::nullopt;
+  if (doubts_.empty()) return confirm_at_ > now ? confirm_at_ : std::nullopt;
   std::optional<MonotonicTime> next;
   const auto consider = [&](MonotonicTime at) {
     if (at > now) next = std::min(next.value_or(at), at);

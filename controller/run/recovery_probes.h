@@ -8,6 +8,7 @@
 // length. A probe begins one step after its doubt, and ends at most one step after the recovery. A probe that
 // is longer than the limit therefore proves an outage that was longer too.
 
+#include "controller/run/contested_kinds.h"
 #include "controller/run/examiner_clients.h"
 #include "controller/run/recorder.h"
 #include "controller/run/roll_call.h"
@@ -30,6 +31,7 @@ class RecoveryProbes {
 
   void load_invoked(const Op& invoke, MonotonicTime now);
   void load_completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output);
+  void recorded(const Op& event) { contested_.recorded(event); }
   void replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output);
   /// To be told after each step of the run until `begin_last`.
   void watch(Now now, bool no_fault, RunOutput& output);
@@ -44,6 +46,9 @@ class RecoveryProbes {
   void begin_last(Last wanted, MonotonicTime now, RunOutput& output);
   /// True: all was served, or has had its time. Requires: begin_last.
   [[nodiscard]] bool run_last(Now now, RunOutput& output);
+  /// Doubts the contested kinds once more. False: it waits for open requests first, for at most a step, and
+  /// is to be called again. Requires: `run_last` is over.
+  [[nodiscard]] bool begin_confirming(MonotonicTime now, RunOutput& output);
   /// Ends all doubts, and their probes with an unknown outcome.
   void stop(MonotonicTime now, RunOutput& output);
 
@@ -63,8 +68,9 @@ class RecoveryProbes {
   };
   struct Doubt {
     MonotonicTime since;
-    bool is_asked = false;   ///< it has lasted for a step
-    std::int64_t probe = 0;  ///< its number; 0: it is not in the history yet
+    NodeId asked_first = kNoNode;  ///< if any, the only node to be asked for a step
+    bool is_asked = false;         ///< it has lasted for a step
+    std::int64_t probe = 0;        ///< its number; 0: it is not in the history yet
     std::int64_t tries = 0;
     std::uint32_t misses = 0;  ///< operations in a row that the workload gave, and were of other kinds
     std::uint32_t refusals = 0;
@@ -119,6 +125,8 @@ class RecoveryProbes {
   std::map<Goal, Doubt> doubts_;
   /// The nodes that refused a kind, and since when they have answered it with nothing but mismatches.
   std::map<Goal, std::optional<MonotonicTime>> refusing_;
+  ContestedKinds contested_;
+  std::optional<MonotonicTime> confirm_at_;
   std::map<NodeId, Turn> turns_;
   std::int64_t probes_ = 0;  ///< number of the latest
   std::optional<MonotonicTime> deadline_;

@@ -230,6 +230,31 @@ TEST(Examiner, FindsAWriteOutageThatBeginsWhenANodeRejoinsAfterTheLoad) {
   EXPECT_EQ(anomaly_of(run(seconds(12))), "kind-not-recovered");
 }
 
+TEST(Examiner, FindsAWriteOutageThatBeginsAmongItsOwnRequests) {
+  Plan plan = plan_with_a_pause(seconds(4));
+  plan.time_limit = seconds(2);
+  plan.workload.cas_weight = 0;
+  int outages = 0;
+  for (int last = 1; last <= 8; ++last) {
+    int writes = 0;
+    const Ran ran = examine(plan, [&](const Call& call, Duration at) {
+      return at > milliseconds(2100) && is_write(call) && ++writes > last;
+    });
+    outages += writes > last ? 1 : 0;
+    EXPECT_EQ(ran.recovery.verdict, writes > last ? Verdict::kInvalid : Verdict::kValid) << last;
+  }
+  EXPECT_GE(outages, 1);
+}
+
+TEST(Examiner, ANodeThatNeverTakesWritesIsNoOutage) {
+  Plan plan = plan_with_a_pause(seconds(4));
+  plan.time_limit = seconds(2);
+  const Ran ran =
+      examine(plan, [](const Call& call, Duration) { return call.endpoint == NodeId(3) && is_write(call); });
+  EXPECT_EQ(ran.recovery.verdict, Verdict::kValid) << ran.recovery.why;
+  EXPECT_THAT(ran.summary.vacuous, IsEmpty());
+}
+
 TEST(Examiner, GivesUpOnAClusterThatDoesNotComeBack) {
   Plan plan = plan_with_a_pause(seconds(10));
   plan.time_limit = seconds(5);
