@@ -142,7 +142,7 @@ class MemberSearch {
 }  // namespace
 
 Status check_member_names(const HistoryTable& history, bool by_line) {
-  if (history.extra_names().empty()) return {};
+  if (std::ranges::all_of(history.extra_names(), has_own_meaning)) return {};
   MemberSearch search(history, by_line);
   Status status = search.keys();
   for (const std::string_view f : {"write", "put", "cas", "add", "append", "enqueue", "transfer", "txn"}) {

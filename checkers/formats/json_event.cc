@@ -53,8 +53,8 @@ class PlainEvent {
   PlainEvent(std::string_view line, HistoryTable& table)
       : at_(line.data()), end_(at_ + line.size()), table_(table) {}
 
-  /// False at anything that is not plain.
-  bool parse() {
+  /// False at anything that is not plain. Flattened, because the calls of from_chars cost a tenth of a file.
+  [[gnu::flatten]] bool parse() {
     if (!take('{')) return false;
     do {
       std::string_view name;
