@@ -169,11 +169,11 @@ bool Examiner::run_recovery(Now now, RunOutput& output) {
   if (!is_over || !must_confirm_ || !tally_.blames().empty() || !probes_.recovered()) return is_over;
   if (roll_call_until_) {
     stage_ = Stage::kRollCall;
-  } else {
-    if (!probes_.begin_confirming(now.monotonic, output)) return false;
-    must_confirm_ = false;
+    return run_recovery(now, output);
   }
-  return run_recovery(now, output);
+  const bool is_confirmed = probes_.confirm(now, output);
+  take_replies(now.monotonic, output);
+  return is_confirmed;
 }
 
 /// A node may cause an outage when it rejoins, so what was served before that proves nothing.

@@ -87,7 +87,7 @@ class Examiner {
 
   Stage stage_ = Stage::kStarting;
   bool thorough_ = true;
-  bool must_confirm_ = false;      ///< the contested kinds are still to be asked for
+  bool must_confirm_ = false;      ///< the contested kinds are asked for after the recovery
   bool answered_at_once_ = false;  ///< a request ended in the step that sent it, so the next may be due
   std::map<NodeId, MonotonicTime> ask_again_;
   std::optional<MonotonicTime> roll_call_until_;  ///< none: no node is awaited after the final heal

@@ -44,6 +44,8 @@ std::string kind_of(const Op& invoke) {
 
 void RecoveryProbes::Doubt::refused(const Op& completion) {
   ++refusals;
+  if (completion.type == OpType::kFail && (asked_first == kNoNode || completion.node == asked_first))
+    may_be_backlog = false;
   // What a node says tells more than a timeout.
   if (completion.type == OpType::kFail || error.empty()) error = completion.error;
 }
@@ -204,7 +206,7 @@ void RecoveryProbes::doubt_all(MonotonicTime now) {
 
 void RecoveryProbes::begin_last(Last wanted, MonotonicTime now, RunOutput& output) {
   struck_ = false;
-  deadline_ = now + step_ + plan_.expect_recovery + milliseconds(1);
+  deadline_ = last_deadline(now);
   if (!wanted.kinds) stop(now, output);
   if (wanted.anything) doubts_.try_emplace({}, Doubt{now});
   // Only the holder of a lock is given its other operations.
@@ -234,22 +236,38 @@ bool RecoveryProbes::run_last(Now now, RunOutput& output) {
   return doubts_.empty();
 }
 
-bool RecoveryProbes::begin_confirming(MonotonicTime now, RunOutput& output) {
-  if (!confirm_at_) confirm_at_ = now + step_;
-  if (contested_.has_open_requests() && now < *confirm_at_) return false;
-  begin_last({}, now, output);
-  // One node is asked, so that no further refusal overlaps the success.
+bool RecoveryProbes::confirm(Now now, RunOutput& output) {
+  if (!confirm_at_) confirm_at_ = now.monotonic + step_;
+  if (contested_.has_open_requests() && now.monotonic < *confirm_at_) return false;
+  confirm_at_.reset();
   for (const auto& [kind, is_served] : kinds_) {
-    if (contested_.is_contested(kind))
-      doubts_.try_emplace({kind, kNoNode}, Doubt{now, contested_.last_server(kind)});
+    if (!contested_.is_contested(kind)) continue;
+    if (contested_.has_rounds_left()) {
+      doubts_.try_emplace({kind, kNoNode}, Doubt{now.monotonic, contested_.last_server(kind), true});
+    } else {
+      tally_.leave_unchecked(
+          "kind-recovery",
+          fmt::format("whether {} is still served at the end of the run, because each answer "
+                      "overlapped a later request that was not served",
+                      kind));
+    }
   }
-  return true;
+  if (doubts_.empty()) return true;
+  contested_.begin_round();
+  deadline_ = last_deadline(now.monotonic);
+  send_due(now, output);
+  return false;
+}
+
+MonotonicTime RecoveryProbes::last_deadline(MonotonicTime now) const {
+  return now + step_ + plan_.expect_recovery + milliseconds(1);
 }
 
 void RecoveryProbes::give_up(const Goal& goal, MonotonicTime now, RunOutput& output) {
   const std::string& told = doubts_.at(goal).error;
-  const std::string when = fmt::format("within {} after the last fault. The last error was: {}",
-                                       to_text(plan_.expect_recovery), told.empty() ? "timeout" : told);
+  const std::string when =
+      fmt::format("within {} after the last {}. The last error was: {}", to_text(plan_.expect_recovery),
+                  contested_.had_rounds() ? "one" : "fault", told.empty() ? "timeout" : told);
   if (goal == Goal()) {
     recovered_ = false;
   } else if (goal.kind.empty()) {
@@ -268,9 +286,11 @@ void RecoveryProbes::stop(MonotonicTime now, RunOutput& output) {
 void RecoveryProbes::begin_due(MonotonicTime now, RunOutput& output) {
   for (auto& [goal, doubt] : doubts_) {
     if (now < doubt.since + step_ || std::exchange(doubt.is_asked, true)) continue;
-    if (overloaded_ || (own_workload_ && !goal.kind.empty())) continue;
+    if (overloaded_ || doubt.may_be_backlog || (own_workload_ && !goal.kind.empty())) continue;
     doubt.probe = ++probes_;
     record(goal, doubt, OpType::kInvoke, now, output);
+    // On a busy machine a probe begins late. If it ended on time, it would be too short to prove the outage.
+    if (deadline_) deadline_ = std::max(*deadline_, last_deadline(now - step_));
   }
 }
 

@@ -46,9 +46,9 @@ class RecoveryProbes {
   void begin_last(Last wanted, MonotonicTime now, RunOutput& output);
   /// True: all was served, or has had its time. Requires: begin_last.
   [[nodiscard]] bool run_last(Now now, RunOutput& output);
-  /// Doubts the contested kinds once more. False: it waits for open requests first, for at most a step, and
-  /// is to be called again. Requires: `run_last` is over.
-  [[nodiscard]] bool begin_confirming(MonotonicTime now, RunOutput& output);
+  /// Gives open requests a step, and then doubts the contested kinds. True: none is left to ask for. False:
+  /// call `run_last` until it is over, and then this again. Requires: `run_last` is over.
+  [[nodiscard]] bool confirm(Now now, RunOutput& output);
   /// Ends all doubts, and their probes with an unknown outcome.
   void stop(MonotonicTime now, RunOutput& output);
 
@@ -68,9 +68,13 @@ class RecoveryProbes {
   };
   struct Doubt {
     MonotonicTime since;
-    NodeId asked_first = kNoNode;  ///< if any, the only node to be asked for a step
-    bool is_asked = false;         ///< it has lasted for a step
-    std::int64_t probe = 0;        ///< its number; 0: it is not in the history yet
+    /// If any, the only node to be asked for a step, so that no standby's refusal overlaps its answer.
+    NodeId asked_first = kNoNode;
+    /// A kind that was just served may only be waiting behind abandoned requests. Its silence proves no
+    /// outage, unless the node that is asked first refuses it.
+    bool may_be_backlog = false;
+    bool is_asked = false;   ///< it has lasted for a step
+    std::int64_t probe = 0;  ///< its number; 0: it is not in the history yet
     std::int64_t tries = 0;
     std::uint32_t misses = 0;  ///< operations in a row that the workload gave, and were of other kinds
     std::uint32_t refusals = 0;
@@ -87,6 +91,7 @@ class RecoveryProbes {
   void completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output);
   void blame_refused_kinds(MonotonicTime now);
   void blame_overload(MonotonicTime now);
+  [[nodiscard]] MonotonicTime last_deadline(MonotonicTime now) const;
   void doubt_all(MonotonicTime now);
   void begin_due(MonotonicTime now, RunOutput& output);
   void send_due(Now now, RunOutput& output);

@@ -241,7 +241,8 @@ TEST(Examiner, FindsAWriteOutageThatBeginsAmongItsOwnRequests) {
       return at > milliseconds(2100) && is_write(call) && ++writes > last;
     });
     outages += writes > last ? 1 : 0;
-    EXPECT_EQ(ran.recovery.verdict, writes > last ? Verdict::kInvalid : Verdict::kValid) << last;
+    const bool is_valid = ran.recovery.verdict == Verdict::kValid && ran.summary.vacuous.empty();
+    EXPECT_EQ(is_valid, writes <= last) << last;
   }
   EXPECT_GE(outages, 1);
 }
