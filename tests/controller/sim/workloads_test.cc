@@ -122,8 +122,8 @@ INSTANTIATE_TEST_SUITE_P(
                       Hunted{"long-fork", "R22", "snapshot-isolation"}, Hunted{"bank", "K1", "bank"},
                       Hunted{"set", "R20", "set-full-linearizable"}, Hunted{"counter", "R23", "counter"},
                       Hunted{"queue", "R19", "emptied-queue"}, Hunted{"unique-ids", "R19", "unique-ids"}),
-    [](const auto& info) {
-      std::string name = std::string(info.param.workload) + "_" + info.param.plant;
+    [](const auto& each) {
+      std::string name = std::string(each.param.workload) + "_" + each.param.plant;
       std::ranges::replace(name, '-', '_');
       return name;
     });
