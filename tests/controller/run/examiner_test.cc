@@ -234,17 +234,19 @@ TEST(Examiner, FindsAWriteOutageThatBeginsAmongItsOwnRequests) {
   Plan plan = plan_with_a_pause(seconds(4));
   plan.time_limit = seconds(2);
   plan.workload.cas_weight = 0;
-  int outages = 0;
-  for (int last = 1; last <= 8; ++last) {
-    int writes = 0;
+  // The outage begins behind each write in turn, until the run has no later one.
+  int last = 0;
+  for (int writes = 1; writes > last && last < 100;) {
+    ++last;
+    writes = 0;
     const Ran ran = examine(plan, [&](const Call& call, Duration at) {
       return at > milliseconds(2100) && is_write(call) && ++writes > last;
     });
-    outages += writes > last ? 1 : 0;
     const bool is_valid = ran.recovery.verdict == Verdict::kValid && ran.summary.vacuous.empty();
     EXPECT_EQ(is_valid, writes <= last) << last;
   }
-  EXPECT_GE(outages, 1);
+  EXPECT_GT(last, 1);
+  EXPECT_LT(last, 100);
 }
 
 TEST(Examiner, ANodeThatNeverTakesWritesIsNoOutage) {
