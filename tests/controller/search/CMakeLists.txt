@@ -4,6 +4,9 @@ if(ORDEAL_ROCKSDB)
   add_test(NAME search_run_test COMMAND ${script} FileCalls KilledSearch)
   set_tests_properties(search_run_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600)
+  add_test(NAME search_short_test COMMAND ${script} ShortSearch)
+  set_tests_properties(search_short_test PROPERTIES
+    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600)
   add_test(NAME search_long_test COMMAND ${script} LongSearch)
   set_tests_properties(search_long_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS long TIMEOUT 1200)

@@ -14,6 +14,7 @@ import tempfile
 import unittest
 
 TOY = pathlib.Path(__file__).resolve().parents[2] / "tester" / "toy"
+PANTRY = pathlib.Path(__file__).resolve().parents[3] / "systems" / "pantry"
 EMPTIED = {"when": "file-call", "call": "write", "file": "log", "follows": "create log", "at": "500ms"}
 KILL = {"for": "100ms", "fault": "kill", "target": "that-node"}
 
@@ -160,6 +161,34 @@ class KilledSearch(Search):
         process.send_signal(signal.SIGINT)
         self.assertIn("1 proved nothing", process.communicate(timeout=120)[0])
         self.assertEqual(process.returncode, 2)
+
+
+class ShortSearch(Search):
+    """The pantry acknowledges writes that are still in its buffer, so the first scene with a kill fails."""
+
+    # A write that comes before the first read hides the loss. It hardly does so for all of these keys.
+    LOAD = "plan: {workload: {name: register, keys: 32, mix: {read: 4, write: 1}}}\n"
+    # Two runs are enough: one finds the failure, and one repeats it.
+    RUNS_MAX = 6
+
+    def has_ended(self):
+        pages = self.top.glob("store/search/*/*/report.html")
+        return (any(" leads to: " in page.read_text() for page in pages)
+                or len(list(self.top.glob("store/search/*/*/runs/*.json"))) >= self.RUNS_MAX)
+
+    def test_it_finds_the_planted_bug_and_a_plan_that_repeats_it(self):
+        system = shutil.copytree(PANTRY, self.top / "pantry")
+        (system / "system.yaml").write_text((PANTRY / "system.yaml").read_text() + self.LOAD)
+        process = self.start("search", "--system", "pantry", "--nodes", "1", "--seed", "1")
+        self.wait_for(process, self.has_ended)
+        process.send_signal(signal.SIGINT)
+        output = process.communicate(timeout=120)[0]
+        self.assertEqual(process.returncode, 1, output)
+        self.assertRegex(output, r"(?m)^1\. The fault kill leads to: (stale read|lost write)")
+        (plan,) = self.top.glob("store/search/*/*/problems/*.yaml")
+        self.assertEqual(plan.read_text().count("fault: "), 1, "the other scenes were not removed")
+        self.ordeal(1, "run", "--plan", str(plan))
+        self.ordeal(0, "run", "--plan", str(plan), "--set", "flush=always")
 
 
 class LongSearch(Search):
