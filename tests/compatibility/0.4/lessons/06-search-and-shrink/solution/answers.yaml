@@ -1,0 +1,4 @@
+prediction: few
+story: D B C A
+bug: C
+symptom: A

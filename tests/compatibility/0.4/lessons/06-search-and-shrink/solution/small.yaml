@@ -1,0 +1,2 @@
+# One possible result. The shrinker finds another for each seed.
+{{search.shrunk}}

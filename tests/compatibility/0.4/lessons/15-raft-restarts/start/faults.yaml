@@ -1,0 +1,14 @@
+# The last step runs the lab's own copy of this plan, with your program as `bin`.
+version: 1
+name: restarts
+nodes: 3
+time_limit: 10s
+load: {concurrency: 12, rate: 100}
+client: {operation_timeout: 1s}
+maelstrom: {bin: ./node, workload: lin-kv, latency: 2ms, strict: true}
+expect: {operations: 10}
+faults:
+  events:
+    - {at: 1500ms, for: 1s, fault: partition, shape: isolate-one, target: one}
+    - {at: 3s, for: 300ms, fault: kill, target: majority}
+    - {at: 6s, for: 300ms, fault: kill, target: all}

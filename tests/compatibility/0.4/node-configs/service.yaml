@@ -1,0 +1,14 @@
+# The new settings of service. The data directory cannot be created, so a node that accepts them all reports that and exits.
+id: n1
+cluster: kept
+data: /dev/null/kept
+listen: 127.0.0.1:8000
+peer-listen: 127.0.0.1:8001
+peer:
+  - n1=127.0.0.1:8001/127.0.0.1:8000
+  - n2=127.0.0.2:8001/127.0.0.2:8000
+protocol: service
+rate-limit: 100
+scale-every: 1s
+scale-target: 60
+start-delay: 500ms

@@ -1,0 +1,10 @@
+# Every setting of sharded.
+version: 1
+name: every-sharded-key
+protocol: sharded
+nodes: 3
+time_limit: 2s
+model: bank-transfers
+load: {concurrency: 3, rate: 100}
+node: {commit: saga, shards: "n1,n2", vote-timeout: 300ms, retry-every: 50ms}
+expect: {operations: 1}

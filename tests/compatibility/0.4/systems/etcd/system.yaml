@@ -1,0 +1,40 @@
+# An etcd cluster of three members. With `--set reads=serializable`, any member answers reads locally, so they can be stale.
+version: 1
+name: etcd
+options:
+  reads: [linearizable, serializable]
+  server: etcd
+  install: apt-get install etcd-server  # shown if `server` is missing
+  new_server: etcd                      # after the fault `upgrade`
+  state: [new, existing]                # set by the fault `replace`
+lists:
+  members: {each: "{{name}}=http://{{host}}:2380", between: ","}
+  hosts: {each: "{{host}}", between: ","}
+needs: {"{{server}}": "{{install}}", "{{new_server}}": apt-get install etcd-server, python3: apt-get install python3}
+node:
+  processes:
+    etcd: ["{{server}}", --name, "{{name}}", --data-dir, "{{data}}/etcd",
+           --initial-cluster, "{{members}}", --initial-cluster-state, "{{state}}",
+           --listen-client-urls, "http://{{ip}}:2379", --advertise-client-urls, "http://{{host}}:2379",
+           --listen-peer-urls, "http://{{ip}}:2380", --initial-advertise-peer-urls, "http://{{host}}:2380"]
+  version: ["{{server}}", --version]
+client: [python3, client.py, "{{reads}}"]
+ready_check: true
+workloads: {register: linearizable, list-append: strict-serializable}
+faults:
+  # A member that is removed while it runs exits, so it is stopped first.
+  replace:
+    inject:
+      - {node: stop}
+      - {run: [python3, admin.py, remove, "{{host}}", "{{hosts}}"]}
+      - {node: wipe}
+    verify: [python3, admin.py, is-out, "{{host}}", "{{hosts}}"]
+    heal:
+      - {run: [python3, admin.py, add, "{{host}}", "{{hosts}}"]}
+      - {node: start, set: {state: existing}}
+  upgrade:
+    inject:
+      - {node: stop}
+      - {node: start, set: {server: "{{new_server}}"}}
+    verify: [python3, admin.py, runs, "{{host}}", "{{new_server}}"]
+    permanent: true

@@ -1,0 +1,35 @@
+# ZooKeeper, as Debian packages it. By default each read follows a write through the leader, which makes it linearizable.
+# `--set reads=local` reads stale values. With `--set force_sync=no`, a node never syncs its log.
+version: 1
+name: zookeeper
+options:
+  reads: [quorum, sync, local]
+  force_sync: ["yes", "no"]
+  setup: ["yes", "no"]  # whether the client writes once before the load
+lists: {servers: {each: "server.{{id}}={{host}}:2888:3888", between: "\n"}}
+needs:
+  /usr/share/java/zookeeper.jar: apt-get install zookeeper
+  /usr/bin/python3 -c "import kazoo": apt-get install python3-kazoo
+node:
+  files:
+    "{{data}}/myid": "{{id}}"
+    "{{data}}/zoo.cfg": |
+      tickTime=250
+      initLimit=20
+      syncLimit=4
+      maxSessionTimeout=60000
+      dataDir={{data}}
+      clientPort=2181
+      maxClientCnxns=0
+      forceSync={{force_sync}}
+      admin.enableServer=false
+      4lw.commands.whitelist=srvr
+      {{servers}}
+  processes:
+    zookeeper: [java, -Xmx128m, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", -Dorg.slf4j.simpleLogger.showDateTime=true,
+                "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS", -cp, "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar",
+                org.apache.zookeeper.server.quorum.QuorumPeerMain, "{{data}}/zoo.cfg"]
+  version: [java, -cp, /usr/share/java/zookeeper.jar, org.apache.zookeeper.version.VersionInfoMain]
+client: [/usr/bin/python3, client.py, "{{reads}}", "{{setup}}"]
+ready_check: true
+workloads: {register: linearizable, set: linearizable}
