@@ -17,11 +17,12 @@ if(ORDEAL_ROCKSDB)
     set_tests_properties(compatibility_${name}_test PROPERTIES
       ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300 RUN_SERIAL ${alone} SKIP_RETURN_CODE 77)
   endforeach()
-  foreach(name results metrics)
+  foreach(name results metrics search lab)
     add_test(NAME compatibility_${name}_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
     set_tests_properties(compatibility_${name}_test PROPERTIES
       ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
   endforeach()
+  set_tests_properties(compatibility_lab_test PROPERTIES RUN_SERIAL TRUE) # the lab's nodes must answer in time
 endif()
 
 add_test(NAME compatibility_version_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/version_test.py)

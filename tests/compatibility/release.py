@@ -1,4 +1,7 @@
-"""What the tests of 0.3 share. The environment variable ORDEAL is the path of the program under test."""
+"""What the tests of 0.3 and 0.4 share.
+
+The environment variable ORDEAL is the path of the program under test.
+"""
 import json
 import os
 import pathlib
@@ -11,6 +14,7 @@ import unittest
 import urllib.request
 
 RELEASE = pathlib.Path(__file__).resolve().parent / "0.3"
+RELEASE_0_4 = RELEASE.with_name("0.4")
 ORDEAL = pathlib.Path(os.environ["ORDEAL"]).absolute()
 # Use this interpreter, because python3 on PATH may be a slow wrapper.
 ENVIRONMENT = {**os.environ, "PATH": os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]}
@@ -26,9 +30,9 @@ def read_json(file):
     return json.loads(file.read_text())
 
 
-def rows(name):
+def rows(name, release=RELEASE):
     """The words of each line of one of the release's lists."""
-    return [line.split() for line in (RELEASE / name).read_text().splitlines() if not line.startswith("#")]
+    return [line.split() for line in (release / name).read_text().splitlines() if not line.startswith("#")]
 
 
 def read_until(process, pattern):
@@ -44,10 +48,11 @@ class OnCopy(unittest.TestCase):
     """Each test works in a copy of the release's folder."""
 
     maxDiff = None
+    release = RELEASE
 
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / RELEASE.name
-        shutil.copytree(RELEASE, self.folder, symlinks=True)
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / self.release.name
+        shutil.copytree(self.release, self.folder, symlinks=True)
 
     def ordeal(self, *arguments, exit_code=0):
         """Any exit code is accepted if `exit_code` is None."""

@@ -1,4 +1,4 @@
-"""What 0.3 stored is still reported, and what it printed for programs keeps its fields."""
+"""What 0.3 and 0.4 stored is still reported, and what they printed for programs keeps its fields."""
 import csv
 import html
 import json
@@ -7,7 +7,7 @@ import shutil
 import unittest
 from xml.etree import ElementTree
 
-from release import RELEASE, OnCopy, get, read_json, rows
+from release import RELEASE, RELEASE_0_4, OnCopy, get, read_json, rows
 
 BUILD = "0.1.0 8772543b"
 BAD_ARGUMENTS = 254
@@ -67,6 +67,30 @@ class Compared(OnCopy):
         if same_cases:
             self.assertEqual(xml_outcomes(new), xml_outcomes(old))
 
+    def assert_output(self, name, finished, same_findings=True):
+        old = read_json(self.release / "outputs" / f"{name}.json")
+        self.assertEqual(finished.returncode, old["exit_code"], finished.stderr)
+        new = json.loads(finished.stdout)
+        wanted = {path: one for path, one in members(old).items()
+                  if same_findings or not BY_CHANCE.search(path)}
+        self.assertEqual(fields(wanted) - fields(members(new)), set())
+        self.assert_xml_kept(self.release / "outputs" / f"{name}.xml", self.folder / f"{name}.xml",
+                             same_findings)
+        if same_findings:
+            findings = {path: one for path, one in plain_values(old).items() if FINDINGS.search(path)}
+            self.assert_values_kept(findings, plain_values(new))
+
+    def assert_served(self, url, store, run):
+        stored = read_json(store / run / "verdict.json")
+        self.assertIn(f"/runs/{run}/", get(url))
+        page = html.unescape(get(f"{url}runs/{run}/"))
+        for text in f">{stored['verdict']}<", stored.get("headline") or "", *stored["vacuous"]:
+            self.assertIn(text, page)
+        listed = get(url + "files").splitlines()
+        for file in filter(lambda path: path.is_file(), (store / run).rglob("*")):
+            self.assertIn(str(file.relative_to(store)), listed)
+            self.assertEqual(get(f"{url}files/{file.relative_to(store)}"), file.read_text())
+
 
 class Outputs(Compared):
     def commands(self, kind, count):
@@ -76,18 +100,6 @@ class Outputs(Compared):
 
     def report(self, name, command):
         return self.ordeal(*command, "--json", "--junit", f"{name}.xml", exit_code=None)
-
-    def assert_output(self, name, finished, same_findings=True):
-        old = read_json(RELEASE / "outputs" / f"{name}.json")
-        self.assertEqual(finished.returncode, old["exit_code"], finished.stderr)
-        new = json.loads(finished.stdout)
-        wanted = {path: one for path, one in members(old).items()
-                  if same_findings or not BY_CHANCE.search(path)}
-        self.assertEqual(fields(wanted) - fields(members(new)), set())
-        self.assert_xml_kept(RELEASE / "outputs" / f"{name}.xml", self.folder / f"{name}.xml", same_findings)
-        if same_findings:
-            findings = {path: one for path, one in plain_values(old).items() if FINDINGS.search(path)}
-            self.assert_values_kept(findings, plain_values(new))
 
     def test_stored_runs_are_checked_with_the_same_findings(self):
         for release in "0.1", "0.2":
@@ -127,17 +139,6 @@ class Runs(Compared):
                 with self.subTest(runs[-1]):
                     self.assert_served(url, RELEASE / store, runs[-1])
         self.assertEqual(len(runs), 16)
-
-    def assert_served(self, url, store, run):
-        stored = read_json(store / run / "verdict.json")
-        self.assertIn(f"/runs/{run}/", get(url))
-        page = html.unescape(get(f"{url}runs/{run}/"))
-        for text in f">{stored['verdict']}<", stored.get("headline") or "", *stored["vacuous"]:
-            self.assertIn(text, page)
-        listed = get(url + "files").splitlines()
-        for file in filter(lambda path: path.is_file(), (store / run).rglob("*")):
-            self.assertIn(str(file.relative_to(store)), listed)
-            self.assertEqual(get(f"{url}files/{file.relative_to(store)}"), file.read_text())
 
     def test_a_new_report_gives_the_stored_headline_or_reasons(self):
         for run, *flags in (("store/vacuous",), ("shards/sim/1",), ("shards/run/1", "--system", "flights")):
@@ -230,6 +231,39 @@ class Lessons(Compared):
         self.assert_values_kept(scores, plain_values(new))
         self.grade("junit", "--lessons", "lessons", "--output", "junit.xml")
         self.assert_xml_kept(RELEASE / "grades/junit.xml", self.folder / "junit.xml")
+
+
+class Release04(Compared):
+    release = RELEASE_0_4
+
+    def test_stored_runs_are_checked_with_the_same_findings(self):
+        commands = rows("outputs.txt", self.release)
+        self.assertEqual(len(commands), 3)
+        for name, *command in commands:
+            with self.subTest(name):
+                finished = self.ordeal(*command, "--json", "--junit", f"{name}.xml", exit_code=None)
+                self.assert_output(name, finished)
+
+    def test_claims_are_shipped_under_their_names_and_their_old_files_are_read(self):
+        names = {file.stem for file in self.release.glob("claims/*.yaml")}
+        self.assertEqual(len(names), 18)
+        for flags in (), ("--folder", "claims"):
+            listed = re.findall(r"^ +([a-z0-9-]+): ", self.ordeal("claims", "list", *flags).stdout, re.M)
+            self.assertEqual(names - set(listed), set(), flags)
+
+    def test_published_results_still_count(self):
+        listed = self.ordeal("claims", "list", "--folder", "claims").stdout
+        for name in "byzantine-survives-fewer-crashes", "collapse-needs-no-fault":
+            self.assertRegex(listed, rf"{name}: confirmed .*published")
+
+    def test_lessons_keep_their_numbers_and_their_old_files_are_read(self):
+        files = list(self.release.glob("lessons/*/lesson.yaml"))
+        self.assertEqual(len(files), 8)
+        for flags in (), ("--lessons", "lessons"):
+            listed = self.ordeal("learn", "--course", "new", *flags).stdout
+            for file in files:
+                title = re.search('^title: "?([^"\n]*)', file.read_text(), re.M)[1]
+                self.assertRegex(listed, rf"(?m)^ *{int(file.parent.name[:2])} +{re.escape(title)}$")
 
 
 class HiddenCommands(OnCopy):

@@ -88,13 +88,19 @@ INSTANTIATE_TEST_SUITE_P(Compatibility, StoredRun,
                                            RunFixture{"0.1/store/stale-read", nullptr, true},
                                            RunFixture{"0.2/store/crdt", "crdt-set", false},
                                            RunFixture{"0.2/store/lock", "lock-harm", false},
-                                           RunFixture{"0.2/store/ledger", "register", true}),
+                                           RunFixture{"0.2/store/ledger", "register", true},
+                                           RunFixture{"0.4/store/many-real", nullptr, true},
+                                           RunFixture{"0.4/store/many-simulated", nullptr, true}),
                          NameByPath());
 
 struct NodeFixture {
   const char* path;
   const char* protocol;  ///< null: the default
   bool elects = false;   ///< it serves only after an election timeout
+  /// A file with settings that the node needs, or null.
+  const char* config = nullptr;
+  /// It has neither lists nor deletions.
+  bool only_registers = false;
 };
 constexpr NodeFixture kFirstRaft{"0.1/node/n1", nullptr, true};
 constexpr NodeFixture kRaft{"0.2/node/raft", "raft", true};
@@ -102,6 +108,10 @@ constexpr NodeFixture kMultiPaxos{"0.2/node/multipaxos", "multipaxos", true};
 constexpr NodeFixture kCrdt{"0.2/node/crdt", "crdt"};
 constexpr NodeFixture kRedlock{"0.2/node/redlock", "redlock"};
 constexpr NodeFixture kSingleCopy{"0.2/node/single-copy", "single-copy"};
+constexpr NodeFixture kTendermint{"0.4/node/tendermint", "tendermint", false,
+                                  "0.4/node/tendermint-keys.yaml"};
+constexpr NodeFixture kSharded{"0.4/node/sharded", "sharded"};
+constexpr NodeFixture kQuorum{"0.4/node/quorum", "quorum", false, nullptr, true};
 
 class StoredNode : public ::testing::TestWithParam<NodeFixture> {
  protected:
@@ -124,6 +134,7 @@ class StoredNode : public ::testing::TestWithParam<NodeFixture> {
                                         "--peer",
                                         "n1=" + peer + '/' + client};
     if (GetParam().protocol != nullptr) command.insert(command.end(), {"--protocol", GetParam().protocol});
+    if (GetParam().config != nullptr) command.insert(command.end(), {"--config", fixture(GetParam().config)});
     if (GetParam().elects)
       command.insert(command.end(), {"--election-timeout", "200ms", "--heartbeat", "20ms"});
     node_ = std::make_unique<Program>(command);
@@ -147,12 +158,15 @@ class StoredNode : public ::testing::TestWithParam<NodeFixture> {
 TEST_P(StoredNode, HasItsKeys) {
   for (int i = 0; i < 70; ++i) {
     const std::string key = (i < 10 ? "k0" : "k") + std::to_string(i);
-    const std::string value = i == 1 ? "null" : "\"value " + std::to_string(i) + '"';
+    const bool is_deleted = i == 1 && !GetParam().only_registers;
+    const std::string value = is_deleted ? "null" : "\"value " + std::to_string(i) + '"';
     EXPECT_THAT(get(key), HasSubstr("\"value\":" + value)) << key;
   }
   for (int i = 0; i < 5; ++i)
     EXPECT_THAT(get("last" + std::to_string(i)), HasSubstr("\"value " + std::to_string(i) + '"'));
-  EXPECT_THAT(get("list"), HasSubstr("[\"a\",\"b\"]"));
+  if (!GetParam().only_registers) {
+    EXPECT_THAT(get("list"), HasSubstr("[\"a\",\"b\"]"));
+  }
   EXPECT_THAT(get("bytes"), HasSubstr("{\"base64\":\"/wA=\"}"));
   EXPECT_THAT(get("a%20b%2Fc"), HasSubstr("\"ü\""));
   EXPECT_THAT(get("once"), HasSubstr("\"second\""));
@@ -160,7 +174,8 @@ TEST_P(StoredNode, HasItsKeys) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Compatibility, StoredNode,
-                         ::testing::Values(kFirstRaft, kRaft, kMultiPaxos, kCrdt, kRedlock, kSingleCopy),
+                         ::testing::Values(kFirstRaft, kRaft, kMultiPaxos, kCrdt, kRedlock, kSingleCopy,
+                                           kTendermint, kSharded, kQuorum),
                          NameByPath());
 
 using StoredSessions = StoredNode;
@@ -178,7 +193,8 @@ TEST_P(StoredSessions, AreKnown) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Compatibility, StoredSessions,
-                         ::testing::Values(kFirstRaft, kRaft, kMultiPaxos, kSingleCopy), NameByPath());
+                         ::testing::Values(kFirstRaft, kRaft, kMultiPaxos, kSingleCopy, kTendermint),
+                         NameByPath());
 
 constexpr const char* kCommitted = R"("committed":true)";
 constexpr const char* kRefused = R"("committed":false)";
@@ -215,7 +231,9 @@ TEST_P(NodeApi, HasEveryRoute) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Compatibility, NodeApi,
-                         ::testing::Values(kRaft, kMultiPaxos, kCrdt, kRedlock, kSingleCopy), NameByPath());
+                         ::testing::Values(kRaft, kMultiPaxos, kCrdt, kRedlock, kSingleCopy, kTendermint,
+                                           kSharded),
+                         NameByPath());
 
 using StoredLocks = StoredNode;
 

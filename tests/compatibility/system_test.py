@@ -1,4 +1,4 @@
-"""System folders and client programs that were written for 0.2 or 0.3 keep working.
+"""System folders and client programs that were written for 0.2, 0.3 or 0.4 keep working.
 
 The environment variable ORDEAL is the path of the program under test.
 """
@@ -16,6 +16,7 @@ import unittest
 
 RELEASE = pathlib.Path(__file__).resolve().parent / "0.2"
 LEDGER = RELEASE / "ledger"
+DEPOT = RELEASE.with_name("0.4") / "depot"
 PLACEHOLDERS = {"N": r"[1-9]\d*", "K": '"[a-z0-9-]{1,32}"', "T": '"[^"]*"'}
 SHORT_PLAN = {
     "version": 1,
@@ -48,10 +49,10 @@ def json_lines(file):
     ]
 
 
-def pinned_requests():
+def pinned_requests(release=RELEASE):
     """Maps (workload, f) to the patterns of key and value."""
     pinned = {}
-    for line in (RELEASE / "requests.txt").read_text().splitlines():
+    for line in (release / "requests.txt").read_text().splitlines():
         if not line.startswith("#"):
             workload, f, *patterns = line.split()
             pinned[workload, f] = [
@@ -81,11 +82,11 @@ class SystemTest(unittest.TestCase):
     def assert_valid(self, run):
         self.assertEqual(run.finished.returncode, 0, run.finished.stdout)
 
-    def assert_requests(self, run, workload):
+    def assert_requests(self, run, workload, release=RELEASE):
         """Allows new fields and operations, which old clients tolerate."""
         pinned = {
             f: patterns
-            for (name, f), patterns in pinned_requests().items()
+            for (name, f), patterns in pinned_requests(release).items()
             if name == workload
         }
         self.assertLessEqual(
@@ -115,7 +116,7 @@ class SystemTest(unittest.TestCase):
 
 class ShippedSystems(SystemTest):
     def test_old_files_and_shipped_names_take_the_old_options(self):
-        for release in RELEASE, RELEASE.with_name("0.3"):
+        for release in RELEASE, RELEASE.with_name("0.3"), DEPOT.parent:
             self.check_systems(release)
 
     def check_systems(self, release):
@@ -257,6 +258,80 @@ class EveryWorkload(SystemTest):
                 with self.subTest(workload):
                     self.assert_valid(finished)
                     self.assert_requests(finished, workload)
+
+
+class RolesAndSteps(SystemTest):
+    WORKLOADS = {
+        "mutex": {},
+        "kafka": {"keys": 2, "messages_per_key": 8, "transactions": 50, "subscriptions": 50},
+        "visits": {},
+    }
+
+    @classmethod
+    def setUpClass(cls):
+        folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        arguments = {"depot": [DEPOT / "plan.yaml"], "broken": [DEPOT / "plan.yaml", "--set", "broken=yes"]}
+        for name, options in cls.WORKLOADS.items():
+            plan = {**SHORT_PLAN, "nodes": 3, "time_limit": "2s", "workload": {"name": name, **options}}
+            (folder / f"{name}.yaml").write_text(json.dumps({**plan, "client": {"nodes": "n1,n2"}}))
+            arguments[name] = [folder / f"{name}.yaml", "--system", DEPOT]
+        with concurrent.futures.ThreadPoolExecutor(5) as pool:
+            runs = pool.map(lambda name: Run(folder / name, "--plan", *arguments[name]), arguments)
+            cls.runs = dict(zip(arguments, runs))
+        cls.depot = cls.runs["depot"]
+
+    def setUp(self):
+        self.assert_valid(self.depot)
+
+    def printed(self, node, name):
+        return self.depot.read(f"nodes/{node}/{name}.log").splitlines()
+
+    def test_each_role_has_its_steps_and_processes(self):
+        self.assertEqual(self.printed("n1", "steps"), ["before back"])
+        self.assertEqual(self.printed("n1", "greeter"), ["back runs old"])
+        self.assertEqual(self.printed("n2", "steps"), ["before front", "after first front"])
+
+    def test_an_upgrade_runs_its_command_and_sets_an_option(self):
+        self.assertEqual(self.printed("n2", "faults"), ["migrates front"])
+        self.assertEqual(self.printed("n2", "greeter"), ["front runs old", "front runs new"])
+
+    def test_a_wiped_node_begins_again_with_other_processes(self):
+        self.assertEqual(self.printed("n3", "steps"), ["before spare", "label"] * 2)
+        self.assertEqual(self.printed("n3", "greeter"), ["spare waits", "spare is new"])
+
+    def test_processes_that_exit_on_purpose_start_again(self):
+        for name, code in ("once", 75), ("again", 3):
+            self.assertRegex(self.depot.read("nodes/node-1.log"), rf"(?m)^{name} .* {code}\b")
+
+    def test_the_verdict_has_the_faults_the_logs_and_what_the_checker_left_out(self):
+        verdict = json.loads(self.depot.read("verdict.json"))
+        self.assertEqual((verdict["faults"]["verified"], verdict["faults"]["healed"]), (3, 3))
+        self.assertIn("logs", [finding["checker"] for finding in verdict["findings"]])
+        self.assertIn({"code": "by-checker-program", "text": "3 nodes within 20000 ms"}, verdict["unchecked"])
+
+    def test_the_generator_gets_every_event(self):
+        events = json_lines(self.depot.folder / "nodes/generator.log")
+        members = {"probe": set(), "next": {"client", "process"}, "final": set(),
+                   "result": {"client", "process", "type", "f", "key", "value"}}
+        self.assertEqual(events[0]["event"], "probe")
+        self.assertEqual({event["event"] for event in events}, set(members))
+        for event in events:
+            self.assertLessEqual(members[event["event"]], set(event))
+
+    def test_the_client_is_asked_whether_the_cluster_is_ready(self):
+        self.assertIn("ready", [request["f"] for request in self.depot.requests])
+
+    def test_a_fatal_setup_ends_the_run(self):
+        finished = self.runs["broken"].finished
+        self.assertEqual(finished.returncode, 254, finished.stdout)
+        self.assertIn("the depot is closed", finished.stdout)
+
+    def test_new_workloads_are_valid_and_their_requests_keep_their_form(self):
+        for workload in self.WORKLOADS:
+            with self.subTest(workload):
+                self.assert_valid(self.runs[workload])
+                self.assert_requests(self.runs[workload], workload, DEPOT.parent)
+        self.assertIn("door", [request.get("key") for request in self.runs["visits"].requests])
 
 
 if __name__ == "__main__":

@@ -1,0 +1,54 @@
+"""The folder of a search that 0.4 made can be continued and served, and its problem can be repeated."""
+import shutil
+import signal
+import subprocess
+import unittest
+
+from release import ENVIRONMENT, ORDEAL, RELEASE_0_4
+from results_test import Compared
+
+COMMAND = "search", "--system", "notebook", "--rate", "20", "--seed", "1", "--store", "searched"
+
+
+class Search(Compared):
+    release = RELEASE_0_4
+
+    def setUp(self):
+        super().setUp()
+        (self.search,) = self.folder.glob("searched/search/notebook/*")
+        self.kept = self.search / "kept"
+        self.failed = (self.kept / "latest").readlink()
+
+    def test_the_same_command_continues_with_the_same_findings(self):
+        (self.search / "report.html").unlink()
+        process = self.enterContext(subprocess.Popen(
+            [ORDEAL, *COMMAND, "--json", "--junit", "search.xml"], cwd=self.folder, env=ENVIRONMENT,
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True))
+        self.addCleanup(process.terminate)
+        said = ""
+        for line in process.stderr:
+            said += line
+            if line.startswith("page: "):
+                process.send_signal(signal.SIGINT)
+                break
+        out, rest = process.communicate(timeout=200)
+        self.assertIn("continuing: ", said)
+        finished = subprocess.CompletedProcess(COMMAND, process.returncode, out, said + rest)
+        self.assert_output("search", finished)
+        self.assertTrue(f"kept/{self.failed}/report.html" in (self.search / "report.html").read_text())
+        self.assertTrue((self.kept / self.failed / "saved-data/n1/log").exists())
+
+    def test_the_plan_of_its_problem_still_fails(self):
+        finished = self.ordeal("run", "--plan", self.search / "problems/1.yaml", exit_code=None)
+        if "seccomp user notification" in finished.stdout + finished.stderr:
+            self.skipTest("this kernel cannot hold file calls")
+        self.assertEqual(finished.returncode, 1, finished.stdout + finished.stderr)
+        self.assertIn("Lost write", finished.stdout)
+
+    def test_its_failed_run_is_served(self):
+        shutil.rmtree(self.kept / self.failed / "saved-data")  # The server does not list it.
+        self.assert_served(self.serve(self.kept), self.kept, self.failed)
+
+
+if __name__ == "__main__":
+    unittest.main()
