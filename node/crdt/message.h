@@ -25,9 +25,7 @@ struct Delta {
 
   friend bool operator==(const Delta&, const Delta&) = default;
 };
-void encode(Encoder& out, const Delta& delta);
 [[nodiscard]] Bytes encode_update(const Delta& delta);
-[[nodiscard]] Delta decode_delta(Decoder& in);
 
 /// What a node has, on its disk. Sent now and then, so that who has more sends the rest.
 struct Digest {

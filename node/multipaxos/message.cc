@@ -1,7 +1,11 @@
 #include "node/multipaxos/message.h"
 
+#include "common/fields.h"
+
+#include <algorithm>
 #include <array>
-#include <type_traits>
+#include <functional>
+#include <tuple>
 #include <utility>
 
 namespace ordeal::multipaxos {
@@ -9,299 +13,59 @@ namespace ordeal::multipaxos {
 namespace {
 
 constexpr std::uint8_t kWireVersion = 1;
-constexpr std::size_t kAcceptedSizeMin = 8 + 12 + 1 + 4;
-constexpr std::size_t kValueSizeMin = 1 + 4;
-constexpr std::size_t kItemSizeMin = 8 + 1 + 4;
-constexpr std::uint8_t kNotRefused = 0xff;
 /// No cluster lives long enough to get there; beyond, rounds and indexes could overflow.
 constexpr std::uint64_t kNumberMax = UINT64_MAX / 2;
 
-template <class Body, class... Bodies>
-constexpr std::uint8_t place_among(const std::variant<Bodies...>* /*type*/) {
-  std::uint8_t place = 0;
-  static_cast<void>(((std::is_same_v<Body, Bodies> || (++place, false)) || ...));
-  return place;
-}
-template <class Body>
-constexpr std::uint8_t kind_of() {
-  return place_among<Body>(static_cast<const MessageBody*>(nullptr));
-}
+/// The fields of each type, in the order of its binary form.
+struct Layout {
+  static auto of(Ballot& b) { return std::tie(b.round, b.node); }
+  static auto of(Survey& m) { return std::tie(m.number, m.chosen); }
+  static auto of(SurveyReply& m) { return std::tie(m.number, m.willing, m.chosen); }
+  static auto of(Prepare& m) { return std::tie(m.from, m.transfer, m.known, m.known_to); }
+  static auto of(Accepted& a) { return std::tie(a.index, a.ballot, a.kind, a.data); }
+  static auto of(Promise& m) { return std::tie(m.from, m.first, m.chosen, m.next, m.slots, m.follows); }
+  static auto of(Accept::Value& v) { return std::tie(v.kind, v.data); }
+  static auto of(Accept& m) { return std::tie(m.chosen, m.first, m.values); }
+  static auto of(AcceptReply& m) { return std::tie(m.first, m.last); }
+  static auto of(Heartbeat& m) { return std::tie(m.chosen, m.chain, m.round, m.sent_at); }
+  static auto of(HeartbeatReply& m) { return std::tie(m.round, m.sent_at, m.received, m.accepted, m.chosen); }
+  static auto of(ChosenNotice& m) { return std::tie(m.chosen); }
+  static auto of(LearnRequest& m) { return std::tie(m.from, m.snapshot, m.offset); }
+  static auto of(Lesson& m) { return std::tie(m.chosen, m.slots); }
+  static auto of(SnapshotPart& m) { return std::tie(m.id, m.start, m.offset, m.bytes, m.crc, m.last); }
+  static auto of(Forward::Item& i) { return std::tie(i.id, i.read, i.command); }
+  static auto of(Forward& m) { return std::tie(m.incarnation, m.number, m.items); }
+  static auto of(ForwardReplies::Item& i) { return std::tie(i.id, i.refused, i.reply); }
+  static auto of(ForwardReplies& m) { return std::tie(m.leader, m.items); }
 
-LogIndex take_index(Decoder& in) {
-  const auto index = in.id<LogIndex>();
-  if (index.value() > kNumberMax) in.fail();
-  return index;
-}
-void put_time(Encoder& out, MonotonicTime time) {
-  out.i64(time.ns());
-}
+  static void put(Encoder& out, NodeId node) { out.u32(node.value()); }
+  static void get(Decoder& in, NodeId& node) { node = NodeId(in.u32()); }
+  static void put(Encoder& out, const LogStart& start) { encode(out, start); }
+  static void get(Decoder& in, LogStart& start) { start = decode_log_start(in); }
 
-/// Kind and data of a slot, checked.
-void put_value(Encoder& out, EntryKind kind, std::string_view data) {
-  out.u8(static_cast<std::uint8_t>(kind));
-  out.bytes(data);
-}
-template <class Value>
-void take_value(Decoder& in, Value& value) {
-  value.kind = static_cast<EntryKind>(in.u8());
-  value.data = in.bytes();
-  if (!is_sound(value.kind, value.data)) in.fail();
-}
-
-void put_slots(Encoder& out, const std::vector<Accepted>& slots) {
-  out.u32(static_cast<std::uint32_t>(slots.size()));
-  for (const Accepted& slot : slots) {
-    out.id(slot.index);
-    encode(out, slot.ballot);
-    put_value(out, slot.kind, slot.data);
+  static bool is_sound(LogIndex index) { return index.value() <= kNumberMax; }
+  static bool is_sound(const Prepare& m) { return m.from > LogIndex(); }
+  static bool is_sound(const Accepted& a) {
+    return a.index > LogIndex() && !a.ballot.none() && multipaxos::is_sound(a.kind, a.data);
   }
-}
-/// Indexes rise, and every slot was accepted under some ballot.
-std::vector<Accepted> take_slots(Decoder& in) {
-  std::vector<Accepted> slots;
-  const std::uint32_t count = in.count(kAcceptedSizeMin);
-  slots.reserve(count);
-  for (std::uint32_t i = 0; i < count && in.ok(); ++i) {
-    Accepted slot;
-    slot.index = take_index(in);
-    slot.ballot = decode_ballot(in);
-    take_value(in, slot);
-    const bool rises = slots.empty() ? slot.index > LogIndex{} : slot.index > slots.back().index;
-    if (!rises || slot.ballot.none()) in.fail();
-    slots.push_back(std::move(slot));
+  /// Indexes rise.
+  static bool is_sound(const std::vector<Accepted>& slots) {
+    return std::ranges::adjacent_find(slots, std::greater_equal(), &Accepted::index) == slots.end();
   }
-  return slots;
-}
-
-// --- One pair per body -----------------------------------------------------------------------------------
-
-void put(Encoder& out, const Survey& m) {
-  out.u64(m.number);
-  out.id(m.chosen);
-}
-void take(Decoder& in, Survey& m) {
-  m.number = in.u64();
-  m.chosen = take_index(in);
-}
-
-void put(Encoder& out, const SurveyReply& m) {
-  out.u64(m.number);
-  out.boolean(m.willing);
-  out.id(m.chosen);
-}
-void take(Decoder& in, SurveyReply& m) {
-  m.number = in.u64();
-  m.willing = in.boolean();
-  m.chosen = take_index(in);
-}
-
-void put(Encoder& out, const Prepare& m) {
-  out.id(m.from);
-  out.boolean(m.transfer);
-  encode(out, m.known);
-  out.id(m.known_to);
-}
-void take(Decoder& in, Prepare& m) {
-  m.from = take_index(in);
-  m.transfer = in.boolean();
-  m.known = decode_ballot(in);
-  m.known_to = take_index(in);
-  if (m.from == LogIndex{}) in.fail();
-}
-
-void put(Encoder& out, const Promise& m) {
-  out.id(m.from);
-  out.id(m.first);
-  out.id(m.chosen);
-  out.id(m.next);
-  put_slots(out, m.slots);
-  out.boolean(m.follows);
-}
-void take(Decoder& in, Promise& m) {
-  m.from = take_index(in);
-  m.first = take_index(in);
-  m.chosen = take_index(in);
-  m.next = take_index(in);
-  m.slots = take_slots(in);
-  m.follows = in.boolean();
-}
-
-void put(Encoder& /*out*/, const Preempted& /*m*/) {}
-void take(Decoder& /*in*/, Preempted& /*m*/) {}
-
-void put_accept_header(Encoder& out, LogIndex chosen, LogIndex first, std::uint32_t count) {
-  out.id(chosen);
-  out.id(first);
-  out.u32(count);
-}
-void put(Encoder& out, const Accept& m) {
-  put_accept_header(out, m.chosen, m.first, static_cast<std::uint32_t>(m.values.size()));
-  for (const Accept::Value& value : m.values) put_value(out, value.kind, value.data);
-}
-void take(Decoder& in, Accept& m) {
-  m.chosen = take_index(in);
-  m.first = take_index(in);
-  const std::uint32_t count = in.count(kValueSizeMin);
-  m.values.resize(count);
-  for (Accept::Value& value : m.values) {
-    if (in.ok()) take_value(in, value);
+  static bool is_sound(const Accept::Value& v) { return multipaxos::is_sound(v.kind, v.data); }
+  static bool is_sound(const Accept& m) { return m.first > LogIndex() && !m.values.empty(); }
+  static bool is_sound(const LearnRequest& m) { return m.from > LogIndex(); }
+  /// Its slots are consecutive, and chosen.
+  static bool is_sound(const Lesson& m) {
+    return m.slots.empty() || (m.slots.back().index - m.slots.front().index == m.slots.size() - 1 &&
+                               m.slots.back().index <= m.chosen);
   }
-  if (m.first == LogIndex{} || m.values.empty()) in.fail();
-}
+  static bool is_sound(const SnapshotPart& m) { return is_sound(m.start.index) && m.id != SnapshotId(); }
+  static bool is_sound(const Forward::Item& i) { return !i.command.empty(); }
+  static bool is_sound(const ForwardReplies::Item& i) { return i.refused <= RefusalCode::kTimeout; }
+};
 
-void put(Encoder& out, const AcceptReply& m) {
-  out.id(m.first);
-  out.id(m.last);
-}
-void take(Decoder& in, AcceptReply& m) {
-  m.first = take_index(in);
-  m.last = take_index(in);
-}
-
-void put(Encoder& out, const Heartbeat& m) {
-  out.id(m.chosen);
-  out.u64(m.chain);
-  out.u64(m.round);
-  put_time(out, m.sent_at);
-}
-void take(Decoder& in, Heartbeat& m) {
-  m.chosen = take_index(in);
-  m.chain = in.u64();
-  m.round = in.u64();
-  m.sent_at = MonotonicTime(in.i64());
-}
-
-void put(Encoder& out, const HeartbeatReply& m) {
-  out.u64(m.round);
-  put_time(out, m.sent_at);
-  out.id(m.received);
-  out.id(m.accepted);
-  out.id(m.chosen);
-}
-void take(Decoder& in, HeartbeatReply& m) {
-  m.round = in.u64();
-  m.sent_at = MonotonicTime(in.i64());
-  m.received = take_index(in);
-  m.accepted = take_index(in);
-  m.chosen = take_index(in);
-}
-
-void put(Encoder& out, const ChosenNotice& m) {
-  out.id(m.chosen);
-}
-void take(Decoder& in, ChosenNotice& m) {
-  m.chosen = take_index(in);
-}
-
-void put(Encoder& out, const LearnRequest& m) {
-  out.id(m.from);
-  out.id(m.snapshot);
-  out.u64(m.offset);
-}
-void take(Decoder& in, LearnRequest& m) {
-  m.from = take_index(in);
-  m.snapshot = in.id<SnapshotId>();
-  m.offset = in.u64();
-  if (m.from == LogIndex{}) in.fail();
-}
-
-void put(Encoder& out, const Lesson& m) {
-  out.id(m.chosen);
-  put_slots(out, m.slots);
-}
-void take(Decoder& in, Lesson& m) {
-  m.chosen = take_index(in);
-  m.slots = take_slots(in);
-  const bool consecutive =
-      m.slots.empty() || m.slots.back().index - m.slots.front().index == m.slots.size() - 1;
-  if (!consecutive || (!m.slots.empty() && m.slots.back().index > m.chosen)) in.fail();
-}
-
-void put(Encoder& out, const SnapshotPart& m) {
-  out.id(m.id);
-  encode(out, m.start);
-  out.u64(m.offset);
-  out.bytes(m.bytes);
-  out.u32(m.crc);
-  out.boolean(m.last);
-}
-void take(Decoder& in, SnapshotPart& m) {
-  m.id = in.id<SnapshotId>();
-  m.start = decode_log_start(in);
-  m.offset = in.u64();
-  m.bytes = in.bytes();
-  m.crc = in.u32();
-  m.last = in.boolean();
-  if (m.start.index.value() > kNumberMax || m.id == SnapshotId{}) in.fail();
-}
-
-void put(Encoder& /*out*/, const TakeOver& /*m*/) {}
-void take(Decoder& /*in*/, TakeOver& /*m*/) {}
-
-void put(Encoder& out, const Forward& m) {
-  out.u64(m.incarnation);
-  out.u64(m.number);
-  out.u32(static_cast<std::uint32_t>(m.items.size()));
-  for (const Forward::Item& item : m.items) {
-    out.id(item.id);
-    out.boolean(item.read);
-    out.bytes(item.command);
-  }
-}
-void take(Decoder& in, Forward& m) {
-  m.incarnation = in.u64();
-  m.number = in.u64();
-  const std::uint32_t count = in.count(kItemSizeMin);
-  m.items.reserve(count);
-  for (std::uint32_t i = 0; i < count && in.ok(); ++i) {
-    const auto id = in.id<RequestId>();
-    const bool read = in.boolean();
-    m.items.push_back({id, read, Bytes(in.bytes())});
-    if (m.items.back().command.empty()) in.fail();
-  }
-}
-
-void put(Encoder& out, const ForwardReplies& m) {
-  out.u32(m.leader.value());
-  out.u32(static_cast<std::uint32_t>(m.items.size()));
-  for (const ForwardReplies::Item& item : m.items) {
-    out.id(item.id);
-    out.u8(item.refused ? static_cast<std::uint8_t>(*item.refused) : kNotRefused);
-    out.bytes(item.reply);
-  }
-}
-void take(Decoder& in, ForwardReplies& m) {
-  m.leader = NodeId{in.u32()};
-  const std::uint32_t count = in.count(kItemSizeMin);
-  m.items.reserve(count);
-  for (std::uint32_t i = 0; i < count && in.ok(); ++i) {
-    ForwardReplies::Item item;
-    item.id = in.id<RequestId>();
-    const std::uint8_t code = in.u8();
-    if (code != kNotRefused) {
-      if (code > static_cast<std::uint8_t>(RefusalCode::kTimeout)) in.fail();
-      item.refused = static_cast<RefusalCode>(code);
-    }
-    item.reply = in.bytes();
-    m.items.push_back(std::move(item));
-  }
-}
-
-// --- Dispatch over the variant ---------------------------------------------------------------------------
-
-template <std::size_t kKind>
-bool take_kind(Decoder& in, std::size_t kind, MessageBody& body) {
-  if (kind != kKind) return false;
-  std::variant_alternative_t<kKind, MessageBody> parsed;
-  take(in, parsed);
-  body = std::move(parsed);
-  return true;
-}
-
-template <std::size_t... kKinds>
-bool take_body(Decoder& in, std::size_t kind, MessageBody& body, std::index_sequence<kKinds...> /*kinds*/) {
-  return (take_kind<kKinds>(in, kind, body) || ...);
-}
+using Codec = FieldCodec<Layout>;
 
 void put_envelope(Encoder& out, std::uint8_t kind, const Ballot& ballot) {
   out.u8(kWireVersion);
@@ -314,8 +78,8 @@ void put_envelope(Encoder& out, std::uint8_t kind, const Ballot& ballot) {
 template <class Body>
 Bytes encode(const Ballot& ballot, const Body& body) {
   Encoder out;
-  put_envelope(out, kind_of<Body>(), ballot);
-  put(out, body);
+  put_envelope(out, kIndexIn<Body, MessageBody>, ballot);
+  Codec::put(out, body);
   return std::move(out).take();
 }
 template Bytes encode(const Ballot& ballot, const Survey& body);
@@ -345,21 +109,20 @@ std::optional<Message> decode_message(std::string_view payload) {
   const std::size_t kind = in.u8();
   Message message;
   message.ballot = decode_ballot(in);
-  constexpr auto kKinds = std::make_index_sequence<std::variant_size_v<MessageBody>>();
-  if (!take_body(in, kind, message.body, kKinds)) return std::nullopt;
+  Codec::get_alternative(in, kind, message.body);
   if (!in.finished() || message.ballot.round > kNumberMax) return std::nullopt;
   return message;
 }
 
 void AcceptWriter::add(const Entry& entry) {
-  put_value(values_, entry.kind, entry.data);
+  Codec::put(values_, entry.kind, entry.data);
   ++count_;
 }
 
 Bytes AcceptWriter::finish() && {
   Encoder out;
-  put_envelope(out, kind_of<Accept>(), ballot_);
-  put_accept_header(out, chosen_, first_, count_);
+  put_envelope(out, kIndexIn<Accept, MessageBody>, ballot_);
+  Codec::put(out, chosen_, first_, count_);
   out.raw(values_.data());
   return std::move(out).take();
 }
