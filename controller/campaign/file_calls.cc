@@ -1,27 +1,28 @@
 #include "controller/campaign/file_calls.h"
 
 #include "checkers/formats/json_text.h"
-#include "controller/store/document.h"
+#include "common/json_fields.h"
 #include "controller/store/store.h"
 #include "os/files.h"
 
-#include <fmt/format.h>
-
 #include <sstream>
+
+namespace ordeal::env {
+
+static void json_fields(JsonFields& json, FileCallCount& calls) {
+  json.field("at", calls.at);
+  json.field("node", calls.node);
+  json_fields(json, calls.point);
+  json.field("count", calls.count);
+}
+
+}  // namespace ordeal::env
 
 namespace ordeal::campaign {
 
 Status write_file_calls(const std::filesystem::path& run, const std::vector<env::FileCallCount>& counts) {
   std::string text;
-  for (const auto& [at, node, point, count] : counts) {
-    append_json(text, Value::Map{{"at", at.ns()},
-                                 {"node", node_name(node)},
-                                 {"call", point.call},
-                                 {"file", point.file},
-                                 {"follows", point.follows},
-                                 {"count", static_cast<std::int64_t>(count)}});
-    text += '\n';
-  }
+  for (const env::FileCallCount& calls : counts) text += print_json(JsonFields::write(calls)) + '\n';
   return os::replace_file(run / report::file_names::kFileCalls, text, os::Durable::kNo);
 }
 
@@ -33,13 +34,7 @@ Result<std::vector<env::FileCallCount>> read_file_calls(const std::filesystem::p
   for (std::string line; std::getline(lines, line);) {
     const Result<Value> read = parse_json(line);
     if (!read.ok()) return read.error();
-    if (read->as_map() == nullptr) continue;
-    const Value::Map& call = *read->as_map();
-    const auto text_of = [&](std::string_view name) { return report::text_member(call, name); };
-    counts.push_back({Duration(report::int_member(call, "at")),
-                      parse_node_name(text_of("node")),
-                      {text_of("call"), text_of("file"), text_of("follows")},
-                      report::count_member(call, "count")});
+    if (read->as_map() != nullptr) counts.push_back(*JsonFields::read<env::FileCallCount>(*read->as_map()));
   }
   return counts;
 }

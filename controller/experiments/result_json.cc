@@ -120,47 +120,38 @@ bool read_published_plan(const Value::Map& columns, const Variant& plan, std::si
 
 }  // namespace
 
-std::string print_record(const RunRecord& record) {
+static void json_fields(JsonFields& json, FaultBand& band) {
+  json.field("from", band.from);
+  json.field("to", band.to);
+  json.field("fault", band.fault);
+}
+
+static void json_fields(JsonFields& json, RunRecord& record) {
   Value::Map values;
   for (const auto& [key, value] : record.values) values[key] = json_number(value);
-  Value::List faults;
-  for (const FaultBand& band : record.faults)
-    faults.emplace_back(Value::Map{{"from", band.from}, {"to", band.to}, {"fault", band.fault}});
-  return report::print_document({{"values", std::move(values)},
-                                 {"vacuous", record.vacuous},
-                                 {"suspect", record.suspect},
-                                 {"headline", record.headline},
-                                 {"directory", record.directory},
-                                 {"machine", record.machine},
-                                 {"started", record.started},
-                                 {"goodput", Value::List(record.goodput.begin(), record.goodput.end())},
-                                 {"faults", std::move(faults)}});
+  for (const auto& [key, value] : json.converted("values", values).value_or(Value::Map())) {
+    if (const auto number = number_in(value); number && *number >= 0) record.values[key] = *number;
+  }
+  json.field("vacuous", record.vacuous);
+  json.field("suspect", record.suspect);
+  json.field("headline", record.headline);
+  json.field("directory", record.directory);
+  json.field("machine", record.machine);
+  json.field("started", record.started);
+  json.field("goodput", record.goodput);
+  json.field("faults", record.faults);
+}
+
+std::string print_record(const RunRecord& record) {
+  return report::print_document(JsonFields::write(record));
 }
 
 Result<RunRecord> parse_record(std::string_view text, const Variant& plan) {
-  const Result<Value::Map> members = report::parse_document(text, "the file");
-  if (!members.ok()) return members.error();
-  RunRecord record;
-  record.vacuous = report::text_member(*members, "vacuous");
-  record.suspect = report::bool_member(*members, "suspect");
-  record.headline = report::text_member(*members, "headline");
-  record.directory = report::text_member(*members, "directory");
-  record.machine = report::text_member(*members, "machine");
-  record.started = report::text_member(*members, "started");
-  for (const auto& [key, value] : report::map_member(*members, "values")) {
-    if (const auto number = number_in(value); number && *number >= 0) record.values[key] = *number;
-  }
+  Result<RunRecord> record = report::parse_document_as<RunRecord>(text, "the file");
+  if (!record.ok()) return record;
   for (const Measure& measure : plan.measures) {
-    if (record.vacuous.empty() && !record.values.contains(measure.key()))
+    if (record->vacuous.empty() && !record->values.contains(measure.key()))
       return Error{ErrorCode::kCorruption, "the file has no value for " + measure.key()};
-  }
-  if (const Value goodput = report::any_member(*members, "goodput"); goodput.as_list() != nullptr) {
-    for (const Value& rate : *goodput.as_list()) record.goodput.push_back(number_in(rate).value_or(0));
-  }
-  for (const Value::Map& band : report::maps_member(*members, "faults")) {
-    record.faults.push_back({number_in(report::any_member(band, "from")).value_or(0),
-                             number_in(report::any_member(band, "to")).value_or(0),
-                             report::text_member(band, "fault")});
   }
   return record;
 }

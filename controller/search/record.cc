@@ -10,35 +10,35 @@
 namespace ordeal::search {
 namespace {
 
-using report::count_member;
-using report::count_value;
-using report::maps_member;
-using report::text_member;
+/// A round as it is stored. Its faults are the next ones of the stored plan.
+struct StoredRound {
+  std::string scene;
+  std::uint64_t events = 0;
+  Duration length;
+};
 
-Duration time_member(const Value::Map& map, std::string_view name) {
-  return Duration(report::int_member(map, name));
+struct StoredRestart {
+  Duration took;
+};
+
+void json_fields(JsonFields& json, StoredRound& round) {
+  json.field("scene", round.scene);
+  json.field("events", round.events);
+  json.field("length", round.length);
 }
 
-Value node_value(NodeId node) {
-  return node == kNoNode ? Value() : node_name(node);
-}
-
-Value::Map point_value(const FilePoint& point) {
-  return {{"call", point.call}, {"file", point.file}, {"follows", point.follows}};
-}
-
-FilePoint read_point(const Value::Map& map) {
-  return {text_member(map, "call"), text_member(map, "file"), text_member(map, "follows")};
+void json_fields(JsonFields& json, StoredRestart& restart) {
+  json.field("took", restart.took);
 }
 
 /// The inverse of lay_out.
-Result<std::vector<Round>> read_rounds(const Value::Map& document, const Plan& plan) {
+Result<std::vector<Round>> read_rounds(const std::vector<StoredRound>& stored, const Plan& plan) {
   std::vector<Round> rounds;
   std::size_t next = 0;
-  for (const Value::Map& each : maps_member(document, "rounds")) {
+  for (const StoredRound& each : stored) {
     const Duration start = kLeadIn + length_of(rounds);
-    Round& round = rounds.emplace_back(Round{text_member(each, "scene"), {}, time_member(each, "length")});
-    for (std::uint64_t left = count_member(each, "events"); left > 0; --left) {
+    Round& round = rounds.emplace_back(Round{each.scene, {}, each.length});
+    for (std::uint64_t left = each.events; left > 0; --left) {
       if (next == plan.fault_events.size()) return Error{ErrorCode::kCorruption, "its plan lacks faults"};
       round.events.push_back(plan.fault_events[next++]);
       round.events.back().at = round.events.back().at - start;
@@ -47,6 +47,17 @@ Result<std::vector<Round>> read_rounds(const Value::Map& document, const Plan& p
   if (rounds.empty() || std::ranges::min(rounds, {}, &Round::length).length <= Duration())
     return Error{ErrorCode::kCorruption, "it lacks rounds"};
   return rounds;
+}
+
+/// A job as it is stored: one plan with the faults of all rounds.
+struct StoredJob {
+  std::string plan;
+  std::vector<StoredRound> rounds;
+};
+
+void json_fields(JsonFields& json, StoredJob& job) {
+  json.field("plan", job.plan);
+  json.field("rounds", job.rounds);
 }
 
 /// A log line without its numbers and the folders of its run.
@@ -108,93 +119,75 @@ std::vector<Round> Record::suspects() const {
   return rounds;
 }
 
-std::string print_record(const Record& record) {
-  Value::List rounds;
-  Value::List sightings;
-  Value::List hits;
-  Value::List restarts;
-  for (const auto& [scene, events, length] : record.job.rounds)
-    rounds.emplace_back(
-        Value::Map{{"scene", scene}, {"events", count_value(events.size())}, {"length", length.ns()}});
-  for (const auto& [round, point, first, node, calls] : record.sightings) {
-    Value::Map sighting = point_value(point);
-    sighting.merge(Value::Map{{"round", count_value(round)},
-                              {"first", first.ns()},
-                              {"node", node_value(node)},
-                              {"calls", count_value(calls)}});
-    sightings.emplace_back(std::move(sighting));
+static void json_fields(JsonFields& json, Sighting& sighting) {
+  json.field("round", sighting.round);
+  json_fields(json, sighting.point);
+  json.field("first", sighting.first);
+  json.field("node", sighting.node);
+  json.field("calls", sighting.calls);
+}
+
+static void json_fields(JsonFields& json, Hit& hit) {
+  json.field("event", hit.event);
+  json.field("at", hit.at);
+  json.field("before", hit.before);
+}
+
+/// All but the members of StoredJob.
+static void json_fields(JsonFields& json, Record& record) {
+  json.field("number", record.job.number);
+  json.field("explores", record.job.explores);
+  if (json.word("verdict", record.verdict, report::RunVerdict::kInvalid, report::to_text))
+    json.refuse("it lacks a verdict");
+  json.field("says", record.says);
+  json.field("symptom", record.symptom);
+  json.field("symptom_at", record.symptom_at);
+  json.field("landed", record.landed);
+  json.field("is_outage", record.is_outage);
+  json.field("node", record.node);
+  json.field("last_words", record.last_words);
+  json.field("ended", record.ended);
+  json.field("took", record.took);
+  json.field("load", record.load);
+  json.field("skipped", record.skipped);
+  json.field("had_leader", record.had_leader);
+  std::vector<StoredRestart> restarts;
+  restarts.reserve(record.restarts.size());
+  for (const Duration took : record.restarts) restarts.push_back({took});
+  if (const auto read = json.converted("restarts", restarts)) {
+    for (const StoredRestart& restart : *read) record.restarts.push_back(restart.took);
   }
-  for (const auto& [event, at, before] : record.hits)
-    hits.emplace_back(
-        Value::Map{{"event", count_value(event)}, {"at", at.ns()}, {"before", report::texts_value(before)}});
-  for (const Duration restart : record.restarts) restarts.emplace_back(Value::Map{{"took", restart.ns()}});
-  return report::print_document({{"number", count_value(record.job.number)},
-                                 {"explores", record.job.explores},
-                                 {"plan", print_plan(lay_out(record.job.base, record.job.rounds))},
-                                 {"rounds", std::move(rounds)},
-                                 {"verdict", report::to_text(record.verdict)},
-                                 {"says", record.says},
-                                 {"symptom", record.symptom},
-                                 {"symptom_at", record.symptom_at ? record.symptom_at->ns() : Value()},
-                                 {"node", node_value(record.node)},
-                                 {"last_words", record.last_words ? *record.last_words : Value()},
-                                 {"ended", record.ended.ns()},
-                                 {"took", record.took.ns()},
-                                 {"load", record.load.ns()},
-                                 {"skipped", record.skipped.ns()},
-                                 {"had_leader", record.had_leader},
-                                 {"is_outage", record.is_outage},
-                                 {"restarts", std::move(restarts)},
-                                 {"sightings", std::move(sightings)},
-                                 {"landed", record.landed ? Value(point_value(*record.landed)) : Value()},
-                                 {"hits", std::move(hits)},
-                                 {"run", record.run},
-                                 {"bytes", count_value(record.bytes)}});
+  json.field("sightings", record.sightings);
+  json.field("hits", record.hits);
+  json.field("run", record.run);
+  json.field("bytes", record.bytes);
+}
+
+std::string print_record(const Record& record) {
+  StoredJob job{print_plan(lay_out(record.job.base, record.job.rounds)), {}};
+  for (const auto& [scene, events, length] : record.job.rounds)
+    job.rounds.push_back({scene, events.size(), length});
+  Value::Map members = JsonFields::write(record);
+  members.merge(JsonFields::write(job));
+  return report::print_document(std::move(members));
 }
 
 Result<Record> parse_record(std::string_view text, const std::string& system) {
   const Result<Value::Map> document = report::parse_document(text, "the record");
   if (!document.ok()) return document.error();
-  Result<Plan> plan = parse_plan(text_member(*document, "plan"), "its plan");
+  const StoredJob job = *JsonFields::read<StoredJob>(*document);
+  Result<Plan> plan = parse_plan(job.plan, "its plan");
   if (!plan.ok()) return plan.error();
   plan->system.folder = system;
-  Result<std::vector<Round>> rounds = read_rounds(*document, *plan);
+  Result<std::vector<Round>> rounds = read_rounds(job.rounds, *plan);
   if (!rounds.ok()) return rounds.error();
-  Record record;
-  record.job = {count_member(*document, "number"), report::bool_member(*document, "explores"),
-                *std::move(plan), *std::move(rounds)};
-  const std::optional<report::RunVerdict> verdict =
-      report::parse_run_verdict(text_member(*document, "verdict"));
-  if (!verdict) return Error{ErrorCode::kCorruption, "it lacks a verdict"};
-  record.verdict = *verdict;
-  record.says = text_member(*document, "says");
-  record.symptom = text_member(*document, "symptom");
-  if (!report::any_member(*document, "symptom_at").is_nil())
-    record.symptom_at = time_member(*document, "symptom_at");
-  record.node = parse_node_name(text_member(*document, "node"));
-  if (!report::any_member(*document, "last_words").is_nil())
-    record.last_words = text_member(*document, "last_words");
-  record.ended = WallTime(report::int_member(*document, "ended"));
-  record.took = time_member(*document, "took");
-  record.load = time_member(*document, "load");
-  record.skipped = time_member(*document, "skipped");
-  record.had_leader = report::bool_member(*document, "had_leader");
-  record.is_outage = report::bool_member(*document, "is_outage");
-  for (const Value::Map& each : maps_member(*document, "restarts"))
-    record.restarts.push_back(time_member(each, "took"));
-  for (const Value::Map& each : maps_member(*document, "sightings")) {
-    record.sightings.push_back({count_member(each, "round"), read_point(each), time_member(each, "first"),
-                                parse_node_name(text_member(each, "node")), count_member(each, "calls")});
-    if (record.sightings.back().round >= record.job.rounds.size())
-      return Error{ErrorCode::kCorruption, "it lacks rounds"};
+  Result<Record> record = JsonFields::read<Record>(*document);
+  if (!record.ok()) return record;
+  for (const Sighting& sighting : record->sightings) {
+    if (sighting.round >= rounds->size()) return Error{ErrorCode::kCorruption, "it lacks rounds"};
   }
-  for (const Value::Map& each : maps_member(*document, "hits"))
-    record.hits.push_back(
-        {count_member(each, "event"), time_member(each, "at"), report::texts_member(each, "before")});
-  if (const Value landed = report::any_member(*document, "landed"); landed.as_map() != nullptr)
-    record.landed = read_point(*landed.as_map());
-  record.run = text_member(*document, "run");
-  record.bytes = count_member(*document, "bytes");
+  record->job.base = *std::move(plan);
+  record->job.rounds = *std::move(rounds);
   return record;
 }
 

@@ -1,12 +1,12 @@
 #include "controller/shards/run_shards.h"
 
 #include "checkers/formats/jsonl_table.h"
+#include "common/json_fields.h"
 #include "common/quantity.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/make_plan.h"
 #include "controller/campaign/stored_run.h"
 #include "controller/plan/system_kind.h"
-#include "controller/store/document.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -36,6 +36,20 @@ Result<campaign::RunResult> read_merged_run(const std::filesystem::path& directo
 
 }  // namespace
 
+static void json_fields(JsonFields& json, LoggedRun& logged) {
+  if (const auto text = json.converted("seed", std::to_string(logged.seed))) {
+    const Result<std::uint64_t> seed = parse_whole_number(*text);
+    if (seed.ok()) logged.seed = *seed;
+    if (!seed.ok()) json.refuse("it has no seed");
+  }
+  if (const auto code = json.converted("exit_code", static_cast<std::uint8_t>(logged.exit_code)))
+    logged.exit_code = *code;
+  json.field("run", logged.run);
+  json.field("error", logged.error);
+  if (const auto length = json.converted("milliseconds", logged.length.ms()))
+    logged.length = milliseconds(std::clamp<std::int64_t>(*length, 0, INT32_MAX));
+}
+
 Result<ShardWriter> begin_run_shard(const campaign::CampaignOptions& run, Shard shard,
                                     std::uint32_t test_count, const std::string& attach, Observer& observer) {
   // A system is known by its files, because its folder may have another path on each machine.
@@ -58,11 +72,7 @@ Result<ShardWriter> begin_run_shard(const campaign::CampaignOptions& run, Shard 
 }
 
 void log_run(ShardWriter& shard, const LoggedRun& logged) {
-  shard.log(Value::Map{{"seed", std::to_string(logged.seed)},
-                       {"exit_code", logged.exit_code},
-                       {"run", logged.run},
-                       {"error", logged.error},
-                       {"milliseconds", logged.length.ms()}});
+  shard.log(JsonFields::write(logged));
   const ShardProgress before = shard.progress();
   shard.show(before.done + 1, before.total, before.failed + (logged.exit_code == kExitInvalid ? 1 : 0));
 }
@@ -80,16 +90,11 @@ Status replay_runs(
     const std::function<void(const LoggedRun&, const std::optional<Result<campaign::RunResult>>&)>& on_run) {
   return replay_shard_logs(
       set, [&](const FoundShard& shard, std::uint64_t offset, const Value& value) -> Result<bool> {
-        const Value::Map* line = value.as_map();
-        if (offset >= runs.count || line == nullptr ||
-            report::text_member(*line, "seed") != std::to_string(runs.first + offset))
+        const auto read =
+            JsonFields::read<LoggedRun>(value.as_map() != nullptr ? *value.as_map() : Value::Map());
+        if (offset >= runs.count || !read.ok() || read->seed != runs.first + offset)
           return Error{ErrorCode::kCorruption, "its seed does not belong there"};
-        const auto number = [&](const char* name, std::uint64_t most) {
-          return static_cast<int>(std::min(report::count_member(*line, name), most));
-        };
-        const LoggedRun logged{runs.first + offset, number("exit_code", 255),
-                               report::text_member(*line, "run"), report::text_member(*line, "error"),
-                               milliseconds(number("milliseconds", INT32_MAX))};
+        const LoggedRun& logged = *read;
         std::optional<Result<campaign::RunResult>> result;
         if (!logged.run.empty()) {
           const Result<std::string> id = import_run(shard.store, logged.run, store);

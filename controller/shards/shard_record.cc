@@ -28,48 +28,37 @@ std::filesystem::path shard_log_path(std::filesystem::path record) {
   return record.replace_extension(".jsonl");
 }
 
-std::string print_shard_record(const ShardRecord& record) {
-  return report::print_document({{"command", record.command},
-                                 {"shard", report::count_value(record.shard.index)},
-                                 {"shards", report::count_value(record.shard.count)},
-                                 {"work", Value::Map(record.work.begin(), record.work.end())},
-                                 {"details", record.details},
-                                 {"build", record.build},
-                                 {"state", kShardStates[static_cast<std::size_t>(record.state)]},
-                                 {"exit_code", record.exit_code},
-                                 {"errors", report::texts_value(record.errors)},
-                                 {"milliseconds", record.length.ms()},
-                                 {"lines", report::count_value(record.lines)},
-                                 {"checksum", fmt::format("{:016x}", record.checksum)}});
-}
-
-Result<ShardRecord> parse_shard_record(std::string_view text) {
-  const Result<Value::Map> map = report::parse_document(text, "the record");
-  if (!map.ok()) return map.error();
-  const std::uint64_t index = report::count_member(*map, "shard");
-  const std::uint64_t count = report::count_member(*map, "shards");
-  const auto* state = std::find(kShardStates.begin(), kShardStates.end(), report::text_member(*map, "state"));
-  const Value::Map work = report::map_member(*map, "work");
-  if (index == 0 || index > count || count > kShardsMax || state == kShardStates.end() || work.empty())
-    return Error{ErrorCode::kCorruption, "the record lacks a usable 'shard', 'shards', 'state' or 'work'"};
-  ShardRecord record;
-  record.command = report::text_member(*map, "command");
-  record.shard = {static_cast<std::uint32_t>(index), static_cast<std::uint32_t>(count)};
-  for (const auto& member : work) record.work[member.first] = report::text_member(work, member.first);
-  record.details = report::map_member(*map, "details");
-  record.build = report::text_member(*map, "build");
-  record.state = static_cast<ShardState>(state - kShardStates.begin());
-  record.exit_code = static_cast<int>(std::min<std::uint64_t>(report::count_member(*map, "exit_code"), 255));
-  record.errors = report::texts_member(*map, "errors");
-  record.length = milliseconds(std::clamp<std::int64_t>(report::int_member(*map, "milliseconds"), 0,
-                                                        INT64_MAX / milliseconds(1).ns()));
-  record.lines = report::count_member(*map, "lines");
-  const std::string checksum = report::text_member(*map, "checksum");
-  std::from_chars(checksum.data(), checksum.data() + checksum.size(), record.checksum, 16);
-  return record;
+std::string_view shard_state_name(ShardState state) {
+  return kShardStates.at(static_cast<std::size_t>(state));
 }
 
 }  // namespace
+
+static void json_fields(JsonFields& json, ShardRecord& record) {
+  json.field("command", record.command);
+  json.field("shard", record.shard.index);
+  json.field("shards", record.shard.count);
+  json.field("work", record.work);
+  json.field("details", record.details);
+  json.field("build", record.build);
+  const bool lacks_state =
+      json.word("state", record.state, ShardState::kFailed, shard_state_name).has_value();
+  if (const auto code = json.converted("exit_code", static_cast<std::uint8_t>(record.exit_code)))
+    record.exit_code = *code;
+  json.field("errors", record.errors);
+  if (const auto length = json.converted("milliseconds", record.length.ms()))
+    record.length = milliseconds(std::clamp<std::int64_t>(*length, 0, INT64_MAX / milliseconds(1).ns()));
+  json.field("lines", record.lines);
+  if (const auto text = json.converted("checksum", fmt::format("{:016x}", record.checksum)))
+    std::from_chars(text->data(), text->data() + text->size(), record.checksum, 16);
+  const auto [index, count] = record.shard;
+  if (index == 0 || index > count || count > kShardsMax || lacks_state || record.work.empty())
+    json.refuse("the record lacks a usable 'shard', 'shards', 'state' or 'work'");
+}
+
+static std::string print_shard_record(const ShardRecord& record) {
+  return report::print_document(JsonFields::write(record));
+}
 
 std::uint64_t offset_in_shard(Shard shard, std::uint64_t number) {
   // Without the extra step, the rotation itself would keep time with every 50th seed for 5 or 10 shards.
@@ -105,7 +94,8 @@ std::filesystem::path shard_record_path(const std::filesystem::path& store, Shar
 
 Result<ShardRecord> read_shard_record(const std::filesystem::path& file) {
   const Result<std::string> text = os::read_file(file);
-  Result<ShardRecord> record = text.ok() ? parse_shard_record(*text) : text.error();
+  Result<ShardRecord> record =
+      text.ok() ? report::parse_document_as<ShardRecord>(*text, "the record") : text.error();
   if (!record.ok() || record->state == ShardState::kRunning) return record;
   std::uint64_t lines = 0;
   std::uint64_t checksum = 0;

@@ -1,7 +1,5 @@
 #include "controller/store/health_log.h"
 
-#include "controller/store/document.h"
-
 #include <algorithm>
 #include <array>
 
@@ -36,28 +34,6 @@ PeerView HealthLog::peers_on(NodeId node) const {
 
 std::string_view peer_view_name(PeerView view) {
   return kPeerViewNames.at(static_cast<std::size_t>(view));
-}
-
-Value health_value(const std::vector<HealthChange>& changes) {
-  Value::List list;
-  for (const HealthChange& change : changes)
-    list.emplace_back(Value::Map{{"node", node_name(change.node)},
-                                 {"at_ns", change.at.ns()},
-                                 {"healthy", change.healthy},
-                                 {"peers", peer_view_name(change.peers)}});
-  return list;
-}
-
-std::vector<HealthChange> read_health(const Value::Map& document) {
-  std::vector<HealthChange> changes;
-  for (const Value::Map& item : maps_member(document, "health")) {
-    const auto* name = std::find(kPeerViewNames.begin(), kPeerViewNames.end(), text_member(item, "peers"));
-    changes.push_back({parse_node_name(text_member(item, "node")), nanoseconds(int_member(item, "at_ns")),
-                       bool_member(item, "healthy"),
-                       name == kPeerViewNames.end() ? PeerView::kUnknown
-                                                    : static_cast<PeerView>(name - kPeerViewNames.begin())});
-  }
-  return changes;
 }
 
 }  // namespace ordeal::report

@@ -26,8 +26,4 @@ class HealthLog {
 /// "unknown", "fine", "lagging", "disconnected".
 [[nodiscard]] std::string_view peer_view_name(PeerView view);
 
-/// The member `health` of run.json, and back from the whole document.
-[[nodiscard]] Value health_value(const std::vector<HealthChange>& changes);
-[[nodiscard]] std::vector<HealthChange> read_health(const Value::Map& document);
-
 }  // namespace ordeal::report

@@ -1,5 +1,7 @@
 #include "nemesis/faults/file_point.h"
 
+#include "common/json_fields.h"
+
 #include <algorithm>
 #include <cstdint>
 
@@ -74,6 +76,12 @@ bool FilePoint::matches(const FilePoint& seen) const {
   return (call.empty() || call == seen.call) &&
          (file.empty() || fits_pattern(file_pattern(file), seen.file)) &&
          (follows.empty() || fits_pattern(file_pattern(follows), seen.follows));
+}
+
+void json_fields(JsonFields& json, FilePoint& point) {
+  json.field("call", point.call);
+  json.field("file", point.file);
+  json.field("follows", point.follows);
 }
 
 }  // namespace ordeal

@@ -7,6 +7,8 @@
 
 namespace ordeal {
 
+class JsonFields;
+
 inline constexpr std::array<std::string_view, 7> kFileCalls = {"write",  "sync",   "resize", "create",
                                                                "rename", "unlink", "mkdir"};
 /// What a node's first calls follow.
@@ -30,6 +32,7 @@ struct FilePoint {
 
   friend auto operator<=>(const FilePoint&, const FilePoint&) = default;
 };
+void json_fields(JsonFields& json, FilePoint& point);
 
 /// The path with `#` in place of numbers and of words that look random.
 [[nodiscard]] std::string file_pattern(std::string_view path);
