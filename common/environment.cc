@@ -94,56 +94,71 @@ struct Describe {
   }
 };
 
-struct Name {
-  std::string_view operator()(const PartitionFault&) const { return "partition"; }
-  std::string_view operator()(const KillFault& fault) const {
-    return fault.deletes_pod ? "delete-pod" : "kill";
+struct TraitsOf {
+  using enum FaultLayer;
+  using enum NodeFate;
+
+  SpecTraits operator()(const PartitionFault&) const { return {"partition", kNetwork, kRuns}; }
+  SpecTraits operator()(const KillFault& fault) const {
+    return {fault.deletes_pod ? "delete-pod" : "kill", kProcess, kStopped};
   }
-  std::string_view operator()(const PauseFault&) const { return "pause"; }
-  std::string_view operator()(const PowerFault&) const { return "power"; }
-  std::string_view operator()(const ClockFault&) const { return "clock"; }
-  std::string_view operator()(const PacketFault&) const { return "packets"; }
-  std::string_view operator()(const RemoteFault& fault) const {
-    return fault.packets ? "packets" : "partition";
+  SpecTraits operator()(const PauseFault&) const { return {"pause", kProcess, kPaused}; }
+  SpecTraits operator()(const PowerFault&) const { return {"power", kMachine, kStopped}; }
+  SpecTraits operator()(const ClockFault&) const { return {"clock", kMachine, kRuns}; }
+  SpecTraits operator()(const PacketFault&) const { return {"packets", kNetwork, kRuns}; }
+  SpecTraits operator()(const RemoteFault& fault) const {
+    return {fault.packets ? "packets" : "partition", kNetwork, kRuns};
   }
-  std::string_view operator()(const DiskFault&) const { return "disk"; }
-  std::string_view operator()(const CpuFault&) const { return "cpu"; }
-  std::string_view operator()(const TransferFault&) const { return "transfer"; }
-  std::string_view operator()(const MembersFault&) const { return "members"; }
-  std::string_view operator()(const MemoryFault&) const { return "memory"; }
-  std::string_view operator()(const RequestFault&) const { return "requests"; }
-  std::string_view operator()(const CommandFault&) const { return "command"; }
+  SpecTraits operator()(const DiskFault& fault) const {
+    const bool breaks =
+        fault.failing_sync || fault.unreadable || fault.full || (fault.damages_files() && !fault.lasting);
+    return {"disk", kMachine, breaks ? kMayCrash : kRuns};
+  }
+  SpecTraits operator()(const CpuFault&) const { return {"cpu", kMachine, kRuns}; }
+  SpecTraits operator()(const TransferFault&) const { return {"transfer", kCluster, kRuns}; }
+  SpecTraits operator()(const MembersFault&) const { return {"members", kCluster, kRuns}; }
+  SpecTraits operator()(const MemoryFault&) const { return {"memory", kMachine, kMayCrash}; }
+  SpecTraits operator()(const RequestFault&) const { return {"requests", kMachine, kRuns}; }
+  SpecTraits operator()(const CommandFault& fault) const {
+    return {"command", kCommands, fault.stops ? kStopped : kRuns};
+  }
 };
 
-struct Down {
-  std::vector<NodeId> operator()(const KillFault& fault) const { return fault.nodes; }
-  std::vector<NodeId> operator()(const PowerFault& fault) const { return fault.nodes; }
-  std::vector<NodeId> operator()(const PauseFault& fault) const { return fault.nodes; }
-  std::vector<NodeId> operator()(const CommandFault& fault) const {
-    return fault.stops ? fault.nodes : std::vector<NodeId>();
-  }
-  template <class Other>
-  std::vector<NodeId> operator()(const Other&) const {
-    return {};
-  }
-};
+std::vector<NodeId> ends_of(const std::vector<Cut>& links) {
+  std::vector<NodeId> ends;
+  for (const Cut& link : links) ends.insert(ends.end(), {link.from, link.to});
+  return ends;
+}
 
 }  // namespace
 
-std::string_view fault_kind(const FaultSpec& spec) {
-  return std::visit(Name{}, spec);
+SpecTraits traits_of(const FaultSpec& spec) {
+  return std::visit(TraitsOf{}, spec);
+}
+
+std::vector<NodeId> nodes_concerned(const FaultSpec& spec) {
+  return match(
+      spec, [](const PartitionFault& fault) { return ends_of(fault.cuts); },
+      [](const PacketFault& fault) { return ends_of(fault.links); },
+      [](const TransferFault& fault) { return std::vector{fault.target}; },
+      [](const MembersFault& fault) {
+        std::vector<NodeId> all = fault.voters;
+        all.insert(all.end(), fault.learners.begin(), fault.learners.end());
+        all.insert(all.end(), fault.removed.begin(), fault.removed.end());
+        return all;
+      },
+      // Any other kind has `nodes`, or else this does not compile.
+      [](const auto& fault) { return fault.nodes; });
 }
 
 std::vector<NodeId> nodes_down(const FaultSpec& spec) {
-  return std::visit(Down{}, spec);
+  const NodeFate fate = traits_of(spec).fate;
+  return fate == NodeFate::kPaused || fate == NodeFate::kStopped ? nodes_concerned(spec)
+                                                                 : std::vector<NodeId>();
 }
 
 std::vector<NodeId> nodes_broken(const FaultSpec& spec) {
-  if (const auto* memory = std::get_if<MemoryFault>(&spec)) return memory->nodes;
-  const auto* disk = std::get_if<DiskFault>(&spec);
-  const bool breaks = disk != nullptr && (disk->failing_sync || disk->unreadable || disk->full ||
-                                          (disk->damages_files() && !disk->lasting));
-  return breaks ? disk->nodes : std::vector<NodeId>();
+  return traits_of(spec).fate == NodeFate::kMayCrash ? nodes_concerned(spec) : std::vector<NodeId>();
 }
 
 const DiskFault* as_damage(const FaultSpec& spec) {

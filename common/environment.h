@@ -4,6 +4,7 @@
 // Implemented by the simulator in virtual time, and through the agents by local, Docker and Kubernetes.
 
 #include "common/ids.h"
+#include "common/match.h"
 #include "common/time.h"
 #include "common/value.h"
 
@@ -134,9 +135,43 @@ using FaultSpec =
     std::variant<PartitionFault, KillFault, PauseFault, PowerFault, ClockFault, PacketFault, DiskFault,
                  CpuFault, TransferFault, MembersFault, MemoryFault, RequestFault, CommandFault, RemoteFault>;
 
-/// "partition", "kill", "pause", "power", "clock", "packets", "disk", "cpu", "transfer", "members", "memory",
-/// "requests", "command", "delete-pod".
-[[nodiscard]] std::string_view fault_kind(const FaultSpec& spec);
+/// The part of a cluster that a fault acts on.
+enum class FaultLayer : std::uint8_t {
+  kNetwork,  ///< the packets of links, or those to a dependency or the clients
+  kProcess,  ///< by a signal, which a container runtime can send in place of an agent
+  kMachine,  ///< what a node's program gets from its machine: power, clocks, disk, memory, connections
+  kCluster,  ///< leadership and membership: the leader is asked, and no agent has a part in it
+  kCommands,
+};
+
+/// What a fault does to the processes of its nodes while it is active.
+enum class NodeFate : std::uint8_t { kRuns, kMayCrash, kPaused, kStopped };
+
+/// Code that treats several kinds of FaultSpec alike asks for these. Code that treats each kind in its own
+/// way uses `match` (common/match.h). Either way, a new kind does not compile until it is handled.
+struct SpecTraits {
+  std::string_view kind;  ///< as in the history: "partition", "kill", "delete-pod", ...
+  FaultLayer layer;
+  NodeFate fate;
+
+  /// The process is ended by a signal, so its machine and its files stay as they are.
+  [[nodiscard]] bool kills() const { return layer == FaultLayer::kProcess && fate == NodeFate::kStopped; }
+};
+[[nodiscard]] SpecTraits traits_of(const FaultSpec& spec);
+
+[[nodiscard]] inline std::string_view fault_kind(const FaultSpec& spec) {
+  return traits_of(spec).kind;
+}
+[[nodiscard]] inline bool is_asked_of_cluster(const FaultSpec& spec) {
+  return traits_of(spec).layer == FaultLayer::kCluster;
+}
+/// The kinds of the other layers, for a `match` that is about those of the cluster.
+template <class Fault>
+concept NotAskedOfCluster =
+    OneOf<Fault, PartitionFault, KillFault, PauseFault, PowerFault, ClockFault, PacketFault, DiskFault,
+          CpuFault, MemoryFault, RequestFault, CommandFault, RemoteFault>;
+/// Every node that the fault names, perhaps more than once. Both ends of a link count.
+[[nodiscard]] std::vector<NodeId> nodes_concerned(const FaultSpec& spec);
 /// Those that the fault takes down for as long as it is in force: killed, without power, paused.
 [[nodiscard]] std::vector<NodeId> nodes_down(const FaultSpec& spec);
 /// Those that may end by themselves on account of the fault: their disk or memory fails them.

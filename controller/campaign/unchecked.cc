@@ -70,13 +70,12 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const report::ReportI
                                       "damaged files may refuse to serve",
                                       damage->asked.seconds())});
   }
-  const auto had = [&](FaultKind kind) {
-    return std::ranges::any_of(faults, [&](const auto& fault) { return fault.traits().kind == kind; });
-  };
+  const auto is_kill = [](const auto& fault) { return fault.traits().kind == FaultKind::kKill; };
+  const auto loses_unsynced = [](const auto& fault) { return fault.traits().loses_unsynced; };
   if (system_kind(plan).runs_on_pipes) {
     unchecked.push_back(
         {"recovery-time", "the time to recover from a fault, for which Maelstrom has no limit"});
-  } else if (had(FaultKind::kKill) && !had(FaultKind::kPower)) {
+  } else if (std::ranges::any_of(faults, is_kill) && std::ranges::none_of(faults, loses_unsynced)) {
     unchecked.push_back(
         {"durability", "durability, because a kill keeps unsynced writes. The fault power drops them"});
   }

@@ -115,7 +115,7 @@ Status FaultSupport::check(std::string_view fault, std::string_view shape) const
   if (spec && is_asked_of_cluster(*spec)) return {};
   const std::string_view carried_out_as = spec ? agents_kind(*spec) : fault;
   const auto kind = kinds.find(carried_out_as);
-  if (kind == kinds.end() && fault_traits(fault).kind == FaultKind::kDeletePod)
+  if (kind == kinds.end() && fault_traits(fault).is_only_for_attached_pods())
     return unsupported("it works only on attached pods, as with --attach deployment/NAME");
   if (kind == kinds.end() || !is_for_real_nodes(fault, shape))
     return unsupported("it is not supported on real nodes");
@@ -217,7 +217,7 @@ std::string left_out_text(const Plan& plan) {
 }
 
 bool may_lose_power(const Plan& plan) {
-  return has_fault_that(plan, [](const FaultTraits& fault) { return fault.kind == FaultKind::kPower; });
+  return has_fault_that(plan, [](const FaultTraits& fault) { return fault.loses_unsynced; });
 }
 
 bool is_for_real_nodes(std::string_view fault, std::string_view shape) {

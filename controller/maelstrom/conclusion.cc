@@ -293,7 +293,7 @@ class Conclusion {
   void require_request_after_restart() {
     std::map<NodeId, Duration> killed;  // for the first time
     for (const report::FaultRecord& fault : report::faults_of(history_)) {
-      if (fault.kind != "kill" || !fault.began) continue;
+      if (fault.traits().kind != FaultKind::kKill || !fault.began) continue;
       for (const NodeId node : fault.nodes) killed.emplace(node, fault.began->latest);
     }
     const auto is_after = [&](const OperationRow& operation) {

@@ -219,7 +219,9 @@ std::string trace_element(const Chosen& chosen, const std::string& element, cons
 
 std::string tell_kill(const HistoryTable& history, NodeId node, Duration since, const std::string& name) {
   for (const report::FaultRecord& fault : report::faults_of(history)) {
-    if (fault.kind != "kill" || fault.from() < since || std::ranges::count(fault.nodes, node) == 0) continue;
+    if (fault.traits().kind != FaultKind::kKill || fault.from() < since ||
+        std::ranges::count(fault.nodes, node) == 0)
+      continue;
     return fmt::format(
         " {} was killed at {} and lost its memory. Keep the data in the folder $ORDEAL_DATA, or "
         "fetch it from other nodes after init.",

@@ -55,7 +55,7 @@ std::vector<NodeId> nodes_flipped(const FaultSpec& spec) {
 
 /// The nodes that the fault may leave unable to start if its steps break off, for example with wiped data.
 std::vector<NodeId> nodes_in_steps(const FaultSpec& spec) {
-  return std::holds_alternative<CommandFault>(spec) ? nodes_down(spec) : std::vector<NodeId>();
+  return traits_of(spec).layer == FaultLayer::kCommands ? nodes_down(spec) : std::vector<NodeId>();
 }
 
 }  // namespace
@@ -108,7 +108,8 @@ void FaultRunner::result(const EnvironmentResult& result, MonotonicTime now, Run
   for (auto& [id, fault] : active_) {
     if (fault.request != result.id) continue;
     if (fault.stage == Stage::kApplying) {
-      if (std::holds_alternative<CommandFault>(fault.spec)) may_come_back_.try_emplace(result.id, id, fault);
+      if (traits_of(fault.spec).layer == FaultLayer::kCommands)
+        may_come_back_.try_emplace(result.id, id, fault);
       applied(id, fault, result, now, output);
     } else if (fault.stage == Stage::kRemoving) {
       removed(id, fault, result, now, output);
@@ -530,7 +531,7 @@ std::vector<NodeId> FaultRunner::down(bool coming_up, bool killed_too) const {
   std::vector<NodeId> nodes;
   for (const auto& [id, fault] : active_) {
     if (coming_up && fault.stage == Stage::kRemoving) continue;
-    if (!killed_too && std::holds_alternative<KillFault>(fault.spec)) continue;
+    if (!killed_too && traits_of(fault.spec).kills()) continue;
     const std::vector<NodeId> taken = nodes_down(fault.spec);
     nodes.insert(nodes.end(), taken.begin(), taken.end());
   }

@@ -85,10 +85,10 @@ FaultSpec HolderFaults::spec_of(const ClientFault& fault, std::optional<ProcessI
 // A wrong clock is verified when the holder has read it, which a stopped one does not. So a pause goes last.
 bool HolderFaults::is_due(const Applying& fault) const {
   if (fault.asked) return false;
-  return !std::holds_alternative<PauseFault>(fault.spec) ||
+  return traits_of(fault.spec).fate != NodeFate::kPaused ||
          std::ranges::none_of(applying_, [&](const auto& other) {
            return other.second.process == fault.process &&
-                  std::holds_alternative<ClockFault>(other.second.spec);
+                  traits_of(other.second.spec).layer == FaultLayer::kMachine;
          });
 }
 

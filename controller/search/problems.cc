@@ -1,5 +1,6 @@
 #include "controller/search/problems.h"
 
+#include "controller/search/fault_roles.h"
 #include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
@@ -24,25 +25,12 @@ std::set<std::string> kinds_of_faults(const std::vector<Round>& rounds) {
 }
 
 std::set<std::string> effects_of(const FaultRequest& request) {
-  std::set<std::string> effects;
-  switch (fault_traits(request.fault).kind) {
-    case FaultKind::kPartition:
-    case FaultKind::kPause:
-    case FaultKind::kPackets:
-    case FaultKind::kGray:
-    case FaultKind::kCpu:
-      return {"silence"};
-    case FaultKind::kPower:
-      effects.insert("loss of unsynced writes");
-      [[fallthrough]];
-    case FaultKind::kKill:
-    case FaultKind::kShutdown:
-      effects.insert("restart");
-      if (request.target == "all") effects.insert("restart of all");
-      return effects;
-    default:
-      return {request.fault};
-  }
+  const Looks looks = role_of(request.fault).looks;
+  if (looks != Looks::kLikeRestart) return {looks == Looks::kLikeSilence ? "silence" : request.fault};
+  std::set<std::string> effects{"restart"};
+  if (fault_traits(request.fault).loses_unsynced) effects.insert("loss of unsynced writes");
+  if (request.target == "all") effects.insert("restart of all");
+  return effects;
 }
 
 /// Each workload has its own words for a bug, so symptoms only tell failures apart within one.
@@ -144,7 +132,7 @@ std::string aim_words(const Aim& aim) {
                             : follows == kFollowsStart ? ", after a start,"
                                                        : fmt::format(", after it {},", call_words(follows));
   return fmt::format("{} {} just before {} {}{}",
-                     request.fault == "kill" ? "Killing" : "Cutting the power of",
+                     fault_traits(request.fault).loses_unsynced ? "Cutting the power of" : "Killing",
                      all ? "all nodes" : "a node", all ? "one" : "it", call_words(aim.point.name()), after);
 }
 

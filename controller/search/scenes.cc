@@ -1,5 +1,6 @@
 #include "controller/search/scenes.h"
 
+#include "controller/search/fault_roles.h"
 #include "nemesis/faults/traits.h"
 
 #include <algorithm>
@@ -28,8 +29,7 @@ bool ends_nodes(const FaultRequest& request) {
 }
 
 bool shapes_traffic(const FaultEvent& event) {
-  const FaultKind kind = fault_traits(event.request.fault).kind;
-  return kind == FaultKind::kPackets || kind == FaultKind::kGray;
+  return role_of(event.request.fault).shapes_traffic;
 }
 
 const FaultRequest kSlowNetwork{"packets", "delay", "all"};
@@ -98,11 +98,7 @@ std::vector<FaultRequest> draw_swarm(const Repertoire& repertoire, Rng& rng) {
   while (swarm.empty() && !repertoire.requests.empty()) {
     drawn.clear();
     for (const FaultRequest& request : repertoire.requests) {
-      // Most published bugs needed only these.
-      const FaultKind kind = fault_traits(request.fault).kind;
-      const bool is_basic = kind == FaultKind::kPartition || kind == FaultKind::kKill ||
-                            kind == FaultKind::kPower || kind == FaultKind::kPause ||
-                            kind == FaultKind::kPackets;
+      const bool is_basic = role_of(request.fault).is_basic;
       if (drawn.try_emplace(request.fault, rng.chance(is_basic ? 6 : 2, 10)).first->second)
         swarm.push_back(request);
     }

@@ -72,7 +72,7 @@ Repertoire repertoire_of(const Plan& base, const env::SearchScope& scope, const 
     for (const FaultRequest& request : fitting_requests(random, kind, base.nodes)) {
       const Plan plan = lay_out(base, {make_round("", {{Duration(), seconds(1), request}}, seconds(1))});
       if (!check_plan(plan).ok()) continue;
-      applies = fault_traits(kind).kind != FaultKind::kDeletePod;
+      applies = !fault_traits(kind).is_only_for_attached_pods();
       if (!support.find_problem(plan)) repertoire.requests.push_back(request);
     }
     if (applies && !repertoire.has(kind)) impossible.push_back(kind);

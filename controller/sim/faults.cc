@@ -1,6 +1,7 @@
 // The environment port in virtual time: faults, their probes, and the final heal.
 
 #include "common/check.h"
+#include "common/match.h"
 #include "controller/sim/world.h"
 #include "nemesis/faults/members.h"
 
@@ -17,21 +18,13 @@ constexpr Duration kVerbMax = milliseconds(20);
 constexpr Duration kAgreeLimit = seconds(6);
 constexpr const char* kGivenUp = "taken away before a leader agreed";
 
-template <class... Ts>
-struct Overloaded : Ts... {
-  using Ts::operator()...;
-};
-template <class... Ts>
-Overloaded(Ts...) -> Overloaded<Ts...>;
+/// Settings::read refuses plans with these.
+template <class Fault>
+concept NotSimulated = OneOf<Fault, CpuFault, MemoryFault, RequestFault, CommandFault, RemoteFault>;
 
 template <class Item>
 bool contains(const std::vector<Item>& items, const Item& item) {
   return std::find(items.begin(), items.end(), item) != items.end();
-}
-
-/// These are done by the cluster, when its leader agrees.
-bool is_asked_of_cluster(const FaultSpec& spec) {
-  return std::holds_alternative<TransferFault>(spec) || std::holds_alternative<MembersFault>(spec);
 }
 
 /// A link that is only as good as a PacketFault leaves it.
@@ -58,32 +51,32 @@ void World::environment(EnvironmentRequest request) {
   result.outcome = EnvironmentOutcome::kVerified;
   bool seen = true;
   bool waits = false;
-  std::visit(Overloaded{[&](ApplyFault& apply) {
-                          if (!faults_.emplace(apply.fault, apply.spec).second) return;  // idempotent
-                          if (is_asked_of_cluster(apply.spec)) {
-                            waiting_.emplace(apply.fault, Waiting{result, now_ + kAgreeLimit});
-                            queue_.push(now_, AskCluster{apply.fault});
-                            waits = true;
-                            return;
-                          }
-                          put_in_force(apply.spec);
-                          seen = in_force(apply.spec);
-                        },
-                        [&](const RemoveFault& remove) {
-                          const auto fault = faults_.find(remove.fault);
-                          if (fault == faults_.end()) return;
-                          const FaultSpec spec = std::move(fault->second);
-                          faults_.erase(fault);
-                          settle(remove.fault, EnvironmentOutcome::kDeclined, kGivenUp);
-                          take_away(spec);
-                        },
-                        [&](const ProbeFault& probe) {
-                          const auto fault = faults_.find(probe.fault);
-                          seen = fault != faults_.end() && !waiting_.contains(probe.fault) &&
-                                 in_force(fault->second);
-                        },
-                        [&](const HealAll&) { heal_everything(); }},
-             request.verb);
+  match(
+      request.verb,
+      [&](ApplyFault& apply) {
+        if (!faults_.emplace(apply.fault, apply.spec).second) return;  // idempotent
+        if (is_asked_of_cluster(apply.spec)) {
+          waiting_.emplace(apply.fault, Waiting{result, now_ + kAgreeLimit});
+          queue_.push(now_, AskCluster{apply.fault});
+          waits = true;
+          return;
+        }
+        put_in_force(apply.spec);
+        seen = in_force(apply.spec);
+      },
+      [&](const RemoveFault& remove) {
+        const auto fault = faults_.find(remove.fault);
+        if (fault == faults_.end()) return;
+        const FaultSpec spec = std::move(fault->second);
+        faults_.erase(fault);
+        settle(remove.fault, EnvironmentOutcome::kDeclined, kGivenUp);
+        take_away(spec);
+      },
+      [&](const ProbeFault& probe) {
+        const auto fault = faults_.find(probe.fault);
+        seen = fault != faults_.end() && !waiting_.contains(probe.fault) && in_force(fault->second);
+      },
+      [&](const HealAll&) { heal_everything(); });
   if (waits) return;
   if (!seen) {
     result.outcome = EnvironmentOutcome::kUnverified;
@@ -99,128 +92,122 @@ void World::answer(EnvironmentResult result) {
 }
 
 void World::put_in_force(const FaultSpec& spec) {
-  std::visit(Overloaded{[&](const PartitionFault& fault) {
-                          for (const Cut& link : fault.cuts) network_.cut(link);
-                        },
-                        [&](const KillFault& fault) {
-                          for (const NodeId node : fault.nodes) stop_node(node, /*power=*/false);
-                        },
-                        [&](const PowerFault& fault) {
-                          for (const NodeId node : fault.nodes) stop_node(node, /*power=*/true);
-                        },
-                        [&](const PauseFault& fault) {
-                          for (const NodeId node : fault.nodes) {
-                            marks_.paused(node, place(node).leader);
-                            this->node(node).pause();
-                          }
-                        },
-                        [&](const ClockFault& fault) {
-                          for (const NodeId node : fault.nodes) {
-                            this->node(node).clock().jump_wall(fault.wall_jump);
-                            refresh_clock(node);
-                            if (!settings_.bears_clock_rate(clock_rate(node)))
-                              go_beyond(
-                                  fmt::format("the clock of {} drifts by {:.0f} % while it may hold a lease, "
-                                              "and leases assume little drift",
-                                              node_name(node), static_cast<double>(clock_rate(node)) / 1e4));
-                          }
-                        },
-                        [&](const PacketFault& fault) {
-                          refresh_links(fault.links);
-                          if (!fault.clogged) return;
-                          for (const Cut& link : fault.links) network_.clog(link);
-                        },
-                        [&](const DiskFault& fault) {
-                          for (const NodeId node : fault.nodes) {
-                            refresh_disk(node);
-                            if (fault.unreadable) this->node(node).storage().damage();
-                          }
-                        },
-                        [](const CpuFault&) {}, [](const MemoryFault&) {}, [](const RequestFault&) {},
-                        [](const CommandFault&) {}, [](const RemoteFault&) {}, [](const TransferFault&) {},
-                        [](const MembersFault&) {}},
-             spec);
+  match(
+      spec,
+      [&](const PartitionFault& fault) {
+        for (const Cut& link : fault.cuts) network_.cut(link);
+      },
+      [&](const KillFault& fault) {
+        for (const NodeId node : fault.nodes) stop_node(node, /*power=*/false);
+      },
+      [&](const PowerFault& fault) {
+        for (const NodeId node : fault.nodes) stop_node(node, /*power=*/true);
+      },
+      [&](const PauseFault& fault) {
+        for (const NodeId node : fault.nodes) {
+          marks_.paused(node, place(node).leader);
+          this->node(node).pause();
+        }
+      },
+      [&](const ClockFault& fault) {
+        for (const NodeId node : fault.nodes) {
+          this->node(node).clock().jump_wall(fault.wall_jump);
+          refresh_clock(node);
+          if (!settings_.bears_clock_rate(clock_rate(node)))
+            go_beyond(
+                fmt::format("the clock of {} drifts by {:.0f} % while it may hold a lease, "
+                            "and leases assume little drift",
+                            node_name(node), static_cast<double>(clock_rate(node)) / 1e4));
+        }
+      },
+      [&](const PacketFault& fault) {
+        refresh_links(fault.links);
+        if (!fault.clogged) return;
+        for (const Cut& link : fault.links) network_.clog(link);
+      },
+      [&](const DiskFault& fault) {
+        for (const NodeId node : fault.nodes) {
+          refresh_disk(node);
+          if (fault.unreadable) this->node(node).storage().damage();
+        }
+      },
+      [](const NotSimulated auto&) {}, [](const OneOf<TransferFault, MembersFault> auto&) {});
 }
 
 void World::take_away(const FaultSpec& spec) {
   const auto restart = [&](NodeId node) {
     if (!this->node(node).running()) start_node(node);
   };
-  std::visit(Overloaded{[&](const PartitionFault& fault) {
-                          for (const Cut& link : fault.cuts) uncut(link);
-                        },
-                        [&](const KillFault& fault) {
-                          for (const NodeId node : fault.nodes) restart(node);
-                        },
-                        [&](const PowerFault& fault) {
-                          for (const NodeId node : fault.nodes) restart(node);
-                        },
-                        [&](const PauseFault& fault) {
-                          for (const NodeId node : fault.nodes) {
-                            marks_.resumed(node);
-                            this->node(node).resume(now_);
-                          }
-                        },
-                        [&](const ClockFault& fault) {
-                          for (const NodeId node : fault.nodes) {
-                            this->node(node).clock().jump_wall(Duration(-fault.wall_jump.ns()));
-                            refresh_clock(node);
-                          }
-                        },
-                        [&](const PacketFault& fault) {
-                          refresh_links(fault.links);
-                          if (!fault.clogged) return;
-                          for (const Cut& link : fault.links) unclog(link);
-                        },
-                        [&](const DiskFault& fault) {
-                          for (const NodeId node : fault.nodes) {
-                            refresh_disk(node);
-                            if (!is_unreadable(node)) this->node(node).storage().mend();
-                            if (!held_down(node)) restart(node);  // It may have ended by itself.
-                          }
-                        },
-                        [](const CpuFault&) {}, [](const MemoryFault&) {}, [](const RequestFault&) {},
-                        [](const CommandFault&) {}, [](const RemoteFault&) {}, [](const TransferFault&) {},
-                        [&](const MembersFault&) { ask_for_members(); }},
-             spec);
+  match(
+      spec,
+      [&](const PartitionFault& fault) {
+        for (const Cut& link : fault.cuts) uncut(link);
+      },
+      [&](const KillFault& fault) {
+        for (const NodeId node : fault.nodes) restart(node);
+      },
+      [&](const PowerFault& fault) {
+        for (const NodeId node : fault.nodes) restart(node);
+      },
+      [&](const PauseFault& fault) {
+        for (const NodeId node : fault.nodes) {
+          marks_.resumed(node);
+          this->node(node).resume(now_);
+        }
+      },
+      [&](const ClockFault& fault) {
+        for (const NodeId node : fault.nodes) {
+          this->node(node).clock().jump_wall(Duration(-fault.wall_jump.ns()));
+          refresh_clock(node);
+        }
+      },
+      [&](const PacketFault& fault) {
+        refresh_links(fault.links);
+        if (!fault.clogged) return;
+        for (const Cut& link : fault.links) unclog(link);
+      },
+      [&](const DiskFault& fault) {
+        for (const NodeId node : fault.nodes) {
+          refresh_disk(node);
+          if (!is_unreadable(node)) this->node(node).storage().mend();
+          if (!held_down(node)) restart(node);  // It may have ended by itself.
+        }
+      },
+      [](const NotSimulated auto&) {}, [](const TransferFault&) {},
+      [&](const MembersFault&) { ask_for_members(); });
 }
 
 /// The probes: what the world shows, not what was asked of it.
 bool World::in_force(const FaultSpec& spec) const {
   const auto all = [](const auto& items, auto test) { return std::all_of(items.begin(), items.end(), test); };
   const auto down = [&](NodeId id) { return !place(id).node->running(); };
-  return std::visit(
-      Overloaded{[&](const PartitionFault& fault) {
-                   return all(fault.cuts, [&](const Cut& link) { return !network_.open(link); });
-                 },
-                 [&](const KillFault& fault) { return all(fault.nodes, down); },
-                 [&](const PowerFault& fault) { return all(fault.nodes, down); },
-                 [&](const PauseFault& fault) {
-                   return all(fault.nodes, [&](NodeId id) { return place(id).node->paused() || down(id); });
-                 },
-                 [&](const ClockFault& fault) {
-                   return all(fault.nodes, [&](NodeId id) { return shows(id, fault); });
-                 },
-                 [&](const PacketFault& fault) {
-                   return all(fault.links, [&](const Cut& link) {
-                     if (fault.clogged) return !network_.open(link);
-                     return network_.weather(link) != network_.usual_weather();
-                   });
-                 },
-                 [&](const DiskFault& fault) {
-                   return all(fault.nodes, [&](NodeId id) {
-                     // Nothing has been written yet, or what was damaged is written again.
-                     if (fault.unreadable && !place(id).node->storage().damaged()) return false;
-                     return place(id).node->disk_health() == disk_health(id);
-                   });
-                 },
-                 // Settings::read refuses plans with these five.
-                 [](const CpuFault&) { return false; }, [](const MemoryFault&) { return false; },
-                 [](const RequestFault&) { return false; }, [](const CommandFault&) { return false; },
-                 [](const RemoteFault&) { return false; },
-                 // What no leader has agreed to yet waits, and is not asked about here.
-                 [](const TransferFault&) { return true; }, [](const MembersFault&) { return true; }},
-      spec);
+  return match(
+      spec,
+      [&](const PartitionFault& fault) {
+        return all(fault.cuts, [&](const Cut& link) { return !network_.open(link); });
+      },
+      [&](const KillFault& fault) { return all(fault.nodes, down); },
+      [&](const PowerFault& fault) { return all(fault.nodes, down); },
+      [&](const PauseFault& fault) {
+        return all(fault.nodes, [&](NodeId id) { return place(id).node->paused() || down(id); });
+      },
+      [&](const ClockFault& fault) { return all(fault.nodes, [&](NodeId id) { return shows(id, fault); }); },
+      [&](const PacketFault& fault) {
+        return all(fault.links, [&](const Cut& link) {
+          if (fault.clogged) return !network_.open(link);
+          return network_.weather(link) != network_.usual_weather();
+        });
+      },
+      [&](const DiskFault& fault) {
+        return all(fault.nodes, [&](NodeId id) {
+          // Nothing has been written yet, or what was damaged is written again.
+          if (fault.unreadable && !place(id).node->storage().damaged()) return false;
+          return place(id).node->disk_health() == disk_health(id);
+        });
+      },
+      [](const NotSimulated auto&) { return false; },
+      // What no leader has agreed to yet waits, and is not asked about here.
+      [](const OneOf<TransferFault, MembersFault> auto&) { return true; });
 }
 
 // Faults overlap. What a link, a clock or a disk is like is worked out from all that are in force, so that
@@ -285,7 +272,7 @@ DiskHealth World::disk_health(NodeId node) const {
 /// Killed or without power by a fault in force.
 bool World::held_down(NodeId node) const {
   return std::any_of(faults_.begin(), faults_.end(), [&](const auto& fault) {
-    return !std::holds_alternative<PauseFault>(fault.second) && contains(nodes_down(fault.second), node);
+    return traits_of(fault.second).fate == NodeFate::kStopped && contains(nodes_down(fault.second), node);
   });
 }
 
@@ -331,11 +318,13 @@ void World::release(Cut link) {
 void World::on(const AskCluster& event) {
   const auto fault = faults_.find(event.fault);
   if (fault == faults_.end()) return;
-  const auto* transfer = std::get_if<TransferFault>(&fault->second);
   const auto waiting = waiting_.find(event.fault);
   // Who was handed leadership once is not handed it again.
-  if (transfer != nullptr && waiting == waiting_.end()) return;
-  const bool agreed = transfer != nullptr ? ask_for_transfer(transfer->target) : ask_for_members();
+  if (std::holds_alternative<TransferFault>(fault->second) && waiting == waiting_.end()) return;
+  const bool agreed = match(
+      fault->second, [&](const TransferFault& transfer) { return ask_for_transfer(transfer.target); },
+      [&](const MembersFault&) { return ask_for_members(); },
+      [](const NotAskedOfCluster auto&) { return false; });
   if (waiting != waiting_.end()) {
     if (agreed) {
       settle(event.fault, EnvironmentOutcome::kVerified, "");

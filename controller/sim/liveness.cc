@@ -26,10 +26,7 @@ std::uint64_t progress_of(Node& node, const ProtocolStatus& status) {
 }  // namespace
 
 bool World::has_only_tolerated_crashes() const {
-  const auto is_crash = [](const auto& fault) {
-    return std::holds_alternative<KillFault>(fault.second) ||
-           std::holds_alternative<PowerFault>(fault.second);
-  };
+  const auto is_crash = [](const auto& fault) { return traits_of(fault.second).fate == NodeFate::kStopped; };
   std::uint32_t honest = 0;
   for (std::uint32_t n = 1; n <= plan_.nodes; ++n) {
     if (place(NodeId(n)).node->running() && !settings_.is_twin(NodeId(n))) ++honest;

@@ -33,7 +33,7 @@ enum class FaultKind : std::uint8_t {
 inline constexpr auto kFaultKindCount = static_cast<std::size_t>(FaultKind::kUnknown);
 
 /// Where a shape can be injected. A real environment may still lack what it needs (fault_support.h).
-enum class FaultRuns : std::uint8_t { kEverywhere, kInSimulator, kOnRealNodes, kNowhere };
+enum class FaultRuns : std::uint8_t { kEverywhere, kInSimulator, kOnRealNodes, kOnAttachedPods, kNowhere };
 
 /// Whether random faults pick a shape. Picking a new one would change what every stored seed means.
 enum class FaultDraw : std::uint8_t { kRandom, kOnRequest };
@@ -65,7 +65,8 @@ struct ShapeTraits {
     return runs == FaultRuns::kEverywhere || runs == FaultRuns::kInSimulator;
   }
   [[nodiscard]] bool is_for_real_nodes() const {
-    return runs == FaultRuns::kEverywhere || runs == FaultRuns::kOnRealNodes;
+    return runs == FaultRuns::kEverywhere || runs == FaultRuns::kOnRealNodes ||
+           runs == FaultRuns::kOnAttachedPods;
   }
   /// The node answers nothing while the fault is active.
   [[nodiscard]] bool takes_node_down() const {
@@ -91,11 +92,16 @@ struct FaultTraits {
   bool cuts_links = trait_is_missing<bool>();
   /// A plan with this kind expects `disk_full` errors, so they are not blamed on the machine.
   bool may_fill_disk = trait_is_missing<bool>();
+  /// The node loses what it has written and not synced.
+  bool loses_unsynced = trait_is_missing<bool>();
   /// If clients suffer from it while every health check passes, the report calls that a gray failure.
   bool can_be_gray = trait_is_missing<bool>();
   /// Completes "meanwhile n1 ..." when a lock server is back from it. Empty: it is not named as a cause.
   std::string_view after_restart = trait_is_missing<std::string_view>();
 
+  [[nodiscard]] bool is_only_for_attached_pods() const {
+    return shapes.front().runs == FaultRuns::kOnAttachedPods;
+  }
   /// Null if the kind has no such shape. An empty name finds the first.
   [[nodiscard]] const ShapeTraits* find_shape(std::string_view shape_name) const;
   /// Falls back to the first shape, because partitions of clients and other tools' histories have shapes

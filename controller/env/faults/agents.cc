@@ -112,7 +112,7 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
   faults_.insert_or_assign(fault, Known{verb.spec, nodes, Stage::kApplying, {}, {}, *bodies});
   if (const DiskFault* damage = as_damage(verb.spec); damage != nullptr && damage->lasting)
     damaged_.insert(nodes.begin(), nodes.end());
-  if (std::holds_alternative<KillFault>(verb.spec)) co_await note_incarnations(fault);
+  if (traits_of(verb.spec).kills()) co_await note_incarnations(fault);
   EnvironmentResult result;
   result.earliest = os::monotonic_now();
   Status put_status = co_await put(fault, std::move(*bodies));

@@ -105,6 +105,8 @@ class Agents final : public FaultInjector {
 
   Async<Probed> probe_in_force(FaultId fault);
   Async<Probed> probe_gone(FaultId fault);
+  /// After a kill whose nodes the runtime has started again.
+  Async<Probed> probe_replaced(FaultId fault);
   /// Until the partitions known cut exactly what they should, or the time is over.
   Async<Probed> probe_reach(std::optional<FaultId> in_question, bool expected_in_force);
   /// Until the links of the fault are as all packet faults known make them, or the time is over.

@@ -2,6 +2,7 @@
 // operator would ask for them. It may refuse, and that is no failure of the run: the outcome is kDeclined. A
 // protocol that knows no such thing is another matter: kUnsupported.
 
+#include "common/match.h"
 #include "controller/env/faults/agents.h"
 #include "controller/env/faults/cluster_state.h"
 #include "os/clocks.h"
@@ -29,13 +30,14 @@ bool is_unsupported(const Status& answer) {
 Async<EnvironmentResult> Agents::ask_cluster(FaultId fault, FaultSpec spec) {
   EnvironmentResult result;
   result.earliest = os::monotonic_now();
-  Probed probed;
-  if (const auto* transfer = std::get_if<TransferFault>(&spec)) {
-    probed = co_await hand_over(fault, transfer->target);
-  } else {
-    members_struck_ = true;
-    probed = co_await settle_members(fault, result.earliest + kInForceLimit);
-  }
+  Async<Probed> asked = match(
+      spec, [&](const TransferFault& transfer) { return hand_over(fault, transfer.target); },
+      [&](const MembersFault&) {
+        members_struck_ = true;
+        return settle_members(fault, result.earliest + kInForceLimit);
+      },
+      [&](const NotAskedOfCluster auto&) { return probe_cluster(spec); });
+  Probed probed = co_await asked;
   result.latest = os::monotonic_now();
   result.measured = std::move(probed.measured);
   result.reason = fmt::format("{}", fmt::join(probed.wrong, "; "));
@@ -109,9 +111,10 @@ Async<Agents::Probed> Agents::probe_cluster(FaultSpec spec) {
   const std::vector<NodeStatus> statuses = co_await ask_statuses();
   Probed probed;
   probed.measured = leader_to_value(statuses);
-  const auto* transfer = std::get_if<TransferFault>(&spec);
-  std::string problem = transfer != nullptr ? leader_problem(statuses, transfer->target)
-                                            : members_problem(statuses, wanted_members());
+  std::string problem = match(
+      spec, [&](const TransferFault& transfer) { return leader_problem(statuses, transfer.target); },
+      [&](const MembersFault&) { return members_problem(statuses, wanted_members()); },
+      [](const NotAskedOfCluster auto&) { return std::string("it is not asked of the cluster"); });
   if (!problem.empty()) probed.wrong.push_back(std::move(problem));
   co_return probed;
 }

@@ -1,5 +1,6 @@
 // The probes of Agents: whether what was asked for is to be seen.
 
+#include "common/match.h"
 #include "controller/env/faults/agents.h"
 #include "controller/env/faults/link_probe.h"
 #include "controller/env/wire/node_wire.h"
@@ -36,62 +37,63 @@ bool crashed_after_heal(const FaultSpec& spec, const ProcessState& state) {
   return state.exited && (!nodes_down(spec).empty() || as_damage(spec) != nullptr);
 }
 
+/// These act on a node's program, and the agent beside it reports their state.
+template <class Fault>
+concept ReportedByAgent =
+    OneOf<Fault, PowerFault, ClockFault, DiskFault, MemoryFault, RequestFault, CommandFault>;
+
 bool has_totals(const FaultSpec& spec) {
-  if (const auto* kill = std::get_if<KillFault>(&spec)) return kill->clean;
-  return !is_asked_of_cluster(spec) && !std::holds_alternative<PauseFault>(spec);
+  return match(
+      spec, [](const KillFault& kill) { return kill.clean; },
+      [](const OneOf<PauseFault, TransferFault, MembersFault> auto&) { return false; },
+      [](const OneOf<PartitionFault, PacketFault, RemoteFault, CpuFault> auto&) { return true; },
+      [](const ReportedByAgent auto&) { return true; });
+}
+
+template <class T>
+Async<T> ready(T value) {
+  co_return value;
 }
 
 }  // namespace
 
 Async<Agents::Probed> Agents::probe_in_force(FaultId fault) {
   const auto it = faults_.find(fault);
-  if (it == faults_.end()) co_return Probed{{kHealedMeanwhile}, {}};
-  if (is_asked_of_cluster(it->second.spec)) {
-    Probed cluster = co_await probe_cluster(it->second.spec);
-    co_return cluster;
-  }
-  if (std::holds_alternative<PartitionFault>(it->second.spec)) {
-    Probed reach = co_await probe_reach(fault, true);
-    co_return reach;
-  }
-  if (std::holds_alternative<PacketFault>(it->second.spec)) {
-    Probed links = co_await probe_links(fault, true);
-    co_return links;
-  }
-  if (std::holds_alternative<CpuFault>(it->second.spec) && is_for_runtime(it->second.spec)) {
-    Probed cpu = co_await probe_cpu(it->second.nodes);
-    co_return cpu;
-  }
-  if (!std::holds_alternative<KillFault>(it->second.spec) &&
-      !std::holds_alternative<PauseFault>(it->second.spec)) {
-    Probed states = co_await probe_states(fault);
-    co_return states;
-  }
-  Probed processes = co_await probe_processes(fault, true);
-  co_return processes;
+  if (it == faults_.end()) return ready(Probed{{kHealedMeanwhile}, {}});
+  const Known& known = it->second;
+  return match(
+      known.spec, [&](const PartitionFault&) { return probe_reach(fault, true); },
+      [&](const PacketFault&) { return probe_links(fault, true); },
+      [&](const OneOf<KillFault, PauseFault> auto&) { return probe_processes(fault, true); },
+      [&](const OneOf<TransferFault, MembersFault> auto&) { return probe_cluster(known.spec); },
+      [&](const CpuFault&) {
+        return is_for_runtime(known.spec) ? probe_cpu(known.nodes) : probe_states(fault);
+      },
+      [&](const RemoteFault&) { return probe_states(fault); },
+      [&](const ReportedByAgent auto&) { return probe_states(fault); });
 }
 
 Async<Agents::Probed> Agents::probe_gone(FaultId fault) {
   const auto it = faults_.find(fault);
-  if (it == faults_.end()) co_return Probed{};
-  if (std::holds_alternative<TransferFault>(it->second.spec)) co_return Probed{};  // nothing to take away
-  // Each agent has read back that the rules are gone.
-  if (std::holds_alternative<RemoteFault>(it->second.spec)) co_return Probed{};
-  if (std::holds_alternative<MembersFault>(it->second.spec)) {
-    Probed members = co_await settle_members(fault, os::monotonic_now() + kGoneLimit);
-    co_return members;
-  }
-  if (std::holds_alternative<PartitionFault>(it->second.spec)) {
-    Probed reach = co_await probe_reach(fault, false);
-    co_return reach;
-  }
-  if (std::holds_alternative<PacketFault>(it->second.spec)) {
-    Probed links = co_await probe_links(fault, false);
-    co_return links;
-  }
-  const bool replaced = std::holds_alternative<KillFault>(it->second.spec) && is_for_runtime(it->second.spec);
+  if (it == faults_.end()) return ready(Probed{});
+  const FaultSpec& spec = it->second.spec;
+  return match(
+      spec, [&](const PartitionFault&) { return probe_reach(fault, false); },
+      [&](const PacketFault&) { return probe_links(fault, false); },
+      [&](const KillFault&) {
+        return is_for_runtime(spec) ? probe_replaced(fault) : probe_processes(fault, false);
+      },
+      [&](const MembersFault&) { return settle_members(fault, os::monotonic_now() + kGoneLimit); },
+      [](const TransferFault&) { return ready(Probed{}); },  // nothing to take away
+      // Each agent has read back that the rules are gone.
+      [](const RemoteFault&) { return ready(Probed{}); },
+      [&](const OneOf<PauseFault, CpuFault> auto&) { return probe_processes(fault, false); },
+      [&](const ReportedByAgent auto&) { return probe_processes(fault, false); });
+}
+
+Async<Agents::Probed> Agents::probe_replaced(FaultId fault) {
   Probed processes = co_await probe_processes(fault, false);
-  if (replaced && processes.wrong.empty() && !expectation(std::nullopt, true).cut.empty()) {
+  if (processes.wrong.empty() && !expectation(std::nullopt, true).cut.empty()) {
     // The nodes have new rules, and perhaps new addresses: what was cut must be cut still.
     Probed reach = co_await probe_reach(std::nullopt, true);
     processes.wrong = std::move(reach.wrong);
@@ -352,7 +354,7 @@ bool Agents::struck_by_another(NodeId node, FaultId but) const {
 
 std::string Agents::process_problem(NodeId node, const Known& known, const ProcessState& state,
                                     bool expected_in_force) const {
-  const bool kill = std::holds_alternative<KillFault>(known.spec);
+  const bool kill = traits_of(known.spec).kills();
   if (expected_in_force) {
     if (kill) return state.alive ? fmt::format("{} is still alive (pid {})", node_name(node), state.pid) : "";
     return state.alive && state.threads_stopped

@@ -18,11 +18,6 @@ constexpr Duration kGreetingTimeout = seconds(1);
 /// For agents that answer to take addresses and faults.
 constexpr Duration kCatchUpLimit = seconds(10);
 
-bool strikes_network(const FaultSpec& spec) {
-  return std::holds_alternative<PartitionFault>(spec) || std::holds_alternative<PacketFault>(spec) ||
-         std::holds_alternative<RemoteFault>(spec);
-}
-
 }  // namespace
 
 bool Agents::was_away(NodeId node, MonotonicTime since) const {
@@ -206,7 +201,8 @@ Async<Status> Agents::give_faults(NodeId node, bool network_only, std::set<Fault
     const auto next = std::find_if(faults_.begin(), faults_.end(), [&](const auto& entry) {
       const Known& known = entry.second;
       return known.stage != Stage::kRemoving && !given.contains(entry.first) && !is_for_runtime(known.spec) &&
-             (!network_only || strikes_network(known.spec)) && known.bodies.contains(node);
+             (!network_only || traits_of(known.spec).layer == FaultLayer::kNetwork) &&
+             known.bodies.contains(node);
     });
     if (next == faults_.end()) co_return Status();
     given.insert(next->first);

@@ -1,5 +1,6 @@
 // Faults that Agents asks of a runtime instead of the agents: kills, pauses and limits of processor time.
 
+#include "common/check.h"
 #include "controller/env/faults/agents.h"
 #include "os/clocks.h"
 
@@ -25,8 +26,9 @@ Agents::Wanted Agents::wanted_of(NodeId node) const {
       wanted.clean = kill->clean && (wanted.clean || wanted.condition != Condition::kDead);
       wanted.deletes_pod = wanted.deletes_pod || kill->deletes_pod;
       wanted.condition = Condition::kDead;
-    } else if (wanted.condition != Condition::kDead) {
-      wanted.condition = Condition::kPaused;
+    } else {
+      ORDEAL_CHECK(traits_of(known.spec).fate == NodeFate::kPaused);
+      if (wanted.condition != Condition::kDead) wanted.condition = Condition::kPaused;
     }
   }
   return wanted;

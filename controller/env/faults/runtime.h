@@ -38,7 +38,7 @@ class NodeRuntime {
 
   /// False: the agents do it. May be true of kill, pause and cpu.
   [[nodiscard]] virtual bool carries_out(const FaultSpec& spec) const {
-    return std::holds_alternative<KillFault>(spec) || std::holds_alternative<PauseFault>(spec);
+    return traits_of(spec).layer == FaultLayer::kProcess;
   }
 
   /// Done when the node is so; idempotent. A node that runs has an agent, or will have one soon.

@@ -132,8 +132,7 @@ class AttachedSet final : public PodCluster {
   }
 
   [[nodiscard]] bool carries_out(const FaultSpec& spec) const override {
-    return std::holds_alternative<KillFault>(spec) ||
-           (has_extra_agents() && std::holds_alternative<PauseFault>(spec));
+    return NodeRuntime::carries_out(spec) && (traits_of(spec).kills() || has_extra_agents());
   }
 
   /// Nothing starts a container but the kubelet; locate() waits for that.

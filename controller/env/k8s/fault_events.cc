@@ -12,7 +12,6 @@
 #include <ctime>
 #include <deque>
 #include <map>
-#include <set>
 
 namespace ordeal::env::k8s {
 namespace {
@@ -20,27 +19,6 @@ namespace {
 constexpr Duration kEventPollInterval = milliseconds(10);
 constexpr Duration kEventFlushLimit = seconds(5);
 constexpr std::size_t kEventsQueuedMax = 5000;
-
-/// Both ends of a link count: either one may show the symptoms.
-std::set<NodeId> nodes_concerned(const FaultSpec& spec) {
-  std::set<NodeId> nodes;
-  const auto add_links = [&](const std::vector<Cut>& links) {
-    for (const Cut& link : links) nodes.insert({link.from, link.to});
-  };
-  if (const auto* partition = std::get_if<PartitionFault>(&spec)) add_links(partition->cuts);
-  if (const auto* packets = std::get_if<PacketFault>(&spec)) add_links(packets->links);
-  if (const auto* transfer = std::get_if<TransferFault>(&spec)) nodes.insert(transfer->target);
-  if (const auto* members = std::get_if<MembersFault>(&spec)) {
-    for (const auto* group : {&members->voters, &members->learners, &members->removed})
-      nodes.insert(group->begin(), group->end());
-  }
-  std::visit(
-      [&](const auto& fault) {
-        if constexpr (requires { fault.nodes; }) nodes.insert(fault.nodes.begin(), fault.nodes.end());
-      },
-      spec);
-  return nodes;
-}
 
 /// One kind of Event.
 struct EventWords {

@@ -268,7 +268,9 @@ FaultSupport support_of(const Target& target) {
 }
 
 Status check_pauses(const Target& target, const Plan& plan) {
-  const auto pauses = [](const std::string& name) { return fault_traits(name).kind == FaultKind::kPause; };
+  const auto pauses = [](const std::string& name) {
+    return fault_traits(name).shape("").effect == FaultEffect::kPauses;
+  };
   Duration longest;
   if (const auto& random = plan.random_faults; random && std::ranges::any_of(random->kinds, pauses))
     longest = random->duration_max;
@@ -276,7 +278,7 @@ Status check_pauses(const Target& target, const Plan& plan) {
     if (pauses(event.request.fault)) longest = std::max(longest, event.length);
   }
   for (const FaultRequest& standing : plan.standing_faults) {
-    if (fault_traits(standing.fault).kind == FaultKind::kPause) longest = std::max(longest, plan.time_limit);
+    if (pauses(standing.fault)) longest = std::max(longest, plan.time_limit);
   }
   if (!target.silence_max || longest < *target.silence_max) return {};
   return invalid_argument(

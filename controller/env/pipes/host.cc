@@ -37,11 +37,10 @@ Result<os::Fd> create_file(const std::filesystem::path& path) {
   return file;
 }
 
-template <class Fault>
-bool targets_node(const std::map<FaultId, FaultSpec>& faults, Address address) {
+bool has_fate(const std::map<FaultId, FaultSpec>& faults, Address address, NodeFate fate) {
   return std::any_of(faults.begin(), faults.end(), [&](const auto& entry) {
-    const auto* fault = std::get_if<Fault>(&entry.second);
-    return fault != nullptr && std::ranges::count(fault->nodes, NodeId(address + 1)) > 0;
+    return traits_of(entry.second).fate == fate &&
+           std::ranges::count(nodes_down(entry.second), NodeId(address + 1)) > 0;
   });
 }
 
@@ -224,9 +223,9 @@ void Host::remove_all_faults() {
 void Host::follow_faults() {
   for (Node& node : nodes_) {
     // A crash of its own must not hide behind the kill.
-    if (node.program && targets_node<KillFault>(faults_, node.address)) inspect(node);
+    if (node.program && has_fate(faults_, node.address, NodeFate::kStopped)) inspect(node);
     if (failed()) return;
-    if (targets_node<KillFault>(faults_, node.address)) {
+    if (has_fate(faults_, node.address, NodeFate::kStopped)) {
       take_down(node);
       continue;
     }
@@ -234,7 +233,7 @@ void Host::follow_faults() {
       if (const Status spawned = spawn(node); !spawned.ok())
         return fail(nullptr, "no restart", spawned.error().message + ".");
     }
-    const bool paused = targets_node<PauseFault>(faults_, node.address);
+    const bool paused = has_fate(faults_, node.address, NodeFate::kPaused);
     if (std::exchange(node.paused, paused) == paused) continue;
     node.program->signal(paused ? SIGSTOP : SIGCONT);
     node.deadline = now_ + std::max(options_.init_timeout, kTopologyTimeout);

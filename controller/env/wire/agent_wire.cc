@@ -221,10 +221,6 @@ std::map<NodeId, std::string> remote_bodies(const RemoteFault& fault, const std:
   return BodiesOf{lease}.same_for(fault.nodes, std::move(body)).value();
 }
 
-bool is_asked_of_cluster(const FaultSpec& spec) {
-  return std::holds_alternative<TransferFault>(spec) || std::holds_alternative<MembersFault>(spec);
-}
-
 Error answer_error(const HttpAnswer& answer, NodeId node) {
   if (!answer.answered)
     return {ErrorCode::kUnavailable,

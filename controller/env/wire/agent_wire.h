@@ -34,8 +34,6 @@ namespace ordeal::env {
 [[nodiscard]] std::map<NodeId, std::string> remote_bodies(const RemoteFault& fault,
                                                           const std::set<std::string>& addresses,
                                                           bool clients, Duration lease);
-/// Leadership and membership: no agent has a part in them.
-[[nodiscard]] bool is_asked_of_cluster(const FaultSpec& spec);
 [[nodiscard]] std::string lease_body(Duration lease);
 [[nodiscard]] std::string process_probe_body();
 /// `padding`: bytes that make each datagram longer.

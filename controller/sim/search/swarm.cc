@@ -23,20 +23,24 @@ namespace {
 struct Kind {
   FaultKind fault;
   std::vector<std::string_view> targets;
+  /// In how many of five seeds it is switched on, if the seed is about elections, leases or members.
+  std::uint32_t for_elections;
+  std::uint32_t for_leases;
+  std::uint32_t for_members;
 };
 
 /// Adding a kind here or changing the order changes what every seed means.
 const std::vector<Kind>& kinds() {
   static const std::vector<Kind> all{
-      {FaultKind::kPartition, {"leader", "leader", "follower", "one", "minority", ""}},
-      {FaultKind::kKill, {"leader", "leader", "follower", "one", "minority", "majority", "all"}},
-      {FaultKind::kPower, {"leader", "leader", "follower", "one", "minority", "majority", "all"}},
-      {FaultKind::kPause, {"leader", "leader", "follower", "one", "minority", "majority"}},
-      {FaultKind::kClock, {"leader", "follower", "one", "minority", "all"}},
-      {FaultKind::kPackets, {"leader", "follower", "one", "minority", "all"}},
-      {FaultKind::kDisk, {"leader", "follower", "one", "minority"}},
-      {FaultKind::kTransfer, {"follower", "one"}},
-      {FaultKind::kMembers, {"leader", "follower", "one", "minority"}},
+      {FaultKind::kPartition, {"leader", "leader", "follower", "one", "minority", ""}, 2, 4, 2},
+      {FaultKind::kKill, {"leader", "leader", "follower", "one", "minority", "majority", "all"}, 2, 0, 2},
+      {FaultKind::kPower, {"leader", "leader", "follower", "one", "minority", "majority", "all"}, 2, 0, 2},
+      {FaultKind::kPause, {"leader", "leader", "follower", "one", "minority", "majority"}, 2, 4, 2},
+      {FaultKind::kClock, {"leader", "follower", "one", "minority", "all"}, 0, 4, 0},
+      {FaultKind::kPackets, {"leader", "follower", "one", "minority", "all"}, 2, 2, 2},
+      {FaultKind::kDisk, {"leader", "follower", "one", "minority"}, 2, 0, 0},
+      {FaultKind::kTransfer, {"follower", "one"}, 2, 2, 2},
+      {FaultKind::kMembers, {"leader", "follower", "one", "minority"}, 0, 0, 4},
   };
   return all;
 }
@@ -229,28 +233,20 @@ FaultRequest draw_request(Rng& rng, const Plan& plan, const std::vector<const Ki
   }
 }
 
-bool belongs(Mood mood, FaultKind fault) {
+std::uint32_t fifths_of(const Kind& kind, Mood mood) {
   switch (mood) {
     case Mood::kElections:
-      return fault != FaultKind::kClock && fault != FaultKind::kMembers;
+      return kind.for_elections;
     case Mood::kLeases:
-      return fault == FaultKind::kPartition || fault == FaultKind::kPause || fault == FaultKind::kClock ||
-             fault == FaultKind::kPackets || fault == FaultKind::kTransfer;
+      return kind.for_leases;
     case Mood::kMembers:
-      return fault != FaultKind::kClock && fault != FaultKind::kDisk;
+      return kind.for_members;
     case Mood::kAny:
     case Mood::kStorm:
     case Mood::kLag:
       break;
   }
-  return true;
-}
-
-/// Whether the mood is about this kind of fault, and would be nothing without it.
-bool is_subject(Mood mood, FaultKind fault) {
-  if (mood == Mood::kLeases)
-    return fault == FaultKind::kPartition || fault == FaultKind::kClock || fault == FaultKind::kPause;
-  return mood == Mood::kMembers && fault == FaultKind::kMembers;
+  return 2;
 }
 
 std::vector<const Kind*> draw_kinds(Rng& rng, Mood mood) {
@@ -259,7 +255,8 @@ std::vector<const Kind*> draw_kinds(Rng& rng, Mood mood) {
   const std::size_t first = mood == Mood::kLeases ? 0 : rng.below(4);
   for (std::size_t i = 0; i < kinds().size(); ++i) {
     const Kind& kind = kinds()[i];
-    const bool drawn = belongs(mood, kind.fault) && rng.chance(is_subject(mood, kind.fault) ? 4 : 2, 5);
+    const std::uint32_t fifths = fifths_of(kind, mood);
+    const bool drawn = fifths > 0 && rng.chance(fifths, 5);
     if (drawn || i == first) on.push_back(&kind);
   }
   return on;

@@ -62,7 +62,7 @@ TEST(FaultTable, ClaimsRealNodesExactlyWhereARequestExists) {
   for_each_shape([](const FaultRequest& request, const ShapeTraits& shape) {
     const auto spec = spec_of(request);
     ASSERT_TRUE(spec.ok()) << spec.error().message;
-    EXPECT_EQ(env::is_asked_of_cluster(*spec) || env::fault_bodies(*spec, seconds(1)).ok(),
+    EXPECT_EQ(is_asked_of_cluster(*spec) || env::fault_bodies(*spec, seconds(1)).ok(),
               shape.is_for_real_nodes());
   });
 }
