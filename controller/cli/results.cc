@@ -73,16 +73,6 @@ std::string results_json(std::string_view command, int exit_code, const ResultRe
          "\n";
 }
 
-std::string xml_text(std::string_view text) {
-  std::string xml = report::escape_html(text);
-  // U+FFFE and U+FFFF are UTF-8, but XML forbids them.
-  for (const char* forbidden : {"\xef\xbf\xbe", "\xef\xbf\xbf"}) {
-    for (std::size_t at = xml.find(forbidden); at != std::string::npos; at = xml.find(forbidden, at))
-      xml.replace(at, 3, "\xef\xbf\xbd");
-  }
-  return xml;
-}
-
 std::string junit_case(std::string_view command, const std::string& name, const TimedResult& timed) {
   const CommandResult& result = timed.result;
   std::string text = result.text;
@@ -91,13 +81,15 @@ std::string junit_case(std::string_view command, const std::string& name, const 
   // An inconclusive result is an error and not a skipped test, which CI systems would show as green.
   const std::string inner =
       result.exit_code == kExitValid
-          ? fmt::format("<system-out>{}</system-out>", xml_text(text))
+          ? fmt::format("<system-out>{}</system-out>", report::escape_html(text))
           : fmt::format(R"(<{0} type="{1}" message="{2}">{3}</{0}>)",
-                        result.exit_code == kExitInvalid ? "failure" : "error", xml_text(result.verdict),
-                        xml_text(result.summary.empty() ? result.verdict : result.summary), xml_text(text));
+                        result.exit_code == kExitInvalid ? "failure" : "error",
+                        report::escape_html(result.verdict),
+                        report::escape_html(result.summary.empty() ? result.verdict : result.summary),
+                        report::escape_html(text));
   return fmt::format(
       "    <testcase classname=\"ordeal.{}\" name=\"{}\" time=\"{:.3f}\">\n      {}\n    </testcase>\n",
-      command, xml_text(name), timed.length.seconds(), inner);
+      command, report::escape_html(name), timed.length.seconds(), inner);
 }
 
 std::string results_junit(std::string_view command, int exit_code, ResultRecord record) {

@@ -25,7 +25,7 @@ ordeal_library(report
           headline/register_operations.cc headline/register_tale.cc headline/situation.cc headline/subject.cc
           health/disagreements.cc health/health_section.cc health/views.cc
           ${CMAKE_CURRENT_BINARY_DIR}/assets.cc
-  DEPS ordeal::faults ordeal::store ordeal::simple_checkers ordeal::transactions
+  DEPS ordeal::faults ordeal::store ordeal::simple_checkers ordeal::svg ordeal::transactions
   PRIVATE_DEPS Boost::headers ZLIB::ZLIB)
 # By itself, so that a change to a script does not compile the library again.
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/assets.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

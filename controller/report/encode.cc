@@ -3,31 +3,6 @@
 #include <fmt/format.h>
 
 namespace ordeal::report {
-std::string escape_html(std::string_view bytes) {
-  std::string out;
-  for (const char c : printable(bytes)) {
-    switch (c) {
-      case '&':
-        out += "&amp;";
-        break;
-      case '<':
-        out += "&lt;";
-        break;
-      case '>':
-        out += "&gt;";
-        break;
-      case '"':
-        out += "&quot;";
-        break;
-      case '\'':
-        out += "&#39;";
-        break;
-      default:
-        out += c;
-    }
-  }
-  return out;
-}
 
 std::string escape_script(std::string_view json) {
   std::string out;

@@ -3,6 +3,7 @@
 // a history, a plan or a node passes through here before it reaches a page.
 
 #include "common/byte_text.h"
+#include "controller/svg/svg.h"
 
 #include <string>
 #include <string_view>
@@ -10,8 +11,7 @@
 
 namespace ordeal::report {
 
-/// printable() with & < > " ' as character references: for element content and quoted attributes.
-[[nodiscard]] std::string escape_html(std::string_view bytes);
+using svg::escape_html;
 /// JSON text for a script element of type application/json: no <, > or & is left in it.
 [[nodiscard]] std::string escape_script(std::string_view json);
 /// One word of a POSIX shell command, quoted when it needs it.

@@ -1,7 +1,7 @@
 #include "controller/report/event_axis.h"
 
-#include "controller/report/encode.h"
 #include "controller/report/wording.h"
+#include "controller/svg/svg.h"
 
 #include <fmt/format.h>
 
@@ -216,12 +216,12 @@ EventAxis place_spans(const HistoryTable& history, const std::vector<Span*>& spa
 }
 
 std::string span_svg(const Span& span, double top, double height) {
-  if (!span.open_ended) {
-    return fmt::format(R"(<rect class="shape" x="{:.1f}" y="{:.1f}" width="{:.1f}" height="{:.0f}" rx="4"/>)",
-                       span.left, top, span.right - span.left, height);
-  }
-  return fmt::format(R"(<path class="shape open" d="M{0:.1f} {1:.1f}H{2:.1f}V{3:.1f}H{0:.1f}"/>)", span.right,
-                     top, span.left, top + height);
+  if (!span.open_ended)
+    return svg::rect(span.left, top, span.right - span.left, height,
+                     {.classes = "shape", .more = R"(rx="4")"});
+  return svg::path(
+      fmt::format("M{0:.1f} {1:.1f}H{2:.1f}V{3:.1f}H{0:.1f}", span.right, top, span.left, top + height),
+      {"shape open"});
 }
 
 std::string axis_svg(const EventAxis& axis, double top, double bottom) {
@@ -230,35 +230,30 @@ std::string axis_svg(const EventAxis& axis, double top, double bottom) {
   for (const Band& band : axis.bands) {
     const double row = 4 + kBandLabelHeight * static_cast<double>(band.row);
     const auto shape = [&](std::string_view kind, double left, double right) {
-      return fmt::format(R"(<rect class="{}" x="{:.1f}" y="{:.1f}" width="{:.1f}" height="{:.1f}"/>)", kind,
-                         left, row, std::max(2.0, right - left), bottom - row);
+      return svg::rect(left, row, std::max(2.0, right - left), bottom - row, {kind});
     };
     if (band.verified) {
       fills += shape("band", band.proven_left, band.proven_right);
-      svg += fmt::format(R"(<line class="band-edge" x1="{0:.1f}" x2="{0:.1f}" y1="{1:.1f}" y2="{2:.1f}"/>)",
-                         band.proven_left, row, bottom);
+      svg += svg::line(band.proven_left, row, band.proven_left, bottom, {"band-edge"});
       if (shows_injection(band)) svg += shape("changing", band.left, band.proven_left);
       if (shows_heal(band)) svg += shape("changing", band.proven_right, band.right);
     } else {
       svg += shape("unverified", band.left, band.right);
     }
-    svg += fmt::format(R"(<text class="band-label" x="{:.1f}" y="{:.1f}">{}</text>)", label_left(axis, band),
-                       row + 14, escape_html(band.label));
+    svg += svg::text(label_left(axis, band), row + 14, band.label, {"band-label"});
   }
   // Made transparent together: where several faults overlap it is no darker, and the names stay legible.
-  svg = R"(<g class="bands">)" + fills + "</g>" + svg;
+  svg = svg::group(fills, {"bands"}) + svg;
   for (const Tick& tick : axis.ticks) {
-    svg += fmt::format(R"(<line class="tick" x1="{0:.1f}" x2="{0:.1f}" y1="{1:.1f}" y2="{2:.1f}"/>)"
-                       R"(<text class="tick-label" x="{0:.1f}" y="{3:.1f}">{4}</text>)",
-                       tick.x, top, bottom + 4, bottom + 19, tick.text);
+    svg += svg::line(tick.x, top, tick.x, bottom + 4, {"tick"});
+    svg += svg::text(tick.x, bottom + 19, tick.text, {"tick-label"});
   }
   return svg;
 }
 
 std::string lane_svg(const EventAxis& axis, std::string_view name, double middle) {
-  return fmt::format(R"(<text class="lane-label" x="4" y="{0:.1f}">{1}</text>)"
-                     R"(<line class="lane" x1="{2}" x2="{3:.1f}" y1="{4:.1f}" y2="{4:.1f}"/>)",
-                     middle + 4.5, escape_html(name), kGutter - 8, axis.width, middle);
+  return svg::text(4, middle + 4.5, name, {"lane-label"}) +
+         svg::line(kGutter - 8, middle, axis.width, middle, {"lane"});
 }
 
 std::string figure_html(const EventAxis& axis, double height, std::string_view title, std::string_view svg,
@@ -271,13 +266,17 @@ std::string figure_html(const EventAxis& axis, double height, std::string_view t
                 count_words(axis.faults_left_out, "more fault", "more faults"));
   if (std::ranges::any_of(axis.bands, shows_injection) || std::ranges::any_of(axis.bands, shows_heal))
     more += R"(<p class="when">Within the dashed edge of a fault, it was being injected or healed.</p>)";
-  return fmt::format(
-      R"(<p class="hint">The drawing scrolls sideways.</p><div class="scroll" tabindex="0" role="group" aria-label="Drawing of the violation">)"
-      R"(<svg class="violation" data-testid="violation-figure" role="img" aria-labelledby="violation-title{0}" )"
-      R"(width="{1:.0f}" height="{2:.0f}" viewBox="0 0 {1:.0f} {2:.0f}"><title id="violation-title{0}">{3}</title>)"
+  const std::string content = fmt::format(
+      R"(<title id="violation-title{0}">{1}</title>)"
       R"(<defs><marker id="arrow{0}" viewBox="0 0 8 8" refX="7" refY="4" markerUnits="userSpaceOnUse" markerWidth="10" markerHeight="10" orient="auto">)"
-      R"(<path class="arrow-head" d="M0 0L8 4L0 8z"/></marker></defs>{4}</svg></div>{5})",
-      id, axis.width, height, title, svg, more);
+      R"(<path class="arrow-head" d="M0 0L8 4L0 8z"/></marker></defs>{2})",
+      id, title, svg);
+  const std::string names =
+      fmt::format(R"(data-testid="violation-figure" aria-labelledby="violation-title{}")", id);
+  return fmt::format(
+      R"(<p class="hint">The drawing scrolls sideways.</p><div class="scroll" tabindex="0" role="group" aria-label="Drawing of the violation">{}</div>{})",
+      svg::picture(std::round(axis.width), height, "", content, {.classes = "violation", .more = names}),
+      more);
 }
 
 }  // namespace ordeal::report

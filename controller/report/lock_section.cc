@@ -1,8 +1,8 @@
 #include "controller/report/lock_section.h"
 
 #include "checkers/simple/lock_holds.h"
-#include "controller/report/encode.h"
 #include "controller/report/wording.h"
+#include "controller/svg/svg.h"
 
 #include <fmt/format.h>
 
@@ -112,9 +112,8 @@ class LockFigure {
     const char* kind = used.outcome != OpType::kOk ? "refused"
                        : named && scene_.violation ? "harm"
                                                    : "accepted";
-    svg_ += fmt::format(
-        R"(<g class="lock-write {0}"><line x1="{1:.1f}" x2="{2:.1f}" y1="{3}" y2="{3}"/><circle cx="{2:.1f}" cy="{3}" r="{4}"/></g>)",
-        kind, x(from), x(to), *y, named ? 6 : 2);
+    svg_ += svg::group(svg::line(x(from), *y, x(to), *y) + svg::circle(x(to), *y, named ? 6 : 2),
+                       {fmt::format("lock-write {}", kind)});
     if (named) add_label(to, *y, label->second);
   }
 
@@ -123,14 +122,13 @@ class LockFigure {
     std::string ticks;
     for (int i = 0; i <= kTicks; ++i) {
       const Duration at = scene_.from + (scene_.to - scene_.from) / kTicks * i;
-      ticks += fmt::format(
-          R"(<line class="tick" x1="{0:.1f}" x2="{0:.1f}" y1="0" y2="{1}"/><text class="tick-label" x="{0:.1f}" y="{2}">{3}</text>)",
-          x(at), bottom, bottom + 16, moment_words(at));
+      ticks += svg::line(x(at), 0, x(at), bottom, {"tick"});
+      ticks += svg::text(x(at), bottom + 16, moment_words(at), {"tick-label"});
     }
     return fmt::format(
-        R"(<div class="scroll" tabindex="0"><svg class="violation" data-testid="lock-figure" role="img" )"
-        R"(aria-label="Holders of the lock over time" width="{0}" height="{1}" viewBox="0 0 {0} {1}">{2}{3}</svg></div>{4})",
-        kLeft + kSpan + kLeft / 2, bottom + 24, ticks, svg_,
+        R"(<div class="scroll" tabindex="0">{}</div>{})",
+        svg::picture(kLeft + kSpan + kLeft / 2, bottom + 24, "Holders of the lock over time", ticks + svg_,
+                     {.classes = "violation", .more = R"(data-testid="lock-figure")"}),
         left_out_ == 0
             ? ""
             : fmt::format("<p>{} more holds and writes are not drawn.</p>", count_words(left_out_)));
@@ -154,9 +152,7 @@ class LockFigure {
 
   int add_row(std::string_view name) {
     const int y = ++rows_ * kRowHeight - kRowHeight / 4;
-    svg_ += fmt::format(
-        R"(<text class="lane-label" x="0" y="{0}">{1}</text><line class="lane" x1="{2}" x2="{3}" y1="{4}" y2="{4}"/>)",
-        y + 4, name, kLeft, kLeft + kSpan, y);
+    svg_ += svg::text(0, y + 4, name, {"lane-label"}) + svg::line(kLeft, y, kLeft + kSpan, y, {"lane"});
     return y;
   }
 
@@ -173,13 +169,11 @@ class LockFigure {
   }
 
   void add_bar(std::string_view kind, Duration from, Duration to, int y) {
-    svg_ += fmt::format(R"(<rect class="{}" x="{:.1f}" y="{}" width="{:.1f}" height="14"/>)", kind, x(from),
-                        y - 7, std::max(x(to) - x(from), 1.0));
+    svg_ += svg::rect(x(from), y - 7, std::max(x(to) - x(from), 1.0), 14, {kind});
   }
 
   void add_label(Duration at, int y, std::string_view text) {
-    svg_ += fmt::format(R"(<text x="{:.1f}" y="{}" text-anchor="{}">{}</text>)", x(at), y - 12,
-                        x(at) > kLeft + kSpan * 0.7 ? "end" : "start", escape_html(text));
+    svg_ += svg::text(x(at), y - 12, text, {.more = x(at) > kLeft + kSpan * 0.7 ? svg::kEnd : svg::kStart});
   }
 
   const HistoryTable& history_;

@@ -3,6 +3,7 @@
 #include "controller/report/encode.h"
 #include "controller/report/events.h"
 #include "controller/report/wording.h"
+#include "controller/svg/svg.h"
 
 #include <fmt/format.h>
 
@@ -66,15 +67,14 @@ std::string lag_background(const ReplicaLog& log, Duration end) {
   const auto x = [end](Duration at) { return kLagLeft + 2.0 * kLagColumns * at.seconds() / end.seconds(); };
   std::string svg;
   for (const Heal& heal : log.heals) {
-    svg += fmt::format(R"(<rect x="{:.1f}" width="{:.1f}" height="{}"/>)", x(heal.struck),
-                       x(heal.healed) - x(heal.struck), height);
+    svg += svg::rect(x(heal.struck), 0, x(heal.healed) - x(heal.struck), height);
     const auto time = log.converged(heal);
     if (time && !(heal.last && log.dissenter()))
-      svg += fmt::format(R"(<path class="converged" d="M{:.1f} 0v{}"/>)", x(heal.healed + *time), height);
+      svg += svg::path(fmt::format("M{:.1f} 0v{}", x(heal.healed + *time), height), {"converged"});
   }
   const Duration step = seconds(end.ms() / 10'000 + 1);
   for (Duration at; at <= end; at = at + step)
-    svg += fmt::format(R"(<text x="{:.1f}" y="{}">{:.0f} s</text>)", x(at), height + 18, at.seconds());
+    svg += svg::text(x(at), height + 18, fmt::format("{:.0f} s", at.seconds()));
   return svg;
 }
 
@@ -88,18 +88,18 @@ std::string lag_figure(const ReplicaLog& log, Duration end) {
   std::string svg = lag_background(log, end);
   for (std::size_t node = 0; node < lags.size(); ++node) {
     const std::size_t base = (node + 1) * lag_lane(log);
-    svg += fmt::format(R"(<text x="16" y="{}">{}</text><path class="lag" d="M{} {})", base - 4, name_at(node),
-                       kLagLeft, base);
+    std::string steps = fmt::format("M{} {}", kLagLeft, base);
     for (const std::uint64_t lag : lags[node])
-      svg += fmt::format("V{}h2", base - lag * (lag_lane(log) - 6) / most);
-    svg += fmt::format(R"(V{}z"/>)", base);
+      steps += fmt::format("V{}h2", base - lag * (lag_lane(log) - 6) / most);
+    svg += svg::text(16, base - 4, name_at(node)) + svg::path(fmt::format("{}V{}z", steps, base), {"lag"});
   }
   return fmt::format(
-      R"(<div class="scroll" tabindex="0" role="group" aria-label="Lag of each replica"><svg class="lags" role="img" )"
-      R"(aria-label="Updates that each replica was missing over time" viewBox="0 0 1070 {}">{}</svg></div>)"
+      R"(<div class="scroll" tabindex="0" role="group" aria-label="Lag of each replica">{}</div>)"
       R"(<p class="caption">Each row shows how many updates a replica was missing. The full height is {}. )"
       R"(Shaded areas are faults. A dashed line marks when the replicas converged.</p>)",
-      lags.size() * lag_lane(log) + 26, svg, count_words(most, "update", "updates"));
+      svg::picture(1070, lags.size() * lag_lane(log) + 26, "Updates that each replica was missing over time",
+                   svg, {"lags"}, /*scales=*/true),
+      count_words(most, "update", "updates"));
 }
 
 std::string convergence_sentence(const ReplicaLog& log) {

@@ -6,6 +6,7 @@
 #include "controller/report/reasons.h"
 #include "controller/report/wording.h"
 #include "controller/store/store.h"
+#include "controller/svg/svg.h"
 #include "os/percent.h"
 
 #include <fmt/format.h>
@@ -74,18 +75,18 @@ std::string matrix_svg(const FaultRecord& fault, const MeasuredCuts& measured, s
       const Cut pair{NodeId(from + 1), NodeId(to + 1)};
       if (from == to) continue;
       const bool cut = measured.cuts.contains(pair);
-      cells += fmt::format(
-          R"(<rect class="{}{}" x="{}" y="{}" width="{}" height="{}"><title>{} to {}: {}</title></rect>)",
-          cut ? "cut" : "open", cut == asked.contains(pair) ? "" : " differs", to * kCell, from * kCell,
-          kCell - 2, kCell - 2, node_name(pair.from), node_name(pair.to), cut ? "blocked" : "open");
+      const std::string title =
+          fmt::format("{} to {}: {}", node_name(pair.from), node_name(pair.to), cut ? "blocked" : "open");
+      const std::string classes =
+          std::string(cut ? "cut" : "open") + (cut == asked.contains(pair) ? "" : " differs");
+      cells +=
+          svg::rect(to * kCell, from * kCell, kCell - 2, kCell - 2, {.classes = classes, .title = title});
     }
   }
   const std::string label = fmt::format("{} of {} directions blocked{}", measured.cuts.size(), measured.pairs,
                                         measured.cuts == asked ? ", as requested" : "");
-  return fmt::format(
-      R"(<svg class="matrix" role="img" aria-label="{0}" width="{1}" height="{1}" viewBox="0 0 {1} {1}">{2}</svg>)"
-      R"(<span class="matrix-words">{0}</span>)",
-      label, nodes * kCell, cells);
+  return svg::picture(nodes * kCell, nodes * kCell, label, cells, {"matrix"}) +
+         fmt::format(R"(<span class="matrix-words">{}</span>)", label);
 }
 
 std::string probed_html(const FaultRecord& fault, std::uint32_t nodes) {

@@ -5,6 +5,7 @@
 #include "controller/report/transaction_layout.h"
 #include "controller/report/violation_layout.h"
 #include "controller/report/wording.h"
+#include "controller/svg/svg.h"
 
 #include <fmt/format.h>
 
@@ -15,20 +16,16 @@ namespace ordeal::report {
 namespace {
 
 std::string badge_svg(double x, double y, std::size_t number) {
-  return fmt::format(
-      R"(<circle cx="{0:.1f}" cy="{1:.1f}" r="7.5"/><text class="badge" x="{0:.1f}" y="{2:.1f}">{3}</text>)",
-      x, y, y + 4, number);
+  return svg::circle(x, y, 7.5) + svg::text(x, y + 4, std::to_string(number), {"badge"});
 }
 
 std::string line_svg(const StoryLine& line, double left, double baseline) {
   std::string svg;
   if (line.guilty) {
     const double width = text_width(line.text) + kBadge * static_cast<double>(line.arrows.size()) + 6;
-    svg += fmt::format(R"(<rect class="found" x="{:.1f}" y="{:.1f}" width="{:.1f}" height="17" rx="3"/>)",
-                       left - 3, baseline - 13, width);
+    svg += svg::rect(left - 3, baseline - 13, width, 17, {.classes = "found", .more = R"(rx="3")"});
   }
-  svg += fmt::format(R"(<text class="{}" x="{:.1f}" y="{:.1f}">{}</text>)", line.guilty ? "marked" : "line",
-                     left, baseline, escape_html(line.text));
+  svg += svg::text(left, baseline, line.text, {line.guilty ? "marked" : "line"});
   double x = left + text_width(line.text) + kBadge / 2 + 2;
   for (const std::size_t arrow : line.arrows) {
     svg += badge_svg(x, baseline - 4.5, arrow);
@@ -39,23 +36,18 @@ std::string line_svg(const StoryLine& line, double left, double baseline) {
 
 std::string box_svg(const StoryTransaction& transaction, const Box& box) {
   const double left = transaction.left + kBoxPadding;
-  std::string svg =
-      fmt::format(R"(<g class="bar transaction">{}<text class="name" x="{:.1f}" y="{:.1f}">{}</text>)",
-                  span_svg(transaction, box.top, box.height), left, box.top + 16, transaction.name);
-  if (const std::string note = transaction.note(); !note.empty()) {
-    svg += fmt::format(R"(<text class="outcome" x="{:.1f}" y="{:.1f}">{}</text>)",
-                       left + text_width(transaction.name + "  "), box.top + 16, note);
-  }
+  std::string svg = span_svg(transaction, box.top, box.height);
+  svg += svg::text(left, box.top + 16, transaction.name, {"name"});
+  if (const std::string note = transaction.note(); !note.empty())
+    svg += svg::text(left + text_width(transaction.name + "  "), box.top + 16, note, {"outcome"});
   double baseline = box.top + kBoxHead + 13;
   for (const StoryLine& line : transaction.lines) {
     svg += line_svg(line, left, baseline);
     baseline += kBoxLine;
   }
-  if (transaction.lines_left_out > 0) {
-    svg += fmt::format(R"(<text class="outcome" x="{:.1f}" y="{:.1f}">and {} more</text>)", left, baseline,
-                       transaction.lines_left_out);
-  }
-  return svg + "</g>";
+  if (transaction.lines_left_out > 0)
+    svg += svg::text(left, baseline, fmt::format("and {} more", transaction.lines_left_out), {"outcome"});
+  return svg::group(svg, {"bar transaction"});
 }
 
 std::string_view arrow_class(OrderReason reason) {
@@ -77,11 +69,11 @@ std::string route_svg(const Route& route, const StoryArrow& arrow, std::size_t i
 }
 
 std::string label_svg(const Route& route, const StoryArrow& arrow, std::size_t number) {
-  return fmt::format(
-      R"(<g class="edge-label"><rect x="{:.1f}" y="{:.1f}" width="{:.1f}" height="20" rx="10"/>{}<text x="{:.1f}" y="{:.1f}">{}</text></g>)",
-      route.label_left, route.track - 10, route.label_right - route.label_left,
-      badge_svg(route.label_left + 11, route.track, number), route.label_left + kBadge + 5, route.track + 4.5,
-      escape_html(arrow.text));
+  const double left = route.label_left;
+  return svg::group(svg::rect(left, route.track - 10, route.label_right - left, 20, {.more = R"(rx="10")"}) +
+                        badge_svg(left + 11, route.track, number) +
+                        svg::text(left + kBadge + 5, route.track + 4.5, arrow.text),
+                    {"edge-label"});
 }
 
 std::string figure(const TransactionStory& story, const TransactionLayout& layout, std::size_t id) {

@@ -3,6 +3,7 @@
 #include "controller/campaign/exit_code.h"
 #include "controller/report/encode.h"
 #include "controller/report/page.h"
+#include "controller/svg/svg.h"
 #include "os/files.h"
 #include "os/process.h"
 
@@ -110,11 +111,11 @@ std::string curve_html(const Planner& planner) {
     path += fmt::format("H{:.1f}V{:.1f}", 600 * times[i].seconds() / total.seconds(),
                         100 - 98 * static_cast<double>(i + 1) / static_cast<double>(times.size()));
   }
-  return fmt::format(
-      R"(<svg viewBox="0 0 600 101" role="img" aria-label="Crash points over time">)"
-      R"(<path d="{}H600" fill="none" stroke="currentColor"/></svg><p class="caption">The known points grew to {} )"
-      "during {} of runs. If the line still rises at its end, search longer.</p>",
-      path, times.size(), time_words(total));
+  const std::string curve = svg::path(path + "H600", {.fill = "none", .stroke = "currentColor"});
+  return fmt::format(R"({}<p class="caption">The known points grew to {} )"
+                     "during {} of runs. If the line still rises at its end, search longer.</p>",
+                     svg::picture(600, 101, "Crash points over time", curve, {}, /*scales=*/true),
+                     times.size(), time_words(total));
 }
 
 std::string unproven_html(const Planner& planner, const Folder& folder) {

@@ -7,4 +7,4 @@ ordeal_library(sim
           trace/excerpt.cc trace/message_log.cc trace/storyboard.cc trace/storyboard_drawing.cc
   DEPS ordeal::common ordeal::checker_base ordeal::workloads ordeal::faults ordeal::run ordeal::node_contract ordeal::kv
        ordeal::protocols ordeal::duties
-  PRIVATE_DEPS ordeal::formats ordeal::statistics fmt::fmt)
+  PRIVATE_DEPS ordeal::formats ordeal::statistics ordeal::svg fmt::fmt)

@@ -3,6 +3,7 @@
 #include "controller/experiments/finding.h"
 #include "controller/experiments/words.h"
 #include "controller/report/encode.h"
+#include "controller/svg/svg.h"
 
 #include <fmt/format.h>
 
@@ -14,17 +15,17 @@ namespace ordeal::experiments {
 namespace {
 
 // A class for pages, and the colour that it has in a light page. The policy of a page forbids `style`.
-constexpr const char* kInk = R"(class="ink" fill="#1b1f24")";
-constexpr const char* kMuted = R"(class="muted" fill="#59636e")";
-constexpr const char* kGood = R"(class="good" fill="#17703f")";
-constexpr const char* kWrong = R"(class="wrong" fill="#b3261e")";
-constexpr const char* kOpen = R"(class="open" fill="#7a5200")";
-constexpr const char* kAllowed = R"(class="allowed" fill="#e7f4ec")";
-constexpr const char* kTrack = R"(class="track" fill="#dfe2e6")";
-constexpr const char* kFault = R"(class="fault" fill="#faefe0")";
-constexpr const char* kGrid = R"(class="grid" stroke="#dfe2e6")";
-constexpr const char* kBound = R"(class="bound" stroke="#17703f" stroke-dasharray="4 3")";
-constexpr const char* kMedian = R"(class="median" stroke="#1b1f24" stroke-width="1.5")";
+constexpr svg::Look kInk = {"ink", "#1b1f24"};
+constexpr svg::Look kMuted = {"muted", "#59636e"};
+constexpr svg::Look kGood = {"good", "#17703f"};
+constexpr svg::Look kWrong = {"wrong", "#b3261e"};
+constexpr svg::Look kOpen = {"open", "#7a5200"};
+constexpr svg::Look kAllowed = {"allowed", "#e7f4ec"};
+constexpr svg::Look kTrack = {"track", "#dfe2e6"};
+constexpr svg::Look kFault = {"fault", "#faefe0"};
+constexpr svg::Look kGrid = {"grid", "none", "#dfe2e6"};
+constexpr svg::Look kBound = {"bound", "none", "#17703f", R"(stroke-dasharray="4 3")"};
+constexpr svg::Look kMedian = {"median", "none", "#1b1f24", R"(stroke-width="1.5")"};
 
 // The columns of the plot of checks.
 constexpr double kPlotWidth = 800;
@@ -35,36 +36,18 @@ constexpr double kFigureEnd = 712;
 constexpr double kLaneHeight = 24;
 constexpr double kLineHeight = 16;
 
-const char* stroke_of(const Judgement& judgement) {
-  return judgement.environment == kSimulator ? R"(class="sim" stroke="#3f6fb5")"
-                                             : R"(class="real" stroke="#b35c00")";
+svg::Look stroke_of(const Judgement& judgement) {
+  return judgement.environment == kSimulator ? svg::Look{"sim", "none", "#3f6fb5"}
+                                             : svg::Look{"real", "none", "#b35c00"};
 }
 
-struct Canvas {
-  std::string svg;
+std::string plot_picture(double width, double height, std::string_view classes, std::string_view label,
+                         const std::string& canvas) {
+  return svg::picture(
+      width, height, label, svg::rect(0, 0, width, height, {"paper", "#fff"}) + canvas,
+      {.classes = classes, .more = R"(font-family="Helvetica, Arial, sans-serif" font-size="13")"});
+}
 
-  void text(double x, double y, std::string_view words, const char* paint, std::string_view more = "") {
-    svg += fmt::format(R"(<text x="{:.0f}" y="{:.0f}" {} {}>{}</text>)", x, y, paint, more,
-                       report::escape_html(words));
-  }
-  void box(double x, double y, double width, double height, const char* paint) {
-    svg += fmt::format(R"(<rect x="{:.1f}" y="{:.0f}" width="{:.1f}" height="{:.0f}" {}/>)", x, y, width,
-                       height, paint);
-  }
-  void path(std::string_view steps, const char* paint, std::string_view more = "") {
-    svg += fmt::format(R"(<path d="{}" fill="none" {} {}/>)", steps, paint, more);
-  }
-  [[nodiscard]] std::string finish(double width, double height, std::string_view classes,
-                                   std::string_view label) const {
-    return fmt::format(
-        R"(<svg xmlns="http://www.w3.org/2000/svg" class="{0}" width="{1:.0f}" height="{2:.0f}" viewBox="0 0 {1:.0f} {2:.0f}" )"
-        R"(role="img" aria-label="{3}" font-family="Helvetica, Arial, sans-serif" font-size="13">)"
-        R"(<rect class="paper" width="100%" height="100%" fill="#fff"/>{4}</svg>)",
-        classes, width, height, report::escape_html(label), svg);
-  }
-};
-
-constexpr const char* kEnd = R"(text-anchor="end")";
 constexpr const char* kMiddle = R"(text-anchor="middle" font-size="12")";
 constexpr const char* kBold = R"(font-weight="700")";
 
@@ -134,7 +117,7 @@ class Axis {
   std::vector<double> ticks_;
 };
 
-void draw_violations(Canvas& canvas, const TrialResult& result, double y) {
+void draw_violations(std::string& canvas, const TrialResult& result, double y) {
   const auto runs = static_cast<double>(result.samples.size());
   double violations = 0;
   for (const Sample& sample : result.samples) violations += sample.value;
@@ -142,16 +125,18 @@ void draw_violations(Canvas& canvas, const TrialResult& result, double y) {
   if (runs <= 20) {
     for (std::size_t i = 0; i < result.samples.size(); ++i) {
       const auto run = static_cast<double>(i);
-      canvas.box(kAxisLeft + run * each, y - 7, each - 2, 14, run < violations ? kWrong : kTrack);
+      canvas += svg::rect(kAxisLeft + run * each, y - 7, each - 2, 14, run < violations ? kWrong : kTrack);
     }
   } else {
-    canvas.box(kAxisLeft, y - 7, runs * each - 2, 14, kTrack);
-    if (violations > 0) canvas.box(kAxisLeft, y - 7, std::max(3.0, violations * each - 2), 14, kWrong);
+    canvas += svg::rect(kAxisLeft, y - 7, runs * each - 2, 14, kTrack);
+    if (violations > 0)
+      canvas += svg::rect(kAxisLeft, y - 7, std::max(3.0, violations * each - 2), 14, kWrong);
   }
-  canvas.text(kFigureEnd, y + 4, fmt::format("{} of {} runs", violations, runs), kInk, kEnd);
+  canvas +=
+      svg::text(kFigureEnd, y + 4, fmt::format("{} of {} runs", violations, runs), kInk.with(svg::kEnd));
 }
 
-void draw_dots(Canvas& canvas, const Rule& rule, const Axis& axis, const Judgement& judgement,
+void draw_dots(std::string& canvas, const Rule& rule, const Axis& axis, const Judgement& judgement,
                const TrialResult& result, double y) {
   std::set<std::string> dots;  // A hundred runs often make a few spots.
   for (std::size_t i = 0; i < result.samples.size(); ++i) {
@@ -161,13 +146,14 @@ void draw_dots(Canvas& canvas, const Rule& rule, const Axis& axis, const Judgeme
   }
   std::string steps;
   for (const std::string& dot : dots) steps += dot;
-  canvas.path(steps, stroke_of(judgement), R"(stroke-width="7" stroke-linecap="round" opacity="0.6")");
+  canvas +=
+      svg::path(steps, stroke_of(judgement).with(R"(stroke-width="7" stroke-linecap="round" opacity="0.6")"));
   if (!std::isnan(result.median)) {
-    canvas.path(fmt::format("M{:.1f} {:.0f}H{:.1f}M{:.1f} {:.0f}v20", axis.x(result.low), y,
-                            axis.x(result.high), axis.x(result.median), y - 10),
-                kMedian);
+    canvas += svg::path(fmt::format("M{:.1f} {:.0f}H{:.1f}M{:.1f} {:.0f}v20", axis.x(result.low), y,
+                                    axis.x(result.high), axis.x(result.median), y - 10),
+                        kMedian);
   }
-  canvas.text(kFigureEnd, y + 4, value_words(result.median, rule.unit()), kInk, kEnd);
+  canvas += svg::text(kFigureEnd, y + 4, value_words(result.median, rule.unit()), kInk.with(svg::kEnd));
 }
 
 /// Draws one check, from `y` downwards.
@@ -184,24 +170,25 @@ class CheckPlot {
   }
 
   /// Returns where it ends.
-  double draw(Canvas& canvas, double y) const {
+  double draw(std::string& canvas, double y) const {
     const bool flag = rule_.unit() == Unit::kFlag;
     for (const std::string& line :
          wrap(flag ? "Runs with " + measure_words(rule_) : as_title(measure_words(rule_)), 95))
-      canvas.text(8, y += 20, line, kInk, R"(font-weight="700" font-size="15")");
+      canvas += svg::text(8, y += 20, line, kInk.with(R"(font-weight="700" font-size="15")"));
     const bool is_part = shares_cells() || (experiment_.form() && experiment_.cells.size() > 1);
     const std::string subject = is_part ? "this part" : experiment_.claim ? "the claim" : "the answer";
-    canvas.text(8, y += 18,
-                fmt::format("{} is {} if this {} {}{}", as_title(subject), experiment_.claim ? "true" : "yes",
-                            flag ? "happens" : "is", bound_words(rule_), flag ? "" : " (green area)"),
-                kMuted);
-    canvas.text(kPlotWidth - 8, y, subject + " is", kMuted, kEnd);
+    canvas += svg::text(
+        8, y += 18,
+        fmt::format("{} is {} if this {} {}{}", as_title(subject), experiment_.claim ? "true" : "yes",
+                    flag ? "happens" : "is", bound_words(rule_), flag ? "" : " (green area)"),
+        kMuted);
+    canvas += svg::text(kPlotWidth - 8, y, subject + " is", kMuted.with(svg::kEnd));
     const double top = y += 8;
     const Axis axis(values(), rule_.unit());
-    Canvas rows;
+    std::string rows;
     for (const std::size_t trial : trials_) y = draw_row(rows, axis, trial, y);
     if (!flag) draw_axis(canvas, axis, top, y);
-    canvas.svg += rows.svg;
+    canvas += rows;
     return y + (flag ? 8 : 28);
   }
 
@@ -226,55 +213,59 @@ class CheckPlot {
     return all;
   }
 
-  void draw_axis(Canvas& canvas, const Axis& axis, double top, double bottom) const {
+  void draw_axis(std::string& canvas, const Axis& axis, double top, double bottom) const {
     const double left = rule_.least ? axis.x(*rule_.least) : kAxisLeft - 6;
     const double right = rule_.most ? axis.x(*rule_.most) : kAxisRight + 6;
-    canvas.box(left, top, right - left, bottom - top, kAllowed);
+    canvas += svg::rect(left, top, right - left, bottom - top, kAllowed);
     for (const double tick : axis.ticks()) {
-      canvas.path(fmt::format("M{:.1f} {:.0f}V{:.0f}", axis.x(tick), top, bottom + 4), kGrid);
-      canvas.text(axis.x(tick), bottom + 17, tick == 0 ? "0" : value_words(tick, rule_.unit()), kMuted,
-                  kMiddle);
+      canvas += svg::path(fmt::format("M{:.1f} {:.0f}V{:.0f}", axis.x(tick), top, bottom + 4), kGrid);
+      canvas += svg::text(axis.x(tick), bottom + 17, tick == 0 ? "0" : value_words(tick, rule_.unit()),
+                          kMuted.with(kMiddle));
     }
     for (const std::optional<double>& bound : {rule_.least, rule_.most}) {
-      if (bound) canvas.path(fmt::format("M{:.1f} {:.0f}V{:.0f}", axis.x(*bound), top, bottom), kBound);
+      if (bound)
+        canvas += svg::path(fmt::format("M{:.1f} {:.0f}V{:.0f}", axis.x(*bound), top, bottom), kBound);
     }
   }
 
-  double draw_row(Canvas& canvas, const Axis& axis, std::size_t trial, double top) const {
+  double draw_row(std::string& canvas, const Axis& axis, std::size_t trial, double top) const {
     const std::vector<std::string> label =
         wrap(experiment_.cells[experiment_.trials[trial].cell].label(), 24);
     const double label_height = kLineHeight * static_cast<double>(label.size());
     const double lanes_height = kLaneHeight * static_cast<double>(lanes_.size());
     const double height = std::max(label_height, lanes_height) + 10;
-    canvas.path(fmt::format("M8 {:.0f}H{:.0f}", top, kPlotWidth - 8), kGrid);
+    canvas += svg::path(fmt::format("M8 {:.0f}H{:.0f}", top, kPlotWidth - 8), kGrid);
     double y = top + (height - label_height) / 2 - 4;
-    for (const std::string& line : label) canvas.text(8, y += kLineHeight, line, kInk);
+    for (const std::string& line : label) canvas += svg::text(8, y += kLineHeight, line, kInk);
     y = top + (height - lanes_height - kLaneHeight) / 2;
     for (const Judgement* lane : lanes_) {
       y += kLaneHeight;
       const TrialResult& result = lane->trials[trial];
-      canvas.text(kLaneNameEnd, y + 4, environment_words(lane->environment), kMuted,
-                  R"(text-anchor="end" font-size="12")");
+      canvas += svg::text(kLaneNameEnd, y + 4, environment_words(lane->environment),
+                          kMuted.with(R"(text-anchor="end" font-size="12")"));
       if (rule_.unit() == Unit::kFlag) {
         draw_violations(canvas, result, y);
       } else {
         draw_dots(canvas, rule_, axis, *lane, result, y);
       }
-      draw_standing(canvas, lane->answer == Answer::kVoid ? std::nullopt : std::optional(result.standing), y);
+      canvas +=
+          draw_standing(lane->answer == Answer::kVoid ? std::nullopt : std::optional(result.standing), y);
     }
     return top + height;
   }
 
   /// None: the experiment is void, so the figure decides nothing.
-  void draw_standing(Canvas& canvas, std::optional<Standing> standing, double y) const {
+  [[nodiscard]] std::string draw_standing(std::optional<Standing> standing, double y) const {
     const bool claim = experiment_.claim.has_value();
     const double x = kFigureEnd + 26;
     // An episode may have warned against the statement, so that "false" confirms it.
     if (has_stance(experiment_) && standing && standing != Standing::kOpen)
-      return canvas.text(x, y + 4, standing == Standing::kHolds ? "true" : "false", kInk, kBold);
-    if (standing == Standing::kHolds) return canvas.text(x, y + 4, claim ? "✓ true" : "✓ yes", kGood, kBold);
-    if (standing == Standing::kFails) return canvas.text(x, y + 4, claim ? "✗ false" : "✗ no", kWrong, kBold);
-    canvas.text(x, y + 4, standing ? "? open" : "void", kOpen, kBold);
+      return svg::text(x, y + 4, standing == Standing::kHolds ? "true" : "false", kInk.with(kBold));
+    if (standing == Standing::kHolds)
+      return svg::text(x, y + 4, claim ? "✓ true" : "✓ yes", kGood.with(kBold));
+    if (standing == Standing::kFails)
+      return svg::text(x, y + 4, claim ? "✗ false" : "✗ no", kWrong.with(kBold));
+    return svg::text(x, y + 4, standing ? "? open" : "void", kOpen.with(kBold));
   }
 
   const Experiment& experiment_;
@@ -320,11 +311,11 @@ double goodput_max(const Experiment& experiment, const Results& results) {
 std::string checks_plot(const Experiment& experiment, const Results& results) {
   const auto has_figures = [](const Judgement& judgement) { return !judgement.trials.empty(); };
   if (std::none_of(results.environments.begin(), results.environments.end(), has_figures)) return {};
-  Canvas canvas;
+  std::string canvas;
   double y = 0;
   for (std::size_t rule = 0; rule < experiment.rules.size() && !experiment.rules[rule].control; ++rule)
     y = CheckPlot(experiment, results, rule).draw(canvas, y);
-  return canvas.finish(kPlotWidth, y, "plot", "The result of each run, for: " + experiment.statement);
+  return plot_picture(kPlotWidth, y, "plot", "The result of each run, for: " + experiment.statement, canvas);
 }
 
 std::string goodput_plot(const Experiment& experiment, const Results& results, std::size_t plan) {
@@ -344,23 +335,24 @@ std::string goodput_plot(const Experiment& experiment, const Results& results, s
   const auto x = [&](double time) { return kLeft + std::clamp(time / length, 0.0, 1.0) * (kRight - kLeft); };
   const auto y = [&](double rate) { return kBottom - rate / (rate_steps * rate_step) * (kBottom - kTop); };
 
-  Canvas canvas;
+  std::string canvas;
   double named_until = 0;
   for (const FaultBand& band : example->faults) {
     if (x(band.to) - x(band.from) < 1) continue;
-    canvas.box(x(band.from), kTop, x(band.to) - x(band.from), kBottom - kTop, kFault);
+    canvas += svg::rect(x(band.from), kTop, x(band.to) - x(band.from), kBottom - kTop, kFault);
     if (x(band.from) < named_until) continue;
-    canvas.text(x(band.from), kTop - 5, band.fault, kOpen, R"(font-size="12")");
+    canvas += svg::text(x(band.from), kTop - 5, band.fault, kOpen.with(R"(font-size="12")"));
     named_until = x(band.from) + 7 * static_cast<double>(band.fault.size() + 1);
   }
   for (int i = 0; i <= rate_steps; ++i) {
-    canvas.path(fmt::format("M{} {:.1f}H{}", kLeft, y(i * rate_step), kRight), kGrid);
-    canvas.text(kLeft - 6, y(i * rate_step) + 4, value_words(i * rate_step, Unit::kRate), kMuted,
-                R"(text-anchor="end" font-size="12")");
+    canvas += svg::path(fmt::format("M{} {:.1f}H{}", kLeft, y(i * rate_step), kRight), kGrid);
+    canvas += svg::text(kLeft - 6, y(i * rate_step) + 4, value_words(i * rate_step, Unit::kRate),
+                        kMuted.with(R"(text-anchor="end" font-size="12")"));
   }
   const double time_step = round_step(length * 0.7);
   for (int i = 0; i * time_step <= length; ++i)
-    canvas.text(x(i * time_step), kBottom + 17, fmt::format("{:g} s", i * time_step), kMuted, kMiddle);
+    canvas +=
+        svg::text(x(i * time_step), kBottom + 17, fmt::format("{:g} s", i * time_step), kMuted.with(kMiddle));
   for (const Judgement& judgement : results.environments) {
     const std::vector<double> rates = median_goodput(runs_of_plan(judgement, plan));
     std::string steps;
@@ -368,9 +360,9 @@ std::string goodput_plot(const Experiment& experiment, const Results& results, s
       const double time = length * (static_cast<double>(i) + 0.5) / static_cast<double>(rates.size());
       steps += fmt::format("{}{:.1f} {:.1f}", i == 0 ? 'M' : 'L', x(time), y(rates[i]));
     }
-    canvas.path(steps, stroke_of(judgement), R"(stroke-width="2" stroke-linejoin="round")");
+    canvas += svg::path(steps, stroke_of(judgement).with(R"(stroke-width="2" stroke-linejoin="round")"));
   }
-  return canvas.finish(400, 150, "plot small", "Goodput over time of " + plan_words(experiment, plan));
+  return plot_picture(400, 150, "plot small", "Goodput over time of " + plan_words(experiment, plan), canvas);
 }
 
 }  // namespace ordeal::experiments

@@ -4,6 +4,7 @@
 #include "controller/report/health/disagreements.h"
 #include "controller/report/wording.h"
 #include "controller/store/health_log.h"
+#include "controller/svg/svg.h"
 
 #include <fmt/format.h>
 
@@ -18,8 +19,7 @@ class HealthFigure {
   HealthFigure(Duration end, std::uint32_t nodes) : end_(std::max(end, seconds(1))), nodes_(nodes) {}
 
   void add_band(const Disagreement& window) {
-    body_ += fmt::format(R"(<rect class="disagreed" x="{:.1f}" y="0" width="{:.1f}" height="{}"/>)",
-                         x(window.from), x(window.to) - x(window.from), bottom());
+    body_ += svg::rect(x(window.from), 0, x(window.to) - x(window.from), bottom(), {"disagreed"});
   }
 
   void add_span(const HealthSpan& span) {
@@ -47,9 +47,9 @@ class HealthFigure {
   }
 
   [[nodiscard]] std::string svg() const {
-    return fmt::format(
-        R"(<svg class="health" role="img" aria-label="Health check, peers and clients of each node over time" viewBox="0 0 {} {}">{}{}</svg>)",
-        kLeft + kWidth + 20, bottom() + 20, body_, labels());
+    return svg::picture(kLeft + kWidth + 20, bottom() + 20,
+                        "Health check, peers and clients of each node over time", body_ + labels(),
+                        {"health"}, /*scales=*/true);
   }
 
  private:
@@ -76,26 +76,23 @@ class HealthFigure {
   }
 
   void bar(int middle, Duration from, Duration to, Level level, std::string_view words) {
-    body_ += fmt::format(
-        R"(<rect class="{}" x="{:.1f}" y="{}" width="{:.1f}" height="{}"><title>{:.1f} s: {}</title></rect>)",
-        level.name, x(from), middle - level.height / 2, x(to) - x(from) + 0.2, level.height, from.seconds(),
-        words);
+    body_ += svg::rect(x(from), middle - level.height / 2, x(to) - x(from) + 0.2, level.height,
+                       {.classes = level.name, .title = fmt::format("{:.1f} s: {}", from.seconds(), words)});
   }
 
   [[nodiscard]] std::string labels() const {
     std::string text;
     for (std::uint32_t number = 1; number <= nodes_; ++number) {
       const NodeId node(number);
-      text += fmt::format(R"(<text class="node" x="0" y="{}">{}</text>)", row(node, 0) + 4, node_name(node));
+      text += svg::text(0, row(node, 0) + 4, node_name(node), {"node"});
       int strip = 0;
       for (const char* who : {"health check", "peers", "clients"})
-        text += fmt::format(R"(<text x="30" y="{}">{}</text>)", row(node, strip++) + 4, who);
+        text += svg::text(30, row(node, strip++) + 4, who);
     }
     Duration step = seconds(1);
     for (int factor = 5; step * 14 < end_; factor = 10 / factor) step = step * factor;
     for (Duration at; at <= end_; at += step)
-      text += fmt::format(R"(<text class="time" x="{:.1f}" y="{}">{:.0f} s</text>)", x(at), bottom() + 14,
-                          at.seconds());
+      text += svg::text(x(at), bottom() + 14, fmt::format("{:.0f} s", at.seconds()), {"time"});
     return text;
   }
 

@@ -387,7 +387,7 @@ std::vector<std::size_t> Storyboard::chosen() const {
 
 StoryFigure Storyboard::figure(const std::vector<std::size_t>& rows) const {
   StoryFigure figure;
-  figure.nodes = nodes_;
+  for (std::uint32_t n = 1; n <= nodes_; ++n) figure.columns.push_back(node_name(NodeId(n)));
   figure.from = excerpt_.from.value_or(rows_.empty() ? excerpt_.to : rows_.front().at);
   figure.spans = spans_;
   figure.not_held = dropped_;

@@ -1,6 +1,8 @@
 #include "controller/sim/trace/storyboard_drawing.h"
 
+#include "common/byte_text.h"
 #include "common/check.h"
+#include "controller/svg/svg.h"
 
 #include <fmt/format.h>
 
@@ -24,19 +26,27 @@ constexpr std::int64_t kBarWidth = 8;  ///< of one fault or operation
 constexpr std::int64_t kClientWidth = 290;
 constexpr std::int64_t kNodeWidthMax = 200;
 constexpr std::int64_t kNodeWidthMin = 24;  ///< for a name; each row has one label, which may cross lines
+constexpr std::int64_t kClientColumnMin = 60;
 constexpr std::int64_t kLabelWidthMin = 110;
 constexpr std::int64_t kNodesWidth = 550;  ///< of all together, if they have room there; a page is no wider
+constexpr std::int64_t kWidthMin = 800;
 constexpr double kCharacterWidth = 6.7;
 constexpr std::size_t kClientTextMax = 42;
 
 constexpr std::string_view kInk = "#24292f";
 constexpr std::string_view kMuted = "#57606a";
 constexpr std::string_view kLine = "#8c959f";
-constexpr std::string_view kDownLine = R"(stroke-dasharray="2 4")";
+constexpr std::string_view kWhite = "#ffffff";
 constexpr std::string_view kRed = "#cf222e";
 constexpr std::string_view kGreen = "#1a7f37";
 constexpr std::string_view kOrange = "#bc4c00";
 constexpr std::string_view kBlue = "#0969da";
+
+constexpr std::string_view kBold = R"(font-weight="bold")";
+constexpr svg::Look kDownLine = {.stroke = kInk, .more = R"(stroke-dasharray="2 4")"};
+constexpr svg::Look kLeaderLine = {.stroke = kGreen, .more = R"(stroke-width="5" stroke-opacity="0.6")"};
+constexpr svg::Look kPausedLine = {.stroke = kOrange, .more = R"(stroke-width="11" stroke-opacity="0.3")"};
+constexpr svg::Look kFaultBar = {.fill = kOrange, .more = R"(fill-opacity="0.45")"};
 
 struct Family {
   std::string_view id;
@@ -47,8 +57,12 @@ constexpr std::array kFamilies = {Family{"vote", "#8250df", "votes"}, Family{"ap
                                   Family{"snapshot", "#0f766e", "snapshots"},
                                   Family{"other", "#6e7781", "other messages"},
                                   Family{"heartbeat", "#b6bec7", "heartbeats"}};
+constexpr Family kGuiltyFamily = {"guilty", kRed, "offending operation, or dropped"};
+constexpr Family kNamedFamily = {"named", kBlue, "with a client"};
 
-const Family& family_of(std::string_view kind) {
+const Family& family_of(const StoryRow& row) {
+  if (row.part != Part::kNone) return row.part == Part::kGuilty ? kGuiltyFamily : kNamedFamily;
+  const std::string_view kind = row.name;
   const auto has = [&](std::string_view part) { return kind.find(part) != std::string_view::npos; };
   if (has("vote") || kind == "timeout-now") return kFamilies[0];
   if (has("append")) return kFamilies[1];
@@ -69,29 +83,15 @@ std::string_view color_of(Part part) {
   return part == Part::kGuilty ? kRed : kBlue;
 }
 
-/// Values may be any bytes.
-std::string escaped(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (c == '&')
-      out += "&amp;";
-    else if (c == '<')
-      out += "&lt;";
-    else if (c == '>')
-      out += "&gt;";
-    else if (c == '"')
-      out += "&quot;";
-    else
-      out += byte < 0x20 || byte > 0x7E ? '?' : c;
-  }
-  return out;
-}
-
 std::string shortened(std::string text, std::size_t size_max) {
   if (text.size() <= size_max) return text;
   text.resize(size_max - 3);
+  while (!is_utf8(text) && text.size() + 6 > size_max) text.pop_back();  // The cut may split a character.
   return text + "...";
+}
+
+std::int64_t width_of(std::string_view text) {
+  return static_cast<std::int64_t>(static_cast<double>(text.size()) * kCharacterWidth);
 }
 
 std::vector<std::string> wrapped(std::string_view text, std::int64_t width) {
@@ -138,8 +138,19 @@ std::string listed(const StoryCounts& counts) {
   return others == 0 ? text : fmt::format("{}, {} others", text, others);
 }
 
-std::string titled(std::string_view text) {
-  return text.empty() ? "" : fmt::format("<title>{}</title>", escaped(text));
+std::string arrow_line(std::int64_t x1, std::int64_t y1, std::int64_t x2, std::int64_t y2,
+                       const Family& family, const svg::Look& look = {}) {
+  const std::string how = fmt::format("{} marker-end=\"url(#story-{})\"", look.more, family.id);
+  return svg::line(x1, y1, x2, y2, {.stroke = family.color, .more = how, .title = look.title});
+}
+
+/// A message that is lost ends in a cross. One that is still in flight ends in a ring.
+std::string unfinished(std::int64_t x1, std::int64_t y1, std::int64_t x2, std::int64_t y2, bool lost,
+                       std::string_view color, std::string_view title = "") {
+  const std::string cross = fmt::format("M{} {}l8 8m0 -8l-8 8", x2 - 4, y2 - 4);
+  return svg::line(x1, y1, x2, y2, {.stroke = color, .more = R"(stroke-dasharray="4 3")", .title = title}) +
+         (lost ? svg::path(cross, {.stroke = color, .more = R"(stroke-width="1.5")"})
+               : svg::circle(x2, y2, 3, {.fill = kWhite, .stroke = color}));
 }
 
 bool is_seen(const StoryFigure& figure, const StorySpan& span) {
@@ -155,33 +166,25 @@ struct Sign {
 /// What the legend explains: all lines, and what else there is in this figure.
 std::vector<Sign> signs_of(const StoryFigure& figure) {
   std::vector<Sign> signs;
-  const auto line = [](std::string_view color, std::string_view how) {
-    return fmt::format(R"(<line x1="0" y1="0" x2="24" y2="0" stroke="{}" {}/>)", color, how);
-  };
-  const auto block = [](std::string_view color, std::string_view opacity) {
-    return fmt::format(R"(<rect x="2" y="-4" width="20" height="8" fill="{}" fill-opacity="{}"/>)", color,
-                       opacity);
-  };
+  const auto line = [](const svg::Look& look) { return svg::line(0, 0, 24, 0, look); };
+  const auto block = [](const svg::Look& look) { return svg::rect(2, -4, 20, 8, look); };
   const auto has = [&](Span kind, Part part) {
     return std::any_of(figure.spans.begin(), figure.spans.end(), [&](const StorySpan& span) {
       return span.kind == kind && span.part == part && is_seen(figure, span);
     });
   };
-  for (const Family& family : kFamilies)
-    signs.push_back(
-        {line(family.color, fmt::format(R"svg(marker-end="url(#story-{})")svg", family.id)), family.words});
-  signs.push_back(
-      {R"(<path d="M0 0H18m-4 -4l8 8m0 -8l-8 8" stroke="#6e7781" stroke-dasharray="3 2"/>)", "lost"});
-  signs.push_back(
-      {R"(<path d="M0 0H18" stroke="#6e7781" stroke-dasharray="3 2"/><circle cx="21" cy="0" r="3" stroke="#6e7781" fill="none"/>)",
-       "still in flight"});
-  signs.push_back({line(kGreen, R"(stroke-width="5" stroke-opacity="0.6")"), "leader"});
-  if (has(Span::kDown, Part::kNone)) signs.push_back({line(kInk, kDownLine), "down"});
-  if (has(Span::kPaused, Part::kNone))
-    signs.push_back({line(kOrange, R"(stroke-width="11" stroke-opacity="0.3")"), "paused"});
-  if (has(Span::kFault, Part::kNone)) signs.push_back({block(kOrange, "0.45"), "fault"});
-  if (has(Span::kOperation, Part::kGuilty)) signs.push_back({block(kRed, "1"), "offending operation"});
-  if (has(Span::kOperation, Part::kNamed)) signs.push_back({block(kBlue, "1"), "context operation"});
+  const std::vector<Family> families = figure.has_client_columns
+                                           ? std::vector{kNamedFamily, kGuiltyFamily, kFamilies[3]}
+                                           : std::vector(kFamilies.begin(), kFamilies.end());
+  for (const Family& family : families) signs.push_back({arrow_line(0, 0, 24, 0, family), family.words});
+  signs.push_back({unfinished(0, 0, 18, 0, /*lost=*/true, kMuted), "lost"});
+  signs.push_back({unfinished(0, 0, 21, 0, /*lost=*/false, kMuted), "still in flight"});
+  if (has(Span::kLeads, Part::kNone)) signs.push_back({line(kLeaderLine), "leader"});
+  if (has(Span::kDown, Part::kNone)) signs.push_back({line(kDownLine), "down"});
+  if (has(Span::kPaused, Part::kNone)) signs.push_back({line(kPausedLine), "paused"});
+  if (has(Span::kFault, Part::kNone)) signs.push_back({block(kFaultBar), "fault"});
+  if (has(Span::kOperation, Part::kGuilty)) signs.push_back({block({.fill = kRed}), "offending operation"});
+  if (has(Span::kOperation, Part::kNamed)) signs.push_back({block({.fill = kBlue}), "context operation"});
   return signs;
 }
 
@@ -189,11 +192,14 @@ class Drawing {
  public:
   explicit Drawing(const StoryFigure& figure)
       : figure_(figure),
-        node_width_(std::clamp(kNodesWidth / std::int64_t{figure.nodes}, kNodeWidthMin, kNodeWidthMax)),
+        side_width_(figure.has_client_columns ? 0 : kClientWidth),
+        node_width_(std::clamp((kNodesWidth + kClientWidth - side_width_) / std::ssize(figure.columns),
+                               figure.has_client_columns ? kClientColumnMin : kNodeWidthMin, kNodeWidthMax)),
         label_width_(std::max(node_width_, kLabelWidthMin)),
         node_text_max_(static_cast<std::size_t>(static_cast<double>(label_width_) / kCharacterWidth)) {
     place_lanes();
-    width_ = x_of(NodeId(figure_.nodes)) + label_width_ + 2 * kMargin;
+    const NodeId last(static_cast<std::uint32_t>(figure_.columns.size()));
+    width_ = std::max(x_of(last) + label_width_ + 2 * kMargin, kWidthMin);
   }
 
   std::string draw() {
@@ -208,21 +214,22 @@ class Drawing {
     for (const auto& [row, number] : figure_.gaps) svg += gap(row, number);
     for (std::size_t i = 0; i < figure_.rows.size(); ++i) svg += arrow(i);
     // A white rim keeps words readable where lines cross them.
-    svg += R"(<g paint-order="stroke" stroke="#ffffff" stroke-width="3" stroke-linejoin="round">)";
-    svg += times();
-    for (std::size_t i = 0; i < figure_.rows.size(); ++i) svg += label(i);
-    svg += "</g>";
-    for (std::size_t i = 0; i < end.size(); ++i)
-      svg += text(kMargin, foot + kLineHeight * (static_cast<std::int64_t>(i) + 1) - 1, kRed, "start", end[i],
-                  "", /*bold=*/true);
-    return svg + "</svg>";
+    std::string words = times();
+    for (std::size_t i = 0; i < figure_.rows.size(); ++i) words += label(i);
+    svg += svg::group(words, {.stroke = kWhite,
+                              .more = R"(paint-order="stroke" stroke-width="3" stroke-linejoin="round")"});
+    std::int64_t y = foot - 1;
+    for (const std::string& line : end) svg += bold(kMargin, y += kLineHeight, kRed, svg::kStart, line);
+    return svg::picture(
+        width_, height_, "Messages between the nodes", svg,
+        {.more = R"(font-family="ui-monospace, 'DejaVu Sans Mono', monospace" font-size="11")"});
   }
 
  private:
   // --- Places
 
   [[nodiscard]] std::int64_t x_of(NodeId node) const {
-    return clients_ + kClientWidth + static_cast<std::int64_t>(node.value() - 1) * node_width_ + 20;
+    return clients_ + side_width_ + static_cast<std::int64_t>(node.value() - 1) * node_width_ + 20;
   }
   /// Of the first row that is not before it.
   [[nodiscard]] std::int64_t y_of(std::uint64_t order) const {
@@ -267,7 +274,7 @@ class Drawing {
     std::string svg;
     for (const std::string& line : wrapped(words, width_ - 2 * kMargin)) {
       top_ += kLineHeight;
-      svg += text(kMargin, top_, color, "start", line);
+      svg += svg::text(kMargin, top_, line, {.fill = color});
     }
     return svg;
   }
@@ -277,10 +284,10 @@ class Drawing {
     const std::uint64_t drawn = rows.size() - (ends_badly() ? 1 : 0);
     std::uint64_t left_out = 0;
     for (const auto& [name, number] : figure_.left_out) left_out += number;
-    std::string svg =
-        line_of_text(fmt::format("{} to {} of the run, with one row for each event.",
-                                 moment(std::min(figure_.from, rows.front().at)), moment(rows.back().at)),
-                     kInk);
+    std::string svg = figure_.caption.empty() ? "" : line_of_text(figure_.caption, kInk);
+    svg += line_of_text(fmt::format("{} to {} of the run, with one row for each event.",
+                                    moment(std::min(figure_.from, rows.front().at)), moment(rows.back().at)),
+                        kInk);
     if (left_out > 0)
       svg += line_of_text(fmt::format("{} of {} are shown. Omitted: {}.", drawn,
                                       count(drawn + left_out, "row"), listed(figure_.left_out)));
@@ -301,14 +308,13 @@ class Drawing {
     std::int64_t x = kMargin;
     top_ += kLineHeight + 4;
     for (const Sign& sign : signs_of(figure_)) {
-      const auto length =
-          static_cast<std::int64_t>(static_cast<double>(sign.words.size()) * kCharacterWidth) + 48;
+      const std::int64_t length = width_of(sign.words) + 48;
       if (x + length > width_) {
         x = kMargin;
         top_ += kLineHeight;
       }
-      svg += fmt::format(R"svg(<g transform="translate({} {})">{}</g>)svg", x, top_ - 4, sign.glyph) +
-             text(x + 30, top_, kMuted, "start", sign.words);
+      svg += svg::group(sign.glyph, {.more = fmt::format("transform=\"translate({} {})\"", x, top_ - 4)});
+      svg += svg::text(x + 30, top_, sign.words, {.fill = kMuted});
       x += length;
     }
     top_ += 2 * kLineHeight;
@@ -316,9 +322,7 @@ class Drawing {
   }
 
   std::string opening() const {
-    std::string svg = fmt::format(
-        R"(<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {0} {1}" width="{0}" height="{1}" font-family="ui-monospace, 'DejaVu Sans Mono', monospace" font-size="11" role="img" aria-label="Messages between the nodes"><defs>)",
-        width_, height_);
+    std::string svg = "<defs>";
     const auto head = [&](std::string_view id, std::string_view color) {
       svg += fmt::format(
           R"svg(<marker id="story-{}" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path d="M0 0L8 4L0 8z" fill="{}"/></marker>)svg",
@@ -327,18 +331,23 @@ class Drawing {
     for (const Family& family : kFamilies) head(family.id, family.color);
     head("guilty", kRed);
     head("named", kBlue);
-    return svg + fmt::format(R"(</defs><rect width="{}" height="{}" fill="#ffffff"/>)", width_, height_);
+    return svg + "</defs>" + svg::rect(0, 0, width_, height_, {.fill = kWhite});
   }
 
   std::string columns() const {
-    std::string svg = text(kTimeRight, top_, kInk, "end", "time", "", /*bold=*/true) +
-                      text(clients_, top_, kInk, "start", "clients and faults", "", /*bold=*/true);
-    for (std::uint32_t n = 1; n <= figure_.nodes; ++n) {
+    std::string svg = bold(kTimeRight, top_, kInk, svg::kEnd, "time") + column_names(top_);
+    if (side_width_ > 0) svg += bold(clients_, top_, kInk, svg::kStart, "clients and faults");
+    for (std::uint32_t n = 1; n <= figure_.columns.size(); ++n) {
       const std::int64_t x = x_of(NodeId(n));
-      svg += text(x, top_, kInk, "middle", node_name(NodeId(n)), "", /*bold=*/true);
-      svg += fmt::format(R"(<line x1="{0}" y1="{1}" x2="{0}" y2="{2}" stroke="{3}" stroke-width="1.5"/>)", x,
-                         top_ + 6, bottom_, kLine);
+      svg += svg::line(x, top_ + 6, x, bottom_, {.stroke = kLine, .more = R"(stroke-width="1.5")"});
     }
+    return svg;
+  }
+
+  std::string column_names(std::int64_t y) const {
+    std::string svg;
+    for (std::uint32_t n = 1; n <= figure_.columns.size(); ++n)
+      svg += bold(x_of(NodeId(n)), y, kInk, svg::kMiddle, figure_.columns[n - 1]);
     return svg;
   }
 
@@ -346,9 +355,8 @@ class Drawing {
   std::string highlights() const {
     std::string svg;
     for (std::size_t i = 0; i < figure_.rows.size(); ++i) {
-      if (figure_.rows[i].part != Part::kGuilty) continue;
-      svg += fmt::format(R"(<rect y="{}" width="{}" height="{}" fill="#ffebe9"/>)", ys_[i] - kRowHeight / 2,
-                         width_, kRowHeight);
+      if (figure_.rows[i].part != Part::kGuilty || figure_.rows[i].kind != RowKind::kOperation) continue;
+      svg += svg::rect(0, ys_[i] - kRowHeight / 2, width_, kRowHeight, {.fill = "#ffebe9"});
     }
     return svg;
   }
@@ -356,14 +364,10 @@ class Drawing {
   /// A report opens the diagram here, which it knows by the attribute. The heads of the columns are then out
   /// of view, so they are repeated.
   std::string violation_line() const {
-    std::string svg = fmt::format(
-        R"(<line x1="0" y1="{0}" x2="{1}" y2="{0}" stroke="{2}" stroke-width="2" data-violation=""/>)",
-        bottom_, width_, kRed);
     const std::int64_t y = bottom_ + kLineHeight;
-    svg += text(kMargin, y, kRed, "start", "Violation", "", /*bold=*/true);
-    for (std::uint32_t n = 1; n <= figure_.nodes; ++n)
-      svg += text(x_of(NodeId(n)), y, kInk, "middle", node_name(NodeId(n)), "", /*bold=*/true);
-    return svg;
+    return svg::line(0, bottom_, width_, bottom_,
+                     {.stroke = kRed, .more = R"(stroke-width="2" data-violation="")"}) +
+           bold(kMargin, y, kRed, svg::kStart, "Violation") + column_names(y);
   }
 
   // --- What lasts
@@ -373,46 +377,40 @@ class Drawing {
     const std::int64_t from = before_first(span.begin) ? top_ + 6 : y_of(span.begin);
     const std::int64_t to = span.end ? y_of(*span.end) : bottom_;
     const std::int64_t length = std::max<std::int64_t>(to - from, 4);
-    const auto bar = [&](std::int64_t left, std::string_view color, std::string_view opacity) {
-      return fmt::format(
-          R"(<rect x="{}" y="{}" width="{}" height="{}" fill="{}" fill-opacity="{}">{}</rect>)", left, from,
-          kBarWidth - 2, length, color, opacity, titled(span.text));
+    const auto bar = [&](std::int64_t left, const svg::Look& look) {
+      return svg::rect(left, from, kBarWidth - 2, length, look.titled(span.text));
+    };
+    const auto along_node = [&](const svg::Look& look) {
+      return svg::line(x_of(span.node), from, x_of(span.node), from + length, look);
     };
     const auto lane = lanes_.find(static_cast<std::size_t>(&span - figure_.spans.data()));
     const std::int64_t aside = lane == lanes_.end() ? 0 : lane->second * kBarWidth;
     switch (span.kind) {
       case Span::kFault:
-        return bar(faults_ + aside, kOrange, "0.45");
+        return bar(faults_ + aside, kFaultBar);
       case Span::kOperation:
-        return bar(operations_ + aside, color_of(span.part), "1");
-      case Span::kLeads:
-        return fmt::format(
-                   R"(<line x1="{0}" y1="{1}" x2="{0}" y2="{2}" stroke="{3}" stroke-width="5" stroke-opacity="0.6">{4}</line>)",
-                   x_of(span.node), from, from + length, kGreen, titled(span.text)) +
-               (before_first(span.begin) && node_width_ >= kLabelWidthMin
-                    ? text(x_of(span.node) + 12, top_, kGreen, "start",
-                           span.text.substr(std::min(span.text.size(), span.text.find(' ') + 1)))
-                    : "");
+        return bar(operations_ + aside, {.fill = color_of(span.part)});
+      case Span::kLeads: {
+        std::string line = along_node(kLeaderLine.titled(span.text));
+        if (!before_first(span.begin) || node_width_ < kLabelWidthMin) return line;
+        const std::string words = span.text.substr(std::min(span.text.size(), span.text.find(' ') + 1));
+        return line + svg::text(x_of(span.node) + 12, top_, words, {.fill = kGreen});
+      }
       case Span::kPaused:
-        return fmt::format(
-            R"(<line x1="{0}" y1="{1}" x2="{0}" y2="{2}" stroke="{3}" stroke-width="11" stroke-opacity="0.3">{4}</line>)",
-            x_of(span.node), from, from + length, kOrange, titled(node_name(span.node) + " is paused"));
+        return along_node(kPausedLine.titled(node_name(span.node) + " is paused"));
       case Span::kDown:
-        return fmt::format(
-            R"(<line x1="{0}" y1="{1}" x2="{0}" y2="{2}" stroke="#ffffff" stroke-width="4"/><line x1="{0}" y1="{1}" x2="{0}" y2="{2}" stroke="{3}" {4}/>)",
-            x_of(span.node), from, from + length, kInk, kDownLine);
+        return along_node({.stroke = kWhite, .more = R"(stroke-width="4")"}) + along_node(kDownLine);
     }
     return {};
   }
 
   std::string gap(std::size_t row, std::uint64_t number) const {
     const std::int64_t y = (row < ys_.size() ? ys_[row] : bottom_) - kRowHeight;
-    return fmt::format(
-               R"(<line x1="{}" y1="{}" x2="{}" y2="{}" stroke="{}" stroke-dasharray="8 6" stroke-opacity="0.6"/>)",
-               kMargin, y, width_ - kMargin, y, kLine) +
-           fmt::format(R"(<rect x="{}" y="{}" width="{}" height="14" fill="#ffffff"/>)", clients_ - 3, y - 7,
-                       kClientWidth - 30) +
-           text(clients_, y + 4, kMuted, "start", fmt::format("... {} omitted ...", count(number, "row")));
+    return svg::line(kMargin, y, width_ - kMargin, y,
+                     {.stroke = kLine, .more = R"(stroke-dasharray="8 6" stroke-opacity="0.6")"}) +
+           svg::rect(clients_ - 3, y - 7, kClientWidth - 30, 14, {.fill = kWhite}) +
+           svg::text(clients_, y + 4, fmt::format("... {} omitted ...", count(number, "row")),
+                     {.fill = kMuted});
   }
 
   // --- Rows
@@ -430,19 +428,13 @@ class Drawing {
     const std::int64_t from = before_first(sent.order) ? top_ + 6 : y_of(sent.order);
     const std::int64_t x1 = x_of(sent.link.from);
     const std::int64_t x2 = x_of(sent.link.to);
-    const Family& family = family_of(sent.name);
+    const Family& family = family_of(sent);
     const std::string title = fmt::format("{}; sent at {}", sent.text, moment(sent.at));
     if (row.kind == RowKind::kArrival)
-      return fmt::format(
-          R"svg(<line x1="{}" y1="{}" x2="{}" y2="{}" stroke="{}" marker-end="url(#story-{})">{}</line>)svg",
-          x1, from, x2, y, family.color, family.id,
-          titled(fmt::format("{}, arrived at {}", title, moment(row.at))));
+      return arrow_line(x1, from, x2, y, family, {.title = title + ", arrived at " + moment(row.at)});
     // Lost when it was sent: on its way. Else where it would have arrived.
     const std::int64_t x = sent.at == row.at ? part_of_way(x1, x2) : x2 + (x1 < x2 ? -8 : 8);
-    return fmt::format(R"(<path d="M{} {}L{} {}" stroke="{}" stroke-dasharray="4 3" fill="none">{}</path>)",
-                       x1, from, x, y, family.color, titled(fmt::format("{}, lost: {}", title, row.text))) +
-           fmt::format(R"(<path d="M{} {}l8 8m0 -8l-8 8" stroke="{}" stroke-width="1.5" fill="none"/>)",
-                       x - 4, y - 4, family.color);
+    return unfinished(x1, from, x, y, /*lost=*/true, family.color, title + ", lost: " + row.text);
   }
 
   /// Whether it is drawn what became of it.
@@ -455,10 +447,7 @@ class Drawing {
   std::string dashed(const StoryRow& sent, std::int64_t y, std::string_view title) const {
     const std::int64_t x1 = x_of(sent.link.from);
     const std::int64_t x = part_of_way(x1, x_of(sent.link.to));
-    const Family& family = family_of(sent.name);
-    return fmt::format(
-        R"(<path d="M{0} {1}L{2} {3}" stroke="{4}" stroke-dasharray="4 3" fill="none">{5}</path><circle cx="{2}" cy="{3}" r="3" stroke="{4}" fill="#ffffff"/>)",
-        x1, y, x, y + kRowHeight / 2, family.color, titled(title));
+    return unfinished(x1, y, x, y + kRowHeight / 2, /*lost=*/false, family_of(sent).color, title);
   }
 
   /// Of an operation that the finding names: whom the client asked, who answered.
@@ -467,9 +456,8 @@ class Drawing {
     std::int64_t from = clients_ + kClientWidth - 14;
     std::int64_t to = x_of(row.link.to);
     if (row.completes) std::swap(from, to);
-    return fmt::format(
-        R"svg(<line x1="{}" y1="{}" x2="{}" y2="{}" stroke="{}" stroke-dasharray="1 3" stroke-width="1.5" marker-end="url(#story-{})"/>)svg",
-        from, y, to, y, color_of(row.part), row.part == Part::kGuilty ? "guilty" : "named");
+    return arrow_line(from, y, to, y, family_of(row),
+                      {.more = R"(stroke-dasharray="1 3" stroke-width="1.5")"});
   }
 
   std::string times() const {
@@ -479,7 +467,8 @@ class Drawing {
       const StoryRow& row = figure_.rows[i];
       if (row.kind == RowKind::kEnd || (i > 0 && row.at - last < milliseconds(1))) continue;
       last = row.at;
-      svg += text(kTimeRight, ys_[i] + 4, kMuted, "end", moment(row.at), to_text(row.at - MonotonicTime()));
+      svg += svg::text(kTimeRight, ys_[i] + 4, moment(row.at),
+                       {.fill = kMuted, .more = svg::kEnd, .title = to_text(row.at - MonotonicTime())});
     }
     return svg;
   }
@@ -488,31 +477,41 @@ class Drawing {
     const StoryRow& row = figure_.rows[number];
     const std::int64_t y = ys_[number];
     switch (row.kind) {
-      case RowKind::kSend: {
+      case RowKind::kSend:
         if (row.rank == StoryRow::Rank::kHeartbeat) return {};  // Their color says it.
-        const bool right = row.link.to > row.link.from;
-        return text(x_of(row.link.from) + (right ? 7 : -7), y - 1, family_of(row.name).color,
-                    right ? "start" : "end", shortened(row.label, node_text_max_), row.text);
-      }
+        return message_label(row, y);
       case RowKind::kArrival:
       case RowKind::kLoss:
         return {};
       case RowKind::kEvent: {
         const std::string_view color = color_of_event(row.name);
-        return fmt::format(R"(<circle cx="{}" cy="{}" r="4.5" fill="{}" stroke="#ffffff" stroke-width="1"/>)",
-                           x_of(row.link.to), y, color) +
-               text(x_of(row.link.to) + 9, y + 4, color, "start", shortened(row.label, node_text_max_),
-                    row.text);
+        const std::int64_t x = x_of(row.link.to);
+        return svg::circle(x, y, 4.5, {.fill = color, .stroke = kWhite, .more = R"(stroke-width="1")"}) +
+               svg::text(x + 9, y + 4, shortened(row.label, node_text_max_),
+                         {.fill = color, .title = row.text});
       }
       case RowKind::kOperation:
-        return text(clients_, y + 4, color_of(row.part), "start", shortened(row.label, kClientTextMax),
-                    row.text, row.part != Part::kNone);
+        return svg::text(
+            clients_, y + 4, shortened(row.label, kClientTextMax),
+            {.fill = color_of(row.part), .more = row.part == Part::kNone ? "" : kBold, .title = row.text});
       case RowKind::kFault:
-        return text(clients_, y + 4, kOrange, "start", shortened(row.label, kClientTextMax), row.text);
+        return svg::text(clients_, y + 4, side_width_ == 0 ? row.label : shortened(row.label, kClientTextMax),
+                         {.fill = kOrange, .title = row.text});
       case RowKind::kEnd:
         return violation_line();
     }
     return {};
+  }
+
+  /// Above the arrow's start, on the side to which it points if there is room.
+  std::string message_label(const StoryRow& row, std::int64_t y) const {
+    const std::int64_t x = x_of(row.link.from);
+    const std::string shown = side_width_ == 0 ? row.label : shortened(row.label, node_text_max_);
+    const std::int64_t length = width_of(shown);
+    const bool left = x + length > width_ || (row.link.to <= row.link.from && x - length > kTimeRight);
+    return svg::text(
+        x + (left ? -7 : 7), y - 1, shown,
+        {.fill = family_of(row).color, .more = left ? svg::kEnd : svg::kStart, .title = row.text});
   }
 
   std::vector<std::string> end_lines() const {
@@ -521,13 +520,13 @@ class Drawing {
     return wrapped(fmt::format("{}  {}", moment(end.at), end.text), width_ - 2 * kMargin - 30);
   }
 
-  static std::string text(std::int64_t x, std::int64_t y, std::string_view color, std::string_view anchor,
-                          std::string_view shown, std::string_view whole = "", bool bold = false) {
-    return fmt::format(R"(<text x="{}" y="{}" fill="{}" text-anchor="{}"{}>{}{}</text>)", x, y, color, anchor,
-                       bold ? R"( font-weight="bold")" : "", escaped(shown), titled(whole));
+  static std::string bold(std::int64_t x, std::int64_t y, std::string_view color, std::string_view anchor,
+                          std::string_view words) {
+    return svg::text(x, y, words, {.fill = color, .more = fmt::format("{} {}", anchor, kBold)});
   }
 
   const StoryFigure& figure_;
+  const std::int64_t side_width_;
   const std::int64_t node_width_;
   const std::int64_t label_width_;
   const std::size_t node_text_max_;            ///< characters of a label beside a node's line

@@ -1,5 +1,6 @@
 #pragma once
 // What a Lamport diagram consists of, and its SVG. Pure geometry: storyboard.h decides what is in it.
+// For Maelstrom nodes, controller/maelstrom/diagram.cc does. There a message has a Part too, for its colour.
 
 #include "common/environment.h"
 #include "common/ids.h"
@@ -52,10 +53,12 @@ struct StorySpan {
 using StoryCounts = std::map<std::string, std::uint64_t>;
 
 struct StoryFigure {
-  std::uint32_t nodes = 0;
-  MonotonicTime from;                       ///< of the time that is drawn: the first row may be later
-  std::vector<StoryRow> rows;               ///< ascending; not empty
-  std::vector<StorySpan> spans;             ///< also those that are over before the first row
+  std::string caption;
+  std::vector<std::string> columns;  ///< their names; a row has a column's number, from 1, as a NodeId
+  bool has_client_columns = false;   ///< then nothing stands beside the columns, and labels are drawn whole
+  MonotonicTime from;                ///< of the time that is drawn: the first row may be later
+  std::vector<StoryRow> rows;        ///< ascending; not empty
+  std::vector<StorySpan> spans;      ///< also those that are over before the first row
   std::map<std::uint64_t, StoryRow> sends;  ///< of the arrivals in `rows`, also from before the first row
   /// Before which row how many were left out between it and the row above.
   std::map<std::size_t, std::uint64_t> gaps;

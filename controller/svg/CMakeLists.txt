@@ -1,0 +1,1 @@
+ordeal_library(svg HEADERS svg.h DEPS ordeal::common)
