@@ -4,12 +4,12 @@
 #include "checkers/lost_writes.h"
 #include "common/user_text.h"
 #include "controller/cli/terminal.h"
-#include "controller/cli/verdict_text.h"
 #include "controller/report/anomaly_words.h"
 #include "controller/report/encode.h"
 #include "controller/report/headline/subject.h"
 #include "controller/report/node_names.h"
 #include "controller/report/wording.h"
+#include "controller/results/verdict_text.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -185,7 +185,7 @@ std::string reservations_text(const report::VerdictRecord& verdict) {
   std::string out;
   for (const std::string& reason : texts_of(verdict.vacuous))
     out += fmt::format("vacuous: {}\n", terminal_text(reason, 2000));
-  return fit_output(out + unchecked_text(verdict.unchecked));
+  return fit_output(out + report::unchecked_text(verdict.unchecked));
 }
 
 }  // namespace ordeal::cli

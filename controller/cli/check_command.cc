@@ -2,7 +2,10 @@
 
 #include "checkers/driver/driver.h"
 #include "checkers/driver/large_blocks.h"
+#include "checkers/formats/certificate.h"
+#include "checkers/formats/jsonl.h"
 #include "common/user_text.h"
+#include "controller/campaign/check_report.h"
 #include "controller/campaign/check_run.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/shipped_files.h"
@@ -10,8 +13,9 @@
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/terminal.h"
-#include "controller/cli/verdict_text.h"
 #include "controller/learn/check.h"
+#include "controller/results/output_file.h"
+#include "controller/results/verdict_text.h"
 #include "controller/store/machine.h"
 #include "controller/store/run_info.h"
 
@@ -20,11 +24,15 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <map>
+#include <set>
 #include <vector>
 
 namespace ordeal::cli {
 namespace {
+
+namespace fs = std::filesystem;
 
 /// What the file calls the events at these positions; of transactions alone a position is a line.
 void name_as_the_file_does(const campaign::CheckedRun& checked,
@@ -59,6 +67,148 @@ Finding with_numbers_of_file(const campaign::CheckedRun& checked, Finding findin
 
 int refused(const Error& error) {
   return exit_with("check", error, Stage::kNoRun);
+}
+
+Status write_report(const CheckCommandOptions& options, const campaign::RunResult& checked) {
+  const Result<report::ReportInput> input = campaign::report_input(checked);
+  if (!input.ok()) return input.error();
+  const Result<std::string> html = report::render_report(*input);
+  if (!html.ok()) return html.error();
+  if (Status written = report::write_output_file(options.report, *html); !written.ok()) return written;
+  fmt::print("report: {}\n", options.report);
+  return {};
+}
+
+Status write_certificate(const std::string& path, const campaign::CheckedRun& checked) {
+  const CheckReport& report = checked.file;
+  const std::string text = print_certificate(report.model, checked.run.history.size(), report.proofs);
+  if (Status written = report::write_output_file(path, text); !written.ok()) return written;
+  const Verdict verdict = report.findings.front().verdict;  // The model's, before what is said of a run.
+  const bool proves =
+      std::ranges::any_of(report.proofs, [&](const KeyProof& proof) { return proof.verdict == verdict; });
+  fmt::print("certificate: {}{}\n", path,
+             proves || verdict == Verdict::kUnknown
+                 ? ""
+                 : " (proves nothing: a limit was reached, or the verdict depends on data that certificates "
+                   "omit, such as a server's version numbers)");
+  return {};
+}
+
+/// What an earlier check left there would be taken for what this one found.
+Status remove_older(const std::string& path) {
+  std::error_code error;
+  if (!report::is_stream(path) && fs::remove(report::place_of_output(path), error))
+    fmt::print("minimised: removed {}, which an earlier check wrote\n", path);
+  if (!error) return {};
+  return Error{ErrorCode::kPermissionDenied,
+               fmt::format("cannot remove {}, which an earlier check wrote: {}", path, error.message())};
+}
+
+std::string why_not_minimised(const campaign::CheckedRun& checked) {
+  const CheckReport& report = checked.file;
+  if (report.verdict() != Verdict::kInvalid) return "the history is not known to be invalid";
+  const std::string& told = checked.run.verdict.headline.checker;
+  if (report.findings.front().verdict == Verdict::kValid && !check_minimisable(told).ok())
+    return fmt::format("a violation of {} cannot be minimised", terminal_text(told));
+  return "no counterexample was found within the limits. Raise --seconds or --memory";
+}
+
+Status write_minimised(const std::string& path, const campaign::CheckedRun& checked) {
+  const CheckReport& report = checked.file;
+  const History& small = report.minimised;
+  if (small.empty()) {
+    fmt::print("minimised: nothing was written, because {}\n", why_not_minimised(checked));
+    return remove_older(path);
+  }
+  if (Status written = report::write_output_file(path, print_jsonl(small)); !written.ok()) return written;
+  const std::size_t events = report.transactions ? std::size_t{2} * report.transactions->transaction_count()
+                                                 : checked.run.history.size();
+  // The headline may tell the finding of another of the run's checkers.
+  const std::string& told = checked.run.verdict.headline.checker;
+  const bool is_other =
+      !told.empty() && told != report.findings.front().checker && check_minimisable(told).ok();
+  fmt::print("minimised: {} ({} of {} events{}{})\n", path, small.size(), events,
+             report.transactions ? ", with synthetic times" : "", is_other ? ", for --model " + told : "");
+  if (small.size() == events && small.size() > 2 * checked.run.verdict.headline.operations.size())
+    fmt::print("note: no operation could be left out. The report shows the ones that matter\n");
+  return {};
+}
+
+/// Whether the report, the certificate and the minimised history can be written, as far as that can be seen
+/// before a check that may take long. The error names the option and says what to do. No output may replace
+/// the history, or another output.
+Status check_outputs(const CheckCommandOptions& options, const std::string& history) {
+  std::set<fs::path> outputs;
+  for (const auto& [option, output] :
+       {std::pair("--report", &options.report), std::pair("--certificate", &options.certificate),
+        std::pair("--minimise", &options.minimise)}) {
+    if (output->empty()) continue;
+    if (Status writable = report::check_output_file(option, *output, history); !writable.ok())
+      return writable;
+    if (!outputs.insert(report::place_of_output(*output)).second) {
+      return invalid_argument(
+          fmt::format("{} {}: another flag writes to the same file. Name another file", option, *output));
+    }
+  }
+  return {};
+}
+
+/// Writes those that were asked for, and says so.
+Status write_outputs(const CheckCommandOptions& options, const campaign::CheckedRun& checked) {
+  if (!options.report.empty()) {
+    if (Status written = write_report(options, checked.run); !written.ok()) return written;
+  }
+  if (!options.certificate.empty()) {
+    if (Status written = write_certificate(options.certificate, checked); !written.ok()) return written;
+  }
+  return options.minimise.empty() ? Status() : write_minimised(options.minimise, checked);
+}
+
+void print_checked(const campaign::CheckedRun& checked, const report::VerdictRecord& verdict,
+                   const std::string& reasoning) {
+  const CheckReport& file = checked.file;
+  for (const std::string& note : file.notes) fmt::print(stderr, "note: {}\n", terminal_text(note, 2000));
+  fmt::print("{}", violation_text(verdict, checked.run.history, checked.run.info));
+  fmt::print("{}", is_verbose() ? reasoning : checks_text(verdict));
+  fmt::print("{} operations as {}, model {}, {:.3f} s ({:.3f} s for reading)\n", file.operations,
+             to_text(file.format), file.model, file.seconds, file.seconds_reading);
+  fmt::print("{}{}", reservations_text(verdict), verdict_line(report::to_text(verdict.verdict)));
+}
+
+int check_one(const CheckCommandOptions& options) {
+  const std::string history = history_path(options.path, options.format);
+  if (const Status writable = check_outputs(options, history); !writable.ok())
+    return refused(writable.error());
+  CheckOptions check;
+  check.model = options.model;
+  check.format = options.format;
+  check.limits.seconds = options.seconds;
+  check.limits.memory_bytes = options.memory_mb << 20;
+  if (options.steps > 0) check.limits.steps_max = options.steps;
+  check.needs_times = !options.report.empty();
+  check.prove = !options.certificate.empty();
+  check.minimise = !options.minimise.empty();
+  const Result<campaign::CheckedRun> checked = campaign::check_run(history, check, options.system);
+  if (!checked.ok()) return refused(checked.error());
+  report::VerdictRecord verdict = checked->run.verdict;
+  for (Finding& finding : verdict.findings) finding = with_numbers_of_file(*checked, std::move(finding));
+  CommandResult result = result_of(checked->run.info, checked->run.verdict, "");
+  result.name = options.path;
+  result.seed.reset();
+  result.text.clear();
+  for (const Finding& finding : verdict.findings) result.text += report::finding_text(finding);
+  print_checked(*checked, verdict, result.text);
+  result.text += report::unchecked_text(verdict.unchecked);
+  std::fflush(stdout);  // The verdict stands, whatever becomes of the files.
+  const Status written = write_outputs(options, *checked);
+  const bool asked_for_more =
+      is_verbose() || !(options.report + options.minimise + options.certificate).empty();
+  if (verdict.verdict == report::RunVerdict::kInvalid && !asked_for_more && options.more_paths.empty())
+    fmt::print("{}",
+               next_line("add --verbose for the checker's reasoning, or --report report.html for a picture"));
+  if (written.ok()) result.report = options.report;
+  record_result(std::move(result));
+  return written.ok() ? verdict.exit_code : refused(written.error());
 }
 
 }  // namespace
@@ -121,57 +271,6 @@ void add_check_options(CLI::App& command, CheckCommandOptions& options) {
   add_text(command, "--report", "FILE", options.report, "Write an HTML report to FILE.");
   add_verbose_flag(command);
 }
-
-namespace {
-
-void print_checked(const campaign::CheckedRun& checked, const report::VerdictRecord& verdict,
-                   const std::string& reasoning) {
-  const CheckReport& file = checked.file;
-  for (const std::string& note : file.notes) fmt::print(stderr, "note: {}\n", terminal_text(note, 2000));
-  fmt::print("{}", violation_text(verdict, checked.run.history, checked.run.info));
-  fmt::print("{}", is_verbose() ? reasoning : checks_text(verdict));
-  fmt::print("{} operations as {}, model {}, {:.3f} s ({:.3f} s for reading)\n", file.operations,
-             to_text(file.format), file.model, file.seconds, file.seconds_reading);
-  fmt::print("{}{}", reservations_text(verdict), verdict_line(report::to_text(verdict.verdict)));
-}
-
-int check_one(const CheckCommandOptions& options) {
-  const std::string history = history_path(options.path, options.format);
-  if (const Status writable = check_outputs(options, history); !writable.ok())
-    return refused(writable.error());
-  CheckOptions check;
-  check.model = options.model;
-  check.format = options.format;
-  check.limits.seconds = options.seconds;
-  check.limits.memory_bytes = options.memory_mb << 20;
-  if (options.steps > 0) check.limits.steps_max = options.steps;
-  check.needs_times = !options.report.empty();
-  check.prove = !options.certificate.empty();
-  check.minimise = !options.minimise.empty();
-  const Result<campaign::CheckedRun> checked = campaign::check_run(history, check, options.system);
-  if (!checked.ok()) return refused(checked.error());
-  report::VerdictRecord verdict = checked->run.verdict;
-  for (Finding& finding : verdict.findings) finding = with_numbers_of_file(*checked, std::move(finding));
-  CommandResult result = result_of(checked->run.info, checked->run.verdict, "");
-  result.name = options.path;
-  result.seed.reset();
-  result.text.clear();
-  for (const Finding& finding : verdict.findings) result.text += finding_text(finding);
-  print_checked(*checked, verdict, result.text);
-  result.text += unchecked_text(verdict.unchecked);
-  std::fflush(stdout);  // The verdict stands, whatever becomes of the files.
-  const Status written = write_outputs(options, *checked);
-  const bool asked_for_more =
-      is_verbose() || !(options.report + options.minimise + options.certificate).empty();
-  if (verdict.verdict == report::RunVerdict::kInvalid && !asked_for_more && options.more_paths.empty())
-    fmt::print("{}",
-               next_line("add --verbose for the checker's reasoning, or --report report.html for a picture"));
-  if (written.ok()) result.report = options.report;
-  record_result(std::move(result));
-  return written.ok() ? verdict.exit_code : refused(written.error());
-}
-
-}  // namespace
 
 int check_command(const CheckCommandOptions& options) {
   if (const Status allowed = learn::refuse_call_from_homework(options.path); !allowed.ok())

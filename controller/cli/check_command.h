@@ -2,9 +2,6 @@
 // `ordeal check PATH`: judges a history that is already there, ours or another tool's.
 // `ordeal convert` writes it for another tool.
 
-#include "common/result.h"
-#include "controller/campaign/check_run.h"
-
 #include <CLI/CLI.hpp>
 
 #include <cstdint>
@@ -38,14 +35,6 @@ void add_history_path(CLI::App& command, std::string& path);
 void add_check_options(CLI::App& command, CheckCommandOptions& options);
 /// Prints the verdict. Returns the exit code.
 [[nodiscard]] int check_command(const CheckCommandOptions& options);
-
-/// Whether the report, the certificate and the minimised history can be written, as far as that can be seen
-/// before a check that may take long. The error names the option and says what to do. No output may replace
-/// the history, or another output.
-[[nodiscard]] Status check_outputs(const CheckCommandOptions& options, const std::string& history);
-
-/// Writes those that were asked for, and says so.
-[[nodiscard]] Status write_outputs(const CheckCommandOptions& options, const campaign::CheckedRun& checked);
 
 struct ConvertCommandOptions {
   std::string path;  ///< a history, or a run's directory in the store

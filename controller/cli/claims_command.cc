@@ -1,4 +1,4 @@
-#include "controller/cli/experiment_run.h"
+#include "controller/cli/experiment_command.h"
 
 #include "common/byte_text.h"
 #include "controller/campaign/shipped_files.h"
@@ -6,7 +6,6 @@
 #include "controller/cli/terminal.h"
 #include "controller/experiments/runner/claim_folder.h"
 #include "controller/report/encode.h"
-#include "controller/report/experiments/experiment_page.h"
 
 #include <fmt/format.h>
 

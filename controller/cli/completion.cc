@@ -1,6 +1,5 @@
 #include "controller/cli/completion.h"
 
-#include "controller/cli/completion_values.h"
 #include "controller/cli/help.h"
 
 #include <fmt/format.h>

@@ -1,11 +1,11 @@
-#include "controller/cli/completion_values.h"
+#include "controller/cli/completion.h"
 
 #include "checkers/driver/models.h"
 #include "checkers/formats/formats.h"
 #include "checkers/formats/output_formats.h"
 #include "common/lock.h"
+#include "controller/campaign/maelstrom_flags.h"
 #include "controller/campaign/shipped_files.h"
-#include "controller/cli/maelstrom_flags.h"
 #include "controller/cli/small_commands.h"
 #include "controller/env/places.h"
 #include "controller/experiments/runner/claim_folder.h"
@@ -67,7 +67,7 @@ ValueChoices episode_choices() {
 /// Only these values are Maelstrom's own. They have the names of other commands' flags.
 ValueChoices maelstrom_choices(std::string_view option) {
   if (option == "--workload") return choices_of(maelstrom_workload_names());
-  if (option == "--challenge") return choices_of(challenge_names());
+  if (option == "--challenge") return choices_of(campaign::challenge_names());
   if (option == "--nemesis") {
     return {.names = {"partition", "one-way", "kill", "pause", "loss", "duplicate", "reorder", "delay"},
             .is_list = true};

@@ -1,7 +1,7 @@
 #include "controller/cli/confirmation.h"
 
-#include "common/byte_text.h"
 #include "common/user_text.h"
+#include "controller/cli/terminal.h"
 #include "controller/plan/listed_faults.h"
 #include "nemesis/faults/remote_fault.h"
 #include "os/fd.h"
@@ -70,8 +70,7 @@ void print_location(const env::Place& place) {
 
 void print_warnings(const env::Place& place) {
   if (!place.warnings) return;
-  for (const std::string& warning : place.warnings()) fmt::print("{}\n", printable(warning));
-  std::fflush(stdout);
+  for (const std::string& warning : place.warnings()) print_line(warning);
 }
 
 std::string planned_faults_text(const Plan& plan) {

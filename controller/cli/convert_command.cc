@@ -4,8 +4,8 @@
 #include "controller/campaign/exit_code.h"
 #include "controller/cli/check_command.h"
 #include "controller/cli/numbers.h"
-#include "controller/cli/output_file.h"
 #include "controller/cli/results.h"
+#include "controller/results/output_file.h"
 
 #include <fmt/format.h>
 
@@ -13,13 +13,13 @@ namespace ordeal::cli {
 namespace {
 
 Status check_output(const std::string& output, OutputFormat to, const std::string& history) {
-  if (is_written_as_folder(to)) return check_output_folder("--output", output, history);
-  return is_stream(output) ? Status() : check_output_file("--output", output, history);
+  if (is_written_as_folder(to)) return report::check_output_folder("--output", output, history);
+  return report::is_stream(output) ? Status() : report::check_output_file("--output", output, history);
 }
 
 Status write_output(const std::string& output, OutputFormat to, const PrintedHistory& printed) {
-  return is_written_as_folder(to) ? write_output_folder(output, printed.files)
-                                  : write_output_file(output, printed.text);
+  return is_written_as_folder(to) ? report::write_output_folder(output, printed.files)
+                                  : report::write_output_file(output, printed.text);
 }
 
 std::size_t size_of(const PrintedHistory& printed) {
@@ -33,7 +33,7 @@ Status convert(const ConvertCommandOptions& options) {
   const Result<OutputFormat> to = parse_output_format_name(options.to);
   if (!to.ok()) return to.error();
   const std::string history = history_path(options.path, options.format);
-  const bool stream = is_stream(options.output);
+  const bool stream = report::is_stream(options.output);
   if (Status writable = check_output(options.output, *to, history); !writable.ok()) return writable;
   const Result<LoadedHistory> read =
       load_history_file(history, {.format = options.format, .memory_bytes = options.memory_mb << 20});

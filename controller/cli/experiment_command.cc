@@ -1,15 +1,28 @@
+#include "controller/cli/experiment_command.h"
 
+#include "controller/campaign/interrupt.h"
 #include "controller/campaign/shipped_files.h"
-#include "controller/cli/experiment_run.h"
+#include "controller/cli/confirmation.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/progress_line.h"
+#include "controller/cli/results.h"
+#include "controller/cli/terminal.h"
 #include "controller/env/places.h"
+#include "controller/report/encode.h"
+#include "controller/shards/parallel_commands.h"
 #include "controller/statistics/intervals.h"
+#include "controller/store/store.h"
+
+#include <fmt/format.h>
 
 #include <memory>
 
 namespace ordeal::cli {
 namespace {
+
+using experiments::Experiment;
+using experiments::time_words;
 
 constexpr const char* kExperimentExitCodes =
     "Exit codes: 0 supported (or the verdict that a claim expects), 1 any other decided verdict,\n"
@@ -98,6 +111,65 @@ void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& 
   });
 }
 
+Result<env::Place> real_place(const ExperimentOptions& options) {
+  const std::string& asked = options.command.environment;
+  env::Place place =
+      *env::find_place(asked.empty() || asked == experiments::kSimulator ? env::kDefaultPlace : asked);
+  env::PlaceSettings settings = options.places;
+  // An experiment goes on after each run, so its controller stays here.
+  if (place.configure != nullptr) place.configure(place, settings, "", /*here=*/true);
+  if (Status fit = check_kubernetes_options(settings, place, std::nullopt); !fit.ok()) return fit.error();
+  if (options.judge) return place;
+  print_location(place);
+  if (options.dry_run) return place;
+  print_warnings(place);
+  if (Status reached = place.check_reach ? place.check_reach() : Status(); !reached.ok())
+    return reached.error();
+  return place;
+}
+
+int experiments_in_pods(const std::vector<ChosenExperiment>& chosen, const ExperimentOptions& options) {
+  if (const Status fit = check_parallel_flags(options.parallel); !fit.ok()) return experiment_failed(fit);
+  MergeOptions merge{.stores = {}, .store = options.store, .argv = options.command.argv};
+  for (const ChosenExperiment& one : chosen) merge.commands[one.experiment->name] = one.command;
+  return run_in_pods(options.command.name, options.parallel, options.places, merge,
+                     [&](shards::ParallelWork& work, shards::Observer& observer) {
+                       work.dry_run = options.dry_run;
+                       return shards::add_experiments(work, chosen, options.command, options.jobs, observer);
+                     });
+}
+
+experiments::Runner::OnProgress show_runs(const std::string& environment, double later_seconds) {
+  const auto line = std::make_shared<ProgressLine>(stdout, seconds(5), /*at_once=*/rewrites_lines(stdout));
+  return [=](const experiments::RunnerProgress& progress) {
+    if (!line->is_due()) return;
+    const double left = progress.seconds_left;
+    line->show(
+        fmt::format("  {}: {} of {} runs, about {} left{}", environment, progress.done,
+                    progress.done + progress.left, time_words(left),
+                    later_seconds < 1 ? "" : fmt::format(" ({} in all)", time_words(left + later_seconds))));
+  };
+}
+
+/// The command that repeats it, for its report.
+std::string experiment_command_line(const ExperimentFile& file, const std::string& environment) {
+  std::string command = "ordeal experiment " + report::shell_word(file.path);
+  if (!file.system.empty()) command += " --system " + report::shell_word(file.system);
+  for (const std::string& setting : file.settings) command += " --set " + report::shell_word(setting);
+  return environment.empty() ? command : command + " --env " + environment;
+}
+
+int experiment_command(const ExperimentFile& file, const ExperimentOptions& options) {
+  Result<Experiment> experiment = load_experiment(file);
+  if (!experiment.ok()) return experiment_failed(experiment.error());
+  if (options.other_builds &&
+      experiments::ResultFolder(options.store, *experiment).read_results().leading() == nullptr &&
+      adopt_other_build(file, *experiment, options.store))
+    print_other_build(*experiment);
+  return run_experiments({{&*experiment, experiment_command_line(file, options.command.environment), file}},
+                         options);
+}
+
 }  // namespace
 
 void add_experiment_commands(CLI::App& app, const std::vector<std::string>& argv,
@@ -124,6 +196,37 @@ void add_experiment_commands(CLI::App& app, const std::vector<std::string>& argv
   command->callback(
       [flags, &chosen] { chosen = [flags] { return experiment_command(flags->file, flags->run); }; });
   add_claims_commands(app, flags, chosen);
+}
+
+int experiment_failed(const Status& status, Stage stage) {
+  return exit_with("", status, stage);
+}
+
+void print_other_build(const Experiment& experiment) {
+  print_line(experiment.name + ": measured by another build of Ordeal");
+}
+
+int run_experiments(const std::vector<ChosenExperiment>& chosen, const ExperimentOptions& options) {
+  if (const Status usable = report::check_store_folder(options.store); options.dry_run && !usable.ok())
+    return experiment_failed(usable, Stage::kBeforeRun);
+  if (options.parallel.pods > 0) return experiments_in_pods(chosen, options);
+  const Result<env::Place> real = real_place(options);
+  if (!real.ok()) return experiment_failed(real.error(), Stage::kRun);
+  ShardPrinter printer;
+  const auto record = [](CommandResult result) { record_result(std::move(result)); };
+  Result<experiments::BatchResult> batch =
+      run_all(chosen, options, *real, {print_line, experiment_failed, record, show_runs, printer});
+  if (!batch.ok()) return experiment_failed(batch.error(), Stage::kRun);
+  int worst = batch->exit_code;
+  // An error concerns one experiment, whose runs a merge then finds missing. The others keep their verdicts.
+  if (batch->shard)
+    worst = finish_shard(*batch->shard, shards::ShardState::kFinished, worst, recorded_errors());
+  if (campaign::interrupted()) {
+    print_error("", "Interrupted. The finished runs are kept. Repeat the command to resume.");
+    return worst_exit(worst, kExitUnknown);
+  }
+  for (const std::string& line : batch->summary) print_line(line);
+  return worst;
 }
 
 }  // namespace ordeal::cli

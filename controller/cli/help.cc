@@ -1,7 +1,5 @@
 #include "controller/cli/help.h"
 
-#include "controller/cli/help_tables.h"
-
 #include <algorithm>
 #include <memory>
 #include <sstream>

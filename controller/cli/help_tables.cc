@@ -1,4 +1,4 @@
-#include "controller/cli/help_tables.h"
+#include "controller/cli/help.h"
 
 #include <map>
 

@@ -3,10 +3,10 @@
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/cli/numbers.h"
-#include "controller/cli/output_file.h"
 #include "controller/learn/grade_formats.h"
 #include "controller/learn/handout.h"
 #include "controller/learn/unpack.h"
+#include "controller/results/output_file.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -86,46 +86,6 @@ void drop_unstarted_optional_lessons(learn::Syllabus& syllabus,
   if (!std::ranges::all_of(syllabus.lessons, is_unused)) std::erase_if(syllabus.lessons, is_unused);
 }
 
-}  // namespace
-
-void add_learn_options(CLI::App& command, LearnCommandOptions& options) {
-  command.require_subcommand(0, 1);
-  command.footer(
-      "Without a subcommand, `ordeal learn` lists the lessons and your progress.\n"
-      "Exit codes: 0 done, 1 a step is unfinished, 2 a step cannot run on this machine, 254 bad arguments.");
-  add_course_option(command, options);
-  add_text(command, "--lessons", "FOLDER", options.lessons,
-           "Use the lessons in this folder. Default: the included lessons.");
-  add_student_action(command, options, "start",
-                     "Show a lesson and copy its files. Never overwrites your work.",
-                     "the first that you have not passed.")
-      ->add_option("--name", options.name,
-                   "Set your name, which determines your seeds. Default: your login name.")
-      ->type_name("NAME")
-      ->check(not_empty());
-  const std::string current = "the one whose folder you are in, or the one that you started last.";
-  add_student_action(command, options, "check", "Check your work and say what is missing.", current);
-  add_student_action(command, options, "hint", "Show the next hint. The last one is the solution.", current);
-  add_grade_action(command, options);
-  add_learn_action(command, options, "handout", "Copy the lessons without their solutions.")
-      ->add_option("folder", options.handout, "Create this folder.")
-      ->required()
-      ->check(not_empty());
-}
-
-int learn_command(const LearnCommandOptions& options) {
-  const Result<int> code = options.action == "grade"     ? learn_grade(options)
-                           : options.action == "handout" ? learn_handout(options)
-                                                         : learn_as_student(options);
-  if (code.ok()) return *code;
-  fmt::print(stderr, "{}",
-             campaign::with_manual_paths(
-                 fmt::format("ordeal learn: {}\n", learn::printable_text(code.error().message))));
-  return exit_code_of(code.error(), Stage::kBeforeRun);
-}
-
-namespace {
-
 /// A range is written 1-3, or 1..3 like a range of seeds. Both ends must exist.
 Result<std::vector<std::uint32_t>> lessons_to_grade(const std::vector<std::string>& only,
                                                     const learn::Syllabus& syllabus) {
@@ -188,8 +148,7 @@ Result<std::vector<learn::Submission>> submissions_to_grade(const LearnCommandOp
       options.name.empty() ? "--format gradescope" : "--name", options.submissions, courses.size()));
 }
 
-}  // namespace
-
+/// Gives the exit code. A low score is not an error.
 Result<int> learn_grade(const LearnCommandOptions& options) {
   Result<learn::Syllabus> syllabus =
       learn::load_syllabus(options.lessons.empty() ? campaign::shipped_lessons() : options.lessons);
@@ -198,7 +157,7 @@ Result<int> learn_grade(const LearnCommandOptions& options) {
   if (!only.ok()) return only.error();
   if (!options.output.empty()) {
     // Before the grading, which can take long.
-    if (Status usable = check_output_file("--output", options.output, {}); !usable.ok())
+    if (Status usable = report::check_output_file("--output", options.output, {}); !usable.ok())
       return usable.error();
   }
   learn::ScratchFolders scratch;
@@ -224,12 +183,50 @@ Result<int> learn_grade(const LearnCommandOptions& options) {
   const std::string text = learn::print_grades(grades, options.format);
   if (options.output.empty()) {
     fmt::print("{}", text);
-  } else if (Status written = write_output_file(options.output, text); !written.ok()) {
+  } else if (Status written = report::write_output_file(options.output, text); !written.ok()) {
     return written.error();
   }
   if (code != kExitValid)
     fmt::print(stderr, "Some steps could not run on this machine. They got no points.\n");
   return code;
+}
+
+}  // namespace
+
+void add_learn_options(CLI::App& command, LearnCommandOptions& options) {
+  command.require_subcommand(0, 1);
+  command.footer(
+      "Without a subcommand, `ordeal learn` lists the lessons and your progress.\n"
+      "Exit codes: 0 done, 1 a step is unfinished, 2 a step cannot run on this machine, 254 bad arguments.");
+  add_course_option(command, options);
+  add_text(command, "--lessons", "FOLDER", options.lessons,
+           "Use the lessons in this folder. Default: the included lessons.");
+  add_student_action(command, options, "start",
+                     "Show a lesson and copy its files. Never overwrites your work.",
+                     "the first that you have not passed.")
+      ->add_option("--name", options.name,
+                   "Set your name, which determines your seeds. Default: your login name.")
+      ->type_name("NAME")
+      ->check(not_empty());
+  const std::string current = "the one whose folder you are in, or the one that you started last.";
+  add_student_action(command, options, "check", "Check your work and say what is missing.", current);
+  add_student_action(command, options, "hint", "Show the next hint. The last one is the solution.", current);
+  add_grade_action(command, options);
+  add_learn_action(command, options, "handout", "Copy the lessons without their solutions.")
+      ->add_option("folder", options.handout, "Create this folder.")
+      ->required()
+      ->check(not_empty());
+}
+
+int learn_command(const LearnCommandOptions& options) {
+  const Result<int> code = options.action == "grade"     ? learn_grade(options)
+                           : options.action == "handout" ? learn_handout(options)
+                                                         : learn_as_student(options);
+  if (code.ok()) return *code;
+  fmt::print(stderr, "{}",
+             campaign::with_manual_paths(
+                 fmt::format("ordeal learn: {}\n", learn::printable_text(code.error().message))));
+  return exit_code_of(code.error(), Stage::kBeforeRun);
 }
 
 }  // namespace ordeal::cli

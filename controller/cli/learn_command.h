@@ -33,9 +33,6 @@ void add_learn_options(CLI::App& command, LearnCommandOptions& options);
 /// 0: done, and for `check` passed. 1: `check` found a step that is not passed. 2: a step cannot run here.
 [[nodiscard]] int learn_command(const LearnCommandOptions& options);
 
-/// `ordeal learn grade`. Gives the exit code. A low score is not an error.
-[[nodiscard]] Result<int> learn_grade(const LearnCommandOptions& options);
-
 /// What a student types: `ordeal learn`, and its `start`, `check` and `hint`. Gives the exit code.
 [[nodiscard]] Result<int> learn_as_student(const LearnCommandOptions& options);
 

@@ -1,16 +1,15 @@
-#include "controller/cli/maelstrom_command.h"
+#include "controller/cli/commands.h"
 
 #include "common/byte_text.h"
 #include "controller/campaign/campaign.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/campaign/maelstrom_flags.h"
 #include "controller/campaign/make_plan.h"
-#include "controller/cli/maelstrom_flags.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_printer.h"
 #include "controller/cli/terminal.h"
-#include "controller/cli/verdict_text.h"
 #include "controller/env/pipes/host.h"
 #include "controller/env/pipes/pipes.h"
 #include "controller/env/places.h"
@@ -18,6 +17,7 @@
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/node_names.h"
+#include "controller/results/verdict_text.h"
 #include "controller/store/store.h"
 
 #include <fmt/format.h>
@@ -31,7 +31,7 @@ namespace maelstrom_cli {
 namespace {
 
 struct Options {
-  MaelstromFlags flags;
+  campaign::MaelstromFlags flags;
   std::string plan_file;
   std::optional<std::uint64_t> seed;
   std::uint32_t test_count = 1;
@@ -49,42 +49,38 @@ class Printer final : public campaign::Observer {
   void started(const report::RunInfo& info, const std::filesystem::path& directory) override {
     std::error_code ignored;  // Ignored: an earlier run made the link, or the name is taken.
     std::filesystem::create_symlink(report::file_names::kLatest, directory / "../../current", ignored);
-    show(fmt::format("Running {} on {} {} of {} for {:g} s, with seed {}.", plan_.workload.name, plan_.nodes,
-                     plan_.nodes == 1 ? "node" : "nodes", info.protocol, plan_.time_limit.seconds(),
-                     info.seed));
+    print_line(fmt::format("Running {} on {} {} of {} for {:g} s, with seed {}.", plan_.workload.name,
+                           plan_.nodes, plan_.nodes == 1 ? "node" : "nodes", info.protocol,
+                           plan_.time_limit.seconds(), info.seed));
   }
 
   void progress(const RunProgress& progress) override {
     constexpr Duration kEvery = seconds(5);
     if (progress.phase == RunPhase::kLoad && progress.elapsed >= shown_ + kEvery) {
       shown_ += kEvery;
-      show(fmt::format("{:g} s: {} ok, {} fail, {} info", shown_.seconds(), progress.ok, progress.fail,
-                       progress.info));
+      print_line(fmt::format("{:g} s: {} ok, {} fail, {} info", shown_.seconds(), progress.ok, progress.fail,
+                             progress.info));
     }
     const Duration wait = system_kind(plan_).wait_before_final_reads(plan_);
     if (progress.phase == RunPhase::kHealing && wait > Duration() && !std::exchange(told_of_wait_, true))
-      show(fmt::format("Waiting {:g} s before the final reads.", wait.seconds()));
+      print_line(fmt::format("Waiting {:g} s before the final reads.", wait.seconds()));
   }
 
   /// Of the run loop's own notes, only those about faults mean something here.
   void note(campaign::NoteKind kind, const std::string& text) override {
     if (text.ends_with(env::pipes::kEndsEarly)) told_of_wait_ = true;
-    if (kind != campaign::NoteKind::kRun) return show(text);
-    if (text.starts_with(env::pipes::kLogPrefix)) return show(text.substr(env::pipes::kLogPrefix.size()));
+    if (kind != campaign::NoteKind::kRun) return print_line(text);
+    if (text.starts_with(env::pipes::kLogPrefix))
+      return print_line(text.substr(env::pipes::kLogPrefix.size()));
     for (const auto& [prefix, words] : kShown) {
       if (text.starts_with(prefix))
-        show(std::string(words) + report::with_node_names(text.substr(prefix.size()), names_));
+        print_line(std::string(words) + report::with_node_names(text.substr(prefix.size()), names_));
     }
   }
 
  private:
   static constexpr std::array<std::pair<std::string_view, std::string_view>, 2> kShown = {
       {{kNoteInjected, "Injected: "}, {kNoteHealed, "Healed: "}}};
-
-  static void show(const std::string& line) {
-    fmt::print("{}\n", printable(line));
-    std::fflush(stdout);
-  }
 
   const Plan& plan_;
   const std::vector<std::string> names_;
@@ -138,7 +134,7 @@ std::string text_of(const Finding& finding, const std::string& shown) {
   if (finding.verdict == Verdict::kInvalid && told) return finding.checker + ": invalid\n";
   Finding brief = finding;
   brief.witnesses.resize(std::min<std::size_t>(brief.witnesses.size(), 1));
-  return finding_text(brief);
+  return report::finding_text(brief);
 }
 
 void print_result(const campaign::RunResult& result) {
@@ -146,7 +142,7 @@ void print_result(const campaign::RunResult& result) {
   std::string out = verdict.headline.text.empty() ? "\n" : headline_text(verdict.headline);
   for (const std::string& reason : texts_of(verdict.vacuous)) out += fmt::format("vacuous: {}\n", reason);
   for (const Finding& finding : verdict.findings) out += text_of(finding, out);
-  out += unchecked_text(verdict.unchecked);
+  out += report::unchecked_text(verdict.unchecked);
   out += fmt::format("logs: {}\nreport: {}\n", (result.directory / env::pipes::kLogFolder).string(),
                      (result.directory / report::file_names::kReport).string());
   out = printable(out) + verdict_line(report::to_text(verdict.verdict));
@@ -159,8 +155,8 @@ void print_result(const campaign::RunResult& result) {
 
 // --- Running ----------------------------------------------------------------------------------------------
 
-Result<MaelstromTest> read_test(const Options& options, std::string& text) {
-  MaelstromFlags flags = options.flags;
+Result<campaign::MaelstromTest> read_test(const Options& options, std::string& text) {
+  campaign::MaelstromFlags flags = options.flags;
   const auto bin = flags.values.extract("bin");
   if (!flags.values.empty() || !flags.nodes.empty() || !flags.args.empty())
     return invalid_argument("--plan describes the whole test. Only --bin and --seed can change it");
@@ -170,7 +166,7 @@ Result<MaelstromTest> read_test(const Options& options, std::string& text) {
   if (!made->plan.maelstrom)
     return invalid_argument("the plan has no section maelstrom. Run it with `ordeal run --plan`");
   if (!bin.empty()) made->plan.maelstrom->bin = bin.mapped();
-  return MaelstromTest{std::move(made->plan), {}};
+  return campaign::MaelstromTest{std::move(made->plan), {}};
 }
 
 /// `number` counts the runs of this command from 0.
@@ -178,8 +174,9 @@ Result<campaign::RunResult> run_once(const Options& options, std::uint64_t drawn
                                      MetricsExport& metrics) {
   campaign::CampaignOptions run;
   const std::uint64_t seed = options.seed.value_or(drawn_seed) + number;
-  Result<MaelstromTest> test = options.plan_file.empty() ? make_maelstrom_test(options.flags, seed)
-                                                         : read_test(options, run.plan_given);
+  Result<campaign::MaelstromTest> test = options.plan_file.empty()
+                                             ? campaign::make_maelstrom_test(options.flags, seed)
+                                             : read_test(options, run.plan_given);
   if (!test.ok()) return test.error();
   run.plan = test->plan;
   const bool plan_has_seed = !options.seed && !options.plan_file.empty() && run.plan.seed;

@@ -1,7 +1,7 @@
 #include "controller/cli/merge_command.h"
 
 #include "common/byte_text.h"
-#include "controller/cli/experiment_run.h"
+#include "controller/cli/experiment_command.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_printer.h"

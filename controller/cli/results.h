@@ -4,12 +4,9 @@
 // thread that may print may add to it.
 
 #include "common/time.h"
-#include "common/value.h"
 #include "controller/campaign/exit_code.h"
-#include "controller/store/run_info.h"
+#include "controller/results/command_result.h"
 
-#include <cstdint>
-#include <filesystem>
 #include <functional>
 #include <optional>
 #include <string>
@@ -18,23 +15,8 @@
 
 namespace ordeal::cli {
 
-/// One run, history, seed sweep or experiment.
-struct CommandResult {
-  std::string name;
-  int exit_code = 0;  ///< that this result alone would give
-  std::string verdict;
-  std::string summary = {};  ///< one line
-  std::string text = {};     ///< the findings, as the terminal shows them
-  std::optional<std::uint64_t> seed = {};
-  std::string report = {};  ///< path
-  Value details = {};
-};
-
-/// `directory` is the run's, or empty if it was not stored.
-[[nodiscard]] CommandResult result_of(const report::RunInfo& info, const report::VerdictRecord& verdict,
-                                      const std::filesystem::path& directory);
-/// "valid", "invalid", "unknown" or "error".
-[[nodiscard]] std::string verdict_of_exit(int exit_code);
+using report::CommandResult;
+using report::verdict_of_exit;
 
 /// Without `length`, its duration is the time since the previous result.
 void record_result(CommandResult result, std::optional<Duration> length = std::nullopt);

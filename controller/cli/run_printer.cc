@@ -8,20 +8,18 @@
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/terminal.h"
-#include "controller/cli/verdict_text.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/report/fault_effects.h"
 #include "controller/report/sides.h"
+#include "controller/results/verdict_text.h"
 #include "controller/store/store.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
 
 namespace ordeal::cli {
-
 namespace {
 
 std::string verdict_of(const TableRow& row) {
@@ -31,25 +29,6 @@ std::string verdict_of(const TableRow& row) {
 bool is_worse(const TableRow& a, const TableRow& b) {
   return a.exit_code != b.exit_code && worst_exit(a.exit_code, b.exit_code) == a.exit_code;
 }
-
-}  // namespace
-
-std::string run_table(std::vector<TableRow> rows) {
-  if (rows.size() < 2) return "";
-  std::stable_sort(rows.begin(), rows.end(),
-                   [](const TableRow& a, const TableRow& b) { return is_worse(b, a); });
-  std::map<std::string, int> counts;
-  for (const TableRow& row : rows) ++counts[verdict_of(row)];
-  std::string out = fmt::format("\n{} runs:", rows.size());
-  for (const auto& [verdict, count] : counts) out += fmt::format(" {} {}", count, verdict);
-  out += '\n';
-  for (const TableRow& row : rows) {
-    out += fmt::format("  seed {:<10} {:<8} {}\n", row.seed, verdict_of(row), row.report);
-    if (!row.headline.empty()) out += fit_output(fmt::format("    {}\n", printable(row.headline)), 4);
-  }
-  return out + verdict_line(verdict_of(rows.back()), "worst verdict");
-}
-namespace {
 
 /// How late this program was itself: what is late here is late in every latency that the report shows.
 void print_lateness(const env::RunReport& driven) {
@@ -72,7 +51,7 @@ void print_counts(const report::VerdictRecord& verdict) {
 }
 
 void print_details(const campaign::RunResult& result) {
-  for (const Finding& finding : result.verdict.findings) fmt::print("{}", finding_text(finding));
+  for (const Finding& finding : result.verdict.findings) fmt::print("{}", report::finding_text(finding));
   print_counts(result.verdict);
   fmt::print("{}", report::effects_text(report::faults_of(result.history), result.info.nodes));
   fmt::print("{}", report::sides_text(report::count_sides(result.history, result.info.nodes)));
@@ -80,6 +59,22 @@ void print_details(const campaign::RunResult& result) {
 }
 
 }  // namespace
+
+std::string run_table(std::vector<TableRow> rows) {
+  if (rows.size() < 2) return "";
+  std::stable_sort(rows.begin(), rows.end(),
+                   [](const TableRow& a, const TableRow& b) { return is_worse(b, a); });
+  std::map<std::string, int> counts;
+  for (const TableRow& row : rows) ++counts[verdict_of(row)];
+  std::string out = fmt::format("\n{} runs:", rows.size());
+  for (const auto& [verdict, count] : counts) out += fmt::format(" {} {}", count, verdict);
+  out += '\n';
+  for (const TableRow& row : rows) {
+    out += fmt::format("  seed {:<10} {:<8} {}\n", row.seed, verdict_of(row), row.report);
+    if (!row.headline.empty()) out += fit_output(fmt::format("    {}\n", printable(row.headline)), 4);
+  }
+  return out + verdict_line(verdict_of(rows.back()), "worst verdict");
+}
 
 void RunPrinter::started(const report::RunInfo& info, const std::filesystem::path& directory) {
   fmt::print("{}", plan_line(plan_, info.seed, info.protocol));
@@ -109,9 +104,7 @@ void RunPrinter::progress(const RunProgress& progress) {
 void RunPrinter::note(campaign::NoteKind kind, const std::string& text) {
   switch (kind) {
     case campaign::NoteKind::kSetup:
-      fmt::print("{}\n", printable(text));
-      std::fflush(stdout);
-      return;
+      return print_line(text);
     case campaign::NoteKind::kRun:
       load_ended_ = load_ended_ || text == kNoteLoadEnded;
       // The result follows, and says so if a fault was not healed.

@@ -1,4 +1,4 @@
-#include "controller/cli/search_command.h"
+#include "controller/cli/commands.h"
 
 #include "common/byte_text.h"
 #include "controller/campaign/interrupt.h"

@@ -9,7 +9,7 @@
 #include "controller/cli/sim_search.h"
 #include "controller/cli/sim_seed.h"
 #include "controller/cli/terminal.h"
-#include "controller/cli/verdict_text.h"
+#include "controller/results/verdict_text.h"
 #include "controller/shards/parallel_commands.h"
 #include "controller/sim/simulation.h"
 #include "os/clocks.h"
@@ -63,7 +63,7 @@ void print_result(const campaign::RunResult& run, double seconds) {
   fmt::print("{}", violation_text(run.verdict, run.history, run.info));
   if (!is_verbose() && result.outcome == sim::Outcome::kHistory) fmt::print("{}", checks_text(run.verdict));
   for (const Finding& finding : run.verdict.findings) {
-    if (is_verbose() && finding.verdict == Verdict::kInvalid) fmt::print("{}", finding_text(finding));
+    if (is_verbose() && finding.verdict == Verdict::kInvalid) fmt::print("{}", report::finding_text(finding));
   }
 }
 

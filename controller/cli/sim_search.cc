@@ -8,8 +8,8 @@
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
 #include "controller/cli/terminal.h"
-#include "controller/cli/verdict_text.h"
 #include "controller/report/encode.h"
+#include "controller/results/verdict_text.h"
 #include "controller/store/run_json.h"
 
 #include <fmt/format.h>
@@ -87,7 +87,7 @@ CommandResult result_of_hunt(campaign::SeedRange seeds, const campaign::HuntResu
           .verdict = "",
           .summary = fmt::format("{} seeds ran: {} failed, {} unknown, {} vacuous", tally.seeds(),
                                  tally.bad(), tally.unknown(), tally.vacuous()),
-          .text = tally.text(hunt.seconds) + unchecked_text(unchecked),
+          .text = tally.text(hunt.seconds) + report::unchecked_text(unchecked),
           .seed = hunt.first_bad,
           .details = Value::Map{{"seeds", count(tally.seeds())},
                                 {"failed", count(tally.bad())},

@@ -9,9 +9,9 @@
 #include "controller/cli/results.h"
 #include "controller/cli/sim_command.h"
 #include "controller/cli/terminal.h"
-#include "controller/cli/verdict_text.h"
 #include "controller/env/fault_support.h"
 #include "controller/report/encode.h"
+#include "controller/results/verdict_text.h"
 #include "controller/shards/shards.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/search/swarm.h"
@@ -113,7 +113,7 @@ void print_sim_ending(const SimEnding& ending) {
   const auto line = [](std::string_view label, const std::string& text) {
     if (!text.empty()) fmt::print("{}: {}\n", label, terminal_text(text, text.size()));
   };
-  fmt::print("{}", fit_output(unchecked_text(ending.unchecked)));
+  fmt::print("{}", fit_output(report::unchecked_text(ending.unchecked)));
   if (!ending.verdict.empty()) fmt::print("{}", verdict_line(ending.verdict));
   line("report", ending.report);
   line("shrunk report", ending.shrunk_report);

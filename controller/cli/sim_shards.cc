@@ -8,7 +8,7 @@
 #include "controller/cli/sim_search.h"
 #include "controller/cli/sim_seed.h"
 #include "controller/cli/terminal.h"
-#include "controller/cli/verdict_text.h"
+#include "controller/results/verdict_text.h"
 #include "controller/shards/seed_line.h"
 #include "controller/store/document.h"
 

@@ -1,8 +1,9 @@
 #pragma once
 // The flags of the environment `ssh`, and `ordeal doctor --clean --hosts`.
 
-#include "controller/cli/command_line.h"
 #include "controller/env/place.h"
+
+#include <CLI/CLI.hpp>
 
 namespace ordeal::cli {
 

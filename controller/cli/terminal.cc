@@ -1,5 +1,6 @@
 #include "controller/cli/terminal.h"
 
+#include "common/byte_text.h"
 #include "common/user_text.h"
 #include "controller/cli/progress_line.h"
 
@@ -62,19 +63,21 @@ bool is_verbose() {
   return verbose_setting();
 }
 
-std::string wrap_lines(std::string_view text, std::size_t columns, std::size_t indent) {
-  std::string out;
-  for (std::size_t end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
-    out += wrap_line(text.substr(0, end), columns, indent) + '\n';
-    text.remove_prefix(end + 1);
-  }
-  return out + wrap_line(text, columns, indent);
-}
-
 std::string fit_output(std::string_view text, std::size_t indent) {
   if (is_verbose()) return std::string(text);
   const std::size_t columns = rewrites_lines(stdout) ? terminal_columns(stdout) : kOutputColumnsMax;
-  return wrap_lines(text, std::clamp(columns, kOutputColumnsMin, kOutputColumnsMax), indent);
+  const std::size_t width = std::clamp(columns, kOutputColumnsMin, kOutputColumnsMax);
+  std::string out;
+  for (std::size_t end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
+    out += wrap_line(text.substr(0, end), width, indent) + '\n';
+    text.remove_prefix(end + 1);
+  }
+  return out + wrap_line(text, width, indent);
+}
+
+void print_line(std::string_view text) {
+  fmt::print("{}\n", printable(text));
+  std::fflush(stdout);
 }
 
 std::string verdict_line(std::string_view verdict, std::string_view label) {

@@ -14,11 +14,12 @@ inline constexpr std::size_t kOutputColumnsMax = 110;
 void add_verbose_flag(CLI::App& command);
 [[nodiscard]] bool is_verbose();
 
-/// Breaks each line at spaces, so that it has at most `columns` characters. Its further lines get `indent`.
-/// A longer word stays whole, because it is usually a path that somebody wants to copy.
-[[nodiscard]] std::string wrap_lines(std::string_view text, std::size_t columns, std::size_t indent);
 /// Wraps for standard output. With --verbose it does not, so that a log has one line for each fact.
+/// Further lines get `indent`. A long word stays whole, because it is usually a path that somebody copies.
 [[nodiscard]] std::string fit_output(std::string_view text, std::size_t indent = 2);
+
+/// Prints a line at once, with its control characters escaped.
+void print_line(std::string_view text);
 
 /// "verdict: valid" and a line feed. It is in colour on a terminal, unless NO_COLOR is set.
 [[nodiscard]] std::string verdict_line(std::string_view verdict, std::string_view label = "verdict");

@@ -9,3 +9,8 @@ ordeal_library(experiment_runner
   SOURCES runner/claim_folder.cc runner/experiment_files.cc runner/result_folder.cc runner/runner.cc
   DEPS ordeal::campaign ordeal::experiment_pages ordeal::experiments
   PRIVATE_DEPS Threads::Threads)
+
+ordeal_library(experiment_batch
+  HEADERS batch/batch.h
+  SOURCES batch/batch.cc
+  DEPS ordeal::results ordeal::shards)

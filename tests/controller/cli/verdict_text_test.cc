@@ -1,4 +1,4 @@
-#include "controller/cli/verdict_text.h"
+#include "controller/results/verdict_text.h"
 
 #include "checkers/anomaly_table.h"
 #include "checkers/lost_writes.h"
@@ -6,7 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace ordeal::cli {
+namespace ordeal::report {
 namespace {
 
 using ::testing::HasSubstr;
@@ -103,4 +103,4 @@ TEST(FindingText, SendsNothingToTheTerminalThatItObeys) {
 }
 
 }  // namespace
-}  // namespace ordeal::cli
+}  // namespace ordeal::report

@@ -1,5 +1,5 @@
 #pragma once
-// `ordeal maelstrom test`: Maelstrom's command line (docs/guides/maelstrom.md).
+// The commands whose options no other file needs. The one that is parsed leaves its work in `chosen`.
 
 #include <CLI/CLI.hpp>
 
@@ -13,7 +13,9 @@ namespace ordeal::cli {
 /// link, gets that word put first. `maelstrom serve` becomes `serve`.
 [[nodiscard]] std::vector<std::string> words_after_program(const std::vector<std::string>& argv);
 
-/// When the command is parsed, it leaves its work in `chosen`.
+void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
+void add_player_command(CLI::App& app, std::function<int()>& chosen);
+/// `ordeal maelstrom test`: Maelstrom's command line (docs/guides/maelstrom.md).
 void add_maelstrom_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
 
 }  // namespace ordeal::cli

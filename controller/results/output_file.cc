@@ -1,4 +1,4 @@
-#include "controller/cli/output_file.h"
+#include "controller/results/output_file.h"
 
 #include "os/files.h"
 
@@ -11,7 +11,7 @@
 #include <cerrno>
 #include <cstdio>
 
-namespace ordeal::cli {
+namespace ordeal::report {
 namespace {
 
 namespace fs = std::filesystem;
@@ -104,4 +104,4 @@ Status write_output_file(const fs::path& output, std::string_view text) {
   return is_stream(output) ? write_stream(output, text) : os::replace_file(place_of_output(output), text);
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::report

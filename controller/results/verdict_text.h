@@ -6,10 +6,10 @@
 
 #include <string>
 
-namespace ordeal::cli {
+namespace ordeal::report {
 
 /// What happened, alone between two empty lines, so that it is read first; nothing for an empty one.
-[[nodiscard]] std::string headline_text(const report::Headline& headline);
+[[nodiscard]] std::string headline_text(const Headline& headline);
 
 /// The finding in sentences: verdict and why, then for each witness the end of the longest order that could
 /// be built, the state it reached, and the guilty operations with the reason why none of them can come next.
@@ -18,4 +18,4 @@ namespace ordeal::cli {
 /// One line for each entry, to stand just above the verdict.
 [[nodiscard]] std::string unchecked_text(const std::vector<Unchecked>& unchecked);
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::report

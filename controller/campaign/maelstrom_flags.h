@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::campaign {
 
 struct MaelstromFlags {
   std::map<std::string, std::string> values;  ///< by long name without dashes; a switch is "true"
@@ -28,4 +28,4 @@ struct MaelstromTest {
 /// The seed decides the schedule of faults. Every error is kInvalidArgument, and names the flag.
 [[nodiscard]] Result<MaelstromTest> make_maelstrom_test(MaelstromFlags flags, std::uint64_t seed);
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

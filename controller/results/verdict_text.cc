@@ -1,4 +1,4 @@
-#include "controller/cli/verdict_text.h"
+#include "controller/results/verdict_text.h"
 
 #include "common/byte_text.h"
 #include "common/user_text.h"
@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <vector>
 
-namespace ordeal::cli {
+namespace ordeal::report {
 namespace {
 
 constexpr std::size_t kStepsShownMax = 8;
@@ -69,8 +69,8 @@ std::string anomalies_text(const Finding& finding) {
   std::size_t name_width = std::string_view("anomaly").size();
   std::size_t count_width = std::string_view("count").size();
   for (const AnomalyRow& row : rows) {
-    name_width = std::max(name_width, report::anomaly_words(row).size());
-    count_width = std::max(count_width, report::occurrence_words(row).size());
+    name_width = std::max(name_width, anomaly_words(row).size());
+    count_width = std::max(count_width, occurrence_words(row).size());
   }
   const auto line = [&](std::string_view name, std::string_view count, std::string_view levels) {
     return fmt::format("    {:<{}}  {:>{}}  {}\n", on_one_line(name), name_width, count, count_width,
@@ -80,7 +80,7 @@ std::string anomalies_text(const Finding& finding) {
                                                        : "  all anomalies in this history:\n";
   out += line("anomaly", "count", "rules out");
   for (const AnomalyRow& row : rows) {
-    out += line(report::anomaly_words(row), report::occurrence_words(row), report::ruled_out_words(row));
+    out += line(anomaly_words(row), occurrence_words(row), ruled_out_words(row));
     out += fmt::format("      example: {}\n", terminal_text(row.example, kExampleBytesMax));
   }
   return out;
@@ -90,18 +90,18 @@ std::string lost_writes_text(const Finding& finding) {
   const std::optional<LostWrites> counts = lost_writes(finding);
   if (!counts) return "";
   std::string out = fmt::format("  acknowledged writes that were lost: {}\n",
-                                report::share_words(counts->lost, counts->acknowledged));
+                                share_words(counts->lost, counts->acknowledged));
   for (const ReplicaLoss& replica : counts->replicas) {
     out += fmt::format("    {} lacks {}{}{}\n", on_one_line(replica.node),
-                       report::share_words(replica.missing, replica.acknowledged),
-                       replica.missing > 0 ? ": " : "", on_one_line(report::missing_words(replica)));
+                       share_words(replica.missing, replica.acknowledged), replica.missing > 0 ? ": " : "",
+                       on_one_line(missing_words(replica)));
   }
   return out;
 }
 
 }  // namespace
 
-std::string headline_text(const report::Headline& headline) {
+std::string headline_text(const Headline& headline) {
   return headline.text.empty() ? "" : "\n" + printable(headline.text) + "\n\n";
 }
 
@@ -123,4 +123,4 @@ std::string unchecked_text(const std::vector<Unchecked>& unchecked) {
   return out;
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::report

@@ -8,7 +8,7 @@
 #include <span>
 #include <string_view>
 
-namespace ordeal::cli {
+namespace ordeal::report {
 
 /// Whether the path is a device or a pipe, such as /dev/null, or is where standard output goes: what is
 /// written to and never replaced.
@@ -33,4 +33,4 @@ namespace ordeal::cli {
 /// The same path for the same file, there or not, however it is written. Requires: its folder is there.
 [[nodiscard]] std::filesystem::path place_of_output(const std::filesystem::path& output);
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::report

@@ -1,4 +1,4 @@
-#include "controller/cli/maelstrom_flags.h"
+#include "controller/campaign/maelstrom_flags.h"
 
 #include "common/quantity.h"
 #include "common/user_text.h"
@@ -16,8 +16,7 @@
 #include <cmath>
 #include <utility>
 
-namespace ordeal::cli {
-namespace maelstrom_flags {
+namespace ordeal::campaign {
 namespace {
 
 using Values = std::map<std::string, std::string>;
@@ -260,28 +259,26 @@ void warn_of_dashes(const std::vector<std::string>& args, std::vector<std::strin
 }
 
 }  // namespace
-}  // namespace maelstrom_flags
 
 std::vector<std::string_view> challenge_names() {
   std::vector<std::string_view> names;
-  names.reserve(maelstrom_flags::kChallenges.size());
-  for (const auto& challenge : maelstrom_flags::kChallenges) names.push_back(challenge.name);
+  names.reserve(kChallenges.size());
+  for (const auto& challenge : kChallenges) names.push_back(challenge.name);
   return names;
 }
 
 Result<MaelstromTest> make_maelstrom_test(MaelstromFlags flags, std::uint64_t seed) {
-  namespace own = maelstrom_flags;
   MaelstromTest test;
   Plan& plan = test.plan;
   Value::Map section = {{"args", Value::List(flags.args.begin(), flags.args.end())}};
-  own::warn_of_dashes(flags.args, test.notes);
-  Status status = own::apply_challenge(flags.values, test);
-  if (status.ok()) status = own::choose_nodes(flags, plan, section);
-  if (status.ok()) status = own::choose_load(flags.values, plan);
+  warn_of_dashes(flags.args, test.notes);
+  Status status = apply_challenge(flags.values, test);
+  if (status.ok()) status = choose_nodes(flags, plan, section);
+  if (status.ok()) status = choose_load(flags.values, plan);
   if (!status.ok()) return status.error();
-  const std::string nemesis = own::take(flags.values, "nemesis");
-  const std::string interval = own::take(flags.values, "nemesis-interval", "10");
-  own::add_to_section(flags.values, section);
+  const std::string nemesis = take(flags.values, "nemesis");
+  const std::string interval = take(flags.values, "nemesis-interval", "10");
+  add_to_section(flags.values, section);
 
   const Value value = std::move(section);
   OptionReader reader(value, "maelstrom");
@@ -289,20 +286,20 @@ Result<MaelstromTest> make_maelstrom_test(MaelstromFlags flags, std::uint64_t se
   if (const auto problem = reader.finish()) {
     const std::string rest =
         problem->whole ? problem->message.substr(problem->path.size()) : " " + problem->message;
-    return invalid_argument(own::flag_of(problem->path) + rest);
+    return invalid_argument(flag_of(problem->path) + rest);
   }
   plan.seed = seed;
   plan.expect_faults = 0;
   plan.expect_operations = operations_expected(plan, 1);
   if (const auto problem = find_problem(plan))
-    return invalid_argument(fmt::format("{} {}", own::flag_of(problem->path), problem->message));
+    return invalid_argument(fmt::format("{} {}", flag_of(problem->path), problem->message));
   plan.name = plan.workload.name;
   if (plan.workload.name == "lin-kv")
     plan.client.operation_timeout = std::max(seconds(1), plan.maelstrom->latency * 10);
   // The last operations of the load get their time.
   plan.expect_recovery = std::max(plan.expect_recovery, plan.client.operation_timeout);
-  if (status = own::choose_faults(nemesis, interval, seed, test); !status.ok()) return status.error();
+  if (status = choose_faults(nemesis, interval, seed, test); !status.ok()) return status.error();
   return test;
 }
 
-}  // namespace ordeal::cli
+}  // namespace ordeal::campaign

@@ -5,12 +5,10 @@
 #include "controller/campaign/exit_code.h"
 #include "controller/cli/parallel_options.h"
 #include "controller/cli/shard_printer.h"
-#include "controller/shards/experiment_shards.h"
+#include "controller/experiments/batch/batch.h"
 
 #include <CLI/CLI.hpp>
-#include <cstdint>
 #include <functional>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,30 +17,15 @@ namespace ordeal::cli {
 using experiments::ChosenExperiment;
 using experiments::ExperimentFile;
 
-struct ExperimentOptions {
-  shards::ExperimentCommand command;
-  std::string store = "store";
-  std::uint32_t jobs = 0;  ///< 0: one for each core
-  std::optional<Shard> shard;
+struct ExperimentOptions : experiments::BatchOptions {
   ParallelOptions parallel;
-  bool dry_run = false;
-  bool judge = false;
-  /// With `judge`: the runs are those of shards, which store no examples.
-  bool merged = false;
-  bool shards_missing = false;  ///< no verdict counts, whatever runs the store has
-  bool other_builds = false;    ///< results that this build lacks are taken from another
+  bool other_builds = false;  ///< results that this build lacks are taken from another
   env::PlaceSettings places;
 };
 
-/// Checks all of them before the first run. Of several, one that cannot run is reported and the others go on.
 /// Returns the exit code that outranks the others.
 [[nodiscard]] int run_experiments(const std::vector<ChosenExperiment>& chosen,
                                   const ExperimentOptions& options);
-
-/// The command that repeats it, for its report.
-[[nodiscard]] std::string experiment_command_line(const ExperimentFile& file, const std::string& environment);
-
-[[nodiscard]] int experiment_command(const ExperimentFile& file, const ExperimentOptions& options);
 
 /// Prints the error, and returns its exit code.
 [[nodiscard]] int experiment_failed(const Status& status, Stage stage = Stage::kBeforeRun);

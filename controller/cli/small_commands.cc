@@ -1,0 +1,117 @@
+#include "controller/cli/small_commands.h"
+
+#include "common/byte_text.h"
+#include "common/user_text.h"
+#include "controller/campaign/exit_code.h"
+#include "controller/campaign/play_run.h"
+#include "controller/campaign/shipped_files.h"
+#include "controller/cli/commands.h"
+#include "controller/cli/numbers.h"
+#include "controller/cli/results.h"
+#include "controller/env/doctor.h"
+#include "controller/env/places.h"
+#include "controller/report/encode.h"
+#include "controller/report/page.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <climits>
+#include <filesystem>
+#include <memory>
+#include <vector>
+
+namespace ordeal::cli {
+namespace {
+
+/// Where runs will write: the store, or what is there of its path.
+std::string existing_folder(const std::string& store) {
+  std::filesystem::path path = std::filesystem::absolute(store);
+  while (!path.empty() && !std::filesystem::is_directory(path) && path != path.root_path())
+    path = path.parent_path();
+  return path;
+}
+
+struct PlayerOptions {
+  std::string run = "store/latest";
+  std::optional<double> from_seconds;
+};
+
+int player_command(const PlayerOptions& options) {
+  constexpr double kSecondsMax = 1e9;  // fits a Duration, and is after the end of any run
+  std::optional<Duration> from;
+  if (options.from_seconds)
+    from = Duration(static_cast<std::int64_t>(std::min(*options.from_seconds, kSecondsMax) * 1e9));
+  const std::filesystem::path run(options.run);
+  if (const Status written = campaign::play_stored_run(run, from); !written.ok())
+    return exit_with("player", written, Stage::kRun);
+  fmt::print("player: {}\n", printable((run / report::kPlayerFile).string()));
+  return kExitValid;
+}
+
+}  // namespace
+
+int doctor_command(const std::string& store) {
+  int code = kExitValid;
+  std::vector<env::DoctorCheck> checks =
+      env::examine_machine({.programs = "", .data_directory = existing_folder(store)});
+  for (const env::Place& place : env::places()) {
+    if (place.look_for != nullptr) checks.push_back(place.look_for());
+  }
+  for (const env::DoctorCheck& check : checks) {
+    const bool required = check.need == env::Need::kRequired;
+    const char* mark = check.ok ? "ok" : required ? "MISSING" : "no";
+    fmt::print("{:<8} {:<28} {}\n", mark, check.name, check.found);
+    if (!check.remedy.empty()) fmt::print("{:<8} {:<28} -> {}\n", "", "", check.remedy);
+    if (!check.ok && required) code = kExitUnknown;
+  }
+  fmt::print("{}\n", code == kExitValid
+                         ? "`ordeal run` can work here."
+                         : "`ordeal run` cannot work here yet. Fix the lines that are marked MISSING.");
+  return code;
+}
+
+int clean_command() {
+  int code = kExitValid;
+  for (const env::Place& place : env::places()) {
+    if (place.clean == nullptr) continue;
+    const Result<std::vector<std::string>> removed = place.clean();
+    if (!removed.ok()) {
+      // A place that is not there holds nothing.
+      const bool absent = removed.error().code == ErrorCode::kUnsupported;
+      fmt::print("{}: {}\n", place.name, removed.error().message);
+      if (!absent) code = kExitInternal;
+      continue;
+    }
+    for (const std::string& what : *removed) fmt::print("{}: removed {}\n", place.name, what);
+    if (removed->empty()) fmt::print("{}: nothing was left\n", place.name);
+  }
+  return code;
+}
+
+int init_command(const std::string& folder) {
+  if (const Status written = campaign::write_starter(folder); !written.ok())
+    return exit_with("init", written, Stage::kNoRun);
+  fmt::print(
+      "Wrote a small system to {0}. Its system.yaml says what to change.\n"
+      "Test it with a built-in workload, and then with its own workload, checker and fault:\n\n"
+      "    ordeal run --system {0} --time-limit 20\n"
+      "    ordeal run --system {0} --time-limit 20 --workload seats --nemesis kill,read-only\n",
+      report::shell_word(terminal_text(folder, PATH_MAX)));
+  return kExitValid;
+}
+
+void add_player_command(CLI::App& app, std::function<int()>& chosen) {
+  CLI::App* command = app.add_subcommand("player", "Write the step-by-step player of a stored run again.");
+  const auto options = std::make_shared<PlayerOptions>();
+  add_value(*command, "run", "FOLDER", options->run,
+            "Use this simulated run or Maelstrom run. Default: store/latest.");
+  command
+      ->add_option("--from", options->from_seconds,
+                   "Begin at this time of the run. Default: before the violation, or else the first fault.")
+      ->type_name("SECONDS")
+      ->transform(seconds_from(0));
+  command->callback([options, &chosen] { chosen = [options] { return player_command(*options); }; });
+}
+
+}  // namespace ordeal::cli
