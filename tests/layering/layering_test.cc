@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -47,6 +48,14 @@ TEST(Layering, EveryIncludeIsInTheTable) {
   const auto files = tree({".h", ".cc"});
   ASSERT_GT(files.size(), 20U);
   for (const SourceFile& file : files) EXPECT_THAT(check_includes(file), IsEmpty());
+}
+
+TEST(Layering, OnlyApplicationsUseApplications) {
+  for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_groups(file), IsEmpty());
+}
+
+TEST(Layering, TheTableAllowsApplicationsOnlyToApplications) {
+  for (const SourceFile& row : table_as_files()) EXPECT_THAT(check_groups(row), IsEmpty());
 }
 
 TEST(Layering, OnlyItsRowKnowsACore) {
@@ -97,6 +106,32 @@ TEST(Rules, AllowsTheFilesOfAFolderWithoutItsSubfolders) {
   EXPECT_THAT(check_includes({path, "#include \"controller/env/cluster.h\"\n"}), IsEmpty());
   EXPECT_THAT(check_includes({path, "#include \"controller/env/docker/engine.h\"\n"}),
               ElementsAre(HasSubstr("may not include")));
+}
+
+TEST(Rules, RefusesApplicationOutsideOfApplications) {
+  for (const std::string header : {"controller/search/search.h", "controller/report/experiments/plots.h"}) {
+    const std::string line = "#include \"" + header + "\"\n";
+    for (const std::string folder : {"controller/campaign", "controller/env/k8s", "controller/report"})
+      EXPECT_THAT(check_groups({folder + "/x.cc", line}), ElementsAre(HasSubstr("uses " + header)));
+    EXPECT_THAT(check_groups({"controller/cli/x.cc", line}), IsEmpty());
+  }
+  EXPECT_THAT(check_groups({"controller/campaign/x.cc", "#include \"controller/report/report.h\"\n"}),
+              IsEmpty());
+}
+
+TEST(Rules, RefusesApplicationInTheRowOfAnEngineFolder) {
+  const std::vector<SourceFile> rows = table_as_files();
+  const auto row = std::ranges::find(rows, "controller/campaign", &SourceFile::path);
+  ASSERT_NE(row, rows.end());
+  EXPECT_THAT(row->text, HasSubstr("#include \"controller/plan\"\n"));
+  for (const std::string added : {"controller/learn", "controller/experiments/*", "controller"}) {
+    EXPECT_THAT(check_groups({row->path, row->text + "#include \"" + added + "\"\n"}),
+                ElementsAre(HasSubstr("uses " + added)));
+  }
+}
+
+TEST(Rules, RefusesControllerFolderWithoutAGroup) {
+  EXPECT_THAT(check_groups({"controller/runner/x.cc", ""}), ElementsAre(HasSubstr("in no group")));
 }
 
 TEST(Rules, FindsCycleOfTopLevelFolders) {

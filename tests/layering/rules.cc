@@ -410,6 +410,16 @@ Faults check_includes(const SourceFile& file) {
   return faults;
 }
 
+std::vector<SourceFile> table_as_files() {
+  std::vector<SourceFile> files;
+  for (const Folder& folder : kFolders) {
+    SourceFile& file = files.emplace_back(SourceFile{std::string(folder.path), ""});
+    for (const std::string_view path : folder.may_include)
+      file.text += fmt::format("#include \"{}\"\n", path);
+  }
+  return files;
+}
+
 Faults check_cycles(const std::vector<SourceFile>& files) {
   const auto top = [](std::string_view path) { return std::string(path.substr(0, path.find('/'))); };
   std::map<std::string, std::set<std::string>> reaches;

@@ -20,6 +20,12 @@ using Faults = std::vector<std::string>;
 /// pure folder, a header that brings in sockets, files, threads, clocks or chance.
 [[nodiscard]] Faults check_includes(const SourceFile& file);
 
+/// A file of controller/ that is in no group of its README, or that includes an application without being
+/// one. The table cannot allow this.
+[[nodiscard]] Faults check_groups(const SourceFile& file);
+/// Each row of the table, as a file that includes all that the row allows.
+[[nodiscard]] std::vector<SourceFile> table_as_files();
+
 /// Code that names a core outside of its folder and its row (node/protocols). Comments and the default
 /// `protocol = "raft"` are free.
 [[nodiscard]] Faults check_cores(const SourceFile& file);
