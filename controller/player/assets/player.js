@@ -2,13 +2,17 @@
 // The player's controls: buttons, keys, links and playing.
 /* global inflate, element, Run, Ring, nodeCards, timelineLanes, span, narrate, clip, momentText, lengthText, operationText */
 
+/** @type {<Id extends keyof Elements>(id: Id) => Elements[Id]} */
 const byId = (id) => document.getElementById(id);
+/** @type {Record<string, Jump>} */
 const jumpKeys = { k: "moment", f: "fault", l: "leader" };
 
 class Player {
+  /** @param {Run} run */
   constructor(run) {
     this.run = run;
     this.ring = new Ring(run);
+    this.state = run.stateAt(0);
     this.frame = null; // of the animation, while it plays
     this.moments = run.steps.filter((step) => step.moment);
     this.drawFrame();
@@ -21,10 +25,10 @@ class Player {
     const run = this.run;
     const [from, to] = [run.steps[0].time, run.steps[run.last].time];
     const verdict = run.verdict || (run.violation ? "invalid" : "");
-    const outside = run.violationTime !== null && !run.violationStep;
-    const notes = outside
-      ? [...run.notes, `The violation at ${momentText(run.violationTime)} is outside this part of the run.`]
-      : run.notes;
+    const notes =
+      run.violationTime !== null && !run.violationStep
+        ? [...run.notes, `The violation at ${momentText(run.violationTime)} is outside this part of the run.`]
+        : run.notes;
     const header = document.querySelector("header");
     if (verdict) header.append(span(`tag ${verdict}`, verdict));
     header.append(...notes.map((note) => span("note", note)));
@@ -57,6 +61,7 @@ class Player {
   }
 
   bind() {
+    /** @type {(id: keyof Elements, type: keyof HTMLElementEventMap, action: (event: Event) => void) => void} */
     const on = (id, type, action) => byId(id).addEventListener(type, action);
     on("back", "click", () => this.go(this.neighbour(-1)));
     on("forward", "click", () => this.go(this.neighbour(1)));
@@ -68,15 +73,19 @@ class Player {
     }
     on("hide", "change", () => this.show(this.step, this.time));
     on("scrub", "input", () => this.goToTime(Math.round(byId("scrub").valueAsNumber)));
-    on("stage", "click", ({ target }) => this.open(this.run.slots.get(target.dataset.message)));
+    on("stage", "click", ({ target }) =>
+      this.open(this.run.slots.get(/** @type {HTMLElement} */ (target).dataset.message)),
+    );
     window.addEventListener("hashchange", () => this.followLink());
     window.addEventListener("keydown", (event) => this.press(event));
   }
 
+  /** @param {KeyboardEvent} event */
   press(event) {
     if (event.ctrlKey || event.metaKey || event.altKey || byId("message").open) return;
     const key = event.key.toLowerCase();
-    if (key === " " && event.target.matches("button, select, #hide")) return;
+    if (key === " " && /** @type {HTMLElement} */ (event.target).matches("button, select, #hide")) return;
+    /** @type {Record<string, ButtonId | "hide">} */
     const buttons = { arrowleft: "back", arrowright: "forward", " ": "play", v: "to-violation", h: "hide" };
     if (jumpKeys[key]) byId(`${event.shiftKey ? "previous" : "next"}-${jumpKeys[key]}`).click();
     else if (buttons[key]) byId(buttons[key]).click();
@@ -89,24 +98,28 @@ class Player {
   followLink() {
     const run = this.run;
     const [, name, number] = /^#(step|t)=(\d+(?:\.\d+)?)$/.exec(location.hash) || [];
-    if (name === "t") return this.goToTime(Math.round(number * 1e9));
-    if (name === "step") return this.go(run.steps[Math.min(Math.floor(number), run.last)]);
-    const violated = location.hash === "#violation" && run.violationTime !== null;
-    return this.go(violated ? run.violationStep || run.steps[run.stepAt(run.violationTime)] : run.steps[0]);
+    if (name === "t") return this.goToTime(Math.round(Number(number) * 1e9));
+    if (name === "step") return this.go(run.steps[Math.min(Math.floor(Number(number)), run.last)]);
+    if (location.hash !== "#violation" || run.violationTime === null) return this.go(run.steps[0]);
+    return this.go(run.violationStep || run.steps[run.stepAt(run.violationTime)]);
   }
 
+  /** @param {1 | -1} direction */
   neighbour(direction) {
     const [hide, node] = [byId("hide").checked, byId("follow").value];
+    /** @param {Step} step */
     const wanted = (step) =>
       !(hide && step.heartbeat) && (!node || step.actor === node || step.fault || step.violation);
     return this.run.find(this.step.number, direction, wanted);
   }
 
+  /** @param {Jump | "violation"} kind @param {1 | -1} direction */
   target(kind, direction) {
     const steps = this.moments.filter((step) => step[kind] && (step.number - this.step.number) * direction > 0);
     return direction > 0 ? steps[0] : steps.pop();
   }
 
+  /** @param {number} time */
   goToTime(time) {
     const steps = this.run.steps;
     this.go(steps[this.run.stepAt(time)], Math.min(Math.max(time, steps[0].time), steps[this.run.last].time));
@@ -114,7 +127,7 @@ class Player {
 
   /** Pauses there. Without a step, it pauses where it is. */
   go(step = this.step, time = step.time) {
-    cancelAnimationFrame(this.frame);
+    cancelAnimationFrame(/** @type {number} */ (this.frame));
     this.frame = null;
     this.show(step, time);
     try {
@@ -126,11 +139,13 @@ class Player {
 
   play() {
     if (!this.neighbour(1)) this.show(this.run.steps[0], this.run.steps[0].time);
+    /** @type {number | null} */
     let before = null;
     let progress = 0; // towards the next step
+    /** @type {FrameRequestCallback} */
     const advance = (now) => {
       const [unit, speed] = byId("speed").value.split(" ");
-      const passed = (Math.min(now - (before || now), 200) / 1000) * speed;
+      const passed = (Math.min(now - (before || now), 200) / 1000) * Number(speed);
       const next = this.neighbour(1);
       if (!next) return this.go();
       before = now;
@@ -153,6 +168,7 @@ class Player {
     this.show(this.step, this.time);
   }
 
+  /** @param {Step} step @param {number} time */
   show(step, time) {
     const moved = step !== this.step;
     if (moved) this.state = this.run.stateAt(step.number);
@@ -163,7 +179,7 @@ class Player {
     if (byId("play").textContent !== label) byId("play").textContent = label;
     byId("story").setAttribute("aria-live", this.frame === null ? "polite" : "off");
     byId("time").textContent = momentText(time, 6);
-    byId("scrub").value = time;
+    byId("scrub").value = String(time);
     byId("scrub").setAttribute("aria-valuetext", momentText(time));
     byId("ring").replaceChildren(...this.ring.draw(this.state, flights, time));
     byId("nodes").replaceChildren(...nodeCards(this.run, this.state, time));
@@ -178,6 +194,7 @@ class Player {
     const opener = message
       ? element("button", { class: "link", onclick: () => this.open(message) }, "open the message")
       : "";
+    /** @param {string} look @param {string[]} sentences */
     const paragraph = (look, sentences) => element("p", { class: look }, sentences.map((text) => text + ". ").join(""));
     byId("story").replaceChildren(
       element("p", {}, element("b", {}, title), " ", opener),
@@ -202,11 +219,14 @@ class Player {
       : 0;
   }
 
+  /** @param {RunEvent[]} flights */
   showLists(flights) {
     const itemsMax = 200;
+    /** @param {List} id @param {RunEvent[]} events @param {(event: RunEvent) => Child} content */
     const fill = (id, events, content) => {
       byId(`${id}-count`).textContent =
         events.length + (events.length > itemsMax ? `, the last ${itemsMax} listed` : "");
+      /** @param {RunEvent} event */
       const item = (event) =>
         element("li", { "data-slot": event.opens, class: event.offending ? "bad" : "" }, content(event));
       byId(id).replaceChildren(...events.slice(-itemsMax).reverse().map(item));
@@ -226,14 +246,16 @@ class Player {
     return this.step.events.map((event) => event.of || event).find((event) => event.what === "sent");
   }
 
+  /** @param {RunEvent} [message] */
   open(message) {
     if (!message) return;
     this.go(this.step, this.time);
     const dialog = byId("message");
+    /** @param {string} text @param {number} [number] */
     const button = (text, number) => {
       const onclick = () => {
         dialog.close();
-        this.go(this.run.steps[number]);
+        this.go(this.run.steps[/** @type {number} */ (number)]);
       };
       return element("button", { onclick }, text);
     };

@@ -4,6 +4,7 @@
 /* exported Run */
 
 /** Numbers become text first, because JavaScript would round long ones. */
+/** @param {string} json @returns {Record<string, unknown> | null | undefined} */
 function bodyOf(json) {
   const quoted = json.replace(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, (token) =>
     token[0] === '"' ? token : `"${token}"`,
@@ -16,14 +17,21 @@ function bodyOf(json) {
 }
 
 class Run {
+  /** @param {Recording} raw */
   constructor(raw) {
     Object.assign(this, raw);
+    /** @type {RunEvent[]} */
     this.held = []; // the events that open a slot; each holds from `step` until before `until`
+    /** @type {Map<string | undefined, RunEvent>} */
     this.slots = new Map();
+    /** @type {Map<string, string>} */
     this.lastBodies = new Map();
+    /** @type {Map<string, string>} */
     this.ledTerms = new Map(); // by Maelstrom node: the term of its last append_entries
+    /** @type {Set<string>} */
     this.services = new Set();
-    this.steps = [{ time: raw.events.length ? raw.events[0].time : raw.droppedUntil || 0, events: [] }];
+    const start = raw.events.length ? raw.events[0].time : raw.droppedUntil || 0;
+    this.steps = [/** @type {Step} */ ({ time: start, events: /** @type {RunEvent[]} */ ([]) })];
     for (const event of raw.earlier.sort((a, b) => a.time - b.time)) this.hold(event);
     this.insertViolation();
     for (const event of raw.events) this.take(event);
@@ -39,15 +47,20 @@ class Run {
     if (this.endsEarly && earlier.length === this.events.length && (!last || last.time < time)) return;
     const marked = new Set([...this.earlier, ...earlier].filter((event) => event.marked).map((event) => event.opens));
     const answer = earlier.findLastIndex((event) => event.time === time && marked.has(event.closes));
-    this.events.splice(answer < 0 ? earlier.length : answer + 1, 0, { time, what: "violation" });
+    const violation = /** @type {RunEvent} */ ({ time, what: "violation" });
+    this.events.splice(answer < 0 ? earlier.length : answer + 1, 0, violation);
   }
 
+  /** @param {RunEvent} event */
   take(event) {
     if (event.closes) {
-      event.of = this.slots.get(event.closes);
+      event.of = /** @type {RunEvent} */ (this.slots.get(event.closes));
       if (!event.of) return; // the second copy of a message from before the window
     }
-    if (this.beginsStep(event)) this.steps.push({ time: event.time, events: [], actor: Run.actorOf(event) });
+    if (this.beginsStep(event)) {
+      const step = { time: event.time, events: /** @type {RunEvent[]} */ ([]), actor: Run.actorOf(event) };
+      this.steps.push(/** @type {Step} */ (step));
+    }
     event.step = this.steps.length - 1;
     this.steps[event.step].events.push(event);
     if (event.opens) this.hold(event);
@@ -57,10 +70,12 @@ class Run {
     if (event.node) event.of.node = event.of.node || event.node;
   }
 
+  /** @param {RunEvent} event */
   static actorOf(event) {
     return event.node || event.from || (event.of && (event.of.to || event.of.node));
   }
 
+  /** @param {RunEvent} event */
   beginsStep(event) {
     const number = this.steps.length - 1;
     const step = this.steps[number];
@@ -73,10 +88,12 @@ class Run {
     return event.what === "arrived" || event.what === "completed";
   }
 
+  /** @param {RunEvent} event */
   static isFault(event) {
     return event.what === "fault" || event.what === "healed";
   }
 
+  /** @param {RunEvent} event */
   hold(event) {
     Object.assign(event, { step: this.steps.length - 1, until: Infinity, before: this.slots.get(event.opens) });
     if (event.before) event.before.until = event.step;
@@ -86,6 +103,7 @@ class Run {
   }
 
   /** Nobody says which messages of a user's nodes are heartbeats. Those that repeat the last of their type are. */
+  /** @param {RunEvent} message */
   readBody(message) {
     const strangers = [message.from, message.to].filter((name) => !this.nodes.includes(name));
     for (const name of strangers) if (!/^c\d+$/.test(name)) this.services.add(name);
@@ -102,16 +120,18 @@ class Run {
     this.ledTerms.set(message.from, body.term);
   }
 
+  /** @param {RunEvent} [role] */
   static leads(role) {
-    return Boolean(role) && role.value.includes("leader");
+    return role !== undefined && /** @type {EventOf<"role">} */ (role).value.includes("leader");
   }
 
   /** Finds the steps that the jumps go to, and those that only heartbeats fill. */
   classify() {
     let electing = false;
     this.steps.forEach((step, number) => {
+      /** @param {(event: RunEvent) => unknown} test */
       const has = (test) => step.events.some(test);
-      const roles = step.events.filter((event) => event.what === "role");
+      const roles = /** @type {EventOf<"role">[]} */ (step.events.filter((event) => event.what === "role"));
       const standing = !electing && roles.some((role) => role.value.some((name) => name.endsWith("candidate")));
       const elected = roles.some((role) => Run.leads(role) && !Run.leads(role.before));
       electing = !elected && (electing || standing);
@@ -128,12 +148,14 @@ class Run {
   }
 
   /** The last step at or before this time. */
+  /** @param {number} time */
   stepAt(time) {
     const after = this.steps.findIndex((step) => step.time > time);
     return after < 0 ? this.last : Math.max(after - 1, 0);
   }
 
   /** The nearest step in this direction that passes the test; undefined if there is none. */
+  /** @param {number} from @param {1 | -1} direction @param {(step: Step) => unknown} test */
   find(from, direction, test) {
     for (let number = from + direction; number >= 0 && number <= this.last; number += direction) {
       if (test(this.steps[number])) return this.steps[number];
@@ -142,15 +164,18 @@ class Run {
   }
 
   /** What holds after this step. */
+  /** @param {number} number @returns {State} */
   stateAt(number) {
     const held = this.held.filter((event) => event.step <= number && number < event.until);
     const bySlot = new Map(held.map((event) => [event.opens, event]));
-    const value = (what, node, otherwise) => (bySlot.get(`${what} ${node}`) || { value: otherwise }).value;
+    /** @type {State["value"]} */
+    const value = (what, node, otherwise) =>
+      /** @type {StateValues[typeof what]} */ ((bySlot.get(`${what} ${node}`) || { value: otherwise }).value);
     const cuts = new Set(value("cuts", "", []).map(String));
     return {
       step: this.steps[number],
       value,
-      all: (what) => held.filter((event) => event.what === what),
+      all: (what) => /** @type {EventOf<typeof what>[]} */ (held.filter((event) => event.what === what)),
       isCut: (from, to) => cuts.has(String([from, to])),
       life: (node) => value("life", node, "up"),
       roles: (node) => (value("life", node) === "down" ? [] : value("role", node, [])),

@@ -3,6 +3,7 @@
 /* global element, roundStep, tickText, Run, clip, lengthText, leftText, operationText, outcomeText */
 /* exported Ring, nodeCards, timelineLanes */
 
+/** @param {string} name @param {Record<string, string | number>} attributes @param {Child[]} children */
 function shape(name, attributes, ...children) {
   const node = document.createElementNS("http://www.w3.org/2000/svg", name);
   for (const [key, value] of Object.entries(attributes)) node.setAttribute(key, value);
@@ -11,14 +12,18 @@ function shape(name, attributes, ...children) {
 }
 
 /** The page's policy forbids the attribute `style`, but not the property. */
+/** @param {HTMLElement | SVGElement} node @param {Partial<CSSStyleDeclaration>} style */
 function styled(node, style) {
   Object.assign(node.style, style);
   return node;
 }
 
+/** @param {string} name @param {Child[]} children */
 const span = (name, ...children) => element("span", { class: name }, ...children);
+/** @param {number} share */
 const percent = (share) => 100 * Math.min(Math.max(share, 0), 1) + "%";
 
+/** @param {State} state @param {string} node */
 function lookOf(state, node) {
   const roles = state.roles(node).join();
   if (state.life(node) !== "up") return state.life(node);
@@ -26,6 +31,7 @@ function lookOf(state, node) {
 }
 
 class Ring {
+  /** @param {Run} run */
   constructor(run) {
     this.run = run;
     this.names = [...run.nodes, ...run.services];
@@ -39,12 +45,14 @@ class Ring {
   }
 
   /** Clients stand in the corner that is nearest to the node that they talk to. */
+  /** @param {string} name @param {string} other @returns {Place} */
   place(name, other) {
     const near = this.places.get(other) || { x: 0, y: 0 };
     return this.places.get(name) || { x: near.x > 1 ? 165 : -165, y: near.y > 6 ? 170 : -176, client: true };
   }
 
   /** A point between the rims of two nodes. Each direction keeps to its right. */
+  /** @param {string} from @param {string} to @param {number} share */
   point(from, to, share, aside = 5) {
     const [a, b] = [this.place(from, to), this.place(to, from)];
     if (from === to) return { x: a.x + this.radius + 8, y: a.y - 12 + 24 * share, angle: 90 };
@@ -57,15 +65,18 @@ class Ring {
     return { x: a.x + along * cos - aside * sin, y: a.y + along * sin + aside * cos, angle: (angle * 180) / Math.PI };
   }
 
+  /** @param {string} from @param {string} to @param {string} look @param {number} share @param {number} [aside] */
   line(from, to, look, share, aside) {
     const [a, b] = [0, share].map((at) => this.point(from, to, at, aside));
     return shape("line", { x1: a.x, y1: a.y, x2: b.x, y2: b.y, class: look });
   }
 
+  /** @param {Point} point @param {string} look @param {string} d */
   sign(point, look, d) {
     return shape("path", { d, class: look, transform: `translate(${point.x} ${point.y}) rotate(${point.angle})` });
   }
 
+  /** @param {State} state */
   links(state) {
     const nodes = this.run.nodes;
     return nodes.flatMap((from, i) =>
@@ -82,8 +93,9 @@ class Ring {
     );
   }
 
+  /** @param {State} state @param {string} name */
   node(state, name) {
-    const { x, y } = this.places.get(name);
+    const { x, y } = /** @type {Place} */ (this.places.get(name));
     const roles = state.roles(name);
     const role = state.life(name) !== "up" ? state.life(name) : roles.length > 1 ? "twins" : roles[0];
     const words = this.radius > 28 && role;
@@ -97,6 +109,7 @@ class Ring {
   }
 
   /** A message that never arrives stops halfway. */
+  /** @param {State} state @param {RunEvent} message @param {number} time */
   dot(state, message, time) {
     const end = message.end;
     const share = end ? Math.min((time - message.time) / Math.max(end.time - message.time, 1), 1) : 0.3;
@@ -109,11 +122,14 @@ class Ring {
   }
 
   /** What the step itself does, as labelled arrows. */
+  /** @param {Step} step */
   arrows(step) {
+    /** @type {Label[]} */
     const labels = [];
     const arrows = step.events.flatMap((event) => {
       const source = event.of || event;
-      const way = {
+      /** @type {{ [K in Kind]?: () => Arrow }} */
+      const ways = {
         sent: () => [source.from, source.to, source.label, 0.5],
         lost: () => [source.from, source.to, source.label, 0.5],
         arrived: () => [source.from, source.to, source.label, 1],
@@ -124,12 +140,14 @@ class Ring {
           `${operationText(source)} → ${outcomeText(event)}`,
           1,
         ],
-      }[event.what];
-      const [from, to, text, share] = way ? way() : [];
+      };
+      const way = ways[event.what];
+      if (!way) return [];
+      const [from, to, text, share] = way();
       if (!from || !to) return [];
       const look = event.what === "lost" || (step.violation && event.of) ? "arrow wrong" : "arrow";
       const client = [from, to].find((name) => !this.places.has(name));
-      const corner = client && this.place(client, client === from ? to : from);
+      const corner = /** @type {Place} */ (client && this.place(client, client === from ? to : from));
       const at = client ? { x: Math.sign(corner.x) * 120, y: corner.y + 2 } : this.point(from, to, 0.5, 14);
       if (!labels.some((other) => other.text === text || Math.abs(other.y - at.y) < 15)) {
         labels.push({ ...at, text, look, anchor: !client ? "middle" : at.x < 0 ? "start" : "end" });
@@ -140,6 +158,7 @@ class Ring {
       const box = shape("rect", { x: corner.x - 38, y: corner.y - 11, width: 76, height: 22, rx: 6, class: "client" });
       return [...parts, box, shape("text", { x: corner.x, y: corner.y + 4 }, client)];
     });
+    /** @param {Label} label */
     const label = ({ x, y, text, look, anchor }) =>
       styled(shape("text", { x, y, class: `label ${look}` }, clip(text, anchor === "middle" ? 26 : 42)), {
         textAnchor: anchor,
@@ -147,6 +166,7 @@ class Ring {
     return [...arrows, ...labels.map(label)];
   }
 
+  /** @param {State} state @param {RunEvent[]} flights @param {number} time */
   draw(state, flights, time) {
     const dotsMax = 300;
     return [
@@ -158,6 +178,7 @@ class Ring {
   }
 }
 
+/** @param {Run} run @param {State} state @param {string} node */
 function troublesOf(run, state, node) {
   const others = run.nodes.filter((other) => other !== node);
   const unreached = others.filter((other) => state.isCut(node, other));
@@ -169,8 +190,11 @@ function troublesOf(run, state, node) {
   ].filter(Boolean);
 }
 
+/** @param {State} state @param {"facts" | "values"} what @param {string} node @param {number} copy */
 function pairsOf(state, what, node, copy) {
-  const change = state.step.events.find((event) => event.what === what && event.node === node && event.before);
+  const change = /** @type {Change<typeof what> | undefined} */ (
+    state.step.events.find((event) => event.what === what && event.node === node && event.before)
+  );
   const before = change && new Map(change.before.value[copy]);
   return (state.value(what, node, [])[copy] || []).map(([name, value]) => {
     const look = `of-${what}` + (before && before.get(name) !== value ? " changed" : "");
@@ -183,6 +207,7 @@ function pairsOf(state, what, node, copy) {
   });
 }
 
+/** @param {Timer} timer @param {number} time */
 function timerOf([name, end, length, note], time) {
   const bar = span("bar", styled(span(""), { width: percent((end - time) / length) }));
   const look = "timer" + (end - time > length ? " overlong" : "") + (note ? " noted" : "");
@@ -197,6 +222,7 @@ function timerOf([name, end, length, note], time) {
   );
 }
 
+/** @param {Entry} entry */
 function entryOf([index, term, text, committed]) {
   const title = `Entry ${index} of term ${term}, ${committed ? "committed" : "not committed"}: ${text}`;
   const look = `entry term-${term % 5}` + (committed ? " committed" : "");
@@ -204,8 +230,11 @@ function entryOf([index, term, text, committed]) {
 }
 
 /** The state of a built-in node, or of one of its twins. */
+/** @param {State} state @param {string} node @param {number} copy @param {number} time */
 function coreRows(state, node, copy, time) {
+  /** @type {<K extends "timers" | "entries">(what: K) => CoreValues[K][number]} */
   const part = (what) => state.value(what, node, [])[copy] || [];
+  /** @param {string} name @param {Child[]} items */
   const row = (name, items) =>
     items.length ? element("div", { class: `row ${name}` }, span("heading", name), ...items) : "";
   const roles = state.roles(node);
@@ -223,6 +252,7 @@ function coreRows(state, node, copy, time) {
   ];
 }
 
+/** @param {Run} run @param {State} state @param {number} time */
 function nodeCards(run, state, time) {
   const logs = state.all("log").sort((a, b) => a.number - b.number);
   return run.nodes.map((node) => {
@@ -242,7 +272,7 @@ function nodeCards(run, state, time) {
     }
     if (rows.length === 0 && state.life(node) !== "down")
       rows.push(span("help", "Lines on standard error appear here."));
-    const troubles = troublesOf(run, state, node).map((text) => span("trouble", text));
+    const troubles = troublesOf(run, state, node).map((text) => span("trouble", /** @type {string} */ (text)));
     return element(
       "div",
       { class: `card ${lookOf(state, node)}` + (state.step.actor === node ? " acts" : ""), "data-node": node },
@@ -253,20 +283,25 @@ function nodeCards(run, state, time) {
 }
 
 /** Faults and leaders as bands, above the axis. */
+/** @param {Run} run */
 function timelineLanes(run) {
   const [from, to] = [run.steps[0].time, run.steps[run.last].time];
+  /** @param {number} time */
   const share = (time) => (time - from) / Math.max(to - from, 1);
+  /** @param {number} time @param {HTMLElement} node */
   const at = (time, node) => styled(node, { left: percent(share(time)) });
+  /** @type {Lane[]} */
   const lanes = [];
   for (const event of run.held.filter((held) => held.what === "fault" || (held.what === "role" && Run.leads(held)))) {
     // A leader that dies keeps its last role until it starts again.
+    /** @param {Step} step */
     const dies = (step) =>
       step.events.some((other) => other.node === event.node && other.what === "life" && other.value === "down");
     const death = event.node && run.find(event.step, 1, (step) => step.number >= event.until || dies(step));
     if (event.node && event.step === 0 && run.stateAt(0).life(event.node) === "down") continue;
     const [start, end] = [run.steps[event.step].time, (death || run.steps[Math.min(event.until, run.last)]).time];
     let lane = lanes.find((other) => other.what === event.what && other.end <= start);
-    if (!lane) lanes.push((lane = { what: event.what, node: element("div") }));
+    if (!lane) lanes.push((lane = { what: event.what, node: element("div"), end }));
     lane.end = end;
     const band = span(`band of-${event.what}`, event.text || `${event.node} leads`);
     lane.node.append(styled(at(start, band), { width: percent(share(end) - share(start)) }));

@@ -3,16 +3,22 @@
 /* global timeText, Run */
 /* exported momentText, narrate */
 
+/** @param {string} text @param {number} length */
 const clip = (text, length) => (text.length > length ? text.slice(0, length - 1) + "…" : text);
+/** @param {number} time */
 const momentText = (time, digits = 3) => (time / 1e9).toFixed(digits) + " s";
+/** @param {number} length */
 const lengthText = (length) => timeText(length / 1e9);
+/** @param {number} end @param {number} time */
 const leftText = (end, time) => (end > time ? lengthText(end - time) + " left" : "not running");
 
+/** @param {RunEvent} invoked */
 function operationText(invoked) {
   const value = invoked.key && invoked.f === "write" ? `= ${invoked.value}` : invoked.value;
   return [invoked.f, invoked.key && `key ${invoked.key}`, value].filter((word) => word !== undefined).join(" ");
 }
 
+/** @param {RunEvent} completed */
 function outcomeText(completed) {
   if (completed.outcome !== "ok") {
     return (completed.outcome === "fail" ? "failed" : "unknown") + (completed.error ? ` (${completed.error})` : "");
@@ -22,6 +28,7 @@ function outcomeText(completed) {
 }
 
 const lifeWords = { up: "runs again", down: "is down", paused: "is paused" };
+/** @type {Sentences} */
 const sentenceOf = {
   arrived: ({ of }, state) =>
     state && state.life(of.to) === "paused"
@@ -39,6 +46,7 @@ const sentenceOf = {
   sent: (event) => event.claim && `${event.from} acts as the leader of term ${event.claim}`,
   entries: ({ node, value, before }) => {
     const known = new Set((before ? before.value.flat() : []).map((entry) => String(entry.slice(0, 3))));
+    /** @param {Entry[]} entries */
     const highest = (entries) => entries.slice(-1).filter((entry) => !known.has(String(entry.slice(0, 3))));
     return value.flatMap(highest).map(([index, , text]) => `The log of ${node} now ends with #${index}, ${text}`)[0];
   },
@@ -46,7 +54,9 @@ const sentenceOf = {
 };
 
 /** One sentence for all receivers of the same message. */
+/** @param {Step} step */
 function messageSentences(step) {
+  /** @type {Map<string, string[]>} */
   const receivers = new Map();
   for (const event of step.events.filter(({ what }) => what === "sent" || what === "lost")) {
     const { from, to, label } = event.of || event;
@@ -59,14 +69,16 @@ function messageSentences(step) {
 }
 
 /** Timers are reset all the time, so they are mentioned only when a fault moves them. */
+/** @param {Step} step */
 function changeSentences(step) {
   const parts = ["facts", "values", ...(step.events.some(({ what }) => what === "clock") ? ["timers"] : [])];
-  return step.events
+  return /** @type {ListChange[]} */ (step.events)
     .filter((event) => event.before && parts.includes(event.what))
     .flatMap((event) =>
       event.value.flatMap((pairs, copy) => {
-        const before = new Map(event.before.value[copy]);
-        const text = (value) => (event.what === "timers" ? leftText(value, step.time) : value);
+        const before = new Map(/** @type {[string, string | number][]} */ (event.before.value[copy]));
+        /** @param {string | number | undefined} value */
+        const text = (value) => (event.what === "timers" ? leftText(/** @type {number} */ (value), step.time) : value);
         return pairs
           .filter(([name, value]) => before.has(name) && text(before.get(name)) !== text(value))
           .map(([name, value]) => `On ${event.node}, ${name}: ${text(before.get(name))} → ${text(value)}`);
@@ -74,8 +86,9 @@ function changeSentences(step) {
     );
 }
 
+/** @param {Step} step */
 function expirySentences(step) {
-  return step.events
+  return /** @type {Change<"timers">[]} */ (step.events)
     .filter((event) => event.what === "timers" && event.before)
     .flatMap((event) =>
       event.before.value
@@ -86,9 +99,11 @@ function expirySentences(step) {
 }
 
 /** What is odd about the state, whichever step led to it. */
+/** @param {Run} run @param {State} state */
 function warningsOf(run, state) {
   const warnings = [];
   const leaders = run.nodes.filter((node) => state.roles(node).includes("leader"));
+  /** @param {string} node */
   const named = (node) => `${node} (${state.value("facts", node)[state.roles(node).indexOf("leader")][0].join(" ")})`;
   if (leaders.length > 1) warnings.push(`${leaders.map(named).join(" and ")} each believe that they lead`);
   for (const node of run.nodes.filter((name) => state.roles(name).length > 0)) {
@@ -101,6 +116,7 @@ function warningsOf(run, state) {
   }
   const answer = state.step.events.find((event) => event.what === "completed" && event.of.offending);
   if (answer && answer.node && answer.of.step > 0 && run.nodes.length > 1) {
+    /** @param {RunEvent} event */
     const hears = (event) =>
       event.what === "arrived" && event.of.to === answer.node && event.of.from !== answer.of.client;
     const heard = run.find(answer.step, -1, (step) => step.events.some(hears));
@@ -114,17 +130,21 @@ function warningsOf(run, state) {
 }
 
 /** What an offending answer contradicts. */
+/** @param {Run} run @param {State} state */
 function contextOf(run, state) {
   const answer = state.step.events.find((event) => event.what === "completed" && event.of.offending);
   if (!answer) return [];
+  /** @param {RunEvent} event */
   const isOver = (event) => event.end && event.end.outcome === "ok" && event.end.step < answer.of.step;
   const earlier = run.held.filter((event) => event.what === "invoked" && event.marked && isOver(event)).pop();
-  const sentences = earlier
-    ? [`Before it began, ${operationText(earlier)} had succeeded at ${momentText(earlier.end.time)}`]
-    : [];
+  const sentences =
+    earlier && earlier.end
+      ? [`Before it began, ${operationText(earlier)} had succeeded at ${momentText(earlier.end.time)}`]
+      : [];
+  /** @type {Map<string, string[]>} */
   const holders = new Map();
   for (const node of run.nodes.filter((name) => state.roles(name).length === 1)) {
-    const value = new Map(state.value("values", node, [])[0]).get(answer.of.key);
+    const value = new Map(state.value("values", node, [])[0]).get(/** @type {string} */ (answer.of.key));
     if (value !== undefined) holders.set(value, [...(holders.get(value) || []), node]);
   }
   const copies = [...holders].map(([value, nodes]) => `${value} on ${nodes.join(" ")}`);
@@ -132,6 +152,7 @@ function contextOf(run, state) {
 }
 
 /** `title` is the most notable thing in the step. Without a state there are no warnings. */
+/** @param {Run} run @param {Step} step @param {State} [state] */
 function narrate(run, step, state) {
   const warnings = state ? warningsOf(run, state) : [];
   if (step.number === 0 && !step.moment) {
@@ -141,10 +162,11 @@ function narrate(run, step, state) {
       warnings,
     };
   }
+  /** @param {RunEvent} event */
   const rank = (event) => (Run.isFault(event) ? 0 : event.what === "role" || event.claim ? 1 : 2);
   const sentences = [...step.events]
     .sort((a, b) => rank(a) - rank(b))
-    .map((event) => sentenceOf[event.what] && sentenceOf[event.what](event, state))
+    .map((event) => sentenceOf[event.what] && /** @type {Sentence<RunEvent>} */ (sentenceOf[event.what])(event, state))
     .concat(expirySentences(step), messageSentences(step), changeSentences(step), state ? contextOf(run, state) : [])
     .filter(Boolean);
   const otherwise = step.violation
@@ -154,7 +176,7 @@ function narrate(run, step, state) {
       : `${step.actor} updates its state`;
   return {
     title: (step.violation ? "Violation: " : "") + (sentences[0] || otherwise),
-    details: sentences.slice(1),
+    details: /** @type {string[]} */ (sentences.slice(1)),
     warnings,
   };
 }
