@@ -11,7 +11,7 @@ ORDEAL_BUILD_PACKAGES=(
 )
 ORDEAL_RUN_PACKAGES=(iproute2 iptables e2fsprogs)
 ORDEAL_PACKAGE_PACKAGES=(dpkg-dev file git help2man patchelf python3)
-ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy git python3 shellcheck flake8 mypy)
+ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy clang-tools git python3 shellcheck flake8 mypy eslint node-typescript)
 ORDEAL_TEST_PACKAGES=('mold?' 'zsh?' 'fish?' procps python3 pkgconf git)
 ORDEAL_BENCH_PACKAGES=(libgrpc++-dev protobuf-compiler protobuf-compiler-grpc libprotobuf-dev)
 ORDEAL_SANITIZER_PACKAGES=(clang libclang-rt-dev)

@@ -46,7 +46,8 @@ class Checkout(unittest.TestCase):
             shutil.copy(SOURCE / name, self.root / name)
         for name in ["tools/cmake", "tools/ninja", "tools/apt-get", "tools/renice",
                      "build/dev/bin/ordeal", "bench/run",
-                     "tests/style", "tests/package/use_archive", "tests/docker/engine", "tests/k8s/campaigns",
+                     "tests/style", "tests/style_test.py", "tests/package/use_archive",
+                     "tests/docker/engine", "tests/k8s/campaigns",
                      "tests/controller/sim/same_everywhere", "tests/controller/systems/all",
                      "tests/controller/systems/findings.py", "tests/mutants/run"]:
             self.stand_in(name)
@@ -108,7 +109,8 @@ class TestScript(Checkout):
 
     def test_each_part_runs_once_and_has_a_line_in_the_summary(self):
         summary = self.shell("./test --deep").split("=== time\n")[1]
-        for name, call in [("style", "style"), ("bench", "run --check"), ("archive", "use_archive"),
+        for name, call in [("style", "style \n"), ("linters' tests", "style_test.py"),
+                           ("bench", "run --check"), ("archive", "use_archive"),
                            ("slow", "causal_test"), ("threads, TSan", "-L ^threads$"),
                            ("core, ASan+UBSan", "-L ^core$"), ("build tests", "cmake --build build/dev")]:
             self.assertEqual(self.calls.count(call), 1, call)
@@ -141,6 +143,12 @@ class TestScript(Checkout):
     def test_unknown_names_are_refused(self):
         self.assertIn("These exist: raft_test", self.shell("./test unit raft", 254))
         self.assertIn("unknown argument 'raft_test'", self.shell("./test raft_test", 254))
+
+    def test_only_long_lints_unchanged_files(self) -> None:
+        self.shell(".ci/run")
+        self.assertNotIn("style --all", self.calls)
+        self.shell("./test --long")
+        self.assertIn("style --all", self.calls)
 
     def test_long_passes_without_long_tests(self):
         self.assertIn("No test has the label long", self.shell("./test --long"))
