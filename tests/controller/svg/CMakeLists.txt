@@ -1,0 +1,1 @@
+ordeal_test(svg_test SOURCES svg_test.cc DEPS ordeal::svg)
