@@ -134,8 +134,8 @@ class Batch(Repository):
         self.fails("a.cc.*unused-using", "b.cc.*unused-alias", "c.cc.*redundant-preprocessor", f"d.h.*{NULL}")
 
     def test_a_harmless_caller_in_another_file_does_not_hide_a_finding(self) -> None:
-        self.write({"lib/a.cc": "int get(int *p) { return p ? 0 : *p; }\n",
-                    "lib/b.cc": "int get(int *p);\nint b(int n) { return get(&n); }\n"})
+        self.write({"lib/a.cc": "void set(int *p) { if (!p) *p = 1; }\n",
+                    "lib/b.cc": "void set(int *p);\nvoid b(int n) { set(&n); }\n"})
         # Otherwise the repeated declaration would be a finding of the batch.
         self.write({".clang-tidy": "Checks: '-*,clang-analyzer-*'\nWarningsAsErrors: '*'\n"})
         self.fails(f"a.cc.*{NULL}")
