@@ -1,5 +1,7 @@
 #include "node/kv/codec.h"
 
+#include "common/fields.h"
+
 namespace ordeal::kv {
 namespace {
 
@@ -11,7 +13,7 @@ constexpr std::uint8_t kReplyWithToken = 2;
 constexpr std::size_t kTimeoutSize = 9;     // version and timeout
 constexpr std::size_t kStepSizeMin = 5;     // kind and an empty key
 constexpr std::size_t kResultSizeMin = 10;  // ok, version and the tag of the value
-enum StoredTag : std::uint8_t { kNothing = 0, kPlain = 1, kList = 2 };
+struct NoLayout {};                         // A stored value is made of standard types.
 
 void encode_step(Encoder& encoder, const Step& step) {
   encoder.u8(static_cast<std::uint8_t>(step.kind));
@@ -38,33 +40,13 @@ Step decode_step(Decoder& decoder) {
 }  // namespace
 
 void encode_stored(Encoder& encoder, const Stored& stored) {
-  if (const auto* plain = std::get_if<Bytes>(&stored)) {
-    encoder.u8(kPlain);
-    encoder.bytes(*plain);
-  } else if (const auto* list = std::get_if<std::vector<Bytes>>(&stored)) {
-    encoder.u8(kList);
-    encoder.u32(static_cast<std::uint32_t>(list->size()));
-    for (const Bytes& item : *list) encoder.bytes(item);
-  } else {
-    encoder.u8(kNothing);
-  }
+  FieldCodec<NoLayout>::put(encoder, stored);
 }
 
 Stored decode_stored(Decoder& decoder) {
-  switch (decoder.u8()) {
-    case kNothing:
-      return {};
-    case kPlain:
-      return Bytes(decoder.bytes());
-    case kList: {
-      std::vector<Bytes> list(decoder.count(4));
-      for (Bytes& item : list) item = decoder.bytes();
-      return list;
-    }
-    default:
-      decoder.fail();
-      return {};
-  }
+  Stored stored;
+  FieldCodec<NoLayout>::get(decoder, stored);
+  return stored;
 }
 
 Bytes encode(const Command& command) {

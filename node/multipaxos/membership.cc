@@ -1,40 +1,13 @@
 #include "node/multipaxos/membership.h"
 
 #include "common/check.h"
+#include "node/node_list.h"
 
 #include <algorithm>
 
 namespace ordeal::multipaxos {
 
-namespace {
-
-bool holds(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::binary_search(nodes.begin(), nodes.end(), node);
-}
-
-void sort_once(std::vector<NodeId>& nodes) {
-  std::sort(nodes.begin(), nodes.end());
-  nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
-}
-
-void encode_list(Encoder& out, const std::vector<NodeId>& nodes) {
-  out.u32(static_cast<std::uint32_t>(nodes.size()));
-  for (const NodeId node : nodes) out.u32(node.value());
-}
-
-std::vector<NodeId> decode_list(Decoder& in) {
-  std::vector<NodeId> nodes;
-  const std::uint32_t count = in.count(4);
-  nodes.reserve(count);
-  for (std::uint32_t i = 0; i < count; ++i) {
-    const NodeId node{in.u32()};
-    if (node == kNoNode || (!nodes.empty() && node <= nodes.back())) in.fail();
-    nodes.push_back(node);
-  }
-  return nodes;
-}
-
-}  // namespace
+using namespace node_list;
 
 bool Members::is_voter(NodeId node) const {
   return holds(voters, node);
@@ -45,8 +18,8 @@ bool Members::is_member(NodeId node) const {
 }
 
 Members normalized(Members members) {
-  sort_once(members.voters);
-  sort_once(members.learners);
+  normalize(members.voters);
+  normalize(members.learners);
   return members;
 }
 
@@ -64,21 +37,15 @@ std::optional<std::string> find_fault(const Members& members) {
 
 std::string to_text(const Members& members) {
   std::string text;
-  const auto append = [&text](std::string_view label, const std::vector<NodeId>& nodes) {
-    if (nodes.empty()) return;
-    if (!text.empty()) text += ", ";
-    text += label;
-    for (const NodeId node : nodes) text += " " + node_name(node);
-  };
-  append("voters", members.voters);
-  append("learners", members.learners);
+  append_names(text, "voters", members.voters);
+  append_names(text, "learners", members.learners);
   return text.empty() ? "nobody" : text;
 }
 
 void encode(Encoder& out, const Era& era) {
   out.id(era.from);
-  encode_list(out, era.members.voters);
-  encode_list(out, era.members.learners);
+  encode_nodes(out, era.members.voters);
+  encode_nodes(out, era.members.learners);
 }
 
 Bytes encode(const Era& era) {
@@ -90,8 +57,8 @@ Bytes encode(const Era& era) {
 Era decode_era(Decoder& in) {
   Era era;
   era.from = in.id<LogIndex>();
-  era.members.voters = decode_list(in);
-  era.members.learners = decode_list(in);
+  era.members.voters = decode_nodes(in);
+  era.members.learners = decode_nodes(in);
   for (const NodeId node : era.members.learners) {
     if (holds(era.members.voters, node)) in.fail();
   }
@@ -119,7 +86,7 @@ std::vector<NodeId> Eras::members_since(LogIndex slot) const {
     all.insert(all.end(), era.members.voters.begin(), era.members.voters.end());
     all.insert(all.end(), era.members.learners.begin(), era.members.learners.end());
   }
-  sort_once(all);
+  normalize(all);
   return all;
 }
 

@@ -66,23 +66,6 @@ Endurance endurance_of_crdt(const CoreConfig& core) {
   return {.patience = std::max(crdt_config(core).heartbeat * 4, milliseconds(100))};
 }
 
-class CrdtInvariants : public Invariants {
- public:
-  std::optional<BrokenInvariant> observe(const Protocol& core) override {
-    auto violation = cluster_.observe(core);
-    if (!violation) return std::nullopt;
-    return BrokenInvariant{std::move(violation->invariant), std::move(violation->text)};
-  }
-  void stopped(NodeId node) override { cluster_.stopped(node); }
-
- private:
-  crdt::ClusterInvariants cluster_;
-};
-
-std::unique_ptr<Invariants> make_crdt_invariants() {
-  return std::make_unique<CrdtInvariants>();
-}
-
 std::optional<MessageWords> read_crdt_message(std::string_view payload) {
   const auto message = crdt::decode_message(payload);
   if (!message) return std::nullopt;
@@ -121,7 +104,7 @@ const ProtocolRow& crdt_row() {
       .coverage = kCrdtCoverage,
       .make = make_crdt_core,
       .endurance = endurance_of_crdt,
-      .make_invariants = make_crdt_invariants,
+      .make_invariants = make_invariants_of<crdt::ClusterInvariants>,
       .read_message = read_crdt_message,
   };
   return row;

@@ -89,23 +89,6 @@ Endurance endurance_of_multipaxos(const CoreConfig& core) {
   return endurance;
 }
 
-class MultiPaxosInvariants : public Invariants {
- public:
-  std::optional<BrokenInvariant> observe(const Protocol& core) override {
-    auto violation = cluster_.observe(core);
-    if (!violation) return std::nullopt;
-    return BrokenInvariant{std::move(violation->invariant), std::move(violation->text)};
-  }
-  void stopped(NodeId node) override { cluster_.stopped(node); }
-
- private:
-  multipaxos::ClusterInvariants cluster_;
-};
-
-std::unique_ptr<Invariants> make_multipaxos_invariants() {
-  return std::make_unique<MultiPaxosInvariants>();
-}
-
 Subject subject_of_multipaxos(std::string_view kind) {
   if (kind == "heartbeat" || kind == "heartbeat-reply" || kind == "chosen-notice")
     return Subject::kSignOfLife;
@@ -165,7 +148,7 @@ const ProtocolRow& multipaxos_row() {
       .coverage = kMultiPaxosCoverage,
       .make = make_multipaxos_core,
       .endurance = endurance_of_multipaxos,
-      .make_invariants = make_multipaxos_invariants,
+      .make_invariants = make_invariants_of<multipaxos::ClusterInvariants>,
       .read_message = read_multipaxos_message,
   };
   return row;

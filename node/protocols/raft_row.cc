@@ -91,23 +91,6 @@ std::optional<std::string> waives_promise(const CoreConfig& core, std::string_vi
   return "with read-mode local, a node answers from its own state, which may lag behind";
 }
 
-class RaftInvariants : public Invariants {
- public:
-  std::optional<BrokenInvariant> observe(const Protocol& core) override {
-    auto violation = cluster_.observe(core);
-    if (!violation) return std::nullopt;
-    return BrokenInvariant{std::move(violation->invariant), std::move(violation->text)};
-  }
-  void stopped(NodeId node) override { cluster_.stopped(node); }
-
- private:
-  raft::ClusterInvariants cluster_;
-};
-
-std::unique_ptr<Invariants> make_raft_invariants() {
-  return std::make_unique<RaftInvariants>();
-}
-
 bool has_part(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
 }
@@ -165,7 +148,7 @@ const ProtocolRow& raft_row() {
       .plant_without_sessions = "R18",
       .make = make_core,
       .endurance = endurance_of,
-      .make_invariants = make_raft_invariants,
+      .make_invariants = make_invariants_of<raft::ClusterInvariants>,
       .read_message = read_raft_message,
       .waives_promise = waives_promise,
   };

@@ -1,55 +1,41 @@
 #include "node/service/message.h"
 
-#include "common/codec.h"
+#include "common/fields.h"
 
 namespace ordeal::service {
 namespace {
 
-constexpr std::uint8_t kCallTag = 1;
-constexpr std::uint8_t kResponseTag = 2;
+enum class Tag : std::uint8_t { kCall = 1, kResponse = 2 };
 /// Above every timeout that a node can be given. It keeps a deadline from overflowing.
 constexpr Duration kCallTimeoutMax = seconds(1'000'000);
+
+/// The fields of each type, in the order of its binary form.
+struct Layout {
+  static auto of(kv::RequestStamp& s) { return std::tie(s.node, s.life, s.number, s.floor); }
+  static auto of(Call& c) { return std::tie(c.life, c.number, c.timeout, c.origin, c.command); }
+  static auto of(Response& r) { return std::tie(r.life, r.number, r.ok, r.reply); }
+
+  static void put(Encoder& out, Duration value) { out.i64(value.ns()); }
+  static void get(Decoder& in, Duration& value) { value = Duration(in.i64()); }
+  static bool is_sound(const Call& c) { return c.timeout >= Duration() && c.timeout <= kCallTimeoutMax; }
+};
+
+using Codec = FieldCodec<Layout>;
 
 }  // namespace
 
 Bytes encode(const Call& call) {
-  Encoder out;
-  out.u8(kCallTag);
-  out.u64(call.life);
-  out.u64(call.number);
-  out.i64(call.timeout.ns());
-  out.id(call.origin.node);
-  out.u64(call.origin.life);
-  out.u64(call.origin.number);
-  out.u64(call.origin.floor);
-  out.bytes(call.command);
-  return std::move(out).take();
+  return Codec::encode(Tag::kCall, call);
 }
 
 Bytes encode(const Response& response) {
-  Encoder out;
-  out.u8(kResponseTag);
-  out.u64(response.life);
-  out.u64(response.number);
-  out.boolean(response.ok);
-  out.bytes(response.reply);
-  return std::move(out).take();
+  return Codec::encode(Tag::kResponse, response);
 }
 
 std::optional<Message> decode_message(std::string_view payload) {
-  Decoder in(payload);
-  const std::uint8_t tag = in.u8();
-  if (tag == kCallTag) {
-    Call call{in.u64(),
-              in.u64(),
-              Duration(in.i64()),
-              {in.id<NodeId>(), in.u64(), in.u64(), in.u64()},
-              Bytes(in.bytes())};
-    if (in.finished() && call.timeout >= Duration() && call.timeout <= kCallTimeoutMax) return call;
-  } else if (tag == kResponseTag) {
-    Response response{in.u64(), in.u64(), in.boolean(), Bytes(in.bytes())};
-    if (in.finished()) return response;
-  }
+  if (payload.starts_with(static_cast<char>(Tag::kCall))) return Codec::decode<Call>(payload.substr(1));
+  if (payload.starts_with(static_cast<char>(Tag::kResponse)))
+    return Codec::decode<Response>(payload.substr(1));
   return std::nullopt;
 }
 
