@@ -1,6 +1,7 @@
 #include "checkers/lost_writes.h"
 
 #include "checkers/detail_members.h"
+#include "common/json_fields.h"
 
 #include <algorithm>
 #include <utility>
@@ -12,6 +13,19 @@ constexpr std::string_view kLostWritesMember = "lost-writes";
 constexpr std::size_t kMissingNamedMax = 5;
 
 }  // namespace
+
+static void json_fields(JsonFields& json, ReplicaLoss& replica) {
+  json.field("node", replica.node);
+  json.field("acknowledged", replica.acknowledged);
+  json.field("missing", replica.missing);
+  json.field("examples", replica.examples);
+}
+
+static void json_fields(JsonFields& json, LostWrites& counts) {
+  json.field("acknowledged", counts.acknowledged);
+  json.field("lost", counts.lost);
+  json.field("replicas", counts.replicas);
+}
 
 void ReplicaLoss::add_missing(const Value& key, const Value& element) {
   ++missing;
@@ -30,35 +44,14 @@ std::vector<ReplicaLoss> name_replicas(std::map<NodeId, ReplicaLoss> by_node) {
 }
 
 std::optional<LostWrites> lost_writes(const Finding& finding) {
-  const Value* stored = finding.details.find(kLostWritesMember);
-  if (stored == nullptr) return std::nullopt;
-  LostWrites counts{.acknowledged = detail_number(*stored, "acknowledged"),
-                    .lost = detail_number(*stored, "lost"),
-                    .replicas = {}};
-  for (const Value& replica : detail_list(*stored, "replicas")) {
-    counts.replicas.push_back({.node = detail_text(replica, "node"),
-                               .acknowledged = detail_number(replica, "acknowledged"),
-                               .missing = detail_number(replica, "missing"),
-                               .examples = detail_texts(replica, "examples")});
-  }
-  return counts;
+  if (finding.details.as_map() == nullptr) return std::nullopt;
+  return JsonFields::member<std::optional<LostWrites>>(*finding.details.as_map(), kLostWritesMember);
 }
 
 void set_lost_writes(const LostWrites& counts, Finding& finding) {
   const auto lacks_some = [](const ReplicaLoss& replica) { return replica.missing > 0; };
   if (counts.lost == 0 && std::ranges::none_of(counts.replicas, lacks_some)) return;
-  Value::List replicas;
-  for (const ReplicaLoss& replica : counts.replicas) {
-    replicas.emplace_back(
-        Value::Map{{"node", replica.node},
-                   {"acknowledged", replica.acknowledged},
-                   {"missing", replica.missing},
-                   {"examples", Value::List(replica.examples.begin(), replica.examples.end())}});
-  }
-  set_detail(
-      finding.details, kLostWritesMember,
-      Value::Map{
-          {"acknowledged", counts.acknowledged}, {"lost", counts.lost}, {"replicas", std::move(replicas)}});
+  set_detail(finding.details, kLostWritesMember, JsonFields::write(counts));
 }
 
 }  // namespace ordeal

@@ -1,13 +1,8 @@
 #include "common/environment.h"
+#include "common/json_fields.h"
 
 namespace ordeal {
 namespace {
-
-Value names(const std::vector<NodeId>& nodes) {
-  Value::List list;
-  for (const NodeId node : nodes) list.emplace_back(node_name(node));
-  return list;
-}
 
 Value pairs(const std::vector<Cut>& links) {
   Value::List list;
@@ -27,14 +22,18 @@ struct Describe {
     return map;
   }
   Value::Map operator()(const KillFault& fault) const {
-    Value::Map map{{"nodes", names(fault.nodes)}};
+    Value::Map map{{"nodes", JsonFields::value_of(fault.nodes)}};
     if (fault.clean) map.emplace("clean", true);
     return map;
   }
-  Value::Map operator()(const PauseFault& fault) const { return {{"nodes", names(fault.nodes)}}; }
-  Value::Map operator()(const PowerFault& fault) const { return {{"nodes", names(fault.nodes)}}; }
+  Value::Map operator()(const PauseFault& fault) const {
+    return {{"nodes", JsonFields::value_of(fault.nodes)}};
+  }
+  Value::Map operator()(const PowerFault& fault) const {
+    return {{"nodes", JsonFields::value_of(fault.nodes)}};
+  }
   Value::Map operator()(const ClockFault& fault) const {
-    Value::Map map{{"nodes", names(fault.nodes)}};
+    Value::Map map{{"nodes", JsonFields::value_of(fault.nodes)}};
     add(map, "wall-jump-ns", fault.wall_jump.ns());
     add(map, "rate-ppm", fault.rate_ppm);
     add(map, "strobe-ns", fault.strobe.ns());
@@ -56,13 +55,13 @@ struct Describe {
   Value::Map operator()(const RemoteFault& fault) const {
     Value::Map map = fault.packets ? (*this)(*fault.packets) : Value::Map();
     map.erase("links");
-    map.emplace("nodes", names(fault.nodes));
+    map.emplace("nodes", JsonFields::value_of(fault.nodes));
     map.emplace("to", fault.to);
     if (fault.reject) map.emplace("reject", true);
     return map;
   }
   Value::Map operator()(const DiskFault& fault) const {
-    Value::Map map{{"nodes", names(fault.nodes)}};
+    Value::Map map{{"nodes", JsonFields::value_of(fault.nodes)}};
     add(map, "delay-ns", fault.delay.ns());
     if (fault.full) map.emplace("full", true);
     if (fault.failing_sync) map.emplace("failing-sync", true);
@@ -74,23 +73,27 @@ struct Describe {
     return map;
   }
   Value::Map operator()(const CpuFault& fault) const {
-    return {{"nodes", names(fault.nodes)}, {"share-percent", static_cast<std::int64_t>(fault.share)}};
+    return {{"nodes", JsonFields::value_of(fault.nodes)},
+            {"share-percent", static_cast<std::int64_t>(fault.share)}};
   }
   Value::Map operator()(const MemoryFault& fault) const {
-    return {{"nodes", names(fault.nodes)},
+    return {{"nodes", JsonFields::value_of(fault.nodes)},
             {"headroom-bytes", static_cast<std::int64_t>(fault.headroom_bytes)}};
   }
   Value::Map operator()(const RequestFault& fault) const {
-    return {{"nodes", names(fault.nodes)}, {"share-percent", static_cast<std::int64_t>(fault.share)}};
+    return {{"nodes", JsonFields::value_of(fault.nodes)},
+            {"share-percent", static_cast<std::int64_t>(fault.share)}};
   }
-  Value::Map operator()(const CommandFault& fault) const { return {{"nodes", names(fault.nodes)}}; }
+  Value::Map operator()(const CommandFault& fault) const {
+    return {{"nodes", JsonFields::value_of(fault.nodes)}};
+  }
   Value::Map operator()(const TransferFault& fault) const { return {{"node", node_name(fault.target)}}; }
   Value::Map operator()(const MembersFault& fault) const {
     const bool demotes = !fault.learners.empty();
     return {{"shape", demotes ? "demote" : "remove"},
-            {"nodes", names(demotes ? fault.learners : fault.removed)},
-            {"voters", names(fault.voters)},
-            {"learners", names(fault.learners)}};
+            {"nodes", JsonFields::value_of(demotes ? fault.learners : fault.removed)},
+            {"voters", JsonFields::value_of(fault.voters)},
+            {"learners", JsonFields::value_of(fault.learners)}};
   }
 };
 

@@ -45,6 +45,14 @@ class JsonFields {
     return record;
   }
 
+  /// One member, as a field of this type would be read.
+  template <class T>
+  [[nodiscard]] static T member(const Value::Map& members, std::string_view name) {
+    T value;
+    JsonFields(members).field(name, value);
+    return value;
+  }
+
   /// The JSON form of anything that can be a field.
   template <class T>
   [[nodiscard]] static Value value_of(const T& value) {

@@ -165,4 +165,8 @@ std::optional<std::string> to_utf8(std::string_view bytes) {
   return out;
 }
 
+std::string plural(std::uint64_t count, std::string_view noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
 }  // namespace ordeal

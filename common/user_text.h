@@ -3,6 +3,7 @@
 // meant.
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -33,5 +34,8 @@ namespace ordeal {
 /// Converts UTF-16 and UTF-32 to UTF-8, and drops a byte order mark. Other bytes are returned as they are.
 /// None if a wide text is damaged.
 [[nodiscard]] std::optional<std::string> to_utf8(std::string_view bytes);
+
+/// "1 run", "2 runs".
+[[nodiscard]] std::string plural(std::uint64_t count, std::string_view noun);
 
 }  // namespace ordeal

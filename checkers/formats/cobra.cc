@@ -20,11 +20,6 @@ constexpr std::array<std::int64_t, 2> kInitialWrites = {0xbebeebee, 0xdeadbeef};
 constexpr std::string_view kCobraFormat = "Cobra's format";
 constexpr std::array<std::int64_t, 3> kOwnWrites = {0xabcdefab, 0x23332333, 0x66666666};
 
-template <std::size_t N>
-bool contains(const std::array<std::int64_t, N>& numbers, std::int64_t number) {
-  return std::find(numbers.begin(), numbers.end(), number) != numbers.end();
-}
-
 /// Whether each begin and commit has a time: then the next record comes eight bytes later.
 bool has_timestamps(std::string_view log) {
   constexpr std::size_t kBegin = 9;
@@ -132,7 +127,7 @@ class CobraReader {
     if (!cursor.take_big(writer) || !cursor.take_big(number) || !cursor.take_big(key) ||
         !cursor.take_big(hash))
       return cursor.expected("the four 8-byte numbers of a read");
-    if (contains(kOwnWrites, number)) {
+    if (std::ranges::count(kOwnWrites, number) > 0) {
       ++reads_left_out_;
     } else {
       add(false, key, number);
@@ -146,7 +141,7 @@ class CobraReader {
                  .aborted = false,
                  .key = values_.builder().key(key),
                  .value = number,
-                 .initial = contains(kInitialWrites, number)});
+                 .initial = std::ranges::count(kInitialWrites, number) > 0});
   }
 
   [[nodiscard]] std::vector<std::string> notes() const {

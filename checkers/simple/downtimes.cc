@@ -1,4 +1,5 @@
 #include "checkers/simple/downtimes.h"
+#include "checkers/detail_members.h"
 
 #include <algorithm>
 #include <optional>
@@ -28,9 +29,7 @@ std::vector<NodeDowntime> downtimes_of(const HistoryTable& history) {
   for (std::uint32_t i = 0; i < history.size(); ++i) {
     if (history.process(i) != kNemesisProcess) continue;
     const Value value = history.pool().value(history.value(i));
-    const Value* down = value.find("down");
-    if (down == nullptr || down->as_list() == nullptr) continue;
-    for (const Value& entry : *down->as_list()) {
+    for (const Value& entry : detail_list(value, "down")) {
       if (const auto downtime = read_downtime(entry)) downtimes.push_back(*downtime);
     }
   }

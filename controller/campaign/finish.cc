@@ -1,5 +1,6 @@
 #include "controller/campaign/finish.h"
 
+#include "checkers/detail_members.h"
 #include "controller/campaign/live_finding.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/promise.h"
@@ -36,9 +37,8 @@ void blame_hung_clients(const Plan& plan, const std::vector<Finding>& findings,
                         std::vector<VacuousReason>& vacuous) {
   std::set<std::int64_t> clients;
   for (const Finding& finding : findings) {
-    const Value* hung = finding.details.find("hung-clients");
-    if (hung == nullptr || hung->as_list() == nullptr) continue;
-    for (const Value& process : *hung->as_list()) clients.insert(*process.as_int() % clients_max(plan) + 1);
+    for (const Value& process : detail_list(finding.details, "hung-clients"))
+      clients.insert(*process.as_int() % clients_max(plan) + 1);
   }
   if (clients.empty()) return;
   std::string reason = fmt::format(

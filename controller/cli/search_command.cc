@@ -29,7 +29,7 @@ struct SearchFlags {
 
 void report_search(const search::Outcome& outcome) {
   const search::Summary& summary = outcome.summary;
-  const auto count = report::count_value;
+  const auto count = JsonFields::value_of<std::uint64_t>;
   for (std::size_t i = 0; i < outcome.problems.size(); ++i) {
     const search::Found& problem = outcome.problems[i];
     const std::string text =
@@ -53,7 +53,7 @@ void report_search(const search::Outcome& outcome) {
                             {"points_tried", count(summary.points_tried)},
                             {"problems", count(summary.problems)},
                             {"known", count(summary.known)},
-                            {"unchecked", report::texts_value(outcome.notes)}}});
+                            {"unchecked", JsonFields::value_of(outcome.notes)}}});
 }
 
 int search_command(SearchFlags flags) {

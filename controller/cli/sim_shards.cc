@@ -34,7 +34,7 @@ shards::ShardRecord sim_shard_record(const SimCommandOptions& options, const Pla
                    {"--keep-going", flag(options.keep_going)},
                    {"--for-real-nodes", flag(options.for_real_nodes)}},
           .details = {{"plan", print_plan(given)},
-                      {"argv", report::texts_value(shards::unsharded_words(options.argv))}}};
+                      {"argv", JsonFields::value_of(shards::unsharded_words(options.argv))}}};
 }
 
 /// The inverse, as far as plan_of_seed and the conclusion of a search look at it.
@@ -51,7 +51,7 @@ SimCommandOptions merged_sim_options(const shards::ShardRecord& record, const Me
   options.shrink = merge.shrink;
   options.argv = merge.argv;
   if (!merge.argv.empty()) return options;
-  options.argv = report::texts_member(record.details, "argv");
+  options.argv = JsonFields::member<std::vector<std::string>>(record.details, "argv");
   if (merge.store != MergeOptions().store) options.argv.insert(options.argv.end(), {"--store", merge.store});
   return options;
 }
@@ -61,8 +61,8 @@ SimCommandOptions merged_sim_options(const shards::ShardRecord& record, const Me
 std::string import_failures(const shards::ShardSet& set, const MergeOptions& options, std::uint64_t lowest) {
   std::string lowest_report;
   for (const shards::FoundShard& shard : set.shards) {
-    const std::string seed = report::text_member(shard.record.details, "failed_seed");
-    const std::string run = report::text_member(shard.record.details, "failed_run");
+    const auto seed = JsonFields::member<std::string>(shard.record.details, "failed_seed");
+    const auto run = JsonFields::member<std::string>(shard.record.details, "failed_run");
     const bool is_lowest = seed == std::to_string(lowest);
     if (run.empty() || (is_lowest && !set.is_of_another_build())) continue;
     const Result<std::string> id = shards::import_run(shard.store, run, options.store);
@@ -115,7 +115,8 @@ int run_sim_shard(const SimCommandOptions& options, const Plan& given, campaign:
 int merge_sim_shards(const shards::ShardSet& set, const MergeOptions& options) {
   SimCommandOptions sim = merged_sim_options(set.first(), options);
   if (const Status flags = check_sim_flags(sim); !flags.ok()) return sim_failed(flags.error());
-  const Result<Plan> given = parse_plan(report::text_member(set.first().details, "plan"), "the shards' plan");
+  const Result<Plan> given =
+      parse_plan(JsonFields::member<std::string>(set.first().details, "plan"), "the shards' plan");
   if (!given.ok()) return sim_failed(given.error());
   const Result<campaign::SeedRange> seeds = parse_seeds(*sim.seeds);
   if (!seeds.ok()) return sim_failed(seeds.error());

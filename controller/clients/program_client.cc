@@ -1,5 +1,6 @@
 #include "controller/clients/program_client.h"
 
+#include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
 #include "common/op_errors.h"
@@ -18,12 +19,6 @@ namespace {
 constexpr Duration kGrace = seconds(1);
 
 constexpr std::size_t kErrorBytesMax = 1000;
-
-std::string text_member(const Value& answer, std::string_view name) {
-  const Value* member = answer.find(name);
-  const std::string* text = member == nullptr ? nullptr : member->as_string();
-  return text == nullptr ? std::string() : *text;
-}
 
 bool is_transaction(const Op& op) {
   return op.key.is_nil() && op.value.as_list() != nullptr;
@@ -75,7 +70,7 @@ bool says_not_applied(const Value& answer) {
   for (const Value& no : {Value(false), Value("false"), Value("False"), Value("mismatch")}) {
     if (value != nullptr && *value == no) return true;
   }
-  return text_member(answer, "error") == "mismatch";
+  return detail_text(answer, "error") == "mismatch";
 }
 
 ProgramClient::ProgramClient(ProcessId process, ProgramClientOptions options)
@@ -146,7 +141,7 @@ ClientOutcome ProgramClient::answer(const WireReply& reply) const {
   ClientOutcome outcome;
   outcome.node = open_->node;
   const Result<Value> parsed = parse_json(reply.body);
-  const std::string type = parsed.ok() ? text_member(*parsed, "type") : std::string();
+  const std::string type = parsed.ok() ? detail_text(*parsed, "type") : std::string();
   if (type == "ok" && options_.verbatim && (parsed->find("value") != nullptr || open_->op.f != "read")) {
     outcome.type = OpType::kOk;
     outcome.value = parsed->find("value") != nullptr ? *parsed->find("value") : open_->op.value;
@@ -179,7 +174,7 @@ ClientOutcome ProgramClient::answer(const WireReply& reply) const {
                                    : client_program_error("answered " + terminal_text(reply.body));
   }
   // Who had to ask another node, such as the primary, says which.
-  const NodeId told = parsed.ok() ? parse_node_name(text_member(*parsed, "node")) : kNoNode;
+  const NodeId told = parsed.ok() ? parse_node_name(detail_text(*parsed, "node")) : kNoNode;
   if (told != kNoNode) outcome.node = told;
   return outcome;
 }

@@ -28,16 +28,16 @@ Value trial_json(const Experiment& experiment, const Trial& trial, const TrialRe
   Value::List seeds;
   Value::List values;
   for (const Sample& sample : result.samples) {
-    seeds.push_back(report::count_value(sample.seed));
+    seeds.push_back(JsonFields::value_of(sample.seed));
     values.push_back(json_number(sample.value));
   }
   Value::Map members{{"cell", experiment.cells[trial.cell].label()},
                      {"measure", rule.measure.key()},
-                     {"plan", report::count_value(trial.plan + 1)},
+                     {"plan", JsonFields::value_of(trial.plan + 1)},
                      {"standing", to_text(result.standing)},
                      {"seeds", std::move(seeds)},
                      {"values", std::move(values)}};
-  if (trial.baseline) members["baseline"] = report::count_value(*trial.baseline + 1);
+  if (trial.baseline) members["baseline"] = JsonFields::value_of(*trial.baseline + 1);
   if (rule.least) members["least"] = *rule.least;
   if (rule.most) members["most"] = *rule.most;
   if (rule.is_brief) return members;
@@ -56,14 +56,14 @@ Value judgement_json(const Experiment& experiment, const Judgement& judgement) {
   }
   Value::List vacuous;
   for (const RunKey& run : judgement.vacuous) {
-    vacuous.emplace_back(Value::Map{{"plan", report::count_value(run.plan + 1)},
-                                    {"seed", report::count_value(run.seed)},
+    vacuous.emplace_back(Value::Map{{"plan", JsonFields::value_of(run.plan + 1)},
+                                    {"seed", JsonFields::value_of(run.seed)},
                                     {"why", judgement.records.at(run).vacuous}});
   }
   return Value::Map{{"verdict", to_text(judgement.answer)},
-                    {"findings", report::texts_value(finding_sentences(experiment, judgement))},
-                    {"runs", report::count_value(judgement.rounds)},
-                    {"runs_planned", report::count_value(experiment.rounds_in(judgement.environment))},
+                    {"findings", JsonFields::value_of(finding_sentences(experiment, judgement))},
+                    {"runs", JsonFields::value_of(judgement.rounds)},
+                    {"runs_planned", JsonFields::value_of(experiment.rounds_in(judgement.environment))},
                     {"checks", std::move(checks)},
                     {"controls", std::move(controls)},
                     {"vacuous", std::move(vacuous)}};
@@ -77,7 +77,7 @@ Value published_plan(const Variant& plan, std::size_t index, const RunRecords& r
   for (const Measure& measure : plan.measures) columns[measure.key()];
   for (const auto& [run, record] : records) {
     if (run.plan != index) continue;
-    seeds.push_back(report::count_value(run.seed));
+    seeds.push_back(JsonFields::value_of(run.seed));
     for (auto& [key, column] : columns)
       column.push_back(record.values.contains(key) ? json_number(record.values.at(key)) : Value());
     if (!record.vacuous.empty()) {
@@ -93,17 +93,17 @@ Value published_plan(const Variant& plan, std::size_t index, const RunRecords& r
 /// False: a run that counts lacks a measure.
 bool read_published_plan(const Value::Map& columns, const Variant& plan, std::size_t index,
                          const RunRecord& common, RunRecords& records) {
-  const Value seeds = report::any_member(columns, "seeds");
-  const Value::Map values = report::map_member(columns, "values");
+  const Value seeds = JsonFields::member<Value>(columns, "seeds");
+  const auto values = JsonFields::member<Value::Map>(columns, "values");
   for (std::size_t i = 0; seeds.as_list() != nullptr && i < seeds.as_list()->size(); ++i) {
     const std::int64_t* seed = (*seeds.as_list())[i].as_int();
     if (seed == nullptr) return false;
     RunRecord& record = records[{index, static_cast<std::uint64_t>(*seed)}] = common;
-    const Value::Map vacuous =
-        report::map_member(report::map_member(columns, "vacuous"), std::to_string(*seed));
-    record.vacuous = report::text_member(vacuous, "why");
-    record.suspect = report::bool_member(vacuous, "suspect");
-    record.headline = report::text_member(vacuous, "headline");
+    const auto vacuous = JsonFields::member<Value::Map>(JsonFields::member<Value::Map>(columns, "vacuous"),
+                                                        std::to_string(*seed));
+    record.vacuous = JsonFields::member<std::string>(vacuous, "why");
+    record.suspect = JsonFields::member<bool>(vacuous, "suspect");
+    record.headline = JsonFields::member<std::string>(vacuous, "headline");
     for (const Measure& measure : plan.measures) {
       const auto found = values.find(measure.key());
       const Value::List* column = found == values.end() ? nullptr : found->second.as_list();
@@ -190,13 +190,13 @@ Result<Results> parse_published(std::string_view text, const Experiment& experim
   const Result<Value::Map> members = report::parse_document(text, "the file");
   if (!members.ok()) return members.error();
   Results results;
-  if (report::text_member(*members, "design") != experiment.design) return results;
+  if (JsonFields::member<std::string>(*members, "design") != experiment.design) return results;
   for (const auto& [environment, value] : *members) {
     if (value.as_map() == nullptr) continue;
     RunRecord common;
-    common.machine = report::text_member(*value.as_map(), "machine");
-    common.started = report::text_member(*value.as_map(), "started");
-    const std::vector<Value::Map> plans = report::maps_member(*value.as_map(), "plans");
+    common.machine = JsonFields::member<std::string>(*value.as_map(), "machine");
+    common.started = JsonFields::member<std::string>(*value.as_map(), "started");
+    const auto plans = JsonFields::member<std::vector<Value::Map>>(*value.as_map(), "plans");
     RunRecords records;
     bool whole = plans.size() == experiment.plans.size();
     for (std::size_t plan = 0; whole && plan < plans.size(); ++plan)

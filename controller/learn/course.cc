@@ -15,13 +15,6 @@ namespace fs = std::filesystem;
 constexpr const char* kStudentFile = "student.yaml";
 constexpr const char* kProgressFile = "progress.yaml";
 
-/// A JSON string is also a YAML string.
-std::string yaml_string(const std::string& text) {
-  std::string out;
-  append_json_string(out, text);
-  return out;
-}
-
 /// Whole thousands, so that a range of seeds is easy to type.
 std::uint64_t seed_from(const std::string& text) {
   return (1 + stable_hash(text) % 99'999) * 1000;
@@ -55,7 +48,7 @@ Status write_student(const fs::path& course, const Student& student) {
   return os::replace_file(
       course / kStudentFile,
       fmt::format("# Your seeds depend on this name. Do not change it.\nname: {}\nordeal: {}\n",
-                  yaml_string(student.name), yaml_string(student.version)));
+                  print_json(student.name), print_json(student.version)));
 }
 
 Work work_of(const Syllabus& syllabus, const Lesson& lesson, const fs::path& course,
@@ -80,7 +73,7 @@ Progress read_progress(const fs::path& course) {
 Status write_progress(const fs::path& course, const Progress& progress) {
   std::string text =
       fmt::format("# Written by `ordeal learn`. Grading ignores it.\nlessons: {}\ncurrent: {}\nstarted:\n",
-                  yaml_string(progress.lessons), progress.current);
+                  print_json(progress.lessons), progress.current);
   for (const auto& [number, state] : progress.by_lesson) {
     text += fmt::format("  - {{lesson: {}, steps_passed: {}, hints_shown: {}}}\n", number, state.steps_passed,
                         state.hints_shown);

@@ -1,5 +1,6 @@
 #include "controller/maelstrom/conclusion.h"
 
+#include "checkers/detail_members.h"
 #include "checkers/final_reads.h"
 #include "checkers/formats/json_text.h"
 #include "checkers/simple/finding_builder.h"
@@ -32,21 +33,6 @@ const Value& part_of(const Value& map, std::string_view name) {
   static const Value nil;
   const Value* member = map.find(name);
   return member != nullptr ? *member : nil;
-}
-
-std::int64_t number_in(const Value& map, std::string_view name) {
-  const std::int64_t* number = part_of(map, name).as_int();
-  return number != nullptr ? *number : 0;
-}
-
-std::string text_in(const Value& map, std::string_view name) {
-  const std::string* text = part_of(map, name).as_string();
-  return text != nullptr ? *text : std::string();
-}
-
-Value::List list_in(const Value& map, std::string_view name) {
-  const Value::List* list = part_of(map, name).as_list();
-  return list != nullptr ? *list : Value::List();
 }
 
 Value validity(Verdict verdict) {
@@ -178,8 +164,8 @@ class Conclusion {
       std::int64_t sent = 0;
       std::int64_t received = 0;
       for (const std::string_view side : sides) {
-        sent += number_in(part_of(network_, side), "sent");
-        received += number_in(part_of(network_, side), "received");
+        sent += detail_number(part_of(network_, side), "sent");
+        received += detail_number(part_of(network_, side), "received");
       }
       Value::Map out = {{"send-count", sent}, {"recv-count", received}, {"msg-count", sent}};
       if (per_op) out["msgs-per-op"] = per_operation(sent);
@@ -218,25 +204,25 @@ class Conclusion {
         fmt::format("operations: {} ({} ok, {} fail, {} info), ok-fraction {:g}", total_.count(), total_.ok,
                     total_.fail, total_.info, per_operation(total_.ok));
     if (kinds.size() > 1) out += fmt::format("\nok by kind: {}", fmt::join(kinds, ", "));
-    const std::int64_t servers = number_in(part_of(network_, "servers"), "sent");
+    const std::int64_t servers = detail_number(part_of(network_, "servers"), "sent");
     out += fmt::format("\nmessages: {} between servers (msgs-per-op {:.2f}), {} with clients", servers,
-                       per_operation(servers), number_in(part_of(network_, "clients"), "sent"));
+                       per_operation(servers), detail_number(part_of(network_, "clients"), "sent"));
     if (const Value& ms = part_of(part_of(results, "workload"), "stable-latencies"); !ms.is_nil()) {
-      out +=
-          fmt::format("\nstable-latencies: median {} ms, 95% {} ms, 99% {} ms, maximum {} ms",
-                      number_in(ms, "0.5"), number_in(ms, "0.95"), number_in(ms, "0.99"), number_in(ms, "1"));
+      out += fmt::format("\nstable-latencies: median {} ms, 95% {} ms, 99% {} ms, maximum {} ms",
+                         detail_number(ms, "0.5"), detail_number(ms, "0.95"), detail_number(ms, "0.99"),
+                         detail_number(ms, "1"));
     }
-    for (const Value& fault : list_in(network_, "faults")) {
-      const std::int64_t count = number_in(fault, "affected");
-      const bool cuts = text_in(fault, "kind") == "partition";
+    for (const Value& fault : detail_list(network_, "faults")) {
+      const std::int64_t count = detail_number(fault, "affected");
+      const bool cuts = detail_text(fault, "kind") == "partition";
       out += fmt::format("\nthe {} at {:.2f} s {} {}", cuts ? "partition" : "packet fault",
-                         Duration(number_in(fault, "at_ns")).seconds(), cuts ? "stopped" : "affected",
+                         Duration(detail_number(fault, "at_ns")).seconds(), cuts ? "stopped" : "affected",
                          count == 0
                              ? "no message"
                              : report::count_words(static_cast<std::uint64_t>(count), "message", "messages"));
     }
     if (plan_.maelstrom->latency > Duration())
-      out += fmt::format("\nhost lateness: at most {} ms", Duration(number_in(network_, "late_ns")).ms());
+      out += fmt::format("\nhost lateness: at most {} ms", Duration(detail_number(network_, "late_ns")).ms());
     return out;
   }
 
@@ -264,8 +250,8 @@ class Conclusion {
       counted_.emplace_back(Value::Map{{"first", text}, {"count", count}});
       complaints_.push_back(count == 1 ? std::move(text) : fmt::format("{} ({} times)", text, count));
     };
-    for (const Value& complaint : list_in(network_, "complaints"))
-      add_complaint(text_in(complaint, "first"), number_in(complaint, "count"));
+    for (const Value& complaint : detail_list(network_, "complaints"))
+      add_complaint(detail_text(complaint, "first"), detail_number(complaint, "count"));
     std::map<std::string, std::pair<std::string, std::int64_t>> malformed;  // by f: the first, and how many
     for (const OperationRow& operation : history_.operations()) {
       if (!operation.completed()) continue;
@@ -311,8 +297,8 @@ class Conclusion {
   [[nodiscard]] std::string explain(const OperationRow& operation) const {
     std::string text = explain_miss(history_, operation, plan_);
     if (error_of(history_, operation) != "timeout") return text;
-    for (const Value& complaint : list_in(network_, "complaints")) {
-      if (part_of(complaint, "dropped") == Value(true)) return text + " " + text_in(complaint, "first");
+    for (const Value& complaint : detail_list(network_, "complaints")) {
+      if (part_of(complaint, "dropped") == Value(true)) return text + " " + detail_text(complaint, "first");
     }
     const std::string type = request_of(history_, operation);
     const auto answered = std::ranges::count_if(history_.operations(), [&](const OperationRow& other) {
@@ -333,15 +319,16 @@ class Conclusion {
     input_.findings.clear();
     input_.summary.vacuous.clear();
     const bool of_node = !part_of(failure, "node").is_nil();
-    std::string text = text_in(failure, "text");
-    if (text_in(failure, "kind") == "crash") {
-      const std::string cause = cause_in(run_ / env::pipes::kLogFolder / (text_in(failure, "node") + ".log"));
+    std::string text = detail_text(failure, "text");
+    if (detail_text(failure, "kind") == "crash") {
+      const std::string cause =
+          cause_in(run_ / env::pipes::kLogFolder / (detail_text(failure, "node") + ".log"));
       if (!cause.empty()) text += " Its log says: " + terminal_text(cause);
     }
     add(kNodesFinding, of_node ? Verdict::kInvalid : Verdict::kUnknown,
-        anomaly_code(text_in(failure, "kind")), text, failure);
+        anomaly_code(detail_text(failure, "kind")), text, failure);
     Story story = tell_end(run_);
-    story.headline = headline_of(text_in(failure, "kind"), text);
+    story.headline = headline_of(detail_text(failure, "kind"), text);
     return story;
   }
 
@@ -407,7 +394,7 @@ class Conclusion {
     const bool doubted = opinion != nullptr && !part_of(opinion->details, "violated").is_nil() &&
                          (invalid == nullptr || invalid == opinion);
     std::optional<Story> story;
-    if (set != nullptr && (doubted || number_in(set->details, "lost") > 0))
+    if (set != nullptr && (doubted || detail_number(set->details, "lost") > 0))
       story = tell_missing_element(run_, history_, plan_, lost_addition(*set));
     if (story) story->headline.checker = doubted ? opinion->checker : set->checker;
     if (story && doubted) opinion->why = story->headline.text;
@@ -460,7 +447,7 @@ class Conclusion {
   void judge_marks(const Value& results, Story& story) {
     const MaelstromPlan& options = *plan_.maelstrom;
     const Value& latencies = part_of(part_of(results, "workload"), "stable-latencies");
-    const std::int64_t late_ms = Duration(number_in(network_, "late_ns")).ms();
+    const std::int64_t late_ms = Duration(detail_number(network_, "late_ns")).ms();
     Verdict verdict = Verdict::kValid;
     std::vector<std::string> parts;
     const auto judge = [&](std::string_view name, double figure, std::int64_t mark, std::string_view unit) {
@@ -472,12 +459,12 @@ class Conclusion {
       parts.push_back(fmt::format("{} {:.{}f}{} is {}below {}{}", name, figure, unit.empty() ? 2 : 0, unit,
                                   excess < 0 ? "" : "not ", mark, unit));
     };
-    judge("msgs-per-op", per_operation(number_in(part_of(network_, "servers"), "sent")),
+    judge("msgs-per-op", per_operation(detail_number(part_of(network_, "servers"), "sent")),
           options.max_msgs_per_op, "");
     if (!latencies.is_nil()) {
-      judge("median latency", static_cast<double>(number_in(latencies, "0.5")),
+      judge("median latency", static_cast<double>(detail_number(latencies, "0.5")),
             options.max_median_latency.ms(), " ms");
-      judge("maximum latency", static_cast<double>(number_in(latencies, "1")), options.max_latency.ms(),
+      judge("maximum latency", static_cast<double>(detail_number(latencies, "1")), options.max_latency.ms(),
             " ms");
     }
     if (parts.empty()) return;

@@ -40,13 +40,9 @@ constexpr std::size_t kStandingMax = 100;
 constexpr std::uint64_t kTriggerCountMax = 1'000'000;
 constexpr std::uint32_t kOverlapMax = 8;
 
-bool contains(const std::vector<std::string_view>& names, std::string_view name) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
-
 Problem check_name_known(std::string path, std::string_view name,
                          const std::vector<std::string_view>& known) {
-  if (contains(known, name)) return std::nullopt;
+  if (std::ranges::count(known, name) > 0) return std::nullopt;
   return PlanProblem{std::move(path), fmt::format("is '{}'; allowed: {}{}", terminal_text(name),
                                                   fmt::join(known, ", "), did_you_mean(name, known))};
 }

@@ -1,5 +1,6 @@
 #include "controller/report/faults.h"
 
+#include "checkers/detail_members.h"
 #include "common/ring_words.h"
 #include "controller/report/encode.h"
 #include "controller/report/wording.h"
@@ -70,9 +71,7 @@ void read_targets(const Value& value, FaultRecord& fault) {
         fault.links.push_back({node_of((*pair)[0]), node_of((*pair)[1])});
     }
   }
-  if (const Value* nodes = value.find("nodes"); nodes != nullptr && nodes->as_list() != nullptr) {
-    for (const Value& node : *nodes->as_list()) struck.insert(node_of(node));
-  }
+  for (const Value& node : detail_list(value, "nodes")) struck.insert(node_of(node));
   if (const Value* shape = value.find("shape"); shape != nullptr && shape->as_string() != nullptr)
     fault.shape = *shape->as_string();
   if (const Value* to = value.find("to"); to != nullptr && to->as_string() != nullptr)

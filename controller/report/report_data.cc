@@ -96,8 +96,8 @@ Value::Map operations_json(const ReportData& data, std::int64_t unit) {
     if (operation.invoke == data.offending) offending = static_cast<std::int64_t>(columns.guilty.size());
     columns.guilty.push_back(data.guilty.contains(operation.invoke) ? 1 : 0);
   }
-  return {{"count", count_value(data.shown.size())},
-          {"total", count_value(data.digest.operations.size())},
+  return {{"count", JsonFields::value_of(data.shown.size())},
+          {"total", JsonFields::value_of(data.digest.operations.size())},
           {"offending", offending},
           {"packed", pack(columns.bytes() + texts.joined())}};
 }
@@ -140,8 +140,8 @@ Value::List faults_json(const ReportData& data) {
 Value::List leaders_json(const std::vector<LeaderInterval>& leaders) {
   Value::List out;
   for (const LeaderInterval& leader : leaders) {
-    out.emplace_back(Value::Map{{"node", count_value(leader.node.value())},
-                                {"term", count_value(leader.term.value())},
+    out.emplace_back(Value::Map{{"node", JsonFields::value_of(leader.node.value())},
+                                {"term", JsonFields::value_of(leader.term.value())},
                                 {"from_ns", leader.from.ns()},
                                 {"to_ns", leader.to.ns()}});
   }
@@ -154,8 +154,8 @@ std::string print_report_data(const ReportData& data) {
   const std::int64_t unit = unit_ns(data.digest.end);
   const Value::Map document{{"unit_ns", unit},
                             {"end_ns", data.digest.end.ns()},
-                            {"lanes", count_value(data.digest.lanes)},
-                            {"nodes", count_value(data.nodes)},
+                            {"lanes", JsonFields::value_of(data.digest.lanes)},
+                            {"nodes", JsonFields::value_of(data.nodes)},
                             {"names", Value::List(data.node_names.begin(), data.node_names.end())},
                             {"operations", operations_json(data, unit)},
                             {"slices", slices_json(data.digest.slices)},

@@ -1,5 +1,6 @@
 #include "controller/search/summary.h"
 
+#include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/report/encode.h"
 #include "controller/report/page.h"
@@ -25,10 +26,6 @@ std::string time_words(Duration time) {
   if (time < seconds(120)) return fmt::format("{:.0f} s", time.seconds());
   return time < seconds(7200) ? fmt::format("{:.0f} min", time.seconds() / 60)
                               : fmt::format("{:.1f} h", time.seconds() / 3600);
-}
-
-std::string counted(std::uint64_t count, std::string_view noun) {
-  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
 std::string run_links(const Folder& folder, const Record& record) {
@@ -63,7 +60,7 @@ std::string problem_html(const Folder& folder, const Problem& problem, const std
   std::string html = fmt::format(
       R"(<p class="says">{}</p><p>{}</p><p>Status: {}. The search met it in {}, as: {}.{}</p><pre>{}</pre>)",
       escape_html(problem.sentence()), escape_html(example.says), problem.repeat_text(),
-      counted(problem.failures, "run"), escape_html(fmt::format("{}", fmt::join(problem.symptoms, "; "))),
+      plural(problem.failures, "run"), escape_html(fmt::format("{}", fmt::join(problem.symptoms, "; "))),
       problem.known ? " system.yaml lists it as known." : "", escape_html(command));
   if (!example.hits.empty() && problem.cause.aim) {
     html += fmt::format("<p>The node's last file calls:</p><pre>{}\n{} (held)</pre>",
@@ -128,7 +125,7 @@ std::string unproven_html(const Planner& planner, const Folder& folder) {
   }
   std::string html;
   for (const auto& [pattern, each] : reasons)
-    html += fmt::format("<li>{}: {} {}</li>", counted(each.first, "run"), escape_html(each.second->says),
+    html += fmt::format("<li>{}: {} {}</li>", plural(each.first, "run"), escape_html(each.second->says),
                         run_links(folder, *each.second));
   return html.empty() ? "" : "<ul>" + html + "</ul>";
 }
@@ -136,9 +133,9 @@ std::string unproven_html(const Planner& planner, const Folder& folder) {
 }  // namespace
 
 std::string Summary::text() const {
-  return fmt::format("{}{} in {}. {}{}{}.", problems == 0 ? "No problem" : counted(problems, "problem"),
+  return fmt::format("{}{} in {}. {}{}{}.", problems == 0 ? "No problem" : plural(problems, "problem"),
                      known == 0 ? "" : fmt::format(" ({} known)", known), time_words(time),
-                     counted(runs, "run"),
+                     plural(runs, "run"),
                      decided == runs ? "" : fmt::format(" ({} proved nothing)", runs - decided),
                      points == 0 ? "" : fmt::format(", {} of {} crash points tried", points_tried, points));
 }

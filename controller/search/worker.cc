@@ -83,12 +83,13 @@ std::vector<Hit> hits_of(const HistoryTable& history, Duration load_start, const
     const Value value = history.pool().value(history.value(i));
     const Value* call = value.find("file_call");
     if (call == nullptr || call->as_map() == nullptr) continue;
-    const std::uint64_t number = report::count_member(*call->as_map(), "event");
+    const auto number = JsonFields::member<std::uint64_t>(*call->as_map(), "event");
     const FaultEvent& event = plan.fault_events.at(number);
     if (asked.try_emplace(number, history.time(i) - load_start).second)
       clock.fired(event, asked.at(number) - event.trigger->after);
     if (history.type(i) == OpType::kOk)
-      hits.push_back({number, clock.of(asked.at(number)), report::texts_member(*call->as_map(), "before")});
+      hits.push_back({number, clock.of(asked.at(number)),
+                      JsonFields::member<std::vector<std::string>>(*call->as_map(), "before")});
   }
   return hits;
 }

@@ -72,28 +72,29 @@ Result<ShardWriter> begin_experiment_shard(const std::vector<experiments::Chosen
   }
   record.details = {{"experiments", std::move(all)},
                     {"environment", command.environment},
-                    {"runs", report::count_value(command.runs)},
-                    {"argv", report::texts_value(unsharded_words(command.argv))}};
+                    {"runs", JsonFields::value_of(command.runs)},
+                    {"argv", JsonFields::value_of(unsharded_words(command.argv))}};
   return ShardWriter::begin(store, std::move(record), runs, observer);
 }
 
 Result<MergedExperiments> import_experiments(const ShardSet& set, const std::string& store,
                                              Observer& observer) {
   const Value::Map& details = set.first().details;
-  const std::string environment = report::text_member(details, "environment");
-  const std::uint64_t runs = std::min(report::count_member(details, "runs"), experiments::kSimulatedRunsMax);
+  const auto environment = JsonFields::member<std::string>(details, "environment");
+  const std::uint64_t runs =
+      std::min(JsonFields::member<std::uint64_t>(details, "runs"), experiments::kSimulatedRunsMax);
   MergedExperiments merged{{set.first().command, environment, static_cast<std::uint32_t>(runs),
-                            report::texts_member(details, "argv")}};
+                            JsonFields::member<std::vector<std::string>>(details, "argv")}};
   const bool real = !environment.empty() && environment != experiments::kSimulator;
   if ((real && env::find_place(environment) == nullptr) ||
-      report::maps_member(details, "experiments").empty())
+      JsonFields::member<std::vector<Value::Map>>(details, "experiments").empty())
     return set.damaged();
-  for (const Value::Map& packed : report::maps_member(details, "experiments")) {
+  for (const Value::Map& packed : JsonFields::member<std::vector<Value::Map>>(details, "experiments")) {
     Result<experiments::Experiment> experiment = experiments::unpack_experiment(packed);
     if (!experiment.ok()) return experiment.error();
     experiment->build = set.first().build;
-    merged.chosen.push_back(
-        {&merged.all.emplace_back(*std::move(experiment)), report::text_member(packed, "command")});
+    merged.chosen.push_back({&merged.all.emplace_back(*std::move(experiment)),
+                             JsonFields::member<std::string>(packed, "command")});
     if (const Status imported = import_experiment(set, merged.all.back(), environment, store, observer);
         !imported.ok())
       return imported.error();

@@ -103,15 +103,15 @@ Value print_seed_line(const sim::SimResult& result, MarkNames& names) {
   if (!codes.empty()) rest["unchecked"] = std::move(codes);
   MarkNames own;
   for (const auto& mark : result.own_marks) own.emplace_back(mark.first);
-  if (own != names) rest["marks"] = report::texts_value(own);
+  if (own != names) rest["marks"] = JsonFields::value_of(own);
   names = std::move(own);
   return Value::List{std::to_string(result.seed),
                      fmt::format("{:016x}", result.trace_hash),
-                     report::count_value(result.events),
+                     JsonFields::value_of(result.events),
                      to_text(result.outcome),
                      result.length.ns(),
-                     report::count_value(result.completed()),
-                     report::count_value(result.summary.progress.faults_verified),
+                     JsonFields::value_of(result.completed()),
+                     JsonFields::value_of(result.summary.progress.faults_verified),
                      result.liveness_checked,
                      print_seed_marks(result),
                      std::move(rest)};
@@ -124,7 +124,7 @@ Result<sim::SimResult> parse_seed_line(const Value& line, MarkNames& names) {
   const Value::Map* rest = (*items)[kRestColumn].as_map();
   const std::string* marks = (*items)[kMarksColumn].as_string();
   if (rest == nullptr || marks == nullptr) return damaged();
-  if (rest->contains("marks")) names = report::texts_member(*rest, "marks");
+  if (rest->contains("marks")) names = JsonFields::member<std::vector<std::string>>(*rest, "marks");
   sim::SimResult result;
   std::int64_t length_ns = 0;
   const bool read = parse_seed_number((*items)[kSeedColumn], 10, result.seed) &&
@@ -138,14 +138,15 @@ Result<sim::SimResult> parse_seed_line(const Value& line, MarkNames& names) {
   if (!read) return damaged();
   result.length = nanoseconds(length_ns);
   result.liveness_checked = (*items)[kLivenessColumn] == Value(true);
-  result.kind = report::text_member(*rest, "kind");
-  result.why = report::text_member(*rest, "why");
+  result.kind = JsonFields::member<std::string>(*rest, "kind");
+  result.why = JsonFields::member<std::string>(*rest, "why");
   if (rest->contains("vacuous"))
-    result.summary.vacuous.emplace_back(VacuousReason::kUnrecorded, report::text_member(*rest, "vacuous"));
-  for (std::string& code : report::texts_member(*rest, "unchecked"))
+    result.summary.vacuous.emplace_back(VacuousReason::kUnrecorded,
+                                        JsonFields::member<std::string>(*rest, "vacuous"));
+  for (std::string& code : JsonFields::member<std::vector<std::string>>(*rest, "unchecked"))
     result.summary.unchecked.push_back({std::move(code), ""});
   if (rest->contains("beyond_guarantees"))
-    result.beyond_promise = report::text_member(*rest, "beyond_guarantees");
+    result.beyond_promise = JsonFields::member<std::string>(*rest, "beyond_guarantees");
   return result;
 }
 

@@ -22,11 +22,6 @@ constexpr const char* kGivenUp = "taken away before a leader agreed";
 template <class Fault>
 concept NotSimulated = OneOf<Fault, CpuFault, MemoryFault, RequestFault, CommandFault, RemoteFault>;
 
-template <class Item>
-bool contains(const std::vector<Item>& items, const Item& item) {
-  return std::find(items.begin(), items.end(), item) != items.end();
-}
-
 /// A link that is only as good as a PacketFault leaves it.
 Weather worsened(Weather weather, const PacketFault& fault) {
   weather.delay_min = weather.delay_min + fault.delay;
@@ -218,7 +213,7 @@ void World::refresh_links(const std::vector<Cut>& links) {
     Weather weather = network_.usual_weather();
     for (const auto& [id, spec] : faults_) {
       const auto* fault = std::get_if<PacketFault>(&spec);
-      if (fault != nullptr && contains(fault->links, link)) weather = worsened(weather, *fault);
+      if (fault != nullptr && std::ranges::count(fault->links, link) > 0) weather = worsened(weather, *fault);
     }
     network_.set_weather(link, weather);
   }
@@ -231,7 +226,7 @@ bool World::shows(NodeId node, const ClockFault& asked) const {
   Duration jumps;
   for (const auto& [id, spec] : faults_) {
     const auto* fault = std::get_if<ClockFault>(&spec);
-    if (fault != nullptr && contains(fault->nodes, node)) jumps = jumps + fault->wall_jump;
+    if (fault != nullptr && std::ranges::count(fault->nodes, node) > 0) jumps = jumps + fault->wall_jump;
   }
   const NodeClock& clock = place(node).node->clock();
   const Now here = clock.read(now_);
@@ -245,7 +240,7 @@ std::int64_t World::clock_rate(NodeId node) const {
   std::int64_t ppm = 0;
   for (const auto& [id, spec] : faults_) {
     const auto* fault = std::get_if<ClockFault>(&spec);
-    if (fault != nullptr && contains(fault->nodes, node)) ppm += fault->rate_ppm;
+    if (fault != nullptr && std::ranges::count(fault->nodes, node) > 0) ppm += fault->rate_ppm;
   }
   return std::max<std::int64_t>(ppm, -1'000'000);
 }
@@ -260,7 +255,7 @@ DiskHealth World::disk_health(NodeId node) const {
   DiskHealth health = settings_.disk();
   for (const auto& [id, spec] : faults_) {
     const auto* fault = std::get_if<DiskFault>(&spec);
-    if (fault == nullptr || !contains(fault->nodes, node)) continue;
+    if (fault == nullptr || std::ranges::count(fault->nodes, node) == 0) continue;
     health.full = health.full || fault->full;
     health.failing = health.failing || fault->failing_sync;
     health.lies = health.lies || fault->lies;
@@ -272,7 +267,8 @@ DiskHealth World::disk_health(NodeId node) const {
 /// Killed or without power by a fault in force.
 bool World::held_down(NodeId node) const {
   return std::any_of(faults_.begin(), faults_.end(), [&](const auto& fault) {
-    return traits_of(fault.second).fate == NodeFate::kStopped && contains(nodes_down(fault.second), node);
+    return traits_of(fault.second).fate == NodeFate::kStopped &&
+           std::ranges::count(nodes_down(fault.second), node) > 0;
   });
 }
 
@@ -283,7 +279,7 @@ void World::refresh_disk(NodeId node) {
 bool World::is_unreadable(NodeId node) const {
   return std::any_of(faults_.begin(), faults_.end(), [&](const auto& fault) {
     const auto* disk = std::get_if<DiskFault>(&fault.second);
-    return disk != nullptr && disk->unreadable && contains(disk->nodes, node);
+    return disk != nullptr && disk->unreadable && std::ranges::count(disk->nodes, node) > 0;
   });
 }
 

@@ -25,18 +25,4 @@ template <class Record>
   return members.ok() ? JsonFields::read<Record>(*members) : members.error();
 }
 
-/// The member, or a default of its type when it is absent or of another kind.
-[[nodiscard]] std::string text_member(const Value::Map& map, std::string_view name);
-[[nodiscard]] std::int64_t int_member(const Value::Map& map, std::string_view name);
-[[nodiscard]] std::uint64_t count_member(const Value::Map& map, std::string_view name);
-[[nodiscard]] bool bool_member(const Value::Map& map, std::string_view name);
-[[nodiscard]] std::vector<std::string> texts_member(const Value::Map& map, std::string_view name);
-[[nodiscard]] Value any_member(const Value::Map& map, std::string_view name);
-/// Those items of a list that are maps.
-[[nodiscard]] std::vector<Value::Map> maps_member(const Value::Map& map, std::string_view name);
-[[nodiscard]] Value::Map map_member(const Value::Map& map, std::string_view name);
-
-[[nodiscard]] Value texts_value(const std::vector<std::string>& texts);
-[[nodiscard]] Value count_value(std::uint64_t count);
-
 }  // namespace ordeal::report

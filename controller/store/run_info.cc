@@ -46,12 +46,6 @@ std::string_view to_text(RunVerdict verdict) {
   return kVerdictWords.at(static_cast<std::size_t>(verdict));
 }
 
-std::optional<RunVerdict> parse_run_verdict(std::string_view text) {
-  const auto it = std::find(kVerdictWords.begin(), kVerdictWords.end(), text);
-  if (it == kVerdictWords.end()) return std::nullopt;
-  return static_cast<RunVerdict>(it - kVerdictWords.begin());
-}
-
 int exit_code(RunVerdict verdict) {
   switch (verdict) {
     case RunVerdict::kValid:

@@ -96,7 +96,6 @@ enum class RunVerdict : std::uint8_t { kValid, kVacuous, kUnknown, kInvalid };
 
 /// "valid", "vacuous", "unknown", "invalid".
 [[nodiscard]] std::string_view to_text(RunVerdict verdict);
-[[nodiscard]] std::optional<RunVerdict> parse_run_verdict(std::string_view text);
 /// 0 valid, 1 invalid, 2 unknown or vacuous.
 [[nodiscard]] int exit_code(RunVerdict verdict);
 /// Invalid by any finding; else unknown by any finding or for lack of one; else vacuous by any reason; else

@@ -6,13 +6,6 @@
 #include <iterator>
 
 namespace ordeal {
-namespace {
-
-bool contains(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
-
-}  // namespace
 
 Status Members::check(const FaultRequest& request, std::uint32_t nodes) const {
   if (Status status = check_node_fault(request, nodes, shapes()); !status.ok()) return status;
@@ -37,8 +30,10 @@ Result<FaultSpec> Members::choose(const FaultRequest& request, const ClusterView
 Membership combine_members(std::vector<NodeId> nodes, const std::vector<MembersFault>& faults) {
   Membership members{std::move(nodes), {}};
   for (const MembersFault& fault : faults) {
-    const auto demoted = [&](NodeId node) { return contains(fault.learners, node); };
-    const auto gone = [&](NodeId node) { return !demoted(node) && !contains(fault.voters, node); };
+    const auto demoted = [&](NodeId node) { return std::ranges::count(fault.learners, node) > 0; };
+    const auto gone = [&](NodeId node) {
+      return !demoted(node) && std::ranges::count(fault.voters, node) == 0;
+    };
     std::erase_if(members.learners, gone);
     std::copy_if(members.voters.begin(), members.voters.end(), std::back_inserter(members.learners), demoted);
     std::erase_if(members.voters, [&](NodeId node) { return demoted(node) || gone(node); });

@@ -1,4 +1,5 @@
 #include "controller/env/faults/cluster_state.h"
+#include "common/json_fields.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,12 +12,6 @@ constexpr const char* kNobodyLeads = "no node reports that it is the leader";
 std::vector<std::string> node_names(const std::vector<NodeId>& nodes) {
   std::vector<std::string> list;
   for (const NodeId node : nodes) list.push_back(node_name(node));
-  return list;
-}
-
-Value::List to_list(const std::vector<NodeId>& nodes) {
-  Value::List list;
-  for (const NodeId node : nodes) list.emplace_back(node_name(node));
   return list;
 }
 
@@ -57,8 +52,8 @@ Value leader_to_value(const std::vector<NodeStatus>& statuses) {
   if (leader == nullptr) return {};
   return Value::Map{{"leader", node_name(leader->observation.node)},
                     {"term", static_cast<std::int64_t>(leader->observation.term.value())},
-                    {"voters", to_list(leader->members.voters)},
-                    {"learners", to_list(leader->members.learners)}};
+                    {"voters", JsonFields::value_of(leader->members.voters)},
+                    {"learners", JsonFields::value_of(leader->members.learners)}};
 }
 
 }  // namespace ordeal::env

@@ -101,22 +101,23 @@ Value::Map pack_experiment(const ExperimentFile& file, const Experiment& experim
   }
   return Value::Map{{"path", file.path},
                     {"system", file.system},
-                    {"settings", report::texts_value(file.settings)},
+                    {"settings", JsonFields::value_of(file.settings)},
                     {"text", experiment.text},
                     {"hash", experiment.hash},
                     {"named_plan", experiment.named_plan},
-                    {"completed_plans", report::texts_value(completed_plans)}};
+                    {"completed_plans", JsonFields::value_of(completed_plans)}};
 }
 
 Result<Experiment> unpack_experiment(const Value::Map& packed) {
-  const ExperimentFile file{report::text_member(packed, "path"), report::text_member(packed, "system"),
-                            report::texts_member(packed, "settings")};
+  const ExperimentFile file{JsonFields::member<std::string>(packed, "path"),
+                            JsonFields::member<std::string>(packed, "system"),
+                            JsonFields::member<std::vector<std::string>>(packed, "settings")};
   Result<Surroundings> surroundings = surroundings_of(file);
   if (!surroundings.ok()) return surroundings.error();
   surroundings->read_plan = [&](const std::string& name, const std::string& /*beside*/) {
-    return read_tree(report::text_member(packed, "named_plan"), name);
+    return read_tree(JsonFields::member<std::string>(packed, "named_plan"), name);
   };
-  const std::vector<std::string> completed_plans = report::texts_member(packed, "completed_plans");
+  const auto completed_plans = JsonFields::member<std::vector<std::string>>(packed, "completed_plans");
   std::size_t next = 0;
   surroundings->make_plan = [&, make = surroundings->make_plan](
                                 const Plan& written, const std::string& text,
@@ -127,10 +128,11 @@ Result<Experiment> unpack_experiment(const Value::Map& packed) {
     if (!completed.ok()) return completed.error();
     return CompletedPlan{*std::move(completed)};
   };
-  auto experiment = parse_experiment(report::text_member(packed, "text"), file.path, *surroundings);
+  auto experiment =
+      parse_experiment(JsonFields::member<std::string>(packed, "text"), file.path, *surroundings);
   if (!experiment.ok()) return experiment;
   // The hash covers the system's files, which are not here. It becomes the name of a folder.
-  experiment->hash = report::text_member(packed, "hash");
+  experiment->hash = JsonFields::member<std::string>(packed, "hash");
   if (experiment->hash.empty() || experiment->hash.find_first_not_of("0123456789abcdef") != std::string::npos)
     return invalid_argument("the shard's record has no hash of its experiment");
   return experiment;

@@ -1,5 +1,6 @@
 #include "controller/sim/search/shrink.h"
 
+#include "common/user_text.h"
 #include "controller/run/parts.h"
 #include "controller/sim/search/smaller_plan.h"
 #include "controller/sim/search/write_out.h"
@@ -25,10 +26,6 @@ constexpr Duration kLateness = milliseconds(100);
 /// From here on a plan is too large to look at each of its moments.
 constexpr std::size_t kManyGaps = 40;
 
-std::string how_many(std::size_t count, std::string_view what) {
-  return fmt::format("{} {}{}", count, what, count == 1 ? "" : "s");
-}
-
 bool is_script(const Plan& plan) {
   return plan.workload.name == "script";
 }
@@ -37,14 +34,14 @@ bool is_script(const Plan& plan) {
 std::string what_remains(const Plan& plan) {
   const std::size_t faults = plan.fault_events.size() + plan.standing_faults.size();
   const std::size_t operations = plan.workload.operations.size();
-  std::string text = how_many(plan.nodes, "node");
+  std::string text = plural(plan.nodes, "node");
   if (!plan.random_faults && faults == 0 && is_script(plan) && operations == 0)
     return text + " (the failure needs no faults and no clients)";
-  if (!plan.random_faults || faults > 0) text += ", " + how_many(faults, "fault");
+  if (!plan.random_faults || faults > 0) text += ", " + plural(faults, "fault");
   if (plan.random_faults) text += ", random faults";
   if (!is_script(plan))
     return text + fmt::format(", and random operations of the workload {}", plan.workload.name);
-  return text + ", " + how_many(operations, "operation");
+  return text + ", " + plural(operations, "operation");
 }
 
 std::size_t size_of(const Plan& plan) {
@@ -138,7 +135,7 @@ class Shrinker {
     const bool look_again = best_.outcome == Outcome::kHistory && !options_.for_real_nodes;
     if (look_again && fails(result)) result = simulate(plan, seed, judged_by(false));
     if (options_.progress)
-      options_.progress(fmt::format("{}: {}", how_many(runs_, "run"), what_remains(best_.plan)));
+      options_.progress(fmt::format("{}: {}", plural(runs_, "run"), what_remains(best_.plan)));
     return result;
   }
 
@@ -456,8 +453,8 @@ std::string describe(const Shrunk& shrunk) {
   if (plan.random_faults) text += fmt::format("faults are still random: {}\n", shrunk.no_events);
   if (!shrunk.no_script.empty()) text += fmt::format("operations are still random: {}\n", shrunk.no_script);
   if (shrunk.spent)
-    text += fmt::format("the plan may shrink further: shrinking stopped after {}\n",
-                        how_many(shrunk.runs, "run"));
+    text +=
+        fmt::format("the plan may shrink further: shrinking stopped after {}\n", plural(shrunk.runs, "run"));
   return text;
 }
 

@@ -12,12 +12,6 @@ namespace {
 constexpr std::size_t kHeldMax = 64 * 1024;
 constexpr std::size_t kCutLineMax = 256;  ///< room for the line that says that there is no more
 
-std::string quoted(std::string_view text) {
-  std::string out;
-  append_json_string(out, text);
-  return out;
-}
-
 }  // namespace
 
 MessageLog::MessageLog(const ProtocolRow& protocol, std::uint64_t seed, std::uint32_t nodes, Excerpt excerpt,
@@ -70,7 +64,7 @@ void MessageLog::sent(MonotonicTime at, Cut link, std::uint64_t message, const B
   if (words) {
     kinds_[message] = words->kind;
     if (words->term) said = fmt::format(R"(,"term":{})", *words->term);
-    said += fmt::format(R"(,"text":{})", quoted(words->text));
+    said += fmt::format(R"(,"text":{})", print_json(words->text));
   }
   message_line(at, "sent", link, message, fmt::format(R"({},"bytes":{})", said, payload.size()));
 }
@@ -80,14 +74,14 @@ void MessageLog::arrived(MonotonicTime at, Cut link, std::uint64_t message) {
 }
 
 void MessageLog::lost(MonotonicTime at, Cut link, std::uint64_t message, std::string_view why) {
-  if (!is_over(at)) message_line(at, "lost", link, message, fmt::format(R"(,"text":{})", quoted(why)));
+  if (!is_over(at)) message_line(at, "lost", link, message, fmt::format(R"(,"text":{})", print_json(why)));
 }
 
 void MessageLog::happened(MonotonicTime at, NodeId node, const Event& event) {
   if (is_over(at)) return;
   line(at, "event",
-       fmt::format(R"("node":"{}","kind":{},"text":{})", node_name(node), quoted(event.name),
-                   quoted(event.text)));
+       fmt::format(R"("node":"{}","kind":{},"text":{})", node_name(node), print_json(event.name),
+                   print_json(event.text)));
 }
 
 void MessageLog::started(MonotonicTime at, NodeId node) {
@@ -114,18 +108,18 @@ void MessageLog::operation(MonotonicTime at, const Op& op) {
   if (op.process == kNemesisProcess) {
     line(at, "fault",
          fmt::format(R"("index":{},"type":"{}","kind":{},"value":{})", op.index, to_text(op.type),
-                     quoted(op.f), print_json(op.value)));
+                     print_json(op.f), print_json(op.value)));
   } else {
     line(at, "operation",
          fmt::format(R"("index":{},"type":"{}","process":{},"kind":{})", op.index, to_text(op.type),
-                     op.process, quoted(op.f)));
+                     op.process, print_json(op.f)));
   }
 }
 
 Status MessageLog::finish() {
   if (!excerpt_.kind.empty())
     line(excerpt_.to, "broke",
-         fmt::format(R"("kind":{},"text":{})", quoted(excerpt_.kind), quoted(excerpt_.why)));
+         fmt::format(R"("kind":{},"text":{})", print_json(excerpt_.kind), print_json(excerpt_.why)));
   flush();
   return status_;
 }

@@ -1,5 +1,6 @@
 #include "controller/sim/trace/storyboard.h"
 
+#include "checkers/detail_members.h"
 #include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
@@ -18,10 +19,6 @@ constexpr std::size_t kRowsHeldMax = 60'000;
 constexpr std::size_t kEventTextMax = 30;
 constexpr std::uint64_t kGapMin = 5;  ///< smaller ones are only counted: a mark takes a row itself
 
-bool is_one_of(std::string_view name, std::initializer_list<std::string_view> names) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
-
 Rank rank_of(MessageWords::Subject subject) {
   switch (subject) {
     case MessageWords::Subject::kElection:
@@ -38,7 +35,7 @@ Rank rank_of(MessageWords::Subject subject) {
 
 Rank rank_of_event(std::string_view name) {
   if (name == "plant-active") return Rank::kOther;
-  return is_one_of(name, {"follows", "pre-vote-started"}) ? Rank::kElection : Rank::kTurn;
+  return name == "follows" || name == "pre-vote-started" ? Rank::kElection : Rank::kTurn;
 }
 
 /// "n2 leads term 4 from entry 7" at n2's line: without its name, when there is room.
@@ -73,18 +70,11 @@ std::string targets_of(const Value& value) {
 
 std::vector<NodeId> nodes_of(const Value& value) {
   std::vector<NodeId> nodes;
-  const Value* list = value.find("nodes");
-  if (list == nullptr || list->as_list() == nullptr) return nodes;
-  for (const Value& node : *list->as_list()) {
-    const NodeId id = node.as_string() != nullptr ? parse_node_name(*node.as_string()) : kNoNode;
+  for (const std::string& name : detail_texts(value, "nodes")) {
+    const NodeId id = parse_node_name(name);
     if (id != kNoNode) nodes.push_back(id);
   }
   return nodes;
-}
-
-std::int64_t number_of_fault(const Op& op) {
-  const Value* number = op.value.find("fault");
-  return number != nullptr && number->as_int() != nullptr ? *number->as_int() : 0;
 }
 
 /// What became of a message.
@@ -260,7 +250,7 @@ void Storyboard::fault(MonotonicTime at, const Op& op) {
   row.text = op.f + whom + (asked ? "" : fmt::format(" {}", to_text(op.type))) +
              (op.error.empty() ? "" : ": " + op.error);
   add(std::move(row));
-  const std::int64_t number = number_of_fault(op);
+  const std::int64_t number = detail_number(op.value, "fault");
   const bool starts = op.f.starts_with("start-");
   if (starts && asked) {
     const std::string what = op.f.substr(std::string_view("start-").size());

@@ -2,6 +2,7 @@
 
 #include "common/byte_text.h"
 #include "common/check.h"
+#include "common/user_text.h"
 #include "controller/svg/svg.h"
 
 #include <fmt/format.h>
@@ -114,10 +115,6 @@ std::int64_t part_of_way(std::int64_t from, std::int64_t to) {
 
 std::string moment(MonotonicTime at) {
   return fmt::format("{:.3f} s", (at - MonotonicTime()).seconds());
-}
-
-std::string count(std::uint64_t number, std::string_view what) {
-  return fmt::format("{} {}{}", number, what, number == 1 ? "" : "s");
 }
 
 /// The most frequent ones.
@@ -290,9 +287,9 @@ class Drawing {
                         kInk);
     if (left_out > 0)
       svg += line_of_text(fmt::format("{} of {} are shown. Omitted: {}.", drawn,
-                                      count(drawn + left_out, "row"), listed(figure_.left_out)));
+                                      plural(drawn + left_out, "row"), listed(figure_.left_out)));
     if (figure_.not_held > 0)
-      svg += line_of_text(fmt::format("Another {} came earlier.", count(figure_.not_held, "row")));
+      svg += line_of_text(fmt::format("Another {} came earlier.", plural(figure_.not_held, "row")));
     for (const StorySpan& span : figure_.spans) {
       if (span.kind != Span::kFault || !is_seen(figure_, span) ||
           !before_first(span.seen.value_or(UINT64_MAX)))
@@ -409,7 +406,7 @@ class Drawing {
     return svg::line(kMargin, y, width_ - kMargin, y,
                      {.stroke = kLine, .more = R"(stroke-dasharray="8 6" stroke-opacity="0.6")"}) +
            svg::rect(clients_ - 3, y - 7, kClientWidth - 30, 14, {.fill = kWhite}) +
-           svg::text(clients_, y + 4, fmt::format("... {} omitted ...", count(number, "row")),
+           svg::text(clients_, y + 4, fmt::format("... {} omitted ...", plural(number, "row")),
                      {.fill = kMuted});
   }
 

@@ -1,5 +1,6 @@
 #include "controller/systems/http/http_checker.h"
 
+#include "checkers/detail_members.h"
 #include "checkers/final_reads.h"
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/probe_times.h"
@@ -48,24 +49,19 @@ std::string name_in(const Value* value) {
   return value == nullptr || value->as_string() == nullptr ? std::string() : *value->as_string();
 }
 
-const Value::List& list_in(const Value* value) {
-  static const Value::List none;
-  return value == nullptr || value->as_list() == nullptr ? none : *value->as_list();
-}
-
 bool overlaps(const OperationRow& request, Window window) {
   return request.invoke < window.end && request.complete > window.begin;
 }
 
 std::set<std::string> targeted_by(const Value& fault, std::uint32_t nodes) {
   std::set<std::string> names;
-  for (const Value& node : list_in(fault.find("nodes"))) names.insert(name_in(&node));
+  for (const Value& node : detail_list(fault, "nodes")) names.insert(name_in(&node));
   if (fault.find("node") != nullptr) names.insert(name_in(fault.find("node")));
   std::map<std::string, std::set<std::string>> lost_peers;
   for (const char* member : {"cuts", "links"}) {
-    for (const Value& link : list_in(fault.find(member))) {
-      const Value::List& ends = list_in(&link);
-      if (ends.size() != 2) continue;
+    for (const Value& link : detail_list(fault, member)) {
+      if (link.as_list() == nullptr || link.as_list()->size() != 2) continue;
+      const Value::List& ends = *link.as_list();
       lost_peers[name_in(&ends.front())].insert(name_in(&ends.back()));
       lost_peers[name_in(&ends.back())].insert(name_in(&ends.front()));
     }
@@ -185,7 +181,8 @@ class HttpCheck {
       if (history_.process(i) != kNemesisProcess) continue;
       const Value value = value_at(i);
       const Value* measured = value.find("measured");
-      for (const Value& back : list_in(measured == nullptr ? nullptr : measured->find("returned"))) {
+      for (const Value& back :
+           measured == nullptr ? std::span<const Value>() : detail_list(*measured, "returned")) {
         Target* node = node_named(name_in(back.find("node")));
         const Value* planned = back.find("planned");
         if (node != nullptr && planned != nullptr && *planned == Value(false)) node->disturbed = true;

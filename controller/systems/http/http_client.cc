@@ -1,5 +1,6 @@
 #include "controller/systems/http/http_client.h"
 
+#include "checkers/detail_members.h"
 #include "common/check.h"
 #include "os/clocks.h"
 
@@ -28,10 +29,6 @@ struct Failure {
   const char* options = "";  ///< that are the likely cause if the very first requests fail
   bool timed_out = false;
 };
-
-std::string text_in(const Value* value) {
-  return value == nullptr || value->as_string() == nullptr ? std::string() : *value->as_string();
-}
 
 Duration timeout_of(const Value& request) {
   const Value* limit = request.find("timeout_ms");
@@ -137,15 +134,15 @@ Value::Map succeeded() {
 
 Value::Map Client::answer(const Value& request) {
   if (!settings_.ok()) return fatal_with(settings_.error().message);
-  const std::string f = text_in(request.find("f"));
+  const std::string f = detail_text(request, "f");
   if (f == "setup") return set_up(request);
   if (f != kGetNode && f != kGetUrl) return failed_with("unsupported");
-  const std::string node = text_in(request.find("node"));
+  const std::string node = detail_text(request, "node");
   const Value* nodes = request.find("nodes");
   const Destination to =
       f == kGetUrl ? destination_of_url(*settings_)
                    : destination_of_node(*settings_, node,
-                                         nodes == nullptr ? std::string() : text_in(nodes->find(node)));
+                                         nodes == nullptr ? std::string() : detail_text(*nodes, node));
   const std::optional<Failure> failure = get(*settings_, to, timeout_of(request));
   if (!failure) return succeeded();
   return {{"type", failure->timed_out ? "info" : "fail"}, {"error", failure->error}};
@@ -156,7 +153,7 @@ Value::Map Client::set_up(const Value& request) {
   std::vector<Destination> all;
   if (const Value* nodes = request.find("nodes"); nodes != nullptr && nodes->as_map() != nullptr) {
     for (const auto& [name, address] : *nodes->as_map())
-      all.push_back(destination_of_node(*settings_, name, text_in(&address)));
+      all.push_back(destination_of_node(*settings_, name, detail_text(*nodes, name)));
   }
   if (!settings_->url.empty()) all.push_back(destination_of_url(*settings_));
   for (const Destination& to : all) {
