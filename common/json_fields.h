@@ -1,6 +1,7 @@
 #pragma once
 // The JSON form of a record, from one list of its fields that serves to write and to read. The list is a
-// function `void json_fields(JsonFields&, Record&)` in the record's namespace or in `ordeal`.
+// function `void json_fields(JsonFields&, Record&)` in the record's namespace or in `ordeal`. Make it
+// `static`, because it is not found in an anonymous namespace. checkers/simple/outages.cc is a short example.
 //
 // A time is a number of nanoseconds. A node is its name. An empty optional and kNoNode are null.
 // Reading is lenient, so that the records of other releases open: a member that is absent or of another type
@@ -118,6 +119,7 @@ class JsonFields {
   }
 
   /// An enumerator from zero to `last`, as its word. Returns the word that was read if none has it.
+  /// A new last enumerator is read only once the list names it.
   template <class Enum>
   std::optional<std::string> word(std::string_view name, Enum& value, Enum last,
                                   std::type_identity_t<std::string_view (*)(Enum)> word_of) {

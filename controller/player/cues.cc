@@ -111,8 +111,7 @@ void Cues::follow_faults(std::size_t line) {
     const std::string targets =
         report::describe_targets(fault, static_cast<std::uint32_t>(cast_.nodes.size()));
     const std::string text = fmt::format(
-        "{} {}{}{}",
-        fault.traits().needs == FaultNeeds::kLeadershipTransfer ? "transfer leadership to" : fault.kind,
+        "{} {}{}{}", fault.traits().kind == FaultKind::kTransfer ? "transfer leadership to" : fault.kind,
         report::with_node_names(targets, cast_.nodes), parameters_of(op.value),
         fault.apply_error.empty() ? "" : " (not seen to take effect)");
     if (!fault.traits().lasts) return recording_.close(op.time, "fault", "", "\"text\":" + json_text(text));

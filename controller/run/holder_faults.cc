@@ -88,7 +88,7 @@ bool HolderFaults::is_due(const Applying& fault) const {
   return traits_of(fault.spec).fate != NodeFate::kPaused ||
          std::ranges::none_of(applying_, [&](const auto& other) {
            return other.second.process == fault.process &&
-                  traits_of(other.second.spec).layer == FaultLayer::kMachine;
+                  std::holds_alternative<ClockFault>(other.second.spec);
          });
 }
 

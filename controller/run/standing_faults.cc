@@ -23,8 +23,7 @@ bool StandingFaults::run_due(MonotonicTime now, const ClusterView& cluster, RunO
 
 /// A transfer may be verified when the old leader has agreed to it, which is before the new one leads.
 bool StandingFaults::awaits_leader(MonotonicTime now, NodeId leader) {
-  const bool transfers =
-      began() && fault_traits(requests_[next_ - 1].fault).needs == FaultNeeds::kLeadershipTransfer;
+  const bool transfers = began() && fault_traits(requests_[next_ - 1].fault).kind == FaultKind::kTransfer;
   const NodeId wanted = runner_.last_transfer();
   if (!transfers || leader == wanted) {
     leader_deadline_.reset();

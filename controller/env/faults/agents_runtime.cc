@@ -20,16 +20,23 @@ Agents::Wanted Agents::wanted_of(NodeId node) const {
     if (!is_for_runtime(known.spec) || known.stage == Stage::kRemoving ||
         std::find(known.nodes.begin(), known.nodes.end(), node) == known.nodes.end())
       continue;
-    if (const auto* cpu = std::get_if<CpuFault>(&known.spec)) {
-      wanted.share = wanted.share == 0 ? cpu->share : std::min(wanted.share, cpu->share);
-    } else if (const auto* kill = std::get_if<KillFault>(&known.spec)) {
-      wanted.clean = kill->clean && (wanted.clean || wanted.condition != Condition::kDead);
-      wanted.deletes_pod = wanted.deletes_pod || kill->deletes_pod;
-      wanted.condition = Condition::kDead;
-    } else {
-      ORDEAL_CHECK(traits_of(known.spec).fate == NodeFate::kPaused);
-      if (wanted.condition != Condition::kDead) wanted.condition = Condition::kPaused;
-    }
+    match(
+        known.spec,
+        [&](const CpuFault& cpu) {
+          wanted.share = wanted.share == 0 ? cpu.share : std::min(wanted.share, cpu.share);
+        },
+        [&](const KillFault& kill) {
+          wanted.clean = kill.clean && (wanted.clean || wanted.condition != Condition::kDead);
+          wanted.deletes_pod = wanted.deletes_pod || kill.deletes_pod;
+          wanted.condition = Condition::kDead;
+        },
+        [&](const PauseFault&) {
+          if (wanted.condition != Condition::kDead) wanted.condition = Condition::kPaused;
+        },
+        [](const OneOf<PartitionFault, PowerFault, ClockFault, PacketFault, DiskFault, TransferFault,
+                       MembersFault, MemoryFault, RequestFault, CommandFault, RemoteFault> auto&) {
+          ORDEAL_CHECK(false);
+        });
   }
   return wanted;
 }
