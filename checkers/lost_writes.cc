@@ -44,8 +44,8 @@ std::vector<ReplicaLoss> name_replicas(std::map<NodeId, ReplicaLoss> by_node) {
 }
 
 std::optional<LostWrites> lost_writes(const Finding& finding) {
-  if (finding.details.as_map() == nullptr) return std::nullopt;
-  return JsonFields::member<std::optional<LostWrites>>(*finding.details.as_map(), kLostWritesMember);
+  if (finding.details.find(kLostWritesMember) == nullptr) return std::nullopt;
+  return JsonFields::member<LostWrites>(*finding.details.as_map(), kLostWritesMember);
 }
 
 void set_lost_writes(const LostWrites& counts, Finding& finding) {

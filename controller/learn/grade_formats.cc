@@ -53,11 +53,9 @@ std::string grades_as_text(const std::vector<Grade>& grades) {
 
 std::string xml_text(const std::string& text) {
   std::string out = report::escape_html(text);
-  // An attribute would lose its line feeds, and XML forbids U+FFFE and U+FFFF.
-  for (const std::string_view raw : {"\n", "\xef\xbf\xbe", "\xef\xbf\xbf"}) {
-    for (auto at = out.find(raw); at != std::string::npos; at = out.find(raw, at))
-      out.replace(at, raw.size(), raw == "\n" ? "&#10;" : "?");
-  }
+  // An attribute would lose its line feeds.
+  for (auto at = out.find('\n'); at != std::string::npos; at = out.find('\n', at))
+    out.replace(at, 1, "&#10;");
   return out;
 }
 

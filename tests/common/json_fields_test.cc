@@ -48,12 +48,12 @@ void json_fields(JsonFields& json, Delivery& delivery) {
 TEST(JsonFields, ReadsWhatItWrote) {
   const Delivery delivery{"a", Duration(), {{NodeId(2), 5, Postage::kExpress}, {}}, {{"fuel", 1.5}}, true};
   EXPECT_EQ(*JsonFields::read<Delivery>(JsonFields::write(delivery)), delivery);
-  EXPECT_EQ(to_full_text(JsonFields::value_of(delivery.parcels)),
+  EXPECT_EQ(to_text(JsonFields::value_of(delivery.parcels)),
             R"([{grams: 5, postage: "express", to: "n2"} {grams: 0, postage: "standard", to: nil}])");
 }
 
 TEST(JsonFields, LeavesOutOnlyTheOptionalFieldsThatAreNotSet) {
-  EXPECT_EQ(to_full_text(JsonFields::write(Delivery())), R"({driver: "unnamed", parcels: [], took: nil})");
+  EXPECT_EQ(to_text(JsonFields::write(Delivery())), R"({driver: "unnamed", parcels: [], took: nil})");
 }
 
 TEST(JsonFields, ReadsMembersOfAnotherTypeAsEmpty) {

@@ -35,7 +35,7 @@ TEST(GradeFormats, ANameCannotAddALineOrHideAFormula) {
   const std::vector<Grade> grades = {{"a", "\t=1\nbo\xef\xbf\xbf", {}, {}}};
   EXPECT_THAT(print_grades(grades, "text"), HasSubstr("a ( =1 bo"));
   EXPECT_THAT(print_grades(grades, "csv"), HasSubstr("\"' =1 bo"));
-  EXPECT_THAT(print_grades(grades, "junit"), HasSubstr("=1&#10;bo?:"));
+  EXPECT_THAT(print_grades(grades, "junit"), HasSubstr("=1&#10;bo\xef\xbf\xbd:"));
 }
 
 TEST(GradeFormats, JunitTellsFailuresFromErrorsAndEscapesMarkup) {
