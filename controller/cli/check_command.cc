@@ -291,7 +291,7 @@ int check_command(const CheckCommandOptions& options) {
     std::fflush(stdout);
     const int code = check_one(one);
     fmt::print("\n");
-    table += fmt::format("  {:<8} {}\n", verdict_of_exit(code), terminal_text(path, 4096));
+    table += fmt::format("  {:<8} {}\n", report::verdict_of_exit(code), terminal_text(path, 4096));
     worst = worst_exit(worst, code);
   }
   fmt::print("{} histories:\n{}", paths.size(), table);

@@ -31,7 +31,7 @@ constexpr const char* kExperimentExitCodes =
 
 struct ExperimentFlags {
   ExperimentOptions run;
-  ExperimentFile file;
+  experiments::ExperimentFile file;
   ClaimsOptions claims;
 };
 
@@ -152,14 +152,14 @@ experiments::Runner::OnProgress show_runs(const std::string& environment, double
 }
 
 /// The command that repeats it, for its report.
-std::string experiment_command_line(const ExperimentFile& file, const std::string& environment) {
+std::string experiment_command_line(const experiments::ExperimentFile& file, const std::string& environment) {
   std::string command = "ordeal experiment " + report::shell_word(file.path);
   if (!file.system.empty()) command += " --system " + report::shell_word(file.system);
   for (const std::string& setting : file.settings) command += " --set " + report::shell_word(setting);
   return environment.empty() ? command : command + " --env " + environment;
 }
 
-int experiment_command(const ExperimentFile& file, const ExperimentOptions& options) {
+int experiment_command(const experiments::ExperimentFile& file, const ExperimentOptions& options) {
   Result<Experiment> experiment = load_experiment(file);
   if (!experiment.ok()) return experiment_failed(experiment.error());
   if (options.other_builds &&

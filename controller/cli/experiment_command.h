@@ -15,7 +15,6 @@
 namespace ordeal::cli {
 
 using experiments::ChosenExperiment;
-using experiments::ExperimentFile;
 
 struct ExperimentOptions : experiments::BatchOptions {
   ParallelOptions parallel;

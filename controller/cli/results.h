@@ -16,7 +16,6 @@
 namespace ordeal::cli {
 
 using report::CommandResult;
-using report::verdict_of_exit;
 
 /// Without `length`, its duration is the time since the previous result.
 void record_result(CommandResult result, std::optional<Duration> length = std::nullopt);

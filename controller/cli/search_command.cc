@@ -45,7 +45,7 @@ void report_search(const search::Outcome& outcome) {
   for (const std::string& note : outcome.notes) fmt::print("not checked: {}\n", printable(note));
   fmt::print("{}\n", summary.conclusion());
   fmt::print("page: {}\n", printable(outcome.page.string()));
-  record_result({outcome.system, summary.exit_code(), verdict_of_exit(summary.exit_code()),
+  record_result({outcome.system, summary.exit_code(), report::verdict_of_exit(summary.exit_code()),
                  summary.conclusion(), "", std::nullopt, outcome.page,
                  Value::Map{{"runs", count(summary.runs)},
                             {"decided", count(summary.decided)},

@@ -135,7 +135,8 @@ void list_seed(const sim::SimResult& result, const sim::HuntTally& tally) {
   std::fflush(stdout);
   if (tally.bad() + tally.unknown() > kSeedResultsMax) return;
   const int code = result.bad() ? kExitInvalid : kExitUnknown;
-  record_result({fmt::format("seed {}", result.seed), code, verdict_of_exit(code), why, "", result.seed});
+  record_result(
+      {fmt::format("seed {}", result.seed), code, report::verdict_of_exit(code), why, "", result.seed});
 }
 
 int write_hashes(const SimCommandOptions& options, const std::vector<campaign::SeedTrace>& traces) {
@@ -156,7 +157,7 @@ int conclude_search(const SimCommandOptions& options, const Plan& given, campaig
   CommandResult result = result_of_hunt(seeds, hunt);
   result.exit_code =
       worst_exit(conclude(options, given, hunt, ending), cut_short ? kExitUnknown : kExitValid);
-  result.verdict = ending.verdict = verdict_of_exit(result.exit_code);
+  result.verdict = ending.verdict = report::verdict_of_exit(result.exit_code);
   result.report = ending.report;
   ending.unchecked = unchecked_of_hunt(hunt);
   print_sim_ending(ending);
@@ -190,7 +191,7 @@ int run_campaigns(SimCommandOptions options, const Plan& given) {
   if (campaign::interrupted()) fmt::print("interrupted: ");
   fmt::print("{}\n", found.text());
   const int code = found.found() > 0 ? kExitInvalid : campaign::interrupted() ? kExitUnknown : kExitValid;
-  record_result({"campaigns", code, verdict_of_exit(code), found.text()});
+  record_result({"campaigns", code, report::verdict_of_exit(code), found.text()});
   return code;
 }
 
