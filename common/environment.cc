@@ -24,6 +24,7 @@ struct Describe {
   Value::Map operator()(const KillFault& fault) const {
     Value::Map map{{"nodes", JsonFields::value_of(fault.nodes)}};
     if (fault.clean) map.emplace("clean", true);
+    add(map, "grace-ns", fault.declared_grace.value_or(Duration()).ns());
     return map;
   }
   Value::Map operator()(const PauseFault& fault) const {

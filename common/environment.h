@@ -34,8 +34,14 @@ struct PartitionFault {
 /// answers.
 struct KillFault {
   std::vector<NodeId> nodes;
-  bool clean = false;        ///< SIGTERM first, and a few seconds to obey
+  bool clean = false;        ///< SIGTERM first, and the grace period to obey
   bool deletes_pod = false;  ///< instead of a signal, Kubernetes deletes the node's pod and makes another
+  std::optional<Duration> declared_grace = {};  ///< by the system
+
+  static constexpr Duration kDefaultGrace = seconds(10);
+  /// Below the time that the run loop waits for a fault.
+  static constexpr Duration kGraceMax = seconds(30);
+  [[nodiscard]] Duration grace() const { return clean ? declared_grace.value_or(kDefaultGrace) : Duration(); }
 };
 /// The node's process gets SIGSTOP; removing the fault sends SIGCONT.
 struct PauseFault {

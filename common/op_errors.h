@@ -8,6 +8,8 @@
 namespace ordeal {
 
 inline constexpr std::string_view kErrorClientProgram = "the client program";  ///< no fault of the system
+/// It died, or printed something that is not an answer.
+inline constexpr std::string_view kErrorClientFailed = "the client program failed";
 inline constexpr std::string_view kErrorRunEnded = "the run ended";
 inline constexpr std::string_view kErrorConnectionLost = "connection lost";
 inline constexpr std::string_view kErrorNotSent = "not sent";

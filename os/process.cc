@@ -143,6 +143,8 @@ Result<Process> Process::start(Options options) {
   child.errors = out.get();
   child.folder = options.folder;
   child.file_calls = options.file_calls;
+  child.mounts = options.mounts;
+  child.mounts_of = options.mounts_of;
   if (!options.user.empty()) {
     auto found = find_identity(options.user);
     if (!found.ok()) return found.error();

@@ -4,6 +4,7 @@
 
 #include "common/result.h"
 #include "common/time.h"
+#include "os/spawn.h"
 
 #include <sys/types.h>
 
@@ -33,7 +34,9 @@ class Process {
     std::string folder = {};     ///< to work in; empty: this process's own
     int input = -1;  ///< descriptors in place of the empty input and of the log for standard output
     int output = -1;
-    int file_calls = -1;  ///< as in SpawnOptions
+    int file_calls = -1;                 ///< as in SpawnOptions
+    std::vector<BindMount> mounts = {};  ///< likewise
+    std::string mounts_of = {};          ///< likewise
   };
 
   /// kNotFound: there is no such program, or user. kUnsupported: this process may not become that user.

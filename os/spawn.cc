@@ -13,6 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <sys/mount.h>
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
@@ -55,9 +56,29 @@ bool hand_over(int descriptor, int as) {
   return (descriptor == as ? ::fcntl(as, F_SETFD, 0) : ::dup2(descriptor, as)) >= 0;
 }
 
+bool bind_privately(const std::vector<BindMount>& mounts) {
+  if (mounts.empty()) return true;
+  if (::unshare(CLONE_NEWNS) != 0 || ::mount("none", "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
+    return false;
+  return std::ranges::all_of(mounts, [](const BindMount& each) {
+    return ::mount(each.from.c_str(), each.to.c_str(), nullptr, MS_BIND | MS_REC, nullptr) == 0;
+  });
+}
+
+/// setns alone would leave a chroot. The descriptors close with the exec.
+bool join_mounts(const std::string& process) {
+  if (process.empty()) return true;
+  const int folder = ::open(process.c_str(), O_PATH | O_CLOEXEC);
+  const int root = ::openat(folder, "root", O_PATH | O_CLOEXEC);
+  const int cwd = ::openat(folder, "cwd", O_PATH | O_CLOEXEC);
+  return ::setns(::openat(folder, "ns/mnt", O_RDONLY | O_CLOEXEC), CLONE_NEWNS) == 0 && ::fchdir(root) == 0 &&
+         ::chroot(".") == 0 && ::fchdir(cwd) == 0;
+}
+
 /// False, with errno set, when a step failed.
 bool enter(const SpawnOptions& options) {
   if (options.network_namespace >= 0 && ::setns(options.network_namespace, CLONE_NEWNET) != 0) return false;
+  if (!bind_privately(options.mounts) || !join_mounts(options.mounts_of)) return false;
   if (!hand_over(options.input, STDIN_FILENO) || !hand_over(options.output, STDOUT_FILENO) ||
       !hand_over(options.errors, STDERR_FILENO) || !hand_over(options.channel, kChannel))
     return false;

@@ -21,6 +21,12 @@ struct Identity {
   std::vector<gid_t> groups;
 };
 
+/// A folder or a file, with all that is mounted below it, is to appear at another path too.
+struct BindMount {
+  std::string from;
+  std::string to;  ///< must exist
+};
+
 /// The signals that this process blocks or ignores, as the child finds them.
 enum class Signals : std::uint8_t {
   kInherit,
@@ -58,6 +64,12 @@ struct SpawnOptions {
   /// A Unix socket that gets the listener of the child's file calls (file_call_filter.h). Needs
   /// CAP_SYS_ADMIN.
   int file_calls = -1;
+  /// Made in this order, in a mount namespace of the child's own. It still sees what this process mounts
+  /// later in a shared mount. Needs CAP_SYS_ADMIN.
+  std::vector<BindMount> mounts = {};
+  /// A folder /proc/PID. The child joins the mount namespace of that process, with its root and its working
+  /// folder. Needs CAP_SYS_ADMIN.
+  std::string mounts_of = {};
 };
 
 /// The caller reaps the child. kResourceExhausted: there is no room for a process. kInternal: the child could

@@ -12,6 +12,7 @@ class CausalSessionWorkload : public RwRegisterWorkload {
   using RwRegisterWorkload::RwRegisterWorkload;
 
   [[nodiscard]] std::string_view name() const override { return "causal-session"; }
+  [[nodiscard]] bool accepts_empty_keys() const override { return true; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 };
 

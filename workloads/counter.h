@@ -33,6 +33,7 @@ class CounterWorkload : public Workload {
   void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
   std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
+  [[nodiscard]] std::optional<Op> change_of(const Value& key) override { return make_op({}, "add", key, 1); }
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 

@@ -40,6 +40,7 @@ class KafkaWorkload : public Workload {
   [[nodiscard]] bool compares_final_reads() const override { return true; }
   [[nodiscard]] bool is_behind(const Op& answer) const override;
   [[nodiscard]] Op probe() const override { return make_op({}, "ping", kProbeKey); }
+  [[nodiscard]] bool judges_each_key() const override { return false; }
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "ping"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 

@@ -30,6 +30,10 @@ std::optional<Op> ListAppendWorkload::next_final(Rng& rng, ProcessId process) {
   return key ? std::optional(read_transaction(process, *key)) : std::nullopt;
 }
 
+std::optional<Op> ListAppendWorkload::change_of(const Value& key) {
+  return make_op({}, "txn", {}, Value::List{Value(Value::List{"append", key, ++last_element_})});
+}
+
 Op ListAppendWorkload::probe() const {
   return read_transaction({}, kProbeKey);
 }

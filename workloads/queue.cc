@@ -31,7 +31,25 @@ QueueWorkload::Queue& QueueWorkload::find(const Op& invoke) {
   return *std::ranges::find_if(queues_, [&](const Queue& queue) { return invoke.key == Value(queue.name); });
 }
 
+void QueueWorkload::follow_values(const Op& invoke, const Op& completion) {
+  Queue& queue = find(invoke);
+  if (invoke.f == "dequeue" && completion.type == OpType::kInfo) ++queue.unknown_dequeues;
+  if (completion.type != OpType::kOk) return;
+  if (invoke.f == "enqueue") {
+    if (queue.delivered.erase(invoke.value) == 0) queue.missing.insert(invoke.value);
+  } else if (queue.missing.erase(completion.value) == 0) {
+    queue.delivered.insert(completion.value);
+  }
+}
+
+bool QueueWorkload::is_behind(const Op& answer) const {
+  const auto is_asked = [&](const Queue& queue) { return answer.key == Value(queue.name); };
+  const Queue& queue = *std::ranges::find_if(queues_, is_asked);
+  return queue.missing.size() > queue.unknown_dequeues;
+}
+
 void QueueWorkload::completed(const Op& invoke, const Op& completion) {
+  follow_values(invoke, completion);
   const bool in = invoke.f == "enqueue" && completion.type != OpType::kFail;
   const bool out = invoke.f == "dequeue" && completion.type == OpType::kOk && !completion.value.is_nil();
   find(invoke).length += static_cast<int>(in) - static_cast<int>(out);
@@ -59,6 +77,7 @@ std::optional<Op> QueueWorkload::next_final(Rng& rng, ProcessId process) {
 }
 
 void QueueWorkload::completed_final(const Op& invoke, const Op& completion) {
+  follow_values(invoke, completion);
   if (completion.type != OpType::kOk || !completion.value.is_nil()) return;
   Queue& queue = find(invoke);
   ++queue.seen_empty;

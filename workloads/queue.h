@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,17 +37,26 @@ class QueueWorkload : public Workload {
   void completed_final(const Op& invoke, const Op& completion) override;
   [[nodiscard]] bool asks_again(const Op& answer) const override;
   [[nodiscard]] Op probe() const override { return make_op({}, "dequeue", kProbeKey); }
+  [[nodiscard]] bool hides_values() const override { return true; }
+  [[nodiscard]] bool is_behind(const Op& answer) const override;
+  [[nodiscard]] std::optional<Op> change_of(const Value& key) override {
+    return make_op({}, "enqueue", key, ++last_value_);
+  }
   [[nodiscard]] bool idempotent(std::string_view /*f*/) const override { return false; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 
  private:
   struct Queue {
     std::string name;
-    std::int64_t length = 0;  ///< about: what may have gone in, without what came out
-    int seen_empty = 0;       ///< after the heal
+    std::int64_t length = 0;           ///< about: what may have gone in, without what came out
+    int seen_empty = 0;                ///< after the heal
+    std::set<Value> missing = {};      ///< acknowledged, and not delivered
+    std::set<Value> delivered = {};    ///< and not acknowledged, or delivered twice
+    std::size_t unknown_dequeues = 0;  ///< each may have taken a value
   };
 
   [[nodiscard]] Queue& find(const Op& invoke);
+  void follow_values(const Op& invoke, const Op& completion);
 
   const Options options_;
   std::vector<Queue> queues_;

@@ -127,9 +127,16 @@ std::optional<Op> RegisterWorkload::next(Rng& rng, ProcessId process) {
   if (candidates.empty()) return std::nullopt;
   Key& key = live_[pick_key(candidates, rng)];
   Op op = make_op(key, rng, process);
+  if (op.f == "write" && is_time_to_write_once()) {
+    Key once = fresh_key();
+    op.key = once.name;
+    retire(std::move(once.name));
+    return op;
+  }
+  if (op.f == "write" && key.must_be_read) op = ordeal::make_op(process, "read", key.name);
   ++key.issued;
   ++key.open;
-  if (worn_out(key)) retire(key);
+  if (worn_out(key)) retire(std::exchange(key, fresh_key()).name);
   return op;
 }
 
@@ -142,8 +149,9 @@ void RegisterWorkload::completed(const Op& invoke, const Op& completion) {
   ORDEAL_CHECK(it->open > 0);
   --it->open;
   learn(*it, completion);
+  if (completion.type == OpType::kOk) it->must_be_read = false;
   if (completion.type == OpType::kInfo && !idempotent(invoke.f)) ++it->unknown;
-  if (worn_out(*it)) retire(*it);
+  if (worn_out(*it)) retire(std::exchange(*it, fresh_key()).name);
 }
 
 std::optional<Op> RegisterWorkload::next_final(Rng& rng, ProcessId process) {
@@ -201,11 +209,27 @@ bool RegisterWorkload::worn_out(const Key& key) const {
   return key.issued >= options_.operations_per_key || 2 * key.unknown >= options_.concurrency_per_key;
 }
 
-void RegisterWorkload::retire(Key& key) {
-  just_retired_.emplace_back(key.name);
-  retired_.push_back(std::move(key.name));
+void RegisterWorkload::retire(std::string name) {
+  just_retired_.emplace_back(name);
+  retired_.push_back(std::move(name));
   if (retired_.size() > kRetiredMax) retired_.pop_front();
-  key = fresh_key();
+}
+
+/// One write in eight at first, and ever fewer, so that the final reads of a long run still cover every key.
+bool RegisterWorkload::is_time_to_write_once() {
+  if (!options_.writes_once || ++overwrites_ < 8 + written_once_ / 16) return false;
+  overwrites_ = 0;
+  ++written_once_;
+  return true;
+}
+
+std::optional<Op> RegisterWorkload::change_of(const Value& key) {
+  Rng rng(0);
+  return ordeal::make_op({}, "write", key, fresh_value(rng, ProcessId()));
+}
+
+void RegisterWorkload::node_restarts() {
+  for (Key& key : live_) key.must_be_read = options_.read_weight > 0;
 }
 
 /// Keeps the last few values by the server's order where it is told, since completions overtake each other.

@@ -24,6 +24,9 @@ struct RegisterOptions {
   std::uint32_t concurrency_per_key = 4;
   /// Whole numbers instead, each once: what every database can hold. Set by the run, not by a plan.
   bool numbers = false;
+  /// Some keys are written only once, because a key that is overwritten all the time hides a lost write. Set
+  /// by the run too.
+  bool writes_once = false;
   bool unique_values = true;  ///< "<process>-<sequence>", so that a value names its write; else "0" to "4"
   std::uint32_t read_weight = 5;
   std::uint32_t write_weight = 3;
@@ -45,6 +48,9 @@ class RegisterWorkload : public Workload {
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
   std::uint64_t read_back_all(std::size_t keys_max) override;
   void completed_final(const Op& invoke, const Op& completion) override;
+  [[nodiscard]] std::optional<Op> change_of(const Value& key) override;
+  /// Each key is then read before it is written again.
+  void node_restarts() override;
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
   [[nodiscard]] Result<LiveRegisters> live_checker() const override;
@@ -59,6 +65,7 @@ class RegisterWorkload : public Workload {
     /// What the register was seen to hold, oldest first; nil is "never written". What a cas expects.
     std::vector<Value> seen{Value()};
     std::uint64_t seen_version = 0;  ///< the server's order of the last of these, when it said so
+    bool must_be_read = false;
   };
 
   [[nodiscard]] Key fresh_key();
@@ -66,9 +73,10 @@ class RegisterWorkload : public Workload {
   [[nodiscard]] std::size_t pick_key(const std::vector<std::size_t>& candidates, Rng& rng) const;
   [[nodiscard]] bool has_room(const Key& key) const;
   [[nodiscard]] bool worn_out(const Key& key) const;
-  void retire(Key& key);
+  void retire(std::string name);
   void learn(Key& key, const Op& completion) const;
   [[nodiscard]] Op make_op(Key& key, Rng& rng, ProcessId process);
+  [[nodiscard]] bool is_time_to_write_once();
   [[nodiscard]] Value fresh_value(Rng& rng, ProcessId process);
   void plan_final_reads(Rng& rng);
 
@@ -79,6 +87,8 @@ class RegisterWorkload : public Workload {
   std::deque<std::string> retired_;  ///< the last kRetiredMax
   std::vector<Value> just_retired_;  ///< not yet taken
   std::int64_t last_number_ = 0;
+  std::uint64_t written_once_ = 0;                     ///< keys
+  std::uint64_t overwrites_ = 0;                       ///< since the last of them
   std::map<ProcessId, std::uint64_t> values_written_;  ///< per process that is in use
   std::optional<std::deque<std::string>> final_reads_;
 };

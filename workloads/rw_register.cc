@@ -34,6 +34,10 @@ std::optional<Op> RwRegisterWorkload::next_final(Rng& rng, ProcessId process) {
   return key ? std::optional(read_transaction(process, *key)) : std::nullopt;
 }
 
+std::optional<Op> RwRegisterWorkload::change_of(const Value& key) {
+  return make_op({}, "txn", {}, Value::List{Value(Value::List{"w", key, ++last_value_})});
+}
+
 Op RwRegisterWorkload::probe() const {
   return read_transaction({}, kProbeKey);
 }

@@ -37,6 +37,7 @@ class RwRegisterWorkload : public Workload {
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
   std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
   [[nodiscard]] Op probe() const override;
+  [[nodiscard]] std::optional<Op> change_of(const Value& key) override;
   [[nodiscard]] bool idempotent(std::string_view /*f*/) const override { return false; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 

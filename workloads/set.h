@@ -34,6 +34,10 @@ class SetWorkload : public Workload {
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
   std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
   [[nodiscard]] bool is_behind(const Op& answer) const override;
+  [[nodiscard]] bool judges_each_key() const override { return true; }
+  [[nodiscard]] std::optional<Op> change_of(const Value& key) override {
+    return make_op({}, "add", key, ++last_element_);
+  }
   [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 

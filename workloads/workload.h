@@ -79,6 +79,17 @@ class Workload {
   [[nodiscard]] virtual bool compares_final_reads() const { return false; }
   /// The checkers allow a read to lag behind, but not a node's last final read.
   [[nodiscard]] virtual bool allows_stale_reads() const { return compares_final_reads(); }
+  /// An acknowledged value may be out of sight for a while, as a message is that somebody has received.
+  [[nodiscard]] virtual bool hides_values() const { return false; }
+  /// The last checker of its own models needs only the events of one key to judge that key's final reads.
+  [[nodiscard]] virtual bool judges_each_key() const { return compares_final_reads(); }
+  /// Its own checkers take a key that has lost all its writes for a stale one.
+  [[nodiscard]] virtual bool accepts_empty_keys() const { return false; }
+  /// A new change of this key, which no condition can fail. It is for after the final reads, so `completed`
+  /// is not told of it. None: the workload has no such operation.
+  [[nodiscard]] virtual std::optional<Op> change_of(const Value& /*key*/) { return std::nullopt; }
+  /// A node of an external system was down, and may have lost its latest writes.
+  virtual void node_restarts() {}
   /// Whether this answer to a final read does not fit the changes that were acknowledged. Where stale reads
   /// are allowed, the read is then repeated.
   [[nodiscard]] virtual bool is_behind(const Op& /*answer*/) const { return false; }

@@ -560,6 +560,15 @@ const std::vector<ConsistencyLevelInfo>& list_consistency_levels() {
   return infos;
 }
 
+std::optional<LevelTraits> find_level_traits(std::string_view name) {
+  const Level* level = find_level(name);
+  if (level == nullptr) return std::nullopt;
+  const bool is_causal = !level->versions || level->lists == ListLevel::kCausalConvergence;
+  return LevelTraits{level->versions == ClaimsOf::kEveryWrite,
+                     is_causal || level->lists == ListLevel::kMonotonicWrites ||
+                         (level->isolation && level->isolation->second != SessionOrder::kNone)};
+}
+
 std::unique_ptr<Checker> make_consistency_checker(std::string_view name) {
   const Level* level = find_level(name);
   return level == nullptr ? nullptr : std::make_unique<ConsistencyChecker>(*level);

@@ -20,6 +20,14 @@ struct ConsistencyLevelInfo {
 /// From weak to strong, as far as they can be compared.
 [[nodiscard]] const std::vector<ConsistencyLevelInfo>& list_consistency_levels();
 
+/// What a level says about the order of a key's writes.
+struct LevelTraits {
+  bool orders_all_writes = false;      ///< replicas that have every write hold the same values
+  bool orders_session_writes = false;  ///< a session's later write replaces its earlier one
+};
+/// Nothing when there is no such level.
+[[nodiscard]] std::optional<LevelTraits> find_level_traits(std::string_view name);
+
 /// Null when there is no such level. The checker has the level's name. A history that does not tell enough
 /// for it gives unknown with the reason.
 [[nodiscard]] std::unique_ptr<Checker> make_consistency_checker(std::string_view name);

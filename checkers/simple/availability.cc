@@ -52,6 +52,7 @@ struct OkGap {
   std::optional<OperationRow> before;  ///< the operation whose ok came at `from`
   std::optional<OperationRow> after;   ///< the one that ended it
   std::optional<OperationRow> last_ok;
+  std::optional<Duration> last_success = {};
 
   void end_at(AskingTime now, const std::optional<OperationRow>& ok) {
     if (now.asked - last.asked > length) {
@@ -62,6 +63,7 @@ struct OkGap {
     }
     last = now;
     last_ok = ok;
+    if (ok) last_success = now.real;
   }
 };
 
@@ -464,20 +466,32 @@ class AvailabilityRun {
         open_within(probe, from, history_.time(std::min<std::size_t>(calm.end, history_.size() - 1)));
     const std::string told = probe.told.empty() ? error_of(probe.row) : probe.told;
     if (length < recovery_limit() || !outages.outages.empty() || told == kDiskFull) return;
-    const std::string what = probe.node.empty() ? fmt::format("no {} was served", probe.kind)
-                                                : fmt::format("{} served no request", probe.node);
+    const std::string kind = probe.kind.empty() ? "request" : probe.kind;
+    const std::string what = probe.node.empty() ? fmt::format("no {}{}{} was served", kind,
+                                                              probe.key.empty() ? "" : " of ", probe.key)
+                                                : fmt::format("{} served no {}", probe.node, kind);
     if (told.starts_with(kErrorClientProgram)) {
       return builder_.leave_unchecked(
           "recovery-time", fmt::format("why {} for {:.3f}s, because the {}", what, length.seconds(), told));
     }
-    const std::string why =
-        fmt::format("{} for {:.3f}s from {:.3f}s on, though no fault was active and {}{}; the limit is {}s",
-                    what, length.seconds(), from.seconds(),
-                    probe.node.empty() ? "this kind of operation had worked before"
-                                       : "the plan expects every node to serve",
-                    told_text(told), *limits_.recovery_seconds);
+    const std::string before = probe.nodes > 0
+                                   ? fmt::format("{} nodes had done so before the first fault", probe.nodes)
+                               : probe.node.empty() ? "this kind of operation had worked before"
+                                                    : "the plan expects every node to serve";
+    const std::string why = fmt::format(
+        "{} for {:.3f}s from {:.3f}s on, though no fault was active and {}{}; the limit is {}s{}", what,
+        length.seconds(), from.seconds(), before, told_text(told), *limits_.recovery_seconds,
+        probe.nodes > 0 ? last_service_text(probe) + ". If a node may stay away, set expect.every_node: false"
+                        : "");
     accuse(probe.node.empty() ? "kind-not-recovered" : "node-not-recovered",
            {{.invoke = probe.row.invoke, .complete = std::nullopt, .text = why}}, why);
+  }
+
+  /// The examiner counts the nodes only at the end, long after the cause.
+  [[nodiscard]] std::string last_service_text(const RecoveryProbe& probe) const {
+    const auto node = nodes_.find(parse_node_name(probe.node));
+    if (node == nodes_.end() || !node->second.last_success) return {};
+    return fmt::format(". Its last success of any kind was at {:.3f}s", node->second.last_success->seconds());
   }
 
   [[nodiscard]] static std::string told_text(const std::string& told) {

@@ -1,5 +1,6 @@
 #include "checkers/simple/probe_times.h"
 
+#include "checkers/detail_members.h"
 #include "checkers/final_reads.h"
 
 #include <map>
@@ -22,9 +23,13 @@ std::vector<RecoveryProbe> recovery_probes(const HistoryTable& history) {
       open[number] = probes.size();
       probes.push_back(
           {{i, OperationRow::kOpen}, text("f"), text("node"), "", value.find(kExaminerMark) != nullptr});
+      if (const Value* key = value.find("key")) probes.back().key = to_text(*key);
+      probes.back().nodes = detail_number(value, "nodes");
     } else if (const auto ended = open.extract(number)) {
       probes[ended.mapped()].row.complete = i;
       probes[ended.mapped()].told = text("error");
+      if (probes[ended.mapped()].nodes > 0 && !text("node").empty())
+        probes[ended.mapped()].node = text("node");
     }
   }
   return probes;

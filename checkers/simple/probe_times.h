@@ -3,6 +3,7 @@
 
 #include "checkers/history_table.h"
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,9 @@ struct RecoveryProbe {
   std::string node;  ///< that had to serve; empty: any
   std::string told;  ///< what the nodes said before one served
   bool of_examiner = false;
+  std::string key = {};  ///< that had to take a change; empty: any
+  std::int64_t nodes =
+      0;  ///< that had served before, of which `node` is one; 0: their number does not matter
 };
 
 /// In the order of their beginnings.

@@ -77,6 +77,8 @@ Status load_system(CampaignOptions& options) {
     return invalid_argument(
         "--attach needs --system FOLDER, which provides the client program for the running nodes. For a web "
         "service, use --system http");
+  if (options.system->needs_shared_folder() && options.place->name != env::kDefaultPlace)
+    return invalid_argument("system.yaml uses {{shared}}, which only local nodes have. Use --env local");
   if (Status guarded = guard_secrets(options); !guarded.ok()) return guarded;
   if (runs_local_programs(options)) {
     const std::vector<std::string> missing = options.system->missing_needs(options.plan);

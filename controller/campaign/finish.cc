@@ -4,6 +4,8 @@
 #include "controller/campaign/live_finding.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/promise.h"
+#include "controller/plan/system_kind.h"
+#include "controller/report/fault_effects.h"
 #include "controller/run/parts.h"
 #include "controller/systems/builtin/builtin_system.h"
 
@@ -86,6 +88,8 @@ Result<RunResult> finish_run(report::ReportInput input, const FinishOptions& opt
   worst_first(findings);
   if (options.plan != nullptr) {
     describe_system(*options.plan, input);
+    if (system_kind(*options.plan).has_client_programs)
+      report::excuse_forced_stops(input.history, findings, input.summary.vacuous);
     blame_hung_clients(*options.plan, findings, input.summary.vacuous);
     if (const auto reason = why_beyond_promise(*options.plan, findings)) {
       input.beyond_promise = true;

@@ -212,9 +212,13 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     return !made->given.empty() && plan_says(made->given, path);
   };
   if (!says("nodes")) plan.nodes = env::nodes_of_system(plan).value_or(plan.nodes);
-  if (options.any_workload) env::choose_supported_workload(plan);
+  if (options.any_workload ||
+      (!says("workload") && (system_plan->empty() || !plan_says(*system_plan, "workload"))))
+    env::choose_supported_workload(plan);
   if (Status status = apply_overrides(options, plan); !status.ok()) return status.error();
-  fit_random_faults(plan, says);
+  fit_random_faults(plan, [&](std::string_view path) {
+    return says(path) || (options.nemesis && path == "faults.random.kinds");
+  });
   const std::string& written = made->given.empty() ? *system_plan : made->given;
   adapt_expectations(options, written, plan);
   adapt_keys(options, made->given, plan);

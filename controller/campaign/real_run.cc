@@ -84,23 +84,22 @@ report::RunInfo describe(const CampaignOptions& options, const std::filesystem::
   return info;
 }
 
-report::EffectsNeeded effects_needed(const CampaignOptions& options) {
-  const Plan& plan = options.plan;
+report::EffectsNeeded effects_needed(const Plan& plan, bool has_peer_traffic) {
   // Lock servers answer their clients independently.
-  return {.peer_traffic = options.system->has_peer_traffic() && plan.nodes > 1 && !uses_locks(plan),
+  return {.peer_traffic = has_peer_traffic && plan.nodes > 1 && !uses_locks(plan),
           .data_files = !system_kind(plan).takes_node_settings};
 }
 
 /// Only the faults that had an effect during the load count.
-void count_effects(const CampaignOptions& options, const HistoryTable& history, RunSummary& summary) {
+void count_effects(const Plan& plan, bool needs_peer_traffic, const HistoryTable& history,
+                   RunSummary& summary) {
   const auto load = std::ranges::find(summary.phases, RunPhase::kLoad, &PhaseTime::phase);
   if (load == summary.phases.end()) return;
-  const Plan& plan = options.plan;
   // A random fault may well pick an idle link, so one with an effect is enough, however many the plan
   // expects.
   const report::FaultsExpected expected{load->from, load->to,
                                         std::min<std::uint64_t>(plan.expect_faults, faults_expected(plan)),
-                                        effects_needed(options).peer_traffic};
+                                        needs_peer_traffic};
   const report::EffectsJudged judged =
       report::judge_effects(report::faults_of(history), plan.nodes, expected);
   summary.vacuous.insert(summary.vacuous.end(), judged.vacuous.begin(), judged.vacuous.end());
@@ -224,7 +223,8 @@ class Campaign {
     }
     for (Unchecked& entry : unchecked_by_fitting(options_.plan, plan))
       summary_.unchecked.push_back(std::move(entry));
-    options_.system->keep_logs(plan, folders_, *cluster_);
+    for (std::string& reason : options_.system->keep_logs(plan, folders_, *cluster_))
+      summary_.vacuous.emplace_back("logs-missing", std::move(reason));
     for (const std::string& left : cluster_->stop()) observer_.note(NoteKind::kCleanup, left);
     report::remove_live(run_.path());
     if (env::FileCallWatch* calls = cluster_->file_calls()) {
@@ -232,7 +232,8 @@ class Campaign {
     }
     checkers_ = make_checkers(loop.workload(), plan);
     add_replica_checker(summary_.replicas, checkers_);
-    if (system_kind(plan).takes_extra_requests) checkers_.push_back(make_recovery_checker(options_.plan));
+    for (auto& checker : make_examiner_checkers(loop.workload(), plan))
+      checkers_.push_back(std::move(checker));
     // Last, so that a program that hangs does not use up the time of the other checkers.
     for (auto& own : options_.system->own_checkers(plan, folders_)) checkers_.push_back(std::move(own));
     if (recorder_->failure()) return *recorder_->failure();
@@ -247,7 +248,7 @@ class Campaign {
       if (!left_out.ok()) return left_out.error();
       if (!left_out->empty()) observer_.note(NoteKind::kSetup, "note: " + *left_out);
     }
-    if (effects_needed(options_).peer_traffic) {
+    if (effects_needed(plan, options_.system->has_peer_traffic()).peer_traffic) {
       if (Status covered = env::cover_further_addresses(cluster); !covered.ok()) return covered.error();
     }
     // Once now, so that the sync at the start of the load has little left to do.
@@ -264,6 +265,7 @@ class Campaign {
   void watch(RunLoop& loop, const env::Connection& connection, env::Cluster& cluster) {
     env::DriverHooks hooks;
     hooks.on_history = [&](std::span<const Op> operations) {
+      if (connection.on_event) std::ranges::for_each(operations, connection.on_event);
       secrets_.empty() ? recorder_->append(operations) : recorder_->append(masks_.mask(operations, secrets_));
     };
     hooks.on_observation = [&](const NodeObservation& observation) {
@@ -300,11 +302,7 @@ class Campaign {
     input.history = *std::move(original);
     input.findings = check_history(input.history, checkers_, limits);
     input.summary = summary_;
-    for (VacuousReason& reason :
-         report::missing_effects(report::faults_of(input.history), effects_needed(options_)))
-      input.summary.vacuous.push_back(std::move(reason));
-    count_effects(options_, input.history, input.summary);
-    require_own_faults(options_.plan, input.history, input.summary.vacuous);
+    judge_faults(options_.plan, options_.system->has_peer_traffic(), input.history, input.summary);
     info_.ended = os::now().wall;
     info_.leaders = recorder_->leaders(end_);
     info_.health = recorder_->health();
@@ -343,6 +341,14 @@ class Campaign {
 };
 
 }  // namespace
+
+void judge_faults(const Plan& plan, bool has_peer_traffic, const HistoryTable& history, RunSummary& summary) {
+  const report::EffectsNeeded needed = effects_needed(plan, has_peer_traffic);
+  for (VacuousReason& reason : report::missing_effects(report::faults_of(history), needed))
+    summary.vacuous.push_back(std::move(reason));
+  count_effects(plan, needed.peer_traffic, history, summary);
+  require_own_faults(plan, history, summary.vacuous);
+}
 
 Result<RunResult> run_here(const CampaignOptions& options, Observer& observer) {
   const std::vector<report::SweptRun> swept = report::sweep_dead_runs(options.store, os::now().wall);

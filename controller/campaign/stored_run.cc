@@ -4,6 +4,7 @@
 #include "controller/maelstrom/conclusion.h"
 #include "controller/plan/model_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/run/acknowledged_writes.h"
 #include "controller/run/parts.h"
 #include "controller/sim/settings.h"
 #include "controller/sim/simulation.h"
@@ -107,6 +108,8 @@ std::vector<Finding> judge_cluster(const fs::path& run, const HistoryTable& hist
         maelstrom::kProtocolFinding, maelstrom::kMarksFinding}) {
     if (auto stored = stored_finding(run, name)) findings.push_back(*std::move(stored));
   }
+  if (plan && stored_finding(run, kLostWritesChecker))
+    findings.push_back(make_lost_writes_checker(*plan)->check(history, {}));
   if (plan && is_held_to_recovery(run, *plan))
     findings.push_back(make_recovery_checker(*plan)->check(history, {}));
   return findings;

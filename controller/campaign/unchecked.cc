@@ -2,6 +2,7 @@
 
 #include "controller/env/fault_support.h"
 #include "controller/plan/lock_rules.h"
+#include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/events.h"
 #include "controller/report/faults.h"
@@ -72,6 +73,17 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const report::ReportI
   }
   const auto is_kill = [](const auto& fault) { return fault.traits().kind == FaultKind::kKill; };
   const auto loses_unsynced = [](const auto& fault) { return fault.traits().loses_unsynced; };
+  const std::vector<NodeId> entries = entry_nodes(plan);
+  const auto cuts_power_behind_entries = [&](const report::FaultRecord& fault) {
+    const auto is_entry = [&](NodeId node) { return std::ranges::count(entries, node) > 0; };
+    return loses_unsynced(fault) && std::ranges::none_of(fault.nodes, is_entry);
+  };
+  if (system_kind(plan).has_folder && std::ranges::any_of(faults, cuts_power_behind_entries)) {
+    unchecked.push_back(
+        {"durability",
+         "what a power loss took from a node that gets no requests, if a cache in front of it "
+         "still has that data. To check it, cut the power of all nodes"});
+  }
   if (system_kind(plan).runs_on_pipes) {
     unchecked.push_back(
         {"recovery-time", "the time to recover from a fault, for which Maelstrom has no limit"});

@@ -45,9 +45,11 @@ void print_counts(const report::VerdictRecord& verdict) {
   const report::FaultCounts& faults = verdict.faults;
   const std::string declined =
       faults.declined == 0 ? "" : fmt::format(" {} declined by the cluster,", faults.declined);
+  const std::string idle = faults.idle == 0 ? "" : fmt::format(" {} changed nothing,", faults.idle);
   fmt::print("{}", operations_text(verdict.operations));
-  fmt::print("faults: {} requested, {} took effect,{} {} healed; final heal {}\n", faults.asked,
-             faults.verified, declined, faults.healed, verdict.healed ? "verified" : "NOT verified");
+  fmt::print("faults: {} requested, {} took effect,{}{} {} healed; final heal {}\n", faults.asked,
+             faults.took_effect(), idle, declined, faults.healed,
+             verdict.healed ? "verified" : "NOT verified");
 }
 
 void print_details(const campaign::RunResult& result) {

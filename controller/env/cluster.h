@@ -96,6 +96,8 @@ struct System {
   /// The name of the folder below NodeSite::data in which the processes keep their files. Disk faults and
   /// power losses affect only that one. Empty: all of NodeSite::data.
   std::string data_folder = {};
+  /// Set: each local node has a private /tmp and /run. It shares the files in /tmp that this text names.
+  std::optional<std::string> private_tmp = {};
 };
 
 struct ClusterOptions {
@@ -164,6 +166,8 @@ class Cluster {
 
   /// A descriptor of the node's network namespace, open until stop(). -1: no program can be started there.
   [[nodiscard]] virtual int network_namespace(NodeId /*node*/) const { return -1; }
+  /// The folder in /proc of a process that has the node's mounts. Empty: they are those of this process.
+  [[nodiscard]] virtual std::string mounts_of(NodeId /*node*/) const { return {}; }
 
   struct Death {
     NodeId node;

@@ -119,6 +119,10 @@ Status enter_inner_namespaces() {
     return forbidden("cannot make the mounts private", errno);
   if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0)
     return forbidden("cannot mount /proc of the new PID namespace", errno);
+  // Shared only with the namespaces that are made in here: a node with a private /tmp must see its disk being
+  // mounted again after a power loss.
+  if (whole && ::mount("none", "/", nullptr, MS_REC | MS_SHARED, nullptr) != 0)
+    return forbidden("cannot share the mounts with the nodes", errno);
   mounts_are_private = whole;
   return {};
 }

@@ -1,6 +1,7 @@
 #include "controller/plan/expectations.h"
 
 #include "nemesis/faults/repetition.h"
+#include "nemesis/faults/traits.h"
 
 #include <algorithm>
 
@@ -42,6 +43,9 @@ std::uint64_t random_faults_expected(const Plan& plan, std::uint64_t most) {
 void fit_random_faults(Plan& plan, const std::function<bool(std::string_view path)>& written) {
   if (!plan.random_faults) return;
   RandomFaults& random = *plan.random_faults;
+  const auto needs_peers = [](const std::string& kind) { return fault_traits(kind).cuts_links; };
+  if (plan.nodes == 1 && !written("faults.random.kinds") && !std::ranges::all_of(random.kinds, needs_peers))
+    std::erase_if(random.kinds, needs_peers);
   if (std::max(random.gap_max, random.duration_max) <= plan.time_limit) return;
   const auto fit = [&](std::string_view path, Duration& least, Duration& most, std::int64_t share) {
     if (written(path)) return;

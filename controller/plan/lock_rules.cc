@@ -129,7 +129,7 @@ bool has_lock_servers(const Plan& plan) {
 
 std::optional<PlanProblem> find_problem_of_locks(const Plan& plan) {
   if (!uses_locks(plan)) return problem_without_locks(plan);
-  if (plan.expect_every_node)
+  if (plan.expect_every_node == true)
     return PlanProblem{"expect.every_node", "is true, but a lock client chooses its nodes itself. Remove it"};
   const std::string& workload = plan.workload.name;
   if (workload != "lock" && workload != "register" && workload != "script")

@@ -81,6 +81,10 @@ struct SystemPlan {
   std::string key_prefix = {};
   /// How long the cluster may take to answer its first operation. By system.yaml.
   Duration start_timeout = seconds(30);
+  /// system.yaml gives that time itself, so a restarted node has it too.
+  bool declares_start_timeout = false;
+  /// How long a node may take to stop cleanly. None: system.yaml does not say.
+  std::optional<Duration> stop_timeout = {};
   /// That time was already spent in vain before the run loop began. By who runs it.
   bool start_timed_out = false;
   /// The nodes that need not answer requests, as arbiters and cold standbys do not. By system.yaml.
@@ -91,6 +95,8 @@ struct SystemPlan {
   std::map<std::string, std::vector<NodeId>> roles = {};
   /// The system's own faults that stop their nodes. By system.yaml.
   std::vector<std::string> stopping_faults = {};
+  /// Those that are meant to last, and so may remove a node from the cluster. By system.yaml.
+  std::vector<std::string> permanent_faults = {};
   /// It generates the plan's workload itself, although a built-in one has that name. By system.yaml.
   bool replaces_workload = false;
   /// The workload's own checkers, and the one that follows the load, judge another promise than the system's.
@@ -122,7 +128,9 @@ struct Plan {
   std::uint64_t expect_operations = 100;
   std::uint64_t expect_faults = 1;  ///< below the number of fault_events, some of these may fail to come
   Duration expect_recovery = seconds(15);  ///< without a fault, until somebody is served: more is invalid
-  bool expect_every_node = false;          ///< must serve at the end of the run
+  /// True: each must serve at the end of the run. None: as many as before the first fault must. False: it is
+  /// only vacuous if fewer do.
+  std::optional<bool> expect_every_node = {};
 
   friend bool operator==(const Plan&, const Plan&) = default;
 };

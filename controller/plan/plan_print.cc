@@ -208,7 +208,7 @@ std::string print_plan(const Plan& plan) {
   out +=
       fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}{}}}\n", list(plan.plants),
                   plan.expect_operations, plan.expect_faults, print_duration(plan.expect_recovery),
-                  plan.expect_every_node ? ", every_node: true" : "");
+                  plan.expect_every_node ? fmt::format(", every_node: {}", *plan.expect_every_node) : "");
   return out;
 }
 

@@ -318,7 +318,7 @@ Problem check_sim(const SimPlan& sim, Duration time_limit) {
 Problem check_expect(const Plan& plan) {
   if (Problem problem = check_range("expect.recovery", plan.expect_recovery, kRecoveryMin, kTimeLimitMax))
     return problem;
-  if (plan.expect_every_node && !system_kind(plan).takes_extra_requests)
+  if (plan.expect_every_node == true && !system_kind(plan).takes_extra_requests)
     return PlanProblem{"expect.every_node", "cannot be checked with Maelstrom nodes. Remove it"};
   if (has_faults(plan) || plan.expect_faults == 0) return std::nullopt;
   return PlanProblem{"expect.faults",

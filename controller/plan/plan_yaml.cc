@@ -287,9 +287,12 @@ void read_time_limit(const YamlNode& node, const std::string& path, Duration& in
 
 void read_expect(const YamlNode& node, const std::string& path, Plan& plan) {
   read_map(node, path,
-           {integer_field("operations", plan.expect_operations), integer_field("faults", plan.expect_faults),
+           {integer_field("operations", plan.expect_operations),
+            integer_field("faults", plan.expect_faults),
             duration_field("recovery", plan.expect_recovery),
-            boolean_field("every_node", plan.expect_every_node)});
+            {"every_node", [&](const YamlNode& member, const std::string& at) {
+               boolean_field("", plan.expect_every_node.emplace()).second(member, at);
+             }}});
 }
 
 Plan read_plan(const YamlNode& root) {

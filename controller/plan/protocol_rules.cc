@@ -199,6 +199,17 @@ std::vector<NodeId> honest_nodes(const Plan& plan) {
   return nodes;
 }
 
+std::vector<NodeId> entry_nodes(const Plan& plan) {
+  std::vector<NodeId> nodes = honest_nodes(plan);
+  if (!system_kind(plan).has_client_programs) return nodes;
+  const std::vector<NodeId>& named = plan.client.policy.nodes;
+  std::erase_if(nodes, [&](NodeId node) {
+    return named.empty() ? std::ranges::count(plan.system.passive_nodes, node) > 0
+                         : std::ranges::count(named, node) == 0;
+  });
+  return nodes.empty() ? honest_nodes(plan) : nodes;
+}
+
 void fit_mix_to_protocol(Plan& plan) {
   if (!powers_of(plan).transactions) plan.workload.cas_weight = 0;
 }

@@ -34,6 +34,9 @@ void drop_foreign_settings(const ProtocolRow& protocol, Plan& plan);
 /// The nodes that lie (node/host/duties/twins.h), and the others. Clients and checks use only the others.
 [[nodiscard]] std::vector<NodeId> twins_of(const Plan& plan);
 [[nodiscard]] std::vector<NodeId> honest_nodes(const Plan& plan);
+/// The nodes that take clients' requests: those of `client.nodes`, or else all that are not passive. Every
+/// built-in node does, and so does every node of a system that declares all of them passive.
+[[nodiscard]] std::vector<NodeId> entry_nodes(const Plan& plan);
 
 /// For a mix that nobody wrote: leaves out what the protocol lacks.
 void fit_mix_to_protocol(Plan& plan);

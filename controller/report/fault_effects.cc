@@ -1,5 +1,6 @@
 #include "controller/report/fault_effects.h"
 
+#include "checkers/shown_at.h"
 #include "common/byte_text.h"
 #include "controller/report/wording.h"
 
@@ -37,17 +38,6 @@ std::string downtime_effect(const FaultRecord& fault) {
   return text;
 }
 
-/// The probe's own count covers only the first moments of the fault.
-std::optional<std::uint64_t> times_throttled(const FaultRecord& fault) {
-  return fault.measured_after.find("totals") != nullptr ? total_of(fault, "held") : std::nullopt;
-}
-
-/// No probe travels to a dependency or the clients, so there a missing count proves nothing either.
-bool is_idle_on_links(const FaultRecord& fault) {
-  const auto packets = total_of(fault, "system_packets");
-  return packets ? *packets == 0 : !fault.remote.empty();
-}
-
 /// Completes "the fault ...". None: it had an effect during the load, or nothing was counted.
 std::optional<std::string> why_without_effect(const FaultRecord& fault, Duration load_end) {
   // The probe of these waits until the system meets them, which may be long after the injection.
@@ -59,6 +49,12 @@ std::optional<std::string> why_without_effect(const FaultRecord& fault, Duration
   if (times_throttled(fault) == std::uint64_t{0})
     return "never throttled the system, which used less than its share";
   return std::nullopt;
+}
+
+bool was_forced_to_stop(const FaultRecord& fault) {
+  return std::ranges::any_of(totals_of(fault), [](const auto& node) {
+    return counter_in(node.second, "obeyed") == std::uint64_t{0};
+  });
 }
 
 std::string fault_words(const FaultRecord& fault, std::uint32_t nodes) {
@@ -139,6 +135,7 @@ std::optional<std::string> missing_files(const std::vector<FaultRecord>& faults)
 std::string describe_effect(const FaultRecord& fault) {
   if (std::string damage = describe_damage(fault); !damage.empty()) return damage;
   if (fault.came_back) return "came back after its heal";
+  if (was_forced_to_stop(fault)) return "killed a node that did not stop within its grace period";
   if (!fault.downtimes.empty()) return downtime_effect(fault);
   if (const auto packets = total_of(fault, "system_packets"))
     return fmt::format("{} {} of the system's packets",
@@ -187,6 +184,31 @@ std::vector<VacuousReason> missing_effects(const std::vector<FaultRecord>& fault
     add("no-data-files", missing_files(faults));
   }
   return reasons;
+}
+
+void excuse_forced_stops(const HistoryTable& history, std::vector<Finding>& findings,
+                         std::vector<VacuousReason>& vacuous) {
+  if (std::ranges::count(findings, Verdict::kInvalid, &Finding::verdict) == 0) return;
+  const std::vector<FaultRecord> faults = faults_of(history);
+  const auto forced = std::ranges::find_if(
+      faults, [](const FaultRecord& fault) { return was_forced_to_stop(fault) && !fault.declares_grace; });
+  if (forced == faults.end()) return;
+  const auto is_earlier = [&](const Witness& witness) {
+    // A loss shows in a read, which such a witness does not name.
+    if (witness.anomaly == "lost" && witness.stuck.size() < 2) return false;
+    return shown_at(witness) < history.size() && history.time(shown_at(witness)) < forced->asked;
+  };
+  std::erase_if(findings, [&](const Finding& finding) {
+    if (finding.verdict != Verdict::kInvalid || std::ranges::any_of(finding.witnesses, is_earlier))
+      return false;
+    vacuous.emplace_back(
+        "killed-after-grace",
+        fmt::format(
+            "a node did not stop within {} at {}, so Ordeal killed it. That may be the cause of this "
+            "violation: {}. Set node.stop_timeout in system.yaml to the time that a clean stop may take",
+            to_text(KillFault::kDefaultGrace), moment_words(forced->asked), finding.why));
+    return true;
+  });
 }
 
 EffectsJudged judge_effects(const std::vector<FaultRecord>& faults, std::uint32_t nodes,

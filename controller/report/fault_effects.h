@@ -27,6 +27,11 @@ struct EffectsNeeded {
 [[nodiscard]] std::vector<VacuousReason> missing_effects(const std::vector<FaultRecord>& faults,
                                                          EffectsNeeded needed);
 
+/// Rule 4: a violation proves nothing if it follows a kill at the end of Ordeal's own grace period. Such a
+/// finding becomes a reason why the run is vacuous.
+void excuse_forced_stops(const HistoryTable& history, std::vector<Finding>& findings,
+                         std::vector<VacuousReason>& vacuous);
+
 struct FaultsExpected {
   Duration load_start;  ///< on the history's clock
   Duration load_end;

@@ -78,6 +78,7 @@ void read_targets(const Value& value, FaultRecord& fault) {
     fault.remote = printable(*to->as_string());
   if (const Value* reject = value.find("reject")) fault.reject = *reject == Value(true);
   if (value.find("lasting") != nullptr) fault.lasting = true;
+  if (value.find("grace-ns") != nullptr) fault.declares_grace = true;
   if (const Value* node = value.find("node"); node != nullptr) struck.insert(node_of(*node));
   if (const Value* target = value.find("target"); target != nullptr && *target == Value("clients"))
     fault.clients = "every client";
@@ -266,6 +267,17 @@ std::vector<FaultRecord> faults_of(const HistoryTable& history) {
   return faults;
 }
 
+/// The probe's own count covers only the first moments of the fault.
+std::optional<std::uint64_t> times_throttled(const FaultRecord& fault) {
+  return fault.measured_after.find("totals") != nullptr ? total_of(fault, "held") : std::nullopt;
+}
+
+/// No probe travels to a dependency or the clients, so there a missing count proves nothing either.
+bool is_idle_on_links(const FaultRecord& fault) {
+  const auto packets = total_of(fault, "system_packets");
+  return packets ? *packets == 0 : !fault.remote.empty();
+}
+
 FaultCounts count_faults(const std::vector<FaultRecord>& faults) {
   FaultCounts counts;
   for (const FaultRecord& fault : faults) {
@@ -273,6 +285,7 @@ FaultCounts count_faults(const std::vector<FaultRecord>& faults) {
     counts.verified += fault.began ? 1 : 0;
     counts.healed += fault.began && fault.ended ? 1 : 0;
     counts.declined += fault.declined ? 1 : 0;
+    counts.idle += fault.began && (is_idle_on_links(fault) || times_throttled(fault) == 0U) ? 1 : 0;
   }
   return counts;
 }

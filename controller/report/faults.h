@@ -42,9 +42,10 @@ struct FaultRecord {
   std::vector<NodeDowntime> downtimes = {};  ///< of the nodes that Kubernetes restarted
   Duration probed = {};                      ///< when the probe of its injection ended
   bool came_back = false;                    ///< after its heal, without being injected again
-  std::string remote = {};  ///< the dependency or "clients", if the fault is not between nodes; printable
-  bool reject = false;      ///< of a partition
-  bool lasting = false;     ///< its heal did not repair the damaged files
+  std::string remote = {};      ///< the dependency or "clients", if the fault is not between nodes; printable
+  bool reject = false;          ///< of a partition
+  bool lasting = false;         ///< its heal did not repair the damaged files
+  bool declares_grace = false;  ///< of a clean stop: the system said how long it needs
 
   [[nodiscard]] const FaultTraits& traits() const { return fault_traits(kind); }
   [[nodiscard]] const ShapeTraits& shape_traits() const { return traits().shape(shape); }
@@ -84,6 +85,8 @@ struct MeasuredCuts {
 [[nodiscard]] std::optional<std::uint64_t> counter_in(const Value& counters, std::string_view name);
 /// None: no node has this counter.
 [[nodiscard]] std::optional<std::uint64_t> total_of(const FaultRecord& fault, std::string_view name);
+[[nodiscard]] std::optional<std::uint64_t> times_throttled(const FaultRecord& fault);
+[[nodiscard]] bool is_idle_on_links(const FaultRecord& fault);
 /// "flipped 8 bits in wal/3.log on n2". Empty: the fault damaged no file.
 [[nodiscard]] std::string describe_damage(const FaultRecord& fault);
 

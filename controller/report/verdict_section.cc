@@ -162,7 +162,7 @@ std::string figures(const ReportFacts& facts) {
                  ops.mismatch == 0 ? "had no effect" : failure_words(ops.fail, ops.mismatch));
   html += figure("info", "info", count_words(ops.info + ops.open), "outcome unknown");
   html += figure("faults-asked", "Faults", count_words(faults.asked), "requested");
-  html += figure("faults-verified", "took effect", count_words(faults.verified), "verified by a probe");
+  html += figure("faults-verified", "took effect", count_words(faults.took_effect()), "verified by a probe");
   html += figure("faults-healed", "healed", count_words(faults.healed), "verified by a probe");
   if (facts.input.timed) html += figure("duration", "Duration", length_words(facts.digest.end), "");
   return html + "</dl>";

@@ -1,11 +1,9 @@
 #include "controller/run/damage_reads.h"
 
 #include "checkers/final_reads.h"
-#include "checkers/simple/fault_times.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
-#include "controller/run/parts.h"
 #include "controller/run/read_back.h"
 #include "nemesis/faults/disk.h"
 
@@ -38,14 +36,8 @@ void replace_probe_key(Value& value, const Value& key) {
 
 }  // namespace
 
-DamageReads::DamageReads(const Plan& plan, const Workload& workload, ExaminerClients& clients,
-                         const RollCall& roll, Tally& tally)
-    : plan_(plan),
-      workload_(workload),
-      clients_(clients),
-      roll_(roll),
-      tally_(tally),
-      can_read_(can_read_any_key(plan, workload)) {}
+DamageReads::DamageReads(const ExaminerPart& part)
+    : ExaminerPart(part), can_read_(can_read_any_key(plan_, workload_)) {}
 
 void DamageReads::recorded(const Op& event) {
   if (!can_read_ || event.type != OpType::kInvoke) return;
@@ -56,15 +48,16 @@ void DamageReads::recorded(const Op& event) {
 }
 
 void DamageReads::begin(NodeId node, MonotonicTime now) {
-  sweeps_.insert_or_assign(node, Sweep{{keys_.begin(), keys_.end()}, now, now, now});
+  const NodeId asked = nodes_.at(node).is_entry ? node : nodes_.entries().front();
+  sweeps_.insert_or_assign(node, Sweep{asked, {keys_.begin(), keys_.end()}, now, now, now});
 }
 
 void DamageReads::replied(const ExaminerClients::Reply& reply, MonotonicTime now) {
-  const auto found = sweeps_.find(reply.request.node);
+  const auto found = std::ranges::find_if(
+      sweeps_, [&](const auto& each) { return each.second.open.contains(reply.request.tag); });
   if (found == sweeps_.end()) return;
   Sweep& sweep = found->second;
   auto key = sweep.open.extract(reply.request.tag);
-  if (key.empty()) return;
   if (reply.completion.type == OpType::kOk) {
     sweep.answered = now;
     return;
@@ -72,14 +65,14 @@ void DamageReads::replied(const ExaminerClients::Reply& reply, MonotonicTime now
   sweep.keys.push_back(std::move(key.mapped()));
   sweep.rests_until = now + kSweepAgainAfter;
   sweep.error = reply.completion.error;
-  sweep.redirects = is_redirect(reply.completion) && !roll_.serves_as_follower(found->first);
+  sweep.redirects = is_redirect(reply.completion) && !nodes_.serves_as_follower(sweep.asked);
 }
 
 bool DamageReads::conclude(NodeId node, const Sweep& sweep, MonotonicTime now, bool hurried) {
-  if (roll_.at(node).stopped) return true;  // It has met the damage.
+  if (nodes_.at(node).has_stopped()) return true;  // It has met the damage.
   const std::size_t left = sweep.keys.size() + sweep.open.size();
   std::string why;
-  if (!can_read_ || roll_.stands_apart(node)) {
+  if (!can_read_ || nodes_.stands_apart(node)) {
     why = "Ordeal cannot read this workload's keys there during the load";
   } else if (left == 0) {
     if (!has_more_keys_) return true;
@@ -113,29 +106,12 @@ std::vector<NodeId> DamageReads::run_due(Now now, bool hurried, RunOutput& outpu
       Op read = workload_.probe();
       replace_probe_key(read.key, key);
       replace_probe_key(read.value, key);
-      clients_.send(
-          {std::move(read), node, ExaminerClients::Purpose::kDamage, examiner_timeout(plan_), last_tag_}, now,
-          output);
+      clients_.send({std::move(read), sweep.asked, Purpose::kDamage, examiner_timeout(plan_), last_tag_}, now,
+                    output);
     }
   }
   for (const NodeId node : over) sweeps_.erase(node);
   return over;
-}
-
-std::optional<MonotonicTime> DamageReads::next_due(MonotonicTime now) const {
-  return sweeps_.empty() ? std::nullopt : std::optional(now + kSweepAgainAfter);
-}
-
-std::set<std::string> nodes_stopped_at_damage(const HistoryTable& history) {
-  std::set<std::string> nodes;
-  const auto stopped = history.find_name(kNodeStopped);
-  for (std::uint32_t i = 0; stopped && i < history.size(); ++i) {
-    if (history.f(i) != *stopped) continue;
-    const Value value = history.pool().value(history.value(i));
-    if (const Value* node = value.find("node"); node != nullptr && node->as_string() != nullptr)
-      nodes.insert(*node->as_string());
-  }
-  return nodes;
 }
 
 }  // namespace ordeal

@@ -2,10 +2,7 @@
 // Reads every key through a node whose bits were flipped, before the heal puts them back. The load has mostly
 // moved on to other keys, and the final reads come too late, so nobody else would meet the damage.
 
-#include "checkers/history_table.h"
-#include "controller/run/examiner_clients.h"
-#include "controller/run/roll_call.h"
-#include "controller/run/tally.h"
+#include "controller/run/examiner_part.h"
 
 #include <deque>
 #include <map>
@@ -16,11 +13,9 @@
 
 namespace ordeal {
 
-class DamageReads {
+class DamageReads : private ExaminerPart {
  public:
-  /// All references must outlive this.
-  DamageReads(const Plan& plan, const Workload& workload, ExaminerClients& clients, const RollCall& roll,
-              Tally& tally);
+  explicit DamageReads(const ExaminerPart& part);
 
   void recorded(const Op& event);
   void begin(NodeId node, MonotonicTime now);
@@ -28,10 +23,9 @@ class DamageReads {
   /// The nodes that have been read, or given up, since the last call. `hurried`: all are given up.
   [[nodiscard]] std::vector<NodeId> run_due(Now now, bool hurried, RunOutput& output);
 
-  [[nodiscard]] std::optional<MonotonicTime> next_due(MonotonicTime now) const;
-
  private:
   struct Sweep {
+    NodeId asked;  ///< the damaged node, or an entry node in front of it
     std::deque<Value> keys;
     MonotonicTime began;
     MonotonicTime answered;  ///< the latest time
@@ -44,19 +38,11 @@ class DamageReads {
   /// True: it is over.
   bool conclude(NodeId node, const Sweep& sweep, MonotonicTime now, bool hurried);
 
-  const Plan& plan_;
-  const Workload& workload_;
-  ExaminerClients& clients_;
-  const RollCall& roll_;
-  Tally& tally_;
   const bool can_read_;  ///< the plan flips bits, and the workload's probe is a read that fits any key
   std::set<Value> keys_;
   bool has_more_keys_ = false;
   std::map<NodeId, Sweep> sweeps_;
   std::size_t last_tag_ = 0;
 };
-
-/// The names of the nodes that exited with damaged files.
-[[nodiscard]] std::set<std::string> nodes_stopped_at_damage(const HistoryTable& history);
 
 }  // namespace ordeal

@@ -1,13 +1,11 @@
 #pragma once
 // The examiner decides whether a real cluster is ready, whether it recovered, and what it holds in the end.
-// It has clients of its own and asks every node, so the verdict does not depend on the load's number of
+// It has clients of its own and asks every entry node, so the verdict does not depend on the load's number of
 // clients, their policies or their timeouts. In the simulator it only checks `expect.every_node`.
 
 #include "controller/run/damage_reads.h"
-#include "controller/run/examiner_clients.h"
 #include "controller/run/read_back.h"
-#include "controller/run/recovery_probes.h"
-#include "controller/run/roll_call.h"
+#include "controller/run/recovery.h"
 #include "controller/run/visits.h"
 
 #include <map>
@@ -25,11 +23,12 @@ class Examiner {
 
   /// False: the run's readiness and final reads are not the examiner's.
   [[nodiscard]] bool is_in_charge() const { return in_charge_; }
+  /// To be told of the nodes' roles, restarts and excuses.
+  [[nodiscard]] EntryNodes& nodes() { return nodes_; }
 
   // What happens in the run.
-  void observe(const NodeObservation& observation) { roll_.observe(observation); }
   void load_invoked(const Op& invoke, MonotonicTime now);
-  void load_completed(const Op& invoke, const Op& completion, MonotonicTime now, RunOutput& output);
+  void load_completed(Op invoke, const Op& completion, MonotonicTime now, RunOutput& output);
   void recorded(const Op& event);
   [[nodiscard]] bool owns(ClientPool::Slot slot) const { return clients_.owns(slot); }
   void ended(ClientPool::Ended ended, MonotonicTime now, RunOutput& output);
@@ -43,12 +42,6 @@ class Examiner {
   /// To be told after each step, from the beginning of the load on.
   void watch(Now now, bool no_fault, RunOutput& output);
   void load_ended();
-
-  /// The node has exited with damaged files, as a correct one may.
-  void stopped(NodeId node, bool stays_down) { roll_.stopped(node, stays_down); }
-  [[nodiscard]] bool has_stopped(NodeId node) const {
-    return roll_.nodes().contains(node) && roll_.at(node).stopped;
-  }
   /// Begins to read every key through the `flipped` nodes. Returns the nodes whose reads are over.
   [[nodiscard]] std::vector<NodeId> read_damage(const std::vector<NodeId>& flipped, Now now, bool hurried,
                                                 RunOutput& output);
@@ -57,41 +50,43 @@ class Examiner {
   void begin_recovery(bool thorough, MonotonicTime now, RunOutput& output);
   [[nodiscard]] bool run_recovery(Now now, RunOutput& output);
 
-  /// `changes_open`: an operation that is not a final read has not ended. True: the reads are over.
+  /// The final reads, and then the last round of changes. `changes_open`: an operation that is not a final
+  /// read has not ended. True: both are over.
   [[nodiscard]] bool run_final_reads(Now now, bool changes_open, RunOutput& output);
   /// What is still open has no known outcome.
   void stop(MonotonicTime now, RunOutput& output);
 
   [[nodiscard]] std::optional<MonotonicTime> next_due(MonotonicTime now) const;
-  /// When the recovery or the final reads end at the latest. None: they are not going on.
-  [[nodiscard]] std::optional<MonotonicTime> deadline() const;
+  /// When the present stage ends at the latest. None: it has no limit of the examiner's.
+  [[nodiscard]] std::optional<MonotonicTime> deadline(MonotonicTime now) const;
 
  private:
-  enum class Stage : std::uint8_t { kStarting, kWatching, kRecovery, kRollCall, kFinalReads, kDone };
+  /// Only ever moves forward.
+  enum class Stage : std::uint8_t { kStarting, kLoad, kRecovery, kFinalReads, kLastRound, kDone };
 
+  void enter(Stage next);
   void take_replies(MonotonicTime now, RunOutput& output);
-  void ask(const std::vector<NodeId>& nodes, Now now, RunOutput& output);
-  [[nodiscard]] bool run_roll_call(Now now, RunOutput& output);
   [[nodiscard]] bool is_ready(NodeId node, MonotonicTime now) const;
+  [[nodiscard]] std::string waiting_note(const std::vector<NodeId>& awaited) const;
 
   const Plan& plan_;
   const bool in_charge_;
   Workload& workload_;
   Tally& tally_;
   ExaminerClients clients_;
-  RollCall roll_;
+  EntryNodes nodes_;
+  const ExaminerPart part_;
   Visits visits_;
-  RecoveryProbes probes_;
+  Recovery recovery_;
   ReadBack read_back_;
   DamageReads damage_reads_;
 
   Stage stage_ = Stage::kStarting;
   bool thorough_ = true;
-  bool must_confirm_ = false;      ///< the contested kinds are asked for after the recovery
-  bool answered_at_once_ = false;  ///< a request ended in the step that sent it, so the next may be due
-  std::map<NodeId, MonotonicTime> ask_again_;
-  std::optional<MonotonicTime> roll_call_until_;  ///< none: no node is awaited after the final heal
+  MonotonicTime healed_;
+  std::map<ProcessId, std::pair<NodeId, MonotonicTime>> load_sent_;  ///< where and when, of open requests
 
+  std::map<NodeId, MonotonicTime> ask_again_;  ///< a node that has not served yet
   // Before the load.
   std::optional<MonotonicTime> first_served_;
   std::string refusal_;

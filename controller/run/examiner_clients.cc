@@ -31,7 +31,9 @@ void ExaminerClients::send(Request request, Now now, RunOutput& output) {
       pool_.invoke(slot, request.op, now, output, request.purpose == Purpose::kFinal,
                    Attempt{request.node, request.timeout});
   request.op.node = started.node;
-  record(request.op, request.purpose);
+  request.sent = now.monotonic;
+  request.is_recorded = records_ && request.purpose != Purpose::kProbe;
+  record(request.op, request);
   open_.emplace(slot, std::move(request));
   if (started.ended) ended(*std::move(started.ended));
 }
@@ -41,7 +43,7 @@ void ExaminerClients::ended(ClientPool::Ended ended) {
   Request request = std::move(open_.extract(slot).mapped());
   Op completion = completion_of(std::move(ended));
   if (completion.type == OpType::kInfo) pool_.renew(slot);
-  record(completion, request.purpose);
+  record(completion, request);
   replies_.push_back({std::move(request), std::move(completion)});
 }
 
@@ -51,24 +53,21 @@ void ExaminerClients::abandon(RunOutput& output) {
     Op completion = request.op;
     completion.type = OpType::kInfo;
     completion.error = kErrorRunEnded;
-    record(std::move(completion), request.purpose);
+    record(std::move(completion), request);
   }
 }
 
 // The mark is added only here, because a client program is sent all members of its operation.
-void ExaminerClients::record(Op event, Purpose purpose) {
-  if (purpose == Purpose::kProbe) return;
+void ExaminerClients::record(Op event, const Request& request) {
+  if (!request.is_recorded) return;
   event.extra[kExaminerMark] = true;
-  record_(std::move(event), purpose == Purpose::kFinal);
+  record_(std::move(event), request.purpose == Purpose::kFinal);
 }
 
-std::uint32_t ExaminerClients::count_open(const std::function<bool(const Request&)>& counts) const {
-  return static_cast<std::uint32_t>(
-      std::ranges::count_if(open_, [&](const auto& each) { return counts(each.second); }));
-}
-
-std::uint32_t ExaminerClients::count_open(NodeId node) const {
-  return count_open([node](const Request& request) { return request.node == node; });
+std::uint32_t ExaminerClients::count_open(NodeId node, Duration timeout_min) const {
+  return static_cast<std::uint32_t>(std::ranges::count_if(open_, [&](const auto& each) {
+    return each.second.node == node && each.second.timeout >= timeout_min;
+  }));
 }
 
 }  // namespace ordeal

@@ -32,6 +32,9 @@ class ExaminerClients {
     Purpose purpose = Purpose::kProbe;
     Duration timeout;
     std::size_t tag = 0;  ///< for whoever sends it
+    // Set by `send`.
+    MonotonicTime sent = {};
+    bool is_recorded = false;
   };
   struct Reply {
     Request request;
@@ -48,6 +51,8 @@ class ExaminerClients {
   /// The process that will send the node's next request.
   [[nodiscard]] ProcessId next_process(NodeId node) { return pool_.process(free_slot(node)); }
   void send(Request request, Now now, RunOutput& output);
+  /// Later requests are not in the history, because nobody reads what they change.
+  void stop_recording() { records_ = false; }
 
   [[nodiscard]] bool owns(ClientPool::Slot slot) const { return open_.contains(slot); }
   void ended(ClientPool::Ended ended);
@@ -56,15 +61,15 @@ class ExaminerClients {
   /// Ends the open requests with an unknown outcome. Nothing can be sent afterwards.
   void abandon(RunOutput& output);
 
-  [[nodiscard]] std::uint32_t count_open(const std::function<bool(const Request&)>& counts) const;
-  [[nodiscard]] std::uint32_t count_open(NodeId node) const;
+  [[nodiscard]] std::uint32_t count_open(NodeId node, Duration timeout_min = {}) const;
 
  private:
   [[nodiscard]] ClientPool::Slot free_slot(NodeId node);
-  void record(Op event, Purpose purpose);
+  void record(Op event, const Request& request);
 
   ClientPool& pool_;
   Record record_;
+  bool records_ = true;
   std::map<NodeId, std::vector<ClientPool::Slot>> slots_;
   std::map<ClientPool::Slot, Request> open_;
   std::vector<Reply> replies_;

@@ -58,6 +58,14 @@ std::vector<NodeId> nodes_in_steps(const FaultSpec& spec) {
   return traits_of(spec).layer == FaultLayer::kCommands ? nodes_down(spec) : std::vector<NodeId>();
 }
 
+/// Whether the node's agent has counted nothing of this name by the time of the heal.
+bool total_is_zero(const EnvironmentResult& heal, NodeId node, const char* counter) {
+  const Value* found = &heal.measured;
+  for (const std::string& member : {std::string("totals"), node_name(node), std::string(counter)})
+    found = found == nullptr ? nullptr : found->find(member);
+  return found != nullptr && *found == Value(0);
+}
+
 }  // namespace
 
 void FaultRunner::stand(FaultRequest request, MonotonicTime now) {
@@ -84,9 +92,15 @@ void FaultRunner::run_due(MonotonicTime now, const ClusterView& cluster, RunOutp
   for (EnvironmentRequest& request : clients_.take_requests())
     output.environment.push_back(std::move(request));
   if (stopped_) return;
+  may_lack_leader_ = may_lack_leader_ && cluster.leader == kNoNode;
   if (schedule_) {
-    for (DueFault& due : schedule_->take(now - load_start_))
+    for (DueFault& due : schedule_->take(now - load_start_)) {
+      std::string& target = due.request.target;
+      const bool needs_leader = target == "leader" || target == "follower";
+      if (due.random && needs_leader && may_lack_leader_ && find_fault(due.request.fault) != nullptr)
+        target = "one";
       waiting_.push_back({std::move(due), now, now + kChooseGiveUp});
+    }
   }
   try_waiting(now, cluster, output);
 }
@@ -216,10 +230,14 @@ Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster) 
       due.request.role.empty() ? due.request
                                : aim_at_role(due.request, system_.roles.at(due.request.role), cluster, rng_);
   if (!request.ok()) return request.error();
-  if (const Fault* policy = find_fault(request->fault)) return policy->choose(*request, cluster, rng_);
-  Result<FaultSpec> spec = choose_command_fault(*request, cluster, rng_);
-  if (spec.ok())
-    std::get<CommandFault>(*spec).stops = std::ranges::count(system_.stopping_faults, request->fault) > 0;
+  const Fault* policy = find_fault(request->fault);
+  Result<FaultSpec> spec = policy != nullptr ? policy->choose(*request, cluster, rng_)
+                                             : choose_command_fault(*request, cluster, rng_);
+  if (!spec.ok()) return spec;
+  if (auto* command = std::get_if<CommandFault>(&*spec))
+    command->stops = std::ranges::count(system_.stopping_faults, request->fault) > 0;
+  if (auto* kill = std::get_if<KillFault>(&*spec); kill != nullptr && kill->clean)
+    kill->declared_grace = system_.stop_timeout;
   return spec;
 }
 
@@ -268,8 +286,9 @@ void FaultRunner::await(Active fault, MonotonicTime now, RunOutput& output) {
 void FaultRunner::remove(FaultId id, Active& fault, MonotonicTime now, RunOutput& output) {
   fault.stage = Stage::kRemoving;
   ++fault.removals;
-  if (const DiskFault* damage = as_damage(fault.spec); damage != nullptr && damage->lasting)
-    damaged_.insert(damage->nodes.begin(), damage->nodes.end());
+  if (const DiskFault* damage = as_damage(fault.spec); damage != nullptr && damage->lasting) {
+    for (const NodeId node : damage->nodes) ++damaged_[node];
+  }
   record(verb("stop", fault.due), OpType::kInvoke, fault.value, "", now, output);
   if (targets_clients(fault.due.request.target)) {
     fault.request = ++last_request_;
@@ -292,8 +311,7 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
   if (result.outcome != EnvironmentOutcome::kVerified) {
     const bool declined = result.outcome == EnvironmentOutcome::kDeclined;
     if (declined) ++counts_.skipped;
-    for (const NodeId node : declined ? std::vector<NodeId>() : nodes_in_steps(fault.spec))
-      damaged_.insert(node);
+    for (const NodeId node : declined ? std::vector<NodeId>() : nodes_in_steps(fault.spec)) ++damaged_[node];
     output.notes.push_back(
         fmt::format("{}: {}: {}", declined ? "declined" : "not verified", fault.text, result.reason));
     if (result.stays_active && !stopped_) {
@@ -319,6 +337,19 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
 void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& result, MonotonicTime now,
                           RunOutput& output) {
   record_result(verb("stop", fault.due), fault.value, result, now, output);
+  const DiskFault* damage = as_damage(fault.spec);
+  const bool is_permanent = std::ranges::count(system_.permanent_faults, fault.due.request.fault) > 0;
+  for (const NodeId node : fault.verified ? nodes_concerned(fault.spec) : std::vector<NodeId>()) {
+    if (total_is_zero(result, node, "obeyed"))
+      output.notes.push_back(node_name(node) + " did not stop within its grace period, and was killed");
+    const bool is_damaged = damage != nullptr && damage->lasting;
+    // A node that runs with a new file has nothing left to refuse.
+    if (is_damaged && total_is_zero(result, node, "still_flipped") && !crashed_.contains(node)) {
+      if (--damaged_.at(node) == 0) damaged_.erase(node);
+    } else if (is_damaged || is_permanent) {
+      changed_for_good_.push_back(node);
+    }
+  }
   if (result.outcome == EnvironmentOutcome::kVerified) {
     if (fault.verified) ++counts_.healed;
     output.notes.push_back(kNoteHealed + fault.text);
@@ -330,7 +361,7 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
     return;
   }
   output.notes.push_back(fmt::format("could not verify the heal of {}: {}", fault.text, result.reason));
-  for (const NodeId node : nodes_in_steps(fault.spec)) damaged_.insert(node);
+  for (const NodeId node : nodes_in_steps(fault.spec)) ++damaged_[node];
   if (fault.removals >= kRemovalsMax) {
     for (const NodeId node : nodes_down(fault.spec)) left_down_.insert(node);
     end(id, now);  // left to the final heal

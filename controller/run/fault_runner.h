@@ -33,8 +33,14 @@ class FaultRunner {
   };
 
   /// The references are the run's and must outlive this.
-  FaultRunner(const SystemPlan& system, Rng rng, Recorder& recorder, ClientFaults& clients)
-      : system_(system), rng_(rng), recorder_(recorder), clients_(clients) {}
+  /// `may_lack_leader`: until some node leads, random faults take any node for the leader or a follower.
+  FaultRunner(const SystemPlan& system, bool may_lack_leader, Rng rng, Recorder& recorder,
+              ClientFaults& clients)
+      : system_(system),
+        may_lack_leader_(may_lack_leader),
+        rng_(rng),
+        recorder_(recorder),
+        clients_(clients) {}
 
   /// Injects a fault that stays until `stop`. Requires: `begin` was not called yet.
   void stand(FaultRequest request, MonotonicTime now);
@@ -62,6 +68,8 @@ class FaultRunner {
   /// for `damage_read`.
   [[nodiscard]] std::vector<NodeId> take_flipped() { return std::exchange(flipped_, {}); }
   void damage_read(NodeId node) { unread_.erase(node); }
+  /// The nodes that a fault has damaged for good, or may have removed, since the last call.
+  [[nodiscard]] std::vector<NodeId> take_changed_for_good() { return std::exchange(changed_for_good_, {}); }
   /// Whether a correct node may refuse to run, because of what a fault has done to its files.
   [[nodiscard]] bool has_damaged(NodeId node) const;
   /// Whether a heal that has not begun is going to repair the node's files and start it.
@@ -92,6 +100,9 @@ class FaultRunner {
   [[nodiscard]] bool may_have_broken(NodeId node) const;
   /// The node has ended during such a fault, so the heal starts it anew.
   void broke(NodeId node) { dying_until_.erase(node); }
+  [[nodiscard]] bool is_short_of_memory(NodeId node) const {
+    return dying_until_.contains(node) && !dying_until_.at(node);
+  }
   /// Whether the node may have run out of memory during a fault that is just over, and been slow to exit.
   [[nodiscard]] bool may_be_dying(NodeId node, MonotonicTime now) const;
   [[nodiscard]] std::vector<std::string> in_force() const;
@@ -148,6 +159,7 @@ class FaultRunner {
   [[nodiscard]] std::vector<NodeId> down(bool coming_up, bool killed_too = true) const;
 
   const SystemPlan& system_;
+  bool may_lack_leader_;
   Rng rng_;
   Recorder& recorder_;
   ClientFaults& clients_;
@@ -169,7 +181,8 @@ class FaultRunner {
   std::string heal_problem_;
   std::set<NodeId> left_down_;  ///< by faults that were left to the final heal
   std::set<NodeId> crashed_;
-  std::set<NodeId> damaged_;  ///< for good
+  std::map<NodeId, int> damaged_;  ///< for good, and how often
+  std::vector<NodeId> changed_for_good_;
   std::vector<NodeId> flipped_;
   std::set<NodeId> unread_;
   /// Of the processes that have met a memory fault. None: it is still active.

@@ -6,9 +6,11 @@
 #include "controller/clients/ordeal_kv.h"
 #include "controller/clients/policy_client.h"
 #include "controller/clients/program_client.h"
+#include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/run/acknowledged_writes.h"
 #include "node/protocols/catalog.h"
 #include "workloads/catalog.h"
 #include "workloads/models.h"
@@ -89,6 +91,7 @@ Result<std::unique_ptr<Workload>> make_workload(const Plan& plan) {
   }
   WorkloadPlan workload = plan.workload;
   workload.numbers = system_kind(plan).has_client_programs;
+  workload.writes_once = workload.numbers && has_faults(plan);
   return make_workload(workload);
 }
 
@@ -122,13 +125,22 @@ std::unique_ptr<Checker> make_recovery_checker(const Plan& plan) {
   // With a limit that no outage reaches, the checker still reports crashes.
   limits.recovery_seconds = may_overload(plan) ? kLongerThanAnyRunSeconds : plan.expect_recovery.seconds();
   limits.examiner_decides = examiner_watches_load(plan);
-  limits.load_proves_outages = leader_has_clients(plan) && !policy_may_starve_clients(plan);
+  // Only the examiner knows whether a restarted node is still starting.
+  limits.load_proves_outages =
+      leader_has_clients(plan) && !policy_may_starve_clients(plan) && !plan.system.declares_start_timeout;
   // Clients that miss a node may miss the only one that takes writes. Locks and scripts make some kinds wait.
   const bool reach_all = !plan.client.sticky || plan.load.concurrency >= plan.nodes;
   // An operation of a system's own workload may be refused for good, as a booking is when all is sold.
   limits.each_kind =
       reach_all && !has_own_workload(plan) && !uses_locks(plan) && plan.workload.name != "script";
   return make_availability_checker(limits);
+}
+
+std::vector<std::unique_ptr<Checker>> make_examiner_checkers(const Workload& workload, const Plan& plan) {
+  std::vector<std::unique_ptr<Checker>> checkers;
+  if (model_allows_loss(plan, workload)) checkers.push_back(make_lost_writes_checker(plan));
+  if (system_kind(plan).takes_extra_requests) checkers.push_back(make_recovery_checker(plan));
+  return checkers;
 }
 
 bool may_overload(const Plan& plan) {

@@ -35,6 +35,10 @@ namespace ordeal {
 /// workload's own checkers. It is named "availability".
 [[nodiscard]] std::unique_ptr<Checker> make_recovery_checker(const Plan& plan);
 
+/// Those that judge what the examiner has recorded in a real run, beside `make_checkers`.
+[[nodiscard]] std::vector<std::unique_ptr<Checker>> make_examiner_checkers(const Workload& workload,
+                                                                           const Plan& plan);
+
 /// Whether the plan is meant to overload built-in nodes, as with a retry storm. Their outages then have no
 /// limit.
 [[nodiscard]] bool may_overload(const Plan& plan);

@@ -4,7 +4,6 @@
 #include "checkers/final_reads.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
-#include "controller/run/parts.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -18,32 +17,12 @@ namespace {
 constexpr Duration kReadAgainAfter = milliseconds(100);
 /// From this many reads on, a node that answers gets several at a time.
 constexpr std::size_t kBacklogMin = 256;
-/// Those that were used last. Older keys have long reached all replicas.
-constexpr std::size_t kKeyHistoriesMax = 256;
-
-/// The run's checker that judges each key by itself and by its final reads, if it has one.
-std::unique_ptr<Checker> checker_of_final_reads(const Plan& plan, const Workload& workload) {
-  for (std::unique_ptr<Checker>& checker : make_checkers(workload, plan)) {
-    if (checker->name() == "set-full" || checker->name().starts_with("crdt-")) return std::move(checker);
-  }
-  return nullptr;
-}
-
-/// Such a level allows a replica to lag forever, so its checker accuses none.
-bool has_consistency_level(const Plan& plan) {
-  return make_consistency_checker(plan.system.level) != nullptr;
-}
-
-/// Whether replicas that have every write must hold the same values.
-bool orders_all_writes(std::string_view level) {
-  return level == "sequential" || level == "causal-convergence" || level == "read-atomic" ||
-         level == "repeatable-read" || level == "monotonic-atomic-view" || level.ends_with("serializable") ||
-         level.ends_with("snapshot-isolation") || level.ends_with("committed");
-}
 
 ReplicaRules examiner_rules(const Plan& plan, const Workload& workload) {
   ReplicaRules rules = replica_rules(plan, workload);
-  rules.compares = rules.compares || (rules.waits && has_consistency_level(plan));
+  // A level allows a replica to lag forever, so its checker accuses none.
+  rules.compares = rules.compares || (rules.waits && find_level_traits(plan.system.level));
+  rules.waits = rules.waits || workload.hides_values();
   return rules;
 }
 
@@ -53,36 +32,28 @@ std::string last_error_text(const std::string& error) {
 
 }  // namespace
 
-ReadBack::ReadBack(const Plan& plan, Workload& workload, ExaminerClients& clients, const RollCall& roll,
-                   Tally& tally, Rng rng)
-    : plan_(plan),
-      workload_(workload),
-      clients_(clients),
-      roll_(roll),
-      tally_(tally),
-      rng_(rng),
-      rules_(examiner_rules(plan, workload)) {
-  if (rules_.waits && system_kind(plan).has_client_programs)
-    checker_ = checker_of_final_reads(plan, workload);
+ReadBack::ReadBack(const ExaminerPart& part, Rng rng)
+    : ExaminerPart(part), rng_(rng), rules_(examiner_rules(plan_, workload_)) {
+  if (model_allows_loss(plan_, workload_)) {
+    writes_.emplace(plan_);
+  } else if (rules_.waits && system_kind(plan_).has_client_programs && workload_.judges_each_key()) {
+    checker_ = std::move(make_checkers(workload_, plan_).back());
+  }
 }
 
 void ReadBack::recorded(const Op& event) {
-  if (!checker_ || forgotten_.contains(event.key)) return;
-  KeyHistory& history = histories_[event.key];
-  history.last_use = ++events_;
-  const bool added = history.events.add(event).ok();
-  if (added && histories_.size() <= kKeyHistoriesMax) return;
-  const auto last_use = [](const auto& each) { return each.second.last_use; };
-  const Value dropped = added ? std::ranges::min_element(histories_, {}, last_use)->first : event.key;
-  histories_.erase(dropped);
-  forgotten_.insert(dropped);
+  if (writes_) writes_->add(event);
+  // The run's own checker reports a history that is too large.
+  if (checker_ && !histories_[event.key].add(event).ok()) checker_.reset();
 }
 
 void ReadBack::begin(MonotonicTime now, bool recovered, bool waits_for_nodes) {
   waits_for_nodes_ = waits_for_nodes;
   recovered_ = recovered;
-  deadline_ = now + (recovered ? plan_.expect_recovery + kFinalReadsTimeout + examiner_timeout(plan_)
-                               : kBeyondRecovery);
+  // A run that cannot be valid gives the replicas their time, and no more.
+  patience_ =
+      plan_.expect_recovery + (waits_for_nodes ? kFinalReadsTimeout : Duration()) + examiner_timeout(plan_);
+  deadline_ = now + (recovered ? patience_ : kBeyondRecovery);
 }
 
 void ReadBack::list_reads(MonotonicTime now) {
@@ -102,22 +73,22 @@ void ReadBack::list_reads(MonotonicTime now) {
     if (!has_own_workload(plan_) && !seen.insert(keys_touched(op->key, op->value)).second) continue;
     if (marks) op->extra["final"] = true;
     Read& read = reads_.emplace_back(Read{*std::move(op), {}});
-    for (const auto& [node, shown] : roll_.nodes()) {
-      if (roll_.stands_apart(node)) continue;
+    for (const NodeId node : nodes_.entries()) {
+      if (nodes_.stands_apart(node)) continue;
       read.at[node].pending = true;
       readers_[node].queue.push_back(reads_.size() - 1);
     }
   }
   unanswered_ = reads_.size();
   if (only_probes()) {
-    for (const auto& [node, shown] : roll_.nodes()) readers_[node].stands_apart = true;
+    for (const NodeId node : nodes_.entries()) readers_[node].stands_apart = true;
     if (recovered_) tally_.waive_final_reads();
     return tally_.leave_unchecked("no-final-reads",
                                   "the final state of each node, because this workload has no final reads");
   }
   std::vector<NodeId> apart;
-  for (const auto& [node, shown] : roll_.nodes()) {
-    if (!roll_.stands_apart(node)) continue;
+  for (const NodeId node : nodes_.entries()) {
+    if (!nodes_.stands_apart(node)) continue;
     apart.push_back(node);
     readers_[node].stands_apart = true;
   }
@@ -130,6 +101,8 @@ void ReadBack::list_reads(MonotonicTime now) {
 }
 
 void ReadBack::replied(const ExaminerClients::Reply& reply, MonotonicTime now) {
+  if (reply.request.purpose == Purpose::kProbe) return probed(reply, now);
+  if (reply.request.purpose != Purpose::kFinal) return;
   const NodeId asked = reply.request.node;
   Read& read = reads_[reply.request.tag];
   Reader& reader = readers_.at(asked);
@@ -156,7 +129,7 @@ void ReadBack::probed(const ExaminerClients::Reply& reply, MonotonicTime now) {
   reader.rests_until = now + kReadAgainAfter;
   for (const std::size_t index : reader.queue) {
     reads_[index].at.at(found->first).declined =
-        reader.answered && (reader.redirects || roll_.is_passive(found->first));
+        reader.answered && (reader.redirects || nodes_.is_passive(found->first));
     if (reads_[index].error.empty()) reads_[index].error = reply.completion.error;
   }
 }
@@ -165,12 +138,13 @@ void ReadBack::take_answer(const ExaminerClients::Reply& reply, MonotonicTime no
   const Op& completion = reply.completion;
   Read& read = reads_[reply.request.tag];
   Answer& answer = read.at.at(reply.request.node);
-  if (!answer.given || (answer.last && !answer.again))
-    deadline_ = std::max(deadline_, now + plan_.expect_recovery + kFinalReadsTimeout);
+  if (!answer.given || (answer.last && !answer.again)) deadline_ = std::max(deadline_, now + patience_);
   if (!std::exchange(read.answered, true)) --unanswered_;
   readers_.at(reply.request.node).answered = answer.given = true;
+  answered_.insert(completion.node);
   answer.again = workload_.asks_again(completion);
-  answer.behind = rules_.waits && workload_.is_behind(completion);
+  answer.behind =
+      (rules_.waits && workload_.is_behind(completion)) || (writes_ && writes_->missing_from(completion));
   if (rules_.compares) answer.state = comparable_state(completion.value);
   read.disputed = is_disputed(read);
   // Ever less often, so that replicas that never converge do not fill the history.
@@ -186,7 +160,7 @@ void ReadBack::take_refusal(const ExaminerClients::Reply& reply, MonotonicTime n
   Reader& reader = readers_.at(node);
   if (read.error.empty() || !reader.redirects) read.error = reply.completion.error;
   answer.last = false;
-  answer.declined = reader.answered && (reader.redirects || roll_.is_passive(node));
+  answer.declined = reader.answered && (reader.redirects || nodes_.is_passive(node));
   answer.not_before = now + kReadAgainAfter;
   if (std::exchange(answer.refused, true) || !reader.answered) reader.rests_until = now + kReadAgainAfter;
 }
@@ -199,8 +173,8 @@ bool ReadBack::is_disputed(const Read& read) const {
     if (answer.behind || answer.state != first->state) return true;
   }
   const auto history = histories_.find(read.question.key);
-  return history != histories_.end() &&
-         checker_->check(history->second.events, Budget()).verdict == Verdict::kInvalid;
+  return checker_ && history != histories_.end() &&
+         checker_->check(history->second, Budget()).verdict == Verdict::kInvalid;
 }
 
 bool ReadBack::is_wanted(const Read& read, const Answer& answer) {
@@ -209,6 +183,10 @@ bool ReadBack::is_wanted(const Read& read, const Answer& answer) {
 }
 
 bool ReadBack::run_due(Now now, bool changes_open, RunOutput& output) {
+  if (recovered_ && nodes_.starting_until(now.monotonic)) {
+    began_ = now.monotonic;
+    deadline_ = began_ + patience_;
+  }
   if (now.monotonic >= deadline_) return true;
   if (!listed_) {
     // An open change could take effect between two reads that are compared.
@@ -226,7 +204,7 @@ bool ReadBack::run_due(Now now, bool changes_open, RunOutput& output) {
     }
   }
   const auto is_node_done = [&](const auto& each) { return is_done(each.first); };
-  if (unanswered_ == 0 && std::ranges::all_of(readers_, is_node_done))
+  if (unanswered_ == 0 && std::ranges::all_of(nodes_.all(), is_node_done))
     return !changes_open &&
            std::ranges::all_of(readers_, [](const auto& each) { return each.second.open == 0; });
   for (auto& [node, reader] : readers_) send_due(node, reader, now, output);
@@ -234,14 +212,13 @@ bool ReadBack::run_due(Now now, bool changes_open, RunOutput& output) {
 }
 
 bool ReadBack::needs_probe(const Op& question, NodeId node) const {
-  return !roll_.at(node).takes_changes && roll_.can_ask_one_node() && !has_own_workload(plan_) &&
+  return !nodes_.at(node).takes_changes && nodes_.can_ask_one_node() && !has_own_workload(plan_) &&
          operation_kind(question.f, question.key, question.value) != "read";
 }
 
 void ReadBack::probe(NodeId node, Reader& reader, Now now, RunOutput& output) {
   if (now.monotonic < reader.rests_until || std::exchange(reader.probing, true)) return;
-  clients_.send({workload_.probe(), node, ExaminerClients::Purpose::kProbe, examiner_timeout(plan_)}, now,
-                output);
+  clients_.send({workload_.probe(), node, Purpose::kProbe, examiner_timeout(plan_)}, now, output);
 }
 
 void ReadBack::send_due(NodeId node, Reader& reader, Now now, RunOutput& output) {
@@ -256,61 +233,48 @@ void ReadBack::send_due(NodeId node, Reader& reader, Now now, RunOutput& output)
     reader.queue.pop_front();
     ++reader.open;
     answer.last = overdue_;
-    clients_.send(
-        {reads_[index].question, node, ExaminerClients::Purpose::kFinal, examiner_timeout(plan_), index}, now,
-        output);
+    clients_.send({reads_[index].question, node, Purpose::kFinal, examiner_timeout(plan_), index}, now,
+                  output);
   }
 }
 
 bool ReadBack::must_read(NodeId node) const {
   const Reader& reader = readers_.at(node);
+  if (nodes_.at(node).absence == EntryNodes::Absence::kMayStayAway && overdue_) return false;
   if (reader.answered) return true;
-  if (!waits_for_nodes_ || roll_.is_passive(node) || (reader.redirects && overdue_)) return false;
+  if (!waits_for_nodes_ || nodes_.is_passive(node) || (reader.redirects && overdue_)) return false;
   // Replicas may agree only because the one that has the latest write was not asked.
-  return roll_.serves_as_follower(node) || (workload_.compares_final_reads() && roll_.at(node).served);
+  return nodes_.serves_as_follower(node) || (workload_.compares_final_reads() && nodes_.at(node).served);
 }
 
 bool ReadBack::is_done(NodeId node) const {
-  const Reader& reader = readers_.at(node);
-  if (must_read(node) && (!reader.queue.empty() || reader.open > 0)) return false;
-  if (!waits_for_nodes_) return true;
-  // A node that was never alive has had its time before the load.
-  return reader.replied && (roll_.is_alive(node) || roll_.is_passive(node) || !roll_.at(node).was_alive);
-}
-
-std::optional<MonotonicTime> ReadBack::next_due(MonotonicTime now) const {
-  MonotonicTime next = deadline_;
-  const auto consider = [&](MonotonicTime at) {
-    if (at > now) next = std::min(next, at);
-  };
-  if (listed_) consider(began_ + plan_.expect_recovery);
-  for (const auto& [node, reader] : readers_) {
-    if (reader.stands_apart) consider(reader.rests_until);
-    if (reader.queue.empty()) continue;
-    const Read& read = reads_[reader.queue.front()];
-    consider(std::max(reader.rests_until, read.at.at(node).not_before));
-    if (!is_wanted(read, read.at.at(node))) consider(now + milliseconds(1));
+  const EntryNodes::Node& shown = nodes_.at(node);
+  if (const auto reader = readers_.find(node); reader != readers_.end()) {
+    if (must_read(node) && (!reader->second.queue.empty() || reader->second.open > 0)) return false;
+    if (waits_for_nodes_ && !reader->second.replied) return false;
   }
-  return next;
+  // A node that was never alive has had its time before the load.
+  return !waits_for_nodes_ || nodes_.is_alive(node) || !nodes_.must_be_alive(node) || !shown.was_alive ||
+         (shown.absence == EntryNodes::Absence::kMayStayAway && overdue_);
 }
 
 void ReadBack::conclude() {
-  for (const auto& [node, shown] : roll_.nodes()) {
-    if (shown.stays_down)
+  for (const auto& [node, shown] : nodes_.all()) {
+    if (shown.absence == EntryNodes::Absence::kStaysDown)
       tally_.leave_unchecked(
           "node-stopped", fmt::format("the data on {}, which stopped with damaged files", node_name(node)));
   }
   if (unanswered_ == reads_.size() && !only_probes()) return;  // The tally has a reason for that.
   name_unread_keys();
   if (waits_for_nodes_) name_unread_nodes();
-  if (waits_for_nodes_ && has_consistency_level(plan_)) name_disputed_keys();
+  if (waits_for_nodes_ && find_level_traits(plan_.system.level)) name_disputed_keys();
 }
 
 void ReadBack::name_disputed_keys() {
   std::vector<Value> keys;
   std::vector<std::string> sides;  // of the first such key
   bool among_active = false;
-  const auto is_passive = [&](NodeId node) { return roll_.is_passive(node); };
+  const auto is_passive = [&](NodeId node) { return nodes_.is_passive(node); };
   for (const Read& read : reads_) {
     std::map<Value, std::vector<NodeId>> camps;
     for (const auto& [node, answer] : read.at) {
@@ -330,7 +294,7 @@ void ReadBack::name_disputed_keys() {
   const std::string what = fmt::format("the replicas still differed on {} after {} ({})", name_keys(keys),
                                        to_text(plan_.expect_recovery), fmt::join(sides, " against "));
   const std::string& level = plan_.system.level;
-  if (!orders_all_writes(level) || !among_active) {
+  if (!find_level_traits(level)->orders_all_writes || !among_active) {
     tally_.leave_unchecked("replicas-differ",
                            fmt::format("convergence, which the system does not promise: {}", what));
     return;
@@ -365,15 +329,16 @@ void ReadBack::name_unread_keys() {
 }
 
 std::optional<std::string> ReadBack::why_unexamined(NodeId node) const {
-  const RollCall::Node& shown = roll_.at(node);
-  if (!roll_.is_alive(node)) {
-    return fmt::format("{} served no request, reported no role and did not answer not_leader {}{}",
+  const EntryNodes::Node& shown = nodes_.at(node);
+  if (nodes_.is_passive(node) || shown.absence == EntryNodes::Absence::kMayStayAway) return std::nullopt;
+  if (nodes_.must_be_alive(node) && !nodes_.is_alive(node)) {
+    const bool can_declare = !shown.was_alive && system_kind(plan_).has_folder;
+    return fmt::format("{} served no request, reported no role and did not answer not_leader {}{}{}",
                        node_name(node), shown.was_alive ? "at the end of the run" : "during the whole run",
-                       shown.stand_in == kNoNode
-                           ? last_error_text(shown.error)
-                           : fmt::format(". {} answered in its place", node_name(shown.stand_in)));
+                       last_error_text(shown.error),
+                       can_declare ? ". If that is normal, " + passive_advice({node}) : "");
   }
-  if (readers_.at(node).stands_apart) return std::nullopt;
+  if (!readers_.contains(node) || readers_.at(node).stands_apart) return std::nullopt;
   const auto missed = std::ranges::count_if(reads_, [&](const Read& read) {
     return read.answered && !read.at.at(node).given && !read.at.at(node).declined;
   });
@@ -382,34 +347,43 @@ std::optional<std::string> ReadBack::why_unexamined(NodeId node) const {
                      last_error_text(shown.error));
 }
 
+/// Completes "the data on n2, because". None: it was read, or the verdict has another line about it.
+std::optional<std::string> ReadBack::why_unread(NodeId node) const {
+  const EntryNodes::Node& shown = nodes_.at(node);
+  if (shown.absence == EntryNodes::Absence::kStaysDown || only_probes()) return std::nullopt;
+  if (!readers_.contains(node))
+    return answered_.contains(node) ? std::nullopt : std::optional("only entry nodes are read");
+  const auto is_missed = [&](const Read& read) {
+    return !read.at.at(node).given && !read.at.at(node).declined;
+  };
+  if (readers_.at(node).stands_apart) return std::nullopt;
+  if (readers_.at(node).answered && !answered_.contains(node)) return "the client program asked other nodes";
+  if (readers_.at(node).answered && std::ranges::none_of(reads_, is_missed)) return std::nullopt;
+  return "final reads there ended with the error " + (shown.error.empty() ? "timeout" : shown.error);
+}
+
 void ReadBack::name_unread_nodes() {
   std::vector<NodeId> unexamined;
-  std::vector<NodeId> unread;
-  std::string why;
-  for (const auto& [node, reader] : readers_) {
-    if (roll_.at(node).stays_down) continue;
-    const std::optional<std::string> reason = why_unexamined(node);
-    if (reason && !roll_.is_passive(node)) {
+  std::string first_reason;
+  std::map<std::string, std::vector<NodeId>> unread;  // by the cause
+  for (const auto& [node, shown] : nodes_.all()) {
+    if (const std::optional<std::string> reason = why_unexamined(node)) {
+      if (unexamined.empty()) first_reason = *reason;
       unexamined.push_back(node);
-      if (why.empty()) why = *reason;
-    } else if (!reader.stands_apart && (reason || !reader.answered || roll_.at(node).stand_in != kNoNode)) {
-      unread.push_back(node);
+    } else if (const std::optional<std::string> cause = why_unread(node)) {
+      unread[*cause].push_back(node);
     }
   }
-  if (!unexamined.empty()) {
-    const bool can_declare = system_kind(plan_).has_folder;
-    tally_.blame(
-        "nodes-unexamined",
-        fmt::format("{} could not be examined: {}{}", name_nodes(unexamined), why,
-                    can_declare ? ". If that is normal, add `passive_nodes: true` to system.yaml" : ""));
+  if (!unexamined.empty())
+    tally_.blame("nodes-unexamined",
+                 fmt::format("{} could not be examined: {}", name_nodes(unexamined), first_reason));
+  if (!nodes_.can_ask_one_node()) {
+    return tally_.leave_unchecked(
+        "nodes-unread", "the data on each single node, because a lock client chooses its nodes itself");
   }
-  if (!roll_.can_ask_one_node()) {
+  for (const auto& [cause, nodes] : unread)
     tally_.leave_unchecked("nodes-unread",
-                           "the data on each single node, because a lock client chooses its nodes itself");
-  } else if (!unread.empty()) {
-    tally_.leave_unchecked("nodes-unread", fmt::format("the data on {}, which the final reads did not reach",
-                                                       name_nodes(unread)));
-  }
+                           fmt::format("the data on {}, because {}", name_nodes(nodes), cause));
 }
 
 }  // namespace ordeal

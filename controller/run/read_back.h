@@ -1,13 +1,12 @@
 #pragma once
-// The examiner's final reads: each of them at every node, until the node answers it or names another node as
-// responsible. Where stale reads are allowed, a read is repeated until the nodes agree and have caught up, or
-// have had their time. Replicas may also agree and all lag behind, so for sets and CRDTs of external systems
-// the checker itself is asked, with that key's events.
+// The examiner's final reads: each of them at every entry node, until the node answers it or names another
+// node as responsible. Where stale reads are allowed, a read is repeated until the nodes agree and have every
+// acknowledged write, or have had their time (rule 3). For sets and CRDTs of external systems, the checker
+// itself is asked whether they have, with that key's events.
 
-#include "controller/run/examiner_clients.h"
+#include "controller/run/acknowledged_writes.h"
+#include "controller/run/examiner_part.h"
 #include "controller/run/final_answers.h"
-#include "controller/run/roll_call.h"
-#include "controller/run/tally.h"
 
 #include <cstddef>
 #include <deque>
@@ -23,11 +22,9 @@ namespace ordeal {
 /// Beyond these, the final reads cover a sample, and the verdict says so.
 inline constexpr std::size_t kKeysReadBackMax = 4096;
 
-class ReadBack {
+class ReadBack : private ExaminerPart {
  public:
-  /// All references must outlive this.
-  ReadBack(const Plan& plan, Workload& workload, ExaminerClients& clients, const RollCall& roll, Tally& tally,
-           Rng rng);
+  ReadBack(const ExaminerPart& part, Rng rng);
 
   /// A client's event has entered the history.
   void recorded(const Op& event);
@@ -35,15 +32,13 @@ class ReadBack {
   /// `recovered` false: the cluster serves nobody, and gets only a moment. `waits_for_nodes` false: the run
   /// cannot be valid, so any node's answer will do.
   void begin(MonotonicTime now, bool recovered, bool waits_for_nodes);
+  /// Takes the answers to final reads, and to the probes that come before a dequeue.
   void replied(const ExaminerClients::Reply& reply, MonotonicTime now);
-  /// A probe has ended. It comes before a final operation that changes something, such as a dequeue.
-  void probed(const ExaminerClients::Reply& reply, MonotonicTime now);
   /// `changes_open`: an operation that is not a final read may still take effect. True: the reads are over.
   [[nodiscard]] bool run_due(Now now, bool changes_open, RunOutput& output);
   /// Tells the tally which keys and nodes were not read.
   void conclude();
 
-  [[nodiscard]] std::optional<MonotonicTime> next_due(MonotonicTime now) const;
   /// It moves while the nodes answer reads for the first time.
   [[nodiscard]] MonotonicTime deadline() const { return deadline_; }
 
@@ -77,15 +72,12 @@ class ReadBack {
     bool probing = false;
     MonotonicTime rests_until;
   };
-  struct KeyHistory {
-    HistoryTable events;
-    std::uint64_t last_use = 0;
-  };
 
   void list_reads(MonotonicTime now);
   [[nodiscard]] bool only_probes() const {
     return listed_ && reads_.empty() && !workload_.needs_final_reads();
   }
+  void probed(const ExaminerClients::Reply& reply, MonotonicTime now);
   void take_answer(const ExaminerClients::Reply& reply, MonotonicTime now);
   void take_refusal(const ExaminerClients::Reply& reply, MonotonicTime now);
   [[nodiscard]] bool is_disputed(const Read& read) const;
@@ -99,12 +91,8 @@ class ReadBack {
   void name_unread_nodes();
   void name_disputed_keys();
   [[nodiscard]] std::optional<std::string> why_unexamined(NodeId node) const;
+  [[nodiscard]] std::optional<std::string> why_unread(NodeId node) const;
 
-  const Plan& plan_;
-  Workload& workload_;
-  ExaminerClients& clients_;
-  const RollCall& roll_;
-  Tally& tally_;
   Rng rng_;
   const ReplicaRules rules_;
 
@@ -112,16 +100,17 @@ class ReadBack {
   bool recovered_ = true;
   bool listed_ = false;
   bool overdue_ = false;  ///< the replicas have had their time
-  MonotonicTime began_;
+  MonotonicTime began_;   ///< or when the last restarted node first answered
+  Duration patience_;     ///< for the next new answer
   MonotonicTime deadline_;
   std::vector<Read> reads_;
-  std::size_t unanswered_ = 0;  ///< of reads_
-  std::map<NodeId, Reader> readers_;
+  std::size_t unanswered_ = 0;        ///< of reads_
+  std::map<NodeId, Reader> readers_;  ///< the entry nodes
+  std::set<NodeId> answered_;         ///< as the client programs name them
 
-  std::unique_ptr<Checker> checker_;  ///< null: no events are kept
-  std::map<Value, KeyHistory> histories_;
-  std::set<Value> forgotten_;  ///< keys whose events were dropped
-  std::uint64_t events_ = 0;
+  std::optional<AcknowledgedWrites> writes_;  ///< none: the model does not need them
+  std::unique_ptr<Checker> checker_;          ///< null: no events are kept
+  std::map<Value, HistoryTable> histories_;
 };
 
 }  // namespace ordeal

@@ -1,7 +1,6 @@
 #include "controller/run/run_loop.h"
 
 #include "checkers/final_reads.h"
-#include "checkers/simple/fault_times.h"
 #include "common/op_errors.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
@@ -62,7 +61,8 @@ RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workloa
       readiness(clients, plan, *workload),
       cluster(plan.nodes),
       agreement(plan.nodes, at),
-      faults(plan.system, rng.split("faults"), recorder, clients.faults()),
+      faults(plan.system, system_kind(plan).has_client_programs, rng.split("faults"), recorder,
+             clients.faults()),
       standing(plan.standing_faults, faults),
       arrivals(plan.load, at, rng.split("arrivals")),
       answers(plan, *workload),
@@ -96,7 +96,7 @@ void RunLoop::State::add_client() {
 
 void RunLoop::State::on(const NodeObservation& observation) {
   if (observation.reachable) faults.seen_running(observation.node);
-  examiner.observe(observation);
+  examiner.nodes().observe(observation);
   if (powers.merges) agreement.observe(now.monotonic, observation);
   if (auto note = cluster.observe(observation)) output->notes.push_back(std::move(*note));
 }
@@ -105,59 +105,6 @@ void RunLoop::State::on(const Trouble& trouble) {
   std::string what = fmt::format("{}: {}", node_name(trouble.node), trouble.what);
   tally.blame("environment-failed", what);
   output->notes.push_back(std::move(what));
-}
-
-/// Kills that the plan asked for are told by their fault.
-void RunLoop::State::on(const NodeDeath& death) {
-  if (death.outside && faults.may_have_killed(death.node)) return;
-  const bool is_damaged = faults.has_damaged(death.node) || stopped_nodes.contains(death.node);
-  if (!death.outside && is_damaged && !death.bad_access) return stop_at_damage(death);
-  if (!death.outside && !is_damaged && faults.may_have_broken(death.node)) return faults.broke(death.node);
-  const bool is_late = !death.outside && faults.may_be_dying(death.node, now.monotonic);
-  const bool is_crash = !death.outside && !is_late;
-  if (!death.outside) faults.crashed(death.node);
-  Op op;
-  op.process = kNemesisProcess;
-  op.type = OpType::kInvoke;
-  op.f = is_crash ? "crash" : "killed";
-  op.value = Value::Map{{"node", node_name(death.node)}, {"how", death.how}};
-  op.error = death.words;
-  recorder.append(std::move(op), now.monotonic, *output);
-  std::string what = fmt::format("{} {} with {}", node_name(death.node),
-                                 death.outside ? "was killed from outside" : "crashed", death.how);
-  had_crash = had_crash || is_crash;
-  if (death.outside) tally.blame("killed-from-outside", what);
-  if (is_late) tally.blame("died-after-fault", what + " just after a memory fault, which may be the cause");
-  output->notes.push_back(std::move(what));
-}
-
-void RunLoop::State::stop_at_damage(const NodeDeath& death) {
-  examiner.stopped(death.node, !faults.will_repair(death.node));
-  faults.crashed(death.node);
-  const std::string words = death.words.empty() ? "" : ": " + death.words;
-  if (!stopped_nodes.insert(death.node).second)
-    return output->notes.push_back(
-        fmt::format("{} stopped again with {}{}", node_name(death.node), death.how, words));
-  Op op = make_op(kNemesisProcess, kNodeStopped, {},
-                  Value::Map{{"node", node_name(death.node)}, {"how", death.how}});
-  op.error = death.words;
-  recorder.append(std::move(op), now.monotonic, *output);
-  output->notes.push_back(fmt::format("{} stopped with {}, as a node with damaged files may{}",
-                                      node_name(death.node), death.how, words));
-}
-
-void RunLoop::State::follow_damage() {
-  std::erase_if(stopped_nodes, [&](NodeId node) {
-    if (examiner.has_stopped(node) || phase == RunPhase::kDone) return false;
-    faults.seen_running(node);
-    recorder.append(make_op(kNemesisProcess, kNodeServing, {}, Value::Map{{"node", node_name(node)}}),
-                    now.monotonic, *output);
-    return true;
-  });
-  const std::vector<NodeId> flipped = faults.take_flipped();
-  if (!flipped.empty()) live.reset();  // The reads also go to keys that it has forgotten.
-  for (const NodeId node : examiner.read_damage(flipped, now, interrupted || !load_began, *output))
-    faults.damage_read(node);
 }
 
 /// Once: end the load, heal, read, finish. Again: do not wait for the reads either.
@@ -331,9 +278,10 @@ bool RunLoop::State::run_converging() {
 
 std::optional<Duration> RunLoop::State::phase_limit() const {
   if (phase == RunPhase::kStarting) return standing.began() ? std::nullopt : std::optional(start_limit(plan));
-  if (const auto end = examiner.deadline();
-      end && examiner.is_in_charge() && (in_final_reads() || !has_recovered))
-    return *end - phase_start;
+  if (examiner.is_in_charge() && (in_final_reads() || (recovery_start && !has_recovered))) {
+    const std::optional<MonotonicTime> end = examiner.deadline(now.monotonic);
+    return end ? std::optional(*end - phase_start) : std::nullopt;
+  }
   if (phase == RunPhase::kFinalReads)
     return plan.expect_recovery + (tally.recovered() ? kFinalReadsTimeout : kBeyondRecovery);
   if (phase == RunPhase::kConverging) return plan.expect_recovery;
@@ -426,7 +374,10 @@ RunOutput RunLoop::step(Now now, const RunInput& input) {
     const std::vector<NodeId> awaited = nodes_awaiting_restart(state.plan, state.faults, input);
     std::visit([&](const auto& told) { state.on(told); }, input);
     for (const NodeId node : awaited) {
-      if (!state.faults.may_have_killed(node)) state.on(NodeEvent{node, NodeEventKind::kNodeStarted});
+      if (state.faults.may_have_killed(node)) continue;
+      state.examiner.nodes().restarted(node, state.now.monotonic);
+      state.workload->node_restarts();
+      state.on(NodeEvent{node, NodeEventKind::kNodeStarted});
     }
     state.fire_due();
     while (state.run_phase()) {

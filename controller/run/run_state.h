@@ -108,6 +108,7 @@ struct RunLoop::State {
   bool stopped_at_violation = false;
   bool had_crash = false;
   std::set<NodeId> stopped_nodes;  ///< the history says so
+  std::set<NodeId> broken_nodes;   ///< they exited of a fault whose heal starts them again
 
   std::optional<LiveRegisters> live;       ///< until the load is over or something was found
   std::optional<LiveViolation> violation;  ///< set once

@@ -1,6 +1,7 @@
 #include "controller/run/tally.h"
 
 #include "checkers/final_reads.h"
+#include "common/op_errors.h"
 #include "controller/plan/expectations.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/system_kind.h"
@@ -61,6 +62,9 @@ void Tally::completed(const Op& op, bool final) {
   ORDEAL_CHECK(op.type != OpType::kInvoke);
   add(count_of(op, final), op);
   if (op.error == "disk_full") ++disk_full_;
+  if (op.type == OpType::kInfo && op.error.starts_with(kErrorClientFailed) && client_failures_++ == 0)
+    first_client_failure_ =
+        fmt::format("{} of {}: {}", op.f, name_keys(keys_touched(op.key, op.value)), op.error);
 }
 
 Tally::Count Tally::total() const {
@@ -126,6 +130,14 @@ void Tally::judge_operations(const Plan& plan, std::vector<VacuousReason>& reaso
     reasons.emplace_back("disk-full", fmt::format("nodes refused {} operations because their disk is full. "
                                                   "Free some space on the store's file system",
                                                   disk_full_));
+  }
+  if (client_failures_ > 0) {
+    reasons.emplace_back(
+        "clients-failed",
+        fmt::format("the outcome of {} operations is unknown, because the client program died or printed "
+                    "something that is not an answer. A wrong answer of the system may be the cause. The "
+                    "first was a {}. The logs are in nodes/clients",
+                    client_failures_, first_client_failure_));
   }
   std::uint64_t ok = 0;
   for (const auto& [f, count] : load_) {

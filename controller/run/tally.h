@@ -4,6 +4,7 @@
 #include "controller/run/fault_runner.h"
 #include "controller/run/run_loop.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -28,7 +29,8 @@ class Tally {
 
   /// The run counts, but does not cover this.
   void leave_unchecked(std::string code, std::string text) {
-    unchecked_.push_back({std::move(code), std::move(text)});
+    Unchecked entry{std::move(code), std::move(text)};
+    if (std::ranges::count(unchecked_, entry) == 0) unchecked_.push_back(std::move(entry));
   }
 
   [[nodiscard]] const std::vector<Unchecked>& unchecked() const { return unchecked_; }
@@ -53,6 +55,8 @@ class Tally {
   Count examiner_;  ///< without its final reads
   std::vector<VacuousReason> blames_;
   std::vector<Unchecked> unchecked_;
+  std::uint64_t client_failures_ = 0;  ///< operations whose client program ended instead of answering
+  std::string first_client_failure_;
   std::uint64_t disk_full_ = 0;  ///< so often a node refused for want of space
 };
 

@@ -3,7 +3,6 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
-#include "controller/run/parts.h"
 
 #include <fmt/format.h>
 
@@ -12,8 +11,6 @@
 
 namespace ordeal {
 namespace {
-
-using Purpose = ExaminerClients::Purpose;
 
 constexpr Duration kGapMin = milliseconds(50);
 
@@ -38,12 +35,12 @@ Duration gap_of(const Plan& plan) {
 
 }  // namespace
 
-Visits::Visits(const Plan& plan, Workload& workload, ExaminerClients& clients, const RollCall& roll, Rng rng)
-    : plan_(plan), workload_(workload), clients_(clients), roll_(roll), rng_(rng) {
-  for (const auto& [node, shown] : roll.nodes()) {
+Visits::Visits(const ExaminerPart& part, Rng rng) : ExaminerPart(part), rng_(rng) {
+  for (const auto& [node, shown] : nodes_.all()) {
     // The final reads name independent nodes without load.
-    if (has_load(plan, node) || plan.system.independent_nodes) continue;
-    may_visit(plan) && !workload.follows_clients() ? void(due_[node]) : left_out_.push_back(node);
+    if (has_load(plan_, node) || plan_.system.independent_nodes) continue;
+    if (!shown.is_entry && nodes_.is_passive(node)) continue;
+    may_visit(plan_) && !workload_.follows_clients() ? void(due_[node]) : left_out_.push_back(node);
   }
 }
 
@@ -51,7 +48,7 @@ void Visits::send_due(Now now, RunOutput& output) {
   for (auto& [node, due] : due_) {
     if (now.monotonic < due || clients_.count_open(node) > 0) continue;
     due = now.monotonic + gap_of(plan_);
-    const bool takes_changes = roll_.at(node).takes_changes;
+    const bool takes_changes = nodes_.at(node).takes_changes;
     std::optional<Op> op =
         takes_changes ? workload_.next(rng_, clients_.next_process(node)) : workload_.probe();
     if (!op) continue;
@@ -61,23 +58,15 @@ void Visits::send_due(Now now, RunOutput& output) {
   }
 }
 
-void Visits::stop(Tally& tally) {
+void Visits::stop() {
   due_.clear();
   if (left_out_.empty() || workload_.schedule() != nullptr) return;
-  tally.leave_unchecked(
+  tally_.leave_unchecked(
       "nodes-without-load",
       fmt::format("the answers of {} during the load, because {}", name_nodes(std::exchange(left_out_, {})),
                   plan_.client.policy.nodes.empty()
                       ? fmt::format("no client starts there. Raise --concurrency to {}", plan_.nodes)
                       : "of client.nodes"));
-}
-
-std::optional<MonotonicTime> Visits::next_due(MonotonicTime now) const {
-  std::optional<MonotonicTime> next;
-  for (const auto& [node, due] : due_) {
-    if (due > now) next = std::min(next.value_or(due), due);
-  }
-  return next;
 }
 
 }  // namespace ordeal

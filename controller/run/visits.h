@@ -2,9 +2,7 @@
 // The examiner's operations at nodes that no client of the load keeps to, so that those also meet requests
 // during the faults. Each such node gets one operation at a time, at the pace of one client of the load.
 
-#include "controller/run/examiner_clients.h"
-#include "controller/run/roll_call.h"
-#include "controller/run/tally.h"
+#include "controller/run/examiner_part.h"
 
 #include <map>
 #include <optional>
@@ -12,22 +10,15 @@
 
 namespace ordeal {
 
-class Visits {
+class Visits : private ExaminerPart {
  public:
-  /// All references must outlive this.
-  Visits(const Plan& plan, Workload& workload, ExaminerClients& clients, const RollCall& roll, Rng rng);
+  Visits(const ExaminerPart& part, Rng rng);
 
   void send_due(Now now, RunOutput& output);
   /// The load is over. Tells the tally which nodes had neither load nor visits.
-  void stop(Tally& tally);
-
-  [[nodiscard]] std::optional<MonotonicTime> next_due(MonotonicTime now) const;
+  void stop();
 
  private:
-  const Plan& plan_;
-  Workload& workload_;
-  ExaminerClients& clients_;
-  const RollCall& roll_;
   Rng rng_;
   std::map<NodeId, MonotonicTime> due_;
   std::vector<NodeId> left_out_;

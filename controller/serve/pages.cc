@@ -149,7 +149,7 @@ std::string verdict_html(const VerdictRecord& verdict) {
          fact("Operations", count_words(ops.invoked)) + fact("ok", count_words(ops.ok)) +
          fact("fail", count_words(ops.fail)) + fact("info", count_words(ops.info + ops.open)) +
          fact("Faults", fmt::format("{} requested, {} took effect, {} healed", verdict.faults.asked,
-                                    verdict.faults.verified, verdict.faults.healed)) +
+                                    verdict.faults.took_effect(), verdict.faults.healed)) +
          fact("Exit code", fmt::format("{}", verdict.exit_code)) + "</dl><ul>" + reasons + "</ul>";
 }
 

@@ -9,6 +9,7 @@
 #include "common/time.h"
 #include "controller/run/vacuous_reason.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -121,6 +122,9 @@ struct FaultCounts {
   std::uint64_t verified = 0;  ///< in force by probe
   std::uint64_t healed = 0;    ///< gone by probe
   std::uint64_t declined = 0;  ///< asked of the cluster itself, which did not do it, as it may
+  std::uint64_t idle = 0;      ///< of the verified ones: the system never met them
+
+  [[nodiscard]] std::uint64_t took_effect() const { return verified - std::min(idle, verified); }
 
   friend bool operator==(const FaultCounts&, const FaultCounts&) = default;
 };

@@ -91,6 +91,7 @@ static void json_fields(JsonFields& json, FaultCounts& counts) {
   json.field("verified", counts.verified);
   json.field("healed", counts.healed);
   json.field("declined", counts.declined);
+  json.field_if_set("idle", counts.idle);
 }
 
 /// All but its text, which stands beside it.

@@ -49,6 +49,8 @@ struct Connection {
   ClientPrograms::Options holder_programs = {};  ///< for start_holders
   /// Optional. Called before the run loop begins, with the instant from which the history counts.
   std::function<void(MonotonicTime)> on_start = {};
+  /// Optional. Is told of each event of the history, before the event has any effect.
+  std::function<void(const Op&)> on_event = {};
   /// Makes the workload if it is the system's own. Empty: it is a built-in one.
   std::function<std::unique_ptr<Workload>()> own_workload = {};
   /// Optional. Ends the system's own workload after the run, and says why it leaves the run vacuous, if it
@@ -84,6 +86,8 @@ class SystemUnderTest {
   [[nodiscard]] virtual std::optional<std::uint32_t> usual_nodes() const { return std::nullopt; }
   /// Whether containers get its programs from an image, and not from this machine.
   [[nodiscard]] virtual bool has_image() const { return false; }
+  /// Its nodes and client programs have a folder in common, which only local nodes can.
+  [[nodiscard]] virtual bool needs_shared_folder() const { return false; }
   /// Whether its clients can reach a cluster that Ordeal did not start.
   [[nodiscard]] virtual bool can_attach() const { return false; }
   /// What it needs and this machine lacks, each with the way to install it.
@@ -126,9 +130,13 @@ class SystemUnderTest {
       const Plan& /*plan*/, const RunFolders& /*folders*/) const {
     return {};
   }
-  /// Copies logs that stopping the cluster would remove.
-  virtual void keep_logs(const Plan& /*plan*/, const RunFolders& /*folders*/,
-                         const Cluster& /*cluster*/) const {}
+  /// Copies logs that stopping the cluster would remove. Returns a sentence for each that a check needs and
+  /// that is missing.
+  [[nodiscard]] virtual std::vector<std::string> keep_logs(const Plan& /*plan*/,
+                                                           const RunFolders& /*folders*/,
+                                                           const Cluster& /*cluster*/) const {
+    return {};
+  }
 };
 
 }  // namespace ordeal::env

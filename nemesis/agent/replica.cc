@@ -66,10 +66,10 @@ Status Replica::kill(const ProcessRef& replica) const {
   return {};
 }
 
-void Replica::ask_to_end(const ProcessRef& replica) const {
+void Replica::ask_to_end(const ProcessRef& replica, Duration grace) const {
   // Ignored: one that cannot be asked is killed next, and then it is said why not.
   if (send_signal(replica, SIGTERM))
-    static_cast<void>(wait_until([&] { return !is_alive(replica); }, kTermLimit));
+    static_cast<void>(wait_until([&] { return !is_alive(replica); }, std::min(grace, kTermLimit)));
 }
 
 Status Replica::stop(const ProcessRef& replica) const {

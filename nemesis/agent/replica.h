@@ -38,8 +38,8 @@ class Replica {
   /// Kills it and what it started as one unit; done when all are gone and the supervisor has noticed. They
   /// are stopped first, so whoever undoes an unfinished kill must resume them.
   [[nodiscard]] Status kill(const ProcessRef& replica) const;
-  /// SIGTERM; done when it has ended or its time for that is over.
-  void ask_to_end(const ProcessRef& replica) const;
+  /// SIGTERM; done when it has ended, or after `grace`, or after a few seconds if that is sooner.
+  void ask_to_end(const ProcessRef& replica, Duration grace) const;
   /// SIGSTOP to it and what it started; done when every thread is stopped. After a failure some may be:
   /// resume it.
   [[nodiscard]] Status stop(const ProcessRef& replica) const;

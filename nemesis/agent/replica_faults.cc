@@ -2,6 +2,7 @@
 
 #include "nemesis/agent/family.h"
 #include "nemesis/agent/program_faults.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -19,6 +20,9 @@ constexpr std::string_view kPause = "pause";
 constexpr std::string_view kCpu = "cpu";
 constexpr const char* kShare = "share_percent";
 constexpr const char* kClean = "clean";
+constexpr const char* kGrace = "grace_ms";
+constexpr std::int64_t kGraceMsUsual = 4000;
+constexpr std::int64_t kGraceMsMax = 3'600'000;
 
 bool is_kill(const WantedFault& fault) {
   return fault.body.kind == kKill || fault.body.kind == kPower;
@@ -32,11 +36,16 @@ bool is_power(const WantedFault& fault) {
   return fault.body.kind == kPower;
 }
 
-/// Nobody wants the replica to die at once.
-bool all_clean(const std::vector<WantedFault>& faults) {
-  return std::all_of(faults.begin(), faults.end(), [](const WantedFault& fault) {
-    return !is_kill(fault) || fault.body.members.contains(kClean);
-  });
+/// How long the replica may take to end. Zero: a fault wants it to die at once, or none wants it dead.
+Duration least_grace(const std::vector<WantedFault>& faults) {
+  std::optional<std::int64_t> least;
+  for (const WantedFault& fault : faults) {
+    if (!is_kill(fault)) continue;
+    const boost::json::value* given = fault.body.members.if_contains(kGrace);
+    const std::int64_t grace = given == nullptr ? 0 : given->get_int64();
+    least = std::min(least.value_or(grace), grace);
+  }
+  return milliseconds(least.value_or(0));
 }
 
 /// The least that any fault leaves it, in percent; 0: none is there.
@@ -121,7 +130,9 @@ Result<boost::json::object> ReplicaFaults::read(std::string_view kind, JsonObjec
   if (kind == kKill) {
     const auto clean = body.flag_or(kClean, false);
     if (!clean) return clean.error();
-    return *clean ? boost::json::object{{kClean, true}} : boost::json::object();
+    const auto grace = body.integer_or(kGrace, 1, kGraceMsMax, kGraceMsUsual);
+    if (!grace) return grace.error();
+    return *clean ? boost::json::object{{kClean, true}, {kGrace, *grace}} : boost::json::object();
   }
   if (kind != kCpu) return boost::json::object();
   const auto share = body.integer(kShare, 1, 100);
@@ -144,6 +155,7 @@ Status ReplicaFaults::set(const std::vector<WantedFault>& faults, const Guard& g
   wanted_ = faults;
   if (!faults.empty()) deadline_ = {};
   for (const WantedFault& fault : faults) deadline_ = std::max(deadline_, fault.deadline);
+  if (Status killed = finish_kill(); !killed) return killed;
   const ReplicaTarget target = replica_target(faults);
   const std::uint32_t share = target == ReplicaTarget::kRunning ? least_share(faults) : 0;
   if (share != share_) {
@@ -263,9 +275,19 @@ Status ReplicaFaults::kill(const Guard& guard) {
   if (power_off) {
     if (Status held = hold_silence(guard); !held) return held;
   }
-  if (all_clean(wanted_)) replica_.ask_to_end(*replica);
-  obeyed_ = !is_alive(*replica);
-  if (Status killed = replica_.kill(*replica); !killed) return killed;
+  ending_ = {*replica, os::monotonic_now()};
+  if (const Duration grace = least_grace(wanted_); grace > Duration()) replica_.ask_to_end(*replica, grace);
+  return finish_kill();
+}
+
+/// The agent must go on renewing its leases, so the rest of a long grace period passes between two calls.
+Status ReplicaFaults::finish_kill() {
+  if (!ending_) return {};
+  const auto [replica, asked] = *ending_;
+  obeyed_ = !is_alive(replica);
+  if (!obeyed_ && os::monotonic_now() < asked + least_grace(wanted_)) return {};
+  if (Status killed = replica_.kill(replica); !killed) return killed;
+  ending_.reset();
   undo_.paused = {};
   return {};
 }
@@ -275,6 +297,7 @@ Status ReplicaFaults::tell(const Guard& guard) const {
 }
 
 Result<std::map<std::string, FaultSeen>> ReplicaFaults::observe() {
+  if (Status killed = finish_kill(); !killed) return killed.error();
   const auto replica = replica_.observe();
   std::map<std::string, FaultSeen> seen;
   for (const WantedFault& fault : wanted_) {
@@ -289,6 +312,7 @@ Result<std::map<std::string, FaultSeen>> ReplicaFaults::observe() {
       continue;
     }
     seen[fault.id] = {replica ? check_seen(is_kill(fault), *replica, in_force_) : replica.error(), {}};
+    if (ending_ && is_kill(fault)) seen[fault.id].in_force = Status();
     if (is_power(fault) && loss_) seen[fault.id].counters = *loss_;
     if (fault.body.members.contains(kClean)) seen[fault.id].counters = {{"obeyed", obeyed_ ? 1 : 0}};
   }

@@ -59,6 +59,7 @@ class ReplicaFaults : public Mechanism {
   [[nodiscard]] Status carry_out(ReplicaAction action, const Guard& guard);
   [[nodiscard]] Status stop(const Guard& guard);
   [[nodiscard]] Status kill(const Guard& guard);
+  [[nodiscard]] Status finish_kill();
   /// Silences the node's network until the last deadline. Requires: none of its processes runs.
   [[nodiscard]] Status hold_silence(const Guard& guard);
   /// Requires: the replica is dead.
@@ -73,10 +74,12 @@ class ReplicaFaults : public Mechanism {
   Silence silence_;
   std::optional<MonotonicTime> silent_until_;  ///< by the rules that were written last
   std::optional<boost::json::object> loss_;    ///< counters, from the loss of power until the replica starts
-  bool obeyed_ = false;                        ///< the last clean stop needed no SIGKILL
-  std::uint32_t share_ = 0;                    ///< of the limiter that runs; 0: none does
-  std::vector<WantedFault> wanted_;            ///< since the last set()
-  MonotonicTime deadline_;                     ///< the last of those
+  std::optional<std::pair<ProcessRef, MonotonicTime>>
+      ending_;                       ///< the replica that was told to end, and when
+  bool obeyed_ = false;              ///< the last clean stop needed no SIGKILL
+  std::uint32_t share_ = 0;          ///< of the limiter that runs; 0: none does
+  std::vector<WantedFault> wanted_;  ///< since the last set()
+  MonotonicTime deadline_;           ///< the last of those
   ReplicaTarget in_force_ = ReplicaTarget::kRunning;
   ReplicaUndo undo_;
 };

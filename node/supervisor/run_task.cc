@@ -4,6 +4,7 @@
 #include "node/supervisor/pid_note.h"
 #include "node/supervisor/spawn.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -26,8 +27,6 @@
 namespace ordeal::supervisor {
 namespace {
 
-/// Less than a supervisor waits.
-constexpr std::chrono::seconds kTimeToStop{8};
 /// A process that exits at once must not take a whole processor.
 constexpr timespec kRestartDelay{0, 200'000'000};
 
@@ -50,6 +49,18 @@ std::string last_words(const std::string& log) {
 /// Many programs answer the signal to stop with an exit code other than 0, so that alone is not a crash.
 bool is_crash(int status) {
   return WIFSIGNALED(status) ? is_crash_signal(WTERMSIG(status)) : is_crash_exit_code(WEXITSTATUS(status));
+}
+
+/// With the folders above it. Otherwise a power loss would take what is not the system's to keep.
+bool sync_path(std::filesystem::path path) {
+  bool synced = true;
+  for (bool is_first = true; path.has_relative_path(); is_first = false, path = path.parent_path()) {
+    const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
+    // A folder above may not be readable, and then was not made here.
+    if (file < 0 || fsync(file) != 0) synced = synced && !is_first;
+    if (file >= 0) close(file);
+  }
+  return synced;
 }
 
 class Runner {
@@ -115,6 +126,7 @@ class Runner {
       stream.close();
       if (!stream) return "cannot write " + path + ": " + std::strerror(errno);
       if (const std::string problem = give(path); !problem.empty()) return problem;
+      if (!sync_path(path)) return "cannot sync " + path;
     }
     return {};
   }
@@ -156,7 +168,8 @@ class Runner {
     int status = 0;
     pid_t gone = 0;
     while ((gone = waitpid(-1, &status, WNOHANG)) > 0) {
-      if (gone == step_) {
+      const bool is_step = gone == step_;
+      if (is_step) {
         step_ = 0;
         step_status_ = status;
       }
@@ -164,7 +177,9 @@ class Runner {
                                    [&](const Running& running) { return running.process == gone; });
       const bool listed = it != processes_.end();
       if (listed && restart(*it, status)) continue;
-      if (!ended_ && (asked_to_stop_ ? is_crash(status) : listed))
+      // A launcher may have left the server itself behind. Other such processes end in many ways.
+      const bool orphan_crashed = !is_step && WIFSIGNALED(status) && is_crash(status);
+      if (!ended_ && (asked_to_stop_ ? is_crash(status) : listed || orphan_crashed))
         note_unexpected(listed ? *it : Running{"a child process", gone, ""}, status);
       if (listed) processes_.erase(it);
     }
@@ -193,7 +208,7 @@ class Runner {
   /// Each process gets the signal once it is our child. A server stops its workers in its own order, but a
   /// launcher may end without passing the signal on.
   int stop() {
-    const auto deadline = std::chrono::steady_clock::now() + kTimeToStop;
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(task_.stop_seconds);
     // Nothing tells us of an orphan whose parent was not our child.
     const timespec look_again{0, 100'000'000};
     std::set<pid_t> asked;

@@ -41,6 +41,8 @@ Task task_of(const json::object& object) {
   task.stop = text_of(object, "stop", "TERM");
   if (const json::value* limit = object.if_contains("step_seconds"))
     task.step_seconds = static_cast<int>(limit->as_int64());
+  if (const json::value* limit = object.if_contains("stop_seconds"))
+    task.stop_seconds = static_cast<int>(limit->as_int64());
   each(object, "environment",
        [&](const json::value& item) { task.environment.emplace_back(item.as_string()); });
   each(object, "files", [&](const json::value& item) {

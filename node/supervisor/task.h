@@ -38,6 +38,7 @@ struct Task {
   std::string steps_log;     ///< what the steps print
   int step_seconds =
       60;  ///< a step that fails is tried every second for so long: a standby waits for its primary
+  int stop_seconds = 8;       ///< then the processes are killed
   std::string stop = "TERM";  ///< name of the signal that asks the processes to stop
 };
 

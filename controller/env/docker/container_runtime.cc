@@ -124,13 +124,13 @@ Async<Status> ContainerRuntime::bring(Transport& transport, NodeId node, Conditi
   co_return done;
 }
 
-Async<Status> ContainerRuntime::shut_down(Transport& transport, NodeId node) {
-  return end(transport, node, "stop?t=4");
+Async<Status> ContainerRuntime::shut_down(Transport& transport, NodeId node, Duration grace) {
+  return end(transport, node, fmt::format("stop?t={}", (grace.ms() + 999) / 1000), grace);
 }
 
 /// The agent is killed at the same time. It would live on in a network without a way out, where requests to
 /// it hang; and its exit code tells whoever cleans up after a dead run that the target's end was our doing.
-Async<Status> ContainerRuntime::end(Transport& transport, NodeId node, std::string verb) {
+Async<Status> ContainerRuntime::end(Transport& transport, NodeId node, std::string verb, Duration grace) {
   Member& member = member_of(node);
   const auto state = co_await state_of(transport, node);
   if (!state.ok()) co_return state.error();
@@ -141,6 +141,7 @@ Async<Status> ContainerRuntime::end(Transport& transport, NodeId node, std::stri
   // Ignored: an agent that has ended already takes no signal.
   requests.push_back(to_engine("POST", member.agent, kKillVerb));
   requests.push_back(to_engine("POST", state->id, verb));
+  requests.back().timeout += grace;
   const std::vector<HttpAnswer> answers = co_await fetch(transport, requests);
   Status done = judge_reply(requests[1], answers[1]);
   if (!done.ok() && answers[1].answered && member.ends_due > 0) --member.ends_due;

@@ -25,7 +25,7 @@ class ContainerRuntime : public NodeRuntime {
   [[nodiscard]] bool carries_out(const FaultSpec& spec) const override;
   /// Starts only containers that it has ended itself: the others are left to their restart policy.
   Async<Status> bring(Transport& transport, NodeId node, Condition condition) override;
-  Async<Status> shut_down(Transport& transport, NodeId node) override;
+  Async<Status> shut_down(Transport& transport, NodeId node, Duration grace) override;
   Async<Result<ProcessState>> look(Transport& transport, NodeId node) override;
   [[nodiscard]] bool starts_paused() const override { return true; }
   /// Also starts the agent there.
@@ -43,7 +43,7 @@ class ContainerRuntime : public NodeRuntime {
     std::uint32_t ends_due = 0;  ///< that we asked for, and the engine has not told of yet
   };
 
-  Async<Status> end(Transport& transport, NodeId node, std::string verb);
+  Async<Status> end(Transport& transport, NodeId node, std::string verb, Duration grace = {});
   Async<Result<ContainerState>> state_of(Transport& transport, NodeId node);
   Async<Status> tell(Transport& transport, std::string container, std::string verb, std::string body);
   [[nodiscard]] HttpRequest to_engine(std::string method, const std::string& container,

@@ -74,7 +74,7 @@ class Agents final : public FaultInjector {
   /// What the faults that are not on their way out want of the runtime for one node.
   struct Wanted {
     Condition condition = Condition::kRunning;
-    bool clean = false;
+    Duration grace;  ///< of a clean stop; zero: it is killed at once
     bool deletes_pod = false;
     std::uint32_t share = 0;
   };
@@ -123,7 +123,7 @@ class Agents final : public FaultInjector {
   Async<Value> count_peer_connections(MonotonicTime since);
   /// Until the agents say that the nodes' programs have met the fault, or the time is over.
   Async<Probed> probe_states(FaultId fault, Duration limit = kInForceLimit);
-  Async<Probed> probe_processes(FaultId fault, bool expected_in_force);
+  Async<Probed> probe_processes(FaultId fault, bool expected_in_force, Duration grace = {});
   Async<Probed> probe_serving(MonotonicTime deadline);
 
   // Where a runtime ends, holds and starts the nodes (agents_runtime.cc).

@@ -64,7 +64,8 @@ Async<Agents::Probed> Agents::probe_in_force(FaultId fault) {
   return match(
       known.spec, [&](const PartitionFault&) { return probe_reach(fault, true); },
       [&](const PacketFault&) { return probe_links(fault, true); },
-      [&](const OneOf<KillFault, PauseFault> auto&) { return probe_processes(fault, true); },
+      [&](const KillFault& kill) { return probe_processes(fault, true, kill.grace()); },
+      [&](const PauseFault&) { return probe_processes(fault, true); },
       [&](const OneOf<TransferFault, MembersFault> auto&) { return probe_cluster(known.spec); },
       [&](const CpuFault&) {
         return is_for_runtime(known.spec) ? probe_cpu(known.nodes) : probe_states(fault);
@@ -370,8 +371,9 @@ std::string Agents::process_problem(NodeId node, const Known& known, const Proce
   return {};
 }
 
-Async<Agents::Probed> Agents::probe_processes(FaultId fault, bool expected_in_force) {
-  const MonotonicTime deadline = os::monotonic_now() + (expected_in_force ? kInForceLimit : kGoneLimit);
+Async<Agents::Probed> Agents::probe_processes(FaultId fault, bool expected_in_force, Duration grace) {
+  const MonotonicTime deadline =
+      os::monotonic_now() + grace + (expected_in_force ? kInForceLimit : kGoneLimit);
   for (;;) {
     Probed probed;
     const auto known = faults_.find(fault);

@@ -26,7 +26,8 @@ Agents::Wanted Agents::wanted_of(NodeId node) const {
           wanted.share = wanted.share == 0 ? cpu.share : std::min(wanted.share, cpu.share);
         },
         [&](const KillFault& kill) {
-          wanted.clean = kill.clean && (wanted.clean || wanted.condition != Condition::kDead);
+          wanted.grace =
+              wanted.condition == Condition::kDead ? std::min(wanted.grace, kill.grace()) : kill.grace();
           wanted.deletes_pod = wanted.deletes_pod || kill.deletes_pod;
           wanted.condition = Condition::kDead;
         },
@@ -83,8 +84,8 @@ Async<Status> Agents::settle(NodeId node) {
     Status deleted = co_await runtime_->delete_pod(transport_, node);
     co_return deleted;
   }
-  if (wanted.clean) {
-    Status ended = co_await runtime_->shut_down(transport_, node);
+  if (wanted.grace > Duration()) {
+    Status ended = co_await runtime_->shut_down(transport_, node, wanted.grace);
     co_return ended;
   }
   Status done = co_await runtime_->bring(transport_, node, wanted.condition);

@@ -169,7 +169,10 @@ std::string difference(const Cut& link, const LinkSeen& seen, const PacketFault&
     return fmt::format("{} should carry {} bytes/s, not {}", name, weather.bytes_per_second,
                        seen.bytes_per_second);
   }
-  if (seen.late_min < weather.delay || seen.late_mean > weather.delay + weather.jitter + kSlack)
+  // A busy machine adds delay, which says nothing about a loss or a duplication.
+  const bool is_timed =
+      weather.delay + weather.jitter > Duration() || weather.loss + weather.duplicates + weather.corrupt == 0;
+  if (is_timed && (seen.late_min < weather.delay || seen.late_mean > weather.delay + weather.jitter + kSlack))
     return fmt::format("{} should have a delay of {} to {}, not {}", name, to_text(weather.delay),
                        to_text(weather.delay + weather.jitter), to_text(seen.late_mean));
   if (weather.overtaking && seen.overtaken == 0)

@@ -2,7 +2,7 @@
 
 namespace ordeal::env {
 
-Async<Status> NodeRuntime::shut_down(Transport&, NodeId) {
+Async<Status> NodeRuntime::shut_down(Transport&, NodeId, Duration) {
   co_return Error{ErrorCode::kUnsupported,
                   "this environment can kill nodes, but cannot shut them down gracefully"};
 }

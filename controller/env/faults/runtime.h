@@ -43,8 +43,8 @@ class NodeRuntime {
 
   /// Done when the node is so; idempotent. A node that runs has an agent, or will have one soon.
   virtual Async<Status> bring(Transport& transport, NodeId node, Condition condition) = 0;
-  /// As bring(kDead), with SIGTERM first and a few seconds to obey.
-  virtual Async<Status> shut_down(Transport& transport, NodeId node);
+  /// As bring(kDead), with SIGTERM first and `grace` to obey.
+  virtual Async<Status> shut_down(Transport& transport, NodeId node, Duration grace);
   /// As bring(kDead), by deleting the node's pod.
   virtual Async<Status> delete_pod(Transport& transport, NodeId node);
   /// Asked only for faults that the runtime carries out. The incarnation grows with every start.

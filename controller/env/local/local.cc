@@ -3,6 +3,7 @@
 #include "controller/env/beside.h"
 #include "controller/env/fault_support.h"
 #include "controller/env/namespaces.h"
+#include "controller/env/private_folders.h"
 #include "controller/env/replica_end.h"
 #include "nemesis/shim/find_library.h"
 #include "os/copy_files.h"
@@ -180,6 +181,7 @@ Status LocalCluster::start_child(Member& member, NodeProcess wanted, bool agent,
     for (std::string& variable : shim_environment(shim_, member.site))
       options.environment.push_back(std::move(variable));
   }
+  if (!agent) options.mounts = member.mounts;
   options.input = input;
   options.user = std::move(wanted.user);
   if (std::ranges::find(logs_, options.log) == logs_.end()) logs_.push_back(options.log);
@@ -220,11 +222,32 @@ Status LocalCluster::make_disk(Member& member) const {
   return {};
 }
 
+Status LocalCluster::make_private_tmp(Member& member) {
+  const System& system = options_.system;
+  if (!system.private_tmp) return {};
+  if (!has_private_mounts()) {
+    if (member.site.self.node == NodeId(1))
+      notes_.emplace_back("the nodes share /tmp and /run, because the run's mounts are not private");
+    return {};
+  }
+  std::vector<std::string> needed = {
+      member.site.data, options_.log_directory, options_.programs, shim_, system.folder, "."};
+  for (const std::string& program : system.programs)
+    needed.push_back(os::find_program(program).value_or("."));
+  std::string text = *system.private_tmp;
+  for (char** variable = environ; *variable != nullptr; ++variable) text += fmt::format("\n{}", *variable);
+  auto mounts = make_private_folders(member.site.data, needed, text);
+  if (!mounts.ok()) return mounts.error();
+  member.mounts = *std::move(mounts);
+  return {};
+}
+
 Status LocalCluster::start_node(Member& member) {
   if (options_.plan != nullptr && may_lose_power(*options_.plan) && !member.site.data_folder.empty()) {
     if (const Status made = make_disk(member); !made.ok() && notes_.empty())
       notes_.push_back("power losses are emulated by truncating files, because " + made.error().message);
   }
+  if (Status made = make_private_tmp(member); !made.ok()) return made;
   if (Status given = os::give_to(options_.system.user, member.site.data); !given.ok()) return given;
   for (NodeProcess& process : options_.system.processes(member.site)) {
     if (Status given = os::give_to(process.user, member.site.data); !given.ok()) return given;
@@ -242,6 +265,11 @@ Status LocalCluster::start_client(Member& member) {
   member.channel = os::Fd(ends[0]);
   const os::Fd its_end(ends[1]);
   return start_child(member, options_.client_process(member.site), false, its_end.get());
+}
+
+std::string LocalCluster::mounts_of(NodeId node) const {
+  const Member& member = members_.at(node.value() - 1);
+  return member.mounts.empty() ? "" : fmt::format("/proc/{}", member.children.front().process.pid());
 }
 
 std::vector<Cluster::PlacedClient> LocalCluster::clients() const {

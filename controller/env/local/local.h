@@ -32,6 +32,7 @@ class LocalCluster : public Cluster {
   [[nodiscard]] int network_namespace(NodeId node) const override {
     return members_.at(node.value() - 1).network_namespace.get();
   }
+  [[nodiscard]] std::string mounts_of(NodeId node) const override;
   [[nodiscard]] FileCallWatch* file_calls() override { return file_calls_.get(); }
   [[nodiscard]] bool holds_data() const override { return options_.defers_removal; }
   std::vector<std::string> save_data(const std::string& folder, std::uint64_t bytes_max) override;
@@ -50,6 +51,7 @@ class LocalCluster : public Cluster {
   struct Member {
     NodeSite site;
     os::Fd network_namespace;
+    std::vector<os::BindMount> mounts;     ///< of the system's processes
     std::optional<os::HeldLoopDisk> disk;  ///< for its data, if it may lose power
     os::Fd channel;                        ///< to a client
     std::vector<Child> children;           ///< the agent last
@@ -62,6 +64,7 @@ class LocalCluster : public Cluster {
   Status make_network();
   /// On failure the node's power losses are emulated.
   Status make_disk(Member& member) const;
+  Status make_private_tmp(Member& member);
   Status start_node(Member& member);
   Status start_client(Member& member);
   Status start_agent(Member& member);

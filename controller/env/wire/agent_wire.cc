@@ -98,7 +98,9 @@ struct BodiesOf {
   Result<Bodies> operator()(const KillFault& fault) const {
     // An agent refuses this kind, so a deletion that reaches one cannot pass as a kill.
     if (fault.deletes_pod) return same_for(fault.nodes, "delete-pod");
-    if (fault.clean) return same_for(fault.nodes, json::object{{"kind", "kill"}, {"clean", true}});
+    if (fault.clean)
+      return same_for(fault.nodes,
+                      json::object{{"kind", "kill"}, {"clean", true}, {"grace_ms", fault.grace().ms()}});
     return same_for(fault.nodes, "kill");
   }
   Result<Bodies> operator()(const PauseFault& fault) const { return same_for(fault.nodes, "pause"); }

@@ -260,7 +260,12 @@ class HttpCheck {
       return end;
     }
     const std::vector<OperationRow> failed(rows.begin(), first_ok);
-    const bool failed_late = !failed.empty() && since_heal(failed.back().complete) > recovery_;
+    // A request may be lost, so its failure shows only that the target was down when it was sent. A recovery
+    // probe is many requests.
+    const bool failed_late = std::ranges::any_of(failed, [&](const OperationRow& row) {
+      return since_heal(history_.process(row.invoke) == kNemesisProcess ? row.complete : row.invoke) >
+             recovery_;
+    });
     if (failed_late || (answered && (since_heal(first_ok->invoke) <= recovery_ || had_retries(*first_ok)))) {
       accuse(target, healed, failed,
              fmt::format(

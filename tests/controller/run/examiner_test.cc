@@ -86,7 +86,10 @@ TEST(Examiner, SendsOperationsToANodeWithoutClientsUnlessThePlanNamesTheNodes) {
   plan.client.policy.nodes = {NodeId(1)};
   const Ran named = examine(plan);
   EXPECT_THAT(visited(named), IsEmpty());
-  EXPECT_THAT(named.summary.unchecked, ElementsAre(FieldsAre("nodes-without-load", HasSubstr("n2 and n3"))));
+  EXPECT_THAT(named.summary.unchecked, ElementsAre(FieldsAre("nodes-without-load", HasSubstr("n2 and n3")),
+                                                   FieldsAre("nodes-unread", HasSubstr("n2 and n3"))));
+  for (const Op& op : named.history)
+    EXPECT_TRUE(op.process == kNemesisProcess || op.node == NodeId(1)) << to_text(op);
 }
 
 TEST(Examiner, SaysHowManyKeysAreBeyondItsLimit) {
@@ -109,15 +112,17 @@ TEST(Examiner, ReadsAKeyAgainUntilItAnswersAndNamesOneThatNeverDoes) {
     });
   };
   EXPECT_THAT(run(seconds(12)).summary.vacuous, IsEmpty());
-  EXPECT_THAT(run(seconds(999)).summary.vacuous,
-              ElementsAre(FieldsAre("keys-unread", HasSubstr(R"(no final read of "r1" succeeded)"))));
+  const Ran never = run(seconds(999));
+  EXPECT_THAT(never.summary.vacuous,
+              Contains(FieldsAre("keys-unread", HasSubstr(R"(no final read of "r1" succeeded)"))));
+  EXPECT_THAT(never.recovery.why, HasSubstr(R"(no write of "r1" was served)"));
 }
 
 TEST(Examiner, ANodeThatNeverAnswersMakesTheRunVacuousUnlessItIsPassive) {
   Plan plan = external_plan();
   const Swallows third = [](const Call& call, Duration) { return call.endpoint == NodeId(3); };
   EXPECT_THAT(examine(plan, third, false).summary.vacuous,
-              ElementsAre(FieldsAre("nodes-unexamined", HasSubstr("`passive_nodes: true`"))));
+              ElementsAre(FieldsAre("nodes-unexamined", HasSubstr("`passive_nodes: [n3]`"))));
   const auto names_third = Contains(FieldsAre("nodes-unread", HasSubstr("n3")));
   const Ran with_role = examine(plan, third);
   EXPECT_THAT(with_role.summary.vacuous, IsEmpty());
@@ -155,15 +160,16 @@ TEST(Examiner, TheLoadWaitsForALateNode) {
   EXPECT_THAT(ran.summary.vacuous, IsEmpty());
 }
 
-TEST(Examiner, ANodeThatStopsServingIsVacuousOrInvalidIfThePlanExpectsIt) {
+TEST(Examiner, ANodeThatStopsServingIsInvalidUnlessThePlanAllowsIt) {
   Plan plan = plan_with(event(seconds(1), seconds(1), {"kill", "", "n2"}));
   const Swallows second = [](const Call& call, Duration at) {
     return at > seconds(1) && call.endpoint == NodeId(2);
   };
+  EXPECT_EQ(anomaly_of(examine(plan, second).recovery), "node-not-recovered");
+  plan.expect_every_node = false;
   const Ran ran = examine(plan, second);
   EXPECT_EQ(ran.recovery.verdict, Verdict::kValid);
-  EXPECT_THAT(ran.summary.vacuous,
-              ElementsAre(FieldsAre("nodes-unexamined", HasSubstr("n2 did not answer"))));
+  EXPECT_THAT(ran.summary.vacuous, Contains(FieldsAre("nodes-unexamined", HasSubstr("n2 did not answer"))));
   plan.expect_every_node = true;
   EXPECT_EQ(anomaly_of(examine(plan, second).recovery), "node-not-recovered");
   EXPECT_EQ(examine(plan).recovery.verdict, Verdict::kValid);

@@ -101,6 +101,8 @@ class FileCalls(ProgramTest):
             self.skipTest("a node needs root to mount a file system")
         folder = shutil.copytree(TOY, self.top / "toy")
         mount = 'node:\n  before_first_start:\n    - run: [mount, -m, -t, tmpfs, busy, "{{data}}/busy"]\n'
+        # Otherwise the mount ends with the node.
+        mount = "private_tmp: false\n" + mount
         (folder / "system.yaml").write_text((TOY / "system.yaml").read_text().replace("node:\n", mount))
         self.assertIn("cannot remove", self.run_plan(0, [], system={"folder": str(folder)}, time_limit="1s"))
 

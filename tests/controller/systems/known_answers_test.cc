@@ -47,8 +47,9 @@ std::string refusal_of(const std::string& workload, const ScriptedClient& client
     const std::string text = answer(op, node);
     return text.empty() ? Value() : *parse_json(text);
   };
-  const Status status =
-      check_known_answers({"toy.py", workload, trial_operations(workload), 3, NodeId(1), ask, [] {}});
+  const Status status = check_known_answers(
+      {"toy.py", workload, trial_operations(workload), {NodeId(1), NodeId(2), NodeId(3)}, NodeId(1), ask, [] {
+       }});
   return status.ok() ? "" : status.error().message;
 }
 

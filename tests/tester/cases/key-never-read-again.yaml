@@ -1,6 +1,6 @@
 # One set never answers again after a restart.
-# expect: vacuous
-# says: no final read of "s1" succeeded
+# expect: invalid
+# says: no add of "s1" was served
 # sample: yes
 version: 1
 seed: 1

@@ -1,6 +1,6 @@
-# A node that never rejoins cannot be examined.
-# expect: vacuous
-# says: n2 could not be examined
+# A node that served before the fault never rejoins.
+# expect: invalid
+# says: n2 served no \w+ for
 version: 1
 seed: 1
 system: {folder: ../toy, server: never_rejoins}
@@ -9,5 +9,5 @@ time_limit: 2s
 workload: {name: register}
 load: {concurrency: 3, rate: 60}
 client: {operation_timeout: 1s}
-expect: {operations: 5}
+expect: {operations: 5, recovery: 2s}
 faults: {events: [{at: 1s, for: 300ms, fault: kill, target: n2}]}

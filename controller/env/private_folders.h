@@ -1,0 +1,25 @@
+#pragma once
+// A /tmp and a /run for each local node, as it would have on a machine of its own. Many servers keep a socket
+// or a lock at a fixed path there.
+
+#include "common/result.h"
+#include "os/spawn.h"
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace ordeal::env {
+
+/// Makes `tmp` and `run` in the node's folder, and returns the mounts that put them in place. `run` begins
+/// with the top folders of /run, empty. Both also show the entries of the machine that contain one of the
+/// `needed` paths. `tmp` shows those that `text` names too, because a system may use files that are there.
+[[nodiscard]] Result<std::vector<os::BindMount>> make_private_folders(const std::filesystem::path& node,
+                                                                      const std::vector<std::string>& needed,
+                                                                      const std::string& text);
+
+/// Where the machine has a file that the node sees at this path, if it is in a private folder.
+[[nodiscard]] std::filesystem::path in_private_folder(const std::filesystem::path& node,
+                                                      const std::filesystem::path& path);
+
+}  // namespace ordeal::env

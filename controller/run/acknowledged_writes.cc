@@ -1,0 +1,170 @@
+#include "controller/run/acknowledged_writes.h"
+
+#include "checkers/consistency/consistency.h"
+#include "checkers/final_reads.h"
+#include "checkers/micro_op.h"
+#include "checkers/simple/finding_builder.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <vector>
+
+namespace ordeal {
+namespace {
+
+struct KeyAccess {
+  std::string f;  ///< r, w, append, or something unknown
+  Value key;
+  Value value;
+};
+
+/// An operation as the steps of a transaction.
+std::vector<KeyAccess> key_accesses(const Op& op) {
+  const Value::List* list = op.value.as_list();
+  if (op.f == "cas" && list != nullptr && list->size() == 2)
+    return {{"r", op.key, list->front()}, {"w", op.key, list->back()}};
+  if (!op.key.is_nil() || list == nullptr)
+    return {{op.f == "read" ? "r" : op.f == "write" ? "w" : "other", op.key, op.value}};
+  std::vector<KeyAccess> accesses;
+  for (const Value& step : *list) {
+    if (const auto micro = as_micro_op(step))
+      accesses.push_back({std::string(micro->f), *micro->key, *micro->value});
+  }
+  return accesses;
+}
+
+class LostWritesChecker final : public Checker {
+ public:
+  explicit LostWritesChecker(Plan plan) : plan_(std::move(plan)) {}
+
+  [[nodiscard]] std::string_view name() const override { return kLostWritesChecker; }
+
+  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& /*budget*/) const override {
+    AcknowledgedWrites writes(plan_);
+    for (std::size_t i = 0; i < history.size(); ++i) {
+      if (history.process(i) != kNemesisProcess) writes.add(history.op(i));
+    }
+    std::optional<Duration> began;
+    std::map<std::vector<Value>, std::map<NodeId, OperationRow>> last_reads;
+    for (const OperationRow& read : history.operations()) {
+      if (!is_marked_final(history, read.invoke) || !is_marked_examiner(history, read.invoke)) continue;
+      if (!began) began = history.time(read.invoke);
+      if (outcome_of(history, read) != OpType::kOk) continue;
+      const Op question = history.op(read.invoke);
+      last_reads[keys_touched(question.key, question.value)][question.node] = read;
+    }
+    FindingBuilder builder(name());
+    for (const auto& [keys, at] : last_reads) judge(history, writes, at, *began, builder);
+    return std::move(builder).finish(
+        fmt::format("the final reads of {} keys show no lost write", last_reads.size()));
+  }
+
+ private:
+  void judge(const HistoryTable& history, const AcknowledgedWrites& writes,
+             const std::map<NodeId, OperationRow>& reads, Duration began, FindingBuilder& builder) const {
+    OperationRow last = reads.begin()->second;
+    for (const auto& [node, read] : reads) {
+      if (result_of(history, read) != result_of(history, last)) return;
+      if (read.invoke > last.invoke) last = read;
+    }
+    const auto missing = writes.missing_from(history.op(last.complete));
+    if (!missing || missing->write.complete > last.invoke) return;
+    const Duration waited = history.time(last.invoke) - began;
+    if (waited < plan_.expect_recovery) return;
+    const OperationRow write{static_cast<std::uint32_t>(missing->write.invoke),
+                             static_cast<std::uint32_t>(missing->write.complete)};
+    const std::string value = to_text(missing->write.value);
+    Witness witness;
+    witness.stuck = {
+        step_of(last, fmt::format("{} read {}", who_and_when(history, last), to_text(missing->state))),
+        step_of(write,
+                fmt::format("{} wrote {}, which was acknowledged", who_and_when(history, write), value))};
+    builder.about(missing->key);
+    builder.accuse(
+        "lost-write", std::move(witness),
+        fmt::format("the write of {} was acknowledged at {:.3f}s, but every node that answered still "
+                    "read {} after {:.1f}s of final reads. If the replicas are only slow, raise "
+                    "expect.recovery",
+                    value, history.time(write.complete).seconds(), to_text(missing->state),
+                    waited.seconds()));
+  }
+
+  const Plan plan_;
+};
+
+}  // namespace
+
+bool model_allows_loss(const Plan& plan, const Workload& workload) {
+  if (plan.maelstrom) return false;
+  if (plan.system.promises_other())
+    return !workload.judges_each_key() || find_level_traits(plan.system.level);
+  return workload.accepts_empty_keys();
+}
+
+AcknowledgedWrites::AcknowledgedWrites(const Plan& plan)
+    : orders_session_writes_(
+          find_level_traits(plan.system.level).value_or(LevelTraits()).orders_session_writes) {}
+
+void AcknowledgedWrites::add(const Op& event) {
+  if (event.type != OpType::kInvoke) {
+    const auto invoke = open_.extract(event.process);
+    if (!invoke.empty() && event.type == OpType::kOk) acknowledge(invoke.mapped(), event);
+    return;
+  }
+  open_[event.process] = event;
+  for (const auto& [f, key, value] : key_accesses(event)) {
+    if (f == "w") ++keys_[key].attempts[value];
+    if (f != "r" && f != "w" && f != "append") keys_[key].is_opaque = true;
+  }
+}
+
+void AcknowledgedWrites::acknowledge(const Op& invoke, const Op& completion) {
+  std::map<Value, Value> seen;  // what this operation has read or written
+  for (const auto& [f, name, value] : key_accesses(completion.f == "txn" ? completion : invoke)) {
+    if (f == "append") keys_[name].appended.try_emplace(value, Write{value, invoke.index, completion.index});
+    if (f == "w") {
+      Key& key = keys_[name];
+      const Write write{value, invoke.index, completion.index};
+      if (!key.first) key.first = write;
+      if (seen.contains(name)) key.replaced_by.try_emplace(seen.at(name), write);
+      const auto [last, is_first] = key.last_written.try_emplace(invoke.process, value);
+      if (!is_first && orders_session_writes_) key.replaced_by.try_emplace(last->second, write);
+      last->second = value;
+    }
+    seen[name] = value;
+  }
+}
+
+std::optional<AcknowledgedWrites::Missing> AcknowledgedWrites::missing_from(const Op& answer) const {
+  for (const auto& [f, key, state] : key_accesses(answer)) {
+    if (const auto write = f == "r" ? missing_from(key, state) : std::nullopt) return {{key, state, *write}};
+  }
+  return std::nullopt;
+}
+
+std::optional<AcknowledgedWrites::Write> AcknowledgedWrites::missing_from(const Value& name,
+                                                                          const Value& state) const {
+  const auto found = keys_.find(name);
+  if (found == keys_.end() || found->second.is_opaque) return std::nullopt;
+  const Key& key = found->second;
+  const Value::List* list = state.as_list();
+  const std::set<Value> elements = list == nullptr ? std::set<Value>() : std::set(list->begin(), list->end());
+  for (const auto& [element, write] : key.appended) {
+    if (!elements.contains(element)) return write;
+  }
+  // A value that was written twice, or an emptiness that was written, may be the newest.
+  const auto attempts = key.attempts.find(state);
+  const std::uint32_t written = attempts == key.attempts.end() ? 0 : attempts->second;
+  if (state.is_nil() || (list != nullptr && list->empty())) return written == 0 ? key.first : std::nullopt;
+  const auto replaced = key.replaced_by.find(state);
+  return written == 1 && replaced != key.replaced_by.end() ? std::optional(replaced->second) : std::nullopt;
+}
+
+std::unique_ptr<Checker> make_lost_writes_checker(const Plan& plan) {
+  return std::make_unique<LostWritesChecker>(plan);
+}
+
+}  // namespace ordeal

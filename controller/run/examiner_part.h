@@ -1,0 +1,28 @@
+#pragma once
+// What every part of the examiner works with.
+
+#include "controller/run/entry_nodes.h"
+#include "controller/run/examiner_clients.h"
+#include "controller/run/parts.h"
+#include "controller/run/tally.h"
+
+namespace ordeal {
+
+class ExaminerPart {
+ public:
+  /// All references must outlive this.
+  ExaminerPart(const Plan& plan, Workload& workload, ExaminerClients& clients, const EntryNodes& nodes,
+               Tally& tally)
+      : plan_(plan), workload_(workload), clients_(clients), nodes_(nodes), tally_(tally) {}
+
+ protected:
+  using Purpose = ExaminerClients::Purpose;
+
+  const Plan& plan_;
+  Workload& workload_;
+  ExaminerClients& clients_;
+  const EntryNodes& nodes_;
+  Tally& tally_;
+};
+
+}  // namespace ordeal

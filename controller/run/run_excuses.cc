@@ -1,0 +1,80 @@
+// Rule 5 of the verdict: which exits of a node a fault excuses, and for how long.
+
+#include "checkers/simple/fault_times.h"
+#include "controller/run/run_state.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace ordeal {
+
+/// Kills that the plan asked for are told by their fault.
+void RunLoop::State::on(const NodeDeath& death) {
+  if (death.outside && faults.may_have_killed(death.node)) return;
+  const bool is_damaged = faults.has_damaged(death.node) || stopped_nodes.contains(death.node);
+  if (!death.outside && is_damaged && !death.bad_access) return stop_at_damage(death);
+  // A program that is refused memory may use the null pointer, but no error of a disk leads to that.
+  const bool is_explained = !death.bad_access || faults.is_short_of_memory(death.node);
+  if (!death.outside && !is_damaged && is_explained && faults.may_have_broken(death.node)) {
+    broken_nodes.insert(death.node);
+    return faults.broke(death.node);
+  }
+  const bool is_late = !death.outside && faults.may_be_dying(death.node, now.monotonic);
+  const bool is_crash = !death.outside && !is_late;
+  if (!death.outside) faults.crashed(death.node);
+  Op op;
+  op.process = kNemesisProcess;
+  op.type = OpType::kInvoke;
+  op.f = is_crash ? "crash" : "killed";
+  op.value = Value::Map{{"node", node_name(death.node)}, {"how", death.how}};
+  op.error = death.words;
+  recorder.append(std::move(op), now.monotonic, *output);
+  std::string what = fmt::format("{} {} with {}", node_name(death.node),
+                                 death.outside ? "was killed from outside" : "crashed", death.how);
+  had_crash = had_crash || is_crash;
+  if (death.outside) tally.blame("killed-from-outside", what);
+  if (is_late) tally.blame("died-after-fault", what + " just after a memory fault, which may be the cause");
+  output->notes.push_back(std::move(what));
+}
+
+void RunLoop::State::stop_at_damage(const NodeDeath& death) {
+  examiner.nodes().excuse(death.node, faults.will_repair(death.node) ? EntryNodes::Absence::kUntilRepaired
+                                                                     : EntryNodes::Absence::kStaysDown);
+  faults.crashed(death.node);
+  const std::string words = death.words.empty() ? "" : ": " + death.words;
+  if (!stopped_nodes.insert(death.node).second)
+    return output->notes.push_back(
+        fmt::format("{} stopped again with {}{}", node_name(death.node), death.how, words));
+  Op op = make_op(kNemesisProcess, kNodeStopped, {},
+                  Value::Map{{"node", node_name(death.node)}, {"how", death.how}});
+  op.error = death.words;
+  recorder.append(std::move(op), now.monotonic, *output);
+  output->notes.push_back(fmt::format("{} stopped with {}, as a node with damaged files may{}",
+                                      node_name(death.node), death.how, words));
+}
+
+void RunLoop::State::follow_damage() {
+  EntryNodes& nodes = examiner.nodes();
+  for (const NodeId node : faults.take_changed_for_good())
+    nodes.excuse(node, EntryNodes::Absence::kMayStayAway);
+  std::erase_if(broken_nodes, [&](NodeId node) {
+    if (faults.may_have_broken(node)) return false;
+    nodes.restarted(node, now.monotonic);
+    return true;
+  });
+  std::erase_if(stopped_nodes, [&](NodeId node) {
+    if ((nodes.all().contains(node) && nodes.at(node).has_stopped()) || phase == RunPhase::kDone)
+      return false;
+    faults.seen_running(node);
+    recorder.append(make_op(kNemesisProcess, kNodeServing, {}, Value::Map{{"node", node_name(node)}}),
+                    now.monotonic, *output);
+    return true;
+  });
+  const std::vector<NodeId> flipped = faults.take_flipped();
+  if (!flipped.empty()) live.reset();  // The reads also go to keys that it has forgotten.
+  for (const NodeId node : examiner.read_damage(flipped, now, interrupted || !load_began, *output))
+    faults.damage_read(node);
+}
+
+}  // namespace ordeal

@@ -1,0 +1,103 @@
+"""The rules of the verdict that need real processes: private folders, clean stops, crashes and logs."""
+import unittest
+
+from folders_test import FolderTest
+
+
+def node(script, **keys):
+    return {"processes": {"db": ["sh", "-c", script]}, **keys}
+
+
+def fault(name):
+    return {"time_limit": "2s", "faults": {"events": [{"at": "200ms", "for": "200ms", "fault": name}]}}
+
+
+class PrivateFolders(FolderTest):
+    # mkdir fails if another node has been there.
+    CLAIMS = 'mkdir "/tmp/${TOP##*/}.lock" && exec sleep infinity'
+
+    def test_each_node_has_its_own_tmp_and_run(self):
+        script = f'mkdir /run/toy-lock && {self.CLAIMS}'
+        self.describe(nodes=2, node=node(script, environment={"TOP": str(self.top)}))
+        self.finish(self.start_run(), 0)
+        self.assertFalse(self.top.with_suffix(".lock").exists())
+
+    def test_a_system_can_switch_that_off(self):
+        lock = self.top.with_suffix(".lock")
+        self.addCleanup(lambda: lock.exists() and lock.rmdir())
+        self.describe(nodes=2, private_tmp=False, node=node(self.CLAIMS, environment={"TOP": str(self.top)}))
+        self.assertIn("File exists", self.start_run().communicate(timeout=120)[0])
+
+    def test_a_fault_sees_the_tmp_of_its_node_and_a_log_is_found_there(self):
+        mark = {"inject": ["sh", "-c", "echo broken >> /tmp/toy.log"], "heal": ["rm", "/tmp/toy.ready"],
+                "verify": ["sh", "-c", "grep -q broken /tmp/toy.log && test -e /tmp/toy.ready"]}
+        script = "touch /tmp/toy.ready; exec sleep infinity"
+        self.describe(node=node(script, logs=["/tmp/toy.log"], forbidden_lines=["broken"]),
+                      faults={"mark": mark}, plan=fault("mark"))
+        self.finish(self.start_run(), 1, "1 took effect", "toy.log:1 says: broken")
+
+    def test_what_a_fault_mounts_stays_for_its_next_command(self):
+        cover = {"inject": ["mount", "-t", "tmpfs", "cover", "{{data}}"], "heal": ["umount", "{{data}}"],
+                 "verify": ["grep", "-q", "^cover ", "/proc/self/mounts"]}
+        self.describe(faults={"cover": cover}, plan=fault("cover"))
+        self.finish(self.start_run(), 0, "1 took effect")
+
+    def test_nodes_and_the_client_program_see_the_shared_folder(self):
+        code = """def change(op, answer):
+    is_there = sorted(os.listdir(sys.argv[1])) == ["n1", "n2"]
+    return answer if is_there else {"type": "fail", "error": "not yet"}"""
+        self.describe(code, nodes=2, node=node("touch {{shared}}/{{name}}; exec sleep infinity"),
+                      client=["python3", "-S", "client.py", "{{shared}}"])
+        self.finish(self.start_run(), 0)
+        self.finish(self.start_run("--env", "docker"), 254, "{{shared}}", "--env local")
+
+
+class Evidence(FolderTest):
+    def test_a_rotated_log_is_searched_and_a_missing_one_is_vacuous(self):
+        script = "echo broken > db.out.1; exec sleep infinity"
+        self.describe(node=node(script, logs=["{{data}}/*.out"], forbidden_lines=["broken"]))
+        self.finish(self.start_run(), 1, "db.out.1:1 says: broken")
+        self.describe(node=node(script, logs=["{{data}}/other"], forbidden_lines=["broken"]))
+        self.finish(self.start_run(), 2, "found on no node")
+
+    def test_a_client_program_that_dies_is_vacuous(self):
+        code = """def change(op, answer):
+    if op.get("final") and not os.path.exists("died"):
+        os.mkdir("died")
+        raise ValueError("rubbish")
+    return answer"""
+        self.describe(code)
+        self.finish(self.start_run(), 2, "the client program died")
+
+    def test_a_crash_counts_in_a_process_that_its_launcher_left_behind(self):
+        code = """def change(op, answer):
+    if op["f"] == "write" and op["id"] > 10:
+        open(sys.argv[1] + "/load", "w").close()
+    return answer"""
+        daemon = "until test -e {{shared}}/load; do sleep 0.05; done; kill -ABRT $$"
+        self.describe(code, node=node(f"(sh -c '{daemon}' &); exec sleep infinity"),
+                      plan={"time_limit": "3s"}, client=["python3", "-S", "client.py", "{{shared}}"])
+        self.finish(self.start_run(), 1, "n1 crashed")
+
+
+class CleanStops(FolderTest):
+    def test_a_node_that_ignores_the_signal_is_killed_after_its_grace_period(self):
+        deaf = node("trap '' TERM; exec sleep infinity", stop_timeout="1s")
+        self.describe(node=deaf, plan=fault("shutdown"))
+        self.finish(self.start_run(), 0, "did not stop within its grace period")
+        self.assertIn('"grace-ns":1000000000', (self.stored / "history.jsonl").read_text())
+
+
+class Defaults(FolderTest):
+    def test_one_node_gets_no_partitions(self):
+        self.describe()
+        self.finish(self.start("run", "--system", "toy", "--time-limit", "2", "--rate", "50"), 0)
+        self.assertIn("kinds: [kill, pause]", (self.stored / "plan.executed.yaml").read_text())
+
+    def test_without_registers_the_first_workload_runs(self):
+        self.describe(workloads=["set", "counter"])
+        self.finish(self.start("run", "--system", "toy"), 254, "set closed loop")
+
+
+if __name__ == "__main__":
+    unittest.main()
