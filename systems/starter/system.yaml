@@ -1,10 +1,10 @@
-# A small sharded store with a workload, a checker and a fault of its own. `ordeal init` copies it.
+# A small replicated store with a workload, a checker and a fault of its own. `ordeal init` copies it.
 # Change what is marked CHANGE. The manual explains it in docs/guides/extending.md, and every key in docs/formats/system.md.
 version: 1
 name: starter
 nodes: 3
-# CHANGE: remove this line if your nodes talk to each other.
-independent_nodes: true
+# CHANGE: the addresses of all nodes, in the form that your database wants.
+lists: {members: {each: "{{host}}"}}
 # CHANGE: settings for `--set NAME=VALUE`. The first value is the default. With durable=no, a restart loses all data.
 options: {durable: ["yes", "no"]}
 # CHANGE: the programs that must be installed, and how to install them.
@@ -12,7 +12,7 @@ needs: {python3: apt-get install python3}
 node:
   processes:
     # CHANGE: the command of your database. It must stay in the foreground, listen on {{ip}}, and keep its files in {{data}}.
-    server: [python3, "{{folder}}/server.py", "{{ip}}", "{{data}}", "{{durable}}"]
+    server: [python3, "{{folder}}/server.py", "{{ip}}", "{{data}}", "{{durable}}", "{{host}}", "{{members}}"]
   # CHANGE or remove: log lines that fail the run.
   forbidden_lines: ["^AssertionError"]
 # CHANGE: client.py, so that it uses your database's driver.
