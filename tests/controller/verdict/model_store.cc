@@ -1,0 +1,200 @@
+#include "tests/controller/verdict/model_store.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace ordeal::testing {
+namespace {
+
+constexpr Duration kElectionTimeout = seconds(1);
+constexpr NodeId kDatabase(3);
+constexpr NodeId kLostNode(2);
+
+NodeId target_of(const FaultSpec& spec) {
+  const auto* partition = std::get_if<PartitionFault>(&spec);
+  if (partition == nullptr) return nodes_concerned(spec).front();
+  std::map<NodeId, int> cuts;
+  for (const Cut& cut : partition->cuts) ++cuts[cut.from];
+  return std::ranges::max_element(cuts, {}, [](const auto& each) { return each.second; })->first;
+}
+
+}  // namespace
+
+ModelStore::ModelStore(const Scenario& scenario) : scenario_(scenario) {
+  for (std::uint32_t n = 1; n <= scenario.plan.nodes; ++n) nodes_.try_emplace(NodeId(n));
+}
+
+bool ModelStore::runs(NodeId node, Duration now) const {
+  const Node& state = nodes_.at(node);
+  return !state.is_stopped && !state.is_paused && !state.has_crashed && now >= state.starts_until;
+}
+
+bool ModelStore::is_connected(NodeId node, Duration now) const {
+  return runs(node, now) && !nodes_.at(node).is_cut_off;
+}
+
+bool ModelStore::can_serve(const ModelRequest& request, NodeId node, Duration now) const {
+  const auto connected = [&](const auto& each) { return is_connected(each.first, now); };
+  if (nodes_.at(node).is_full && !request.changed_keys().empty()) return false;
+  switch (scenario_.design) {
+    case Design::kSingle:
+    case Design::kShardClient:
+      return true;
+    case Design::kPrimary:
+    case Design::kQuorum:
+    case Design::kSlow:
+      return is_connected(node, now) && std::ranges::count_if(nodes_, connected) * 2 > std::ssize(nodes_);
+    case Design::kRouter:
+      return node != NodeId(1) || std::ranges::all_of(request.keys(), [&](const Value& key) {
+               return is_connected(node, now) && is_connected(ModelData::shard_of(key, 2, 3), now);
+             });
+    case Design::kCache:
+    case Design::kWeb:
+      return node != kDatabase && is_connected(node, now) && is_connected(kDatabase, now);
+  }
+  return false;
+}
+
+bool ModelStore::bug_refuses(const ModelRequest& request, NodeId node, Duration now) const {
+  if (!bug_since_) return false;
+  const std::vector<Value> changed = request.changed_keys();
+  const Bug bug = scenario_.bug;
+  return bug == Bug::kNeverRecovers ||
+         (bug == Bug::kLongOutage &&
+          now < *bug_since_ + scenario_.plan.expect_recovery * 5 / 4 + seconds(2)) ||
+         (bug == Bug::kStaysReadOnly && !changed.empty()) || (bug == Bug::kLosesNode && node == kLostNode) ||
+         (bug == Bug::kNodeStaysReadOnly && node == kLostNode && !changed.empty()) ||
+         (bug == Bug::kKeyStaysReadOnly && std::ranges::count(changed, stuck_key_) > 0);
+}
+
+ModelAnswer ModelStore::answer(const ModelRequest& request, NodeId asked, Duration now) {
+  using Kind = ModelAnswer::Kind;
+  const Design design = scenario_.design;
+  const NodeId node =
+      design == Design::kShardClient ? ModelData::shard_of(request.keys().front(), 1, 3) : asked;
+  const auto line = [&](const char* type, const char* member, Value value) {
+    return ModelAnswer{Kind::kLine, {{"type", type}, {member, std::move(value)}, {"node", node_name(node)}}};
+  };
+  if (nodes_.at(node).is_paused) return {Kind::kSilence};
+  if (!runs(node, now)) return line("fail", "error", "connection refused");
+  if (design == Design::kPrimary || can_serve(request, node, now)) nodes_.at(node).answered = now;
+  if (design == Design::kPrimary && node != primary_) return line("fail", "error", "not_leader");
+  if (!can_serve(request, node, now) || bug_refuses(request, node, now))
+    return scenario_.refuses_at_once ? line("fail", "error", "unavailable") : ModelAnswer{Kind::kSilence};
+  const bool changes = !request.changed_keys().empty();
+  if (bug_since_ && scenario_.bug == Bug::kAnswersRubbish && request.is_final &&
+      !std::exchange(client_has_died_, true))
+    return {Kind::kClientDies};
+  const NodeId shard = design == Design::kRouter && node != NodeId(1) ? node : kNoNode;
+  std::optional<Value> result = data_.execute(request, shard, now, scenario_.lag);
+  if (!result) return line("fail", "error", "mismatch");
+  data_.acknowledge(request);
+  has_changed_ = has_changed_ || (changes && !bug_since_);
+  // The load begins after time zero, so this is certainly before the first fault is asked for.
+  if (changes && now < scenario_.plan.fault_events.front().at)
+    ++nodes_.at(node).changes_before_faults[request.f];
+  const bool is_empty_set = scenario_.plan.workload.name == "set" && result->is_nil();
+  return line("ok", "value", is_empty_set ? Value(Value::List()) : *std::move(result));
+}
+
+void ModelStore::exit(NodeId node, const char* how, bool bad_access) {
+  nodes_.at(node).is_stopped = true;
+  deaths_.emplace_back(NodeDeath{.node = node, .how = how, .words = "", .bad_access = bad_access});
+}
+
+void ModelStore::inject(const FaultSpec& spec, Duration now) {
+  ++injected_;
+  last_target_ = target_of(spec);
+  Node& node = nodes_.at(last_target_);
+  node.is_cut_off = std::holds_alternative<PartitionFault>(spec) && scenario_.bug != Bug::kBypassesPartitions;
+  node.is_paused = std::holds_alternative<PauseFault>(spec);
+  if (const auto* kill = std::get_if<KillFault>(&spec)) {
+    node.is_stopped = true;
+    if (kill->clean && scenario_.stops_slowly) data_.lose_all(now);
+  }
+  const auto* disk = std::get_if<DiskFault>(&spec);
+  if (disk == nullptr) return;
+  node.is_full = disk->full;
+  if (disk->full && scenario_.bug == Bug::kSegfaultsOnFullDisk) {
+    is_broken_ = true;
+    exit(last_target_, "signal 11", true);
+  } else if (scenario_.exits_at_disk_faults) {
+    exit(last_target_, "signal 6", false);
+  }
+}
+
+Value ModelStore::heal(const FaultSpec& spec, Duration now) {
+  const NodeId target = target_of(spec);
+  Node& node = nodes_.at(target);
+  if (std::exchange(node.is_stopped, false)) {
+    node.starts_until = now + scenario_.restart_delay;
+    data_.hide_messages(node.starts_until + scenario_.plan.expect_recovery / 2);
+  }
+  node.is_paused = node.is_cut_off = node.is_full = false;
+  if (injected_ == scenario_.plan.fault_events.size()) let_bug_act(now);
+  Value::Map counters;
+  if (const auto* kill = std::get_if<KillFault>(&spec); kill != nullptr && kill->clean)
+    counters["obeyed"] = scenario_.stops_slowly ? 0 : 1;
+  const bool talks = scenario_.design != Design::kShardClient && scenario_.bug != Bug::kBypassesPartitions;
+  if (std::holds_alternative<PartitionFault>(spec)) counters["system_packets"] = talks ? 9 : 0;
+  return Value::Map{{"totals", Value::Map{{node_name(target), std::move(counters)}}},
+                    {"peer_connections", talks ? 2 : 0}};
+}
+
+void ModelStore::let_bug_act(Duration now) {
+  const Bug bug = scenario_.bug;
+  if (bug == Bug::kNone) return;
+  bug_since_ = now;
+  stuck_key_ = data_.last_changed();
+  if (bug == Bug::kLosesData) data_.lose_all(now);
+  // Rule 2 counts nodes, so one that was never asked for a kind of operation may take the place of the lost
+  // one.
+  const bool has_database = scenario_.design == Design::kCache || scenario_.design == Design::kWeb;
+  const auto all_have_served = [&](const char* f) {
+    return std::ranges::all_of(nodes_, [&](auto& each) {
+      return (has_database && each.first == kDatabase) || each.second.changes_before_faults[f] > 1;
+    });
+  };
+  const bool loses_node = bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly;
+  is_broken_ =
+      is_broken_ || bug == Bug::kNeverRecovers || bug == Bug::kLongOutage ||
+      ((bug == Bug::kStaysReadOnly || bug == Bug::kKeyStaysReadOnly) && has_changed_) ||
+      (loses_node && std::ranges::any_of(std::array{"write", "add", "txn", "enqueue"}, all_have_served));
+}
+
+std::vector<RunInput> ModelStore::poll(Duration now) {
+  if (bug_since_ && scenario_.bug == Bug::kAbortsAfterRepair && now > *bug_since_ + seconds(5) &&
+      !std::exchange(nodes_.at(last_target_).has_crashed, true)) {
+    // Rule 5 excuses a node until it serves again.
+    is_broken_ = scenario_.has_status || nodes_.at(last_target_).answered > *bug_since_;
+    exit(last_target_, "signal 6", false);
+  }
+  if (is_connected(primary_, now)) primary_seen_ = now;
+  if (now > primary_seen_ + kElectionTimeout) {
+    primary_ = NodeId(primary_.value() % scenario_.plan.nodes + 1);
+    ++term_;
+  }
+  std::vector<RunInput> told = std::exchange(deaths_, {});
+  for (auto& [id, node] : nodes_) {
+    NodeObservation observation;
+    observation.node = id;
+    observation.reachable = runs(id, now);
+    if (observation.reachable && scenario_.design == Design::kPrimary && id == primary_) {
+      observation.leader = id;
+      observation.role = "leader";
+      observation.term = Term(term_);
+    }
+    if (scenario_.has_status && observation != std::exchange(node.told, observation))
+      told.emplace_back(observation);
+  }
+  return told;
+}
+
+Truth ModelStore::truth() const {
+  if (is_broken_ || (scenario_.bug == Bug::kLosesData && data_.has_lost_writes())) return Truth::kBroken;
+  if (client_has_died_ || scenario_.bug == Bug::kBypassesPartitions) return Truth::kUnproven;
+  return bug_since_ && scenario_.bug != Bug::kAnswersRubbish ? Truth::kHarmless : Truth::kCorrect;
+}
+
+}  // namespace ordeal::testing

@@ -1,0 +1,79 @@
+#pragma once
+// A model of a replicated store and its client program. It knows the truth: what the verdict must not be.
+
+#include "common/environment.h"
+#include "controller/run/run_loop.h"
+#include "tests/controller/verdict/model_data.h"
+#include "tests/controller/verdict/scenario.h"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace ordeal::testing {
+
+enum class Truth : std::uint8_t {
+  kCorrect,   ///< must not be invalid
+  kHarmless,  ///< its bug has acted, but has done nothing that the rules forbid
+  kUnproven,  ///< the evidence or the faults are missing, so it must be neither valid nor invalid
+  kBroken,    ///< must not be valid
+};
+
+struct ModelAnswer {
+  enum class Kind : std::uint8_t { kLine, kSilence, kClientDies };
+  Kind kind = Kind::kLine;
+  Value::Map line = {};
+};
+
+class ModelStore {
+ public:
+  /// The scenario must outlive this.
+  explicit ModelStore(const Scenario& scenario);
+
+  [[nodiscard]] ModelAnswer answer(const ModelRequest& request, NodeId asked, Duration now);
+  void inject(const FaultSpec& spec, Duration now);
+  /// Returns what the agents have counted.
+  [[nodiscard]] Value heal(const FaultSpec& spec, Duration now);
+  /// The exits and the changes of status since the last call.
+  [[nodiscard]] std::vector<RunInput> poll(Duration now);
+
+  [[nodiscard]] Truth truth() const;
+
+ private:
+  struct Node {
+    bool is_stopped = false;
+    bool is_paused = false;
+    bool is_cut_off = false;
+    bool is_full = false;
+    bool has_crashed = false;
+    Duration starts_until;
+    Duration answered;                                 ///< the latest time
+    std::map<std::string, int> changes_before_faults;  ///< that it served, by `f`
+    NodeObservation told;
+  };
+
+  [[nodiscard]] bool runs(NodeId node, Duration now) const;
+  [[nodiscard]] bool is_connected(NodeId node, Duration now) const;
+  [[nodiscard]] bool can_serve(const ModelRequest& request, NodeId node, Duration now) const;
+  [[nodiscard]] bool bug_refuses(const ModelRequest& request, NodeId node, Duration now) const;
+  void let_bug_act(Duration now);
+  void exit(NodeId node, const char* how, bool bad_access);
+
+  const Scenario& scenario_;
+  ModelData data_;
+  std::map<NodeId, Node> nodes_;
+  NodeId primary_{1};
+  Duration primary_seen_;
+  std::int64_t term_ = 1;
+  std::size_t injected_ = 0;
+  std::vector<RunInput> deaths_;
+  NodeId last_target_;
+  std::optional<Duration> bug_since_;
+  Value stuck_key_;
+  bool has_changed_ = false;  ///< before the bug
+  bool is_broken_ = false;
+  bool client_has_died_ = false;
+};
+
+}  // namespace ordeal::testing

@@ -1,0 +1,143 @@
+#include "tests/controller/verdict/scenario.h"
+
+#include "common/prng.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <vector>
+
+namespace ordeal::testing {
+namespace {
+
+constexpr std::array kDesignNames = {"single",       "primary", "quorum", "router",
+                                     "shard-client", "cache",   "web",    "slow"};
+constexpr std::array kBugNames = {"none",
+                                  "never-recovers",
+                                  "long-outage",
+                                  "stays-read-only",
+                                  "loses-node",
+                                  "node-stays-read-only",
+                                  "key-stays-read-only",
+                                  "loses-data",
+                                  "answers-rubbish",
+                                  "segfaults-on-full-disk",
+                                  "aborts-after-repair",
+                                  "bypasses-partitions"};
+
+bool has_twin_entries(Design design) {
+  return design == Design::kQuorum || design == Design::kCache || design == Design::kWeb ||
+         design == Design::kSlow;
+}
+
+Bug draw_bug(Design design, Rng& rng) {
+  if (rng.chance(1, 2)) return Bug::kNone;
+  const auto bug = static_cast<Bug>(1 + rng.below(kBugNames.size() - 1));
+  if ((bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly) && !has_twin_entries(design))
+    return Bug::kStaysReadOnly;
+  const bool has_peers = design != Design::kSingle && design != Design::kShardClient;
+  return bug == Bug::kBypassesPartitions && !has_peers ? Bug::kLosesData : bug;
+}
+
+void draw_system(Scenario& scenario, Rng& rng) {
+  Plan& plan = scenario.plan;
+  const Design design = scenario.design;
+  plan.system.folder = "/model";
+  plan.nodes = design == Design::kSingle ? 1 : design == Design::kQuorum && rng.chance(1, 3) ? 5 : 3;
+  plan.system.independent_nodes = design == Design::kShardClient;
+  if (design == Design::kRouter) {
+    plan.client.policy.nodes = {NodeId(1)};
+    if (rng.chance(1, 2)) plan.system.passive_nodes = {NodeId(2), NodeId(3)};
+  }
+  if (design == Design::kCache || design == Design::kWeb) {
+    plan.system.passive_nodes = {NodeId(3)};
+    if (rng.chance(1, 2)) plan.client.policy.nodes = {NodeId(1), NodeId(2)};
+  }
+  const std::vector<std::string> any = {"register", "register", "set", "list-append", "queue"};
+  const std::vector<std::string> with_levels = {"register", "list-append"};
+  plan.workload.name = rng.pick(design == Design::kCache ? with_levels : any);
+  if (design == Design::kCache) plan.system.level = "read-committed";
+  if (plan.workload.name == "list-append" && design != Design::kCache && rng.chance(1, 2))
+    plan.system.level = "snapshot-isolation";
+  // Else a cache would have to refuse a comparison that its own reads allow.
+  if (design == Design::kCache || rng.chance(1, 2)) plan.workload.cas_weight = 0;
+}
+
+void draw_clients(Scenario& scenario, Rng& rng) {
+  Plan& plan = scenario.plan;
+  plan.load.concurrency = static_cast<std::uint32_t>(rng.between(1, 6));
+  plan.load.rate = static_cast<std::uint32_t>(rng.between(8, 20));
+  plan.client.sticky = rng.chance(2, 3);
+  plan.client.retry = plan.client.policy.nodes.empty() && rng.chance(1, 4);
+  plan.client.operation_timeout =
+      milliseconds(rng.between(scenario.design == Design::kSlow ? 1000 : 300, 2500));
+  plan.client.attempt_timeout = plan.client.operation_timeout * 2 / 3;
+  // A load that cannot reach the primary is the plan's mistake.
+  if (scenario.design == Design::kPrimary)
+    plan.load.concurrency = std::max(plan.load.concurrency, plan.nodes);
+  plan.expect_operations = 3;
+  plan.expect_recovery = seconds(rng.between(3, 8));
+  if (scenario.design != Design::kPrimary && rng.chance(1, 4)) plan.expect_every_node = true;
+}
+
+FaultRequest draw_fault(const Scenario& scenario, bool is_last, Rng& rng) {
+  const std::string node = node_name(NodeId(static_cast<std::uint32_t>(1 + rng.below(scenario.plan.nodes))));
+  FaultRequest partition{"partition", "isolate-one", node};
+  FaultRequest full{"disk", "full", node};
+  FaultRequest damage{"disk", "flip-bit", node};
+  if (scenario.bug == Bug::kBypassesPartitions) return partition;
+  if (is_last && scenario.bug == Bug::kSegfaultsOnFullDisk) return full;
+  if (is_last && scenario.bug == Bug::kAbortsAfterRepair) return damage;
+  if (is_last && scenario.bug == Bug::kLosesData) return {"kill", "", node};
+  std::vector<FaultRequest> all = {
+      {"kill", "", node}, {"kill", "", node}, {"pause", "", node}, {"shutdown", "", node}, full, damage};
+  if (scenario.plan.nodes > 1) all.insert(all.end(), 2, partition);
+  return rng.pick(all);
+}
+
+}  // namespace
+
+Scenario draw_scenario(std::uint64_t seed) {
+  Rng rng = Rng(seed).split("scenario");
+  Scenario scenario;
+  Plan& plan = scenario.plan;
+  scenario.design = static_cast<Design>(rng.below(kDesignNames.size()));
+  scenario.bug = draw_bug(scenario.design, rng);
+  draw_system(scenario, rng);
+  draw_clients(scenario, rng);
+  scenario.latency =
+      milliseconds(scenario.design == Design::kSlow ? rng.between(300, 600) : rng.between(1, 30));
+  scenario.lag = milliseconds(scenario.design == Design::kCache ? rng.between(50, 1500) : 0);
+  scenario.restart_delay = milliseconds(rng.between(0, 1500));
+  scenario.has_status = rng.chance(2, 3);
+  scenario.refuses_at_once = rng.chance(1, 2);
+  scenario.exits_at_disk_faults = rng.chance(1, 2) || scenario.bug == Bug::kAbortsAfterRepair;
+  scenario.stops_slowly = scenario.bug == Bug::kNone && rng.chance(1, 8);
+  if (scenario.bug == Bug::kNone && rng.chance(1, 8)) {
+    scenario.restart_delay = plan.expect_recovery + milliseconds(rng.between(1000, 5000));
+    plan.system.start_timeout = seconds(20);
+    plan.system.declares_start_timeout = true;
+  }
+  Duration at = milliseconds(rng.between(1500, 4000));
+  for (std::int64_t left = rng.between(1, 2); left > 0; --left) {
+    const Duration length = milliseconds(rng.between(300, 2500));
+    plan.fault_events.push_back({at, length, draw_fault(scenario, left == 1, rng)});
+    at += length + milliseconds(rng.between(left == 1 ? 100 : 2000, 5000));
+  }
+  plan.time_limit = at + seconds(scenario.bug == Bug::kAbortsAfterRepair ? 6 : 0);
+  plan.expect_faults = 1;
+  plan.name = "model";
+  return scenario;
+}
+
+std::string describe_scenario(const Scenario& scenario) {
+  return fmt::format(
+      "design {}, bug {}, latency {}, restart {}, status {}, refuses {}, exits {}, stops slowly {}",
+      kDesignNames.at(static_cast<std::size_t>(scenario.design)),
+      kBugNames.at(static_cast<std::size_t>(scenario.bug)), to_text(scenario.latency),
+      to_text(scenario.restart_delay), scenario.has_status, scenario.refuses_at_once,
+      scenario.exits_at_disk_faults, scenario.stops_slowly);
+}
+
+}  // namespace ordeal::testing

@@ -1,0 +1,54 @@
+#pragma once
+// What a seed of the verdict's test stands for: a model store, its habits, its bug, and a plan.
+
+#include "controller/plan/plan.h"
+
+#include <cstdint>
+#include <string>
+
+namespace ordeal::testing {
+
+enum class Design : std::uint8_t {
+  kSingle,
+  kPrimary,      ///< standbys answer not_leader, and one takes over
+  kQuorum,       ///< every node serves while it reaches a majority
+  kRouter,       ///< n1 routes. A shard that is asked answers from its own data, whatever the key
+  kShardClient,  ///< the client program routes, and names the shard
+  kCache,        ///< n1 and n2 serve stale reads in front of the database n3
+  kWeb,          ///< n1 and n2 serve in front of the database n3
+  kSlow,         ///< a quorum that takes a third of a second or more
+};
+
+/// Each acts at the last fault of the plan.
+enum class Bug : std::uint8_t {
+  kNone,
+  kNeverRecovers,
+  kLongOutage,
+  kStaysReadOnly,
+  kLosesNode,
+  kNodeStaysReadOnly,
+  kKeyStaysReadOnly,
+  kLosesData,
+  kAnswersRubbish,  ///< of which the client program dies
+  kSegfaultsOnFullDisk,
+  kAbortsAfterRepair,
+  kBypassesPartitions,  ///< its nodes talk over addresses that are not cut
+};
+
+struct Scenario {
+  Plan plan;
+  Design design = Design::kSingle;
+  Bug bug = Bug::kNone;
+  Duration latency;
+  Duration restart_delay;
+  Duration lag;  ///< of a cache
+  bool has_status = true;
+  bool refuses_at_once = true;  ///< else a node that cannot serve is silent
+  bool exits_at_disk_faults = false;
+  bool stops_slowly = false;  ///< and loses its data if it is killed meanwhile
+};
+
+[[nodiscard]] Scenario draw_scenario(std::uint64_t seed);
+[[nodiscard]] std::string describe_scenario(const Scenario& scenario);
+
+}  // namespace ordeal::testing
