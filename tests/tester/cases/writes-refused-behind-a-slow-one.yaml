@@ -1,6 +1,6 @@
 # The last answer to a write is a success, but every write that was sent after it was refused.
 # expect: invalid
-# says: no add was served
+# says: no add (of "s\d" )?was served
 version: 1
 seed: 1
 system: {folder: ../toy, server: two_last_writes}

@@ -1,6 +1,6 @@
 # Late answers to the load's last writes must not confirm that the store still takes new ones.
 # expect: invalid
-# says: no add was served
+# says: no add (of "s\d" )?was served
 version: 1
 seed: 1
 system: {folder: ../toy, server: slow_at_the_end, mode: refusing}
