@@ -157,8 +157,13 @@ void ModelStore::let_bug_act(Duration now) {
     });
   };
   const bool loses_node = bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly;
+  // Rule 5 excuses a damaged node until it serves again, and without `status` nothing else shows that it
+  // runs.
+  const auto is_damage = [](const FaultEvent& event) { return event.request.shape == "flip-bit"; };
+  const bool is_excused = scenario_.exits_at_disk_faults && !scenario_.has_status &&
+                          std::ranges::any_of(scenario_.plan.fault_events, is_damage);
   is_broken_ =
-      is_broken_ || bug == Bug::kNeverRecovers || bug == Bug::kLongOutage ||
+      is_broken_ || bug == Bug::kNeverRecovers || (bug == Bug::kLongOutage && !is_excused) ||
       ((bug == Bug::kStaysReadOnly || bug == Bug::kKeyStaysReadOnly) && has_changed_) ||
       (loses_node && std::ranges::any_of(std::array{"write", "add", "txn", "enqueue"}, all_have_served));
 }
