@@ -155,10 +155,14 @@ class LockReader {
     if (found == live_[process].end()) return;
     Live& live = found->second;
     std::vector<LockHold>& holds = locks_.locks[lock].holds;
-    for (const std::size_t number : live.held) holds[number].until = std::min(holds[number].until, now);
+    const bool failed = outcome_of(history_, operation) == OpType::kFail;
+    for (const std::size_t number : live.held) {
+      holds[number].until = std::min(holds[number].until, now);
+      holds[number].release_failed = failed;
+    }
     live.refused.insert(live.refused.end(), live.held.begin(), live.held.end());
     live.held.clear();
-    if (outcome_of(history_, operation) == OpType::kFail) return;
+    if (failed) return;
     for (const std::size_t number : live.refused) holds[number].over = std::min(holds[number].over, now);
     live.refused.clear();
     last_[{lock, process}].released = true;

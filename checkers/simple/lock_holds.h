@@ -45,8 +45,9 @@ struct LockHold {
   LockMoment until;  ///< until then it was held for certain: the first attempt to release it, the end of its
                      ///< validity or, without one, an operation of the process that nobody heard of again
   LockMoment over;   ///< from then on it was not held for certain
-  bool renewal = false;  ///< the process had it already, and got the same token
-  bool expires = false;  ///< it has a validity
+  bool renewal = false;         ///< the process had it already, and got the same token
+  bool expires = false;         ///< it has a validity
+  bool release_failed = false;  ///< the first attempt, for certain
 };
 
 struct GuardedOperation {

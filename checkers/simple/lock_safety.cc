@@ -3,6 +3,7 @@
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/finding_builder.h"
 #include "checkers/simple/lock_holds.h"
+#include "common/user_text.h"
 
 #include <fmt/format.h>
 
@@ -429,7 +430,22 @@ class LockSafetyRun {
            why);
   }
 
+  /// The model `mutex` keeps such a hold, but cannot judge locks that expire.
+  void name_failed_releases() {
+    std::uint64_t failed = 0;
+    for (const auto& [key, lock] : locks_.locks) {
+      if (std::ranges::any_of(lock.holds, &LockHold::expires)) return;
+      failed += static_cast<std::uint64_t>(std::ranges::count_if(lock.holds, &LockHold::release_failed));
+    }
+    if (failed == 0) return;
+    builder_.leave_unchecked("release-failed",
+                             fmt::format("whether a lock stayed taken after {}, because a hold ends with the "
+                                         "first attempt to release it. To check that, use --model mutex",
+                                         plural(failed, "failed release")));
+  }
+
   Finding conclude() && {
+    if (part_ == LockPart::kOverlap) name_failed_releases();
     std::vector<std::string_view> judged;
     for (const LockPart part :
          {LockPart::kOverlap, LockPart::kOverrun, LockPart::kFencing, LockPart::kHarm}) {

@@ -94,6 +94,23 @@ TEST(LockOverlap, AHoldEndsWithItsValidity) {
   EXPECT_EQ(check_locks(history).verdict, Verdict::kInvalid);
 }
 
+TEST(LockOverlap, PointsToTheModelMutexAfterAFailedRelease) {
+  HistoryBuilder history;
+  acquires(history, 0);
+  releases(history, 0);
+  const std::size_t second = acquires(history, 1);
+  EXPECT_TRUE(check_locks(history, LockPart::kOverlap).unchecked.empty());
+  history.invoke(1, "release");
+  history.fail(1);
+  acquires(history, 2);
+  const Finding finding = check_locks(history, LockPart::kOverlap);
+  EXPECT_EQ(finding.verdict, Verdict::kValid);
+  ASSERT_EQ(finding.unchecked.size(), 1U);
+  EXPECT_THAT(finding.unchecked.front().text, HasSubstr("--model mutex"));
+  history[second + 1].extra["validity"] = kMillisecond;
+  EXPECT_TRUE(check_locks(history, LockPart::kOverlap).unchecked.empty());
+}
+
 TEST(LockOverlap, LocksAreApart) {
   HistoryBuilder history;
   acquires(history, 0);
