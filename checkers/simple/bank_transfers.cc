@@ -2,6 +2,7 @@
 #include "checkers/simple/bank.h"
 #include "checkers/simple/convergence.h"
 #include "checkers/simple/finding_builder.h"
+#include "common/user_text.h"
 
 #include <fmt/format.h>
 
@@ -143,7 +144,8 @@ class BankTransfers final : public Checker {
                               "whether the balances match the transfers, because no final read succeeded");
     return std::move(builder).finish(
         reads == 0 ? "the history has no final reads, so no balance was compared with the transfers"
-                   : fmt::format("{} final reads, each with balances that the transfers explain", reads));
+                   : plural(static_cast<std::uint64_t>(reads), "final read") +
+                         " with balances that the transfers explain");
   }
 
  private:

@@ -122,12 +122,12 @@ std::string extent_words(const Finding& finding) {
 }  // namespace
 
 std::string plan_line(const Plan& plan, std::uint64_t seed, std::string_view system) {
-  std::string out = fmt::format(
-      "seed {}  plan {}  {} nodes {}  {} {}, {} clients, {}  {:.0f}s\n", seed, terminal_text(plan.name),
-      plan.nodes, terminal_text(system), terminal_text(plan.workload.name),
-      plan.load.open ? "open loop" : "closed loop", plan.load.concurrency,
-      plan.load.rate == 0 ? std::string("no rate limit") : fmt::format("{}/s", plan.load.rate),
-      plan.time_limit.seconds());
+  std::string out =
+      fmt::format("seed {}  plan {}  {} {}  {} {}, {} clients, {}  {:.0f}s\n", seed, terminal_text(plan.name),
+                  plural(plan.nodes, "node"), terminal_text(system), terminal_text(plan.workload.name),
+                  plan.load.open ? "open loop" : "closed loop", plan.load.concurrency,
+                  plan.load.rate == 0 ? std::string("no rate limit") : fmt::format("{}/s", plan.load.rate),
+                  plan.time_limit.seconds());
   out = fit_output(out);
   if (!plan.plants.empty()) out += fmt::format("PLANTED BUGS ARE ON: {}\n", fmt::join(plan.plants, ", "));
   return out;

@@ -62,7 +62,7 @@ class Writer {
   Headline write(const Subject& subject) {
     follow(subject);
     if (!write_outage(subject) && !write_register(subject) && !write_object(subject) &&
-        !write_lock(subject) && !write_loss(subject))
+        !write_lock(subject) && !write_loss(subject) && !write_queue_loss(subject))
       write_named(subject);
     return std::move(headline_);
   }
@@ -121,6 +121,25 @@ class Writer {
     headline_.faults = situation_.in_force(history_.time(loss->known));
     compose_sentence(loss->key.is_nil() ? "" : value_words(loss->key),
                      tell_loss(history_, *loss, faults_, nodes_));
+    return true;
+  }
+
+  /// False: no queue has lost a value. No read shows when it did, so any fault after the enqueue may be the
+  /// cause.
+  bool write_queue_loss(const Subject& subject) {
+    const Finding& finding = *subject.finding;
+    if (!finding.checker.ends_with("-queue") || subject.witness == nullptr ||
+        subject.witness->anomaly != "lost" || shown_ >= history_.size())
+      return false;
+    headline_.kind = "lost write";
+    place(shown_);
+    std::string text = subject.witness->summary.empty() ? subject.witness->why : subject.witness->summary;
+    if (const std::string since = situation_.since(history_.time(shown_)); !since.empty())
+      add_sentence(text, since);
+    if (const Value* count = detail_of(finding, "lost");
+        count != nullptr && count->as_int() != nullptr && *count->as_int() > 1)
+      add_sentence(text, fmt::format("In total, {} values were lost", *count->as_int()));
+    compose_sentence(keys_of(*subject.witness), text);
     return true;
   }
 
@@ -224,7 +243,8 @@ class Writer {
     }
     std::string tale = known.tale.empty() ? sentence : std::string(known.tale);
     if (known.with_detail) tale += " (" + sentence + ")";
-    compose(witness == nullptr ? "" : keys_of(*witness), {.text = tale, .told = {}});
+    compose(witness == nullptr ? "" : keys_of(*witness), {.text = tale, .told = {}},
+            /*names_earlier_faults=*/witness != nullptr);
   }
 
   /// When and where the answer was given, and what was broken then.
@@ -240,7 +260,7 @@ class Writer {
   }
 
   /// Adds who led and what else was broken, as far as the tale has not said so.
-  void compose(const std::string& key, const RegisterTale& tale) {
+  void compose(const std::string& key, const RegisterTale& tale, bool names_earlier_faults = false) {
     std::string text = tale.text;
     if (headline_.time) {
       // Who is cut off leads nobody, whatever it says.
@@ -256,7 +276,8 @@ class Writer {
       if (calm) add_sentence(text, "No fault was active");
       // What is said of the faults of that moment reads as the cause, which may as well lie earlier.
       const bool suggests_cause = !tale.explains && (calm || !others.empty() || !tale.told.empty());
-      if (const std::string earlier = situation_.earlier(*headline_.time); suggests_cause && !earlier.empty())
+      if (const std::string earlier = situation_.earlier(*headline_.time);
+          (suggests_cause || names_earlier_faults) && !earlier.empty())
         add_sentence(text, earlier);
     }
     compose_sentence(key, text);

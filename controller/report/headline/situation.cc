@@ -174,6 +174,14 @@ std::string Situation::earlier(Duration at) const {
   return over.empty() ? "" : tell_faults(over, nodes_, "earlier ");
 }
 
+std::string Situation::since(Duration at) const {
+  std::vector<const FaultRecord*> later;
+  for (const FaultRecord& fault : faults_) {
+    if (fault.began && fault.to(end_) >= at) later.push_back(&fault);
+  }
+  return later.empty() ? "" : tell_faults(later, nodes_, "", " from then on");
+}
+
 std::optional<LeaderInterval> Situation::leader(Duration at) const {
   std::optional<LeaderInterval> newest;
   for (const LeaderInterval& each : leaders_) {

@@ -33,6 +33,8 @@ class Situation {
   [[nodiscard]] std::string others(const std::vector<NodeId>& told, Duration at) const;
   /// "There were 2 earlier faults (kill n1 and pause n2)", of those that were over then. Empty: none was.
   [[nodiscard]] std::string earlier(Duration at) const;
+  /// "There was 1 fault from then on (kill n1)", of those that were not over then. Empty: all were.
+  [[nodiscard]] std::string since(Duration at) const;
   /// Of those who called themselves leader then, the one with the newest term.
   [[nodiscard]] std::optional<LeaderInterval> leader(Duration at) const;
   /// Whether the node called itself leader then, be there a newer one or not.

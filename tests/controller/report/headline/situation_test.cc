@@ -1,6 +1,8 @@
 // What a headline says of faults: only what the probes prove, and never one cause among several.
 
+#include "checkers/simple/counter.h"
 #include "checkers/simple/outages.h"
+#include "checkers/simple/queue.h"
 #include "checkers/simple/set_full.h"
 #include "tests/controller/report/headline/story.h"
 
@@ -50,6 +52,30 @@ TEST(Headline, NamesNoFaultAloneWhereAnEarlierOneMayBeTheCause) {
   EXPECT_THAT(
       story.headline().text,
       HasSubstr("At that time, n3 was cut off from all other nodes. There was 1 earlier fault (kill n1)."));
+}
+
+TEST(Headline, NamesTheFaultsAfterALostEnqueueAndCountsTheLosses) {
+  Story story;
+  for (const int value : {7, 8}) {
+    story.invoke(1, "enqueue", value);
+    story.ok(1);
+  }
+  story.kill_and_restart(1);
+  const Finding finding = make_total_queue_checker()->check(story.slow(), {});
+  EXPECT_THAT(make_headline(story.slow(), {finding}, {}, 5).text,
+              HasSubstr("7 was enqueued and never dequeued. There was 1 fault from then on (kill n1). In "
+                        "total, 2 values were lost."));
+}
+
+TEST(Headline, NamesAFaultThatEndedJustBeforeACounterFell) {
+  Story story;
+  story.invoke(1, "add", 7);
+  story.ok(1);
+  story.kill_and_restart(1);
+  story.read(2, 0, 1);
+  const Finding finding = make_counter_checker()->check(story.slow(), {});
+  EXPECT_THAT(make_headline(story.slow(), {finding}, {}, 5).text,
+              HasSubstr("There was 1 earlier fault (kill n1)."));
 }
 
 TEST(Headline, NamesAllFaultsBeforeALoss) {
