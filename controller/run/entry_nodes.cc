@@ -1,9 +1,9 @@
 #include "controller/run/entry_nodes.h"
 
 #include "common/check.h"
+#include "common/op_errors.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/protocol_rules.h"
-#include "controller/run/examiner_clients.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

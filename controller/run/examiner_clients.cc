@@ -1,21 +1,11 @@
 #include "controller/run/examiner_clients.h"
 
 #include "checkers/final_reads.h"
-#include "common/op_errors.h"
 
 #include <algorithm>
 #include <utility>
 
 namespace ordeal {
-
-bool is_answer(const Op& completion) {
-  return completion.type == OpType::kOk ||
-         (completion.type == OpType::kFail && completion.error == "mismatch");
-}
-
-bool is_redirect(const Op& completion) {
-  return completion.type != OpType::kOk && completion.error.starts_with("not_leader");
-}
 
 ClientPool::Slot ExaminerClients::free_slot(NodeId node) {
   std::vector<ClientPool::Slot>& slots = slots_[node];

@@ -2,6 +2,7 @@
 // The examiner's own clients. Each keeps to one node, sends a request once, and has no client policies, so
 // that an answer says something about that node. A node gets a further client while its others wait.
 
+#include "common/op_errors.h"
 #include "controller/run/client_pool.h"
 
 #include <cstddef>
@@ -12,11 +13,6 @@
 #include <vector>
 
 namespace ordeal {
-
-/// Whether the completion is an answer: an ok, or a fail that only says that a condition did not hold.
-[[nodiscard]] bool is_answer(const Op& completion);
-/// Whether the node said that another one is responsible for the request.
-[[nodiscard]] bool is_redirect(const Op& completion);
 
 class ExaminerClients {
  public:

@@ -90,6 +90,7 @@ struct RunOutput {
   std::vector<std::string> notes;     ///< for the log: leader changes, faults in force
   MonotonicTime next_wake;            ///< step again at this time at the latest
   bool finished = false;
+  bool ends_idle_programs = false;  ///< so that their connections close (crowded_nodes.h)
   /// The load began or ended with this step. The driver reads the nodes' counters then (counts.h).
   bool load_began = false;
   bool load_ended = false;

@@ -164,6 +164,7 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended>&& ended) {
   }
   if (examiner.owns(ended->slot)) {
     starved = false;
+    make_room_for_examiner(ended->outcome);
     return examiner.ended(*std::move(ended), now.monotonic, *output);
   }
   const Slot slot = ended->slot;
@@ -192,8 +193,21 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended>&& ended) {
   }
   record(std::move(op));
   // A copy, because the examiner may append to the same history.
-  if (examiner.is_in_charge())
-    examiner.load_completed(invoke, Op(output->history.back()), now.monotonic, *output);
+  if (!examiner.is_in_charge()) return;
+  const Op completion = output->history.back();
+  crowded.load_completed(slot, completion, examiner.nodes().had_faults());
+  examiner.load_completed(invoke, completion, now.monotonic, *output);
+}
+
+void RunLoop::State::make_room_for_examiner(const ClientOutcome& outcome) {
+  // In other workloads, a connection may hold something that the checker counts on.
+  const bool may_disconnect = system_kind(plan).has_client_programs && examiner_watches_load(plan) &&
+                              !has_own_workload(plan) && !workload->follows_clients();
+  if (phase <= RunPhase::kLoad || !may_disconnect || !crowded.keeps_out(outcome)) return;
+  output->ends_idle_programs = true;
+  tally.leave_unchecked("clients-disconnected",
+                        "the recovery while all clients stay connected. Even without a fault, a node served "
+                        "only some of them, so they were disconnected after the load. Lower --concurrency");
 }
 
 void RunLoop::State::record(Op&& op) {

@@ -7,6 +7,7 @@
 #include "controller/run/arrivals.h"
 #include "controller/run/client_pool.h"
 #include "controller/run/cluster_watch.h"
+#include "controller/run/crowded_nodes.h"
 #include "controller/run/examiner.h"
 #include "controller/run/fault_runner.h"
 #include "controller/run/final_answers.h"
@@ -74,6 +75,7 @@ struct RunLoop::State {
   [[nodiscard]] std::optional<MonotonicTime> next_growth() const;
   void start(Slot slot, Op&& op, std::optional<MonotonicTime> planned);
   void finish(std::optional<ClientPool::Ended>&& ended);
+  void make_room_for_examiner(const ClientOutcome& outcome);
   void fire_due();
   void add_client();
   /// Appends to the history, and watches it while the load goes on.
@@ -124,6 +126,7 @@ struct RunLoop::State {
   Tally tally;
   FinalAnswers answers;
   Examiner examiner;
+  CrowdedNodes crowded;
 
   Rng workload_rng;
 

@@ -32,6 +32,8 @@ class Contact {
   /// As Transport::start; the answer's status is 200 when there is one.
   virtual Transport::Id start(Call call, Transport::Callback callback) = 0;
   virtual void cancel(Transport::Id id) = 0;
+  /// Ends the client programs that have no open call. The next call starts one anew.
+  virtual void end_idle_programs() {}
   /// The node is there from now on.
   virtual void move(const Endpoint& endpoint) = 0;
   virtual void run_due(MonotonicTime now) = 0;

@@ -136,6 +136,7 @@ void Driver::step(const RunInput& input) {
   if (hooks_.on_counts && output.load_began) at_load_start_ = contact_->read_counters();
   if (hooks_.on_counts && output.load_ended) at_load_end_ = contact_->read_counters();
   end_calls(output.cancels);
+  if (output.ends_idle_programs) contact_->end_idle_programs();
   for (Call& call : output.calls) send(std::move(call));
   for (EnvironmentRequest& request : output.environment) injector_->request(std::move(request));
   for (const std::string& note : output.notes) hooks_.on_note(note);

@@ -21,5 +21,73 @@ TEST(ForbiddenLines, AreSoughtInSubfoldersAndAnUnreadableLogIsNotClean) {
   std::filesystem::remove_all(logs);
 }
 
+/// Tells a marker what happens to n1, whose own log is copied only after the run.
+class LogExcuse : public testing::Test {
+ protected:
+  void SetUp() override { std::filesystem::create_directories(top_ / "nodes/n1"); }
+  void TearDown() override { std::filesystem::remove_all(top_); }
+
+  void log(const char* line) { std::ofstream(top_ / "app.log", std::ios::app) << line << '\n'; }
+  void fault(const char* shape) {
+    marker_(make_op(kNemesisProcess, "start-disk", {},
+                    Value::Map{{"fault", 1}, {"shape", shape}, {"nodes", Value::List{"n1"}}}));
+  }
+  void heal() { complete(make_op(kNemesisProcess, "stop-disk", {}, Value::Map{{"fault", 1}})); }
+  void serve() { complete(make_op(ProcessId(0), "read", "x", {})); }
+  [[nodiscard]] Verdict verdict() const {
+    std::filesystem::copy_file(top_ / "app.log", top_ / "nodes/n1/app.log.1");
+    const Finding finding = make_log_checker({"^panic"}, top_ / "nodes")->check({}, {});
+    std::filesystem::remove(top_ / "nodes/n1/app.log.1");
+    return finding.verdict;
+  }
+
+ private:
+  void complete(Op op) {
+    op.type = OpType::kOk;
+    op.node = NodeId(1);
+    marker_(op);
+  }
+
+  std::filesystem::path top_ =
+      std::filesystem::path(testing::TempDir()) / ("excuse-" + std::to_string(::getpid()));
+  std::function<void(const Op&)> marker_ =
+      make_log_marker({"^panic"}, top_ / "nodes", [this](NodeId) { return std::set{top_ / "app.log"}; });
+};
+
+TEST_F(LogExcuse, LastsUntilTheNodeServesAfterTheHeal) {
+  serve();
+  fault("full");
+  serve();
+  log("panic: no space");
+  EXPECT_EQ(verdict(), Verdict::kValid);
+  heal();
+  log("panic: torn record");
+  serve();
+  EXPECT_EQ(verdict(), Verdict::kValid);
+  log("panic: no space");
+  EXPECT_EQ(verdict(), Verdict::kInvalid);
+}
+
+TEST_F(LogExcuse, EndsWithTheHealAtANodeWithoutClients) {
+  fault("flip-bit");
+  log("panic: bad checksum");
+  heal();
+  EXPECT_EQ(verdict(), Verdict::kValid);
+  log("panic: bad index");
+  EXPECT_EQ(verdict(), Verdict::kInvalid);
+}
+
+TEST_F(LogExcuse, DoesNotCoverEarlierLines) {
+  log("panic: no space");
+  fault("full");
+  EXPECT_EQ(verdict(), Verdict::kInvalid);
+}
+
+TEST_F(LogExcuse, IsNotGivenForASlowDisk) {
+  fault("slow");
+  log("panic: timeout");
+  EXPECT_EQ(verdict(), Verdict::kInvalid);
+}
+
 }  // namespace
 }  // namespace ordeal::env

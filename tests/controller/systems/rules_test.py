@@ -60,6 +60,13 @@ class Evidence(FolderTest):
         self.describe(node=node(script, logs=["{{data}}/other"], forbidden_lines=["broken"]))
         self.finish(self.start_run(), 2, "found on no node")
 
+    def test_a_full_disk_excuses_the_lines_that_it_causes(self):
+        script = "while sleep 0.02; do echo x >> data || echo broken >> /tmp/toy.log; done"
+        full = {"at": "200ms", "for": "500ms", "fault": "disk", "shape": "full"}
+        self.describe(node=node(script, logs=["/tmp/toy.log"], forbidden_lines=["broken"]),
+                      plan={"time_limit": "2s", "faults": {"events": [full]}})
+        self.finish(self.start_run(), 0, "that a disk fault excuses")
+
     def test_a_client_program_that_dies_is_vacuous(self):
         code = """def change(op, answer):
     if op.get("final") and not os.path.exists("died"):
@@ -86,6 +93,29 @@ class CleanStops(FolderTest):
         self.describe(node=deaf, plan=fault("shutdown"))
         self.finish(self.start_run(), 0, "did not stop within its grace period")
         self.assertIn('"grace-ns":1000000000', (self.stored / "history.jsonl").read_text())
+
+
+class Workers(FolderTest):
+    def test_idle_clients_do_not_keep_the_examiner_from_a_server_with_few_workers(self):
+        # A lock stands for a worker, which a client program keeps until it ends.
+        code = """workers = [open(f"{sys.argv[1]}/worker-{n}", "w") for n in range(3)]
+def has_worker():
+    for worker in list(workers):
+        try:
+            fcntl.flock(worker, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except OSError:
+            continue
+        workers[:] = [worker]
+        return True
+serve = perform
+def perform(op):
+    # The examiner's processes come after those of the load. It needs a worker only for its final reads.
+    if (op.get("final") or op.get("process", 8) < 8) and not has_worker():
+        return {"type": "fail", "error": "busy"}
+    return serve(op)"""
+        plan = {"load": {"concurrency": 8, "rate": 100}, "expect": {"operations": 1, "recovery": "5s"}}
+        self.describe(code, plan, client=["python3", "-S", "client.py", "{{shared}}"])
+        self.finish(self.start_run(), 0, "they were disconnected after the load")
 
 
 class Defaults(FolderTest):
