@@ -71,6 +71,7 @@ class EntryNodes {
   /// node that gets no requests.
   [[nodiscard]] bool must_be_alive(NodeId node) const;
   [[nodiscard]] bool is_passive(NodeId node) const;
+  [[nodiscard]] bool is_excused(NodeId node) const { return at(node).absence != Absence::kNone; }
   /// Whether the node is known to serve also when it does not lead.
   [[nodiscard]] bool serves_as_follower(NodeId node) const;
   /// Whether the node may have data of its own, which the load never touched. Its answers must not be checked

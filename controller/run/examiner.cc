@@ -162,14 +162,11 @@ void Examiner::begin_recovery(bool thorough, MonotonicTime now, RunOutput& outpu
   thorough_ = thorough;
   healed_ = now;
   nodes_.healed();
-  recovery_.begin_after_heal({.anything = in_charge_,
-                              .kinds = in_charge_ && thorough,
-                              .every_node = plan_.expect_every_node == true && thorough},
-                             now, output);
+  recovery_.begin_after_heal(in_charge_, thorough, now, output);
 }
 
 bool Examiner::run_recovery(Now now, RunOutput& output) {
-  ORDEAL_CHECK(stage_ == Stage::kRecovery);
+  ORDEAL_CHECK(stage_ == Stage::kRecovery || stage_ == Stage::kLastRound);
   const bool is_over = recovery_.run_due(now, output);
   take_replies(now.monotonic, output);
   return is_over;
@@ -195,10 +192,9 @@ bool Examiner::run_final_reads(Now now, bool changes_open, RunOutput& output) {
     clients_.stop_recording();
     recovery_.begin_last_round(now.monotonic, output);
   }
-  ORDEAL_CHECK(stage_ == Stage::kLastRound);
-  const bool is_over = recovery_.run_due(now, output);
-  take_replies(now.monotonic, output);
-  return is_over;
+  if (!run_recovery(now, output)) return false;
+  if (nodes_.had_faults() && tally_.blames().empty()) recovery_.name_refusing_nodes();
+  return true;
 }
 
 void Examiner::stop(MonotonicTime now, RunOutput& output) {

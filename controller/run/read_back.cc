@@ -80,17 +80,15 @@ void ReadBack::list_reads(MonotonicTime now) {
     }
   }
   unanswered_ = reads_.size();
+  std::vector<NodeId> apart;
+  for (const NodeId node : nodes_.entries()) {
+    if (nodes_.stands_apart(node)) apart.push_back(node);
+    if (nodes_.stands_apart(node) || only_probes()) readers_[node].stands_apart = true;
+  }
   if (only_probes()) {
-    for (const NodeId node : nodes_.entries()) readers_[node].stands_apart = true;
     if (recovered_) tally_.waive_final_reads();
     return tally_.leave_unchecked("no-final-reads",
                                   "the final state of each node, because this workload has no final reads");
-  }
-  std::vector<NodeId> apart;
-  for (const NodeId node : nodes_.entries()) {
-    if (!nodes_.stands_apart(node)) continue;
-    apart.push_back(node);
-    readers_[node].stands_apart = true;
   }
   if (apart.empty()) return;
   tally_.leave_unchecked(
@@ -259,11 +257,6 @@ bool ReadBack::is_done(NodeId node) const {
 }
 
 void ReadBack::conclude() {
-  for (const auto& [node, shown] : nodes_.all()) {
-    if (shown.absence == EntryNodes::Absence::kStaysDown)
-      tally_.leave_unchecked(
-          "node-stopped", fmt::format("the data on {}, which stopped with damaged files", node_name(node)));
-  }
   if (unanswered_ == reads_.size() && !only_probes()) return;  // The tally has a reason for that.
   name_unread_keys();
   if (waits_for_nodes_) name_unread_nodes();
@@ -350,7 +343,7 @@ std::optional<std::string> ReadBack::why_unexamined(NodeId node) const {
 /// Completes "the data on n2, because". None: it was read, or the verdict has another line about it.
 std::optional<std::string> ReadBack::why_unread(NodeId node) const {
   const EntryNodes::Node& shown = nodes_.at(node);
-  if (shown.absence == EntryNodes::Absence::kStaysDown || only_probes()) return std::nullopt;
+  if (shown.has_stopped() || only_probes()) return std::nullopt;
   if (!readers_.contains(node))
     return answered_.contains(node) ? std::nullopt : std::optional("only entry nodes are read");
   const auto is_missed = [&](const Read& read) {

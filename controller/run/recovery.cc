@@ -14,6 +14,7 @@ namespace {
 
 /// Below this, that an own workload's operations of one kind were all refused may be chance.
 constexpr std::uint32_t kRefusalsMin = 5;
+constexpr std::uint32_t kAbortsInARowMax = 3;
 constexpr std::size_t kKeysChangedMax = 32;
 
 /// The load may end while a client holds the lock, and a server that restarted may grant none for a while.
@@ -65,28 +66,30 @@ void Recovery::follow_faults(bool is_active, MonotonicTime now, RunOutput& outpu
   }
 }
 
-void Recovery::begin_after_heal(AfterHeal wanted, MonotonicTime now, RunOutput& output) {
+void Recovery::begin_after_heal(bool in_charge, bool thorough, MonotonicTime now, RunOutput& output) {
   ORDEAL_CHECK(stage_ <= Stage::kFaultActive);
   stage_ = Stage::kAfterHeal;
   stage_began_ = now;
-  if (!wanted.kinds) stop(now, output);
-  if (wanted.anything) doubt({}, now);
+  const bool asks_kinds = in_charge && thorough;
+  if (!asks_kinds) stop(now, output);
+  if (in_charge) doubt({}, now);
   for (const auto& [kind, state] : kinds_) {
     // Only the holder of a lock is given its other operations.
-    if (!wanted.kinds || state != KindState::kUnserved || (uses_locks(plan_) && kind != "acquire")) continue;
+    if (!asks_kinds || state != KindState::kUnserved || (uses_locks(plan_) && kind != "acquire")) continue;
     doubt({kind}, now);
     if (workload_.schedule() != nullptr || !locks_come_free_in_time(plan_))
       doubts_.at({kind}).misses = UINT32_MAX;
   }
   drop_unasked(now, output);
-  if (wanted.kinds && nodes_.had_faults() && workload_.follows_clients()) {
+  if (asks_kinds && nodes_.had_faults() && workload_.follows_clients()) {
     tally_.leave_unchecked("kind-recovery",
                            "whether each kind of operation recovers from a fault, because with this workload "
                            "the examiner sends only the probe");
   }
   for (const NodeId node : nodes_.entries()) {
     if (nodes_.at(node).absence >= EntryNodes::Absence::kMayStayAway) continue;
-    if (wanted.every_node || (wanted.kinds && nodes_.at(node).served && nodes_.had_faults()))
+    if ((thorough && plan_.expect_every_node == true) ||
+        (asks_kinds && nodes_.at(node).served && nodes_.had_faults()))
       doubt({"", node}, now);
   }
 }
@@ -122,6 +125,21 @@ void Recovery::begin_last_round(MonotonicTime now, RunOutput& output) {
   }
   for (const auto& [kind, state] : kinds_) {
     if (kind != "read" && state != KindState::kDropped) last_round_.push_back({kind});
+  }
+}
+
+void Recovery::name_refusing_nodes() {
+  const auto is_standby = [](const auto& at) { return at.second.successes == 0 && at.second.refusals > 0; };
+  for (const auto& [kind, state] : kinds_) {
+    const std::set<NodeId> counted = servers_before_faults(kind);
+    const bool has_standby = std::ranges::any_of(services_[kind].nodes, is_standby);
+    for (const auto& [node, answers] : services_[kind].nodes) {
+      if (nodes_.is_excused(node) || answers.last_served > last_fault_) continue;
+      if (has_standby && (counted.size() < 2 || !counted.contains(node))) continue;
+      if (answers.last_refused > last_fault_ || (answers.successes > 0 && !own_workload_))
+        tally_.leave_unchecked("every-node",
+                               fmt::format("whether {} serves {} again", node_name(node), kind));
+    }
   }
 }
 
@@ -228,15 +246,20 @@ void Recovery::remember(const Op& invoke, const Op& completion, MonotonicTime se
     if (succeeded) service->server = completion.node == kNoNode ? invoke.node : completion.node;
     if (is_answer(completion) && sent >= last_fault_) service->latency = now - sent;
   }
-  if (!nodes_.had_faults()) {
-    // A node that refuses every change can still give a mismatch, and a retry goes to another node.
-    if (succeeded && completion.node == invoke.node && nodes_.all().contains(invoke.node))
-      ++services_[kind].successes[invoke.node];
-    if (!is_answer(completion) || completion.attempt > 1U) services_[kind].refusers.insert(invoke.node);
-  }
   for (const Value& key : kind == "read" ? std::vector<Value>() : keys_touched(invoke.key, invoke.value)) {
     if (succeeded || keys_.contains(key)) keys_[key] = {!is_answer(completion), now};
   }
+  // A node that refuses every change can still give a mismatch, and a retry goes to another node.
+  const bool counts = nodes_.had_faults() || (succeeded && completion.node == invoke.node);
+  const bool refused = !is_answer(completion) || completion.attempt > 1U;
+  if ((!counts && !refused) || std::ranges::count(nodes_.entries(), invoke.node) == 0) return;
+  Answers& answers = services_[kind].nodes[invoke.node];
+  (refused ? answers.last_refused : answers.last_served) = now;
+  if (nodes_.had_faults()) return;
+  ++(refused ? answers.refusals : answers.successes);
+  answers.refusals_in_a_row = refused ? answers.refusals_in_a_row + 1 : 0;
+  answers.is_unsteady = answers.is_unsteady || is_redirect(completion) || completion.type == OpType::kInfo ||
+                        answers.refusals_in_a_row > kAbortsInARowMax;
 }
 
 /// Without those that rule 5 excuses. `kind` empty: the kind that has the most.
@@ -244,9 +267,8 @@ std::set<NodeId> Recovery::servers_before_faults(const std::string& kind) const 
   std::set<NodeId> most;
   for (const auto& [name, service] : services_) {
     std::set<NodeId> servers;
-    for (const auto& [node, count] : service.successes) {
-      if (count > 1 && !service.refusers.contains(node) &&
-          nodes_.at(node).absence == EntryNodes::Absence::kNone)
+    for (const auto& [node, answers] : service.nodes) {
+      if (!answers.is_unsteady && answers.successes > answers.refusals * 2 + 1 && !nodes_.is_excused(node))
         servers.insert(node);
     }
     if ((kind.empty() || kind == name) && servers.size() > most.size()) most = std::move(servers);
@@ -310,18 +332,18 @@ void Recovery::follow(const Goal& goal, MonotonicTime now, RunOutput& output) {
   if (cause && doubt.probe != 0) record(goal, doubt, OpType::kInfo, now, output);
   if (!doubt.timed_from || (!cause && doubt.probe == 0)) doubt.timed_from = now;
   if (!cause && doubt.probe == 0) record(goal, doubt, OpType::kInvoke, now, output);
-  const MonotonicTime from = gives_up() ? std::max(*doubt.timed_from, stage_began_) : *doubt.timed_from;
-  if (now <= from + plan_.expect_recovery) return;
+  if (now <= *doubt.timed_from + plan_.expect_recovery) return;
+  const bool is_overdue = gives_up() && now > stage_began_ + plan_.expect_recovery;
   const bool is_own_kind = own_workload_ && !goal.kind.empty();
   const bool may_be_chance = is_own_kind && (doubt.refusals < kRefusalsMin || doubts_.contains({}));
-  if (!gives_up() && (!cause || may_be_chance)) return;
-  if (goal == Goal() && stage_ == Stage::kAfterHeal) recovered_ = false;
+  if (!is_overdue && (!cause || may_be_chance)) return;
+  if (goal == Goal() && stage_ == Stage::kAfterHeal && is_overdue) recovered_ = false;
   // If the history has the probe, `availability` outranks this, unless a fault never ended.
   const VacuousReason reason = cause.value_or(VacuousReason("probes-failed", describe_outage(goal, doubt)));
   if ((cause || (recovered_ && goal != Goal())) && blamed_.insert(cause ? reason.code : reason.text).second)
     tally_.blame(reason.code, reason.text);
   if (is_own_kind) kinds_[goal.kind] = KindState::kDropped;
-  if (!gives_up() && !is_own_kind) return;
+  if (!is_overdue && !is_own_kind) return;
   last_round_.clear();
   end(goal, OpType::kFail, now, output);
 }

@@ -39,17 +39,14 @@ class Recovery : private ExaminerPart {
 
   // The stages, in their order. `run_due` follows each step of the run in all of them.
   void follow_faults(bool is_active, MonotonicTime now, RunOutput& output);
-  /// What must be served after the final heal.
-  struct AfterHeal {
-    bool anything = false;
-    bool kinds = false;
-    bool every_node = false;
-  };
-  void begin_after_heal(AfterHeal wanted, MonotonicTime now, RunOutput& output);
+  /// `in_charge`: something must be served. `thorough`: so must each kind, and `expect.every_node` applies.
+  void begin_after_heal(bool in_charge, bool thorough, MonotonicTime now, RunOutput& output);
   void begin_final_reads(MonotonicTime now, RunOutput& output);
   /// One after the other: each kind at as many nodes as before, a change of each key in use, and each kind of
   /// change once more. A request that is alone and last cannot have an outage begin just behind it.
   void begin_last_round(MonotonicTime now, RunOutput& output);
+  /// After the last round: tells the tally of nodes that have not served again, but passed the count.
+  void name_refusing_nodes();
   /// True: nothing is in doubt.
   bool run_due(Now now, RunOutput& output);
   /// Ends all doubts, and their probes with an unknown outcome.
@@ -88,12 +85,20 @@ class Recovery : private ExaminerPart {
     std::set<NodeId> servers = {};
     std::string error = {};  ///< what the nodes last said
   };
+  /// How an entry node has answered one kind of operation. The counts end at the first fault. A node that
+  /// refuses may own only some keys, or may have led only for a while.
+  struct Answers {
+    std::uint32_t successes = 0;
+    std::uint32_t refusals = 0;
+    std::uint32_t refusals_in_a_row = 0;
+    bool is_unsteady = false;  ///< it refused in a way that aborted transactions do not explain
+    MonotonicTime last_served;
+    MonotonicTime last_refused;
+  };
   struct Service {
     NodeId server;     ///< that gave the latest success
     Duration latency;  ///< of the latest answer without a fault
-    /// Before the first fault. A node that refused may own only some keys, or may have led only for a while.
-    std::map<NodeId, std::uint32_t> successes;
-    std::set<NodeId> refusers;
+    std::map<NodeId, Answers> nodes;
   };
   struct Turn {
     MonotonicTime next;

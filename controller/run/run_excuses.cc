@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace ordeal {
@@ -42,6 +43,7 @@ void RunLoop::State::stop_at_damage(const NodeDeath& death) {
   examiner.nodes().excuse(death.node, faults.will_repair(death.node) ? EntryNodes::Absence::kUntilRepaired
                                                                      : EntryNodes::Absence::kStaysDown);
   faults.crashed(death.node);
+  repaired.erase(death.node);
   const std::string words = death.words.empty() ? "" : ": " + death.words;
   if (!stopped_nodes.insert(death.node).second)
     return output->notes.push_back(
@@ -54,7 +56,39 @@ void RunLoop::State::stop_at_damage(const NodeDeath& death) {
                                       node_name(death.node), death.how, words));
 }
 
+/// A node without requests and without `status` is never seen to serve again. It gets the time in which it
+/// must, or its excuse would last for the rest of the run.
+void RunLoop::State::follow_unseen_repairs() {
+  EntryNodes& nodes = examiner.nodes();
+  const Duration limit =
+      plan.expect_recovery + (plan.system.declares_start_timeout ? plan.system.start_timeout : Duration());
+  // Else the time of an outage would be split, and neither part might exceed the limit.
+  const bool is_serving =
+      std::ranges::any_of(nodes.all(), [](const auto& each) { return each.second.answers; });
+  for (const auto& [node, shown] : nodes.all()) {
+    if (shown.absence != EntryNodes::Absence::kUntilRepaired || shown.was_alive || faults.has_damaged(node)) {
+      repaired.erase(node);
+    } else if (repaired.try_emplace(node, now.monotonic).second) {
+      tally.leave_unchecked("node-stopped",
+                            fmt::format("the exits and the logs of {} for {} after its repair, because it "
+                                        "answers no requests that would show when it serves again",
+                                        node_name(node), to_text(limit)));
+    } else if (is_serving && now.monotonic > repaired.at(node) + limit) {
+      nodes.excuse(node, EntryNodes::Absence::kNone);
+    }
+  }
+}
+
+void RunLoop::State::name_stopped_nodes() {
+  for (const auto& [node, shown] : examiner.nodes().all()) {
+    if (shown.has_stopped())
+      tally.leave_unchecked("node-stopped",
+                            fmt::format("the data on {}, which stopped with damaged files", node_name(node)));
+  }
+}
+
 void RunLoop::State::follow_damage() {
+  if (!stopped_nodes.empty()) follow_unseen_repairs();
   EntryNodes& nodes = examiner.nodes();
   for (const NodeId node : faults.take_changed_for_good())
     nodes.excuse(node, EntryNodes::Absence::kMayStayAway);

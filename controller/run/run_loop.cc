@@ -299,6 +299,7 @@ bool RunLoop::State::run_final_reads() {
   if (hurried) return begin_done(), true;
   if (examiner.is_in_charge()) {
     if (!examiner.run_final_reads(now, open_operations() > open_final_reads(), *output)) return false;
+    name_stopped_nodes();
     return begin_done(), true;
   }
   const bool in_time = now.monotonic < phase_start + *phase_limit();

@@ -45,6 +45,8 @@ struct RunLoop::State {
   // Damaged files.
   void stop_at_damage(const NodeDeath& death);
   void follow_damage();
+  void follow_unseen_repairs();
+  void name_stopped_nodes();
 
   // The phases, each until it is over: then true, and the next one has begun.
   bool run_phase();
@@ -109,8 +111,9 @@ struct RunLoop::State {
   bool hurried = false;  ///< interrupted twice, or stopped at a crash: no final reads
   bool stopped_at_violation = false;
   bool had_crash = false;
-  std::set<NodeId> stopped_nodes;  ///< the history says so
-  std::set<NodeId> broken_nodes;   ///< they exited of a fault whose heal starts them again
+  std::set<NodeId> stopped_nodes;            ///< the history says so
+  std::set<NodeId> broken_nodes;             ///< they exited of a fault whose heal starts them again
+  std::map<NodeId, MonotonicTime> repaired;  ///< stopped nodes that never show life, and when they restarted
 
   std::optional<LiveRegisters> live;       ///< until the load is over or something was found
   std::optional<LiveViolation> violation;  ///< set once

@@ -5,7 +5,6 @@
 #include "controller/run/examiner_part.h"
 
 #include <map>
-#include <optional>
 #include <vector>
 
 namespace ordeal {

@@ -8,6 +8,7 @@ namespace ordeal::testing {
 namespace {
 
 constexpr Duration kElectionTimeout = seconds(1);
+constexpr int kAbortEvery = 6;
 constexpr NodeId kDatabase(3);
 constexpr NodeId kLostNode(2);
 
@@ -80,9 +81,16 @@ ModelAnswer ModelStore::answer(const ModelRequest& request, NodeId asked, Durati
   if (!runs(node, now)) return line("fail", "error", "connection refused");
   if (design == Design::kPrimary || can_serve(request, node, now)) nodes_.at(node).answered = now;
   if (design == Design::kPrimary && node != primary_) return line("fail", "error", "not_leader");
+  const bool loses_node = scenario_.bug == Bug::kLosesNode || scenario_.bug == Bug::kNodeStaysReadOnly;
+  // The run need not wait for a silent node that never served this kind of operation.
+  if (loses_node && bug_refuses(request, node, now))
+    is_unseen_ =
+        is_unseen_ || scenario_.refuses_at_once || nodes_.at(node).changes_before_faults[request.f] > 0;
   if (!can_serve(request, node, now) || bug_refuses(request, node, now))
     return scenario_.refuses_at_once ? line("fail", "error", "unavailable") : ModelAnswer{Kind::kSilence};
   const bool changes = !request.changed_keys().empty();
+  if (scenario_.aborts && changes && ++nodes_.at(node).transactions % kAbortEvery == 0)
+    return line("fail", "error", "conflict");
   if (bug_since_ && scenario_.bug == Bug::kAnswersRubbish && request.is_final &&
       !std::exchange(client_has_died_, true))
     return {Kind::kClientDies};
@@ -157,13 +165,8 @@ void ModelStore::let_bug_act(Duration now) {
     });
   };
   const bool loses_node = bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly;
-  // Rule 5 excuses a damaged node until it serves again, and without `status` nothing else shows that it
-  // runs.
-  const auto is_damage = [](const FaultEvent& event) { return event.request.shape == "flip-bit"; };
-  const bool is_excused = scenario_.exits_at_disk_faults && !scenario_.has_status &&
-                          std::ranges::any_of(scenario_.plan.fault_events, is_damage);
   is_broken_ =
-      is_broken_ || bug == Bug::kNeverRecovers || (bug == Bug::kLongOutage && !is_excused) ||
+      is_broken_ || bug == Bug::kNeverRecovers || bug == Bug::kLongOutage ||
       ((bug == Bug::kStaysReadOnly || bug == Bug::kKeyStaysReadOnly) && has_changed_) ||
       (loses_node && std::ranges::any_of(std::array{"write", "add", "txn", "enqueue"}, all_have_served));
 }
@@ -171,8 +174,11 @@ void ModelStore::let_bug_act(Duration now) {
 std::vector<RunInput> ModelStore::poll(Duration now) {
   if (bug_since_ && scenario_.bug == Bug::kAbortsAfterRepair && now > *bug_since_ + seconds(5) &&
       !std::exchange(nodes_.at(last_target_).has_crashed, true)) {
-    // Rule 5 excuses a node until it serves again.
-    is_broken_ = scenario_.has_status || nodes_.at(last_target_).answered > *bug_since_;
+    // Rule 5 excuses a node until it serves again, or has had the time to if nobody ever asks it.
+    const Duration answered = nodes_.at(last_target_).answered;
+    is_broken_ = scenario_.has_status || answered > *bug_since_ ||
+                 (answered == Duration() && scenario_.plan.expect_recovery < seconds(5));
+    is_unseen_ = true;
     exit(last_target_, "signal 6", false);
   }
   if (is_connected(primary_, now)) primary_seen_ = now;
@@ -199,6 +205,7 @@ std::vector<RunInput> ModelStore::poll(Duration now) {
 Truth ModelStore::truth() const {
   if (is_broken_ || (scenario_.bug == Bug::kLosesData && data_.has_lost_writes())) return Truth::kBroken;
   if (client_has_died_ || scenario_.bug == Bug::kBypassesPartitions) return Truth::kUnproven;
+  if (is_unseen_) return Truth::kUnseen;
   return bug_since_ && scenario_.bug != Bug::kAnswersRubbish ? Truth::kHarmless : Truth::kCorrect;
 }
 

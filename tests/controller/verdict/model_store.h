@@ -16,6 +16,7 @@ namespace ordeal::testing {
 enum class Truth : std::uint8_t {
   kCorrect,   ///< must not be invalid
   kHarmless,  ///< its bug has acted, but has done nothing that the rules forbid
+  kUnseen,    ///< the rules cannot convict its bug, so a valid verdict must say what it did not check
   kUnproven,  ///< the evidence or the faults are missing, so it must be neither valid nor invalid
   kBroken,    ///< must not be valid
 };
@@ -50,6 +51,7 @@ class ModelStore {
     Duration starts_until;
     Duration answered;                                 ///< the latest time
     std::map<std::string, int> changes_before_faults;  ///< that it served, by `f`
+    int transactions = 0;
     NodeObservation told;
   };
 
@@ -73,6 +75,7 @@ class ModelStore {
   Value stuck_key_;
   bool has_changed_ = false;  ///< before the bug
   bool is_broken_ = false;
+  bool is_unseen_ = false;
   bool client_has_died_ = false;
 };
 

@@ -126,6 +126,7 @@ Scenario draw_scenario(std::uint64_t seed) {
     at += length + milliseconds(rng.between(left == 1 ? 100 : 2000, 5000));
   }
   plan.time_limit = at + seconds(scenario.bug == Bug::kAbortsAfterRepair ? 6 : 0);
+  scenario.aborts = plan.workload.name == "list-append" && rng.chance(1, 2);
   plan.expect_faults = 1;
   plan.name = "model";
   return scenario;
@@ -133,11 +134,12 @@ Scenario draw_scenario(std::uint64_t seed) {
 
 std::string describe_scenario(const Scenario& scenario) {
   return fmt::format(
-      "design {}, bug {}, latency {}, restart {}, status {}, refuses {}, exits {}, stops slowly {}",
+      "design {}, bug {}, latency {}, restart {}, status {}, refuses {}, exits {}, stops slowly {}, aborts "
+      "{}",
       kDesignNames.at(static_cast<std::size_t>(scenario.design)),
       kBugNames.at(static_cast<std::size_t>(scenario.bug)), to_text(scenario.latency),
       to_text(scenario.restart_delay), scenario.has_status, scenario.refuses_at_once,
-      scenario.exits_at_disk_faults, scenario.stops_slowly);
+      scenario.exits_at_disk_faults, scenario.stops_slowly, scenario.aborts);
 }
 
 }  // namespace ordeal::testing

@@ -45,6 +45,7 @@ struct Scenario {
   bool has_status = true;
   bool refuses_at_once = true;  ///< else a node that cannot serve is silent
   bool exits_at_disk_faults = false;
+  bool aborts = false;        ///< some transactions, as if they had a conflict
   bool stops_slowly = false;  ///< and loses its data if it is killed meanwhile
 };
 

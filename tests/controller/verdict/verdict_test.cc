@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <string>
@@ -16,9 +17,15 @@ namespace {
 
 using report::RunVerdict;
 
-constexpr std::array kTruthNames = {"correct", "harmless", "unproven", "broken"};
+constexpr std::array kTruthNames = {"correct", "harmless", "unseen", "unproven", "broken"};
 
-bool is_wrong(Truth truth, RunVerdict verdict) {
+bool is_wrong(Truth truth, const report::VerdictRecord& record) {
+  const RunVerdict verdict = record.verdict;
+  const auto names_a_node = [](const Unchecked& entry) {
+    return entry.code == "every-node" || entry.code == "node-stopped";
+  };
+  if (verdict == RunVerdict::kValid && truth == Truth::kUnseen)
+    return std::ranges::none_of(record.unchecked, names_a_node);
   if (verdict == RunVerdict::kValid) return truth == Truth::kBroken || truth == Truth::kUnproven;
   return verdict == RunVerdict::kInvalid && (truth == Truth::kCorrect || truth == Truth::kUnproven);
 }
@@ -39,6 +46,7 @@ void print_run(const Scenario& scenario, const VirtualRun& run) {
   }
   fmt::print("{}\n", describe_scenario(scenario));
   for (const VacuousReason& reason : run.result.verdict.vacuous) fmt::print("vacuous: {}\n", reason.text);
+  for (const Unchecked& entry : run.result.verdict.unchecked) fmt::print("not checked: {}\n", entry.text);
   for (const Finding& finding : run.result.verdict.findings)
     fmt::print("{}: {}\n", finding.checker, finding.why);
 }
@@ -58,7 +66,7 @@ TEST(Verdict, IsNeverWrongForAModelStoreAndMostCorrectOnesAreValid) {
     const VirtualRun run = run_virtually(scenario, seed);
     const report::VerdictRecord& verdict = run.result.verdict;
     if (first == last) print_run(scenario, run);
-    EXPECT_FALSE(is_wrong(run.truth, verdict.verdict))
+    EXPECT_FALSE(is_wrong(run.truth, verdict))
         << fmt::format("seed {}: {}; {}, {}; {}", seed, outcome_words(run), scenario.plan.workload.name,
                        describe_scenario(scenario), verdict.findings.front().why);
     outcomes[outcome_words(run)].push_back(seed);
