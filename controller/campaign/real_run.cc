@@ -188,6 +188,15 @@ class Campaign {
                     kSavedBytesMax >> 20U));
   }
 
+  /// For a start that failed.
+  void point_to_private_folders() {
+    if (cluster_->mounts_of(NodeId(1)).empty() || env::interrupts() > 0) return;
+    observer_.note(
+        NoteKind::kSetup,
+        "note: each node has a /tmp and a /run of its own. If the system needs the machine's, add "
+        "`private_tmp: false` to system.yaml. To pass a file to the client program, use {{shared}}");
+  }
+
   /// Cluster up, load and faults, cluster down.
   Status drive() {
     auto started = start_cluster();
@@ -201,7 +210,10 @@ class Campaign {
     const Result<env::Connection> connection =
         options_.system->connect(plan, folders_, *cluster_,
                                  [this](const std::string& text) { observer_.note(NoteKind::kSetup, text); });
-    if (!connection.ok()) return connection.error();
+    if (!connection.ok()) {
+      point_to_private_folders();
+      return connection.error();
+    }
     const Result<ClientHosting> hosting = prepare_load(plan, *connection, *cluster_);
     if (!hosting.ok()) return hosting.error();
     auto workload = connection->own_workload ? Result<std::unique_ptr<Workload>>(connection->own_workload())
@@ -217,6 +229,8 @@ class Campaign {
     watch(loop, *connection, *cluster_);
     end_ = os::monotonic_now();
     summary_ = loop.summary();
+    if (std::ranges::count(summary_.phases, RunPhase::kLoad, &PhaseTime::phase) == 0)
+      point_to_private_folders();
     if (connection->workload_shortfall) {
       if (auto reason = connection->workload_shortfall())
         summary_.vacuous.emplace(summary_.vacuous.begin(), "final-operations-unsent", *std::move(reason));

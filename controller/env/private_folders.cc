@@ -14,6 +14,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// In a node's folder: the paths at which it sees what the machine has.
+constexpr const char* kSharedPaths = "shared-paths.txt";
+
 /// Each path as it is written and without symbolic links, with a slash at its end.
 std::vector<std::string> spellings(const std::vector<std::string>& paths) {
   std::vector<std::string> all;
@@ -44,6 +47,23 @@ void imitate(const fs::path& original, const fs::path& copy, std::error_code& er
   ::chmod(copy.c_str(), status.st_mode & 07777U);
 }
 
+/// Shows the files below /run that `text` names, such as a secret. A folder there is mostly for sockets.
+void share_named_files(const fs::path& node, const std::string& text, std::vector<os::BindMount>& mounts) {
+  std::error_code ignored;  // Ignored: the node then lacks the file.
+  for (std::size_t at = text.find("/run/"); at != std::string::npos; at = text.find("/run/", at + 1)) {
+    const fs::path file =
+        fs::canonical(text.substr(at, text.find_first_of(" \t\r\n\"',;)]}", at) - at), ignored);
+    const fs::path own = in_private_folder(node, file);
+    if (file.extension() == ".pid" || file.extension() == ".lock") continue;
+    if (!file.string().starts_with("/run/") || !fs::is_regular_file(file, ignored) ||
+        fs::exists(own, ignored))
+      continue;
+    fs::create_directories(own.parent_path(), ignored);
+    imitate(file, own, ignored);
+    if (fs::exists(own, ignored)) mounts.push_back({file, own});
+  }
+}
+
 }  // namespace
 
 Result<std::vector<os::BindMount>> make_private_folders(const fs::path& node,
@@ -69,9 +89,24 @@ Result<std::vector<os::BindMount>> make_private_folders(const fs::path& node,
       if (is_shared && !fs::is_symlink(status)) mounts.push_back({entry, own / entry.filename()});
     }
     if (error) return os::path_error("create", own, error.value());
+    if (top == "/run") share_named_files(fs::absolute(node), text, mounts);
     mounts.push_back({own, top});
   }
+  std::ofstream shared(node / kSharedPaths);
+  for (const os::BindMount& mount : mounts) {
+    if (mount.to != "/run" && mount.to != "/tmp") shared << mount.from << '\n';
+  }
   return mounts;
+}
+
+bool is_private(const fs::path& node, const fs::path& path) {
+  const std::string name = path.lexically_normal().string() + "/";
+  std::ifstream shared(node / kSharedPaths);
+  if (!shared || (!name.starts_with("/run/") && !name.starts_with("/tmp/"))) return false;
+  for (std::string entry; std::getline(shared, entry);) {
+    if (name.starts_with(entry + "/")) return false;
+  }
+  return true;
 }
 
 fs::path in_private_folder(const fs::path& node, const fs::path& path) {

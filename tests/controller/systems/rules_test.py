@@ -28,6 +28,25 @@ class PrivateFolders(FolderTest):
         self.describe(nodes=2, private_tmp=False, node=node(self.CLAIMS, environment={"TOP": str(self.top)}))
         self.assertIn("File exists", self.start_run().communicate(timeout=120)[0])
 
+    def test_a_log_that_the_machine_has_in_tmp_is_searched(self):
+        log = self.top.with_suffix(".log")
+        log.touch()
+        self.addCleanup(log.unlink)
+        self.describe(node=node(f"echo broken >> {log}; exec sleep infinity", logs=[str(log)],
+                                forbidden_lines=["broken"]))
+        self.finish(self.start_run(), 1, "says: broken")
+
+    def test_a_node_sees_what_its_script_names_and_a_failed_start_names_the_keys(self):
+        tool = self.top.with_suffix(".tool")
+        tool.touch()
+        self.addCleanup(tool.unlink)
+        self.write("start.sh", f"test -e {tool} && exec sleep infinity")
+        self.describe(node=node(". {{folder}}/start.sh"))
+        self.finish(self.start_run(), 0)
+        self.write("start.sh", f"test -e {self.top}.*l && exec sleep infinity")
+        output = self.start_run().communicate(timeout=120)[0]
+        self.assertRegex(output, r"(?s)private_tmp:\s+false.*\{\{shared\}\}")
+
     def test_a_fault_sees_the_tmp_of_its_node_and_a_log_is_found_there(self):
         mark = {"inject": ["sh", "-c", "echo broken >> /tmp/toy.log"], "heal": ["rm", "/tmp/toy.ready"],
                 "verify": ["sh", "-c", "grep -q broken /tmp/toy.log && test -e /tmp/toy.ready"]}
@@ -59,6 +78,9 @@ class Evidence(FolderTest):
         self.finish(self.start_run(), 1, "db.out.1:1 says: broken")
         self.describe(node=node(script, logs=["{{data}}/other"], forbidden_lines=["broken"]))
         self.finish(self.start_run(), 2, "found on no node")
+        self.describe(node=node(script, logs=["{{data}}/other"], files={"{{data}}/other": ""},
+                                forbidden_lines=["broken"]))
+        self.finish(self.start_run(), 0)
 
     def test_a_full_disk_excuses_the_lines_that_it_causes(self):
         script = "while sleep 0.02; do echo x >> data || echo broken >> /tmp/toy.log; done"
@@ -119,6 +141,12 @@ def perform(op):
 
 
 class Defaults(FolderTest):
+    def test_only_a_passive_role_keeps_the_load_away(self):
+        for keys, role, is_kept_away in ({"passive_nodes": ["n2"]}, {}, False), ({}, {"passive": True}, True):
+            self.describe(nodes=2, roles={"primary": {"nodes": ["n1"]}, "standby": role}, **keys)
+            self.finish(self.start_run(), 0)
+            self.assertEqual('"node":"n2"' not in (self.stored / "history.jsonl").read_text(), is_kept_away)
+
     def test_one_node_gets_no_partitions(self):
         self.describe()
         self.finish(self.start("run", "--system", "toy", "--time-limit", "2", "--rate", "50"), 0)
