@@ -73,7 +73,9 @@ Status check_privilege(Family family) {
 
 /// Lack of privilege is an error, lack of anything else is not: then the mechanisms say so.
 Status check_place(const Capabilities& capabilities, const Mechanisms& mechanisms) {
-  if (Status allowed = check_privilege(Family::kIpv4); !allowed) return allowed;
+  // A whole machine has been read in place already.
+  if (Status allowed = capabilities.is_whole_machine ? Status() : check_privilege(Family::kIpv4); !allowed)
+    return allowed;
   for (const auto& mechanism : mechanisms) {
     for (const FaultKind& kind : mechanism->kinds()) {
       if (!kind.possible)
@@ -86,14 +88,13 @@ Status check_place(const Capabilities& capabilities, const Mechanisms& mechanism
   return {};
 }
 
-/// On a whole machine, no fault may be injected that could cut SSH or outlive the agent.
+/// On a whole machine, no fault may be injected that could cut SSH.
 Status protect_machine(const Options& options, const Capabilities& capabilities) {
-  if (options.ssh_ports.empty()) return {};
-  if (!capabilities.has(kKernelExpiry))
-    return Error{ErrorCode::kUnsupported, "--ssh-port needs firewall rules that expire by themselves: " +
-                                              capabilities.at(kKernelExpiry).detail};
-  std::vector<Family> families = {Family::kIpv4};
-  if (capabilities.has(kFilterIpv6)) families.push_back(Family::kIpv6);
+  if (!capabilities.is_whole_machine) return {};
+  std::vector<Family> families;
+  for (const Family family : kFamilies) {
+    if (capabilities.has(filter_name(family))) families.push_back(family);
+  }
   return protect_ssh(options.ssh_ports, families);
 }
 
@@ -223,7 +224,9 @@ Status run_agent(const Options& options) {
   if (!lock) return lock.error();
   ::unlink(options.ready_file.c_str());  // Ignored: there is one only after an earlier agent
   const Capabilities capabilities =
-      find_capabilities(options.only_target ? TryWhere::kScratchOnly : TryWhere::kScratchOrPlace);
+      !options.ssh_ports.empty()
+          ? find_machine_capabilities()
+          : find_capabilities(options.only_target ? TryWhere::kScratchOnly : TryWhere::kScratchOrPlace);
   Metrics metrics(member_name(options.node));
   Mechanisms mechanisms = make_mechanisms(options, capabilities, metrics);
   if (Status usable = options.only_target ? Status() : check_place(capabilities, mechanisms); !usable)

@@ -33,8 +33,7 @@ std::string kernel_option(std::string_view option) {
 Status try_rule(Family family, std::string_view rule) {
   const Status written = restore_chain(
       family, fmt::format("*filter\n:{0} - [0:0]\n-A {0} {1}\nCOMMIT\n", kTrialChainName, rule));
-  const Status removed =
-      restore_chain(family, fmt::format("*filter\n:{0} - [0:0]\n-X {0}\nCOMMIT\n", kTrialChainName));
+  const Status removed = restore_chain(family, remove_trial_chain_text());
   return written ? removed : written;
 }
 
@@ -142,6 +141,40 @@ Capabilities try_all(bool scratch, const std::string& why_no_scratch, bool filte
   return found;
 }
 
+/// iptables-save succeeds for a table with native nftables rules, and says so only in a comment. Ordeal could
+/// write to such a table, but could neither read its rules back nor find them again.
+Status check_table_in_place(const std::string& table, const Capabilities& found) {
+  for (const Family family : kFamilies) {
+    if (!found.has(filter_name(family))) continue;
+    const auto listing = save_table(family, table);
+    if (!listing) return listing.error();
+    if (listing->find(fmt::format("# Table `{}' ", table)) != std::string::npos)
+      return Error{ErrorCode::kUnsupported,
+                   fmt::format("iptables cannot read the table {} of {}, which has native nftables rules",
+                               table, to_text(family))};
+  }
+  return {};
+}
+
+/// In a scratch namespace. The NftFilter stays in use if it works.
+Status try_nft_filter(bool ipv6) {
+  constexpr std::string_view kRule =
+      "-p tcp -m time --datestop 1970-01-01T00:00:00 -j REJECT --reject-with tcp-reset";
+  Status status = Error{ErrorCode::kUnsupported, "cannot create a temporary network namespace"};
+  use_nft_filter(true);
+  std::thread([&] {
+    if (unshare(CLONE_NEWNET) != 0) return;
+    status = try_rule(Family::kIpv4, kRule);
+    if (status && ipv6) status = try_rule(Family::kIpv6, kRule);
+  }).join();
+  use_nft_filter(status.ok());
+  return status;
+}
+
+void revise(Capabilities& found, std::string_view name, const Status& status, const std::string& install) {
+  *std::ranges::find(found.all, name, &Capability::name) = of_status(name, status, "nftables", install);
+}
+
 }  // namespace
 
 bool Capabilities::has(std::string_view name) const {
@@ -164,6 +197,31 @@ Capabilities find_capabilities(TryWhere where) {
     found = try_all(scratch, why, scratch || where == TryWhere::kScratchOrPlace);
   });
   trial.join();
+  return found;
+}
+
+Capabilities find_machine_capabilities() {
+  Capabilities found = find_capabilities(TryWhere::kScratchOnly);
+  found.is_whole_machine = true;
+  if (Status mangle = check_table_in_place("mangle", found); !mangle) revise(found, kPacketQueue, mangle, "");
+  const Status readable = check_table_in_place("filter", found);
+  if (readable && found.has(kKernelExpiry)) return found;
+  const std::string why_not_iptables =
+      readable ? found.at(found.has(kFilterIpv4) ? kKernelExpiry : kFilterIpv4).detail
+               : readable.error().message;
+  const bool ipv6 = found.has(kIpv6);
+  Status nft = try_nft_filter(ipv6);
+  found.uses_nft = nft.ok();
+  if (!nft)
+    nft = Error{ErrorCode::kUnsupported,
+                fmt::format("{}. nftables cannot stand in: {}", why_not_iptables, nft.error().message)};
+  const std::string install = "the package nftables";
+  revise(found, kKernelExpiry, nft, install);
+  // Packet faults still work then, because their rules let everything pass once the agent is gone.
+  if (!nft && readable) return found;
+  revise(found, kFilterIpv4, nft, install);
+  if (ipv6) revise(found, kFilterIpv6, nft, install);
+  if (!nft) revise(found, kPacketQueue, nft, install);
   return found;
 }
 

@@ -22,6 +22,8 @@ struct Capability {
 
 struct Capabilities {
   std::vector<Capability> all;
+  bool is_whole_machine = false;  ///< a rule that cannot expire must not be written
+  bool uses_nft = false;          ///< an NftFilter stands in for the table `filter`
 
   [[nodiscard]] bool has(std::string_view name) const;
   /// Requires: there is one of this name.
@@ -35,6 +37,9 @@ enum class TryWhere : std::uint8_t {
 
 /// Takes some tens of milliseconds.
 [[nodiscard]] Capabilities find_capabilities(TryWhere where);
+/// The same for a machine that has a firewall of its own, which it reads and does not change. If iptables
+/// cannot serve there and nftables can, it calls use_nft_filter. Requires: no other thread exists yet.
+[[nodiscard]] Capabilities find_machine_capabilities();
 /// For an ordinary user: makes this process root of a user namespace of its own, where trials are allowed.
 /// Requires: no thread exists yet. Ignores failure: the trials will tell.
 void enter_user_namespace();

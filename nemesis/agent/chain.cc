@@ -23,13 +23,6 @@ std::string time_text(std::int64_t second) {
   return {text, size};
 }
 
-std::optional<std::int64_t> parse_time(const std::string& text) {
-  std::tm parts{};
-  const char* end = strptime(text.c_str(), kTimeForm.data(), &parts);
-  if (end == nullptr || *end != '\0') return std::nullopt;
-  return timegm(&parts);
-}
-
 std::string rule_text(const ChainRule& rule) {
   const std::string expiry = rule.stop ? fmt::format(" -m time --datestop {}", time_text(*rule.stop)) : "";
   const std::string probes =
@@ -106,7 +99,7 @@ std::optional<ChainRule> parse_rule(const std::vector<std::string>& words, std::
     if (option == "-s") {
       rule.source = single_address(argument);
     } else if (option == "--datestop") {
-      rule.stop = parse_time(argument);
+      rule.stop = parse_stop(argument);
       if (!rule.stop) return std::nullopt;
     } else if (option == "--comment" && argument.starts_with(kCommentPrefix)) {
       rule.fault = argument.substr(kCommentPrefix.size());
@@ -174,6 +167,13 @@ std::int64_t stop_second(std::int64_t deadline_wall_ns) {
   return (deadline_wall_ns + 999'999'999) / 1'000'000'000 - 1;
 }
 
+std::optional<std::int64_t> parse_stop(const std::string& text) {
+  std::tm parts{};
+  const char* end = strptime(text.c_str(), kTimeForm.data(), &parts);
+  if (end == nullptr || *end != '\0') return std::nullopt;
+  return timegm(&parts);
+}
+
 std::string write_chain_text(Family family, const ChainState& before, const std::vector<ChainRule>& rules) {
   std::string text = fmt::format("*filter\n:{} - [0:0]\n", kChainName);
   if (before.jumps != 1 || !before.jump_first)
@@ -189,6 +189,10 @@ std::string remove_chain_text(const ChainState& before) {
   if (before.present) text += fmt::format("-F {0}\n-X {0}\n", kChainName);
   if (before.trial_present) text += fmt::format("-F {0}\n-X {0}\n", kTrialChainName);
   return text + "COMMIT\n";
+}
+
+std::string remove_trial_chain_text() {
+  return fmt::format("*filter\n:{0} - [0:0]\n-X {0}\nCOMMIT\n", kTrialChainName);
 }
 
 Result<ChainState> parse_save(std::string_view text) {

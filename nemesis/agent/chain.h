@@ -50,6 +50,8 @@ struct ChainState {
 
 /// Last second of force of a rule for a deadline: the kernel's grain is a second, and it is never early.
 [[nodiscard]] std::int64_t stop_second(std::int64_t deadline_wall_ns);
+/// The second that an argument of --datestop names.
+[[nodiscard]] std::optional<std::int64_t> parse_stop(const std::string& text);
 
 /// One transaction that makes the chain hold exactly these rules, in this order, jumped to first. In IPv6
 /// neighbour discovery passes: it is to IPv6 what ARP is to IPv4, which this table never sees. Without that,
@@ -59,6 +61,8 @@ struct ChainState {
                                            const std::vector<ChainRule>& rules);
 /// One transaction that removes chain and jumps; empty when there is nothing of ours.
 [[nodiscard]] std::string remove_chain_text(const ChainState& before);
+/// One transaction that removes the scratch chain, whether it exists or not.
+[[nodiscard]] std::string remove_trial_chain_text();
 
 /// Reads `iptables-save -c -t filter`. kInternal: this is not such text, so nothing is known.
 [[nodiscard]] Result<ChainState> parse_save(std::string_view text);

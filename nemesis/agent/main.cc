@@ -30,9 +30,11 @@ int fail(const Error& error) {
   return error.code == ErrorCode::kInvalidArgument ? kExitArguments : kExitFailure;
 }
 
-int print_capabilities(TryWhere where) {
+int print_capabilities(const Options& options) {
   if (geteuid() != 0) enter_user_namespace();
-  const Capabilities capabilities = find_capabilities(where);
+  const TryWhere where = options.in_place ? TryWhere::kScratchOrPlace : TryWhere::kScratchOnly;
+  const Capabilities capabilities =
+      options.whole_machine ? find_machine_capabilities() : find_capabilities(where);
   Metrics metrics("");
   fmt::print("{}\n", capabilities_body(capabilities, make_mechanisms({}, capabilities, metrics)));
   return 0;
@@ -47,8 +49,7 @@ int run_program(int argc, char** argv) {
   const auto parsed = parse_options(argc, argv);
   if (!parsed) return fail(parsed.error());
   if (parsed->done) return 0;
-  if (parsed->options.capabilities)
-    return print_capabilities(parsed->options.in_place ? TryWhere::kScratchOrPlace : TryWhere::kScratchOnly);
+  if (parsed->options.capabilities) return print_capabilities(parsed->options);
   // No thread of the logger: the guardian is forked from here.
   spdlog::set_default_logger(spdlog::stderr_logger_mt("agent"));
   spdlog::set_pattern("%Y-%m-%dT%H:%M:%S.%eZ ordeal-agent %l: %v", spdlog::pattern_time_type::utc);

@@ -51,6 +51,11 @@ std::unique_ptr<Mechanism> make_partitions(const Options& options, const Capabil
                                    filter.install.empty() ? "" : "; needed: " + filter.install)};
     }
   }
+  if (const Capability& expiry = capabilities.at(kKernelExpiry);
+      capabilities.is_whole_machine && !expiry.available)
+    possible = Error{ErrorCode::kUnsupported,
+                     fmt::format("its firewall rules could not expire by themselves: {}; needed: {}",
+                                 expiry.detail, expiry.install)};
   std::set<NodeId> others;
   for (const auto& [node, addresses] : options.peers) {
     if (node != options.node) others.insert(node);
@@ -79,9 +84,11 @@ RemoteRuleSettings remote_rule_settings(const Options& options, const Capabiliti
 
 std::unique_ptr<Mechanism> make_remote_cuts(const Options& options, const Capabilities& capabilities,
                                             const Mechanism& partitions) {
+  RemoteRuleSettings settings = remote_rule_settings(options, capabilities);
+  settings.has_queues = settings.has_queues && !capabilities.uses_nft;
   return std::make_unique<RemoteCuts>(options.peers, options.node, filtered_families(capabilities),
-                                      remote_rule_settings(options, capabilities),
-                                      capabilities.has(kKernelExpiry), partitions.kinds().front().possible);
+                                      std::move(settings), capabilities.has(kKernelExpiry),
+                                      partitions.kinds().front().possible);
 }
 
 std::unique_ptr<Mechanism> make_links(const Options& options, const Capabilities& capabilities) {
@@ -105,6 +112,9 @@ std::unique_ptr<Mechanism> make_request_resets(const Options& options, const Cap
   if (const Capability& expiry = capabilities.at(kKernelExpiry); !expiry.available)
     possible =
         Error{ErrorCode::kUnsupported, "its firewall rule could not expire automatically: " + expiry.detail};
+  if (capabilities.uses_nft)
+    possible = Error{ErrorCode::kUnsupported,
+                     "it needs the string match of iptables, and Ordeal has to use nftables on this machine"};
   auto resets = std::make_unique<RequestResets>(options.peers, options.clients, agent_port(options),
                                                 needed_families(options, capabilities), std::move(possible));
   if (!options.ssh_ports.empty()) resets->limit_to_ports_of(Replica(options.pid_file));

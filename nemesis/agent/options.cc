@@ -116,6 +116,9 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
   app.add_flag("--in-place", options.in_place,
                "With --capabilities, test in the current network namespace. Use this only in a dedicated "
                "container that cannot create a temporary one.");
+  app.add_flag(
+      "--whole-machine", options.whole_machine,
+      "With --capabilities, also read this machine's own firewall, as an agent with --ssh-port does.");
   add_silence_options(app, options);
   app.footer(
       "Exit codes: 0 after a clean exit with all faults removed, 254 for bad arguments, 255 for any other "

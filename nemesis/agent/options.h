@@ -36,6 +36,7 @@ struct Options {
   std::string disk_device;     ///< the loop device that the image is attached to
   bool capabilities = false;   ///< print them and exit; the rest is not needed then
   bool in_place = false;       ///< they may be tried in our own network namespace
+  bool whole_machine = false;  ///< they are those of an agent with `ssh_ports`
   Duration alone_max;          ///< ends after so long without a request; 0: never
   Duration first_request_max;  ///< ends if the first request takes longer to come; 0: only `alone_max` counts
 };

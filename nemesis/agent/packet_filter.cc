@@ -1,6 +1,7 @@
 #include "nemesis/agent/packet_filter.h"
 
 #include "nemesis/agent/command.h"
+#include "nemesis/agent/nft_filter.h"
 #include "nemesis/agent/ssh_rules.h"
 
 #include <fmt/format.h>
@@ -14,6 +15,11 @@ std::string program(Family family, std::string_view what) {
   return fmt::format("{}tables-{}", family == Family::kIpv4 ? "ip" : "ip6", what);
 }
 
+std::optional<NftFilter>& nft_filter_of_process() {
+  static std::optional<NftFilter> filter;
+  return filter;
+}
+
 bool has_source(const ChainState& state, const std::string& fault, const std::string& address) {
   return std::any_of(state.rules.begin(), state.rules.end(), [&](const CountedRule& counted) {
     return counted.rule.fault == fault && counted.rule.source == address && counted.rule.probe_port == 0;
@@ -22,15 +28,28 @@ bool has_source(const ChainState& state, const std::string& fault, const std::st
 
 }  // namespace
 
-Result<ChainState> read_chain(Family family) {
-  auto listing = run_command({program(family, "save"), "-c", "-t", "filter"});
+void use_nft_filter(bool is_used) {
+  nft_filter_of_process() = is_used ? std::optional(NftFilter()) : std::nullopt;
+}
+
+Result<std::string> save_table(Family family, const std::string& table) {
+  if (const auto& nft = nft_filter_of_process(); nft && table == "filter") return nft->save(family);
+  auto listing = run_command({program(family, "save"), "-c", "-t", table});
   if (!listing) return listing.error();
-  return parse_save(listing->out);
+  return std::move(listing->out);
+}
+
+Result<ChainState> read_chain(Family family) {
+  const auto listing = save_table(family, "filter");
+  if (!listing) return listing.error();
+  return parse_save(*listing);
 }
 
 Status restore_chain(Family family, const std::string& text) {
-  const auto restored = run_command({program(family, "restore"), "-w", "3", "--noflush"},
-                                    with_ssh_rules(text, protected_ssh_ports()));
+  const std::string transaction = with_ssh_rules(text, protected_ssh_ports());
+  if (auto& nft = nft_filter_of_process(); nft && text.starts_with("*filter\n"))
+    return nft->restore(family, transaction);
+  const auto restored = run_command({program(family, "restore"), "-w", "3", "--noflush"}, transaction);
   return restored ? Status() : Status(restored.error());
 }
 

@@ -29,8 +29,9 @@ Status try_ssh_rules(Family family) {
   Status written = restore_chain(family, fmt::format("*filter\n:{} - [0:0]\nCOMMIT\n", kTrialChainName));
   if (!written) return written;
   const Result<ChainState> state = read_chain(family);
+  // By its name, because a listing that fails or lacks the chain must not leave it behind.
+  if (Status removed = restore_chain(family, remove_trial_chain_text()); !removed) return removed;
   if (!state) return state.error();
-  if (Status removed = restore_chain(family, remove_chain_text(*state)); !removed) return removed;
   const std::size_t expected = ssh_matches(protected_ssh_ports()).size();
   if (state->trial_ssh_rules == expected) return {};
   return Error{ErrorCode::kInternal,

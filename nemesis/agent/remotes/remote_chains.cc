@@ -1,6 +1,5 @@
 #include "nemesis/agent/remotes/remote_chains.h"
 
-#include "nemesis/agent/command.h"
 #include "nemesis/agent/packet_filter.h"
 #include "nemesis/agent/proc.h"
 #include "nemesis/agent/sockets.h"
@@ -39,11 +38,10 @@ struct RemoteChains::Listing {
 };
 
 Result<RemoteChains::Listing> RemoteChains::read(Family family) const {
-  const auto saved =
-      run_command({family == Family::kIpv4 ? "iptables-save" : "ip6tables-save", "-c", "-t", table_});
+  const auto saved = save_table(family, table_);
   if (!saved) return saved.error();
   Listing listing;
-  std::istringstream lines(saved->out);
+  std::istringstream lines(*saved);
   for (std::string line; std::getline(lines, line);) {
     for (const Chain& chain : chains_) {
       if (line.starts_with(fmt::format(":{} ", chain.name))) listing.rules.emplace(chain.name, 0);
