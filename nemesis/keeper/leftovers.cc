@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <iterator>
 #include <sstream>
 #include <utility>
@@ -30,9 +31,16 @@ Result<std::string> run_filter_tool(const std::vector<std::string>& command, std
   return std::move(ran->output);
 }
 
-Status remove_chains_with(const std::string& tool, Reporter& reporter) {
+std::vector<std::string> words_of(const std::string& line) {
+  std::istringstream stream(line);
+  return {std::istream_iterator<std::string>(stream), {}};
+}
+
+/// Sets `is_partial` if there is a table that the tool cannot read, which it says only in a comment.
+Status remove_chains_with(const std::string& tool, bool& is_partial, Reporter& reporter) {
   const Result<std::string> listing = run_filter_tool({tool + "-save"});
   if (!listing.ok()) return listing.error();
+  is_partial = is_partial || listing->find("' is incompatible") != std::string::npos;
   const ChainRemoval removal = plan_chain_removal(*listing);
   if (removal.chains.empty()) return {};
   const auto removed = run_filter_tool({tool + "-restore", "-w", "3", "--noflush"}, removal.transaction);
@@ -42,7 +50,82 @@ Status remove_chains_with(const std::string& tool, Reporter& reporter) {
   return {};
 }
 
+/// kNotFound: `nft` is not installed, or the kernel has no nftables.
+Status remove_with_nft(const std::optional<NftTables>& before, Reporter& reporter) {
+  const Result<std::string> ruleset = run_filter_tool({"nft", "-a", "list", "ruleset"});
+  if (!ruleset.ok()) {
+    const bool is_in_kernel = ::access("/sys/module/nf_tables", F_OK) == 0 || list_nft_tables().has_value();
+    return is_in_kernel ? ruleset.error() : Error{ErrorCode::kNotFound, ruleset.error().message};
+  }
+  const NftRemoval removal = plan_nft_removal(*ruleset, before);
+  if (removal.script.empty()) return {};
+  if (const auto removed = run_filter_tool({"nft", "-f", "-"}, removal.script); !removed.ok())
+    return removed.error();
+  for (const std::string& what : removal.removed) reporter.say(kRemoved, what);
+  return {};
+}
+
+struct NftTable {
+  std::string name;                      ///< with its family
+  std::vector<std::string> chains = {};  ///< Ordeal's
+  std::string unlinking = {};            ///< commands that remove the jumps to them
+  bool is_empty = true;                  ///< it has at most chains without rules that accept everything
+};
+
+std::vector<NftTable> parse_ruleset(const std::string& ruleset) {
+  std::vector<NftTable> tables;
+  std::string chain;
+  std::istringstream lines(ruleset);
+  for (std::string line; std::getline(lines, line);) {
+    const std::vector<std::string> words = words_of(line);
+    if (line.starts_with("table ") && words.size() > 2) {
+      tables.push_back({fmt::format("{} {}", words[1], words[2])});
+    } else if (tables.empty() || words.empty() || words[0] == "}" || words[0] == "#") {
+      continue;
+    } else if (line.starts_with("\tchain ") && words.size() > 1) {
+      chain = words[1];
+      if (chain.starts_with(kChainPrefix)) tables.back().chains.push_back(chain);
+    } else if (words[0] != "type" || !line.ends_with("policy accept;")) {
+      tables.back().is_empty = false;
+      // The agent's jumps end in "jump ORDEAL_IN # handle 5".
+      if (words.size() >= 5 && words.end()[-5] == "jump" && words.end()[-4].starts_with(kChainPrefix) &&
+          !words.end()[-4].ends_with('"') && !chain.starts_with(kChainPrefix))
+        tables.back().unlinking +=
+            fmt::format("delete rule {} {} handle {}\n", tables.back().name, chain, words.back());
+    }
+  }
+  return tables;
+}
+
 }  // namespace
+
+std::optional<NftTables> list_nft_tables() {
+  const Result<std::string> listing = run_filter_tool({"nft", "list", "tables"});
+  if (!listing.ok()) return std::nullopt;
+  NftTables names;
+  for (const NftTable& table : parse_ruleset(*listing)) names.insert(table.name);
+  return names;
+}
+
+NftRemoval plan_nft_removal(const std::string& ruleset, const std::optional<NftTables>& before) {
+  const NftTables of_iptables = {"ip filter", "ip6 filter", "ip mangle", "ip6 mangle"};
+  NftRemoval removal;
+  for (const NftTable& table : parse_ruleset(ruleset)) {
+    const bool is_shared = of_iptables.contains(table.name);
+    if (table.name.starts_with(fmt::format("inet {}", kChainPrefix)) ||
+        (is_shared && table.is_empty && before && !before->contains(table.name))) {
+      removal.script += fmt::format("delete table {}\n", table.name);
+      removal.removed.push_back("the nftables table " + table.name);
+    } else if (is_shared) {
+      removal.script += table.unlinking;
+      for (const std::string& chain : table.chains) {
+        removal.script += fmt::format("flush chain {0} {1}\ndelete chain {0} {1}\n", table.name, chain);
+        removal.removed.push_back(fmt::format("the chain {} of the nftables table {}", chain, table.name));
+      }
+    }
+  }
+  return removal;
+}
 
 ChainRemoval plan_chain_removal(const std::string& listing) {
   ChainRemoval removal;
@@ -51,8 +134,7 @@ ChainRemoval plan_chain_removal(const std::string& listing) {
   std::string deleting;
   std::istringstream lines(listing);
   for (std::string line; std::getline(lines, line);) {
-    std::istringstream stream(line);
-    const std::vector<std::string> words{std::istream_iterator<std::string>(stream), {}};
+    const std::vector<std::string> words = words_of(line);
     if (line.starts_with('*')) table = line;
     if (line.starts_with(fmt::format(":{}", kChainPrefix))) {
       const std::string& chain = removal.chains.emplace_back(words[0].substr(1));
@@ -70,14 +152,23 @@ ChainRemoval plan_chain_removal(const std::string& listing) {
   return removal;
 }
 
-void remove_chains(Reporter& reporter) {
-  for (const std::string tool : {"iptables", "ip6tables"}) {
-    if (tool == "ip6tables" && ::access("/proc/net/if_inet6", F_OK) != 0) continue;
-    // Without the tool, no agent can have written a chain.
-    if (const Status removed = remove_chains_with(tool, reporter);
-        !removed && removed.error().code != ErrorCode::kNotFound)
+void remove_chains(const std::optional<NftTables>& before, Reporter& reporter) {
+  const auto report = [&](const Status& removed) {
+    // Without the tool, no agent can have written a chain with it.
+    if (!removed && removed.error().code != ErrorCode::kNotFound)
       reporter.say(kProblem, "could not remove Ordeal's firewall chains: " + removed.error().message);
-  }
+  };
+  bool is_partial = false;
+  report(remove_chains_with("iptables", is_partial, reporter));
+  if (::access("/proc/net/if_inet6", F_OK) == 0)
+    report(remove_chains_with("ip6tables", is_partial, reporter));
+  const Status native = remove_with_nft(before, reporter);
+  report(native);
+  if (is_partial && !native && native.error().code == ErrorCode::kNotFound)
+    reporter.say(
+        kProblem,
+        "could not look for Ordeal's chains in a table that iptables cannot read. Install the package "
+        "nftables, and run `ordeal doctor --clean` again");
 }
 
 bool is_run_folder_name(const std::string& path) {

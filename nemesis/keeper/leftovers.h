@@ -5,6 +5,8 @@
 #include "nemesis/keeper/reporter.h"
 
 #include <filesystem>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,8 +18,23 @@ struct ChainRemoval {
 };
 /// What removes Ordeal's chains and the jumps to them, and nothing else. `listing`: of iptables-save.
 [[nodiscard]] ChainRemoval plan_chain_removal(const std::string& listing);
-/// In both families. It reports kRemoved and kProblem.
-void remove_chains(Reporter& reporter);
+
+/// Each as "ip filter".
+using NftTables = std::set<std::string>;
+/// None: `nft` cannot tell.
+[[nodiscard]] std::optional<NftTables> list_nft_tables();
+
+struct NftRemoval {
+  std::vector<std::string> removed;  ///< in words
+  std::string script;                ///< for `nft -f`; empty: there is nothing to remove
+};
+/// What removes Ordeal's nftables tables, and its chains in tables that iptables cannot read. With `before`,
+/// it also removes the empty tables that iptables has made since then. `ruleset`: of `nft -a list ruleset`.
+[[nodiscard]] NftRemoval plan_nft_removal(const std::string& ruleset, const std::optional<NftTables>& before);
+
+/// In both families, with iptables and with nft. It reports kRemoved, and kProblem for whatever it could not
+/// remove or could not see.
+void remove_chains(const std::optional<NftTables>& before, Reporter& reporter);
 
 /// Whether this is "/var/tmp/ordeal-" and eight hexadecimal digits.
 [[nodiscard]] bool is_run_folder_name(const std::string& path);

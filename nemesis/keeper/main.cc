@@ -43,7 +43,8 @@ Status inspect(const std::string& folder, Reporter& reporter) {
   ProcessSpace space;
   if (Status opened = space.open(); !opened.ok()) return opened;
   const std::string agent = fmt::format("{}/{}/ordeal-agent", folder, kProgramsFolder);
-  os::SpawnOptions program{.name = agent, .program = agent, .command = {agent, "--capabilities"}};
+  os::SpawnOptions program{
+      .name = agent, .program = agent, .command = {agent, "--capabilities", "--whole-machine"}};
   program.environment = {fmt::format("LD_LIBRARY_PATH={}/{}", folder, kLibrariesFolder)};
   const auto ran = os::capture(std::move(program), {.errors_apart = true, .limit = seconds(30)});
   if (!ran.ok()) return ran.error();
@@ -61,11 +62,12 @@ void remove_other_folders(const std::string& own, Reporter& reporter) {
 
 void carry_out(std::string_view mode, const std::string& folder) {
   Reporter reporter;
+  const std::optional<NftTables> tables_before = mode == kRun ? list_nft_tables() : std::nullopt;
   Status status = drop_clock_and_boot_rights();
   if (status.ok() && mode == kInspect) status = inspect(folder, reporter);
   if (status.ok() && mode == kRun) status = keep_node(folder, reporter);
   if (!status.ok()) reporter.say(kFailed, status.error().message);
-  if (mode != kInspect) remove_chains(reporter);
+  if (mode != kInspect) remove_chains(tables_before, reporter);
   if (mode == kClean) remove_other_folders(folder, reporter);
   remove_run_folder(folder, reporter);
   ::unlink(kLockFile);

@@ -33,6 +33,29 @@ COMMIT
             "*filter\n-F ORDEAL_IN\n-D INPUT -j ORDEAL_IN\n-D INPUT -j ORDEAL_IN\n-X ORDEAL_IN\nCOMMIT\n");
 }
 
+TEST(KeeperLeftovers, InNftablesAreOrdealsTablesAndChainsAndTheEmptyTablesOfTheRun) {
+  const std::string ruleset =
+      "table ip filter { # handle 1\n"
+      "\tchain INPUT { # handle 1\n"
+      "\t\tcounter packets 0 bytes 0 jump ORDEAL_TRY # handle 5\n"
+      "\t\taccept comment \"before jump ORDEAL_TRY\" # handle 2\n\t}\n\n"
+      "\tchain ORDEAL_TRY { # handle 3\n\t}\n}\n"
+      "table ip6 filter { # handle 2\n"
+      "\tchain INPUT { # handle 1\n\t\ttype filter hook input priority filter; policy drop;\n\t}\n}\n"
+      "table ip mangle { # handle 3\n"
+      "\tchain INPUT { # handle 1\n\t\ttype filter hook input priority mangle; policy accept;\n\t}\n}\n"
+      "table ip6 mangle { # handle 4\n}\n"
+      "table inet theirs { # handle 5\n}\n"
+      "table inet ORDEAL_IN_ipv4 { # handle 6\n}\n";
+  const std::string chain =
+      "delete rule ip filter INPUT handle 5\n"
+      "flush chain ip filter ORDEAL_TRY\ndelete chain ip filter ORDEAL_TRY\n";
+  const std::string table = "delete table inet ORDEAL_IN_ipv4\n";
+  EXPECT_EQ(plan_nft_removal(ruleset, std::nullopt).script, chain + table);
+  EXPECT_EQ(plan_nft_removal(ruleset, NftTables{"ip6 mangle"}).script,
+            chain + "delete table ip mangle\n" + table);
+}
+
 TEST(KeeperLeftovers, AreOnlyFoldersThatAreNamedLikeARuns) {
   EXPECT_TRUE(is_run_folder_name("/var/tmp/ordeal-0123abcd"));
   for (const char* other :
