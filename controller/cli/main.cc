@@ -140,15 +140,18 @@ struct Commands {
         command->add_flag("--clean", clean,
                           "Skip the checks, and remove whatever killed runs left behind. "
                           "To clean up on Kubernetes, add --namespace. To clean up over SSH, add --hosts.");
-    CLI::Option* hosts = add_ssh_options(*command, hosts_to_clean)->needs(cleans);
-    for (CLI::Option* option : add_namespace_options(*command, to_clean))
-      option->needs(cleans)->excludes(hosts);
+    const std::vector<CLI::Option*> of_ssh = add_ssh_options(*command, hosts_to_clean);
+    for (CLI::Option* option : of_ssh) option->needs(cleans);
+    for (CLI::Option* option : add_namespace_options(*command, to_clean)) {
+      option->needs(cleans);
+      for (CLI::Option* other : of_ssh) option->excludes(other);
+    }
     command->footer(
         "The Kubernetes and SSH flags need --clean.\n"
         "Exit codes: 0 ready or cleaned up, 2 something is missing, 254 bad arguments, 255 cleanup failed.");
-    command->callback([this, hosts] {
-      chosen = [this, hosts] {
-        if (hosts->count() > 0) return clean_hosts_command(hosts_to_clean);
+    command->callback([this] {
+      chosen = [this] {
+        if (has_ssh_options(hosts_to_clean)) return clean_hosts_command(hosts_to_clean);
         if (to_clean != env::k8s::Settings()) return clean_namespace_command(to_clean);
         return clean ? clean_command() : doctor_command(store);
       };

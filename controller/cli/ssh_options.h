@@ -5,12 +5,14 @@
 
 #include <CLI/CLI.hpp>
 
+#include <vector>
+
 namespace ordeal::cli {
 
-/// Gives --hosts, which the other flag needs.
-CLI::Option* add_ssh_options(CLI::App& command, env::PlaceSettings& all);
+std::vector<CLI::Option*> add_ssh_options(CLI::App& command, env::PlaceSettings& all);
+[[nodiscard]] bool has_ssh_options(env::PlaceSettings all);
 /// kInvalidArgument: they were given for another environment.
-[[nodiscard]] Status check_ssh_options(env::PlaceSettings all, const env::Place& place);
+[[nodiscard]] Status check_ssh_options(const env::PlaceSettings& all, const env::Place& place);
 
 /// Removes what killed runs have left on the machines of --hosts. Returns the exit code.
 [[nodiscard]] int clean_hosts_command(env::PlaceSettings all);

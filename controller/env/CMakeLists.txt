@@ -39,8 +39,8 @@ ordeal_library(env_k8s
   PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 ordeal::os_version CURL::libcurl Boost::json ordeal::yaml ZLIB::ZLIB)
 
 ordeal_library(env_ssh
-  HEADERS ssh/login_script.h ssh/machine_cluster.h ssh/machines.h ssh/payload.h ssh/place.h ssh/session.h ssh/settings.h
-  SOURCES ssh/login_script.cc ssh/machine_cluster.cc ssh/machines.cc ssh/payload.cc ssh/place.cc ssh/session.cc ssh/settings.cc
+  HEADERS ssh/link_check.h ssh/login_script.h ssh/machine_cluster.h ssh/machines.h ssh/payload.h ssh/place.h ssh/session.h ssh/settings.h
+  SOURCES ssh/link_check.cc ssh/login_script.cc ssh/machine_cluster.cc ssh/machines.cc ssh/payload.cc ssh/place.cc ssh/session.cc ssh/settings.cc
   DEPS ordeal::env_core
   PRIVATE_DEPS ordeal::os_json Boost::json Threads::Threads)
 

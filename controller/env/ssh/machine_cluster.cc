@@ -5,6 +5,7 @@
 #include "controller/env/beside.h"
 #include "controller/env/namespaces.h"
 #include "controller/env/replica_end.h"
+#include "controller/env/ssh/link_check.h"
 #include "controller/env/ssh/session.h"
 #include "nemesis/keeper/protocol.h"
 #include "os/clocks.h"
@@ -54,7 +55,9 @@ class MachineCluster final : public Cluster {
     Status done = place_nodes(machines);
     if (done.ok()) done = open_sessions(settings, machines);
     if (done.ok()) done = await_keepers();
-    return done.ok() ? await_health() : done;
+    if (done.ok()) done = await_agents();
+    if (done.ok()) done = check_links(*this, machines);
+    return done.ok() ? await_nodes() : done;
   }
 
   [[nodiscard]] const std::vector<Endpoint>& endpoints() const override { return endpoints_; }
@@ -76,7 +79,7 @@ class MachineCluster final : public Cluster {
         if (os::monotonic_now() >= deadline) member.session->drop();
         ::poll(nullptr, 0, 10);
       }
-      if (!member.session->outcome().ok())
+      if (member.has_started && !member.session->outcome().ok())
         problems_.push_back(
             fmt::format("{0} did not confirm its cleanup. It cleans up by itself within 45 s, unless its "
                         "keeper was killed. To be sure, run `ordeal doctor --clean --hosts {0}`",
@@ -84,7 +87,10 @@ class MachineCluster final : public Cluster {
     }
     members_.clear();
     std::error_code ignored;  // What stays is in the run's own folder.
-    for (const Endpoint& endpoint : endpoints_) std::filesystem::remove(endpoint.agent_socket, ignored);
+    for (const Endpoint& endpoint : endpoints_) {
+      std::filesystem::remove(endpoint.agent_socket, ignored);
+      std::filesystem::remove(socket_path("control", endpoint.node), ignored);
+    }
     std::filesystem::remove(options_.data_directory + "/token", ignored);
     std::filesystem::remove(options_.data_directory, ignored);
     return problems_;
@@ -115,14 +121,16 @@ class MachineCluster final : public Cluster {
       const bool is_ipv6 = machine.host.address.find(':') != std::string::npos;
       endpoint.ipv4 = is_ipv6 ? "" : machine.host.address;
       endpoint.ipv6 = is_ipv6 ? machine.host.address : "";
-      // The store's own path may be too long for a socket, or have a colon, which `ssh -L` splits at.
-      endpoint.agent_socket =
-          fmt::format("/proc/{}/fd/{}/agent-{}", ::getpid(), sockets_.get(), endpoint.node);
+      endpoint.agent_socket = socket_path("agent", endpoint.node);
       ssh_ports_.insert(machine.ssh_port);
     }
     return {};
   }
 
+  /// The store's own path may be too long for a socket, or have a colon, which `ssh -L` splits at.
+  [[nodiscard]] std::string socket_path(std::string_view kind, NodeId node) const {
+    return fmt::format("/proc/{}/fd/{}/{}-{}", ::getpid(), sockets_.get(), kind, node);
+  }
   [[nodiscard]] std::string path_of(std::string_view part) const {
     return fmt::format("{}/{}", folder_, part);
   }
@@ -158,7 +166,7 @@ class MachineCluster final : public Cluster {
                                     settings.config,
                                     {keeper::kRun, folder_, machine.boot_id},
                                     payload,
-                                    endpoint.agent_socket});
+                                    socket_path("control", endpoint.node)});
       if (!session.ok()) return session.error();
       members_.push_back({endpoint.node, machine.host.name, *std::move(session)});
     }
@@ -214,16 +222,26 @@ class MachineCluster final : public Cluster {
     return {};
   }
 
-  Status await_health() {
+  Status await_agents() {
     std::vector<Healthy> wanted;
     for (const Member& member : members_) {
       const Endpoint& endpoint = endpoints_[member.node.value() - 1];
+      if (Status forwarded = member.session->forward_agent(endpoint.agent_socket); !forwarded.ok())
+        return forwarded;
       wanted.push_back(
           {"the agent on " + member.host, agent_health_request(endpoint, token_), [this, &member] {
              return fmt::format("check that sshd has AllowTcpForwarding. ssh said:\n{}\n{}",
                                 member.session->errors(), log_end(member, keeper::kAgent));
            }});
+    }
+    return wait_until_healthy(wanted, options_.start_timeout, [this] { return find_dead(); });
+  }
+
+  Status await_nodes() {
+    std::vector<Healthy> wanted;
+    for (const Member& member : members_) {
       if (options_.system.health_path.empty()) continue;
+      const Endpoint& endpoint = endpoints_[member.node.value() - 1];
       wanted.push_back({"the node on " + member.host, node_health_request(options_.system, endpoint),
                         [this, &member, &endpoint] {
                           return fmt::format("check that no firewall blocks {}; {}", endpoint.api_url(),
@@ -330,8 +348,11 @@ Result<std::unique_ptr<Cluster>> start_on_machines(const Settings& settings,
                                                    const std::vector<Machine>& machines,
                                                    ClusterOptions options) {
   auto cluster = std::make_unique<MachineCluster>(std::move(options));
-  if (Status status = cluster->set_up(settings, machines); !status.ok()) return status.error();
-  return std::unique_ptr<Cluster>(std::move(cluster));
+  const Status status = cluster->set_up(settings, machines);
+  if (status.ok()) return std::unique_ptr<Cluster>(std::move(cluster));
+  Error error = status.error();
+  for (const std::string& problem : cluster->stop()) error.message += '\n' + problem;
+  return error;
 }
 
 }  // namespace ordeal::env::ssh

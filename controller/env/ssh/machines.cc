@@ -3,9 +3,9 @@
 #include "common/user_text.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/ssh/session.h"
+#include "controller/plan/system_kind.h"
 #include "nemesis/keeper/protocol.h"
 #include "os/clocks.h"
-#include "os/json.h"
 #include "os/own_addresses.h"
 
 #include <fmt/format.h>
@@ -30,6 +30,11 @@ Result<std::vector<Visit>> visit_all(const Settings& settings, std::string_view 
                                      const Result<Payload>& payload) {
   const Result<std::vector<Host>> hosts = parse_hosts(settings.hosts);
   if (!hosts.ok()) return hosts.error();
+  // A cleanup is not a cluster, so it may visit more.
+  if (mode != keeper::kClean && hosts->size() > kPlanNodesMax)
+    return invalid_argument(
+        fmt::format("a cluster has at most {} nodes, but {} machines are named. Name fewer", kPlanNodesMax,
+                    hosts->size()));
   if (!payload.ok()) return payload.error();
   const Errand errand{mode, draw_run_folder()};
   std::vector<Visit> visits;
@@ -129,16 +134,6 @@ Result<FaultSupport> common_support(const std::vector<Machine>& machines) {
   for (const Machine& machine : machines) {
     const Result<FaultSupport> support = parse_fault_support(machine.capabilities);
     if (!support.ok()) return support.error();
-    const boost::json::value root = os::read_json(machine.capabilities);
-    for (const std::string needed : {"packet_filter_ipv4", "kernel_expiry"}) {
-      const boost::json::value& capability = os::part_at(root, "/capabilities/" + needed);
-      if (os::flag_at(capability, "/available")) continue;
-      const std::string remedy = terminal_text(os::text_at(capability, "/install"));
-      return Error{ErrorCode::kUnsupported,
-                   fmt::format("{} cannot have firewall rules that expire by themselves: {}{}",
-                               machine.host.name, terminal_text(os::text_at(capability, "/detail"), 1000),
-                               remedy.empty() ? "" : ". Needed: " + remedy)};
-    }
     for (const auto& [name, kind] : support->kinds) {
       if (!kind.available)
         common->kinds[name] = {
@@ -164,7 +159,7 @@ Result<std::vector<std::string>> clean_machines(const Settings& settings) {
   }
   if (problems.empty()) return removed;
   for (const std::string& what : removed) problems.push_back("removed " + what);
-  return Error{ErrorCode::kUnavailable, fmt::format("{}", fmt::join(problems, "\n"))};
+  return Error{ErrorCode::kInternal, fmt::format("{}", fmt::join(problems, "\n"))};
 }
 
 }  // namespace ordeal::env::ssh

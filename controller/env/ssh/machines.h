@@ -29,7 +29,7 @@ struct Machine {
 /// kInvalidArgument: a fault would hit something else than one node. `own`: the controller's addresses.
 [[nodiscard]] Status check_addresses(const std::vector<Machine>& machines,
                                      const std::vector<std::string>& own);
-/// What all of them support. kUnsupported: the rules of one could outlive its agent. Requires: one or more.
+/// What all of them support. Requires: one or more.
 [[nodiscard]] Result<FaultSupport> common_support(const std::vector<Machine>& machines);
 
 /// As Place::clean. It goes on after a machine that fails, and the error then says what was removed too.

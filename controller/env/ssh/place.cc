@@ -42,9 +42,10 @@ void configure_hosts(Place& place, PlaceSettings& all, const std::string& /*atta
     return start_on_machines(settings, *machines, std::move(options));
   };
   place.clean = [settings] { return clean_machines(settings); };
-  if (settings.hosts.empty()) return;
-  place.location = {{"hosts", settings.hosts}};
-  place.flags = {"--hosts", settings.hosts};
+  const Result<std::vector<Host>> hosts = parse_hosts(settings.hosts);
+  if (!hosts.ok()) return;  // The first visit reports it.
+  place.location = {{"hosts", hosts_text(*hosts)}};
+  place.flags = {"--hosts", hosts_text(*hosts)};
   if (!settings.config.empty()) place.flags.insert(place.flags.end(), {"--ssh-config", settings.config});
 }
 

@@ -11,6 +11,7 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -21,18 +22,42 @@ namespace {
 
 constexpr Duration kHeartbeatInterval = seconds(1);
 
+/// An `ssh` that is older than one of these refuses it, so the user's configuration cannot have it either.
+/// IgnoreUnknown would not do: only its first value counts, and ours would hide the user's.
+std::vector<std::string> known_newer_settings() {
+  std::vector<std::string> known;
+  for (const char* setting :
+       {"RemoteCommand=none", "StdinNull=no", "SessionType=default", "ForkAfterAuthentication=no"}) {
+    const auto tried = os::run_command({"ssh", "-o", setting, "-V"});
+    if (tried.ok() && tried->exit_code == 0) known.emplace_back(setting);
+  }
+  return known;
+}
+
 std::vector<std::string> ssh_command(const Session::Options& options) {
+  static const std::vector<std::string> newer = known_newer_settings();
   std::vector<std::string> command = {"ssh", "-T", "-a", "-x"};
-  // A shared connection would outlive this process, and hide its death from the keeper.
-  for (const char* setting : {"BatchMode=yes", "ControlPath=none", "RemoteCommand=none", "ConnectTimeout=20",
-                              "ServerAliveInterval=10", "ServerAliveCountMax=3"})
+  for (const std::string& setting : newer) command.insert(command.end(), {"-o", setting});
+  // The sessions would fight over the ports of the user's own forwards. ClearAllForwardings drops a -L too,
+  // so ours is added later. A connection that persists would hide the death of this process from the keeper.
+  for (const char* setting : {"BatchMode=yes", "ClearAllForwardings=yes", "ControlPersist=no",
+                              "ConnectTimeout=20", "ServerAliveInterval=10", "ServerAliveCountMax=3"})
     command.insert(command.end(), {"-o", setting});
+  command.insert(command.end(), {"-o", "ControlMaster=yes", "-S",
+                                 options.control_socket.empty() ? "none" : options.control_socket});
   if (!options.config.empty()) command.insert(command.end(), {"-F", options.config});
-  if (!options.agent_socket.empty())
-    command.insert(command.end(), {"-L", fmt::format("{}:127.0.0.1:{}", options.agent_socket, kAgentPort)});
   const std::size_t bytes = options.payload.common->size() + options.payload.own.size();
   command.insert(command.end(), {"--", options.host, login_script(options.errand, bytes)});
   return command;
+}
+
+/// Whether `ssh` blames the name, the keys or the configuration. Its exit code is the same for a machine that
+/// is down.
+bool blames_settings(const std::string& errors) {
+  constexpr std::array kComplaints = {"Could not resolve hostname", "Host key verification failed",
+                                      "Permission denied", "bad configuration options"};
+  return std::ranges::any_of(
+      kComplaints, [&](const char* complaint) { return errors.find(complaint) != std::string::npos; });
 }
 
 }  // namespace
@@ -40,6 +65,7 @@ std::vector<std::string> ssh_command(const Session::Options& options) {
 Result<std::unique_ptr<Session>> Session::open(Options options) {
   std::unique_ptr<Session> session(new Session());
   session->host_ = options.host;
+  session->control_socket_ = options.control_socket;
   session->errors_ = os::Fd(::memfd_create("ssh-errors", MFD_CLOEXEC));
   std::array<int, 2> ends{};
   if (!session->errors_.open() || ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
@@ -61,6 +87,17 @@ Result<std::unique_ptr<Session>> Session::open(Options options) {
   session->carrier_ =
       std::thread([self = session.get(), payload = std::move(options.payload)] { self->carry(payload); });
   return session;
+}
+
+Status Session::forward_agent(const std::string& socket) const {
+  const auto asked = os::run_command({"ssh", "-F", "/dev/null", "-S", control_socket_, "-O", "forward", "-L",
+                                      fmt::format("{}:127.0.0.1:{}", socket, kAgentPort), "--", host_});
+  if (!asked.ok()) return asked.error();
+  if (asked->exit_code == 0) return {};
+  return Error{ErrorCode::kUnavailable,
+               fmt::format("ssh cannot forward a socket to the agent on {}. Use OpenSSH 6.7 or later, and a "
+                           "store whose file system allows sockets:\n{}{}",
+                           host_, asked->text, errors())};
 }
 
 void Session::carry(const Payload& payload) {
@@ -133,7 +170,7 @@ Status Session::outcome() const {
     return Error{ErrorCode::kUnavailable,
                  fmt::format("the SSH session to {} was lost:\n{}", host_, errors())};
   return Error{
-      ErrorCode::kUnavailable,
+      blames_settings(errors()) ? ErrorCode::kUnavailable : ErrorCode::kUnsupported,
       fmt::format("cannot log in to {0}. Make sure that `ssh {0}` works without asking anything:\n{1}", host_,
                   errors())};
 }

@@ -34,7 +34,7 @@ class Session {
     std::string config;  ///< as in Settings
     Errand errand;
     Payload payload;
-    std::string agent_socket = {};  ///< is created, and leads to the agent's port there; empty: none
+    std::string control_socket = {};  ///< is created, for forward_agent; empty: none
   };
 
   /// Does not wait for the machine. kUnsupported: `ssh` is not installed.
@@ -42,6 +42,10 @@ class Session {
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
   ~Session() { drop(); }
+
+  /// Creates a socket at this path, which leads to the agent's port there. Requires: the session has a
+  /// control socket, and a message has arrived.
+  [[nodiscard]] Status forward_agent(const std::string& socket) const;
 
   /// The messages since the last call.
   [[nodiscard]] std::vector<Message> take();
@@ -66,6 +70,7 @@ class Session {
   void note(const Message& message);
 
   std::string host_;
+  std::string control_socket_;
   os::Fd errors_;  ///< a file in memory
   os::Fd socket_;  ///< the standard input and output of `ssh`
   std::optional<os::Process> ssh_;

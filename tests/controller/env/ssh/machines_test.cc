@@ -33,9 +33,34 @@ TEST(SshHosts, MayHaveAUserAndAnAddress) {
 }
 
 TEST(SshHosts, AreNeverOptionsOrShellWords) {
-  for (const char* text :
-       {"", "db1,", ",db1", "db1,db1", "-v", "db 1", "db1;", "db$1", "db1=", "db1=name", "=10.0.0.1"})
+  for (const char* text : {"", " \n", ",db1", "db1, ,db2", "db1,db1", "-v", "db1 -v", "db1;", "db$1",
+                           "db1=", "db1=name", "=10.0.0.1"})
     EXPECT_FALSE(parse_hosts(text).ok()) << text;
+}
+
+std::string text_or_error(const Result<std::vector<Host>>& hosts) {
+  return hosts.ok() ? hosts_text(*hosts) : hosts.error().message;
+}
+
+TEST(SshHosts, MayBeSeparatedByBlanksAndLineEnds) {
+  for (const char* text : {"a, b, c", "a b\tc", "a\r\nb\r\nc\r", " a ,\nb,c,\n", "a,\u00a0b,c,"})
+    EXPECT_EQ(text_or_error(parse_hosts(text)), "a,b,c") << text;
+}
+
+TEST(SshHostsFile, IsReadAsEditorsSaveIt) {
+  using namespace std::string_view_literals;
+  for (const std::string_view bytes :
+       {"a\nb"sv, "\ufeff# mine, all\r\na # first\r\n\r\n\tb \r\n"sv, "a\rb\r"sv, "# one line\na b\n"sv,
+        "a,,\n,,\nb,,\n"sv, "\xff\xfe\x61\0\n\0b\0"sv})
+    EXPECT_EQ(text_or_error(parse_hosts_file(bytes, "f")), "a,b") << bytes;
+}
+
+TEST(SshHostsFile, IsRefusedWithTheLineThatIsWrong) {
+  const auto error = [](const char* bytes) { return text_or_error(parse_hosts_file(bytes, "f")); };
+  EXPECT_THAT(error("# none\n"), ::testing::HasSubstr("f names no machine"));
+  EXPECT_THAT(error("a\r\n\r\n[db]\r\n"), ::testing::HasSubstr("'[db]' in f:3"));
+  EXPECT_THAT(error("a\nb\na\n"), ::testing::HasSubstr("twice in f:3"));
+  EXPECT_THAT(error("10.0.0.1 a\n10.0.0.2 b\n"), ::testing::HasSubstr("f:1 has 'a' after '10.0.0.1'"));
 }
 
 TEST(SshMachines, NeedAnAddressThatIsTheirsAlone) {
@@ -61,12 +86,11 @@ TEST(SshMachines, OfferWhatAllOfThemSupport) {
   EXPECT_EQ(support->kinds.at("packets").detail, "on db2: no queue");
 }
 
-TEST(SshMachines, AreRefusedIfTheirRulesCannotExpire) {
+TEST(SshMachines, CanBeKilledIfTheirRulesCannotExpire) {
   const auto support =
       common_support({machine_with("db1", "10.0.0.1"), machine_with("db2", "10.0.0.2", false)});
-  ASSERT_FALSE(support.ok());
-  EXPECT_THAT(support.error().message,
-              ::testing::AllOf(::testing::StartsWith("db2 "), ::testing::HasSubstr("xt_time")));
+  ASSERT_TRUE(support.ok());
+  EXPECT_TRUE(support->kinds.at("kill").available);
 }
 
 TEST(SshLoginScript, IsTwoQuotedWordsThatNoLoginShellChanges) {
