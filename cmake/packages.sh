@@ -21,7 +21,7 @@ ORDEAL_SYSTEM_PACKAGES=(etcd-server redis-server redis-sentinel postgresql patro
 # An engine of the tests' own, and what its compose project runs. Debian 13 has the client in a package of its own.
 ORDEAL_DOCKER_PACKAGES=(docker.io 'docker-cli?' curl etcd-server)
 # The machines of tests/ssh/lab. Installed without starting the server.
-ORDEAL_SSH_PACKAGES=(openssh-client openssh-server sudo)
+ORDEAL_SSH_PACKAGES=(openssh-client openssh-server sudo nftables)
 
 ORDEAL_PROGRAMS=(ordeal ordeal-node ordeal-agent ordeal-keeper ordeal-supervisor ordeal-verify ordeal-shim)
 

@@ -9,6 +9,7 @@ import os
 import pathlib
 import pty
 import re
+import shlex
 import signal
 import subprocess
 import sys
@@ -33,6 +34,30 @@ READS_CLOCK = """import threading, time
 threading.Thread(target=lambda: [time.sleep(0.05) for _ in iter(time.time, 0)], daemon=True).start()
 """
 RULES = "(iptables-save; ip6tables-save) | grep -E '^(-A|:[^ ]* -)' | sed 's/ \\[.*//'"
+NFT_RULES = "nft --stateless list ruleset"
+# Each line broke a run, or would with an IgnoreUnknown of Ordeal's own.
+AWKWARD_CONFIG = """IgnoreUnknown UseKeychain
+UseKeychain yes
+DynamicForward 1080
+RemoteForward 8000 127.0.0.1:9
+ExitOnForwardFailure yes
+StdinNull yes
+SessionType none
+ForkAfterAuthentication yes
+Host db3
+  ClearAllForwardings yes
+"""
+OLD_SSH = """#!/bin/sh
+for word; do
+  case $word in StdinNull=*|SessionType=*|ForkAfterAuthentication=*|RemoteCommand=*) exit 255;; esac
+done
+PATH=${PATH#*:} exec ssh "$@"
+"""
+WITHOUT_XT_TIME = """#!/bin/sh
+rules=$(cat)
+case $rules in *"-m time"*) echo "Extension time revision 0 not supported" >&2; exit 4;; esac
+echo "$rules" | iptables-nft-restore "$@"
+"""
 
 
 def on(host, script):
@@ -45,9 +70,10 @@ def state_of(host):
     """As a set of lines. An sshd may wait for hours on a dead link, so its processes are left out."""
     scripts = {
         "rule": RULES + " | cat -n",
+        "nft": NFT_RULES + " | grep -o 'table inet ORDEAL_.*'",
         "process": "ps -e -o stat= -o pid= -o comm= | awk '!/^Z| (sshd.*|ps|awk|sed|sh)$/ {print $2, $3}'",
         "mount": "cat /proc/1/mountinfo",
-        "file": "find /var/tmp /tmp /run ! -path '/run/sudo*' ! -name xtables.lock",
+        "file": "find /var/tmp /tmp /run ! -path '/run/sudo*' ! -path '*/alternatives*' ! -name xtables.lock",
     }
     lines = on(host, "; ".join(f"{script} | sed 's/^/{host} {kind} /'" for kind, script in scripts.items()))
     return set(lines.splitlines())
@@ -145,14 +171,15 @@ class Case(unittest.TestCase):
                         f"expect: {{{expect}}}\nfaults: {{events: [{', '.join(events)}]}}\n")
         return ["--plan", str(path)]
 
-    def start(self, *flags, hosts="db1,db2,db3", stdin=subprocess.DEVNULL):
+    def start(self, *flags, hosts="db1,db2,db3", config=CONFIG, stdin=subprocess.DEVNULL, env=None):
         # The store's path has a colon, and is too long for a socket.
         self.store = self.folder / ("store:" + "x" * 100)
         output = tempfile.TemporaryFile("w+", dir=self.folder)
         self.addCleanup(output.close)
-        run = subprocess.Popen([ORDEAL, "run", "--env", "ssh", "--ssh-config", CONFIG, "--hosts", hosts,
+        run = subprocess.Popen([ORDEAL, "run", "--env", "ssh", "--ssh-config", config,
+                                *(["--hosts", hosts] if hosts else []),
                                 "--store", self.store, "--seed", "1", "--verbose", *flags],
-                               stdin=stdin, stdout=output, stderr=output)
+                               stdin=stdin, stdout=output, stderr=output, env=env)
         run.output = output
         self.addCleanup(run.wait)
         self.addCleanup(run.kill)
@@ -172,6 +199,28 @@ class Case(unittest.TestCase):
     def clean(self):
         command = [ORDEAL, "doctor", "--clean", "--ssh-config", CONFIG, "--hosts", ",".join(HOSTS)]
         return subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+
+    def change(self, host, script, undo):
+        self.addCleanup(on, host, undo)
+        self.assertEqual(on(host, f"set -e; {script}; echo changed"), "changed\n")
+
+    def add_native_rule(self, host, table="ip filter"):
+        """iptables cannot read the table afterwards."""
+        self.change(host, f"nft 'add table {table}; add chain {table} NATIVE;"
+                          f"add rule {table} NATIVE ct state established accept'",
+                    f"nft 'flush chain {table} NATIVE; delete chain {table} NATIVE'")
+
+    def cover(self, host, program, script):
+        """Replaces a program on one machine, whose /etc is its own."""
+        link = f"/etc/alternatives/{program}"
+        self.change(host, f"mv {link} {link}.real; echo {shlex.quote(script)} > {link}; chmod 755 {link}",
+                    f"mv {link}.real {link}")
+
+    def remove_xt_time(self, host):
+        self.cover(host, "iptables-restore", WITHOUT_XT_TIME)
+
+    def hide(self, host, program):
+        self.change(host, f"mount --bind /dev/null /usr/sbin/{program}", f"umount /usr/sbin/{program}")
 
     def stored(self, name):
         return sorted(self.store.glob(f"*/2*/{name}"))[-1].read_text()
@@ -245,8 +294,120 @@ class Short(Case):
         self.finish(self.start(hosts="db1=10.119.0.254"), 254, "belongs to the controller's machine")
         self.assertFalse(self.store.exists())
 
+    def test_a_run_takes_the_users_hosts_file_configuration_and_firewalls_as_they_are(self):
+        (self.folder / "hosts").write_bytes(b"\xef\xbb\xbf# the lab\r\ndb1\r\n\r\n db2 # n2\r\ndb3\r\n")
+        (self.folder / "config").write_text(f"Include {CONFIG}\n{AWKWARD_CONFIG}")
+        self.remove_xt_time("db1")
+        self.add_native_rule("db3")
+        before = [on(host, NFT_RULES) for host in HOSTS]
+        plan = self.plan(2, ["{at: 100ms, for: 1500ms, fault: partition, shape: isolate-one, target: n3}"],
+                         "operations: 1")
+        run = self.start("--hosts-file", self.folder / "hosts", *plan, hosts=None,
+                         config=self.folder / "config")
+        self.finish(run, 0)
+        self.assertEqual(len(self.verified()), 1)
+        self.assertIn("--hosts db1,db2,db3", self.stored("report.html"))
+        self.assertEqual([on(host, NFT_RULES) for host in HOSTS], before)
+
+    def test_doctor_finds_chains_that_iptables_cannot_see_or_says_that_it_could_not_look(self):
+        on("db3", "iptables -N ORDEAL_TRY; iptables -I INPUT -j ORDEAL_TRY")
+        on("db3", "nft add table inet ORDEAL_IN_ipv4")
+        for host in ["db1", "db3"]:
+            self.add_native_rule(host)
+        self.hide("db1", "nft")
+        cleaned = self.clean()
+        self.assertEqual(cleaned.returncode, 255, cleaned.stdout)
+        for part in ["db1: could not look",
+                     "removed the chain ORDEAL_TRY of the nftables table ip filter on db3",
+                     "removed the nftables table inet ORDEAL_IN_ipv4 on db3"]:
+            self.assertIn(part, cleaned.stdout)
+        self.assertNotIn("ORDEAL", on("db3", NFT_RULES))
+
+    def test_an_old_ssh_and_a_machine_without_expiring_rules_lose_only_partitions(self):
+        (self.folder / "ssh").write_text(OLD_SSH)
+        (self.folder / "ssh").chmod(0o755)
+        self.remove_xt_time("db1")
+        self.hide("db1", "nft")
+        run = self.start("--dry-run", *self.plan(5, [PARTITION]), hosts=" db1,\n db3\n",
+                         env={**os.environ, "PATH": f"{self.folder}:{os.environ['PATH']}"})
+        self.finish(run, 254, "fault kill       yes", "fault packets    yes", "fault partition  no: on db1",
+                    "needed: the package nftables")
+
+    def test_wrong_hosts_are_told_from_machines_that_are_down(self):
+        (self.folder / "config").write_text("ProxyCommand false\n")
+        self.finish(self.start(hosts="db1, db2", config=self.folder / "config"), 255, "cannot log in to db1")
+        many = " ".join(f"db{number}" for number in range(26))
+        self.finish(self.start(hosts=many, config=self.folder / "config"), 254, "at most 25 nodes")
+        self.finish(self.start("--hosts-file", self.folder / "missing", hosts=None), 254, "missing")
+
 
 class Long(Case):
+    def test_closed_links_are_named_before_the_load(self):
+        for host, rule in [("db3", "INPUT -p udp -s 10.119.0.1 -j DROP"), ("db2", "OUTPUT -p udp -j DROP")]:
+            self.change(host, f"iptables -I {rule}", f"iptables -D {rule}")
+        before = [on(host, NFT_RULES) for host in HOSTS]
+        text = self.finish(self.start(), 254, "Open UDP port 61701")
+        self.assertEqual(re.findall(r"from (.*) to (\w+) at", text), [("db2", "db1"), ("db1, db2", "db3")])
+        self.assertEqual([on(host, NFT_RULES) for host in HOSTS], before)
+
+    def test_kills_need_no_firewall(self):
+        self.remove_xt_time("db1")
+        self.add_native_rule("db3")
+        for host in ["db1", "db3"]:
+            self.hide(host, "nft")
+        self.finish(self.start(*self.plan(6, ["{at: 1s, for: 1s, fault: kill, target: n1}",
+                                              "{at: 3s, for: 1s, fault: kill, target: n3}"])), 0)
+        self.assertEqual(len(self.verified()), 2)
+
+    def test_a_partition_needs_no_iptables(self):
+        self.hide("db1", "xtables-nft-multi")
+        self.finish(self.start(*self.plan(5, [PARTITION])), 0, "fault packets    no: on db1")
+        self.assertEqual(len(self.verified()), 1)
+
+    def test_a_firewall_that_fails_its_trial_stops_the_run_and_keeps_nothing(self):
+        self.cover("db3", "iptables-save", '#!/bin/sh\niptables-nft-save "$@" | grep -v ORDEAL_TRY\n')
+        self.finish(self.start(), 255, "cannot write the rules that protect SSH")
+        self.assertNotIn("ORDEAL", on("db3", NFT_RULES))
+
+    def test_a_native_mangle_table_rules_out_only_packet_faults(self):
+        self.addCleanup(on, "db3", "nft delete table ip mangle")
+        self.add_native_rule("db3", "ip mangle")
+        self.finish(self.start("--dry-run", *self.plan(5, [PARTITION])), 0, "fault packets    no: on db3")
+
+    def test_nftables_carries_each_cut_and_spares_ssh(self):
+        for host in HOSTS:
+            self.remove_xt_time(host)
+        faults = ["partition, shape: one-way, target: n1", "packets, shape: delay, target: n1",
+                  "partition, shape: isolate-one, target: n2, reject: true"]
+        faults += [f"partition, target: all, {how}" for how in
+                   ["to: clients", "to: 0.0.0.0/0", "to: 10.119.0.0/24, reject: true"]]
+        events = [f"{{at: {1 + 7 * i}s, for: 4s, fault: {fault}}}" for i, fault in enumerate(faults)]
+        self.run_beside_bystanders(2 + 7 * len(events), events)
+
+    def test_nftables_renews_a_partition_over_ipv6(self):
+        if "fd77::1" not in on("db1", "ip address"):
+            self.skipTest("this kernel has no IPv6")
+        self.remove_xt_time("db1")
+        run = self.start(*self.plan(22, [PARTITION.replace("4s", "20s")]),
+                         hosts="db1=fd77::1,db2=fd77::2,db3=fd77::3")
+        wait_for(lambda: run.poll() is not None or "drop comment" in on("db1", NFT_RULES), "the partition")
+        # Each knock takes 1 s while it is dropped, and a lease lasts 10 s.
+        knock = "timeout 1 bash -c 'echo > /dev/tcp/fd77::1/9' 2>&1"
+        self.assertEqual(on("db2", f"for i in $(seq 13); do {knock}; done"), "")
+        self.finish(run, 0)
+        self.assertEqual(len(self.verified()), 1)
+
+    def test_a_partition_of_nftables_expires_without_its_keeper(self):
+        self.remove_xt_time("db1")
+        run = self.start(*self.plan(26, [PARTITION.replace("4s", "25s")]))
+        wait_for(lambda: run.poll() is not None or "drop comment" in on("db1", NFT_RULES), "the partition")
+        on("db1", "kill -9 $(pgrep --oldest --exact ordeal-keeper)")
+        knock = "timeout 1 bash -c 'echo > /dev/tcp/10.119.0.1/9' 2>&1"
+        self.assertEqual(on("db2", knock), "")
+        wait_for(lambda: "refused" in on("db2", knock), "the end of the partition")
+        self.assert_vacuous(run)
+        self.assertIn("removed the nftables table inet ORDEAL_IN_ipv4 on db1", self.clean().stdout)
+
     def test_the_default_plan_is_valid(self):
         self.finish(self.start("--nodes", "3"), 0)
         figure(f"default plan: valid with {len(self.verified())} faults")
