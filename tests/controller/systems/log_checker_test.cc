@@ -28,11 +28,16 @@ class LogExcuse : public testing::Test {
   void TearDown() override { std::filesystem::remove_all(top_); }
 
   void log(const char* line) { std::ofstream(top_ / "app.log", std::ios::app) << line << '\n'; }
-  void fault(const char* shape) {
-    marker_(make_op(kNemesisProcess, "start-disk", {},
-                    Value::Map{{"fault", 1}, {"shape", shape}, {"nodes", Value::List{"n1"}}}));
+  void fault(const char* shape, bool lasting = false) {
+    Value::Map value{{"fault", 1}, {"shape", shape}, {"nodes", Value::List{"n1"}}};
+    if (lasting) value["lasting"] = true;
+    marker_(make_op(kNemesisProcess, "start-disk", {}, std::move(value)));
   }
-  void heal() { complete(make_op(kNemesisProcess, "stop-disk", {}, Value::Map{{"fault", 1}})); }
+  void heal(int still_flipped = 0) {
+    const Value::Map totals{{"n1", Value::Map{{"still_flipped", still_flipped}}}};
+    complete(make_op(kNemesisProcess, "stop-disk", {},
+                     Value::Map{{"fault", 1}, {"measured", Value::Map{{"totals", totals}}}}));
+  }
   void serve() { complete(make_op(ProcessId(0), "read", "x", {})); }
   [[nodiscard]] Verdict verdict() const {
     std::filesystem::copy_file(top_ / "app.log", top_ / "nodes/n1/app.log.1");
@@ -73,6 +78,21 @@ TEST_F(LogExcuse, EndsWithTheHealAtANodeWithoutClients) {
   log("panic: bad checksum");
   heal();
   EXPECT_EQ(verdict(), Verdict::kValid);
+  log("panic: bad index");
+  EXPECT_EQ(verdict(), Verdict::kInvalid);
+}
+
+TEST_F(LogExcuse, LastsAsLongAsTheDamage) {
+  fault("flip-bit", /*lasting=*/true);
+  heal(/*still_flipped=*/1);
+  serve();
+  log("panic: bad checksum");
+  EXPECT_EQ(verdict(), Verdict::kValid);
+}
+
+TEST_F(LogExcuse, EndsWhenTheDamagedFileIsReplaced) {
+  fault("flip-bit", /*lasting=*/true);
+  heal(/*still_flipped=*/0);
   log("panic: bad index");
   EXPECT_EQ(verdict(), Verdict::kInvalid);
 }
