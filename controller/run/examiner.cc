@@ -160,7 +160,6 @@ std::vector<NodeId> Examiner::read_damage(const std::vector<NodeId>& flipped, No
 void Examiner::begin_recovery(bool thorough, MonotonicTime now, RunOutput& output) {
   enter(Stage::kRecovery);
   thorough_ = thorough;
-  healed_ = now;
   nodes_.healed();
   recovery_.begin_after_heal(in_charge_, thorough, now, output);
 }
@@ -210,7 +209,7 @@ std::optional<MonotonicTime> Examiner::next_due(MonotonicTime now) const {
 std::optional<MonotonicTime> Examiner::deadline(MonotonicTime now) const {
   if (stage_ == Stage::kFinalReads) return read_back_.deadline();
   if (stage_ != Stage::kRecovery) return std::nullopt;
-  return std::max(now, nodes_.starting_until(now).value_or(healed_) + plan_.expect_recovery);
+  return std::max(now, nodes_.starting_until(now).value_or(recovery_.stage_began()) + plan_.expect_recovery);
 }
 
 }  // namespace ordeal

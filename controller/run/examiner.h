@@ -83,7 +83,6 @@ class Examiner {
 
   Stage stage_ = Stage::kStarting;
   bool thorough_ = true;
-  MonotonicTime healed_;
   std::map<ProcessId, std::pair<NodeId, MonotonicTime>> load_sent_;  ///< where and when, of open requests
 
   std::map<NodeId, MonotonicTime> ask_again_;  ///< a node that has not served yet

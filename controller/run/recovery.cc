@@ -250,16 +250,18 @@ void Recovery::remember(const Op& invoke, const Op& completion, MonotonicTime se
     if (succeeded || keys_.contains(key)) keys_[key] = {!is_answer(completion), now};
   }
   // A node that refuses every change can still give a mismatch, and a retry goes to another node.
-  const bool counts = nodes_.had_faults() || (succeeded && completion.node == invoke.node);
-  const bool refused = !is_answer(completion) || completion.attempt > 1U;
-  if ((!counts && !refused) || std::ranges::count(nodes_.entries(), invoke.node) == 0) return;
-  Answers& answers = services_[kind].nodes[invoke.node];
-  (refused ? answers.last_refused : answers.last_served) = now;
-  if (nodes_.had_faults()) return;
-  ++(refused ? answers.refusals : answers.successes);
-  answers.refusals_in_a_row = refused ? answers.refusals_in_a_row + 1 : 0;
-  answers.is_unsteady = answers.is_unsteady || is_redirect(completion) || completion.type == OpType::kInfo ||
-                        answers.refusals_in_a_row > kAbortsInARowMax;
+  for (const NodeId node : std::set{invoke.node, completion.attempt > 1U ? completion.node : invoke.node}) {
+    const bool refused = !is_answer(completion) || (completion.attempt > 1U && node != completion.node);
+    const bool counts = refused || nodes_.had_faults() || (succeeded && node == completion.node);
+    if (!counts || std::ranges::count(nodes_.entries(), node) == 0) continue;
+    Answers& answers = services_[kind].nodes[node];
+    (refused ? answers.last_refused : answers.last_served) = now;
+    if (nodes_.had_faults()) continue;
+    ++(refused ? answers.refusals : answers.successes);
+    answers.refusals_in_a_row = refused ? answers.refusals_in_a_row + 1 : 0;
+    answers.is_unsteady = answers.is_unsteady || is_redirect(completion) ||
+                          completion.type == OpType::kInfo || answers.refusals_in_a_row > kAbortsInARowMax;
+  }
 }
 
 /// Without those that rule 5 excuses. `kind` empty: the kind that has the most.

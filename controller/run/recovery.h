@@ -53,6 +53,7 @@ class Recovery : private ExaminerPart {
   void stop(MonotonicTime now, RunOutput& output);
 
   [[nodiscard]] bool has_doubts() const { return !doubts_.empty() || !last_round_.empty(); }
+  [[nodiscard]] MonotonicTime stage_began() const { return stage_began_; }
   /// False: nothing was served in time after the final heal.
   [[nodiscard]] bool recovered() const { return recovered_; }
 
