@@ -34,6 +34,9 @@ void RunLoop::State::on(const NodeDeath& death) {
   std::string what = fmt::format("{} {} with {}", node_name(death.node),
                                  death.outside ? "was killed from outside" : "crashed", death.how);
   had_crash = had_crash || is_crash;
+  // The crash decides the verdict, so the examiner need not wait for this node in each of its last steps.
+  if (is_crash && recovery_start && examiner.is_in_charge())
+    examiner.nodes().excuse(death.node, EntryNodes::Absence::kMayStayAway);
   if (death.outside) tally.blame("killed-from-outside", what);
   if (is_late) tally.blame("died-after-fault", what + " just after a memory fault, which may be the cause");
   output->notes.push_back(std::move(what));

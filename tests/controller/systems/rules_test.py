@@ -108,6 +108,19 @@ class Evidence(FolderTest):
                       plan={"time_limit": "3s"}, client=["python3", "-S", "client.py", "{{shared}}"])
         self.finish(self.start_run(), 1, "n1 crashed")
 
+    def test_a_node_that_crashes_in_the_final_reads_is_not_accused_of_an_outage_too(self):
+        code = """def change(op, answer):
+    if op.get("final") and op["node"] == "n2":
+        open(sys.argv[1] + "/n2", "w").close()
+    is_down = os.path.exists(sys.argv[1] + "/" + op.get("node", "none"))
+    return {"type": "fail", "error": "refused"} if is_down else answer"""
+        plan = {"time_limit": "2s", "expect": {"operations": 1, "recovery": "2s"},
+                "faults": {"events": [{"at": "1s", "for": "200ms", "fault": "pause"}]}}
+        self.describe(code, plan, nodes=2, client=["python3", "-S", "client.py", "{{shared}}"],
+                      node=node("until test -e {{shared}}/{{name}}; do sleep 0.05; done; kill -ABRT $$"))
+        self.assertNotIn("could not be examined", self.finish(self.start_run(), 1, "n2 crashed"))
+        self.assertNotIn('"type":"fail","f":"recovery-probe"', (self.stored / "history.jsonl").read_text())
+
 
 class CleanStops(FolderTest):
     def test_a_node_that_ignores_the_signal_is_killed_after_its_grace_period(self):
