@@ -22,8 +22,7 @@ bool can_read_any_key(const Plan& plan, const Workload& workload) {
   const auto damages = [](const ListedFault& fault) { return damages_files(fault.request); };
   if (std::ranges::none_of(listed_faults(plan), damages) || has_own_workload(plan) || uses_locks(plan))
     return false;
-  const Op probe = workload.probe();
-  return operation_kind(probe.f, probe.key, probe.value) == "read";
+  return kind_of(workload.probe()) == "read";
 }
 
 void replace_probe_key(Value& value, const Value& key) {

@@ -1,12 +1,17 @@
 #pragma once
 // What every part of the examiner works with.
 
+#include "checkers/final_reads.h"
 #include "controller/run/entry_nodes.h"
 #include "controller/run/examiner_clients.h"
 #include "controller/run/parts.h"
 #include "controller/run/tally.h"
 
 namespace ordeal {
+
+[[nodiscard]] inline std::string kind_of(const Op& op) {
+  return operation_kind(op.f, op.key, op.value);
+}
 
 class ExaminerPart {
  public:

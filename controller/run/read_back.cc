@@ -211,7 +211,7 @@ bool ReadBack::run_due(Now now, bool changes_open, RunOutput& output) {
 
 bool ReadBack::needs_probe(const Op& question, NodeId node) const {
   return !nodes_.at(node).takes_changes && nodes_.can_ask_one_node() && !has_own_workload(plan_) &&
-         operation_kind(question.f, question.key, question.value) != "read";
+         kind_of(question) != "read";
 }
 
 void ReadBack::probe(NodeId node, Reader& reader, Now now, RunOutput& output) {

@@ -251,7 +251,8 @@ void Recovery::remember(const Op& invoke, const Op& completion, MonotonicTime se
   }
   // A node that refuses every change can still give a mismatch, and a retry goes to another node.
   for (const NodeId node : std::set{invoke.node, completion.attempt > 1U ? completion.node : invoke.node}) {
-    const bool refused = !is_answer(completion) || (completion.attempt > 1U && node != completion.node);
+    const bool was_retried = completion.attempt > 1U && node != completion.node;
+    const bool refused = !is_answer(completion) || was_retried;
     const bool counts = refused || nodes_.had_faults() || (succeeded && node == completion.node);
     if (!counts || std::ranges::count(nodes_.entries(), node) == 0) continue;
     Answers& answers = services_[kind].nodes[node];
@@ -259,8 +260,8 @@ void Recovery::remember(const Op& invoke, const Op& completion, MonotonicTime se
     if (nodes_.had_faults()) continue;
     ++(refused ? answers.refusals : answers.successes);
     answers.refusals_in_a_row = refused ? answers.refusals_in_a_row + 1 : 0;
-    answers.is_unsteady = answers.is_unsteady || is_redirect(completion) ||
-                          completion.type == OpType::kInfo || answers.refusals_in_a_row > kAbortsInARowMax;
+    answers.is_unsteady = answers.is_unsteady || answers.refusals_in_a_row > kAbortsInARowMax ||
+                          (!was_retried && (is_redirect(completion) || completion.type == OpType::kInfo));
   }
 }
 

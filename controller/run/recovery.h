@@ -9,7 +9,6 @@
 // is longer than the limit therefore proves an outage that was longer too. While the system may not be to
 // blame, a doubt has no probe, and makes the run vacuous instead.
 
-#include "checkers/final_reads.h"
 #include "controller/run/examiner_part.h"
 #include "controller/run/recorder.h"
 
@@ -22,10 +21,6 @@
 #include <vector>
 
 namespace ordeal {
-
-[[nodiscard]] inline std::string kind_of(const Op& op) {
-  return operation_kind(op.f, op.key, op.value);
-}
 
 class Recovery : private ExaminerPart {
  public:
