@@ -6,6 +6,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <sys/stat.h>
 #include <cstdlib>
 
 namespace ordeal::shim {
@@ -33,6 +34,8 @@ __attribute__((constructor)) void load() {
   if (path == nullptr || is_supervisor()) return;
   const int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0666);
   if (file < 0) return;
+  // An entrypoint often starts as root, and then runs the server as another user. Ignored: not ours.
+  fchmod(file, 0666);
   // The agent comes later. A record of zeros strikes nothing, and both may make it.
   if (ftruncate(file, sizeof(Record)) != 0) {
     close(file);

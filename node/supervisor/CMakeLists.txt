@@ -5,8 +5,8 @@ ordeal_library(supervisor
 
 # A library of its own, because task.cc holds all of Boost.JSON, which other programs have as a shared one.
 ordeal_library(supervisor_task
-  HEADERS orders.h run_task.h spawn.h task.h
-  SOURCES run_task.cc spawn.cc task.cc orders.cc
+  HEADERS container.h orders.h run_task.h spawn.h task.h
+  SOURCES container.cc run_task.cc spawn.cc task.cc orders.cc
   DEPS ordeal::supervisor
   PRIVATE_DEPS Boost::headers)
 set_source_files_properties(task.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

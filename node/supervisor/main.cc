@@ -1,5 +1,6 @@
 // ordeal-supervisor: runs one node of any system. Static, so that it works in an image that has no shell.
 
+#include "node/supervisor/container.h"
 #include "node/supervisor/orders.h"
 #include "node/supervisor/pid_note.h"
 #include "node/supervisor/run_task.h"
@@ -12,6 +13,7 @@
 #include <fstream>
 #include <sstream>
 #include <string>
+#include <vector>
 
 namespace {
 
@@ -19,7 +21,9 @@ constexpr int kBadArguments = 254;
 constexpr const char* kUsage =
     "Usage: ordeal-supervisor --task FILE --pid-file FILE\nRun the processes that the task file lists. "
     "`ordeal run` writes that file.\nSIGUSR1 restarts processes that have exited. SIGTERM stops all of "
-    "them.\nWith only --orders FILE, execute the command that `ordeal run` wrote for a pod.\n";
+    "them.\nWith only --orders FILE, execute the command that `ordeal run` wrote for a pod.\n"
+    "With --container PID-FILE SETTING... -- COMMAND..., supervise the program of a container.\n"
+    "With only --read-entrypoints, print the command of each container that starts in this pod.\n";
 
 void run(const std::string& file) {
   std::ifstream stream(file);
@@ -37,9 +41,29 @@ void run(const std::string& file) {
   _exit(ordeal::supervisor::run_task(read.task));
 }
 
+int supervise_container(const std::string& pid_file, const std::vector<std::string>& words) {
+  const ordeal::supervisor::ReadTask read = ordeal::supervisor::container_task(words);
+  if (!read.problem.empty()) {
+    std::fprintf(stderr, "ordeal-supervisor: %s\n%s", read.problem.c_str(), kUsage);
+    return kBadArguments;
+  }
+  // The program shares this stream, and may have left a line unfinished.
+  const auto log = [](const std::string& line) {
+    std::fprintf(stderr, "\n%s%s\n", ordeal::supervisor::kLogPrefix, line.c_str());
+  };
+  return ordeal::supervisor::supervise(
+      {pid_file, [&] { _exit(ordeal::supervisor::run_task(read.task)); }, log, /*exits_when_asked=*/false});
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (argc > 2 && std::string(argv[1]) == "--container")
+    return supervise_container(argv[2], {argv + 3, argv + argc});
+  if (argc == 2 && std::string(argv[1]) == "--read-entrypoints") {
+    std::fprintf(stderr, "ordeal-supervisor: %s\n", ordeal::supervisor::read_entrypoints().c_str());
+    return kBadArguments;
+  }
   if (argc == 3 && std::string(argv[1]) == "--orders") {
     std::fprintf(stderr, "ordeal-supervisor: %s: %s\n", argv[2],
                  ordeal::supervisor::follow_orders(argv[2]).c_str());

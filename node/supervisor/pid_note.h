@@ -14,6 +14,8 @@ inline constexpr const char* kReplica = "replica ";
 inline constexpr const char* kEndedWith = " ended with ";
 inline constexpr const char* kSignal = "signal ";
 inline constexpr const char* kExitCode = "exit code ";
+/// After kLogPrefix, when a container's restart policy has started its program again. A number follows.
+inline constexpr const char* kRestartedAfter = "restarted after exit code ";
 /// Follows "exit code 0" when the replica ended although nobody had asked it to.
 inline constexpr const char* kUnasked = " without being asked to stop";
 

@@ -178,7 +178,7 @@ class Runner {
       const bool listed = it != processes_.end();
       if (listed && restart(*it, status)) continue;
       // A launcher may have left the server itself behind. Other such processes end in many ways.
-      const bool orphan_crashed = !is_step && WIFSIGNALED(status) && is_crash(status);
+      const bool orphan_crashed = !is_step && !task_.is_container && WIFSIGNALED(status) && is_crash(status);
       if (!ended_ && (asked_to_stop_ ? is_crash(status) : listed || orphan_crashed))
         note_unexpected(listed ? *it : Running{"a child process", gone, ""}, status);
       if (listed) processes_.erase(it);
@@ -187,9 +187,15 @@ class Runner {
 
   bool restart(Running& running, int status) {
     const std::vector<int>& codes = running.listed->restart;
-    if (is_over() || !WIFEXITED(status) || std::ranges::count(codes, WEXITSTATUS(status)) == 0) return false;
-    std::fprintf(stderr, "%s exited with exit code %d, and is started again\n", running.name.c_str(),
-                 WEXITSTATUS(status));
+    const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    if (is_over() || !(WIFEXITED(status) || task_.is_container) || std::ranges::count(codes, code) == 0)
+      return false;
+    if (task_.is_container) {
+      end_children();
+      std::fprintf(stderr, "\n%s%s%d\n", kLogPrefix, kRestartedAfter, code);
+    } else {
+      std::fprintf(stderr, "%s exited with exit code %d, and is started again\n", running.name.c_str(), code);
+    }
     nanosleep(&kRestartDelay, nullptr);
     running.process = launch(launch_of(running.listed->command, running.log));
     return running.process >= 0;
@@ -213,7 +219,7 @@ class Runner {
     const timespec look_again{0, 100'000'000};
     std::set<pid_t> asked;
     while (std::chrono::steady_clock::now() < deadline) {
-      const std::vector<pid_t> children = list_children();
+      const std::vector<pid_t> children = list_to_stop();
       if (children.empty()) break;
       for (const pid_t child : children) {
         if (asked.insert(child).second) kill(child, signal_number(task_.stop));
@@ -221,6 +227,11 @@ class Runner {
       wait_for_signal(&look_again);
     }
     return end_like(ended_.value_or(W_EXITCODE(0, SIGTERM)));
+  }
+
+  [[nodiscard]] std::vector<pid_t> list_to_stop() const {
+    if (!task_.is_container) return list_children();
+    return processes_.empty() ? std::vector<pid_t>() : std::vector{processes_.front().process};
   }
 
   int give_up_steps() { return asked_to_stop_ ? stop() : end_like(W_EXITCODE(kExitStepFailed, 0)); }

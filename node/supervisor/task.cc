@@ -7,6 +7,7 @@
 
 #include <array>
 #include <boost/json/src.hpp>
+#include <charconv>
 #include <string_view>
 
 namespace ordeal::supervisor {
@@ -95,6 +96,10 @@ std::string read_orders(const std::string& text, Orders& orders) {
   }
 }
 
+std::string entrypoint_line(const std::vector<std::string>& command, int stop) {
+  return json::serialize(json::object{{"command", json::value_from(command)}, {"stop", stop}});
+}
+
 int signal_number(const std::string& name) {
   struct Named {
     std::string_view name;
@@ -106,7 +111,9 @@ int signal_number(const std::string& name) {
   for (const Named& signal : kSignals) {
     if (signal.name == name) return signal.signal;
   }
-  return 0;
+  int number = 0;
+  std::from_chars(name.data(), name.data() + name.size(), number);
+  return number > 0 && number < NSIG ? number : 0;
 }
 
 }  // namespace ordeal::supervisor

@@ -40,6 +40,9 @@ struct Task {
       60;  ///< a step that fails is tried every second for so long: a standby waits for its primary
   int stop_seconds = 8;       ///< then the processes are killed
   std::string stop = "TERM";  ///< name of the signal that asks the processes to stop
+  /// Its one process is treated as a container's first: it alone gets the signal to stop, and all that it has
+  /// started ends with it.
+  bool is_container = false;
 };
 
 /// The task, and empty; or what is wrong.
@@ -49,7 +52,10 @@ struct ReadTask {
 };
 [[nodiscard]] ReadTask read_task(const std::string& text);
 
-/// 0: there is no such signal. "INT", "TERM", "QUIT", "HUP", "USR1", "USR2", "KILL".
+/// {"command": [...], "stop": 15}, for container.h.
+[[nodiscard]] std::string entrypoint_line(const std::vector<std::string>& command, int stop);
+
+/// 0: there is no such signal. "INT", "TERM", "QUIT", "HUP", "USR1", "USR2", "KILL", or a number.
 [[nodiscard]] int signal_number(const std::string& name);
 
 }  // namespace ordeal::supervisor

@@ -1,0 +1,20 @@
+#pragma once
+// Runs the unchanged program of a container image under the supervisor. The command stays in the container's
+// arguments, where Kubernetes expands $(VARIABLE), and is written to no file.
+
+#include "node/supervisor/task.h"
+
+#include <string>
+#include <vector>
+
+namespace ordeal::supervisor {
+
+/// `words`: "[stop=SIGNAL] [restart=always|on-failure] [env=NAME=VALUE]... -- COMMAND...".
+[[nodiscard]] ReadTask container_task(const std::vector<std::string>& words);
+
+/// Waits for another container of this pod to start, and holds it before its first instruction. Prints its
+/// command and the signal with which the kubelet then stops it, as one line of JSON. Needs a shared process
+/// namespace and CAP_SYS_PTRACE. Returns only if it cannot work, with the reason.
+[[nodiscard]] std::string read_entrypoints();
+
+}  // namespace ordeal::supervisor
