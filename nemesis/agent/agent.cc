@@ -1,6 +1,7 @@
 #include "nemesis/agent/agent.h"
 
 #include "nemesis/agent/capabilities.h"
+#include "nemesis/agent/confinement.h"
 #include "nemesis/agent/http_server.h"
 #include "nemesis/agent/mechanisms.h"
 #include "nemesis/agent/metrics.h"
@@ -232,6 +233,7 @@ Status run_agent(const Options& options) {
   if (Status usable = options.only_target ? Status() : check_place(capabilities, mechanisms); !usable)
     return usable;
   if (Status safe = protect_machine(options, capabilities); !safe) return safe;
+  if (Status confined = confine(options, options.peers); !confined) return confined;
   auto guardian = Guardian::start(mechanisms);
   if (!guardian) return guardian.error();
   Running running(options, std::move(*token), capabilities, metrics, mechanisms, std::move(*guardian));

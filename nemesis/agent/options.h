@@ -26,7 +26,9 @@ struct Options {
   bool open_metrics = false;  ///< GET /metrics needs no token
   std::string ready_file;     ///< made by POST /ready; empty: none
   Peers peers;
-  std::set<NodeId> clients;  ///< those peers that are clients of the system
+  bool confines = false;             ///< the node may connect only to its peers and to `allowed`
+  std::vector<std::string> allowed;  ///< addresses and host names, as parse_remote takes them
+  std::set<NodeId> clients;          ///< those peers that are clients of the system
   std::uint16_t probe_port = 7001;
   std::vector<std::uint16_t> ssh_ports;  ///< not empty: the node shares its network with a whole machine
   std::string state;

@@ -1,5 +1,6 @@
 #include "nemesis/agent/routes.h"
 
+#include "nemesis/agent/confinement.h"
 #include "nemesis/agent/mechanisms.h"
 #include "nemesis/agent/remotes/look_up.h"
 #include "nemesis/agent/sockets.h"
@@ -233,7 +234,8 @@ void Routes::peers(const HttpRequest& request, const HttpServer::Reply& reply) {
   if (Status bound = probes_.set_peers(*parsed); !bound) return reply(failure(bound.error()));
   answer(
       [this, members = *parsed] {
-        const Status done = service_.set_peers(members);
+        Status done = confine(options_, members);
+        if (done) done = service_.set_peers(members);
         return done ? ok(peers_body(members)) : failure(done.error());
       },
       reply);
@@ -266,9 +268,14 @@ void Routes::connections(const HttpRequest& request, const HttpServer::Reply& re
   if (request.method != "GET") return reply(not_allowed(request, "GET"));
   answer(
       [this, members = probes_.peers()] {
-        const PeerConnections found = count_peer_connections(read_sockets(), members, options_.node);
-        boost::json::object body{{"connections", found.open},
-                                 {"addresses", interface_addresses(members.at(options_.node))}};
+        const std::vector<SocketEntry> sockets = read_sockets();
+        const PeerConnections found = count_peer_connections(sockets, members, options_.node);
+        const Partners partners = find_partners(sockets);
+        boost::json::object body{
+            {"connections", found.open},
+            {"callers", boost::json::array(partners.callers.begin(), partners.callers.end())},
+            {"callees", boost::json::array(partners.callees.begin(), partners.callees.end())},
+            {"addresses", interface_addresses(members.at(options_.node))}};
         if (found.last_closed) body["last_closed_ms"] = found.last_closed->ms();
         return ok(boost::json::serialize(body));
       },

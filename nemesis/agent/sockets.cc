@@ -142,6 +142,19 @@ PeerConnections count_peer_connections(const std::vector<SocketEntry>& sockets, 
   return found;
 }
 
+Partners find_partners(const std::vector<SocketEntry>& sockets) {
+  std::set<std::uint16_t> listening;
+  for (const SocketEntry& socket : sockets) {
+    if (socket.listens && !socket.udp) listening.insert(socket.port);
+  }
+  Partners partners;
+  for (const SocketEntry& socket : sockets) {
+    if (socket.udp || socket.loopback || !(socket.established || socket.closed)) continue;
+    (listening.contains(socket.port) ? partners.callers : partners.callees).insert(socket.remote);
+  }
+  return partners;
+}
+
 std::vector<ProcessRef> serving_processes(const std::vector<ProcessRef>& family) {
   const std::vector<SocketEntry> sockets = read_sockets();
   const std::set<std::uint16_t> listening = listening_ports(sockets);

@@ -41,6 +41,13 @@ struct PeerConnections {
 [[nodiscard]] PeerConnections count_peer_connections(const std::vector<SocketEntry>& sockets,
                                                      const Peers& peers, NodeId self);
 
+/// The addresses at the far end of TCP connections, also of those that were closed in the last minute.
+struct Partners {
+  std::set<std::string> callers;  ///< they connected to the node
+  std::set<std::string> callees;  ///< the node connected to them
+};
+[[nodiscard]] Partners find_partners(const std::vector<SocketEntry>& sockets);
+
 /// Those of `family` that own a listening socket, or a connection that one has accepted. If some of the ports
 /// have connections, only those ports count, which leaves out an exporter that nobody asks.
 [[nodiscard]] std::vector<ProcessRef> serving_processes(const std::vector<ProcessRef>& family);
