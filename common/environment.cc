@@ -24,7 +24,8 @@ struct Describe {
   Value::Map operator()(const KillFault& fault) const {
     Value::Map map{{"nodes", JsonFields::value_of(fault.nodes)}};
     if (fault.clean) map.emplace("clean", true);
-    add(map, "grace-ns", fault.declared_grace.value_or(Duration()).ns());
+    // A node that got less than it declared is not to blame for a kill.
+    add(map, "grace-ns", fault.declared_grace == fault.grace() ? fault.grace().ns() : 0);
     return map;
   }
   Value::Map operator()(const PauseFault& fault) const {

@@ -8,6 +8,7 @@
 #include "common/time.h"
 #include "common/value.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -41,7 +42,9 @@ struct KillFault {
   static constexpr Duration kDefaultGrace = seconds(10);
   /// Below the time that the run loop waits for a fault.
   static constexpr Duration kGraceMax = seconds(30);
-  [[nodiscard]] Duration grace() const { return clean ? declared_grace.value_or(kDefaultGrace) : Duration(); }
+  [[nodiscard]] Duration grace() const {
+    return clean ? std::min(declared_grace.value_or(kDefaultGrace), kGraceMax) : Duration();
+  }
 };
 /// The node's process gets SIGSTOP; removing the fault sends SIGCONT.
 struct PauseFault {

@@ -9,6 +9,9 @@ COPY . .
 RUN ./package
 
 FROM debian:12-slim
+# For an application's compose file. Debian 12 has only Compose 1, which cannot print JSON.
+COPY --from=docker:cli /usr/local/bin/docker /usr/local/bin/
+COPY --from=docker:cli /usr/local/libexec/docker/cli-plugins /usr/local/libexec/docker/cli-plugins
 COPY --from=build /source/build/ordeal_*.deb /tmp/
 RUN apt-get update \
   && apt-get install --yes --no-install-recommends /tmp/ordeal_*.deb python3 \

@@ -83,7 +83,8 @@ class Builder final : public YAML::EventHandler {
     charge({0, value.size(), 0}, node.line);
     node.text = value;
     node.plain = tag == "?";
-    if (!open_.empty() && open_.back().node.is_list()) check_comma(open_.back(), node, mark.pos);
+    if (!limits_.is_foreign && !open_.empty() && open_.back().node.is_list())
+      check_comma(open_.back(), node, mark.pos);
     if (expects_key()) {
       const std::size_t next = text_.find_first_not_of(" \t\n", mark.pos + value.size());
       open_.back().merges = node.plain && value == "<<";
@@ -210,7 +211,7 @@ class Builder final : public YAML::EventHandler {
     throw YamlRefusal{key.line, "a key must be a single value, not " + what};
   }
 
-  static void add_member(Open& map, YamlNode value) {
+  void add_member(Open& map, YamlNode value) const {
     value.key = std::move(map.key->text);
     value.line = map.key->line;
     map.key.reset();
@@ -223,8 +224,10 @@ class Builder final : public YAML::EventHandler {
       return;
     }
     if (const auto [first, is_new] = map.seen.emplace(value.key, value.line); !is_new) {
-      throw YamlRefusal{value.line, fmt::format("duplicate key '{}', first used in line {}",
-                                                terminal_text(value.key), first->second)};
+      if (!limits_.is_foreign)
+        throw YamlRefusal{value.line, fmt::format("duplicate key '{}', first used in line {}",
+                                                  terminal_text(value.key), first->second)};
+      std::erase_if(members, [&](const YamlNode& earlier) { return earlier.key == value.key; });
     }
     if (merges) return merge(map, std::move(value));
     members.push_back(std::move(value));

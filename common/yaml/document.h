@@ -56,6 +56,8 @@ struct YamlLimits {
   std::size_t expanded_bytes = std::size_t{16} << 20;
   std::size_t values = 200'000;
   std::size_t depth = 32;
+  /// The text is for another program, so likely slips are not refused. Of two equal keys the later counts.
+  bool is_foreign = false;
 };
 
 /// Loads the one document of a text in UTF-8, UTF-16 or UTF-32. Empty documents are ignored, and a text

@@ -2,6 +2,7 @@
 
 #include "controller/campaign/child_run.h"
 #include "controller/campaign/sim_run.h"
+#include "controller/env/application.h"
 #include "controller/env/pipes/pipes.h"
 #include "controller/plan/system_kind.h"
 #include "controller/sim/settings.h"
@@ -22,7 +23,8 @@ Status check_faults(const CampaignOptions& options) {
   if (!support.ok()) return support.error();
   if (const auto problem = support->find_problem(options.plan))
     return invalid_argument(fmt::format("{} {}", problem->path, problem->message));
-  return place.check_plan ? place.check_plan(options.plan) : Status();
+  const bool is_copy = options.system->application() != nullptr;
+  return place.check_plan && !is_copy ? place.check_plan(options.plan) : Status();
 }
 
 /// Refuses what would put a secret where it cannot be masked, and masks the command line.
@@ -77,6 +79,10 @@ Status load_system(CampaignOptions& options) {
     return invalid_argument(
         "--attach needs --system FOLDER, which provides the client program for the running nodes. For a web "
         "service, use --system http");
+  if (const env::Application* application = options.system->application();
+      application != nullptr && options.attach.empty() && application->environment != options.place->name)
+    return invalid_argument(fmt::format("{} is an application, which only --env {} can start",
+                                        options.system->name(options.plan), application->environment));
   if (options.system->needs_shared_folder() && options.place->name != env::kDefaultPlace)
     return invalid_argument("system.yaml uses {{shared}}, which only local nodes have. Use --env local");
   if (Status guarded = guard_secrets(options); !guarded.ok()) return guarded;
@@ -86,12 +92,20 @@ Status load_system(CampaignOptions& options) {
   }
   const Status nodes = runs_local_programs(options) ? options.system->check_nodes(options.plan) : Status();
   // There the clients may run on another machine.
-  const Status clients = options.place->hand_over ? Status() : options.system->check_clients(options.plan);
+  const Status clients = options.place->hand_over && options.system->application() == nullptr
+                             ? Status()
+                             : options.system->check_clients(options.plan);
   if (nodes.ok() || clients.ok()) return nodes.ok() ? clients : nodes;
   return invalid_argument(nodes.error().message + "\n" + clients.error().message);
 }
 
 Result<env::FaultSupport> ask_faults(const CampaignOptions& options) {
+  if (const env::Application* application = options.system->application();
+      application != nullptr && options.attach.empty()) {
+    Result<env::FaultSupport> support = options.place->examine_application(*application, options.programs);
+    if (support.ok()) support->runs_commands = true;
+    return support;
+  }
   Result<env::FaultSupport> support = options.place->ask_faults(options.programs);
   if (support.ok()) support->runs_commands = options.place->runs_commands;
   if (support.ok() && runs_local_programs(options))

@@ -16,7 +16,7 @@ namespace ordeal::campaign {
 
 Result<env::RemoteRuns> hand_over(const CampaignOptions& options, std::uint32_t count, env::HandOver runs,
                                   const std::function<void(const std::filesystem::path&)>& on_run) {
-  if (!options.place->hand_over) return env::RemoteRuns();
+  if (!options.place->hand_over || options.system->application() != nullptr) return env::RemoteRuns();
   const double each = options.plan.time_limit.seconds() + options.check_seconds + 900;
   const std::filesystem::path store = options.store;
   runs.plan = options.plan;

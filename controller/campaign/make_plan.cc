@@ -3,6 +3,7 @@
 #include "common/user_text.h"
 #include "common/yaml/document.h"
 #include "controller/campaign/shipped_files.h"
+#include "controller/env/application.h"
 #include "controller/plan/expectations.h"
 #include "controller/plan/model_rules.h"
 #include "controller/plan/plan_rules.h"
@@ -182,6 +183,23 @@ Status apply_overrides(const PlanOptions& options, Plan& plan) {
   return {};
 }
 
+/// An application decides the number of nodes, and gives them names that the plan's faults may use.
+Status name_nodes_of_system(const PlanOptions& options, MadePlan& made) {
+  Plan& plan = made.plan;
+  const std::uint32_t asked = plan.nodes;
+  const Result<std::vector<Replica>> replicas = env::assign_components(options.attached, plan);
+  if (!replicas.ok()) return replicas.error();
+  if (plan.nodes != asked && (options.nodes || (!made.given.empty() && plan_says(made.given, "nodes"))))
+    return invalid_argument(fmt::format("{} is {}, but the application has {} replicas. Remove it",
+                                        options.nodes ? "--nodes" : "`nodes` in the plan", asked,
+                                        plan.nodes));
+  const std::optional<PlanProblem> problem = resolve_names(*replicas, plan);
+  if (!problem) return {};
+  const std::string place = place_in_plan(options, made, problem->path);
+  return invalid_argument(
+      fmt::format("{}: {} {}", place.empty() ? "plan" : place, problem->path, problem->message));
+}
+
 /// The plan gets the system's number of nodes where nobody says another.
 Status load_system_of(const PlanOptions& options, MadePlan& made) {
   Plan& plan = made.plan;
@@ -216,6 +234,9 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
       (!says("workload") && (system_plan->empty() || !plan_says(*system_plan, "workload"))))
     env::choose_supported_workload(plan);
   if (Status status = apply_overrides(options, plan); !status.ok()) return status.error();
+  if (!options.simulated) {
+    if (Status status = name_nodes_of_system(options, *made); !status.ok()) return status.error();
+  }
   fit_random_faults(plan, [&](std::string_view path) {
     return says(path) || (options.nemesis && path == "faults.random.kinds");
   });
@@ -240,6 +261,16 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
   return made;
 }
 
+std::string usual_environment(const PlanOptions& options) {
+  PlanOptions looked_at = options;
+  // A pipe can be read only once.
+  if (std::error_code ignored; !std::filesystem::is_regular_file(options.plan_file, ignored))
+    looked_at.plan_file.clear();
+  Result<MadePlan> made = read_given_plan(looked_at);
+  if (!made.ok() || !choose_system(looked_at, made->given, made->plan).ok()) return {};
+  return env::environment_of_system(made->plan);
+}
+
 std::string place_in_plan(const PlanOptions& options, const MadePlan& made, const std::string& path) {
   // What flags brought in has no line.
   if (options.plan_file.empty() || options.nemesis) return "";
@@ -256,6 +287,11 @@ Result<std::string> system_identity(const MadePlan& made, bool with_version, con
       env::describe_system(made.plan.system.folder, made.system->secrets(), is_foreign);
   if (!identity.ok()) return identity;
   for (const auto& [name, value] : made.plan.system.options) *identity += fmt::format("{}={}\n", name, value);
+  if (const env::Application* application = made.system->application()) {
+    // Its files are outside the folder. Their other values may be secret, or new at each rendering.
+    for (const env::Component& component : application->components)
+      *identity += fmt::format("{} {} {}\n", component.name, component.replicas, component.image);
+  }
   if (with_version) *identity += made.system->version(made.plan);
   return identity;
 }

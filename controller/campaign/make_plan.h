@@ -2,6 +2,7 @@
 // The one way from files and overrides to a checked plan and its system. Every command that runs a plan takes
 // it, so a plan means the same to all of them. Overrides outrank the file, and the file outranks system.yaml.
 
+#include "controller/plan/components.h"
 #include "controller/plan/plan.h"
 #include "controller/systems/system_under_test.h"
 
@@ -20,6 +21,7 @@ struct PlanOptions {
   env::SecretValues secrets = {};          ///< they outrank the variables and files of system.yaml
   bool simulated = false;                  ///< the plan is for the simulator alone
   bool any_workload = false;               ///< another may replace a default that the system does not support
+  std::optional<std::vector<Replica>> attached = {};  ///< the nodes that run already
 
   // The overrides, named after their flags.
   std::optional<std::string> name = {};
@@ -48,6 +50,9 @@ struct MadePlan {
 
 /// kInvalidArgument and kNotFound say what to correct.
 [[nodiscard]] Result<MadePlan> make_plan(const PlanOptions& options);
+
+/// The environment that can start the plan's application. Empty: it has none, or make_plan will refuse it.
+[[nodiscard]] std::string usual_environment(const PlanOptions& options);
 
 /// "FILE:LINE" of a fault's setting, such as "faults.events[1].target". Empty: no file has it.
 [[nodiscard]] std::string place_in_plan(const PlanOptions& options, const MadePlan& made,

@@ -1,6 +1,7 @@
 #include "controller/campaign/real_run.h"
 
 #include "checkers/driver/driver.h"
+#include "controller/campaign/application_run.h"
 #include "controller/campaign/file_calls.h"
 #include "controller/campaign/finish.h"
 #include "controller/campaign/private_run.h"
@@ -16,6 +17,7 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/fault_effects.h"
+#include "controller/report/node_names.h"
 #include "controller/report/report.h"
 #include "controller/run/parts.h"
 #include "controller/run/replica_log.h"
@@ -71,6 +73,7 @@ report::RunInfo describe(const CampaignOptions& options, const std::filesystem::
   info.protocol = options.system->name(options.plan);
   info.workload = options.plan.workload.name;
   info.nodes = options.plan.nodes;
+  info.node_names = options.plan.system.node_names;
   info.plants = options.plan.plants;
   info.versions = report::build_versions();
   if (options.attach.empty() && options.place->runs_local_programs) {
@@ -148,7 +151,9 @@ class Campaign {
  private:
   Status write_beginning() {
     Plan plan = options_.plan;
-    if (system_kind(plan).has_folder) plan.system.folder = env::kSystemCopy;  // from where the plan is
+    // From where the plan is. The paths of an application's files start in the original folder.
+    if (system_kind(plan).has_folder && options_.system->application() == nullptr)
+      plan.system.folder = env::kSystemCopy;
     const std::string executed = print_plan(plan);
     Status status = run_.write_plan_given(options_.plan_given.empty() ? executed : options_.plan_given);
     if (status.ok()) status = run_.write_plan_executed(executed);
@@ -163,6 +168,7 @@ class Campaign {
     if (Status described = options_.system->describe_nodes(plan, folders_, cluster_options); !described.ok())
       return described.error();
     cluster_options.nodes = plan.nodes;
+    cluster_options.node_names = plan.system.node_names;
     cluster_options.plan = &plan;
     cluster_options.attach = options_.attach;
     cluster_options.programs = options_.programs;
@@ -202,6 +208,7 @@ class Campaign {
     auto started = start_cluster();
     if (!started.ok()) return started.error();
     cluster_ = *std::move(started);
+    cluster_->set_roles(roles_in_use(options_.plan));
     for (const std::string& note : cluster_->notes()) observer_.note(NoteKind::kSetup, "note: " + note);
     Plan plan = options_.plan;
     // A cluster that runs already may hold what an earlier run wrote.
@@ -216,6 +223,7 @@ class Campaign {
     }
     const Result<ClientHosting> hosting = prepare_load(plan, *connection, *cluster_);
     if (!hosting.ok()) return hosting.error();
+    application_.begin(*cluster_, plan, observer_);
     auto workload = connection->own_workload ? Result<std::unique_ptr<Workload>>(connection->own_workload())
                                              : make_workload(plan);
     if (!workload.ok()) return workload.error();
@@ -231,6 +239,7 @@ class Campaign {
     summary_ = loop.summary();
     if (std::ranges::count(summary_.phases, RunPhase::kLoad, &PhaseTime::phase) == 0)
       point_to_private_folders();
+    application_.end(*cluster_, plan, summary_);
     if (connection->workload_shortfall) {
       if (auto reason = connection->workload_shortfall())
         summary_.vacuous.emplace(summary_.vacuous.begin(), "final-operations-unsent", *std::move(reason));
@@ -322,6 +331,7 @@ class Campaign {
     info_.health = recorder_->health();
     info_.history_masked = masks_.hides_data();
     input.info = info_;
+    application_.conclude(options_.plan, input);
     for (Unchecked& entry : unchecked_by_plan(options_.plan, input))
       input.summary.unchecked.push_back(std::move(entry));
     if (options_.plan.maelstrom) {
@@ -347,6 +357,7 @@ class Campaign {
   env::RunFolders folders_;
   report::RunInfo info_;
   std::unique_ptr<env::Cluster> cluster_;
+  ApplicationRun application_;
   std::optional<Recorder> recorder_;
   env::RunReport driven_;
   RunSummary summary_;
@@ -372,7 +383,9 @@ Result<RunResult> run_here(const CampaignOptions& options, Observer& observer) {
   MaskingObserver masking(observer, options.system->secrets());
   Result<RunResult> result = Campaign(options, masking, *std::move(run)).execute();
   if (result.ok()) return result;
-  return Error{result.error().code, masked(result.error().message, options.system->secrets())};
+  return Error{result.error().code,
+               masked(report::with_node_names(result.error().message, options.plan.system.node_names),
+                      options.system->secrets())};
 }
 
 }  // namespace ordeal::campaign

@@ -1,19 +1,15 @@
 #include "controller/campaign/shipped_files.h"
 
 #include "common/user_text.h"
-#include "controller/store/store.h"
 #include "controller/systems/external/system_folder.h"
 #include "os/files.h"
-#include "workloads/options.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <climits>
 #include <filesystem>
 #include <fstream>
-#include <map>
 #include <set>
 #include <string_view>
 
@@ -63,27 +59,6 @@ std::string listed_line(const std::string& name, const fs::path& file) {
   return fmt::format("{:<27}{}\n", name, comment);
 }
 
-/// By their names. All are read first, so that a broken installation leaves no half of a folder.
-Result<std::map<std::string, std::string>> read_starter(const std::string& name) {
-  const fs::path starter = shipped_folder("systems") / "starter";
-  std::map<std::string, std::string> files;
-  std::error_code error;
-  for (fs::directory_iterator at(starter, error), end; !error && at != end; at.increment(error)) {
-    if (std::error_code ignored; !at->is_regular_file(ignored)) continue;
-    Result<std::string> text = os::read_file(at->path());
-    if (!text.ok()) return text.error();
-    files[at->path().filename().string()] = *std::move(text);
-  }
-  constexpr std::string_view kNameLine = "\nname: starter\n";
-  std::string& description = files["system.yaml"];
-  const std::size_t line = description.find(kNameLine);
-  if (line == std::string::npos)
-    return Error{ErrorCode::kInternal,
-                 fmt::format("the template in {} is missing. Install Ordeal again", starter.string())};
-  description.replace(line, kNameLine.size(), fmt::format("\nname: {}\n", quoted_yaml(name)));
-  return files;
-}
-
 }  // namespace
 
 std::vector<std::string> shipped_plans() {
@@ -121,6 +96,10 @@ std::string shipped_systems_text() {
   for (const std::string& name : shipped_systems())
     text += listed_line(name, shipped_folder("systems") / name / "system.yaml");
   return text;
+}
+
+std::string shipped_systems_folder() {
+  return shipped_folder("systems");
 }
 
 std::string shipped_lessons() {
@@ -179,26 +158,6 @@ Result<std::string> find_plan(const std::string& given) {
   return invalid_argument(fmt::format("'{}' is neither a file nor an included plan. Included plans: {}{}",
                                       given, fmt::join(names, ", "),
                                       did_you_mean(given, {names.begin(), names.end()})));
-}
-
-Status write_starter(const fs::path& folder) {
-  std::error_code error;
-  const auto occupied = [&] {
-    return fs::exists(folder, error) && (!fs::is_directory(folder, error) || !fs::is_empty(folder, error));
-  };
-  const std::string refusal = fmt::format("{} exists and is not an empty folder. Choose another name",
-                                          terminal_text(folder.string(), PATH_MAX));
-  if (occupied()) return invalid_argument(refusal);
-  const fs::path whole = (fs::absolute(folder, error) / "").lexically_normal().parent_path();
-  const auto files = read_starter(report::directory_name(whole.filename().string()));
-  if (!files.ok()) return files.error();
-  fs::create_directories(folder, error);
-  if (error) return os::path_error("create", folder, error.value());
-  if (occupied()) return invalid_argument(refusal);  // A path such as new/../old resolves only now.
-  for (const auto& [name, text] : *files) {
-    if (Status written = os::replace_file(folder / name, text); !written.ok()) return written;
-  }
-  return {};
 }
 
 }  // namespace ordeal::campaign

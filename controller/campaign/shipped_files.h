@@ -20,9 +20,6 @@ namespace ordeal::campaign {
 /// For a name that is written in `file`. It looks beside that file first.
 [[nodiscard]] Result<std::string> find_system_beside(const std::string& name, const std::string& file);
 
-/// Copies the template of a system into a folder that is new or empty.
-[[nodiscard]] Status write_starter(const std::filesystem::path& folder);
-
 /// Names of the plans that come with Ordeal, in order; empty when they are not installed.
 [[nodiscard]] std::vector<std::string> shipped_plans();
 
@@ -32,6 +29,9 @@ namespace ordeal::campaign {
 /// For `ordeal list`: a line for each, with the first sentence of the comment at the top of its file.
 [[nodiscard]] std::string shipped_plans_text();
 [[nodiscard]] std::string shipped_systems_text();
+
+/// The folder of the systems that come with Ordeal.
+[[nodiscard]] std::string shipped_systems_folder();
 
 /// The folder of the lessons that come with Ordeal.
 [[nodiscard]] std::string shipped_lessons();

@@ -15,6 +15,7 @@
 #include "controller/cli/sim_command.h"
 #include "controller/cli/small_commands.h"
 #include "controller/cli/ssh_options.h"
+#include "controller/env/docker/own_container.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/serve/serve.h"
 #include "controller/shards/shard_pod.h"
@@ -64,6 +65,7 @@ struct Commands {
   env::k8s::Settings to_clean;
   env::PlaceSettings hosts_to_clean;
   std::string topic;
+  std::string application;
   std::string new_folder;
   std::function<int()> chosen;
 
@@ -109,12 +111,14 @@ struct Commands {
 
   void add_init(CLI::App& app) {
     CLI::App* command =
-        app.add_subcommand("init", "Create a small working system to use as a template for your own.");
+        app.add_subcommand("init", "Create a system: one for your application, or a small working template.");
     command->add_option("FOLDER", new_folder, "Create the system in this folder, which must be new or empty.")
         ->required()
         ->check(not_empty());
+    add_text(*command, "--from", "PATH", application,
+             "Test the application that this compose file, Helm chart or folder of manifests describes.");
     command->footer("Exit codes: 0 created, 254 bad arguments or an unusable folder, 255 internal error.");
-    command->callback([this] { chosen = [this] { return init_command(new_folder); }; });
+    command->callback([this] { chosen = [this] { return init_command(new_folder, application); }; });
   }
 
   void add_list(CLI::App& app) {
@@ -202,6 +206,8 @@ int run_program(int argc, char** argv) {
     return exit_with("holder", env::run_holder(fileno(stdin)), Stage::kRun);
   if (argc >= 2 && std::string(argv[1]) == http_system::kCommand)
     return exit_with(http_system::kCommand, http_system::run_program({argv + 2, argv + argc}), Stage::kNoRun);
+  if (argc == 4 && std::string(argv[1]) == env::docker::kReapCommand)
+    return exit_with(env::docker::kReapCommand, env::docker::reap_run(argv[2], argv[3]), Stage::kRun);
   if (argc == 2 && std::string(argv[1]) == env::k8s::kJobStoreCommand) return job_store_command();
   if (argc > 1 && std::string(argv[1]) == shards::kShardPodCommand) {
     ShardPrinter printer;

@@ -1,5 +1,6 @@
 #include "controller/cli/run_command.h"
 
+#include "common/user_text.h"
 #include "controller/campaign/campaign.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/campaign/stored_run.h"
@@ -10,7 +11,9 @@
 #include "controller/cli/run_printer.h"
 #include "controller/cli/ssh_options.h"
 #include "controller/cli/terminal.h"
+#include "controller/env/application.h"
 #include "controller/env/places.h"
+#include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/shards/parallel_commands.h"
 #include "controller/shards/run_shards.h"
@@ -34,6 +37,8 @@ struct Where {
 
 /// The plan gets as many nodes as run there.
 Result<Where> find_where(RunCommandOptions& options) {
+  if (options.environment.empty()) options.environment = campaign::usual_environment(options.plan);
+  if (options.environment.empty()) options.environment = env::kDefaultPlace;
   const Result<env::Attachment> attachment = options.attach.empty()
                                                  ? env::Attachment{env::find_place(options.environment), ""}
                                                  : env::find_attachment(options.attach);
@@ -51,6 +56,11 @@ Result<Where> find_where(RunCommandOptions& options) {
         fmt::format("--nodes is {}, but {} has {}, and Ordeal tests all of them. Remove --nodes",
                     *options.plan.nodes, options.attach.empty() ? "--hosts" : options.attach, nodes->size()));
   options.plan.nodes = static_cast<std::uint32_t>(nodes->size());
+  if (place.replicas_of) {
+    const auto replicas = place.replicas_of(attachment->what);
+    if (!replicas.ok()) return replicas.error();
+    options.plan.attached = *replicas;
+  }
   return Where{place, attachment->what, *nodes};
 }
 
@@ -63,6 +73,21 @@ void print_place(const env::FaultSupport& support, const std::vector<std::string
   std::fflush(stdout);
 }
 
+void print_application(const env::Application& application, const Plan& plan,
+                       const env::FaultSupport& support) {
+  const std::vector<NodeId> entries = entry_nodes(plan);
+  for (const env::Component& component : application.components) {
+    const bool is_entry =
+        !component.is_job && std::ranges::count(entries, plan.system.roles.at(component.name).front()) > 0;
+    fmt::print("{}: {} of {}{}\n", component.name,
+               component.is_job ? "a one-off job" : plural(component.replicas, "replica"),
+               component.image.empty() ? "an image that is built" : terminal_text(component.image),
+               is_entry ? ", entry" : "");
+  }
+  for (const std::string& note : application.notes) print_line("note: " + note);
+  for (const std::string& part : support.unseen) print_line("not checked: " + part);
+}
+
 /// kInvalidArgument: the plan has what this place cannot do. `nodes`: those that run there already.
 Status check_place(const MadePlan& made, const RunCommandOptions& run,
                    const campaign::CampaignOptions& loaded, const std::vector<std::string>& nodes) {
@@ -70,6 +95,8 @@ Status check_place(const MadePlan& made, const RunCommandOptions& run,
   const Result<env::FaultSupport> support = campaign::ask_faults(loaded);
   if (!support.ok()) return support.error();
   print_location(where);
+  const env::Application* application = loaded.system->application();
+  if (application != nullptr && run.dry_run) print_application(*application, made.plan, *support);
   if (run.dry_run || !nodes.empty()) print_place(*support, nodes);
   if (!nodes.empty()) fmt::print("planned faults: {}\n", planned_faults_text(made.plan));
   Plan fitted = made.plan;
@@ -77,7 +104,7 @@ Status check_place(const MadePlan& made, const RunCommandOptions& run,
   if (const std::string text = env::left_out_text(fitted); run.dry_run && !text.empty())
     fmt::print("note: {}\n", text);
   const auto problem = support->find_problem(made.plan);
-  if (!problem) return where.check_plan ? where.check_plan(made.plan) : Status();
+  if (!problem) return where.check_plan && application == nullptr ? where.check_plan(made.plan) : Status();
   const char* advice =
       system_kind(made.plan).can_be_simulated ? "; run the plan with `ordeal sim --plan`" : "";
   const std::string place = campaign::place_in_plan(run.plan, made, problem->path);
@@ -108,6 +135,9 @@ std::string step_after_run(const campaign::CampaignOptions& run, report::RunVerd
   }
   if (system_kind(run.plan).can_be_simulated && run.plan.plants.empty())
     return "to see Ordeal catch a bug, run: ordeal run --plan plants/R9 --stop-at-violation";
+  if (!run.plan.system.node_names.empty())
+    return "one run tries one order of faults. Add --test-count 10. To check data, write a client "
+           "(docs/guides/your-application.md)";
   return "one run tries few faults. Add --test-count 10, or let `ordeal search` write the plans";
 }
 
@@ -210,7 +240,9 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
     described.push_back(fmt::format("{} ({})", place.name, place.text));
   }
   add_value(command, "--env", "ENV", options.environment,
-            fmt::format("Run the nodes in this environment: {}. Default: local.", fmt::join(described, ", ")))
+            fmt::format("Run the nodes in this environment: {}. Default: local, or the one that can start "
+                        "the system's application.",
+                        fmt::join(described, ", ")))
       ->check(one_of(names));
   std::vector<std::string> targets;
   for (const env::Place& place : env::attachments())
@@ -278,7 +310,7 @@ int run_command(const RunCommandOptions& given) {
   if (Status status = check_place(*made, options, run, where->nodes); !status.ok())
     return refuse_run(status.error());
   if (Status status = report::check_store_folder(run.store); !status.ok()) return refuse_run(status.error());
-  print_warnings(where->place);
+  if (run.system->application() == nullptr) print_warnings(where->place);
   if (options.parallel.pods > 0) return runs_in_pods(run, options);
   if (!where->nodes.empty() && !options.dry_run && !options.yes) {
     const AttachQuestion question{options.attach, where->attach, where->nodes, options.test_count};

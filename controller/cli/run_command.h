@@ -15,10 +15,10 @@ namespace ordeal::cli {
 
 struct RunCommandOptions {
   PlanOptions plan;
-  std::string environment{env::kDefaultPlace};
-  std::string attach;    ///< a cluster that runs already; empty: one is started
-  bool dry_run = false;  ///< say what would be done, and start nothing
-  bool yes = false;      ///< use the user's nodes or machines without asking
+  std::string environment;  ///< empty: that of the system's application, or else the default
+  std::string attach;       ///< a cluster that runs already; empty: one is started
+  bool dry_run = false;     ///< say what would be done, and start nothing
+  bool yes = false;         ///< use the user's nodes or machines without asking
   env::PlaceSettings places;
   std::string store = "store";
   std::uint32_t test_count = 1;

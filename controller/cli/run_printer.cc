@@ -10,6 +10,7 @@
 #include "controller/cli/terminal.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/report/fault_effects.h"
+#include "controller/report/node_names.h"
 #include "controller/report/sides.h"
 #include "controller/results/verdict_text.h"
 #include "controller/store/store.h"
@@ -55,7 +56,9 @@ void print_counts(const report::VerdictRecord& verdict) {
 void print_details(const campaign::RunResult& result) {
   for (const Finding& finding : result.verdict.findings) fmt::print("{}", report::finding_text(finding));
   print_counts(result.verdict);
-  fmt::print("{}", report::effects_text(report::faults_of(result.history), result.info.nodes));
+  fmt::print("{}", report::with_node_names(
+                       report::effects_text(report::faults_of(result.history), result.info.nodes),
+                       result.info.node_names));
   fmt::print("{}", report::sides_text(report::count_sides(result.history, result.info.nodes)));
   if (result.driver) print_lateness(*result.driver);
 }
@@ -98,12 +101,14 @@ void RunPrinter::progress(const RunProgress& progress) {
       shown_ ? static_cast<double>(progress.invoked - invoked_) / (age - *shown_).seconds() : 0.0;
   shown_ = age;
   invoked_ = progress.invoked;
-  const std::string text =
-      progress_text(progress, plan_.time_limit, rate, saw_leader_ || powers_of(plan_).leader);
+  const std::string text = report::with_node_names(
+      progress_text(progress, plan_.time_limit, rate, saw_leader_ || powers_of(plan_).leader),
+      plan_.system.node_names);
   line().show(is_verbose() || rewrites_lines(stderr) ? text : fit_line(text, kOutputColumnsMax));
 }
 
-void RunPrinter::note(campaign::NoteKind kind, const std::string& text) {
+void RunPrinter::note(campaign::NoteKind kind, const std::string& said) {
+  const std::string text = report::with_node_names(said, plan_.system.node_names);
   switch (kind) {
     case campaign::NoteKind::kSetup:
       return print_line(text);
@@ -146,6 +151,11 @@ void print_run_result(const campaign::RunResult& result) {
     fmt::print("{}", checks_text(verdict));
     // They show that the run tested something, which a violation shows by itself.
     if (verdict.verdict != report::RunVerdict::kInvalid || !verdict.healed) print_counts(verdict);
+  }
+  for (const report::ComponentInfo& component : result.info.components) {
+    if (component.restarts > 0)
+      fmt::print("{} exited and was restarted by its policy {}\n", component.name,
+                 plural(component.restarts, "time"));
   }
   for (const std::string& gray : verdict.gray_failures)
     fmt::print("{}", fit_output(fmt::format("gray failure: {}\n", terminal_text(gray, 2000))));

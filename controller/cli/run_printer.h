@@ -34,7 +34,7 @@ class RunPrinter final : public campaign::Observer {
 
   void started(const report::RunInfo& info, const std::filesystem::path& directory) override;
   void progress(const RunProgress& progress) override;
-  void note(campaign::NoteKind kind, const std::string& text) override;
+  void note(campaign::NoteKind kind, const std::string& said) override;
   void checking(std::uint64_t events) override;
 
  private:

@@ -3,8 +3,8 @@
 #include "common/byte_text.h"
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
+#include "controller/campaign/new_system.h"
 #include "controller/campaign/play_run.h"
-#include "controller/campaign/shipped_files.h"
 #include "controller/cli/commands.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
@@ -49,6 +49,19 @@ int player_command(const PlayerOptions& options) {
   return kExitValid;
 }
 
+int init_application(const std::string& folder, const std::string& from) {
+  const Result<campaign::NewApplication> made = campaign::write_application(folder, from);
+  if (!made.ok()) return exit_with("init", made.error(), Stage::kNoRun);
+  const std::string word = report::shell_word(terminal_text(folder, PATH_MAX));
+  fmt::print(
+      "Wrote {}/system.yaml. Ordeal will send GET {} to {}. If that guess is wrong, change the file.\n", word,
+      terminal_text(made->request), made->entry);
+  if (!made->refusal.empty()) fmt::print("\n{}.\n", made->refusal);
+  fmt::print("\n    ordeal run --system {}{}\n", word,
+             made->environment == "k8s" ? " --image IMAGE    # see `ordeal image --help`" : "");
+  return kExitValid;
+}
+
 }  // namespace
 
 int doctor_command(const std::string& store) {
@@ -89,7 +102,8 @@ int clean_command() {
   return code;
 }
 
-int init_command(const std::string& folder) {
+int init_command(const std::string& folder, const std::string& from) {
+  if (!from.empty()) return init_application(folder, from);
   if (const Status written = campaign::write_starter(folder); !written.ok())
     return exit_with("init", written, Stage::kNoRun);
   fmt::print(

@@ -15,7 +15,7 @@ namespace ordeal::cli {
 
 /// Copies the bundled system `starter`, as the beginning of the user's own. Refuses a folder that is not
 /// empty. Returns the exit code.
-[[nodiscard]] int init_command(const std::string& folder);
+[[nodiscard]] int init_command(const std::string& folder, const std::string& from);
 
 [[nodiscard]] std::vector<std::string> list_topics();
 /// A line for each topic.

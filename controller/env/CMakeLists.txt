@@ -1,11 +1,11 @@
 ordeal_library(env_core
-  HEADERS addresses.h beside.h cluster.h doctor.h fault_support.h namespaces.h place.h replica_end.h
+  HEADERS addresses.h application.h beside.h cluster.h doctor.h fault_support.h namespaces.h place.h pod_spec.h replica_end.h
           container/archive.h container/caretaker.h container/image.h container/run_owner.h
           driver/contact.h driver/counter_reader.h driver/driver.h driver/fault_injector.h driver/http_contact.h driver/observer.h
           faults/agent_injector.h faults/agents.h faults/cluster_state.h file_call_watch.h faults/link_probe.h faults/runtime.h
           local/local.h private_folders.h
           wire/agent_wire.h wire/async.h wire/line_channel.h wire/node_wire.h wire/own_address.h wire/reach.h wire/transport.h
-  SOURCES addresses.cc beside.cc cluster.cc doctor.cc fault_support.cc namespaces.cc replica_end.cc
+  SOURCES addresses.cc application.cc beside.cc cluster.cc doctor.cc fault_support.cc namespaces.cc replica_end.cc
           container/archive.cc container/caretaker.cc container/image.cc container/run_owner.cc
           driver/counter_reader.cc driver/driver.cc driver/http_contact.cc driver/observer.cc
           faults/agent_injector.cc faults/agents.cc faults/agents_cluster.cc faults/agents_probe.cc faults/agents_return.cc
@@ -18,19 +18,21 @@ ordeal_library(env_core
 ordeal_library(env_docker
   HEADERS docker/agent_container.h docker/attached.h docker/cluster.h docker/container_runtime.h docker/containers.h
           docker/context.h docker/engine_kind.h docker/engine.h docker/image.h docker/leftovers.h docker/machine_files.h docker/targets.h
+          docker/compose_copy.h docker/copied_files.h docker/own_container.h docker/service.h docker/service_files.h docker/service_image.h
   SOURCES docker/agent_container.cc docker/attached.cc docker/cluster.cc docker/container_runtime.cc docker/containers.cc
           docker/context.cc docker/engine_kind.cc docker/engine.cc docker/image.cc docker/leftovers.cc docker/machine_files.cc
           docker/targets.cc
+          docker/compose_copy.cc docker/copied_files.cc docker/own_container.cc docker/service.cc docker/service_files.cc docker/service_image.cc
   DEPS ordeal::env_core
   PRIVATE_DEPS ordeal::os_json CURL::libcurl Boost::json)
 
 ordeal_library(env_k8s
-  HEADERS k8s/access.h k8s/api.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/leftovers.h k8s/log_stream.h
+  HEADERS k8s/access.h k8s/api.h k8s/application_copy.h k8s/application_pods.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/leftovers.h k8s/log_stream.h
           k8s/manifests.h k8s/place.h k8s/pod_cluster.h k8s/pods.h k8s/rights.h k8s/settings.h k8s/started.h k8s/target.h
           k8s/attach_label.h k8s/briefing.h k8s/fault_events.h k8s/network_policy.h k8s/run_traffic.h k8s/exec_plugin.h k8s/proxy.h
           k8s/folder_lines.h k8s/obstacles.h k8s/pod_settings.h k8s/secret_sources.h k8s/services.h k8s/store_transfer.h
           k8s/mailbox.h k8s/shard_job.h k8s/extra_agents.h k8s/succession.h k8s/target_pods.h
-  SOURCES k8s/access.cc k8s/api.cc k8s/attached.cc k8s/bundle.cc k8s/image.cc k8s/job.cc k8s/leftovers.cc k8s/log_stream.cc
+  SOURCES k8s/access.cc k8s/api.cc k8s/application_copy.cc k8s/application_pods.cc k8s/attached.cc k8s/bundle.cc k8s/image.cc k8s/job.cc k8s/leftovers.cc k8s/log_stream.cc
           k8s/manifests.cc k8s/place.cc k8s/pod_cluster.cc k8s/pods.cc k8s/rights.cc k8s/started.cc k8s/target.cc
           k8s/attach_label.cc k8s/briefing.cc k8s/fault_events.cc k8s/network_policy.cc k8s/run_traffic.cc k8s/exec_plugin.cc k8s/proxy.cc
           k8s/folder_lines.cc k8s/obstacles.cc k8s/pod_settings.cc k8s/secret_sources.cc k8s/services.cc k8s/mailbox.cc k8s/store_transfer.cc

@@ -50,17 +50,16 @@ Status not_in_time(const HealthCheck& sick, Duration limit) {
                                                     to_text(limit), why, sick.wanted->log_end())};
 }
 
-/// In the order of the nodes.
+}  // namespace
+
 std::vector<HttpAnswer> ask_each_agent(const Cluster& cluster, const std::string& method,
-                                       const std::string& path, const std::string& body = "") {
+                                       const std::string& path, const std::string& body) {
   std::vector<HttpRequest> requests;
   for (const Endpoint& node : cluster.endpoints())
     requests.push_back(
         {method, node.agent_url() + path, body, cluster.token(), node.agent_socket, kFirstLeaseLimit});
   return fetch_now(std::move(requests));
 }
-
-}  // namespace
 
 Result<std::string> make_token(const std::string& file) {
   std::array<unsigned char, 24> bytes{};
@@ -82,7 +81,8 @@ std::string shim_record(const NodeSite& site) {
 }
 
 std::string system_data(const NodeSite& site) {
-  return site.data_folder.empty() ? site.data : site.data + "/" + site.data_folder;
+  return site.data_folder.empty() ? site.data
+                                  : (std::filesystem::path(site.data) / site.data_folder).string();
 }
 
 std::vector<std::string> shim_environment(const std::string& library, const NodeSite& site) {

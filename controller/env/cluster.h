@@ -17,6 +17,7 @@
 
 namespace ordeal::env {
 
+struct Application;   // application.h
 class FileCallWatch;  // file_call_watch.h
 class NodeRuntime;    // runtime.h
 
@@ -75,7 +76,7 @@ struct NodeSite {
   /// Not empty: the node shares no files with this machine. System::folder is copied here, and its logs go to
   /// standard output.
   std::string remote_folder = {};
-  std::string data_folder = {};  ///< System::data_folder
+  std::string data_folder = {};  ///< System::data_folder, or the absolute path of a container's volume
 };
 
 /// What runs on the nodes of a cluster.
@@ -98,6 +99,11 @@ struct System {
   std::string data_folder = {};
   /// Set: each local node has a private /tmp and /run. It shares the files in /tmp that this text names.
   std::optional<std::string> private_tmp = {};
+  std::map<NodeId, std::string> role_images = {};  ///< in place of `image`
+  /// Not null: a copy of this is started, and there are no `processes`.
+  std::shared_ptr<const Application> application = nullptr;
+  /// The exit codes that are no crash in an attached container that its platform restarts.
+  std::vector<std::uint32_t> restart_codes = {};
 };
 
 struct ClusterOptions {
@@ -119,6 +125,12 @@ struct ClusterOptions {
   /// So many clients want a place of their own, with address and agent. A place gives one to all or to none.
   std::uint32_t clients = 0;
   std::function<NodeProcess(const NodeSite& site)> client_process = {};
+  std::vector<std::string> node_names = {};  ///< SystemPlan::node_names
+
+  /// For logs and messages: "web-1", or else "n3".
+  [[nodiscard]] std::string name_of(NodeId node) const {
+    return node.value() <= node_names.size() ? node_names[node.value() - 1] : node_name(node);
+  }
 };
 
 /// A cluster that a run can be driven against, wherever it is.
@@ -147,6 +159,26 @@ class Cluster {
   /// The names by which the nodes of an attached cluster know each other, such as those of their containers.
   /// A node may have several.
   [[nodiscard]] virtual std::map<std::string, NodeId> names() const { return {}; }
+
+  /// The nodes of each role or component. Set by who runs it.
+  [[nodiscard]] const std::map<std::string, std::vector<NodeId>>& roles() const { return roles_; }
+  void set_roles(std::map<std::string, std::vector<NodeId>> roles) { roles_ = std::move(roles); }
+  /// The addresses that lead to any node of the role, such as those of a Service.
+  [[nodiscard]] virtual std::vector<std::string> service_addresses(const std::string& /*role*/) const {
+    return {};
+  }
+  /// How often the platform's restart policy has started each node again.
+  [[nodiscard]] virtual std::map<NodeId, std::int64_t> restarts() const { return {}; }
+  /// The nodes that turned out to be one-off jobs, and have finished. Asked once, before the load.
+  [[nodiscard]] virtual std::vector<NodeId> take_finished() { return {}; }
+  struct Health {
+    std::size_t checked = 0;                ///< nodes that have a health check, and passed it at the start
+    std::map<NodeId, std::string> failing;  ///< with what the check says
+  };
+  /// Waits until the application's own health checks pass, at most for `limit`.
+  [[nodiscard]] virtual Health await_health(Duration /*limit*/) { return {}; }
+  /// The words that run a command in the node's container. Empty: it has none.
+  [[nodiscard]] virtual std::vector<std::string> exec_prefix(NodeId /*node*/) const { return {}; }
 
   /// Of nodes that only their own runtime can end and start; null: their agents do it.
   [[nodiscard]] virtual NodeRuntime* runtime() { return nullptr; }
@@ -184,6 +216,9 @@ class Cluster {
   /// Ends what was started here, agents first, and removes its data. What had to be killed, or was left, as
   /// sentences. The second call does nothing.
   virtual std::vector<std::string> stop() = 0;
+
+ private:
+  std::map<std::string, std::vector<NodeId>> roles_;
 };
 
 }  // namespace ordeal::env

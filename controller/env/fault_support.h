@@ -26,6 +26,8 @@ struct FaultSupport {
   /// Whether a fault can wait for a file call.
   Status file_calls = Error{ErrorCode::kUnsupported, "it works only with --env local, and without --attach"};
 
+  std::vector<std::string> unseen = {};  ///< what only a run can show, as sentences for a dry run
+
   /// Makes `kinds` those of such a program. `program` is its name, for messages.
   void limit_to_traced(std::string_view program);
   /// The same if one of these programs of this machine, each a path or a name in PATH, is such a one.

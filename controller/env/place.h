@@ -5,6 +5,7 @@
 #include "controller/env/doctor.h"
 #include "controller/env/fault_support.h"
 #include "controller/env/faults/agent_injector.h"
+#include "controller/plan/components.h"
 
 #include <any>
 #include <filesystem>
@@ -97,6 +98,13 @@ struct Place {
   std::function<Result<RemoteRuns>(const HandOver& runs)> hand_over = nullptr;
   /// With `here`. kUnsupported: the nodes cannot be reached from this machine. May be null.
   std::function<Status()> check_reach = nullptr;
+  /// The component and the name of each of the user's own nodes, n1 first. Requires: nodes_of has succeeded.
+  /// May be null.
+  std::function<Result<std::vector<Replica>>(const std::string& what)> replicas_of = nullptr;
+  /// In place of ask_faults, check_plan and warnings, when it is to start a copy of an application. Null: it
+  /// starts none.
+  std::function<Result<FaultSupport>(const Application&, const std::string& programs)> examine_application =
+      nullptr;
 };
 
 }  // namespace ordeal::env

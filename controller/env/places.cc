@@ -4,6 +4,7 @@
 #include "controller/env/docker/agent_container.h"
 #include "controller/env/docker/attached.h"
 #include "controller/env/docker/cluster.h"
+#include "controller/env/docker/compose_copy.h"
 #include "controller/env/docker/context.h"
 #include "controller/env/k8s/place.h"
 #include "controller/env/local/local.h"
@@ -39,11 +40,13 @@ Place docker_place() {
               docker::DockerCluster::start,
               docker::clean};
   place.uses_images = true;
+  place.examine_application = docker::examine_compose_copy;
   place.look_for = docker::look_for_docker;
   return place;
 }
 
 void locate_engine(Place& place, PlaceSettings& /*settings*/, const std::string& /*attach*/, bool /*here*/) {
+  place.replicas_of = docker::list_replicas;
   // Ignored if none answers: Place::nodes_of reports that.
   if (const auto engine = docker::Engine::find(); engine.ok())
     place.location.emplace_back("Docker engine", engine->description());

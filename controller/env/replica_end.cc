@@ -76,6 +76,14 @@ std::optional<NodeDeath> replica_end_in_line(NodeId node, const std::string& lin
   return death_by(node, how, log);
 }
 
+bool is_restart_line(const std::string& line) {
+  return line.starts_with(std::string(supervisor::kLogPrefix) + supervisor::kRestartedAfter);
+}
+
+bool has_finished(const NodeDeath& death) {
+  return death.how == fmt::format("{}0{}", supervisor::kExitCode, supervisor::kUnasked);
+}
+
 bool shows_crash(int exit_code) {
   return supervisor::is_crash_exit_code(exit_code);
 }

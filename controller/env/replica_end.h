@@ -26,6 +26,11 @@ struct ReplicaEnd {
 [[nodiscard]] std::optional<NodeDeath> replica_end_in_line(NodeId node, const std::string& line,
                                                            const std::string& log);
 
+/// Whether that line says that the container's restart policy has started its program again.
+[[nodiscard]] bool is_restart_line(const std::string& line);
+/// Whether the program exited with code 0, although nobody had asked it to stop.
+[[nodiscard]] bool has_finished(const NodeDeath& death);
+
 /// Whether a container's exit code says that its program aborted or had a fault such as SIGSEGV.
 [[nodiscard]] bool shows_crash(int exit_code);
 

@@ -93,6 +93,12 @@ struct SystemPlan {
   bool independent_nodes = false;
   /// The nodes of each role, also those beyond the plan's number. By system.yaml.
   std::map<std::string, std::vector<NodeId>> roles = {};
+  /// Of an application: "db-1", "web-1" and so on, n1 first. Empty: the system has no `entry`.
+  std::vector<std::string> node_names = {};
+  /// The grace periods that the platform gives. They outrank `stop_timeout`.
+  std::map<NodeId, Duration> grace_periods = {};
+  /// The nodes run already, so the file of an application is not read. By who runs it.
+  bool is_attached = false;
   /// The system's own faults that stop their nodes. By system.yaml.
   std::vector<std::string> stopping_faults = {};
   /// Those that are meant to last, and so may remove a node from the cluster. By system.yaml.
@@ -131,6 +137,7 @@ struct Plan {
   /// True: each must serve at the end of the run. None: as many as before the first fault must. False: it is
   /// only vacuous if fewer do.
   std::optional<bool> expect_every_node = {};
+  bool expect_drain = false;  ///< a clean stop must finish the requests that the node has accepted
 
   friend bool operator==(const Plan&, const Plan&) = default;
 };

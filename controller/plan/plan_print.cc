@@ -142,6 +142,7 @@ std::string faults_part(const Plan& plan) {
         list(random.kinds), list(random.shapes), list(random.targets), range(random.gap_min, random.gap_max),
         range(random.duration_min, random.duration_max));
     if (random.overlap != 1) out += fmt::format("    overlap: {}\n", random.overlap);
+    if (random.follows_dependencies) out += "    dependencies: true\n";
     if (!random.role.empty()) out += fmt::format("    role: {}\n", quoted_yaml(random.role));
   }
   if (!plan.fault_events.empty()) out += "  events:\n";
@@ -197,6 +198,8 @@ std::string print_plan(const Plan& plan) {
                   quoted_yaml(plan.name), plan.protocol, plan.nodes, print_duration(plan.time_limit),
                   plan.stop_at_violation);
   if (plan.seed) out += fmt::format("seed: {}\n", *plan.seed);
+  for (std::size_t i = 0; i < plan.system.node_names.size(); ++i)
+    out += fmt::format("# n{} is {}\n", i + 1, plan.system.node_names[i]);
   out += system_part(plan);
   out += plan.maelstrom ? print_maelstrom_section(plan) : workload_part(plan);
   out += load_and_client_parts(plan.load, plan.client);
@@ -206,9 +209,10 @@ std::string print_plan(const Plan& plan) {
   out += node_part(plan);
   out += sim_part(plan.sim);
   out +=
-      fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}{}}}\n", list(plan.plants),
+      fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}{}{}}}\n", list(plan.plants),
                   plan.expect_operations, plan.expect_faults, print_duration(plan.expect_recovery),
-                  plan.expect_every_node ? fmt::format(", every_node: {}", *plan.expect_every_node) : "");
+                  plan.expect_every_node ? fmt::format(", every_node: {}", *plan.expect_every_node) : "",
+                  plan.expect_drain ? ", drain: true" : "");
   return out;
 }
 

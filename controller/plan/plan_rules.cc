@@ -320,6 +320,9 @@ Problem check_expect(const Plan& plan) {
     return problem;
   if (plan.expect_every_node == true && !system_kind(plan).takes_extra_requests)
     return PlanProblem{"expect.every_node", "cannot be checked with Maelstrom nodes. Remove it"};
+  if (plan.expect_drain && !system_kind(plan).has_folder)
+    return PlanProblem{"expect.drain",
+                       "can be checked only with an external system. Add --system, or remove it"};
   if (has_faults(plan) || plan.expect_faults == 0) return std::nullopt;
   return PlanProblem{"expect.faults",
                      fmt::format("is {}, but the plan has no faults; set it to 0", plan.expect_faults)};

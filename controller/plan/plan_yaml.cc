@@ -3,6 +3,7 @@
 #include "common/quantity.h"
 #include "common/user_text.h"
 #include "common/yaml/fields.h"
+#include "controller/plan/components.h"
 #include "controller/plan/expectations.h"
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/model_rules.h"
@@ -153,7 +154,8 @@ void read_random(const YamlNode& node, const std::string& path, RandomFaults& ra
       {list_field("kinds", random.kinds, read_text), list_field("shapes", random.shapes, read_text),
        list_field("targets", random.targets, read_target), range_field("gap", random.gap_min, random.gap_max),
        range_field("duration", random.duration_min, random.duration_max),
-       integer_field("overlap", random.overlap), text_field("role", random.role)});
+       integer_field("overlap", random.overlap), text_field("role", random.role),
+       boolean_field("dependencies", random.follows_dependencies)});
 }
 
 void read_when(const YamlNode& node, const std::string& path, NodeEventKind& into) {
@@ -290,6 +292,7 @@ void read_expect(const YamlNode& node, const std::string& path, Plan& plan) {
            {integer_field("operations", plan.expect_operations),
             integer_field("faults", plan.expect_faults),
             duration_field("recovery", plan.expect_recovery),
+            boolean_field("drain", plan.expect_drain),
             {"every_node", [&](const YamlNode& member, const std::string& at) {
                boolean_field("", plan.expect_every_node.emplace()).second(member, at);
              }}});
@@ -327,7 +330,7 @@ Plan read_plan(const YamlNode& root) {
 /// The system decides the number of nodes, and it has not been read. Until then, any number that fits will
 /// do.
 void assume_nodes(Plan& plan) {
-  Plan tried = plan;
+  Plan tried = with_example_names(plan);
   for (std::uint32_t nodes = 1; find_problem(tried); tried.nodes = nodes++) {
     if (nodes > system_kind(plan).nodes_max) return;
   }
@@ -354,7 +357,7 @@ Plan complete_plan(const YamlNode& root, std::string_view system) {
   if (!written("expect.faults")) plan.expect_faults = faults_expected(plan);
   if (!written("expect.recovery")) plan.expect_recovery = recovery_expected(plan);
   if (system_kind(plan).has_folder && !written("nodes")) assume_nodes(plan);
-  if (const auto problem = find_problem(plan))
+  if (const auto problem = find_problem(with_example_names(plan)))
     fail_at(root, problem->path, terminal_text(fmt::format("{} {}", problem->path, problem->message), 2000));
   return plan;
 }

@@ -54,6 +54,9 @@ std::optional<PlanProblem> find_problem_of_roles(const Plan& plan) {
   }
   if (const auto& random = plan.random_faults) {
     if (auto problem = check_role("faults.random", random->role, random->targets, plan)) return problem;
+    if (random->follows_dependencies && !system_kind(plan).has_folder)
+      return PlanProblem{"faults.random.dependencies",
+                         "needs an application, or a system with `roles`. Add --system"};
   }
   return check_members(plan);
 }

@@ -12,13 +12,13 @@ add_custom_command(
   VERBATIM)
 
 ordeal_library(report
-  HEADERS accesses.h anomaly_sections.h anomaly_words.h assets.h digest.h encode.h event_axis.h events.h fault_effects.h faults.h lock_section.h node_names.h pack.h page.h reasons.h replicas.h report.h
+  HEADERS accesses.h anomaly_sections.h anomaly_words.h application_section.h assets.h digest.h encode.h event_axis.h events.h fault_effects.h faults.h lock_section.h node_names.h pack.h page.h reasons.h replicas.h report.h
           report_data.h sections.h sides.h transaction_figure.h transaction_layout.h transaction_story.h violation.h
           violation_layout.h wording.h
           headline/headline.h headline/lock_tale.h headline/loss_tale.h headline/named_kind.h headline/outage_tale.h headline/register_kind.h
           headline/register_operations.h headline/register_tale.h headline/situation.h headline/subject.h
           health/disagreements.h health/health_section.h health/views.h
-  SOURCES accesses.cc anomaly_sections.cc anomaly_words.cc digest.cc encode.cc event_axis.cc fault_effects.cc faults.cc lock_section.cc node_names.cc pack.cc page.cc reasons.cc replicas.cc report.cc
+  SOURCES accesses.cc anomaly_sections.cc anomaly_words.cc application_section.cc digest.cc encode.cc event_axis.cc fault_effects.cc faults.cc lock_section.cc node_names.cc pack.cc page.cc reasons.cc replicas.cc report.cc
           report_data.cc sections.cc sides.cc transaction_figure.cc transaction_layout.cc transaction_story.cc verdict_section.cc
           violation.cc violation_layout.cc wording.cc
           headline/headline.cc headline/lock_tale.cc headline/loss_tale.cc headline/named_kind.cc headline/outage_tale.cc headline/register_kind.cc

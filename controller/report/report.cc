@@ -2,6 +2,7 @@
 
 #include "checkers/lost_writes.h"
 #include "controller/report/anomaly_sections.h"
+#include "controller/report/application_section.h"
 #include "controller/report/assets.h"
 #include "controller/report/events.h"
 #include "controller/report/headline/headline.h"
@@ -48,6 +49,7 @@ constexpr std::array kReportSections = {
     SectionRow{"lost-writes", "Lost writes", lost_writes_section},
     SectionRow{"convergence", "Convergence", replicas_of_report},
     SectionRow{"summary", "Summary", summary_section},
+    SectionRow{"application", "Application", application_section},
     SectionRow{"messages", "Messages", messages_section},
     SectionRow{"timeline", "Timeline", timeline_section},
     SectionRow{"latency", "Latency", latency_section},
@@ -99,6 +101,7 @@ std::string assemble(const ReportFacts& facts, std::string data) {
 void use_node_names(const std::vector<std::string>& names, VerdictRecord& record) {
   const auto rename = [&](std::string& text) { text = with_node_names(text, names); };
   rename(record.headline.text);
+  std::ranges::for_each(record.gray_failures, rename);
   for (VacuousReason& reason : record.vacuous) rename(reason.text);
   for (Unchecked& entry : record.unchecked) rename(entry.text);
   for (Finding& finding : record.findings) {

@@ -236,8 +236,13 @@ Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster) 
   if (!spec.ok()) return spec;
   if (auto* command = std::get_if<CommandFault>(&*spec))
     command->stops = std::ranges::count(system_.stopping_faults, request->fault) > 0;
-  if (auto* kill = std::get_if<KillFault>(&*spec); kill != nullptr && kill->clean)
-    kill->declared_grace = system_.stop_timeout;
+  if (auto* kill = std::get_if<KillFault>(&*spec); kill != nullptr && kill->clean) {
+    for (const NodeId node : kill->nodes) {
+      const auto own = system_.grace_periods.find(node);
+      kill->declared_grace = std::max(
+          kill->declared_grace, own == system_.grace_periods.end() ? system_.stop_timeout : own->second);
+    }
+  }
   return spec;
 }
 

@@ -11,6 +11,7 @@
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/acknowledged_writes.h"
+#include "controller/run/drain.h"
 #include "node/protocols/catalog.h"
 #include "workloads/catalog.h"
 #include "workloads/models.h"
@@ -140,6 +141,7 @@ std::vector<std::unique_ptr<Checker>> make_examiner_checkers(const Workload& wor
   std::vector<std::unique_ptr<Checker>> checkers;
   if (model_allows_loss(plan, workload)) checkers.push_back(make_lost_writes_checker(plan));
   if (system_kind(plan).takes_extra_requests) checkers.push_back(make_recovery_checker(plan));
+  if (plan.expect_drain) checkers.push_back(make_drain_checker());
   return checkers;
 }
 

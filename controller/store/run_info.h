@@ -61,6 +61,15 @@ struct HealthChange {
   friend bool operator==(const HealthChange&, const HealthChange&) = default;
 };
 
+/// A part of an application.
+struct ComponentInfo {
+  std::string name;
+  std::vector<NodeId> nodes;
+  bool is_entry = false;
+  std::vector<std::string> connects_to = {};  ///< components, as the agents saw before or after the load
+  std::int64_t restarts = 0;                  ///< by the platform's restart policy
+};
+
 struct RunInfo {
   std::string name;  ///< the plan's, as given: any bytes
   std::uint64_t seed = 0;
@@ -85,6 +94,7 @@ struct RunInfo {
   /// The stored history has masks in place of secrets in keys or values. The run's checkers saw the
   /// originals.
   bool history_masked = false;
+  std::vector<ComponentInfo> components = {};  ///< empty: the system is not an application
 };
 
 /// Null if the load never began. The operations of the load are those invoked at or before its `to`.

@@ -39,6 +39,14 @@ static void json_fields(JsonFields& json, HealthChange& change) {
   json.word("peers", change.peers, PeerView::kDisconnected, peer_view_name);
 }
 
+static void json_fields(JsonFields& json, ComponentInfo& component) {
+  json.field("name", component.name);
+  json.field("nodes", component.nodes);
+  json.field("entry", component.is_entry);
+  json.field("connects_to", component.connects_to);
+  json.field("restarts", component.restarts);
+}
+
 /// A seed uses all 64 bits, which JSON numbers do not survive in many readers: it is written as a string.
 static void seed_field(JsonFields& json, std::uint64_t& seed) {
   const std::optional<std::string> text = json.converted("seed", fmt::to_string(seed));
@@ -75,6 +83,7 @@ static void json_fields(JsonFields& json, RunInfo& info) {
   json.field_if_set("counts", info.counts);
   json.field_if_set("node_names", info.node_names);
   json.field_if_set("history_masked", info.history_masked);
+  json.field_if_set("components", info.components);
 }
 
 static void json_fields(JsonFields& json, OutcomeCounts& counts) {

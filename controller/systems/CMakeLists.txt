@@ -2,12 +2,13 @@ add_subdirectory(http)
 
 ordeal_library(systems
   HEADERS catalog.h holder_process.h holders.h secrets.h system_under_test.h
+          application/compose_file.h application/kubernetes_objects.h application/read_application.h
           builtin/builtin_system.h builtin/ordeal_system.h
           external/client_programs.h external/description.h external/external_system.h external/foreign.h external/prepare.h
           external/commands.h external/known_answers.h external/program_contact.h external/system_folder.h external/system_plan.h
           external/batch_program.h external/command_faults.h external/own_parts.h external/program_checker.h external/program_workload.h
           external/interactive_workload.h external/log_checker.h external/node_stops.h external/node_task.h external/system_programs.h
-          maelstrom/maelstrom_system.h
+          external/system_components.h maelstrom/maelstrom_system.h
   SOURCES catalog.cc holder_process.cc holders.cc secrets.cc
           builtin/builtin_system.cc builtin/ordeal_system.cc
           external/description.cc external/fault_keys.cc external/node_keys.cc external/search_keys.cc
@@ -16,7 +17,9 @@ ordeal_library(systems
           external/commands.cc external/known_answers.cc external/program_contact.cc external/system_folder.cc external/system_plan.cc
           external/batch_program.cc external/command_faults.cc external/own_parts.cc external/program_checker.cc external/program_workload.cc
           external/interactive_workload.cc external/log_checker.cc external/node_task.cc external/role_keys.cc external/system_programs.cc
-          maelstrom/maelstrom_system.cc
+          external/application_keys.cc external/system_components.cc maelstrom/maelstrom_system.cc
+          application/compose_file.cc application/kubernetes_objects.cc application/kubernetes_rules.cc
+          application/read_application.cc
   DEPS ordeal::common ordeal::env_pipes ordeal::http_system ordeal::run
   PRIVATE_DEPS ordeal::checker_driver ordeal::clients ordeal::consistency ordeal::duties ordeal::formats ordeal::os_ed25519 ordeal::os_sha256
-               ordeal::workloads Boost::json)
+               ordeal::os_json ordeal::workloads ordeal::yaml Boost::json)

@@ -86,6 +86,8 @@ class SystemUnderTest {
   [[nodiscard]] virtual std::optional<std::uint32_t> usual_nodes() const { return std::nullopt; }
   /// Whether containers get its programs from an image, and not from this machine.
   [[nodiscard]] virtual bool has_image() const { return false; }
+  /// What a run starts a copy of. Null: it starts processes, or attaches.
+  [[nodiscard]] virtual const Application* application() const { return nullptr; }
   /// Its nodes and client programs have a folder in common, which only local nodes can.
   [[nodiscard]] virtual bool needs_shared_folder() const { return false; }
   /// Whether its clients can reach a cluster that Ordeal did not start.

@@ -10,7 +10,8 @@ namespace ordeal {
 namespace {
 
 /// The next card of a deck that is shuffled anew when it is used up.
-void deal(std::vector<std::string>& left, const std::vector<std::string>& all, Rng& rng, std::string& card) {
+template <class Card>
+void deal(std::vector<Card>& left, const std::vector<Card>& all, Rng& rng, Card& card) {
   if (left.empty()) {
     left = all;
     rng.shuffle(left);
@@ -159,6 +160,11 @@ void FaultSchedule::draw(Duration from) {
 }
 
 FaultRequest FaultSchedule::draw_request() {
+  if (!random_->deck.empty()) {
+    FaultRequest card;
+    deal(deck_left_, random_->deck, rng_, card);
+    return card;
+  }
   std::string kind;
   deal(kinds_left_, random_->kinds, rng_, kind);
   std::vector<FaultRequest> fitting = fitting_requests(*random_, kind, nodes_);

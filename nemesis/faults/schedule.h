@@ -35,6 +35,10 @@ struct RandomFaults {
   /// The target that a system gives a fault of its own, in place of `targets`. Set when the system is loaded.
   std::map<std::string, std::string> own_targets = {};
   std::string role = {};  ///< of every fault that has a target
+  /// Network faults go to the connections between components, and the others to each component.
+  bool follows_dependencies = false;
+  /// Not empty: these are dealt in place of `kinds`. Set before the load, when the connections are known.
+  std::vector<FaultRequest> deck = {};
 
   friend bool operator==(const RandomFaults&, const RandomFaults&) = default;
 };
@@ -122,6 +126,7 @@ class FaultSchedule {
   std::vector<std::string>
       kinds_left_;  ///< decks: what is left of the last shuffle, so that no kind is starved
   std::vector<std::string> shapes_left_;
+  std::vector<FaultRequest> deck_left_;
   std::vector<FaultEvent> drawn_;  ///< the next of each sequence that has no fault on, and time left
 };
 

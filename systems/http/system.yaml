@@ -16,7 +16,7 @@ options:
   ca: ""                           # a file of trusted certificates
   header: {secret: true, optional: true, env: ORDEAL_HTTP_HEADER}
   wait: 10s                        # for the first good answers
-  availability: ["yes", "no"]      # "no" checks only recovery
+  availability: ["yes", "no", if-replicated]  # "no" checks only recovery
   success: 95%
   outage: 3s
   recovery: 60s

@@ -18,6 +18,19 @@ class Archive {
   [[nodiscard]] Status add_folder(std::string_view path, std::uint32_t mode = 0755);
   [[nodiscard]] Status add_link(std::string_view path, std::string_view target);
 
+  struct Entry {
+    char type = '0';  ///< '0' for a file, '2' for a link, '5' for a folder
+    std::string path;
+    std::string target = {};  ///< of a link
+    std::uint32_t mode = 0;
+    std::uint64_t user = 0;
+    std::uint64_t group = 0;
+    std::uint64_t changed = 0;  ///< in seconds since 1970
+  };
+  /// Adds no folder above it. What ustar cannot say goes into a pax header, which an engine reads.
+  void add_entry(const Entry& entry, std::string_view content);
+  [[nodiscard]] bool empty() const { return bytes_.empty(); }
+
   /// All of it. Nothing can be added afterwards.
   [[nodiscard]] std::string finish() &&;
 

@@ -18,7 +18,7 @@ namespace {
 
 /// An agent that hears nothing for so many seconds has lost its controller. A system may take a minute to be
 /// set up.
-constexpr const char* kAloneMax = "120";
+constexpr Duration kAloneMax = seconds(120);
 
 std::string agent_program() {
   return std::string(kProgramFolder) + "/ordeal-agent";
@@ -60,10 +60,11 @@ ContainerSpec agent_container(const AgentContainer& agent, const NodeSite& site)
                      .command = {}};
   spec.command =
       agent_command(site, {agent_program(), agent.token, "/run/ordeal", agent.shim ? shim_record(site) : ""});
-  spec.command.insert(spec.command.end(), {"--alone-max", kAloneMax});
+  spec.command.insert(spec.command.end(),
+                      {"--alone-max", std::to_string((kAloneMax + agent.longer_silence).ms() / 1000)});
   give_rights(spec, !site.pid_file.empty());
   const std::string folder = std::filesystem::path(agent.token).parent_path();
-  spec.mounts = {{folder, folder}};
+  if (!folder.empty()) spec.mounts = {{folder, folder}};
   spec.labels = {{kRunLabel, agent.run}, {kControllerLabel, controller_name()}, {kLogLabel, agent.log}};
   return spec;
 }

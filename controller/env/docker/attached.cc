@@ -25,6 +25,11 @@ namespace fs = std::filesystem;
 
 constexpr int kKilledExitCode = 128 + SIGKILL;
 
+bool is_restarted(const ContainerState& container, int exit_code) {
+  const std::string& policy = container.restart_policy;
+  return policy == "always" || policy == "unless-stopped" || (policy == "on-failure" && exit_code != 0);
+}
+
 }  // namespace
 
 Result<FaultSupport> ask_attached_faults(const std::string& programs) {
@@ -51,8 +56,16 @@ Result<std::vector<std::string>> name_targets(const std::string& what) {
   if (!targets.ok()) return targets.error();
   std::vector<std::string> names;
   for (const ContainerState& target : targets->nodes)
-    names.push_back(fmt::format("{} at {}", target.name, target.addresses.begin()->second));
+    names.push_back(fmt::format("{} at {}", target.name, with_addresses({}, target).host()));
   return names;
+}
+
+Result<std::vector<Replica>> list_replicas(const std::string& what) {
+  const auto engine = find_usable_engine();
+  if (!engine.ok()) return engine.error();
+  const auto targets = find_targets(*engine, what);
+  if (!targets.ok()) return targets.error();
+  return replicas_of_targets(targets->nodes);
 }
 
 AttachedCluster::AttachedCluster(ClusterOptions options, Engine engine, Targets targets)
@@ -64,7 +77,6 @@ AttachedCluster::AttachedCluster(ClusterOptions options, Engine engine, Targets 
       runtime_(engine_),
       started_(std::time(nullptr)) {
   if (options_.programs.empty()) options_.programs = os::program_folder();
-  options_.data_directory = fs::absolute(options_.data_directory);
   options_.log_directory = fs::absolute(options_.log_directory);
   for (const ContainerState& target : targets_) {
     Endpoint endpoint;
@@ -100,9 +112,7 @@ Status AttachedCluster::set_up() {
   const auto image = provide_image(engine_, {options_.programs, {}, {}});
   if (!image.ok()) return image.error();
   image_ = *image;
-  std::error_code error;
-  fs::create_directories(options_.data_directory, error);
-  auto token = make_token(options_.data_directory + "/token");
+  auto token = make_token("/dev/null");  // The agents get it in a variable.
   if (!token.ok()) return token.error();
   token_ = *std::move(token);
   caretaker_ = take_care_of(engine_, run_);
@@ -139,15 +149,16 @@ std::vector<std::string> AttachedCluster::notes() const {
 }
 
 std::string AttachedCluster::log_of(std::size_t index, std::string_view what) const {
-  return fmt::format("{}/{}-{}.log", options_.log_directory, what, node_name(endpoints_[index].node));
+  return fmt::format("{}/{}-{}.log", options_.log_directory, what, options_.name_of(endpoints_[index].node));
 }
 
 Result<std::string> AttachedCluster::start_agent(std::size_t index) {
   const ContainerState& target = targets_[index];
   const std::string log = log_of(index, "agent");
-  NodeSite site{endpoints_[index], endpoints_, options_.data_directory, ""};
+  NodeSite site{endpoints_[index], endpoints_, "", ""};
   site.self.ipv4 = "0.0.0.0";  // to listen on: the same container is started again at other addresses
-  ContainerSpec spec = agent_container({run_, image_, options_.data_directory + "/token", log}, site);
+  ContainerSpec spec = agent_container({run_, image_, "", log}, site);
+  spec.environment.push_back(token_variable(token_));
   spec.joins = target.id;
   spec.own_processes = true;
   spec.labels[kTargetLabel] = target.id;
@@ -166,8 +177,13 @@ std::vector<Cluster::Death> AttachedCluster::deaths() {
     NodeDeath death;
     death.node = endpoints_[static_cast<std::size_t>(target - targets_.begin())].node;
     if (runtime_.explains_end(death.node) && !shows_crash(static_cast<int>(end->exit_code))) continue;
-    death.outside =
-        end->exit_code == kKilledExitCode || end->exit_code == 128 + SIGTERM || end->exit_code == 0;
+    const bool by_signal = end->exit_code == kKilledExitCode || end->exit_code == 128 + SIGTERM;
+    if (!by_signal && is_restarted(*target, end->exit_code) &&
+        std::ranges::count(options_.system.restart_codes, end->exit_code) > 0) {
+      ++restarts_[death.node];
+      continue;
+    }
+    death.outside = by_signal || end->exit_code == 0;
     death.how = end->exit_code == kKilledExitCode ? "signal 9 (SIGKILL)"
                                                   : fmt::format("exit code {}", end->exit_code);
     found.push_back({death.node, fmt::format("{} ended with {}", target->name, death.how), death});
@@ -188,9 +204,6 @@ std::vector<std::string> AttachedCluster::stop() {
   } else {
     caretaker_.dismiss();
   }
-  std::error_code error;
-  fs::remove(options_.data_directory + "/token", error);
-  fs::remove(options_.data_directory, error);  // Ignored: not empty when the caller keeps other things there
   events_.reset();
   return problems;
 }

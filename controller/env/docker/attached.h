@@ -20,6 +20,9 @@ namespace ordeal::env::docker {
 /// "shop-etcd1-1 at 172.18.0.2", n1 first; errors as find_targets.
 [[nodiscard]] Result<std::vector<std::string>> name_targets(const std::string& what);
 
+/// For Place::replicas_of.
+[[nodiscard]] Result<std::vector<Replica>> list_replicas(const std::string& what);
+
 class AttachedCluster : public Cluster {
  public:
   /// Requires: options.attach names what runs, as find_targets takes it; no other thread.
@@ -32,6 +35,7 @@ class AttachedCluster : public Cluster {
   [[nodiscard]] const std::string& token() const override { return token_; }
   [[nodiscard]] std::map<std::string, NodeId> names() const override { return names_of_targets(targets_); }
   [[nodiscard]] std::vector<std::string> notes() const override;
+  [[nodiscard]] std::map<NodeId, std::int64_t> restarts() const override { return restarts_; }
   [[nodiscard]] NodeRuntime* runtime() override { return &runtime_; }
   [[nodiscard]] std::vector<Death> deaths() override;
   [[nodiscard]] std::vector<std::string> logs() const override { return logs_; }
@@ -54,6 +58,7 @@ class AttachedCluster : public Cluster {
   std::vector<Endpoint> endpoints_;
   std::string token_;
   std::vector<std::string> logs_;
+  std::map<NodeId, std::int64_t> restarts_;
   std::int64_t started_ = 0;  ///< seconds since 1970: earlier logs are not the run's
   std::unique_ptr<EngineEvents> events_;
   Caretaker caretaker_;

@@ -4,6 +4,7 @@
 #include "controller/env/beside.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/docker/agent_container.h"
+#include "controller/env/docker/compose_copy.h"
 #include "controller/env/docker/engine_kind.h"
 #include "controller/env/docker/image.h"
 #include "controller/env/docker/machine_files.h"
@@ -35,6 +36,11 @@ std::vector<std::string> node_capabilities(const System& system) {
   return {"SETUID", "SETGID", "CHOWN", "FOWNER", "DAC_OVERRIDE", "KILL"};
 }
 
+const std::string& image_of(const System& system, NodeId node) {
+  const auto own = system.role_images.find(node);
+  return own == system.role_images.end() ? system.image : own->second;
+}
+
 /// A program of ours is elsewhere in the image.
 std::string in_image(const std::string& program, const std::string& programs) {
   return program.starts_with(programs + "/") ? kProgramFolder + program.substr(programs.size()) : program;
@@ -50,8 +56,9 @@ DockerCluster::DockerCluster(ClusterOptions options, Engine engine)
   if (options_.programs.empty()) options_.programs = os::program_folder();
   if (options_.preloads) shim_ = shim::find_library(options_.programs);
   // A container has the same folders, and another place to work in.
-  options_.data_directory = fs::absolute(options_.data_directory);
-  options_.log_directory = fs::absolute(options_.log_directory);
+  std::error_code ignored;  // Ignored: making them reports it.
+  options_.data_directory = fs::weakly_canonical(fs::absolute(options_.data_directory), ignored);
+  options_.log_directory = fs::weakly_canonical(fs::absolute(options_.log_directory), ignored);
 }
 
 DockerCluster::~DockerCluster() {
@@ -65,6 +72,7 @@ Result<std::unique_ptr<Cluster>> DockerCluster::start(ClusterOptions options) {
                  fmt::format("a cluster must have 1 to {} nodes, not {}", kNodesMax, options.nodes)};
   auto engine = find_usable_engine();
   if (!engine.ok()) return engine.error();
+  if (options.system.application) return start_compose_copy(std::move(options), *std::move(engine));
   std::unique_ptr<DockerCluster> cluster(new DockerCluster(std::move(options), *std::move(engine)));
   if (Status status = cluster->set_up(); !status.ok()) return status.error();
   return std::unique_ptr<Cluster>(std::move(cluster));
@@ -74,10 +82,13 @@ Status DockerCluster::set_up() {
   // Ignored: what cannot be removed is in nobody's way, and `ordeal doctor --clean` says why.
   static_cast<void>(sweep(engine_).ok());
   const System& system = options_.system;
-  if (!system.image.empty() &&
-      !engine_.ask("GET", "/images/" + os::percent_encode(system.image) + "/json").ok())
-    return invalid_argument(fmt::format(
-        "Docker does not have the image {0} (`node.image`). Run `docker pull {0}`", system.image));
+  for (std::uint32_t n = 1; n <= options_.nodes; ++n) {
+    const std::string& own = image_of(system, NodeId(n));
+    if (!own.empty() && !engine_.ask("GET", "/images/" + os::percent_encode(own) + "/json").ok())
+      return invalid_argument(fmt::format("Docker does not have the image {0} (`{1}`). Run `docker pull {0}`",
+                                          own,
+                                          system.role_images.contains(NodeId(n)) ? "roles" : "node.image"));
+  }
   const auto image = provide_image(engine_, {options_.programs, programs_to_pack(system), system.user});
   if (!image.ok()) return image.error();
   image_ = *image;
@@ -115,7 +126,14 @@ Status DockerCluster::make_network() {
 Status DockerCluster::make_folders() {
   for (const Member& member : members_) {
     if (Status made = os::make_folder(member.site.data); !made.ok()) return made;
-    if (Status given = os::give_to(options_.system.user, member.site.data); !given.ok()) return given;
+    // The user of an image is known only there. The supervisor gives it its folder, but it must open this
+    // too.
+    const Status given = options_.system.image.empty()
+                             ? os::give_to(options_.system.user, member.site.data)
+                             : os::replace_file(shim_record(member.site), "", os::Durable::kNo);
+    if (!given.ok()) return given;
+    std::error_code absent;
+    fs::permissions(shim_record(member.site), static_cast<fs::perms>(0666), absent);
   }
   auto token = make_token(options_.data_directory + "/token");
   if (!token.ok()) return token.error();
@@ -178,7 +196,7 @@ ContainerSpec DockerCluster::node_container(const NodeProcess& process, const No
     if (const char* path = std::getenv("PATH")) spec.environment.push_back(fmt::format("PATH={}", path));
   }
   if (system.image.empty()) return spec;
-  spec.image = system.image;
+  spec.image = image_of(system, site.self.node);
   spec.mounts.push_back({program, spec.command[0], true});
   if (!shim_.empty()) spec.mounts.push_back({shim_, shim, true});
   return spec;

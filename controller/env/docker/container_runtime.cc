@@ -1,4 +1,5 @@
 #include "controller/env/docker/container_runtime.h"
+#include "controller/env/wire/own_address.h"
 
 #include <fmt/format.h>
 
@@ -48,7 +49,12 @@ Endpoint with_addresses(Endpoint endpoint, const ContainerState& container) {
   const auto add = [&](std::string& first, const std::string& address) {
     (first.empty() ? first : endpoint.more_addresses.emplace_back()) = address;
   };
-  for (const auto& [network, address] : container.addresses) add(endpoint.ipv4, address);
+  // The controller calls the first, so that one must be on a network that this machine is on too.
+  for (const bool near : {true, false}) {
+    for (const auto& [network, address] : container.addresses) {
+      if (is_on_own_network(address) == near) add(endpoint.ipv4, address);
+    }
+  }
   for (const std::string& address : container.more_addresses) add(endpoint.ipv6, address);
   return endpoint;
 }

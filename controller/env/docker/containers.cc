@@ -42,6 +42,14 @@ std::string without_slash(std::string name) {
   return name.starts_with('/') ? name.substr(1) : name;
 }
 
+constexpr std::size_t kFrameHead = 8;  // the stream, three zeros, and the length, its highest byte first
+
+std::size_t frame_length(std::string_view frame) {
+  std::size_t length = 0;
+  for (std::size_t i = 4; i < kFrameHead; ++i) length = length << 8 | static_cast<unsigned char>(frame[i]);
+  return length;
+}
+
 Error strange_answer(std::string_view what) {
   return {ErrorCode::kInternal, fmt::format("cannot parse the Docker engine's response about {}", what)};
 }
@@ -58,8 +66,11 @@ Result<json::value> parse_answer(std::string_view body, std::string_view what) {
 std::string create_body(const ContainerSpec& spec) {
   json::array mounts;
   for (const Mount& mount : spec.mounts) {
-    mounts.emplace_back(json::object{
-        {"Type", "bind"}, {"Source", mount.source}, {"Target", mount.target}, {"ReadOnly", mount.read_only}});
+    mounts.emplace_back(json::object{{"Type", mount.source.starts_with('/') ? "bind" : "volume"},
+                                     {"Source", mount.source},
+                                     {"Target", mount.target},
+                                     {"ReadOnly", mount.read_only}});
+    if (mount.stays_empty) mounts.back().as_object()["VolumeOptions"] = json::object{{"NoCopy", true}};
   }
   json::object host{{"CapDrop", json::array{"ALL"}},
                     {"CapAdd", to_array(spec.capabilities)},
@@ -143,6 +154,8 @@ Result<ContainerState> parse_container(std::string_view body) {
                os::number_at(*root, "/HostConfig/CpuPeriod")};
   state.exited = os::text_at(*root, "/State/Status") == "exited";
   state.restart_policy = os::text_at(*root, "/HostConfig/RestartPolicy/Name");
+  if (os::number_at(*root, "/Config/StopTimeout") > 0)
+    state.grace = seconds(os::number_at(*root, "/Config/StopTimeout"));
   state.aliases.push_back(os::text_at(*root, "/Config/Hostname"));
   for (const auto& network : os::object_at(*root, "/NetworkSettings/Networks")) {
     for (const json::value& alias : os::list_at(network.value(), "/Aliases"))
@@ -183,34 +196,41 @@ std::optional<ContainerEnd> parse_end(std::string_view event) {
 }
 
 std::string unframe(std::string_view frames) {
-  constexpr std::size_t kHead = 8;  // the stream, three zeros, and the length, its highest byte first
   // A container with a terminal (`tty: true`) sends plain text.
-  if (frames.size() < kHead || frames[1] != 0) return std::string(frames);
+  if (frames.size() < kFrameHead || frames[1] != 0) return std::string(frames);
   std::string text;
-  while (frames.size() >= kHead) {
-    std::size_t length = 0;
-    for (std::size_t i = 4; i < kHead; ++i) length = length << 8 | static_cast<unsigned char>(frames[i]);
-    frames.remove_prefix(kHead);
-    length = std::min(length, frames.size());
-    text.append(frames.substr(0, length));
-    frames.remove_prefix(length);
+  while (frames.size() >= kFrameHead) {
+    const std::string_view frame = frames.substr(kFrameHead, frame_length(frames));
+    text.append(frame);
+    frames.remove_prefix(kFrameHead + frame.size());
   }
   return text;
 }
 
-Result<std::string> create_container(const Engine& engine, const ContainerSpec& spec) {
-  const auto answer =
-      engine.ask("POST", "/containers/create?name=" + os::percent_encode(spec.name), create_body(spec));
+std::vector<std::string> take_frames(std::string& stream) {
+  std::vector<std::string> frames;
+  std::string_view rest = stream;
+  while (rest.size() >= kFrameHead && rest.size() >= kFrameHead + frame_length(rest)) {
+    const std::string_view frame = rest.substr(kFrameHead, frame_length(rest));
+    frames.emplace_back(frame.substr(0, frame.size() - (frame.ends_with('\n') ? 1 : 0)));
+    rest.remove_prefix(kFrameHead + frame.size());
+  }
+  stream.erase(0, stream.size() - rest.size());
+  return frames;
+}
+
+Result<std::string> create_container(const Engine& engine, const std::string& name, const std::string& body) {
+  const auto answer = engine.ask("POST", "/containers/create?name=" + os::percent_encode(name), body);
   if (!answer.ok()) return answer.error();
-  const auto root = parse_answer(*answer, spec.name);
+  const auto root = parse_answer(*answer, name);
   if (!root.ok()) return root.error();
   std::string id = os::text_at(*root, "/Id");
-  if (id.empty()) return strange_answer(spec.name);
+  if (id.empty()) return strange_answer(name);
   return id;
 }
 
 Result<std::string> run_container(const Engine& engine, const ContainerSpec& spec) {
-  auto id = create_container(engine, spec);
+  auto id = create_container(engine, spec.name, create_body(spec));
   if (!id.ok()) return id;
   if (Status started = tell_container(engine, *id, "start"); !started.ok()) return started.error();
   return id;
@@ -265,9 +285,10 @@ Status remove_container(const Engine& engine, const std::string& id) {
   return answer.error();
 }
 
-Result<Network> create_network(const Engine& engine, const std::string& name, const Labels& labels) {
+Result<Network> create_network(const Engine& engine, const std::string& name, const Labels& labels,
+                               bool is_internal) {
   json::object body{
-      {"Name", name}, {"CheckDuplicate", true}, {"Internal", true}, {"Labels", to_object(labels)}};
+      {"Name", name}, {"CheckDuplicate", true}, {"Internal", is_internal}, {"Labels", to_object(labels)}};
   Error last;
   // Only in a subnet that was asked for may containers ask for addresses; which one is free the engine knows.
   // Between its answer and our wish another run may take it.

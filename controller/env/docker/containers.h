@@ -16,11 +16,12 @@ namespace ordeal::env::docker {
 
 using Labels = std::map<std::string, std::string>;
 
-/// A file or folder of this machine in a container.
+/// A file or folder of this machine, or a volume, in a container.
 struct Mount {
-  std::string source;
+  std::string source;  ///< an absolute path, or the name of a volume
   std::string target;
   bool read_only = false;
+  bool stays_empty = false;  ///< an empty volume is not filled from the image
 };
 
 struct ContainerSpec {
@@ -71,6 +72,7 @@ struct ContainerState {
   CpuLimit cpu;
   bool exited = false;               ///< it has run, and nothing is about to start it again
   std::string restart_policy;        ///< "no", "always", "unless-stopped", "on-failure"; empty means "no"
+  std::optional<Duration> grace;     ///< of a clean stop, if it declares one
   std::vector<std::string> aliases;  ///< its host name and its names in its networks; may repeat
 };
 /// Of GET /containers/ID/json.
@@ -97,8 +99,12 @@ struct ContainerEnd {
 /// Output and errors out of the frames in which GET /containers/ID/logs sends them.
 [[nodiscard]] std::string unframe(std::string_view frames);
 
-/// The container's id.
-[[nodiscard]] Result<std::string> create_container(const Engine& engine, const ContainerSpec& spec);
+/// The whole frames at the start of such a stream, without their line ends. Erases them there.
+[[nodiscard]] std::vector<std::string> take_frames(std::string& stream);
+
+/// The container's id. `body`: as of create_body.
+[[nodiscard]] Result<std::string> create_container(const Engine& engine, const std::string& name,
+                                                   const std::string& body);
 /// Creates and starts it.
 [[nodiscard]] Result<std::string> run_container(const Engine& engine, const ContainerSpec& spec);
 /// `verb`: start, pause, unpause, "kill?signal=TERM". What is so already is done.
@@ -122,9 +128,9 @@ struct Network {
   std::string id;
   std::string subnet;  ///< "172.18.0.0/16"
 };
-/// One whose containers may be given addresses, without a way out of this machine.
+/// One whose containers may be given addresses. `is_internal`: it has no way out of this machine.
 [[nodiscard]] Result<Network> create_network(const Engine& engine, const std::string& name,
-                                             const Labels& labels);
+                                             const Labels& labels, bool is_internal = true);
 /// `count` addresses of a subnet, its first left to the engine. kUnsupported: it is too small.
 [[nodiscard]] Result<std::vector<std::string>> addresses_in(std::string_view subnet, std::size_t count);
 

@@ -120,8 +120,9 @@ Result<std::string> Engine::ask(const std::string& method, const std::string& pa
   const Easy easy = make_request(socket_, url_of(path), received);
   curl_easy_setopt(easy.get(), CURLOPT_TIMEOUT_MS, static_cast<long>(limit.ms()));
   curl_slist* headers = curl_slist_append(nullptr, "Expect:");
-  headers = curl_slist_append(headers, path.starts_with("/images/") ? "Content-Type: application/x-tar"
-                                                                    : "Content-Type: application/json");
+  headers = curl_slist_append(headers, method == "PUT" || path.starts_with("/images/")
+                                           ? "Content-Type: application/x-tar"
+                                           : "Content-Type: application/json");
   const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> owned(headers, &curl_slist_free_all);
   curl_easy_setopt(easy.get(), CURLOPT_HTTPHEADER, headers);
   if (method != "GET") {
@@ -139,37 +140,48 @@ Result<std::string> Engine::ask(const std::string& method, const std::string& pa
   return received;
 }
 
-struct EngineEvents::Stream {
+struct EngineStream::Transfer {
   std::string received;
   Easy easy;
   CURLM* multi = curl_multi_init();
 
-  Stream(const Engine& engine, std::string_view filters)
-      : easy(make_request(engine.socket(),
-                          engine.url_of(fmt::format("/events?since={}&filters={}", ::time(nullptr),
-                                                    os::percent_encode(filters))),
-                          received)) {
+  Transfer(const Engine& engine, const std::string& path)
+      : easy(make_request(engine.socket(), engine.url_of(path), received)) {
     curl_multi_add_handle(multi, easy.get());
   }
-  Stream(const Stream&) = delete;
-  Stream& operator=(const Stream&) = delete;
-  ~Stream() {
+  Transfer(const Transfer&) = delete;
+  Transfer& operator=(const Transfer&) = delete;
+  ~Transfer() {
     curl_multi_remove_handle(multi, easy.get());
     curl_multi_cleanup(multi);
   }
 };
 
-EngineEvents::EngineEvents(const Engine& engine, std::string_view filters)
-    : stream_(std::make_unique<Stream>(engine, filters)) {}
+EngineStream::EngineStream(const Engine& engine, const std::string& path)
+    : transfer_(std::make_unique<Transfer>(engine, path)) {}
 
-EngineEvents::~EngineEvents() = default;
+EngineStream::~EngineStream() = default;
+
+std::string& EngineStream::received() {
+  // One call takes only a part of what waits, and a container may print much.
+  constexpr int kCallsMax = 64;
+  std::string& received = transfer_->received;
+  std::size_t before = std::string::npos;
+  for (int calls = 0, running = 0; calls < kCallsMax && received.size() != before; ++calls) {
+    before = received.size();
+    // Ignored: an engine that has gone says nothing more, and the agents in its containers do not answer.
+    curl_multi_perform(transfer_->multi, &running);
+  }
+  return received;
+}
+
+EngineEvents::EngineEvents(const Engine& engine, std::string_view filters)
+    : stream_(engine,
+              fmt::format("/events?since={}&filters={}", ::time(nullptr), os::percent_encode(filters))) {}
 
 std::vector<std::string> EngineEvents::take() {
-  int running = 0;
-  // Ignored: an engine that has gone says nothing more, and the agents in its containers do not answer.
-  curl_multi_perform(stream_->multi, &running);
   std::vector<std::string> events;
-  std::string& received = stream_->received;
+  std::string& received = stream_.received();
   for (std::size_t end = 0; (end = received.find('\n')) != std::string::npos; received.erase(0, end + 1))
     events.push_back(received.substr(0, end));
   return events;

@@ -37,8 +37,8 @@ class Engine {
     return "http://localhost" + version_ + path;
   }
 
-  /// The body of the answer; errors as judge_engine_answer. `body` is JSON, or a tar archive when the path
-  /// begins with "/images/".
+  /// The body of the answer; errors as judge_engine_answer. `body` is JSON, or a tar archive with PUT,
+  /// and when the path begins with "/images/".
   [[nodiscard]] Result<std::string> ask(const std::string& method, const std::string& path,
                                         std::string_view body = {}, Duration limit = seconds(60)) const;
 
@@ -52,21 +52,33 @@ class Engine {
   std::string version_;  ///< "/v1.41"; empty: not known
 };
 
+/// An answer that goes on for any time.
+class EngineStream {
+ public:
+  EngineStream(const Engine& engine, const std::string& path);
+  EngineStream(const EngineStream&) = delete;
+  EngineStream& operator=(const EngineStream&) = delete;
+  ~EngineStream();
+
+  /// What has come, and has not been erased by the caller. Does not wait.
+  [[nodiscard]] std::string& received();
+
+ private:
+  struct Transfer;
+  std::unique_ptr<Transfer> transfer_;
+};
+
 /// What happens from this second on, as the engine's JSON, one text for each event.
 class EngineEvents {
  public:
   /// `filters`: JSON of GET /events.
   EngineEvents(const Engine& engine, std::string_view filters);
-  EngineEvents(const EngineEvents&) = delete;
-  EngineEvents& operator=(const EngineEvents&) = delete;
-  ~EngineEvents();
 
   /// What has come since the last call. Does not wait.
   [[nodiscard]] std::vector<std::string> take();
 
  private:
-  struct Stream;
-  std::unique_ptr<Stream> stream_;
+  EngineStream stream_;
 };
 
 }  // namespace ordeal::env::docker

@@ -1,6 +1,7 @@
 #include "controller/env/docker/engine_kind.h"
 
 #include "common/user_text.h"
+#include "controller/env/docker/own_container.h"
 #include "os/fd.h"
 #include "os/json.h"
 
@@ -56,9 +57,12 @@ bool shares_our_namespaces(const std::string& socket) {
 std::string problem_of_engine(const Engine& engine, const boost::json::value& version,
                               const boost::json::value& info) {
   if (is_podman(version)) return "is Podman, which Ordeal does not support";
+  // Wherever the engine's machine is, the controller is on it.
+  if (find_own_container(engine)) return {};
   if (os::text_at(info, "/OperatingSystem").starts_with("Docker Desktop") ||
       os::text_at(version, "/Platform/Name").starts_with("Docker Desktop"))
-    return "is Docker Desktop. Its containers run in a virtual machine, where Ordeal cannot reach them";
+    return "is Docker Desktop. Its containers run in a virtual machine, where Ordeal cannot reach them. Run "
+           "Ordeal in a container too, as docs/guides/your-application.md shows";
   utsname ours{};
   const std::string kernel = os::text_at(info, "/KernelVersion");
   if (::uname(&ours) == 0 && !kernel.empty() && kernel != ours.release)

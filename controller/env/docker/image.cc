@@ -1,5 +1,6 @@
 #include "controller/env/docker/image.h"
 
+#include "controller/env/docker/own_container.h"
 #include "os/percent.h"
 
 #include <fmt/format.h>
@@ -7,6 +8,10 @@
 namespace ordeal::env::docker {
 
 Result<std::string> provide_image(const Engine& engine, const ImageContent& content) {
+  // The image of `ordeal image` has all that agents need, but not the tools to pack it again.
+  if (content.programs == kProgramFolder && content.others.empty()) {
+    if (const auto own = find_own_container(engine)) return own->image;
+  }
   const auto packed = pack_programs(content);
   if (!packed.ok()) return packed.error();
   const std::string users = users_of(content.user);

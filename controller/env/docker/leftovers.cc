@@ -1,5 +1,6 @@
 #include "controller/env/docker/leftovers.h"
 
+#include "controller/env/docker/own_container.h"
 #include "os/json.h"
 #include "os/percent.h"
 
@@ -120,6 +121,44 @@ std::vector<std::string> remove_old_images(const Engine& engine, std::int64_t no
   return removed;
 }
 
+/// A label alone does not make them ours either: each has the run's name too.
+Status remove_volumes_and_images(const Engine& engine, const std::string& run) {
+  const std::string filters =
+      "?filters=" + os::percent_encode(fmt::format(R"({{"label":["{}={}"]}})", kRunLabel, run));
+  const auto volumes = engine.ask("GET", "/volumes" + filters);
+  if (!volumes.ok()) return volumes.error();
+  const auto images = engine.ask("GET", "/images/json" + filters);
+  if (!images.ok()) return images.error();
+  Status first;
+  const auto remove = [&](const char* kind, const std::string& name) {
+    if (!name.starts_with(run)) return;
+    const auto removed = engine.ask("DELETE", kind + name);
+    if (first.ok() && !removed.ok() && removed.error().code != ErrorCode::kNotFound) first = removed.error();
+  };
+  const boost::json::value volume_list = os::read_json(*volumes);
+  for (const boost::json::value& volume : os::list_at(volume_list, "/Volumes"))
+    remove("/volumes/", os::text_at(volume, "/Name"));
+  const boost::json::value image_list = os::read_json(*images);
+  for (const boost::json::value& image : os::list_at(image_list, "")) {
+    for (const boost::json::value& tag : os::list_at(image, "/RepoTags"))
+      remove("/images/", os::text_at(tag, ""));
+  }
+  return first;
+}
+
+/// The controller's own container may have joined it.
+Result<std::string> remove_network(const Engine& engine, const std::string& id) {
+  const auto seen = engine.ask("GET", "/networks/" + id);
+  if (!seen.ok()) return seen;
+  const boost::json::value network = os::read_json(*seen);
+  for (const auto& member : os::object_at(network, "/Containers")) {
+    const std::string body = fmt::format(R"({{"Container":"{}","Force":true}})", std::string(member.key()));
+    static_cast<void>(
+        engine.ask("POST", "/networks/" + id + "/disconnect", body).ok());  // Ignored: the removal tells.
+  }
+  return engine.ask("DELETE", "/networks/" + id);
+}
+
 }  // namespace
 
 Status remove_run(const Engine& engine, const std::string& run) {
@@ -141,13 +180,17 @@ Status remove_run(const Engine& engine, const std::string& run) {
     Status removed = remove_container(engine, container.id);
     if (first.ok()) first = std::move(removed);
   }
+  // The network goes last, because a sweep finds the rest by it.
+  if (first.ok()) first = remove_volumes_and_images(engine, run);
+  if (!first.ok()) return first;
   const auto networks = list_networks(engine, label);
-  if (!networks.ok()) return first.ok() ? networks.error() : first;
+  if (!networks.ok()) return networks.error();
   for (const LeftNetwork& network : *networks) {
-    const auto removed = engine.ask("DELETE", "/networks/" + network.id);
+    const auto removed = remove_network(engine, network.id);
     if (first.ok() && !removed.ok() && removed.error().code != ErrorCode::kNotFound) first = removed.error();
   }
-  return first;
+  // It may be this process.
+  return first.ok() ? remove_container(engine, reaper_name(run)) : first;
 }
 
 Result<Swept> sweep(const Engine& engine) {

@@ -20,7 +20,8 @@ inline constexpr const char* kCpuLabel = "ordeal.cpu";
 /// The file that gets what the container writes.
 inline constexpr const char* kLogLabel = "ordeal.log";
 
-/// Lets go of containers that are not ours, removes all that are, whose logs are kept, then the networks. The
+/// Lets go of containers that are not ours, removes all that are, whose logs are kept, then the volumes,
+/// the images and the networks. The
 /// first thing that did not work, if any.
 [[nodiscard]] Status remove_run(const Engine& engine, const std::string& run);
 

@@ -52,7 +52,7 @@ auto order_of(const ContainerEntry& entry) {
 
 /// Whether it has done its job and is not meant to run again. A stopped replica of a service that still runs
 /// is a node that is down.
-bool has_finished(const ContainerState& container, const std::vector<ContainerEntry>& project) {
+bool is_finished_job(const ContainerState& container, const std::vector<ContainerEntry>& project) {
   if (!container.exited || container.exit_code != 0 || container.restart_policy == "always" ||
       container.restart_policy == "unless-stopped")
     return false;
@@ -131,7 +131,7 @@ Result<Targets> find_targets(const Engine& engine, std::string_view what) {
     if (Status untested = check_untested(*agents, entry); !untested.ok()) return untested.error();
     const auto state = look_at_container(engine, entry.id);
     if (!state.ok()) return state.error();
-    if (wanted.empty() && has_finished(*state, *containers)) {
+    if (wanted.empty() && is_finished_job(*state, *containers)) {
       targets.finished.push_back(state->name);
       continue;
     }
@@ -146,6 +146,18 @@ Result<Targets> find_targets(const Engine& engine, std::string_view what) {
     return invalid_argument(fmt::format(
         "all containers of the project {} have exited. Run `docker compose up -d` first", project));
   return targets;
+}
+
+std::vector<Replica> replicas_of_targets(const std::vector<ContainerState>& nodes) {
+  std::vector<Replica> replicas;
+  for (const ContainerState& node : nodes) {
+    // A label may hold any text, and a container's name may not.
+    std::string service = label_of(node.labels, kService);
+    if (!is_component_name(service)) service = node.name;
+    const auto number = std::ranges::count(replicas, service, &Replica::component) + 1;
+    replicas.push_back({service, replica_name(service, number), node.grace});
+  }
+  return replicas;
 }
 
 std::map<std::string, NodeId> names_of_targets(const std::vector<ContainerState>& nodes) {

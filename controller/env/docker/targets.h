@@ -4,6 +4,7 @@
 
 #include "common/ids.h"
 #include "controller/env/docker/containers.h"
+#include "controller/plan/components.h"
 
 #include <map>
 #include <string>
@@ -27,6 +28,9 @@ struct Targets {
 /// The node that each container name, service name, host name and network alias stands for. A name that
 /// several nodes share is left out. `nodes`: n1 first.
 [[nodiscard]] std::map<std::string, NodeId> names_of_targets(const std::vector<ContainerState>& nodes);
+
+/// Each service is a component.
+[[nodiscard]] std::vector<Replica> replicas_of_targets(const std::vector<ContainerState>& nodes);
 
 /// Why a container cannot be a node; empty: it can.
 [[nodiscard]] std::string problem_of_target(const ContainerState& container);

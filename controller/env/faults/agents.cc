@@ -54,7 +54,7 @@ Agents::Agents(std::vector<Endpoint> endpoints, std::string token, NodeApi nodes
       last_nonce_(static_cast<std::uint64_t>(os::monotonic_now().ns()) / 1'000) {
   for (const Endpoint& endpoint : endpoints_) {
     presence_[endpoint.node].address = endpoint.host();
-    flows_.start(keep_lease(endpoint));
+    if (has_agents()) flows_.start(keep_lease(endpoint));
     if (runtime_ != nullptr) flows_.start(look_after(endpoint.node));
   }
   if (runtime_ != nullptr) flows_.start(watch_runtime());
@@ -102,6 +102,11 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
     faults_.insert_or_assign(fault, Known{verb.spec, {}, Stage::kApplying, {}, {}});
     EnvironmentResult asked = co_await ask_cluster(fault, std::move(verb.spec));
     co_return asked;
+  }
+  if (std::string why = is_for_runtime(verb.spec) ? runtime_->why_declined(verb.spec) : ""; !why.empty()) {
+    EnvironmentResult declined = failed(Error{ErrorCode::kUnavailable, std::move(why)}, os::monotonic_now());
+    declined.outcome = EnvironmentOutcome::kDeclined;
+    co_return declined;
   }
   auto bodies = fault_bodies(verb.spec, kLease);
   if (const auto* remote = std::get_if<RemoteFault>(&verb.spec))
@@ -201,7 +206,8 @@ Async<EnvironmentResult> Agents::heal_all() {
     if (status.ok()) status = std::move(settled);
   }
   if (!status.ok()) co_return failed(status.error(), result.earliest);
-  Probed reach = co_await probe_reach(std::nullopt, false);
+  Probed reach;
+  if (has_agents()) reach = co_await probe_reach(std::nullopt, false);
   result.measured = std::move(reach.measured);
   std::vector<std::string> wrong = std::move(reach.wrong);
   const MonotonicTime deadline = os::monotonic_now() + kServingLimit;
@@ -334,6 +340,7 @@ Async<Status> Agents::take_back(FaultId fault) {
 }
 
 Async<Status> Agents::erase(std::string path, std::vector<NodeId> nodes) {
+  if (!has_agents()) co_return Status();
   const MonotonicTime asked = os::monotonic_now();
   const auto misses_it = [&](NodeId node) {
     if (presence_.at(node).absent) presence_.at(node).missed_removals.insert(path);

@@ -33,6 +33,11 @@ class Agents final : public FaultInjector {
   Agents(std::vector<Endpoint> endpoints, std::string token, NodeApi nodes, Transport& transport,
          Events events, NodeRuntime* runtime = nullptr);
 
+  /// Lets a fault's `to` name a role. `services`: its further addresses.
+  void add_role(const std::string& name, std::vector<NodeId> nodes, std::vector<std::string> services) {
+    roles_[name] = {std::move(nodes), std::move(services)};
+  }
+
   void request(EnvironmentRequest request) override;
 
   void run_due(MonotonicTime now) override { alarms_.run_due(now); }
@@ -127,6 +132,7 @@ class Agents final : public FaultInjector {
   Async<Probed> probe_serving(MonotonicTime deadline);
 
   // Where a runtime ends, holds and starts the nodes (agents_runtime.cc).
+  [[nodiscard]] bool has_agents() const { return runtime_ == nullptr || runtime_->has_agents(); }
   [[nodiscard]] bool is_for_runtime(const FaultSpec& spec) const;
   [[nodiscard]] Wanted wanted_of(NodeId node) const;
   Async<Status> settle_conditions(std::vector<NodeId> nodes);
@@ -205,6 +211,8 @@ class Agents final : public FaultInjector {
   const NodeApi node_api_;
   Transport& transport_;
   Events events_;
+  /// The nodes and the further addresses of each.
+  std::map<std::string, std::pair<std::vector<NodeId>, std::vector<std::string>>> roles_;
   NodeRuntime* const runtime_;           ///< null: agents do it
   std::map<NodeId, Presence> presence_;  ///< of every node
   std::set<NodeId> starting_;            ///< that the runtime is to start, the first one first

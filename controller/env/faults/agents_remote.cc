@@ -39,7 +39,7 @@ Async<Result<std::map<NodeId, std::string>>> Agents::prepare_remote(FaultId id, 
     if (const Result<Remote> usable = parse_remote(address); !usable.ok())
       co_return without_address(fmt::format("{}: {}", fault.to, usable.error().message));
   }
-  if (remote.kind != Remote::Kind::kAddress && events_.note)
+  if (remote.kind != Remote::Kind::kAddress && !roles_.contains(remote.name) && events_.note)
     events_.note(fmt::format("addresses of {}: {}", fault.to, fmt::join(*found, ", ")));
   co_return remote_bodies(fault, *found, remote.kind == Remote::Kind::kClients, kLease);
 }
@@ -65,13 +65,24 @@ Async<Result<Agents::Addresses>> Agents::find_host(Remote host, std::vector<Node
     for (const std::string& address : endpoint(node).addresses()) found.insert(with_port(address, host.port));
     co_return found;
   }
+  const auto role = roles_.find(host.name);
+  if (role != roles_.end()) {
+    for (const std::string& address : role->second.second) found.insert(with_port(address, host.port));
+    for (const NodeId node : role->second.first) {
+      for (const std::string& address : endpoint(node).addresses())
+        found.insert(with_port(address, host.port));
+    }
+    // Where nodes stay at their addresses, or the Services are known, DNS has nothing to add.
+    if (runtime_ == nullptr || !role->second.second.empty()) co_return found;
+  }
   std::vector<HttpRequest> requests;
   requests.reserve(nodes.size());
   for (const NodeId node : nodes)
     requests.push_back(to_agent(node, "POST", "/resolve", fmt::format(R"({{"name":"{}"}})", host.name)));
   const std::vector<HttpAnswer> answers = co_await ask_agents(std::move(requests));
   for (std::size_t i = 0; i < answers.size(); ++i) {
-    if (!answers[i].answered || answers[i].status != 200) co_return answer_error(answers[i], nodes[i]);
+    if (role == roles_.end() && (!answers[i].answered || answers[i].status != 200))
+      co_return answer_error(answers[i], nodes[i]);
     const boost::json::value root = os::read_json(answers[i].body);
     for (const boost::json::value& address : os::list_at(root, "/addresses"))
       found.insert(with_port(os::text_at(address, ""), host.port));

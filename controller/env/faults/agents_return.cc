@@ -71,6 +71,7 @@ Async<Nothing> Agents::look_after(NodeId node) {
 }
 
 Async<Status> Agents::tell_agent(NodeId node, std::string method, std::string path, std::string body) {
+  if (!has_agents()) co_return Status();
   std::vector<HttpRequest> requests;
   requests.push_back(to_agent(node, std::move(method), path, std::move(body)));
   const std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
@@ -145,6 +146,7 @@ Async<Result<Endpoint>> Agents::find_again(NodeId node, MonotonicTime deadline, 
   for (;;) {
     const MonotonicTime asked = os::monotonic_now();
     Result<Endpoint> found = co_await runtime_->locate(transport_, endpoint(node));
+    if (found.ok() && !has_agents()) co_return found;
     if (found.ok()) {
       // The node may run seconds before its agent does. At an address that is nobody's, the others can cut it
       // off already.

@@ -41,6 +41,11 @@ class NodeRuntime {
     return traits_of(spec).layer == FaultLayer::kProcess;
   }
 
+  /// False: no node has an agent, so there are only the faults that the runtime carries out.
+  [[nodiscard]] virtual bool has_agents() const { return true; }
+  /// Why a fault that it carries out should not begin now. Empty: it may.
+  [[nodiscard]] virtual std::string why_declined(const FaultSpec& /*spec*/) { return {}; }
+
   /// Done when the node is so; idempotent. A node that runs has an agent, or will have one soon.
   virtual Async<Status> bring(Transport& transport, NodeId node, Condition condition) = 0;
   /// As bring(kDead), with SIGTERM first and `grace` to obey.

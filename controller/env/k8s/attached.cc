@@ -76,7 +76,9 @@ Status send_agents_away(PodWatch& watch, const std::string& run, const std::stri
 class AttachedSet final : public PodCluster {
  public:
   AttachedSet(std::string image, ClusterOptions options, Access access)
-      : PodCluster(std::move(options), std::move(access)), image_(std::move(image)) {}
+      : PodCluster(std::move(options), std::move(access)),
+        image_(std::move(image)),
+        has_agents_(options_.plan == nullptr || needs_agents(*options_.plan)) {}
   // NOLINTNEXTLINE(bugprone-exception-escape): a Result is read only as what it holds
   ~AttachedSet() override {
     // After a start that failed, too, the user has to hear what stays in the pods.
@@ -90,13 +92,14 @@ class AttachedSet final : public PodCluster {
     // Again, because the label may have been set since the first run of a series.
     if (const auto label = check_attach_label(api_, target_.pods); !label.ok()) return label.error();
     heed_quota(api_, target_);
-    if (Status admitted = heed_policy(api_, target_, image_); !admitted.ok()) return admitted;
+    if (Status admitted = has_agents_ ? heed_policy(api_, target_, image_) : Status(); !admitted.ok())
+      return admitted;
     if (target_.pods.size() != options_.nodes)
       return not_yet(target_.name + " was scaled while the run was starting. Try again");
-    traces_ =
-        target_.why_no_process.empty() && (options_.plan == nullptr || strikes_processes(*options_.plan));
+    traces_ = has_agents_ && target_.why_no_process.empty() &&
+              (options_.plan == nullptr || strikes_processes(*options_.plan));
     duplicates_ = target_.may_duplicate && (options_.plan == nullptr || duplicates_packets(*options_.plan));
-    if (Status watched = watch(target_.selector, target_.pods, target_.container, target_.more_containers);
+    if (Status watched = watch(target_.selector, target_.pods, target_.containers, target_.more_containers);
         !watched.ok())
       return watched;
     attached_ = true;
@@ -105,7 +108,7 @@ class AttachedSet final : public PodCluster {
       PodWatch pods(own, target_.selector);
       static_cast<void>(send_agents_away(pods, run_, token_).ok());  // Ignored: there is nobody left to tell.
     });
-    Status ready = claim();
+    Status ready = has_agents_ ? claim() : Status();
     if (ready.ok()) ready = meet_agents();
     return ready.ok() && has_extra_agents() ? meet_extra_agents() : ready;
   }
@@ -133,6 +136,29 @@ class AttachedSet final : public PodCluster {
 
   [[nodiscard]] bool carries_out(const FaultSpec& spec) const override {
     return NodeRuntime::carries_out(spec) && (traits_of(spec).kills() || has_extra_agents());
+  }
+
+  [[nodiscard]] bool has_agents() const override { return has_agents_; }
+
+  [[nodiscard]] std::string why_declined(const FaultSpec& spec) override {
+    const auto* kill = std::get_if<KillFault>(&spec);
+    if (kill == nullptr || kill->deletes_pod || target_.why_no_deletion.empty()) return {};
+    if (kill->grace() > Duration())
+      return "only the deletion of its pod stops an attached node cleanly, but " + target_.why_no_deletion;
+    if (options_.plan == nullptr || lists_kills(*options_.plan)) return {};
+    poll_pods();
+    for (const NodeId node : kill->nodes) {
+      const Member& member = member_of(node);
+      if (pod_of(member).container(member.container).meets_back_off(os::now().wall))
+        return fmt::format(
+            "{} has restarted in the last 10 minutes, so the kubelet would delay its next start", member.pod);
+    }
+    return {};
+  }
+
+  Async<Status> shut_down(Transport& transport, NodeId node, Duration /*grace*/) override {
+    replaced_.insert(member_of(node).pod);
+    return delete_pod(transport, node);
   }
 
   /// Nothing starts a container but the kubelet; locate() waits for that.
@@ -183,7 +209,7 @@ class AttachedSet final : public PodCluster {
     poll_pods();
     Visit& visit = visits_[node];
     const Pod pod = pod_of(member_of(node));
-    const std::string& id = pod.container(target_.container).id;
+    const std::string& id = pod.container(member_of(node).container).id;
     ProcessState state;
     state.alive = !visit.dead && check_running(member_of(node)).ok();
     if (state.alive && std::exchange(visit.seen, id) != id) ++visit.incarnation;
@@ -263,7 +289,7 @@ class AttachedSet final : public PodCluster {
   MonotonicTime begin_outage(Member& member, const Pod& pod) {
     note_restarts();
     Visit& visit = visits_[member.node];
-    visit.killed[target_.container] = pod.container(target_.container).id;
+    visit.killed[member.container] = pod.container(member.container).id;
     for (const Companion& more : member.companions) visit.killed[more.name] = pod.container(more.name).id;
     visit.from = visit.due = visit.to = std::nullopt;
     visit.paused_pod.clear();
@@ -302,7 +328,7 @@ class AttachedSet final : public PodCluster {
     Visit& visit = visits_[node];
     const Pod before = pod_of(member);
     const MonotonicTime began = begin_outage(member, before);
-    member.known_end = before.container(target_.container).id;
+    member.known_end = before.container(member.container).id;
     for (Companion& more : member.companions) more.known_end = before.container(more.name).id;
     std::vector<HttpRequest> requests =
         to_agents(before, "PUT", "/faults/kill", process_fault_body("kill", kProcessLease));
@@ -319,7 +345,7 @@ class AttachedSet final : public PodCluster {
     }
     std::size_t survivor = 0;
     for (std::size_t i = 0; i < answers.size(); ++i) {
-      const std::string& name = i == 0 ? target_.container : member.companions[i - 1].name;
+      const std::string& name = i == 0 ? member.container : member.companions[i - 1].name;
       if (has_ended(name)) continue;
       survivor = i;
       (i == 0 ? member.known_end : member.companions[i - 1].known_end) = before.container(name).ended_id;
@@ -462,7 +488,7 @@ class AttachedSet final : public PodCluster {
       Target again = target_;
       if (Status vacant = add_pod(again, *seen); !vacant.ok()) return vacant;
       const Pod pod = parse_pod(*seen);
-      visits_[first.node].joined = pod.container(target_.container).id;
+      visits_[first.node].joined = pod.container(first.container).id;
       const auto added = api_.ask(addition_of_agent(first, pod.version));
       if (added.ok()) return {};
       if (added.error().code != ErrorCode::kUnavailable || tries == kTriesMax)
@@ -481,7 +507,11 @@ class AttachedSet final : public PodCluster {
       visit.joined.clear();
       return explain_policy(result->error(), api_.access().name_space);
     }
-    const Container& node = pod.container(target_.container);
+    if (!has_agents_) {
+      member.agent = member.container;  // The node is there when its own container runs.
+      return check_running(member);
+    }
+    const Container& node = pod.container(member.container);
     if (Status runs = check_running(member); !runs.ok()) {
       spare_back_off(visit, pod);
       return runs;
@@ -532,11 +562,12 @@ class AttachedSet final : public PodCluster {
     std::vector<std::string> command = command_of_visitor(endpoints_[member.node.value() - 1]);
     if (traces_) command.insert(command.end(), {"--target-pid", "1"});
     return {"PATCH", api_.path("pods/" + member.pod + "/ephemeralcontainers"),
-            ephemeral_patch({token_, member.agent, image_, command, traces_ ? target_.container : "", version,
+            ephemeral_patch({token_, member.agent, image_, command, traces_ ? member.container : "", version,
                              duplicates_})};
   }
 
   const std::string image_;
+  const bool has_agents_;
   Target target_;
   bool traces_ = false;
   bool duplicates_ = false;

@@ -9,18 +9,25 @@
 
 namespace ordeal::env::k8s {
 
-Result<std::vector<std::string>> remove_dead_runs(Api& api) {
-  const auto answer = api.ask({"GET", api.path("secrets?labelSelector=" +
-                                               os::percent_encode(fmt::format("{}=ordeal", kManagerLabel)))});
+namespace {
+
+/// `path` lists objects of which each stands for a run. `command` removes one by hand.
+Status remove_dead(Api& api, const std::string& path, const std::string& command,
+                   std::vector<std::string>& lines) {
+  const auto answer = api.ask(
+      {"GET", path + "?labelSelector=" + os::percent_encode(fmt::format("{}=ordeal", kManagerLabel))});
   if (!answer.ok()) return answer.error();
   const json::value list = read_json(*answer);
-  std::vector<std::string> lines;
-  for (const json::value& secret : list_at(list, "/items")) {
-    const std::string run = text_at(secret, "/metadata/name");
+  for (const json::value& object : list_at(list, "/items")) {
+    const std::string run = text_at(object, "/metadata/name");
+    if (!text_at(object, "/metadata/deletionTimestamp").empty()) continue;
     switch (
-        docker::life_of(text_at(secret, fmt::format("/metadata/annotations/{}", docker::kControllerLabel)))) {
+        docker::life_of(text_at(object, fmt::format("/metadata/annotations/{}", docker::kControllerLabel)))) {
       case docker::Life::kDead:
-        if (Status removed = api.remove("secrets/" + run); !removed.ok()) return removed.error();
+        if (const auto removed =
+                api.ask({"DELETE", fmt::format("{}/{}", path, run), R"({"propagationPolicy":"Background"})"});
+            !removed.ok() && removed.error().code != ErrorCode::kNotFound)
+          return removed.error();
         lines.push_back("removed " + run);
         break;
       case docker::Life::kAlive:
@@ -29,11 +36,24 @@ Result<std::vector<std::string>> remove_dead_runs(Api& api) {
       case docker::Life::kUnknown:
         lines.push_back(
             fmt::format("kept {0}, created {1}: its controller is a Job or runs on another machine. To "
-                        "remove the run, use `kubectl -n {2} delete secret {0}`",
-                        run, text_at(secret, "/metadata/creationTimestamp"), api.access().name_space));
+                        "remove the run, use `{2} {0}`",
+                        run, text_at(object, "/metadata/creationTimestamp"), command));
         break;
     }
   }
+  return {};
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> remove_dead_runs(Api& api) {
+  std::vector<std::string> lines;
+  Status done = remove_dead(api, api.path("secrets"),
+                            fmt::format("kubectl -n {} delete secret", api.access().name_space), lines);
+  if (!done.ok()) return done.error();
+  // Who may not list namespaces has made no copy of an application.
+  done = remove_dead(api, "/api/v1/namespaces", "kubectl delete namespace", lines);
+  if (!done.ok() && done.error().code != ErrorCode::kPermissionDenied) return done.error();
   return lines;
 }
 

@@ -49,19 +49,6 @@ std::string workload_manifest(const Owner& owner, const Settings& settings, cons
   return json::serialize(workload);
 }
 
-/// Root, since capabilities do not reach another user, and with none but those named.
-json::object bare_container(const std::string& name, const std::string& image, const Texts& command,
-                            const Texts& capabilities) {
-  const json::object kept = {{"drop", json::value_from(Texts{"ALL"})},
-                             {"add", json::value_from(capabilities)}};
-  const json::object security = {
-      {"runAsUser", 0}, {"runAsNonRoot", false}, {"allowPrivilegeEscalation", false}, {"capabilities", kept}};
-  return {{"name", name},
-          {"image", image},
-          {"command", json::value_from(command)},
-          {"securityContext", security}};
-}
-
 /// With the volumes of pod_template.
 json::object pod_container(const std::string& name, const std::string& image, const Texts& command,
                            const Texts& capabilities = {}) {
@@ -84,12 +71,6 @@ json::object install_container(const std::string& image) {
 Texts follow_orders(const std::string& key, bool copied) {
   return {copied ? fmt::format("{}/ordeal-supervisor", kCopiedPrograms) : "ordeal-supervisor", "--orders",
           fmt::format("{}/{}", kBundleFolder, key)};
-}
-
-Texts agent_capabilities(bool traces) {
-  Texts capabilities = {"NET_ADMIN", "NET_RAW", "KILL", "DAC_OVERRIDE"};
-  if (traces) capabilities.emplace_back("SYS_PTRACE");
-  return capabilities;
 }
 
 /// The Prometheus Operator finds a port by its name, and ignores annotations.
@@ -139,6 +120,24 @@ json::object node_pod(const std::string& image, const System& system, bool trace
 }
 
 }  // namespace
+
+json::object bare_container(const std::string& name, const std::string& image, const Texts& command,
+                            const Texts& capabilities) {
+  const json::object kept = {{"drop", json::value_from(Texts{"ALL"})},
+                             {"add", json::value_from(capabilities)}};
+  const json::object security = {
+      {"runAsUser", 0}, {"runAsNonRoot", false}, {"allowPrivilegeEscalation", false}, {"capabilities", kept}};
+  return {{"name", name},
+          {"image", image},
+          {"command", json::value_from(command)},
+          {"securityContext", security}};
+}
+
+Texts agent_capabilities(bool traces) {
+  Texts capabilities = {"NET_ADMIN", "NET_RAW", "KILL", "DAC_OVERRIDE"};
+  if (traces) capabilities.emplace_back("SYS_PTRACE");
+  return capabilities;
+}
 
 Result<Owner> create_owner(Api& api, const std::string& run, const Bundle& bundle,
                            const std::string& controller) {

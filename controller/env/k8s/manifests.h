@@ -7,6 +7,7 @@
 #include "controller/env/k8s/rights.h"
 #include "controller/env/k8s/secret_sources.h"
 
+#include <boost/json/object.hpp>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -35,6 +36,12 @@ struct Owner {
 /// empty: none.
 [[nodiscard]] Result<Owner> create_owner(Api& api, const std::string& run, const Bundle& bundle,
                                          const std::string& controller);
+/// Root, since capabilities do not reach another user, and with none but those named.
+[[nodiscard]] boost::json::object bare_container(const std::string& name, const std::string& image,
+                                                 const std::vector<std::string>& command,
+                                                 const std::vector<std::string>& capabilities);
+/// Of an agent beside a supervised node. `traces`: it can reach static and Go programs.
+[[nodiscard]] std::vector<std::string> agent_capabilities(bool traces);
 /// Such nodes serve metrics.
 [[nodiscard]] bool is_built_in(const System& system);
 /// Finds all that has this run's name.

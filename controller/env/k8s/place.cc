@@ -3,6 +3,7 @@
 #include "controller/env/addresses.h"
 #include "controller/env/container/caretaker.h"
 #include "controller/env/container/run_owner.h"
+#include "controller/env/k8s/application_copy.h"
 #include "controller/env/k8s/attach_label.h"
 #include "controller/env/k8s/attached.h"
 #include "controller/env/k8s/briefing.h"
@@ -40,6 +41,15 @@ Status check_image_given(const Settings& settings) {
       "`ordeal image --help` to build one");
 }
 
+FaultSupport support_of_own_pods() {
+  FaultSupport support;
+  for (const char* kind : {"partition", "packets", "kill", "pause", "clock", "cpu", "disk", "flip", "damage",
+                           "power", "dependency", "reject"})
+    support.kinds[kind] = {
+        true, "if the Kubernetes nodes support it. Ordeal asks the agents before the load starts", {}};
+  return support;
+}
+
 Result<FaultSupport> examine_namespace(const Settings& settings, const Result<Access>& access) {
   if (!access.ok()) return access.error();
   Api api(*access);
@@ -54,11 +64,23 @@ Result<FaultSupport> examine_namespace(const Settings& settings, const Result<Ac
   if (borrows) {
     if (const auto set = find_idle_stateful_set(api, settings.stateful_set); !set.ok()) return set.error();
   }
-  FaultSupport support;
-  for (const char* kind : {"partition", "packets", "kill", "pause", "clock", "cpu", "disk", "flip", "damage",
-                           "power", "dependency", "reject"})
-    support.kinds[kind] = {
-        true, "if the Kubernetes nodes support it. Ordeal asks the agents before the load starts", {}};
+  return support_of_own_pods();
+}
+
+Result<FaultSupport> examine_cluster(const Settings& settings, const Result<Access>& access) {
+  if (!access.ok()) return access.error();
+  if (settings.controller == "job" || !settings.stateful_set.empty())
+    return invalid_argument(
+        "a copy of an application takes neither --controller job nor --statefulset. Run Ordeal "
+        "where it can reach the pods, or install the application and use --attach");
+  Api api(*access);
+  Status fit = check_image_given(settings);
+  if (fit.ok()) fit = try_namespace(api);
+  if (!fit.ok()) return fit.error();
+  FaultSupport support = support_of_own_pods();
+  support.unseen = {
+      "whether the cluster admits the objects and can pull the images, and their entrypoints",
+      "whether the application starts without anything outside its copy, and whether its entry answers"};
   return support;
 }
 
@@ -69,14 +91,16 @@ Result<Target> examine_target(const Settings& settings, const Result<Access>& ac
   // The namespace first, so that nobody is told to ask for permissions where attaching is forbidden.
   if (const auto label = check_attach_label(api, {}); !label.ok()) return label.error();
   const Rights optional = rights_for_safety(access->name_space, true);
-  if (Status allowed = check_rights(api, rights_for_target(what), "ordeal-attach", optional); !allowed.ok())
-    return allowed.error();
+  Rights rights = rights_for_target(what);
+  Status agents = check_rights(api, rights, "ordeal-attach", optional);
+  std::erase_if(rights, [](const Right& right) { return right.resource == "pods/ephemeralcontainers"; });
+  if (!agents.ok() && !check_rights(api, rights, "ordeal-attach", optional).ok()) return agents.error();
   auto target = find_target(api, what);
   if (!target.ok()) return target;
   if (const auto label = check_attach_label(api, target->pods); !label.ok()) return label.error();
-  if (Status given = check_image_given(settings); !given.ok()) return given.error();
   heed_quota(api, *target);
-  if (Status admitted = heed_policy(api, *target, settings.image); !admitted.ok()) return admitted.error();
+  if (agents.ok()) agents = check_image_given(settings);
+  target->admits_agents = agents.ok() ? heed_policy(api, *target, settings.image) : agents;
   return target;
 }
 
@@ -191,8 +215,12 @@ void configure_place(Place& place, PlaceSettings& all, const std::string& attach
     };
     place.ask_faults = [settings, access](const std::string&) { return examine_namespace(settings, access); };
     place.check_plan = [access](const Plan& plan) { return check_services(*access, plan); };
+    place.examine_application = [settings, access](const Application&, const std::string&) {
+      return examine_cluster(settings, access);
+    };
     place.start = [settings, access](ClusterOptions options) {
-      return start_stateful_set(settings, *access, std::move(options));
+      const auto start = options.system.application ? start_application_copy : start_stateful_set;
+      return start(settings, *access, std::move(options));
     };
     return;
   }
@@ -201,20 +229,23 @@ void configure_place(Place& place, PlaceSettings& all, const std::string& attach
     auto found = examine_target(settings, access, what);
     if (!found.ok()) return found.error();
     *target = *std::move(found);
-    std::vector<std::string> containers = target->more_containers;
-    containers.insert(containers.begin(), target->container);
     std::vector<std::string> names;
-    for (std::size_t i = 0; i < target->pods.size(); ++i)
+    for (std::size_t i = 0; i < target->pods.size(); ++i) {
+      std::vector<std::string> containers = target->more_containers;
+      containers.insert(containers.begin(), target->containers[i]);
       names.push_back(fmt::format("{} (container{} {}) at {}, in namespace {} of {}", target->pods[i],
                                   containers.size() > 1 ? "s" : "", fmt::join(containers, ", "),
                                   target->addresses[i], access->name_space, access->server));
+    }
     return names;
   };
+  place.replicas_of = [target](const std::string&) { return target->replicas; };
   place.warnings = [settings, access, target, attach] {
     return warnings_before_run(settings, *access, target.get(), attach);
   };
   place.ask_faults = [target](const std::string&) { return support_of(*target); };
   place.check_plan = [target, access](const Plan& plan) {
+    if (!target->admits_agents.ok() && needs_agents(plan)) return target->admits_agents;
     const Status pauses = check_pauses(*target, plan);
     return pauses.ok() ? check_services(*access, plan) : pauses;
   };
@@ -284,8 +315,9 @@ Status try_nodes(Api& api, const Settings& settings, std::uint32_t nodes) {
 Result<bool> needs_job(const Settings& settings, const std::string& attach) {
   if (settings.controller == "here" || (settings.controller == "auto" && !settings.stateful_set.empty()))
     return false;
-  if (Status given = check_image_given(settings); !given.ok()) return given.error();
-  if (settings.controller == "job") return true;
+  const Status given = check_image_given(settings);
+  const Result<bool> job = given.ok() ? Result<bool>(true) : given.error();
+  if (settings.controller == "job" || (attach.empty() && !given.ok())) return job;
   const auto access = find_access(settings);
   if (!access.ok()) return access.error();
   if (access->in_pod) return false;
@@ -293,7 +325,7 @@ Result<bool> needs_job(const Settings& settings, const std::string& attach) {
   if (attach.empty()) return scout_is_out_of_reach(api, settings);
   const auto target = find_target(api, attach);
   if (!target.ok()) return target.error();
-  return !can_reach(target->addresses.front());
+  return can_reach(target->addresses.front()) ? false : job;
 }
 
 }  // namespace ordeal::env::k8s

@@ -7,6 +7,7 @@
 #include "controller/env/fault_support.h"
 #include "controller/env/k8s/fault_events.h"
 #include "controller/env/k8s/manifests.h"
+#include "controller/env/replica_end.h"
 #include "os/clocks.h"
 #include "os/process.h"
 
@@ -31,11 +32,10 @@ PodCluster::PodCluster(ClusterOptions options, Access access)
     : options_(std::move(options)), api_(std::move(access)), run_(docker::draw_run_name()) {}
 
 Status PodCluster::watch(const std::string& selector, const std::vector<std::string>& pods,
-                         const std::string& container, const std::vector<std::string>& more) {
+                         const std::vector<std::string>& containers, const std::vector<std::string>& more) {
   auto token = make_token("/dev/null");  // it goes to the agents in a Secret
   if (!token.ok()) return token.error();
   token_ = *std::move(token);
-  container_ = container;
   endpoints_ = plan_endpoints(static_cast<std::uint32_t>(pods.size()), false);
   watch_.emplace(api_, selector);
   if (Status listed = watch_->wait_until(kPodStartLimit, [] { return Status(); }); !listed.ok())
@@ -44,7 +44,8 @@ Status PodCluster::watch(const std::string& selector, const std::vector<std::str
     Member& member = members_.emplace_back(api_, !options_.attach.empty());
     member.node = endpoints_[i].node;
     member.pod = pods[i];
-    member.known_end = pod_of(member).container(container_).ended_id;
+    member.container = containers.at(containers.size() == 1 ? 0 : i);
+    member.known_end = pod_of(member).container(member.container).ended_id;
     for (const std::string& name : more)
       member.companions.emplace_back(api_, name).known_end = pod_of(member).container(name).ended_id;
   }
@@ -61,7 +62,7 @@ void PodCluster::poll_pods() {
 
 Status PodCluster::check_running(const Member& member) const {
   const Pod pod = pod_of(member);
-  if (!pod.runs(container_)) return not_yet(pod.hindrance(container_));
+  if (!pod.runs(member.container)) return not_yet(pod.hindrance(member.container));
   for (const Companion& more : member.companions) {
     if (!pod.runs(more.name)) return not_yet(pod.hindrance(more.name));
   }
@@ -116,7 +117,7 @@ void PodCluster::greet_agents() const {
 Status PodCluster::meet_agents() {
   MonotonicTime greeted = os::monotonic_now();
   Status met = watch_->wait_until(kPodStartLimit, [&]() -> Status {
-    if (os::monotonic_now() - greeted > seconds(10)) {
+    if (has_agents() && os::monotonic_now() - greeted > seconds(10)) {
       greet_agents();
       greeted = os::monotonic_now();
     }
@@ -135,6 +136,7 @@ Status PodCluster::meet_agents() {
     }
     return all;
   });
+  if (!has_agents()) return met;
   if (met.ok()) met = tell_agents("PUT", "/peers", peers_body(endpoints_));
   return met.ok() ? check_agents() : met;
 }
@@ -181,11 +183,11 @@ void PodCluster::poll() {
   poll_pods();
   for (Member& member : members_) {
     const Pod pod = pod_of(member);
-    append_lines(log_of(member, "agent"), member.agent_log.take(pod, member.agent));
-    const std::vector<std::string> lines = member.node_log.take(pod, container_);
+    if (has_agents()) append_lines(log_of(member, "agent"), member.agent_log.take(pod, member.agent));
+    const std::vector<std::string> lines = member.node_log.take(pod, member.container);
     append_lines(log_of(member, "node"), lines);
     for (const std::string& line : lines) on_node_line(member, line);
-    note_end(member, pod, container_, member.known_end);
+    note_end(member, pod, member.container, member.known_end);
     for (Companion& more : member.companions) {
       append_lines(log_of(member, "node-" + more.name), more.log.take(pod, more.name));
       note_end(member, pod, more.name, more.known_end);
@@ -207,6 +209,13 @@ void PodCluster::note_end(const Member& member, const Pod& pod, const std::strin
   std::string stopped = options_.attach.empty() ? "" : printable(why_stopped(api_, pod, container));
   if (!outside && stopped.empty() && !options_.attach.empty() && may_be_stopped_unseen(api_, pod, container))
     stopped = "a crash or the liveness probe (the pod's events are incomplete and do not say which)";
+  const bool is_own_exit = stopped.empty() && (node.exit_code == 0 || !outside) &&
+                           node.end_reason != "StartError" && node.end_reason != kEndNotKept;
+  if (is_own_exit && !options_.attach.empty() &&
+      std::ranges::count(options_.system.restart_codes, node.exit_code) > 0) {
+    ++restarts_[member.node];
+    return;
+  }
   outside = outside || !stopped.empty() || node.end_reason == "StartError";
   const std::string code = node.end_reason == kEndNotKept
                                ? "an unknown exit code"
@@ -227,7 +236,7 @@ std::vector<NodeId> PodCluster::take_lost() {
   std::vector<NodeId> lost;
   for (Member& member : members_) {
     const Pod pod = pod_of(member);
-    if (const Container& node = pod.container(container_);
+    if (const Container& node = pod.container(member.container);
         node.running && std::exchange(member.node_id, node.id) != node.id)
       member.started = os::monotonic_now();
     if (member.awaited && !find_agent(member).ok()) continue;
@@ -243,7 +252,7 @@ std::vector<NodeId> PodCluster::take_lost() {
 std::optional<MonotonicTime> PodCluster::started_unasked(NodeId node) const {
   const Member& member = members_.at(node.value() - 1);
   // Our own nodes wait for their agents.
-  if (options_.attach.empty() || pod_of(member).container(container_).id != member.node_id)
+  if (options_.attach.empty() || pod_of(member).container(member.container).id != member.node_id)
     return std::nullopt;
   return member.started;
 }
@@ -288,7 +297,7 @@ void PodCluster::drain_logs() {
     const auto lags = [&](const LogStream& log, const std::string& name) {
       return !pod.container(name).id.empty() && !pod.container(name).running && !log.complete();
     };
-    return lags(member.agent_log, member.agent) || lags(member.node_log, container_);
+    return (has_agents() && lags(member.agent_log, member.agent)) || lags(member.node_log, member.container);
   };
   const MonotonicTime end = os::monotonic_now() + seconds(3);
   for (poll(); os::monotonic_now() < end && std::any_of(members_.begin(), members_.end(), is_due); poll())
@@ -296,7 +305,7 @@ void PodCluster::drain_logs() {
 }
 
 std::string PodCluster::log_of(const Member& member, std::string_view what) const {
-  return fmt::format("{}/{}-{}.log", options_.log_directory, what, node_name(member.node));
+  return fmt::format("{}/{}-{}.log", options_.log_directory, what, options_.name_of(member.node));
 }
 
 std::string PodCluster::log_end(const Member& member, std::string_view what) {
@@ -307,10 +316,23 @@ std::string PodCluster::log_end(const Member& member, std::string_view what) {
 std::vector<std::string> PodCluster::logs() const {
   std::vector<std::string> all;
   for (const Member& member : members_) {
-    all.insert(all.end(), {log_of(member, "agent"), log_of(member, "node")});
+    if (has_agents()) all.push_back(log_of(member, "agent"));
+    all.push_back(log_of(member, "node"));
     for (const Companion& more : member.companions) all.push_back(log_of(member, "node-" + more.name));
   }
   return all;
+}
+
+void SupervisedPods::on_node_line(Member& member, const std::string& line) {
+  if (is_restart_line(line)) ++restarts_[member.node];
+  const std::string log = log_of(member, "node");
+  std::optional<NodeDeath> death = replica_end_in_line(member.node, line, log);
+  if (!death) return;
+  const Pod pod = pod_of(member);
+  if (death->outside && (pod.deleted || pod.uid != member.pod_uid)) return;
+  deaths_.push_back(
+      {member.node,
+       fmt::format("the replica ended with {}; the end of {}:\n{}", death->how, log, os::tail(log)), death});
 }
 
 HttpRequest to_pod_agent(const std::string& address, const std::string& token, const std::string& method,

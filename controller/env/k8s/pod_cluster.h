@@ -24,6 +24,7 @@ class PodCluster : public Cluster, public NodeRuntime {
   [[nodiscard]] const std::string& token() const override { return token_; }
   [[nodiscard]] NodeRuntime* runtime() override { return this; }
   [[nodiscard]] std::vector<Death> deaths() override;
+  [[nodiscard]] std::map<NodeId, std::int64_t> restarts() const override { return restarts_; }
   [[nodiscard]] std::vector<std::string> logs() const override;
 
   Async<Result<Endpoint>> locate(Transport& transport, Endpoint last) override;
@@ -58,6 +59,7 @@ class PodCluster : public Cluster, public NodeRuntime {
 
     NodeId node;
     std::string pod;        ///< changes when the replacement of a pod has another name
+    std::string container;  ///< the node's
     std::string agent;      ///< name of its container
     std::string agent_id;   ///< of the container that the controller speaks to; empty: it is away
     std::string pod_uid;    ///< of the pod that this was in
@@ -75,9 +77,11 @@ class PodCluster : public Cluster, public NodeRuntime {
 
   PodCluster(ClusterOptions options, Access access);
 
-  /// Draws the token and begins to watch these pods, n1 first. `container` and `more`: the node's in each.
+  /// Draws the token and begins to watch these pods, n1 first. `containers`: the node's in each, or one name
+  /// for all. `more`: those that every node has besides.
   [[nodiscard]] Status watch(const std::string& selector, const std::vector<std::string>& pods,
-                             const std::string& container, const std::vector<std::string>& more = {});
+                             const std::vector<std::string>& containers,
+                             const std::vector<std::string>& more = {});
   /// Until all agents run, know each other, and have said that they can do what the plan has.
   [[nodiscard]] Status meet_agents();
   /// Repeats a request to each agent until it says 200.
@@ -111,6 +115,7 @@ class PodCluster : public Cluster, public NodeRuntime {
   std::deque<Member> members_;
   std::vector<Endpoint> endpoints_;
   std::vector<Death> deaths_;  ///< not told yet
+  std::map<NodeId, std::int64_t> restarts_;
   docker::Caretaker caretaker_;
 
  private:
@@ -120,8 +125,27 @@ class PodCluster : public Cluster, public NodeRuntime {
   void note_search(Member& member);
   void note_end(const Member& member, const Pod& pod, const std::string& container, std::string& known_end);
 
-  std::string container_;
   Succession succession_{std::map<std::string, Pod>()};
+};
+
+/// Pods whose programs run under Ordeal's supervisor. The agents end and start those, and Kubernetes brings
+/// pods back by itself.
+class SupervisedPods : public PodCluster {
+ public:
+  [[nodiscard]] bool carries_out(const FaultSpec& /*spec*/) const override { return false; }
+  Async<Status> bring(Transport& /*transport*/, NodeId /*node*/, Condition /*condition*/) override {
+    co_return Status();
+  }
+  Async<Result<ProcessState>> look(Transport& /*transport*/, NodeId /*node*/) override {
+    co_return Error{ErrorCode::kUnsupported, "only the agent can see the node's process"};
+  }
+
+ protected:
+  using PodCluster::PodCluster;
+
+ private:
+  /// The supervisor's pid file is out of reach, but its log says the same.
+  void on_node_line(Member& member, const std::string& line) override;
 };
 
 [[nodiscard]] HttpRequest to_pod_agent(const std::string& address, const std::string& token,

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ctime>
 
 namespace ordeal::env::k8s {
 namespace {
@@ -143,6 +144,13 @@ bool may_be_stopped_unseen(Api& api, const Pod& pod, const std::string& containe
 bool Container::starting() const {
   return !running && end_reason.empty() &&
          (waiting.empty() || waiting == "ContainerCreating" || waiting == "PodInitializing");
+}
+
+bool Container::meets_back_off(WallTime now) const {
+  constexpr std::int64_t kForgottenAfterSeconds = 600;
+  std::tm parts{};
+  if (restarts == 0 || ::strptime(start.c_str(), "%Y-%m-%dT%H:%M:%S", &parts) == nullptr) return false;
+  return now.ns() / seconds(1).ns() - ::timegm(&parts) < kForgottenAfterSeconds;
 }
 
 bool Container::failed_pull() const {

@@ -32,6 +32,8 @@ struct Container {
 
   /// It has never run, and nothing says that it will not.
   [[nodiscard]] bool starting() const;
+  /// It runs, and the kubelet would wait before it starts it again.
+  [[nodiscard]] bool meets_back_off(WallTime now) const;
   /// The last pull of its image failed. The kubelet tries again.
   [[nodiscard]] bool failed_pull() const;
 };

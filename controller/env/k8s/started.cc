@@ -10,7 +10,6 @@
 #include "controller/env/k8s/pod_cluster.h"
 #include "controller/env/k8s/pod_settings.h"
 #include "controller/env/k8s/target.h"
-#include "controller/env/replica_end.h"
 #include "os/percent.h"
 #include "os/process.h"
 
@@ -37,10 +36,10 @@ Status take_down(Api& api, const std::string& name, bool borrowed) {
   return api.remove("persistentvolumeclaims?labelSelector=" + os::percent_encode(run_selector(name)));
 }
 
-class StartedCluster final : public PodCluster {
+class StartedCluster final : public SupervisedPods {
  public:
   StartedCluster(Settings settings, ClusterOptions options, Access access)
-      : PodCluster(std::move(options), std::move(access)),
+      : SupervisedPods(std::move(options), std::move(access)),
         settings_(std::move(settings)),
         borrowed_(!settings_.stateful_set.empty()),
         name_(borrowed_ ? settings_.stateful_set : run_),
@@ -71,18 +70,9 @@ class StartedCluster final : public PodCluster {
                         borrowed_ ? "scale --replicas=0 statefulset" : "delete secret", name_)};
   }
 
-  // The agents end and start the replicas, and Kubernetes brings pods back by itself.
-  [[nodiscard]] bool carries_out(const FaultSpec& /*spec*/) const override { return false; }
-  Async<Status> bring(Transport& /*transport*/, NodeId /*node*/, Condition /*condition*/) override {
-    co_return Status();
-  }
-  Async<Result<ProcessState>> look(Transport& /*transport*/, NodeId /*node*/) override {
-    co_return Error{ErrorCode::kUnsupported, "only the agent can see the node's process"};
-  }
-
  private:
   Status create() {
-    if (Status watched = watch(run_selector(name_), pod_names(name_, 0, options_.nodes), kNodeContainer);
+    if (Status watched = watch(run_selector(name_), pod_names(name_, 0, options_.nodes), {kNodeContainer});
         !watched.ok())
       return watched;
     const auto bundle = make_bundle(name_);
@@ -103,7 +93,7 @@ class StartedCluster final : public PodCluster {
     const auto set = find_idle_stateful_set(api_, name_);
     if (!set.ok()) return set.error();
     keeps_data_ = set->has_claims;
-    Status done = watch(set->selector, pod_names(name_, set->first, options_.nodes), kNodeContainer);
+    Status done = watch(set->selector, pod_names(name_, set->first, options_.nodes), {kNodeContainer});
     if (done.ok()) done = watch_->wait_until_gone(seconds(60));
     if (!done.ok()) return done;
     const auto bundle = make_bundle(set->service);
@@ -233,19 +223,6 @@ class StartedCluster final : public PodCluster {
     return pod.check_image(kInstallContainer);
   }
 
-  /// The supervisor's pid file is out of reach, but its log says the same.
-  void on_node_line(Member& member, const std::string& line) override {
-    const std::string log = log_of(member, "node");
-    std::optional<NodeDeath> death = replica_end_in_line(member.node, line, log);
-    if (!death) return;
-    const Pod pod = pod_of(member);
-    if (death->outside && (pod.deleted || pod.uid != member.pod_uid)) return;
-    deaths_.push_back(
-        {member.node,
-         fmt::format("the replica ended with {}; the end of {}:\n{}", death->how, log, os::tail(log)),
-         death});
-  }
-
   const Settings settings_;
   const bool borrowed_;
   const std::string name_;
@@ -265,6 +242,11 @@ bool refuses_tracing_sidecars(Api& api, const Settings& settings) {
 
 Result<std::unique_ptr<Cluster>> start_stateful_set(const Settings& settings, Access access,
                                                     ClusterOptions options) {
+  if (std::ranges::any_of(options.system.role_images,
+                          [&](const auto& own) { return own.second != options.system.image; }))
+    return invalid_argument(
+        "the roles have different images, but --env k8s starts one StatefulSet. Use --env docker, "
+        "or describe the system with `manifests`");
   auto cluster = std::make_unique<StartedCluster>(settings, std::move(options), std::move(access));
   if (Status status = cluster->set_up(); !status.ok()) return status.error();
   return std::unique_ptr<Cluster>(std::move(cluster));

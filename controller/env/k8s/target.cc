@@ -6,6 +6,8 @@
 #include "controller/env/k8s/pods.h"
 #include "controller/env/k8s/rights.h"
 #include "controller/env/k8s/target_pods.h"
+#include "controller/env/pod_spec.h"
+#include "controller/plan/listed_faults.h"
 #include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
@@ -88,18 +90,18 @@ void add_limits(Target& target, const json::value& pod, const json::value& conta
 }
 
 Status add_container(Target& target, const json::value& pod, const Pod& state, const std::string& called) {
-  const json::value* container = find_named(list_at(pod, "/spec/containers"), called);
-  if (container == nullptr) {
+  const json::value& container = find_container(pod, called);
+  if (container.is_null()) {
     std::vector<std::string> names;
     for (const json::value& other : list_at(pod, "/spec/containers"))
       names.push_back(text_at(other, "/name"));
     return invalid_argument(fmt::format(
         "{} has no container '{}'. Its containers are {}{}", state.name, called, fmt::join(names, ", "),
-        target.pods.empty() ? "" : ". Choose pods that all have the same container"));
+        target.pods.empty() ? "" : ". Leave out the container, so that each pod uses its default one"));
   }
   if (!state.runs(called))
     return invalid_argument(state.hindrance(called) + ". All nodes must be up before a run starts");
-  add_limits(target, pod, *container);
+  add_limits(target, pod, container);
   return {};
 }
 
@@ -144,11 +146,10 @@ Status add_pod(Target& target, std::string_view pod_json) {
         fmt::format("{} uses the host's network (hostNetwork), so a partition would affect the whole "
                     "machine. Give it its own network",
                     name));
-  if (target.container.empty())
-    target.container = text_at(pod, "/metadata/annotations/kubectl.kubernetes.io~1default-container");
-  if (target.container.empty()) target.container = text_at(pod, "/spec/containers/0/name");
+  const std::string container =
+      target.container.empty() ? text_at(default_container(pod), "/name") : target.container;
   const Pod state = parse_pod(pod_json);
-  if (Status added = add_container(target, pod, state, target.container); !added.ok()) return added;
+  if (Status added = add_container(target, pod, state, container); !added.ok()) return added;
   for (const std::string& more : target.more_containers) {
     if (Status added = add_container(target, pod, state, more); !added.ok()) return added;
   }
@@ -160,6 +161,8 @@ Status add_pod(Target& target, std::string_view pod_json) {
           name, agent));
   }
   target.pods.push_back(name);
+  target.containers.push_back(container);
+  target.replicas.push_back(replica_of_pod(pod, target.replicas));
   target.addresses.push_back(state.ipv4);
   return {};
 }
@@ -212,10 +215,11 @@ void heed_quota(Api& api, Target& target) {
 
 Status heed_policy(Api& api, Target& target, const std::string& image) {
   const std::string name = docker::draw_run_name();
-  for (const std::string& pod : target.pods) {
+  for (std::size_t i = 0; i < target.pods.size(); ++i) {
+    const std::string& pod = target.pods[i];
     const auto try_agent = [&](bool traces, bool duplicates) {
       const std::string patch = ephemeral_patch(
-          {name, name, image, {"ordeal-agent"}, traces ? target.container : "", "", duplicates});
+          {name, name, image, {"ordeal-agent"}, traces ? target.containers.at(i) : "", "", duplicates});
       return api.ask({"PATCH", api.path("pods/" + pod + "/ephemeralcontainers?dryRun=All"), patch});
     };
     const bool traces = target.why_no_process.empty();
@@ -248,7 +252,8 @@ FaultSupport support_of(const Target& target) {
       target.why_no_deletion.empty()
           ? "If the container has restarted before, Kubernetes would delay it, so its pod is DELETED and "
             "recreated with the same volumes"
-          : "The second restart takes 10 s, the third 20 s, and later ones take too long for a verdict. "
+          : "The second restart takes 10 s, the third 20 s, and later ones take too long for a verdict, so "
+            "random faults spare a container that has restarted in the last 10 minutes. "
             "Ordeal does not replace the pods instead, because " +
                 target.why_no_deletion;
   support.kinds["kill"] = {true, "Kubernetes restarts the container immediately. " + back_off, {}};
@@ -285,6 +290,21 @@ Status check_pauses(const Target& target, const Plan& plan) {
       fmt::format("Kubernetes restarts {} when it does not respond for about {} (livenessProbe), but the "
                   "plan pauses it for {}. Use shorter pauses, or leave them out (--nemesis partition,kill)",
                   target.pods.front(), to_text(*target.silence_max), to_text(longest)));
+}
+
+bool needs_agents(const Plan& plan) {
+  std::vector<std::string> kinds =
+      plan.random_faults ? plan.random_faults->kinds : std::vector<std::string>();
+  for (const ListedFault& listed : listed_faults(plan)) kinds.push_back(listed.request.fault);
+  return kinds.empty() || !std::ranges::all_of(kinds, [](const std::string& kind) {
+           return fault_traits(kind).is_only_for_attached_pods();
+         });
+}
+
+bool lists_kills(const Plan& plan) {
+  return std::ranges::any_of(listed_faults(plan), [](const ListedFault& listed) {
+    return fault_traits(listed.request.fault).kind == FaultKind::kKill;
+  });
 }
 
 bool strikes_processes(const Plan& plan) {

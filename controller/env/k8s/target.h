@@ -3,6 +3,7 @@
 
 #include "controller/env/fault_support.h"
 #include "controller/env/k8s/api.h"
+#include "controller/plan/components.h"
 
 #include <cstdint>
 #include <optional>
@@ -37,7 +38,9 @@ struct Target {
   std::string selector;           ///< matches at least the pods and their replacements
   std::vector<std::string> pods;  ///< n1 first
   std::vector<std::string> addresses;
-  std::string container;                     ///< the node's
+  std::string container;                     ///< the node's, if --attach names it
+  std::vector<std::string> containers;       ///< the node's in each pod
+  std::vector<Replica> replicas;             ///< each workload is a component
   std::vector<std::string> more_containers;  ///< that kills and pauses hit too
   std::string why_no_replacement;            ///< empty: the fault delete-pod is possible
   std::string why_no_process;                ///< empty: the node is process 1 of its container
@@ -46,6 +49,7 @@ struct Target {
   bool holds_data = false;              ///< a pod has a volume that does not follow it to its replacement
   bool forgets = false;                 ///< what the node writes goes with its container
   bool may_duplicate = true;            ///< no policy refuses NET_RAW
+  Status admits_agents;                 ///< an error: only a plan that needs none can run
   std::optional<Duration> silence_max;  ///< that its liveness probe bears
 };
 /// `what`: "statefulset/NAME", "deployment/NAME" or "pods/SELECTOR", and optionally ":CONTAINER,...". A bare
@@ -65,6 +69,10 @@ void heed_quota(Api& api, Target& target);
 [[nodiscard]] FaultSupport support_of(const Target& target);
 /// kInvalidArgument: Kubernetes would end a pause of the plan by restarting the container.
 [[nodiscard]] Status check_pauses(const Target& target, const Plan& plan);
+/// False: it has faults, and all of them are delete-pod.
+[[nodiscard]] bool needs_agents(const Plan& plan);
+/// Whether it spells out a fault that ends a node. Such a fault is never left out.
+[[nodiscard]] bool lists_kills(const Plan& plan);
 /// Whether the plan needs agents that may trace the node.
 [[nodiscard]] bool strikes_processes(const Plan& plan);
 /// Whether the plan needs agents that may open raw sockets.

@@ -55,7 +55,8 @@ Status judge_workload(const TargetWorkload& workload, const json::value& object,
           fmt::format("Deployment {0} is being rolled out. Wait for `kubectl rollout status deployment/{0}`",
                       workload.name));
   } else if (workload.kind == "StatefulSet") {
-    if (text_at(object, "/spec/podManagementPolicy") != "Parallel") {
+    if (text_at(object, "/spec/podManagementPolicy") != "Parallel" &&
+        number_at(object, "/spec/replicas") != 1) {
       target.ordered = true;
       target.why_no_deletion = "with podManagementPolicy OrderedReady they might not come back";
     }
@@ -236,6 +237,14 @@ Result<TargetText> parse_target(std::string_view what) {
   if (Status good = parse_target_containers(what.substr(colon + 1), text.containers); !good.ok())
     return good.error();
   return text;
+}
+
+Replica replica_of_pod(const json::value& pod, const std::vector<Replica>& before) {
+  const TargetWorkload owner = controller_of(pod);
+  const std::string name = text_at(pod, "/metadata/name");
+  if (!is_component_name(owner.name)) return {name, name};
+  const auto number = std::ranges::count(before, owner.name, &Replica::component) + 1;
+  return {owner.name, owner.kind == "StatefulSet" ? name : replica_name(owner.name, number)};
 }
 
 Rights rights_for_target(std::string_view what) {

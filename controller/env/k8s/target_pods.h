@@ -5,6 +5,7 @@
 #include "controller/env/k8s/rights.h"
 #include "controller/env/k8s/target.h"
 
+#include <boost/json/value.hpp>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,5 +30,8 @@ struct TargetText {
 /// The pods in the API's JSON, n1 first. Sets the target's name, selector and workloads, and what the
 /// workloads say about deleting pods. Errors as of find_target.
 [[nodiscard]] Result<std::vector<std::string>> choose_pods(Api& api, const TargetText& text, Target& target);
+
+/// A pod of a StatefulSet keeps its name. Others are numbered after those `before` them, as web-2.
+[[nodiscard]] Replica replica_of_pod(const boost::json::value& pod, const std::vector<Replica>& before);
 
 }  // namespace ordeal::env::k8s

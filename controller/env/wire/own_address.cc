@@ -5,6 +5,8 @@
 #include <netdb.h>
 #include <sys/socket.h>
 
+#include <arpa/inet.h>
+#include <ifaddrs.h>
 #include <array>
 #include <memory>
 
@@ -25,6 +27,23 @@ std::string own_address_toward(const std::string& address) {
                      ::getnameinfo(found->ai_addr, found->ai_addrlen, text.data(), text.size(), nullptr, 0,
                                    NI_NUMERICHOST) == 0;
   return known ? text.data() : "";
+}
+
+bool is_on_own_network(const std::string& ipv4) {
+  in_addr address{};
+  ifaddrs* all = nullptr;
+  if (::inet_pton(AF_INET, ipv4.c_str(), &address) != 1 || ::getifaddrs(&all) != 0) return false;
+  const auto bits = [](const sockaddr* any) {
+    return reinterpret_cast<const sockaddr_in*>(any)->sin_addr.s_addr;
+  };
+  bool found = false;
+  for (const ifaddrs* each = all; each != nullptr && !found; each = each->ifa_next) {
+    found = each->ifa_addr != nullptr && each->ifa_netmask != nullptr &&
+            each->ifa_addr->sa_family == AF_INET &&
+            ((bits(each->ifa_addr) ^ address.s_addr) & bits(each->ifa_netmask)) == 0;
+  }
+  ::freeifaddrs(all);
+  return found;
 }
 
 }  // namespace ordeal::env

@@ -95,12 +95,17 @@ void add_hit(Target& target, const Hit& hit) {
 
 class HttpCheck {
  public:
-  HttpCheck(const HistoryTable& history, const Settings& settings, std::uint32_t nodes, Duration recovery)
+  HttpCheck(const HistoryTable& history, const Settings& settings, std::uint32_t nodes, Duration recovery,
+            const std::vector<NodeId>& entries)
       : history_(history),
         settings_(settings),
         recovery_(recovery),
         size_(static_cast<std::uint32_t>(history.size())) {
-    for (std::uint32_t n = 1; n <= nodes; ++n) nodes_.push_back(Target{node_name(NodeId(n))});
+    for (std::uint32_t n = 1; n <= nodes; ++n) {
+      if (entries.empty() || std::ranges::count(entries, NodeId(n)) > 0)
+        nodes_.push_back(Target{node_name(NodeId(n))});
+    }
+    has_back_end_ = nodes_.size() < nodes;
   }
 
   Value::Map finish() && {
@@ -118,7 +123,8 @@ class HttpCheck {
     }
     if (violation_)
       return {{"verdict", "invalid"}, {"reason", violation_->why}, {"operations", violation_->offenders}};
-    if (settings_.checks_availability && !faults_.empty() && faults_checked() == 0)
+    if (settings_.checks_availability && settings_.needs_availability && !faults_.empty() &&
+        faults_checked() == 0)
       give_up(
           "availability was not checked, because no fault left a node untouched and asked. Run more nodes or "
           "longer faults, or check only recovery with --set availability=no");
@@ -187,23 +193,28 @@ class HttpCheck {
         const Value* planned = back.find("planned");
         if (node != nullptr && planned != nullptr && *planned == Value(false)) node->disturbed = true;
       }
-      Target* node = node_named(name_in(value.find("node")));
-      if (node != nullptr && history_.f_text(i) == "killed") node->disturbed = true;
+      if (history_.f_text(i) != "killed") continue;
+      const Target* killed = node_named(name_in(value.find("node")));
+      for (Target& node : nodes_) node.disturbed = node.disturbed || killed == nullptr || killed == &node;
     }
     url_.disturbed = std::ranges::any_of(nodes_, &Target::disturbed);
   }
 
   void read_faults() {
     for (const FaultTime& fault : fault_times(history_)) {
-      const std::set<std::string> names =
-          targeted_by(value_at(fault.line), static_cast<std::uint32_t>(nodes_.size()));
+      const Value value = value_at(fault.line);
+      const std::set<std::string> names = targeted_by(value, static_cast<std::uint32_t>(nodes_.size()));
       const Hit hit{
           {fault.start, fault.end.value_or(size_)},
           fmt::format("the fault {}{}{}", fault.kind, names.empty() ? "" : " of ", fmt::join(names, ","))};
       faults_.push_back({hit, 0});
       kinds_.insert(fault.kind);
-      for (const std::string& name : names) {
-        if (Target* node = node_named(name)) add_hit(*node, hit);
+      const bool is_behind =
+          has_back_end_ &&
+          (value.find("cuts") != nullptr || value.find("links") != nullptr ||
+           std::ranges::any_of(names, [&](const auto& name) { return node_named(name) == nullptr; }));
+      for (Target& node : nodes_) {
+        if (is_behind || names.contains(node.name)) add_hit(node, hit);
       }
     }
   }
@@ -433,7 +444,8 @@ class HttpCheck {
   const Settings& settings_;
   const Duration recovery_;
   const std::uint32_t size_;
-  std::vector<Target> nodes_;
+  std::vector<Target> nodes_;  ///< those that get requests
+  bool has_back_end_ = false;  ///< there are others
   Target url_{"the URL"};
   std::vector<Fault> faults_;
   std::set<std::string> kinds_;
@@ -447,8 +459,8 @@ class HttpCheck {
 }  // namespace
 
 Value::Map check(const HistoryTable& history, const Settings& settings, std::uint32_t nodes,
-                 Duration recovery) {
-  return HttpCheck(history, settings, nodes, recovery).finish();
+                 Duration recovery, const std::vector<NodeId>& entries) {
+  return HttpCheck(history, settings, nodes, recovery, entries).finish();
 }
 
 }  // namespace ordeal::http_system

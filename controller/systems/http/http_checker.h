@@ -11,7 +11,8 @@
 //  its
 //    requests during each fault, and outside of faults.
 //
-// A network fault targets the nodes that it leaves without sound links to a majority.
+// A network fault targets the nodes that it leaves without sound links to a majority. A fault on a node that
+// gets no requests, such as a database, excuses all that do: they may depend on it.
 
 #include "checkers/history_table.h"
 #include "common/time.h"
@@ -19,12 +20,14 @@
 #include "controller/systems/http/http_settings.h"
 
 #include <cstdint>
+#include <vector>
 
 namespace ordeal::http_system {
 
 /// What a checker program prints: `verdict`, `reason`, `operations` and `unchecked`. The reason of a valid
-/// run says what was checked. Requires: history.check_well_formed().
+/// run says what was checked. `entries` get the requests; empty: all nodes do. Requires:
+/// history.check_well_formed().
 [[nodiscard]] Value::Map check(const HistoryTable& history, const Settings& settings, std::uint32_t nodes,
-                               Duration recovery);
+                               Duration recovery, const std::vector<NodeId>& entries = {});
 
 }  // namespace ordeal::http_system

@@ -27,7 +27,7 @@ struct Destination {
 struct Failure {
   std::string error;
   const char* options = "";  ///< that are the likely cause if the very first requests fail
-  bool timed_out = false;
+  bool is_unanswered = false;
 };
 
 Duration timeout_of(const Value& request) {
@@ -64,6 +64,10 @@ Failure failure_of_transfer(CURL* easy, CURLcode code) {
       return {
           fmt::format("cannot connect: {}", cause == 0 ? "no route" : std::strerror(static_cast<int>(cause))),
           "port and https"};
+    case CURLE_GOT_NOTHING:
+    case CURLE_PARTIAL_FILE:
+    case CURLE_RECV_ERROR:
+      return {curl_easy_strerror(code), "port and https", true};
     case CURLE_COULDNT_RESOLVE_HOST:
       return {"the host name is unknown", "hostname and url"};
     case CURLE_PEER_FAILED_VERIFICATION:
@@ -145,15 +149,18 @@ Value::Map Client::answer(const Value& request) {
                                          nodes == nullptr ? std::string() : detail_text(*nodes, node));
   const std::optional<Failure> failure = get(*settings_, to, timeout_of(request));
   if (!failure) return succeeded();
-  return {{"type", failure->timed_out ? "info" : "fail"}, {"error", failure->error}};
+  return {{"type", failure->is_unanswered ? "info" : "fail"}, {"error", failure->error}};
 }
 
 Value::Map Client::set_up(const Value& request) {
   if (!first_setup_) first_setup_ = os::monotonic_now();
   std::vector<Destination> all;
   if (const Value* nodes = request.find("nodes"); nodes != nullptr && nodes->as_map() != nullptr) {
-    for (const auto& [name, address] : *nodes->as_map())
-      all.push_back(destination_of_node(*settings_, name, detail_text(*nodes, name)));
+    const std::vector<std::string> entries = detail_texts(request, "entries");
+    for (const auto& [name, address] : *nodes->as_map()) {
+      if (entries.empty() || std::ranges::count(entries, name) > 0)
+        all.push_back(destination_of_node(*settings_, name, detail_text(*nodes, name)));
+    }
   }
   if (!settings_->url.empty()) all.push_back(destination_of_url(*settings_));
   for (const Destination& to : all) {

@@ -74,8 +74,10 @@ Status run_checker(const std::vector<std::string>& options) {
     if (Status added = history.add(*op); !added.ok()) return added;
   }
   if (Status formed = history.check_well_formed(); !formed.ok()) return formed;
+  const Result<std::vector<NodeId>> entries = parse_node_list(os::variable("ORDEAL_ENTRY_NODES"));
   const Value verdict(check(history, *settings, static_cast<std::uint32_t>(*nodes),
-                            milliseconds(static_cast<std::int64_t>(*recovery_ms))));
+                            milliseconds(static_cast<std::int64_t>(*recovery_ms)),
+                            entries.ok() ? *entries : std::vector<NodeId>()));
   fmt::print("{}\n", print_json(verdict));
   return {};
 }

@@ -109,6 +109,10 @@ Advice read_option(const std::string& name, const std::string& value, Settings& 
   }
   if (name == "https") return read_switch(value, settings.https);
   if (name == "verify") return read_switch(value, settings.verifies);
+  if (name == "availability" && value == "if-replicated") {
+    settings.needs_availability = false;
+    return std::nullopt;
+  }
   if (name == "availability") return read_switch(value, settings.checks_availability);
   if (name == "wait") return read_length(value, settings.wait);
   if (name == "outage") return read_length(value, settings.outage);

@@ -32,6 +32,7 @@ struct Settings {
   Duration wait = seconds(10);  ///< for the first good answers
 
   bool checks_availability = true;
+  bool needs_availability = true;  ///< a run in which it could not be checked is unknown
   Duration outage = seconds(3);
   std::uint32_t success = 950;
 

@@ -38,7 +38,7 @@ class Checker(unittest.TestCase):
     """Histories of 30 s, in which each of three nodes is asked ten times a second. Recovery may take 5 s."""
 
     def expect(self, verdict: str, phrase: str, faults: list[Fault], fails: Callable[[str, float], bool],
-               *options: str, nodes: int = 3, error: str = "HTTP status 500") -> None:
+               *options: str, nodes: int = 3, error: str = "HTTP status 500", entries: str = "") -> None:
         events: list[tuple[float, Json]] = []
         for number, (start, end, kind, value) in enumerate(faults):
             for at, verb in (start, "start"), (end, "stop"):
@@ -53,7 +53,8 @@ class Checker(unittest.TestCase):
                 events += [(at, {**op, "type": "invoke"}), (at + 0.01, {**op, **outcome})]
         events.sort(key=lambda event: event[0])
         history = [{"index": i, "time": round(at * 1e9), **op} for i, (at, op) in enumerate(events)]
-        answer = program("check", options, history, ORDEAL_NODES=str(nodes), ORDEAL_RECOVERY_MS="5000")[0]
+        answer = program("check", options, history, ORDEAL_NODES=str(nodes), ORDEAL_RECOVERY_MS="5000",
+                         ORDEAL_ENTRY_NODES=entries)[0]
         self.assertEqual(answer["verdict"], verdict, answer)
         unchecked = "".join(f"\nnot checked: {text}" for text in answer.get("unchecked", []))
         self.assertIn(phrase, answer["reason"] + unchecked)
@@ -65,6 +66,12 @@ class Checker(unittest.TestCase):
         self.expect("valid", "the slowest took 4.5s (n2)", fault, lambda n, at: n == "n2" and 5 < at < 14.5)
         self.expect("invalid", "n2 did not recover", fault, lambda n, at: n == "n2" and 5 < at < 15.5)
         self.expect("invalid", "n2 did not recover", fault, lambda n, at: n == "n2" and 5 < at)
+
+    def test_a_fault_behind_the_entries_excuses_them_until_they_must_have_recovered(self) -> None:
+        for verdict, phrase, end, fault in (("valid", "", 12, "n4"), ("invalid", "n1 did not recover", 16, "n4"),
+                                            ("invalid", "during the fault kill of n2", 12, "n2")):
+            self.expect(verdict, phrase, [kill(5, 10, fault)], lambda n, at: n == "n1" and 5 < at < end,
+                        "availability=if-replicated", nodes=4, entries="n1,n2,n3")
 
     def test_one_answer_ends_the_excuse(self) -> None:
         self.expect("invalid", "n2 gave no good answer", [kill(5, 10, "n2")],
@@ -232,6 +239,29 @@ def first_is_down():
         except OSError:
             return False""")
         self.finish(self.start_run(), 1, "n2 failed", "during the fault kill of n1 (HTTP status 500)")
+
+    def test_a_clean_stop_must_finish_accepted_requests(self) -> None:
+        self.write("server.py", """import http.server, signal, sys, threading, time
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        time.sleep(0.4)
+        self.wfile.write(b"HTTP/1.0 200 OK\\r\\nContent-Length: 0\\r\\n\\r\\n")
+server = http.server.ThreadingHTTPServer((sys.argv[1], int(sys.argv[2])), Handler)
+server.daemon_threads = False
+def leave(*_):
+    server.socket.close()
+    sys.exit(0)
+if "drains" in open(__file__ + ".mode").read():
+    signal.signal(signal.SIGTERM, leave)
+server.serve_forever(0.05)
+""")
+        (self.top / "plan.yaml").write_text(json.dumps({
+            "version": 1, "nodes": 2, "time_limit": "4s", "load": {"concurrency": 18, "rate": 40},
+            "expect": {"operations": 1, "drain": True},
+            "faults": {"events": [{"at": "1500ms", "for": "200ms", "fault": "shutdown", "target": "all"}]}}))
+        for mode, code, phrase in ("exits", 1, "cut off"), ("drains", 0, "the clean stops finished all"):
+            self.write("server.py.mode", mode)
+            self.finish(self.start_run("--set", "availability=no"), code, phrase)
 
     def test_a_wrong_path_or_port_is_an_error(self) -> None:
         self.finish(self.start_run("--set", "path=/helth", "--set", "wait=5s"), 254, "HTTP status 404",

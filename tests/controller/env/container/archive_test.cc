@@ -29,6 +29,14 @@ TEST(DockerArchive, TarReadsWhatWasAdded) {
   EXPECT_THAT(listed->text, HasSubstr("usr/sbin/iptables -> /usr/sbin/xtables-nft-multi"));
 }
 
+TEST(DockerArchive, ACopiedEntryKeepsLongNamesAndLargeOwners) {
+  Archive archive;
+  const std::string name(300, 'n');
+  archive.add_entry({'2', "/a/" + name, name, 0777, 1'000'000'000, 7}, "");
+  const auto listed = os::run_command({"tar", "--numeric-owner", "-tvf", "-"}, std::move(archive).finish());
+  EXPECT_THAT(listed.value().text, testing::MatchesRegex("l[rwx]* 1000000000/7 .* a/n{300} -> n{300}\n"));
+}
+
 TEST(DockerArchive, APathThatTheFormatCannotSayIsRefused) {
   Archive archive;
   EXPECT_EQ(archive.add_file("/" + std::string(101, 'x'), "").error().code, ErrorCode::kUnsupported);

@@ -3,6 +3,7 @@
 #include "controller/env/k8s/target.h"
 
 #include "controller/env/k8s/bundle.h"
+#include "controller/env/k8s/pods.h"
 #include "controller/env/replica_end.h"
 #include "tests/paths.h"
 #include "tests/support/program.h"
@@ -32,6 +33,23 @@ TEST(KubernetesTarget, NoFaultReachesThePodsMachine) {
   ASSERT_TRUE(add_pod(target, pod_with(R"("hostPID":true)")).ok());
   for (const char* fault : {"kill", "pause"})
     EXPECT_THAT(complaint(support_of(target).check(fault, "")), HasSubstr("hostPID"));
+}
+
+TEST(KubernetesTarget, OnlyARecentRestartMeetsTheBackOff) {
+  Container container;
+  container.start = "1970-01-01T00:01:00Z";
+  EXPECT_FALSE(container.meets_back_off(WallTime(seconds(100).ns())));
+  container.restarts = 1;
+  EXPECT_TRUE(container.meets_back_off(WallTime(seconds(100).ns())));
+  EXPECT_FALSE(container.meets_back_off(WallTime(seconds(700).ns())));
+}
+
+TEST(KubernetesTarget, OnlyDeletingPodsNeedsNoAgent) {
+  Plan plan;
+  plan.fault_events.emplace_back().request.fault = "delete-pod";
+  EXPECT_FALSE(needs_agents(plan));
+  plan.random_faults.emplace().kinds = {"delete-pod", "pause"};
+  EXPECT_TRUE(needs_agents(plan));
 }
 
 TEST(KubernetesTarget, APodThatHoldsDataIsNeverDeleted) {

@@ -1,0 +1,167 @@
+#include "controller/campaign/new_system.h"
+
+#include "common/user_text.h"
+#include "controller/campaign/shipped_files.h"
+#include "controller/store/store.h"
+#include "controller/systems/application/read_application.h"
+#include "os/files.h"
+#include "workloads/options.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <climits>
+#include <map>
+#include <tuple>
+
+namespace ordeal::campaign {
+namespace {
+
+namespace fs = std::filesystem;
+using SourceKind = ApplicationSource::Kind;
+using FileTexts = std::map<std::string, std::string>;
+
+/// By their names. All are read first, so that a broken installation leaves no half of a folder.
+Result<std::map<std::string, std::string>> read_starter(const std::string& name) {
+  const fs::path starter = fs::path(shipped_systems_folder()) / "starter";
+  std::map<std::string, std::string> files;
+  std::error_code error;
+  for (fs::directory_iterator at(starter, error), end; !error && at != end; at.increment(error)) {
+    if (std::error_code ignored; !at->is_regular_file(ignored)) continue;
+    Result<std::string> text = os::read_file(at->path());
+    if (!text.ok()) return text.error();
+    files[at->path().filename().string()] = *std::move(text);
+  }
+  constexpr std::string_view kNameLine = "\nname: starter\n";
+  std::string& description = files["system.yaml"];
+  const std::size_t line = description.find(kNameLine);
+  if (line == std::string::npos)
+    return Error{ErrorCode::kInternal,
+                 fmt::format("the template in {} is missing. Install Ordeal again", starter.string())};
+  description.replace(line, kNameLine.size(), fmt::format("\nname: {}\n", quoted_yaml(name)));
+  return files;
+}
+
+fs::path whole_path(const fs::path& path) {
+  std::error_code ignored;  // Ignored: writing there reports it.
+  return (fs::weakly_canonical(fs::absolute(path, ignored), ignored) / "").lexically_normal().parent_path();
+}
+
+Status check_vacant(const fs::path& folder) {
+  std::error_code error;
+  const fs::path whole = whole_path(folder);
+  if (!fs::exists(whole, error) || (fs::is_directory(whole, error) && fs::is_empty(whole, error))) return {};
+  return invalid_argument(fmt::format("{} exists and is not an empty folder. Choose another name",
+                                      terminal_text(folder.string(), PATH_MAX)));
+}
+
+Status write_files(const fs::path& folder, const FileTexts& files) {
+  std::error_code error;
+  fs::create_directories(folder, error);
+  if (error) return os::path_error("create", folder, error.value());
+  for (const auto& [name, text] : files) {
+    if (Status written = os::replace_file(folder / name, text); !written.ok()) return written;
+  }
+  return {};
+}
+
+bool is_compose_file(const fs::path& file) {
+  const Result<std::string> bytes = os::read_file(file);
+  const std::string text = "\n" + (bytes.ok() ? to_utf8(*bytes).value_or("") : "");
+  const auto has_key = [&](const char* key) {
+    return text.find(fmt::format("\n{}:", key)) != std::string::npos;
+  };
+  return !has_key("apiVersion") && (has_key("services") || has_key("include"));
+}
+
+Result<ApplicationSource> source_at(fs::path from) {
+  std::error_code error;
+  if (!fs::exists(from, error))
+    return invalid_argument(
+        fmt::format("--from {}: there is no such file or folder", terminal_text(from.string(), PATH_MAX)));
+  from = whole_path(from);
+  if (from.filename() == "Chart.yaml") from = from.parent_path();
+  if (fs::exists(from / "Chart.yaml", error) || from.extension() == ".tgz")
+    return ApplicationSource{SourceKind::kChart, {from}};
+  for (const char* name : {"compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"}) {
+    if (fs::exists(from / name, error)) from /= name;
+  }
+  if (!is_compose_file(from)) return ApplicationSource{SourceKind::kManifests, {from}};
+  ApplicationSource source{SourceKind::kCompose, {from}};
+  // `docker compose up` reads this one too.
+  for (const char* ending : {".override.yaml", ".override.yml"}) {
+    if (const fs::path more = fs::path(from).replace_extension(ending); fs::exists(more, error))
+      source.paths.push_back(more);
+  }
+  return source;
+}
+
+/// The component that looks most like the application's front.
+const env::Component& guess_entry(const std::vector<env::Component>& components) {
+  static constexpr auto kWebPorts = std::to_array<std::uint16_t>({80, 3000, 4000, 5000, 8000, 8080});
+  return *std::ranges::max_element(components, {}, [](const env::Component& component) {
+    const bool speaks_http = !component.path.empty() || std::ranges::count(kWebPorts, component.port) > 0;
+    return std::tuple(!component.is_job, speaks_http && component.is_published, speaks_http,
+                      component.is_published, !component.path.empty(), !component.is_depended_on,
+                      component.port != 0);
+  });
+}
+
+std::string source_line(const ApplicationSource& source, const fs::path& folder) {
+  std::vector<std::string> paths;
+  paths.reserve(source.paths.size());
+  for (const fs::path path : source.paths)
+    paths.push_back(quoted_yaml(path.lexically_relative(folder).string()));
+  const std::string list = paths.size() == 1 ? paths.front() : fmt::format("[{}]", fmt::join(paths, ", "));
+  if (source.kind == SourceKind::kChart) return fmt::format("chart: {{path: {}, values: []}}", list);
+  return fmt::format("{}: {}", source.kind == SourceKind::kCompose ? "compose" : "manifests", list);
+}
+
+std::string application_text(const std::string& name, const std::string& source,
+                             const env::Component& entry) {
+  return fmt::format(
+      "# An application. docs/guides/your-application.md explains this file.\n"
+      "version: 1\nname: {}\n{}\n"
+      "entry: [{}]  # the components that take requests\n\n"
+      "# Without a client, Ordeal sends GET requests, and checks availability and recovery.\n"
+      "options: {{port: {}, path: {}{}{}}}\n\n"
+      "# To check that nothing is lost, adapt client.py, and remove the # from these lines:\n"
+      "# client: [python3, client.py, \"{{{{port}}}}\"]\n"
+      "# workloads: {{set: set-full}}\n",
+      quoted_yaml(name), source, quoted_yaml(entry.name), entry.port,
+      quoted_yaml(entry.path.empty() ? "/" : entry.path),
+      entry.path.empty() ? ", status: 200-499" : ", status: 200-399",
+      entry.uses_tls ? R"(, https: "yes")" : "");
+}
+
+}  // namespace
+
+Status write_starter(const fs::path& folder) {
+  if (Status vacant = check_vacant(folder); !vacant.ok()) return vacant;
+  const auto files = read_starter(report::directory_name(whole_path(folder).filename().string()));
+  return files.ok() ? write_files(folder, *files) : Status(files.error());
+}
+
+Result<NewApplication> write_application(const fs::path& folder, const fs::path& from) {
+  if (Status vacant = check_vacant(folder); !vacant.ok()) return vacant.error();
+  const Result<ApplicationSource> source = source_at(from);
+  if (!source.ok()) return source.error();
+  const std::string name = report::directory_name(whole_path(folder).filename().string());
+  const Result<env::Application> application = env::read_application(*source, "/", name);
+  if (!application.ok()) return application.error();
+  const Result<std::string> client =
+      os::read_file(fs::path(shipped_systems_folder()) / "application-client.py");
+  if (!client.ok()) return Error{ErrorCode::kInternal, client.error().message + ". Install Ordeal again"};
+  env::Component entry = guess_entry(application->components);
+  if (entry.port == 0) entry.port = 80;
+  const std::string text = application_text(name, source_line(*source, whole_path(folder)), entry);
+  if (Status written = write_files(folder, {{"system.yaml", text}, {"client.py", *client}}); !written.ok())
+    return written.error();
+  return NewApplication{application->environment, entry.name,
+                        fmt::format("{} at port {}", entry.path.empty() ? "/" : entry.path, entry.port),
+                        application->refusal};
+}
+
+}  // namespace ordeal::campaign

@@ -1,0 +1,25 @@
+#pragma once
+// `ordeal init`: writes the folder of a new system.
+
+#include "common/result.h"
+
+#include <filesystem>
+#include <string>
+
+namespace ordeal::campaign {
+
+/// A copy of the template. kInvalidArgument: the folder exists and is not empty.
+[[nodiscard]] Status write_starter(const std::filesystem::path& folder);
+
+struct NewApplication {
+  std::string environment;
+  std::string entry;    ///< the component that was guessed
+  std::string request;  ///< "/live at port 8080"
+  std::string refusal;  ///< why it cannot run as it is; empty: it can
+};
+/// A system that points to `from`: a compose file, a chart, manifests, or the folder of one of those. Errors
+/// as above, and those of its tools.
+[[nodiscard]] Result<NewApplication> write_application(const std::filesystem::path& folder,
+                                                       const std::filesystem::path& from);
+
+}  // namespace ordeal::campaign

@@ -1,0 +1,83 @@
+#include "controller/env/application.h"
+
+#include "controller/env/beside.h"
+#include "controller/env/faults/runtime.h"
+#include "os/json.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <map>
+
+namespace ordeal::env {
+
+std::vector<Replica> Application::replicas() const {
+  std::vector<Replica> all;
+  for (const Component& component : components) {
+    for (std::uint32_t number = 1; !component.is_job && number <= component.replicas; ++number)
+      all.push_back({component.name, replica_name(component.name, number), component.grace});
+  }
+  return all;
+}
+
+std::vector<std::string> supervisor_prefix(const Supervised& how) {
+  std::vector<std::string> words = {how.programs + "/ordeal-supervisor", "--container", how.site.pid_file,
+                                    fmt::format("stop={}", how.stop_signal)};
+  if (how.restart != RestartPolicy::kNever)
+    words.emplace_back(how.restart == RestartPolicy::kAlways ? "restart=always" : "restart=on-failure");
+  if (how.preloads) {
+    for (const std::string& variable : shim_environment(how.programs + "/libordeal_shim.so", how.site))
+      words.push_back("env=" + variable);
+  }
+  words.emplace_back("--");
+  return words;
+}
+
+std::vector<std::string> confinement_flags(const std::vector<std::string>& allowed) {
+  std::vector<std::string> flags = {"--confine"};
+  for (const std::string& remote : allowed) flags.insert(flags.end(), {"--allow", remote});
+  return flags;
+}
+
+bool is_data_path(const std::string& path) {
+  static constexpr auto kOwnFolders = std::to_array<std::string_view>(
+      {"/bin/", "/dev/shm/", "/etc/", "/lib/", "/lib64/", "/opt/ordeal/", "/ordeal/", "/run/", "/sbin/",
+       "/tmp/", "/usr/bin/", "/usr/lib/", "/usr/sbin/", "/var/run/"});
+  const std::string folder = (std::filesystem::path(path) / "").lexically_normal();
+  return folder.starts_with('/') &&
+         std::ranges::none_of(kOwnFolders, [&](std::string_view own) { return own.starts_with(folder); });
+}
+
+Dependencies find_dependencies(Cluster& cluster) {
+  std::map<std::string, std::string> role_at;
+  std::map<NodeId, std::string> role_of;
+  for (const auto& [role, nodes] : cluster.roles()) {
+    for (const std::string& address : cluster.service_addresses(role)) role_at[address] = role;
+    for (const NodeId node : nodes) role_of[node] = role;
+  }
+  for (const Endpoint& endpoint : cluster.endpoints()) {
+    for (const std::string& address : endpoint.addresses()) role_at[address] = role_of[endpoint.node];
+  }
+  Dependencies found;
+  if (cluster.runtime() != nullptr && !cluster.runtime()->has_agents()) return found;
+  const std::vector<HttpAnswer> answers = ask_each_agent(cluster, "GET", "/connections");
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    const boost::json::value root = os::read_json(answers[i].body);
+    const Endpoint& self = cluster.endpoints()[i];
+    const auto add = [&](const char* list, bool calls) {
+      for (const boost::json::value& entry : os::list_at(root, list)) {
+        const auto other = role_at.find(os::text_at(entry, ""));
+        if (other == role_at.end() || std::ranges::count(self.addresses(), other->first) > 0) continue;
+        const std::string& own = role_of[self.node];
+        found.emplace(calls ? own : other->second, calls ? other->second : own);
+      }
+    };
+    add("/callees", true);
+    add("/callers", false);
+  }
+  return found;
+}
+
+}  // namespace ordeal::env

@@ -1,0 +1,76 @@
+#pragma once
+// An application of several images, as its compose file or its Kubernetes objects describe it. The readers
+// are in controller/systems/application. An environment starts a private copy of it for each run.
+
+#include "common/result.h"
+#include "controller/env/cluster.h"
+#include "controller/plan/components.h"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace ordeal::env {
+
+enum class RestartPolicy : std::uint8_t { kNever, kOnFailure, kAlways };
+
+/// A service of a compose file, or a workload of Kubernetes.
+struct Component {
+  std::string name;
+  std::uint32_t replicas = 1;
+  bool is_job = false;  ///< it runs once, and is not a node
+  RestartPolicy restart = RestartPolicy::kNever;
+  Duration grace;
+  std::string image;  ///< empty: it is built
+  /// Its definition, in JSON. It may hold secrets, so it must reach neither the store nor a message.
+  std::string spec;
+
+  // What `ordeal init` guesses the entry from.
+  bool is_published = false;
+  bool is_depended_on = false;
+  std::uint16_t port = 0;  ///< of its HTTP health check, or else the first at which it serves; 0: none
+  std::string path = {};   ///< of that check; empty: it has none
+  bool uses_tls = false;
+};
+
+struct Application {
+  std::string environment;  ///< the name of the Place that can start it
+  std::vector<Component> components;
+  /// The rest, in JSON and as secret: the compose model, or the list of the other Kubernetes objects.
+  std::string shared;
+  std::vector<std::string> allowed = {};       ///< what the copy may reach outside itself
+  std::vector<std::string> notes = {};         ///< how the copy differs from the original, as sentences
+  std::vector<std::string> secret_files = {};  ///< that its definition takes values from
+  std::string refusal = {};                    ///< why no isolated copy can be started; empty: one can
+  /// Reads it again for a namespace, whose name a chart may put into any value. Null for a compose file.
+  std::function<Result<Application>(const std::string& name_space)> for_namespace = nullptr;
+
+  /// The nodes, n1 first.
+  [[nodiscard]] std::vector<Replica> replicas() const;
+};
+
+/// For the copy to become healthy, unless the system declares a longer time.
+inline constexpr Duration kApplicationStartLimit = seconds(180);
+
+/// How a container's own program runs under the supervisor.
+struct Supervised {
+  std::string programs;  ///< the folder in the container that has the supervisor and the shim
+  NodeSite site;
+  RestartPolicy restart = RestartPolicy::kNever;
+  int stop_signal = 0;
+  bool preloads = false;
+};
+/// The words that go before the container's own command.
+[[nodiscard]] std::vector<std::string> supervisor_prefix(const Supervised& how);
+
+/// The agent's flags that keep a node inside the copy.
+[[nodiscard]] std::vector<std::string> confinement_flags(const std::vector<std::string>& allowed);
+/// Whether the agent's container can have a volume at this path, without hiding its own files.
+[[nodiscard]] bool is_data_path(const std::string& path);
+
+/// Who connects to whom at the moment, by the agents. Ignores an agent that does not answer.
+[[nodiscard]] Dependencies find_dependencies(Cluster& cluster);
+
+}  // namespace ordeal::env

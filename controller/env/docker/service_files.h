@@ -1,0 +1,54 @@
+#pragma once
+// The volumes and files of a copy of a compose project. Each volume is fresh and has the run's name. A folder
+// that the project mounts becomes a volume with a copy, and a file is copied into its container.
+
+#include "controller/env/docker/copied_files.h"
+#include "controller/env/docker/service.h"
+
+#include <boost/json/value.hpp>
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace ordeal::env::docker {
+
+// Folders in the containers of a copy.
+inline constexpr const char* kCopyPrograms = "/ordeal/bin";
+inline constexpr const char* kCopyState = "/ordeal/node";  ///< shared by a node and its agent
+
+class ServiceFiles {
+ public:
+  /// `image`: any that the engine has. `model`: the compose model's top level.
+  ServiceFiles(Engine engine, std::string run, Labels labels, std::string image, boost::json::value model)
+      : engine_(std::move(engine)),
+        run_(std::move(run)),
+        labels_(std::move(labels)),
+        image_(std::move(image)),
+        model_(std::move(model)) {}
+
+  /// A volume with the supervisor and the shim from this folder.
+  [[nodiscard]] Result<Mount> programs(const std::string& folder);
+  /// A fresh volume in which any user can write.
+  [[nodiscard]] Result<Mount> state();
+  /// For one container of the service, in the order of Service::volumes. Adds its files to `files`.
+  [[nodiscard]] Result<std::vector<Mount>> mounts_of(const Service& service, CopiedFiles& files);
+
+ private:
+  /// `fill` may be null. Its paths start with kFilled.
+  [[nodiscard]] Result<std::string> make_volume(const std::function<Status(CopiedFiles&)>& fill);
+  [[nodiscard]] Result<std::string> volume_of(const std::string& source);
+  [[nodiscard]] Status add_secrets(const Service& service, const std::string& kind, CopiedFiles& files,
+                                   std::vector<std::string>& paths) const;
+
+  Engine engine_;
+  std::string run_;
+  Labels labels_;
+  std::string image_;
+  boost::json::value model_;
+  std::map<std::string, std::string> volumes_;  ///< by ServiceVolume::source
+  unsigned made_ = 0;
+};
+
+}  // namespace ordeal::env::docker

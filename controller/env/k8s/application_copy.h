@@ -1,0 +1,21 @@
+#pragma once
+// A private copy of an application in a fresh namespace, which goes with the run. application_pods.h says how
+// its pods differ from the original's.
+
+#include "controller/env/cluster.h"
+#include "controller/env/k8s/api.h"
+#include "controller/env/k8s/settings.h"
+
+#include <memory>
+
+namespace ordeal::env::k8s {
+
+/// Asks the API server whether it would create such a namespace. It changes nothing.
+[[nodiscard]] Status try_namespace(Api& api);
+
+/// Returns when the jobs have finished and the pods are ready. Requires: options.system.application, and no
+/// other thread.
+[[nodiscard]] Result<std::unique_ptr<Cluster>> start_application_copy(const Settings& settings, Access access,
+                                                                      ClusterOptions options);
+
+}  // namespace ordeal::env::k8s

@@ -1,0 +1,37 @@
+#pragma once
+// Questions about a pod or a pod template, which both the reader of an application and its environment ask.
+
+#include "os/json.h"
+
+#include <algorithm>
+#include <string>
+
+namespace ordeal::env {
+
+/// A container or a native sidecar of the pod. Null if it has none of this name.
+[[nodiscard]] inline const boost::json::value& find_container(const boost::json::value& pod,
+                                                              const std::string& name) {
+  for (const char* list : {"/spec/containers", "/spec/initContainers"}) {
+    for (const boost::json::value& container : os::list_at(pod, list)) {
+      if (os::text_at(container, "/name") == name) return container;
+    }
+  }
+  return os::part_at(pod, "/spec/containers/-");
+}
+
+/// The one that kubectl takes. Null if the pod has none.
+[[nodiscard]] inline const boost::json::value& default_container(const boost::json::value& pod) {
+  const boost::json::value& named =
+      find_container(pod, os::text_at(pod, "/metadata/annotations/kubectl.kubernetes.io~1default-container"));
+  return named.is_null() ? os::part_at(pod, "/spec/containers/0") : named;
+}
+
+[[nodiscard]] inline bool selects_pod(const boost::json::value& service, const boost::json::value& pod) {
+  const boost::json::object& selector = os::object_at(service, "/spec/selector");
+  const boost::json::object& labels = os::object_at(pod, "/metadata/labels");
+  return !selector.empty() && std::ranges::all_of(selector, [&](const auto& wanted) {
+    return labels.contains(wanted.key()) && labels.at(wanted.key()) == wanted.value();
+  });
+}
+
+}  // namespace ordeal::env

@@ -1,0 +1,181 @@
+#include "controller/plan/components.h"
+
+#include "common/user_text.h"
+#include "controller/plan/system_kind.h"
+#include "nemesis/faults/client.h"
+#include "nemesis/faults/targets.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace ordeal {
+namespace {
+
+/// A text of a plan that may name nodes.
+struct NamingText {
+  std::string path;
+  std::string* text;
+  const char* example;
+};
+
+std::vector<NamingText> naming_texts(Plan& plan) {
+  std::vector<NamingText> texts;
+  for (std::size_t i = 0; i < plan.standing_faults.size(); ++i)
+    texts.push_back({fmt::format("faults.standing[{}].target", i), &plan.standing_faults[i].target, "one"});
+  for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
+    FaultEvent& event = plan.fault_events[i];
+    const std::string path = fmt::format("faults.events[{}]", i);
+    texts.push_back({path + ".target", &event.request.target, event.rolling ? "n1" : "one"});
+    if (event.trigger) texts.push_back({path + ".node", &event.trigger->node, ""});
+  }
+  if (!plan.random_faults) return texts;
+  for (std::string& target : plan.random_faults->targets)
+    texts.push_back({"faults.random.targets", &target, "one"});
+  return texts;
+}
+
+/// Each word of a list of nodes or links, with the separator that follows it.
+std::vector<std::pair<std::string, std::string>> split_target(std::string_view text) {
+  std::vector<std::pair<std::string, std::string>> words;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find_first_of(",>"), text.size());
+    std::string word(text.substr(0, end));
+    std::erase(word, ' ');
+    words.emplace_back(std::move(word), text.substr(end, 1));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return words;
+}
+
+/// The words that plans have always had keep their meaning.
+bool is_own_name(const std::string& word) {
+  return !word.empty() && names_nodes(word) && !targets_clients(word) && word != kThatNode &&
+         word != "candidate" && word != "learner" && parse_node_name(word) == kNoNode;
+}
+
+bool has_own_name(const std::string& text) {
+  return std::ranges::any_of(split_target(text), [](const auto& word) { return is_own_name(word.first); });
+}
+
+using NameTable = std::map<std::string, std::string, std::less<>>;
+
+NameTable name_table(const std::vector<Replica>& replicas) {
+  NameTable names;
+  for (std::uint32_t i = 0; i < replicas.size(); ++i) {
+    std::string& nodes = names[replicas[i].component];
+    nodes += (nodes.empty() ? "" : ",") + node_name(NodeId(i + 1));
+  }
+  for (std::uint32_t i = 0; i < replicas.size(); ++i)
+    names.try_emplace(replicas[i].name, node_name(NodeId(i + 1)));
+  return names;
+}
+
+std::optional<PlanProblem> resolve_text(const NameTable& names, const NamingText& naming) {
+  const bool is_links = naming.text->find('>') != std::string::npos;
+  std::string resolved;
+  for (const auto& [word, separator] : split_target(*naming.text)) {
+    const auto found = is_own_name(word) ? names.find(word) : names.end();
+    if (is_own_name(word) && found == names.end()) {
+      std::vector<std::string_view> known = target_names();
+      for (const auto& name : names) known.emplace_back(name.first);
+      return PlanProblem{naming.path, fmt::format("has '{}'; allowed: {}{}", terminal_text(word),
+                                                  fmt::join(known, ", "), did_you_mean(word, known))};
+    }
+    if (is_links && found != names.end() && found->second.find(',') != std::string::npos)
+      return PlanProblem{naming.path,
+                         fmt::format("has a link with {0}, which has several replicas. Name one, "
+                                     "or write `to: {0}`",
+                                     word)};
+    resolved += (found == names.end() ? word : found->second) + separator;
+  }
+  *naming.text = resolved;
+  return std::nullopt;
+}
+
+/// A component stays, because it may have further addresses. The environment looks those up.
+void resolve_remote(const std::vector<Replica>& replicas, std::string& to) {
+  const std::string name = to.substr(0, to.find(':'));
+  const auto replica = std::ranges::find(replicas, name, &Replica::name);
+  if (replica == replicas.end() || std::ranges::count(replicas, name, &Replica::component) > 0) return;
+  const bool is_alone = std::ranges::count(replicas, replica->component, &Replica::component) == 1;
+  const NodeId node(static_cast<std::uint32_t>(replica - replicas.begin() + 1));
+  to.replace(0, name.size(), is_alone ? replica->component : node_name(node));
+}
+
+void add_network_faults(const std::string& kind, const Dependencies& dependencies,
+                        std::vector<FaultRequest>& deck) {
+  const bool cuts = fault_traits(kind).kind == FaultKind::kPartition;
+  for (const auto& [from, to] : dependencies) {
+    FaultRequest request{kind, cuts ? "" : "delay", from == to ? "one" : "all"};
+    request.role = from;
+    request.to = to;
+    deck.push_back(request);
+    request.reject = true;
+    if (cuts) deck.push_back(request);
+  }
+}
+
+}  // namespace
+
+bool is_component_name(std::string_view name) {
+  constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+  return !name.empty() && name.find_first_not_of(kAllowed) == std::string_view::npos;
+}
+
+std::string replica_name(const std::string& component, std::size_t number) {
+  return fmt::format("{}-{}", component, number);
+}
+
+Roles roles_in_use(const Plan& plan) {
+  Roles roles = plan.system.roles;
+  for (auto& [role, nodes] : roles)
+    std::erase_if(nodes, [&](NodeId node) { return node.value() > plan.nodes; });
+  return roles;
+}
+
+std::optional<PlanProblem> resolve_names(const std::vector<Replica>& replicas, Plan& plan) {
+  if (replicas.empty()) return std::nullopt;
+  const NameTable names = name_table(replicas);
+  for (const NamingText& naming : naming_texts(plan)) {
+    if (!has_own_name(*naming.text)) continue;
+    if (auto problem = resolve_text(names, naming)) return problem;
+  }
+  for (FaultRequest& request : plan.standing_faults) resolve_remote(replicas, request.to);
+  for (FaultEvent& event : plan.fault_events) resolve_remote(replicas, event.request.to);
+  return std::nullopt;
+}
+
+Plan with_example_names(Plan plan) {
+  if (!system_kind(plan).has_folder) return plan;
+  for (const NamingText& naming : naming_texts(plan)) {
+    if (has_own_name(*naming.text)) *naming.text = naming.example;
+  }
+  return plan;
+}
+
+std::vector<FaultRequest> deck_of(const Plan& plan, const Roles& roles, const Dependencies& dependencies) {
+  ORDEAL_CHECK(plan.random_faults.has_value());
+  const RandomFaults& random = plan.random_faults.value();
+  std::vector<FaultRequest> deck;
+  for (const std::string& kind : random.kinds) {
+    const FaultKind drawn = fault_traits(kind).kind;
+    if (drawn == FaultKind::kPartition || drawn == FaultKind::kPackets) {
+      add_network_faults(kind, dependencies, deck);
+      continue;
+    }
+    for (const FaultRequest& request : fitting_requests(random, kind, plan.nodes)) {
+      if (names_nodes(request.target)) {
+        deck.push_back(request);
+        continue;
+      }
+      for (const auto& [role, nodes] : roles) deck.emplace_back(request).role = role;
+    }
+  }
+  if (!random.role.empty())
+    std::erase_if(deck, [&](const FaultRequest& card) { return card.role != random.role; });
+  return deck;
+}
+
+}  // namespace ordeal

@@ -1,0 +1,174 @@
+#include "controller/report/application_section.h"
+
+#include "controller/report/encode.h"
+#include "controller/report/wording.h"
+#include "controller/svg/svg.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+namespace ordeal::report {
+namespace {
+
+constexpr double kBoxWidth = 170;
+constexpr double kBoxHeight = 52;
+constexpr double kColumnStep = 330;
+constexpr double kRowStep = 110;
+constexpr double kGraphMargin = 16;
+constexpr std::size_t kBoxCharacters = 26;
+
+bool has_any_of(const ComponentInfo& component, const std::vector<NodeId>& nodes) {
+  return std::ranges::find_first_of(component.nodes, nodes) != component.nodes.end();
+}
+
+/// `remote` is as in a plan: "db", "db:5432" or "n1".
+bool is_named_by(const ComponentInfo& component, const std::string& remote) {
+  const std::string host = remote.substr(0, remote.find(':'));
+  return component.name == host || has_any_of(component, {parse_node_name(host)});
+}
+
+bool has_met(const RunInfo& info, const ApplicationPart& part, const FaultRecord& fault) {
+  if (!fault.began || is_idle_on_links(fault) || !has_any_of(*part.component, fault.nodes)) return false;
+  const auto far_end = std::ranges::find_if(
+      info.components, [&](const ComponentInfo& other) { return is_named_by(other, fault.remote); });
+  return part.to == (far_end == info.components.end() ? "" : far_end->name);
+}
+
+std::string fault_word(const FaultRecord& fault) {
+  if (fault.remote.empty()) return fault.kind;
+  return fault.reject ? "reject" : fault.traits().cuts_links ? "cut" : fault.shape;
+}
+
+struct GraphPoint {
+  double x = 0;
+  double y = 0;
+};
+
+/// Each component stands to the right of those that connect to it, as far as cycles allow.
+std::map<std::string, GraphPoint> place_components(const std::vector<ComponentInfo>& components) {
+  std::map<std::string, std::size_t> column;
+  const auto walk = [&](const auto& self, const ComponentInfo& from, std::vector<std::string> path) -> void {
+    if (column.contains(from.name) && column[from.name] >= path.size()) return;
+    column[from.name] = path.size();
+    path.push_back(from.name);
+    for (const ComponentInfo& to : components) {
+      if (std::ranges::count(from.connects_to, to.name) > 0 && std::ranges::count(path, to.name) == 0)
+        self(self, to, path);
+    }
+  };
+  for (const bool entries : {true, false}) {
+    for (const ComponentInfo& component : components) {
+      if (component.is_entry == entries) walk(walk, component, {});
+    }
+  }
+  std::map<std::size_t, int> rows;
+  std::map<std::string, GraphPoint> corners;
+  for (const auto& [name, at] : column)
+    corners[name] = {kGraphMargin + kColumnStep * static_cast<double>(at),
+                     kGraphMargin + kRowStep * rows[at]++};
+  return corners;
+}
+
+std::string faults_words(const ApplicationPart& part) {
+  return part.faults.empty() ? "no fault" : fmt::format("{}", fmt::join(part.faults, ", "));
+}
+
+std::string draw_component(const ApplicationPart& part, GraphPoint at) {
+  const ComponentInfo& component = *part.component;
+  const std::string replicas = component.nodes.size() > 1 ? fmt::format(" ×{}", component.nodes.size()) : "";
+  const double middle = at.x + kBoxWidth / 2;
+  return svg::group(
+      svg::rect(at.x, at.y, kBoxWidth, kBoxHeight, {component.is_entry ? "entry" : ""}) +
+          svg::text(middle, at.y + 21, clip(component.name, kBoxCharacters - 6) + replicas, {"name"}) +
+          svg::text(middle, at.y + 40, clip(faults_words(part), kBoxCharacters)),
+      svg::Look{part.faults.empty() ? "" : "met"}.titled(part.name() + ": " + faults_words(part)));
+}
+
+std::string draw_connection(const ApplicationPart& part, GraphPoint from, GraphPoint to) {
+  const bool forward = from.x < to.x;
+  // Connections that end at one box arrive at different heights.
+  const double slope = std::clamp((from.y - to.y) / kRowStep, -2.0, 2.0) * 9;
+  const GraphPoint begin{from.x + (forward ? kBoxWidth : 0), from.y + kBoxHeight / 2 - slope};
+  const GraphPoint end{to.x + (forward ? 0 : kBoxWidth), to.y + kBoxHeight / 2 + slope};
+  const double angle = std::atan2(end.y - begin.y, end.x - begin.x);
+  const auto wing = [&](double turn) {
+    return fmt::format("{:.1f} {:.1f}", end.x - 9 * std::cos(angle + turn),
+                       end.y - 9 * std::sin(angle + turn));
+  };
+  // A sloping label stands near its start, away from where two connections cross.
+  const double along = from.y == to.y ? 0.5 : 0.3;
+  return svg::group(
+      svg::path(fmt::format("M{:.1f} {:.1f}L{:.1f} {:.1f}L{}M{:.1f} {:.1f}L{}", begin.x, begin.y, end.x,
+                            end.y, wing(0.4), end.x, end.y, wing(-0.4)),
+                {}) +
+          svg::text(std::lerp(begin.x, end.x, along), std::lerp(begin.y, end.y, along) - 5,
+                    clip(faults_words(part), kBoxCharacters)),
+      svg::Look{part.faults.empty() ? "" : "met"}.titled(part.name() + ": " + faults_words(part)));
+}
+
+std::string draw_application(const RunInfo& info, const std::vector<ApplicationPart>& parts) {
+  const std::map<std::string, GraphPoint> corners = place_components(info.components);
+  GraphPoint size;
+  std::string connections;
+  std::string boxes;
+  for (const ApplicationPart& part : parts) {
+    const GraphPoint at = corners.at(part.component->name);
+    size = {std::max(size.x, at.x + kBoxWidth + kGraphMargin),
+            std::max(size.y, at.y + kBoxHeight + kGraphMargin)};
+    if (part.to.empty()) boxes += draw_component(part, at);
+    if (part.to != part.component->name && corners.contains(part.to))
+      connections += draw_connection(part, at, corners.at(part.to));
+  }
+  return svg::picture(size.x, size.y, "The components, and who connects to whom", connections + boxes,
+                      {"application"});
+}
+
+}  // namespace
+
+std::string ApplicationPart::name() const {
+  return to.empty() ? component->name : fmt::format("{}→{}", component->name, to);
+}
+
+std::vector<ApplicationPart> application_parts(const RunInfo& info, const std::vector<FaultRecord>& faults) {
+  std::vector<ApplicationPart> parts;
+  for (const ComponentInfo& component : info.components) {
+    parts.push_back({&component, "", {}});
+    for (const std::string& to : component.connects_to) parts.push_back({&component, to, {}});
+  }
+  for (ApplicationPart& part : parts) {
+    for (const FaultRecord& fault : faults) {
+      if (has_met(info, part, fault) && std::ranges::count(part.faults, fault_word(fault)) == 0)
+        part.faults.push_back(fault_word(fault));
+    }
+    std::ranges::sort(part.faults);
+  }
+  return parts;
+}
+
+SectionContent application_section(const ReportFacts& facts) {
+  const RunInfo& info = facts.input.info;
+  if (info.components.empty()) return {};
+  const std::vector<ApplicationPart> parts = application_parts(info, facts.faults);
+  std::string rows;
+  for (const ApplicationPart& part : parts) {
+    const bool is_component = part.to.empty();
+    rows += "<tr>" + table_cell("Part", svg::escape_html(part.name())) +
+            table_cell("Replicas", is_component ? node_list_words(part.component->nodes) : "") +
+            table_cell("Faults", svg::escape_html(faults_words(part))) +
+            table_cell("Restarts", is_component ? std::to_string(part.component->restarts) : "") + "</tr>";
+  }
+  return {"The application",
+          fmt::format(
+              R"(<div class="scroll">{}</div><table class="cards"><caption>A thick box takes the requests. )"
+              R"(An arrow is a TCP connection that an agent saw. Restarts are those of the restart )"
+              R"(policy, not of a fault.</caption><thead><tr><th scope="col">Part</th>)"
+              R"(<th scope="col">Replicas</th><th scope="col">Faults</th><th scope="col">Restarts</th>)"
+              R"(</tr></thead><tbody>{}</tbody></table>)",
+              draw_application(info, parts), rows)};
+}
+
+}  // namespace ordeal::report

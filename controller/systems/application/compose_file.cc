@@ -1,0 +1,305 @@
+#include "controller/systems/application/compose_file.h"
+
+#include "common/duration.h"
+#include "common/user_text.h"
+#include "common/yaml/document.h"
+#include "controller/plan/yaml_tree.h"
+#include "controller/systems/application/read_application.h"
+#include "os/files.h"
+#include "os/json.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <boost/json.hpp>
+
+#include <algorithm>
+#include <climits>
+#include <filesystem>
+#include <regex>
+
+namespace ordeal::env {
+namespace {
+
+namespace json = boost::json;
+
+/// `docker compose config` prints a compose file, in which a dollar sign is doubled.
+void unescape_dollars(json::value& value) {
+  if (json::string* text = value.if_string()) {
+    for (std::size_t at = text->find("$$"); at != json::string::npos; at = text->find("$$", at + 1))
+      text->erase(at, 1);
+  } else if (json::array* list = value.if_array()) {
+    std::ranges::for_each(*list, unescape_dollars);
+  } else if (json::object* members = value.if_object()) {
+    for (auto& member : *members) unescape_dollars(member.value());
+  }
+}
+
+RestartPolicy restart_policy_of(const json::value& service) {
+  const std::string condition = os::text_at(service, "/deploy/restart_policy/condition");
+  const std::string policy = condition.empty() ? os::text_at(service, "/restart") : condition;
+  if (policy.starts_with("on-failure")) return RestartPolicy::kOnFailure;
+  return policy == "always" || policy == "unless-stopped" || policy == "any" ? RestartPolicy::kAlways
+                                                                             : RestartPolicy::kNever;
+}
+
+void find_service_port(const json::value& service, Component& component) {
+  component.is_published = !os::list_at(service, "/ports").empty();
+  component.port = static_cast<std::uint16_t>(os::number_at(service, "/ports/0/target"));
+  if (component.port == 0)
+    component.port =
+        static_cast<std::uint16_t>(std::strtoul(os::text_at(service, "/expose/0").c_str(), nullptr, 10));
+  std::string test;
+  for (const json::value& word : os::list_at(service, "/healthcheck/test"))
+    test += os::text_at(word, "") + " ";
+  static const std::regex url(
+      R"(\b(curl|wget|http)\b.*?(https?://)?(localhost|127\.0\.0\.1|0\.0\.0\.0)(:(\d{1,5}))?(/[^\s'"|;&)$]*)?)");
+  constexpr std::size_t kSearchedBytesMax = 2000;  // std::regex recurses for each.
+  test.resize(std::min(test.size(), kSearchedBytesMax));
+  std::smatch found;
+  if (!std::regex_search(test, found, url)) return;
+  component.uses_tls = test.find("https://") != std::string::npos;
+  component.port = static_cast<std::uint16_t>(found[5].matched     ? std::stoul(found[5])
+                                              : component.uses_tls ? 443
+                                                                   : 80);
+  component.path = found[6].matched ? found[6].str() : "/";
+}
+
+/// Why a copy of this file or folder cannot stand in for it. Empty: it can.
+std::string why_not_copied(const std::filesystem::path& source) {
+  const std::string folder = (source / "").lexically_normal();
+  std::error_code ignored;  // Ignored: what is missing becomes an empty folder, as it does in Docker.
+  if (source.extension() == ".sock" || std::filesystem::is_socket(source, ignored))
+    return "a socket of this machine";
+  const auto is_below = [&](const char* top) { return folder.starts_with(top); };
+  const bool is_machines =
+      folder == "/" || folder == "/run/" || folder == "/var/run/" ||
+      std::ranges::any_of(std::array{"/proc/", "/sys/", "/dev/", "/var/lib/docker/"}, is_below);
+  return is_machines && source != "/dev/null" ? "a part of this machine itself" : "";
+}
+
+class ComposeReader {
+ public:
+  ComposeReader(json::value model, const ApplicationSource& source)
+      : model_(std::move(model)), source_(source) {
+    for (const std::string& path : source.paths) {
+      const Result<std::string> text = os::read_file(path);
+      // Ignored if it fails: Compose has read the file, and only line numbers are lost.
+      Result<YamlNode> root = load_yaml(text.ok() ? *text : "", path, {.is_foreign = true});
+      if (root.ok()) files_.push_back(*std::move(root));
+    }
+  }
+
+  Result<Application> read() && {
+    for (const auto& [key, names] : {std::pair("jobs", &source_.jobs), {"leave_out", &source_.left_out}}) {
+      for (const std::string& name : *names) {
+        if (!services().contains(name))
+          return invalid_argument(fmt::format("`{}` in system.yaml has '{}', which is not a service of {}",
+                                              key, terminal_text(name),
+                                              terminal_text(source_.paths.front(), PATH_MAX)));
+      }
+    }
+    for (const auto& service : services()) {
+      if (std::ranges::count(source_.left_out, std::string(service.key())) == 0)
+        add_service(service.key(), service.value());
+    }
+    application_.refusal = refusal_text(refusals_);
+    for (const auto& secret : os::object_at(model_, "/secrets"))
+      keep_secret(os::text_at(secret.value(), "/file"));
+    model_.as_object().erase("services");
+    application_.shared = json::serialize(model_);
+    return std::move(application_);
+  }
+
+ private:
+  [[nodiscard]] const json::object& services() const { return os::object_at(model_, "/services"); }
+
+  /// `path` is such as "services.web.ports[0]". A later file overrides an earlier one.
+  [[nodiscard]] std::string place_of(const std::string& path) const {
+    const auto at = [&](const YamlNode& file, int line) {
+      return fmt::format("{}:{}", terminal_text(file.file.name(), PATH_MAX), line);
+    };
+    for (std::string part = path; part.find('.') != std::string::npos; part.erase(part.find_last_of(".["))) {
+      for (auto file = files_.rbegin(); file != files_.rend(); ++file) {
+        if (const YamlPlace place = find_in_yaml(*file, part); place.found) return at(*file, place.line);
+      }
+    }
+    return terminal_text(source_.paths.front(), PATH_MAX);
+  }
+
+  /// Compose merges and reorders a service's volumes, so they are found by their target.
+  [[nodiscard]] std::string path_of_volume(const std::string& service, const std::string& target) const {
+    for (const YamlNode& file : files_) {
+      const std::vector<YamlNode>& items = file.at("services").at(service).at("volumes").items;
+      for (std::size_t i = 0; i < items.size(); ++i) {
+        const std::string text = fmt::format("{}:", items[i].text);
+        if (items[i].at("target").text == target || text.find(":" + target + ":") != std::string::npos)
+          return fmt::format("volumes[{}]", i);
+      }
+    }
+    return "volumes";
+  }
+
+  void refuse(const std::string& service, const std::string& key, const std::string& what) {
+    refusals_.push_back(fmt::format("{}: {} {}", place_of(fmt::format("services.{}.{}", service, key)),
+                                    terminal_text(service), terminal_text(what, PATH_MAX)));
+  }
+
+  void keep_secret(const std::filesystem::path& file) {
+    if (!file.empty())
+      application_.secret_files.push_back(
+          (std::filesystem::path(source_.paths.front()).parent_path() / file).lexically_normal());
+  }
+
+  void add_service(const std::string& name, const json::value& service) {
+    Component component;
+    component.name = name;
+    for (const char* key : {"/scale", "/deploy/replicas"}) {
+      if (os::part_at(service, key).is_number())
+        component.replicas = static_cast<std::uint32_t>(os::count_at(service, key));
+    }
+    if (component.replicas == 0) return;
+    component.is_job = std::ranges::count(source_.jobs, name) > 0;
+    for (const auto& other : services()) {
+      const json::value& need = os::part_at(other.value(), "/depends_on/" + name);
+      component.is_depended_on = component.is_depended_on || !need.is_null();
+      component.is_job =
+          component.is_job || os::text_at(need, "/condition") == "service_completed_successfully";
+    }
+    component.restart = restart_policy_of(service);
+    const Result<Duration> grace = parse_duration(os::text_at(service, "/stop_grace_period"));
+    component.grace = grace.ok() ? *grace : seconds(10);
+    if (os::part_at(service, "/build").is_null()) component.image = os::text_at(service, "/image");
+    component.spec = json::serialize(service);
+    find_service_port(service, component);
+    check_privileges(name, service);
+    check_files(name, service);
+    note_differences(name, service);
+    application_.components.push_back(std::move(component));
+  }
+
+  void check_privileges(const std::string& name, const json::value& service) {
+    const auto has = [&](const std::string& pointer) {
+      const json::value& part = os::part_at(service, pointer);
+      return !part.is_null() && part != json::value(false) && part != json::value(json::array());
+    };
+    for (const auto& [key, what] : {std::pair("privileged", "is privileged"),
+                                    {"devices", "uses devices of this machine"},
+                                    {"device_cgroup_rules", "uses devices of this machine"},
+                                    {"gpus", "uses devices of this machine"},
+                                    {"use_api_socket", "uses the engine's socket"},
+                                    {"volumes_from", "takes the volumes of another container"},
+                                    {"provider", "is not a container"}}) {
+      if (has(fmt::format("/{}", key))) refuse(name, key, what);
+    }
+    if (has("/deploy/resources/reservations/devices"))
+      refuse(name, "deploy.resources.reservations.devices", "uses devices of this machine");
+    for (const char* key : {"network_mode", "pid", "ipc", "uts", "userns_mode", "cgroup"}) {
+      const std::string mode = os::text_at(service, fmt::format("/{}", key));
+      if (mode == "host")
+        refuse(name, key, fmt::format("shares a namespace with this machine ({}: host)", key));
+      if (mode.starts_with("service:") || mode.starts_with("container:"))
+        refuse(
+            name, key,
+            fmt::format("shares a namespace with another container ({}), but each node needs its own", key));
+    }
+    for (const json::value& capability : os::list_at(service, "/cap_add")) {
+      if (escapes_isolation(os::text_at(capability, "")))
+        refuse(name, "cap_add", fmt::format("has the capability {}", os::text_at(capability, "")));
+    }
+  }
+
+  void check_files(const std::string& name, const json::value& service) {
+    for (const json::value& mount : os::list_at(service, "/volumes")) {
+      const std::string type = os::text_at(mount, "/type");
+      const std::string source = os::text_at(mount, "/source");
+      const std::string key = path_of_volume(name, os::text_at(mount, "/target"));
+      const json::value& volume = os::part_at(model_, "/volumes/" + source);
+      if (type == "bind") {
+        if (const std::string what = why_not_copied(source); !what.empty())
+          refuse(name, key, fmt::format("mounts {}, {}", source, what));
+      } else if (type != "volume" && type != "tmpfs") {
+        refuse(name, key, fmt::format("has a mount of the type {}", type));
+      } else if (os::flag_at(volume, "/external")) {
+        refuse(name, key, fmt::format("mounts the external volume {}", source));
+      } else if (!os::object_at(volume, "/driver_opts").empty()) {
+        refuse(name, key,
+               fmt::format("mounts the volume {}, whose driver options lead outside the copy", source));
+      }
+    }
+    for (const std::string kind : {"secrets", "configs"}) {
+      for (const json::value& use : os::list_at(service, "/" + kind)) {
+        const std::string source = os::text_at(use, "/source");
+        if (os::flag_at(model_, fmt::format("/{}/{}/external", kind, source)))
+          refuse(name, kind, fmt::format("uses {}, which is external", source));
+      }
+    }
+    // The model has the values of these files, but not their names.
+    for (const YamlNode& file : files_) {
+      const YamlNode& listed = file.at("services").at(name).at("env_file");
+      keep_secret(listed.text);
+      for (const YamlNode& item : listed.items) keep_secret(item.is_map() ? item.at("path").text : item.text);
+    }
+  }
+
+  void note_differences(const std::string& name, const json::value& service) {
+    const auto note = [&](std::string_view what) {
+      application_.notes.push_back(fmt::format("{} {}", name, what));
+    };
+    for (const auto& network : os::object_at(service, "/networks")) {
+      if (!os::text_at(network.value(), "/ipv4_address").empty()) note("does not get its fixed address");
+      if (os::flag_at(model_, fmt::format("/networks/{}/external", std::string(network.key()))))
+        note(fmt::format("does not join the external network {}", terminal_text(network.key())));
+    }
+    for (const char* hook : {"post_start", "pre_stop"}) {
+      if (!os::list_at(service, fmt::format("/{}", hook)).empty())
+        note(fmt::format("runs without its {} hook", hook));
+    }
+  }
+
+  json::value model_;
+  const ApplicationSource& source_;
+  std::vector<YamlNode> files_;
+  std::vector<std::string> refusals_;
+  Application application_;
+};
+
+/// The plugin, or else the program of the same code.
+Result<std::vector<std::string>> find_compose() {
+  using Words = std::vector<std::string>;
+  for (const Words& tool : {Words{"docker", "compose"}, Words{"docker-compose"}}) {
+    Words version = tool;
+    version.insert(version.end(), {"version", "--short"});
+    const Result<std::string> said = run_tool({version, ""});
+    // Version 1 cannot print JSON.
+    if (said.ok() && !said->starts_with("1.")) return tool;
+  }
+  return Error{
+      ErrorCode::kUnsupported,
+      "Docker Compose 2 or later is missing. Ordeal reads compose files with `docker compose config`. "
+      "Install Docker's package docker-compose-plugin, or conda-forge's docker-compose"};
+}
+
+}  // namespace
+
+Result<Application> parse_compose_model(const std::string& text, const ApplicationSource& source) {
+  json::value model = os::read_json(text);
+  if (!model.is_object()) return invalid_argument("`docker compose config --format json` did not print JSON");
+  unescape_dollars(model);
+  return ComposeReader(std::move(model), source).read();
+}
+
+Result<Application> read_compose_file(const ApplicationSource& source) {
+  static const Result<std::vector<std::string>> compose = find_compose();
+  if (!compose.ok()) return compose.error();
+  BatchProgram tool{*compose, std::filesystem::path(source.paths.front()).parent_path()};
+  for (const std::string& path : source.paths) tool.command.push_back("--file=" + path);
+  for (const std::string& profile : source.profiles) tool.command.push_back("--profile=" + profile);
+  tool.command.insert(tool.command.end(), {"config", "--format", "json"});
+  for (const auto& [name, value] : source.settings)
+    tool.environment.push_back(fmt::format("{}={}", name, value));
+  const Result<std::string> text = run_tool(tool);
+  if (!text.ok()) return text.error();
+  return parse_compose_model(*text, source);
+}
+
+}  // namespace ordeal::env

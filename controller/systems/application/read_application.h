@@ -1,0 +1,32 @@
+#pragma once
+// Reads an application from the user's own files. The user's own tools parse them: `docker compose config`,
+// `helm template` and `kubectl kustomize`. What a private copy cannot be isolated from is refused.
+
+#include "controller/env/application.h"
+#include "controller/systems/external/batch_program.h"
+#include "controller/systems/external/description.h"
+
+#include <string>
+#include <vector>
+
+namespace ordeal::env {
+
+/// `folder`: where the source's paths start. `name`: of the system, from which a release gets its name.
+/// kUnsupported: a tool is missing. kInvalidArgument: the files are wrong. Application::refusal lists all
+/// that cannot be isolated, each with its file and line.
+[[nodiscard]] Result<Application> read_application(ApplicationSource source, const std::string& folder,
+                                                   const std::string& name);
+
+/// "docker" or "k8s".
+[[nodiscard]] std::string environment_of(ApplicationSource::Kind kind);
+
+/// The standard output of such a tool. kInvalidArgument quotes its complaint.
+[[nodiscard]] Result<std::string> run_tool(const BatchProgram& tool);
+
+/// Whether a container with this capability could change the machine, or its own confinement.
+[[nodiscard]] bool escapes_isolation(std::string capability);
+
+/// For Application::refusal. Each is "FILE:LINE: WHAT".
+[[nodiscard]] std::string refusal_text(const std::vector<std::string>& refusals);
+
+}  // namespace ordeal::env

@@ -1,0 +1,128 @@
+// What a private copy of an application gets and refuses, and the names of its parts. No tool runs here.
+
+#include "controller/plan/components.h"
+#include "controller/systems/application/compose_file.h"
+#include "controller/systems/application/kubernetes_objects.h"
+
+#include <gmock/gmock.h>
+
+namespace ordeal::env {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+Application of_services(const std::string& services, const std::string& rest = "") {
+  return parse_compose_model(R"({"services": {)" + services + "}" + rest + "}",
+                             {ApplicationSource::Kind::kCompose, {"/absent/compose.yaml"}})
+      .value();
+}
+
+Application of_manifests(const std::string& text, const std::vector<std::string>& left_out = {}) {
+  const ApplicationSource source{
+      .kind = ApplicationSource::Kind::kManifests, .paths = {}, .left_out = left_out};
+  return application_of_objects(parse_kubernetes_objects(text, "app.yaml:").value(), source, "copy").value();
+}
+
+/// `pod` stands on line 7.
+std::string deployment_with(const std::string& pod) {
+  return "kind: Deployment\nmetadata: {name: web}\nspec:\n  template:\n    spec:\n"
+         "      containers: [{name: web, image: web}]\n      " +
+         pod + "\n";
+}
+
+TEST(ComposeFile, HonoursReplicasJobsPoliciesAndHealthChecks) {
+  const Application shop = of_services(R"(
+      "migrate": {"image": "m"}, "off": {"image": "o", "scale": 0},
+      "web": {"image": "w", "deploy": {"replicas": 2}, "restart": "on-failure:3", "stop_grace_period": "20s",
+              "depends_on": {"migrate": {"condition": "service_completed_successfully"}},
+              "healthcheck": {"test": ["CMD-SHELL", "curl -f http://localhost:81/up?x=1 || exit 1"]}})");
+  EXPECT_EQ(shop.refusal, "");
+  ASSERT_EQ(shop.replicas().size(), 2U);
+  EXPECT_EQ(shop.replicas()[1].name, "web-2");
+  const Component& web = shop.components.back();
+  EXPECT_EQ(web.restart, RestartPolicy::kOnFailure);
+  EXPECT_EQ(web.grace, seconds(20));
+  EXPECT_EQ(web.port, 81);
+  EXPECT_EQ(web.path, "/up?x=1");
+}
+
+TEST(ComposeFile, RefusesWhatCannotBeIsolated) {
+  const auto mount = [](const std::string& type, const std::string& source) {
+    return R"("volumes": [{"type": ")" + type + R"(", "target": "/x", "source": ")" + source + R"("}])";
+  };
+  const std::string volumes =
+      R"(, "volumes": {"old": {"external": true}, "nfs": {"driver_opts": {"o": "x"}}})";
+  for (const auto& [member, reason] : std::vector<std::pair<std::string, std::string>>{
+           {R"("privileged": true)", "is privileged"},
+           {R"("devices": [{"source": "/dev/kvm"}])", "uses devices"},
+           {R"("network_mode": "host")", "network_mode: host"},
+           {R"("pid": "host")", "pid: host"},
+           {R"("cap_add": ["CAP_NET_ADMIN"])", "has the capability"},
+           {mount("bind", "/var/run/docker.sock"), "a socket"},
+           {mount("bind", "/"), "a part of this machine"},
+           {mount("volume", "old"), "external volume"},
+           {mount("volume", "nfs"), "driver options"}})
+    EXPECT_THAT(of_services(R"("a": {"image": "a", )" + member + "}", volumes).refusal, HasSubstr(reason));
+  EXPECT_EQ(
+      of_services(R"("a": {"image": "a", "privileged": false, )" + mount("bind", "/srv/a") + "}").refusal,
+      "");
+}
+
+TEST(Manifests, RefuseWithTheLine) {
+  for (const auto& [pod, reason] : std::vector<std::pair<std::string, std::string>>{
+           {"hostNetwork: true", "shares a namespace"},
+           {"volumes: [{name: a, hostPath: {path: /srv}}]", "mounts a volume of the type hostPath"},
+           {"volumes: [{name: a, persistentVolumeClaim: {claimName: old}}]", "mounts the existing claim old"},
+           {"volumes: [{name: a, secret: {secretName: key}}]", "needs the Secret key"},
+           {"initContainers: [{name: a, securityContext: {privileged: true}}]", "is privileged"}})
+    EXPECT_THAT(of_manifests(deployment_with(pod)).refusal,
+                HasSubstr("app.yaml:7: Deployment web " + reason));
+  const std::string role = deployment_with("") + "---\nkind: ClusterRole\nmetadata: {name: all}\n";
+  EXPECT_THAT(of_manifests(role).refusal,
+              HasSubstr("app.yaml:9: ClusterRole all belongs to the whole cluster"));
+  EXPECT_EQ(of_manifests(role, {"ClusterRole"}).refusal, "");
+}
+
+TEST(Manifests, LoseWhatLeadsInFromOutside) {
+  const Application copy = of_manifests(deployment_with("") +
+                                        "---\nkind: Service\nmetadata: {name: web}\nspec: {type: "
+                                        "LoadBalancer, ports: [{port: 80, nodePort: 30080}]}\n"
+                                        "---\nkind: Ingress\nmetadata: {name: front}\n");
+  EXPECT_THAT(copy.shared, HasSubstr(R"("port":80)"));
+  for (const char* gone : {"LoadBalancer", "30080", "Ingress"})
+    EXPECT_THAT(copy.shared, Not(HasSubstr(gone)));
+  EXPECT_THAT(copy.notes, ElementsAre("the copy has no Ingress"));
+}
+
+TEST(Components, NamesInAPlanBecomeNodes) {
+  const std::vector<Replica> replicas = {{"db", "db-1"}, {"web", "web-1"}, {"web", "web-2"}};
+  const auto resolved = [&](const std::string& target) {
+    Plan plan;
+    plan.fault_events.emplace_back().request = {"kill", "", target};
+    const std::optional<PlanProblem> problem = resolve_names(replicas, plan);
+    return problem ? problem->message : plan.fault_events.front().request.target;
+  };
+  EXPECT_EQ(resolved("web"), "n2,n3");
+  EXPECT_EQ(resolved("web-2>db"), "n3>n1");
+  EXPECT_EQ(resolved("leader"), "leader");
+  EXPECT_THAT(resolved("web>db"), HasSubstr("several replicas"));
+  EXPECT_THAT(resolved("wbe"), HasSubstr("web-1"));
+}
+
+TEST(Components, RandomFaultsFollowTheDependencies) {
+  Plan plan;
+  plan.nodes = 2;
+  RandomFaults& random = plan.random_faults.emplace();
+  random.kinds = {"partition", "packets", "kill"};
+  random.targets = {"one"};
+  std::vector<std::string> cards;
+  for (const FaultRequest& card : deck_of(plan, {{"db", {NodeId(1)}}, {"web", {NodeId(2)}}}, {{"web", "db"}}))
+    cards.push_back(card.fault + " " + card.role + ">" + card.to + (card.reject ? " reject" : ""));
+  EXPECT_THAT(cards, ElementsAre("partition web>db", "partition web>db reject", "packets web>db", "kill db>",
+                                 "kill web>"));
+}
+
+}  // namespace
+}  // namespace ordeal::env
