@@ -20,6 +20,8 @@ ORDEAL_SYSTEM_PACKAGES=(etcd-server redis-server redis-sentinel postgresql patro
   mariadb-server galera-4 rsync python3-pymysql rabbitmq-server python3-amqp nats-server)
 # An engine of the tests' own, and what its compose project runs. Debian 13 has the client in a package of its own.
 ORDEAL_DOCKER_PACKAGES=(docker.io 'docker-cli?' curl etcd-server)
+# The programs in the images of docs/examples/shop.
+ORDEAL_SHOP_PACKAGES=(busybox-static gosu 'postgresql-15?' python3-psycopg2 python3-redis redis-server)
 # The machines of tests/ssh/lab. Installed without starting the server.
 ORDEAL_SSH_PACKAGES=(openssh-client openssh-server sudo nftables)
 

@@ -1,0 +1,10 @@
+# Applications from a compose file and from a chart. Without root or micromamba they are skipped.
+function(application_test name platform script cases label timeout)
+  add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/with ${platform} python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${cases})
+  set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT ${timeout} SKIP_RETURN_CODE 77 RUN_SERIAL TRUE
+                                          ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal>)
+endfunction()
+
+application_test(compose_test docker compose_test.py Short docker 600)
+application_test(compose_long_test docker compose_test.py Long long 3600)
+application_test(chart_long_test k8s chart_test.py Long long 3600)

@@ -1,0 +1,63 @@
+"""The example shop from its chart. Run it in `with k8s`, with the program in the variable ORDEAL."""
+
+import subprocess
+import tempfile
+import unittest
+
+from shop import ORDEAL, ROOT, LongShop, Shop, shell, wait_for
+
+IMAGE = "k8s-lab.local/ordeal:test"
+OWN = ("kubectl", "--namespace=own")
+ORDERS = ("exec", "db-0", "--", "psql", "-U", "postgres", "-c", "table orders")
+
+
+def setUpModule():
+    with tempfile.TemporaryDirectory() as folder:
+        shell(ORDEAL, "image", "--tag", IMAGE, "--output", f"{folder}/ordeal.tar")
+        shell("bash", "-c", 'source "$0" && load_image "$1"', ROOT / "tests/k8s/lab/lab.sh", f"{folder}/ordeal.tar")
+
+
+class Long(LongShop, Shop):
+    source = "chart"
+    flags = ["--image", IMAGE]
+
+    def leftovers(self):
+        def names(kind):
+            return shell("kubectl", "get", kind, "--no-headers", "--output=wide").splitlines()
+        wait_for(lambda: not any("Terminating" in line for line in names("namespaces")), "a namespace to go")
+        return [line for line in names("namespaces") if line.startswith("ordeal-")]
+
+    def set_mode(self, mode):
+        (self.folder / "chart/values.yaml").write_text(f"mode: {mode}\n")
+
+    def outside_address(self):
+        return "10.231.0.254"
+
+    def add_caller(self, script):
+        container = f"{{name: caller, image: 'shop.local/shop:1', command: [sh, -c, '{script}']}}"
+        (self.folder / "chart/templates/caller.yaml").write_text(
+            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: caller}\n"
+            "spec:\n  selector: {matchLabels: {app: caller}}\n"
+            f"  template: {{metadata: {{labels: {{app: caller}}}}, spec: {{containers: [{container}]}}}}\n")
+
+    def start_own_copy(self):
+        self.addCleanup(shell, "kubectl", "delete", "namespace", "own")
+        shell("helm", "install", "shop", "chart", "--namespace=own", "--create-namespace", "--wait", cwd=self.folder)
+        wait_for(lambda: subprocess.run([*OWN, *ORDERS], capture_output=True).returncode == 0, "the table")
+        return ["-l", "app.kubernetes.io/instance=shop", "--namespace=own"]
+
+    def own_copy_state(self):
+        columns = "--output=custom-columns=:metadata.uid,:status.containerStatuses[*].containerID"
+        return shell(*OWN, "get", "pods,persistentvolumeclaims", columns), shell(*OWN, *ORDERS)
+
+    def test_delete_pod_needs_no_agent(self):
+        attach = self.start_own_copy()
+        shell("kubectl", "label", "namespace", "own", "pod-security.kubernetes.io/enforce=baseline")
+        self.flags = attach
+        self.run_shop(0, "version: 1\ntime_limit: 20s\n"
+                         "faults: {events: [{at: 2s, for: 1s, fault: delete-pod, target: web-1}]}\n")
+        self.assertNotIn("ephemeralContainers", shell(*OWN, "get", "pods", "--output=json"))
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

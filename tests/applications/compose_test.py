@@ -1,0 +1,116 @@
+"""The example shop from its compose file. Run it in `with docker`, with the program in the variable ORDEAL."""
+
+import json
+import shutil
+import subprocess
+import unittest
+from pathlib import Path
+
+from shop import FAULTS_ON_DB, NO_FAULTS, ORDEAL, ROOT, LongShop, Shop, shell, wait_for
+
+RUN_LABEL = "--filter=label=ordeal.run"
+
+
+class Compose(Shop):
+    source = "compose.yaml"
+
+    def leftovers(self):
+        lists = [("ps", "--all"), ("network", "ls"), ("volume", "ls"), ("images",)]
+        return [name for command in lists for name in shell("docker", *command, "--quiet", RUN_LABEL).split()]
+
+    def set_mode(self, mode):
+        (self.folder / ".env").write_text(f"MODE={mode}\n")
+
+    def add_service(self, text):
+        self.edit(self.folder / "compose.yaml", "services:\n", f"services:\n  {text}\n")
+
+
+class Short(Compose):
+    def test_lost_order_is_found(self):
+        self.check_lost_order_is_found()
+
+    def test_refusal_names_the_line(self):
+        self.add_service("tool:\n    image: shop.local/shop:1\n    privileged: true")
+        said = self.ordeal(254, "run", "--system", "shop", "--dry-run")
+        self.assertIn("compose.yaml:5: tool is privileged", said)
+        self.system.write_text(self.system.read_text() + "leave_out: [tool]\n")
+        self.assertIn("web: 2 replicas", self.ordeal(0, "run", "--system", "shop", "--dry-run"))
+
+
+class Long(LongShop, Compose):
+    def outside_address(self):
+        return json.loads(shell("docker", "network", "inspect", "bridge"))[0]["IPAM"]["Config"][0]["Gateway"]
+
+    def add_caller(self, script):
+        self.add_service(f"caller: {{image: 'shop.local/shop:1', command: [sh, -c, '{script}']}}")
+
+    def compose(self, *arguments):
+        return shell("docker-compose", *arguments, cwd=self.folder)
+
+    def start_own_copy(self):
+        self.addCleanup(self.compose, "down", "--volumes", "--timeout=1")
+        self.compose("up", "--detach", "--wait")
+        orders = ("exec", "db", "psql", "-U", "postgres", "-c", "table orders")
+        wait_for(lambda: subprocess.run(["docker-compose", *orders], cwd=self.folder,
+                                        capture_output=True).returncode == 0, "the table")
+        return ["--attach", "compose:shop"]
+
+    def own_copy_state(self):
+        containers = self.compose("ps", "--quiet").split()
+        return (shell("docker", "inspect", "--format={{.State.StartedAt}} {{.State.Status}}", *containers),
+                shell("docker", "volume", "ls", "--quiet"),
+                self.compose("exec", "db", "psql", "-U", "postgres", "-c", "table orders"),
+                self.compose("exec", "queue", "sh", "-c", "cat /data/*/*.aof | wc -c"))
+
+    def test_build_job_and_bind_mount(self):
+        (self.folder / "notes").mkdir(mode=0o777)
+        (self.folder / "notes/given").write_text("given")
+        (self.folder / "app/Dockerfile").write_text("FROM shop.local/shop:1\nUSER 0\nCOPY web.py /built\n")
+        self.add_service("migrate:\n    build: app\n    volumes: [./notes:/notes]\n"
+                         "    command: [sh, -c, 'cat /notes/given /built && touch /notes/written']")
+        self.edit(self.folder / "compose.yaml", "depends_on: {db",
+                  "depends_on: {migrate: {condition: service_completed_successfully}, db")
+        self.run_shop(0, NO_FAULTS)
+        self.assertEqual([path.name for path in (self.folder / "notes").iterdir()], ["given"])
+        self.assertEqual(self.leftovers(), [])
+
+    def test_own_fault_runs_in_the_container(self):
+        self.system.write_text(self.system.read_text() + "faults:\n  mark: {inject: [touch, /data/mark], "
+                               "verify: [test, -e, /data/mark], heal: [rm, -f, /data/mark]}\n")
+        self.run_shop(0, NO_FAULTS + "faults: {events: [{at: 1s, for: 1s, fault: mark, target: queue}]}\n")
+
+    def in_container(self, plan):
+        """The command for a controller that has only the engine's socket and the project's folder."""
+        work = self.folder.parent
+        shutil.copytree(Path(ORDEAL).parent, work / "bin", ignore=shutil.ignore_patterns("*_test*"))
+        shell(ORDEAL, "image", "--tag=controller:base", "--output=base.tar", cwd=work)
+        shell("docker", "load", "--input=base.tar", cwd=work)
+        shutil.copy(shutil.which("docker-compose"), work)
+        shutil.copytree(ROOT / "systems", work / "systems")
+        (work / "Dockerfile").write_text("FROM controller:base\nCOPY --from=shop.local/shop:1 / /\n"
+                                         "COPY docker-compose /usr/local/bin/\nUSER 0\n")
+        shell("docker", "build", "--tag=controller:1", ".", cwd=work)
+        return ["docker", "run", "--rm", "--name=controller", "--entrypoint=ordeal", "--workdir=/project",
+                "--volume=/run/engine/docker.sock:/var/run/docker.sock", f"--volume={self.folder}:/project",
+                "controller:1", *self.run_arguments(plan)]
+
+    def test_controller_in_a_container(self):
+        self.use_orders_client()
+        done = subprocess.run(self.in_container(FAULTS_ON_DB), text=True, capture_output=True)
+        self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
+        self.assertEqual(self.anomalies(), ["lost"])
+        self.assert_faults_on_db_were_verified()
+        self.assertEqual(self.leftovers(), [])
+
+    def test_nothing_remains_after_a_kill_of_the_controller_container(self):
+        with subprocess.Popen(self.in_container(None), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL):
+            try:
+                self.wait_for_a_fault()
+            finally:
+                shell("docker", "kill", "controller")
+        wait_for(lambda: not self.leftovers() and not shell("docker", "ps", "--all", "--quiet"),
+                 "the removal of the copy")
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

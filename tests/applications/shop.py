@@ -1,0 +1,186 @@
+"""What the tests of a compose file and of a chart share. They use docs/examples/shop as a user would."""
+
+import json
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import tempfile
+import threading
+import time
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+ORDEAL = os.environ["ORDEAL"]
+
+FAULTS_ON_DB = """\
+version: 1
+time_limit: 21s
+load: {concurrency: 4, rate: 20}
+faults:
+  events:
+    - {at: 1s, for: 1s, fault: kill, target: db}
+    - {at: 6s, for: 1s, fault: pause, target: db-1}
+    - {at: 9s, for: 1500ms, fault: disk, shape: slow, target: db}
+    - {at: 12s, for: 1500ms, fault: clock, shape: jump-forward, target: db}
+    - {at: 16s, for: 1500ms, fault: partition, target: worker, to: db, reject: true}
+"""
+NO_FAULTS = "version: 1\ntime_limit: 4s\nload: {concurrency: 2, rate: 20}\n"
+
+
+def shell(*command, **options):
+    done = subprocess.run(command, text=True, capture_output=True, **options)
+    assert done.returncode == 0, f"{command}: {done.stdout}{done.stderr}"
+    return done.stdout
+
+
+def wait_for(condition, what):
+    end = time.monotonic() + 240
+    while not condition():
+        assert time.monotonic() < end, f"waited in vain for {what}"
+        time.sleep(0.2)
+
+
+class Mock:
+    """A server outside the copy, which counts connections."""
+
+    def __init__(self, test, address):
+        self.connections = 0
+        self.socket = socket.create_server((address, 0))
+        self.port = self.socket.getsockname()[1]
+        self.address = address
+        test.addCleanup(self.socket.close)
+        threading.Thread(target=self.serve, daemon=True).start()
+
+    def serve(self):
+        try:
+            while True:
+                self.socket.accept()[0].close()
+                self.connections += 1
+        except OSError:
+            pass  # The test has ended.
+
+
+class Shop(unittest.TestCase):
+    source = ""  # in the example
+    flags = []
+
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name) / "project"
+        shutil.copytree(ROOT / "docs/examples/shop", self.folder)
+        self.system = self.folder / "shop/system.yaml"
+        self.ordeal(0, "init", "shop", "--from", self.source)
+
+    def ordeal(self, expected, *arguments):
+        done = subprocess.run([ORDEAL, *arguments], cwd=self.folder, text=True, stdin=subprocess.DEVNULL,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.assertEqual(done.returncode, expected, done.stdout)
+        return done.stdout
+
+    def run_arguments(self, plan):
+        if plan:
+            (self.folder / "plan.yaml").write_text(plan)
+        return ["run", "--system", "shop", *self.flags, *(["--plan", "plan.yaml"] if plan else [])]
+
+    def run_shop(self, expected, plan=None):
+        return self.ordeal(expected, *self.run_arguments(plan))
+
+    def edit(self, path, old, new):
+        text = path.read_text()
+        self.assertIn(old, text)
+        path.write_text(text.replace(old, new))
+
+    def use_orders_client(self):
+        self.edit(self.system, "# client:", "client:")
+        self.edit(self.system, "# workloads:", "workloads:")
+
+    def stored(self, name):
+        return (self.folder / "store/latest" / name).read_text()
+
+    def anomalies(self):
+        findings = json.loads(self.stored("verdict.json"))["findings"]
+        return [finding.get("anomaly") for finding in findings if finding["verdict"] == "invalid"]
+
+    def components(self):
+        return {each["name"]: each for each in json.loads(self.stored("run.json"))["components"]}
+
+    def assert_faults_on_db_were_verified(self):
+        history = [json.loads(line) for line in self.stored("history.jsonl").splitlines()]
+        verified = [op["f"] for op in history if op.get("process") == "nemesis" and op["type"] == "ok"]
+        for kind in "kill", "pause", "disk", "clock", "partition":
+            self.assertIn(f"start-{kind}", verified)
+
+    def check_lost_order_is_found(self):
+        self.use_orders_client()
+        said = self.run_shop(1, FAULTS_ON_DB)
+        self.assertEqual(self.anomalies(), ["lost"], said)
+        self.assert_faults_on_db_were_verified()
+        self.assertIn("db-1", said)
+        self.assertEqual(self.components()["worker"]["connects_to"], ["db", "queue"])
+        self.assertEqual(self.leftovers(), [])
+
+
+class LongShop:
+    """The tests that are the same on both platforms."""
+
+    def test_first_verdict_needs_no_edit(self):
+        self.run_shop(0)
+
+    def test_default_plan_finds_the_lost_order(self):
+        self.use_orders_client()
+        said = self.run_shop(1)
+        self.assertEqual(self.anomalies(), ["lost"], said)
+
+    def test_safe_worker_is_valid(self):
+        self.use_orders_client()
+        self.set_mode("safe")
+        self.run_shop(0)
+
+    def test_exiting_worker_is_valid_and_its_restarts_are_counted(self):
+        self.use_orders_client()
+        self.set_mode("crash")
+        self.run_shop(0, FAULTS_ON_DB)
+        self.assert_faults_on_db_were_verified()
+        self.assertGreater(self.components()["worker"]["restarts"], 0)
+
+    def test_copy_reaches_only_what_is_allowed(self):
+        mock = Mock(self, self.outside_address())
+        self.add_caller(f"while true; do nc -w 1 {mock.address} {mock.port} </dev/null; sleep 0.2; done")
+        self.run_shop(0, NO_FAULTS)
+        self.assertEqual(mock.connections, 0)
+        self.system.write_text(self.system.read_text() + f"allow: ['{mock.address}:{mock.port + 1}']\n")
+        self.run_shop(0, NO_FAULTS)
+        self.assertEqual(mock.connections, 0)
+        self.edit(self.system, str(mock.port + 1), str(mock.port))
+        self.run_shop(0, NO_FAULTS)
+        self.assertGreater(mock.connections, 0)
+
+    def test_own_copy_is_untouched(self):
+        self.start_own_copy()
+        before = self.own_copy_state()
+        self.check_lost_order_is_found()
+        self.assertEqual(self.own_copy_state(), before)
+
+    def test_nothing_remains_after_a_kill(self):
+        with subprocess.Popen([ORDEAL, *self.run_arguments(None)], cwd=self.folder, stdin=subprocess.DEVNULL,
+                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as run:
+            try:
+                self.wait_for_a_fault()
+                self.assertNotEqual(self.leftovers(), [])
+            finally:
+                run.send_signal(signal.SIGKILL)
+        wait_for(lambda: not self.leftovers(), "the removal of the copy")
+
+    def wait_for_a_fault(self):
+        history = self.folder / "store/latest/history.jsonl"
+        wait_for(lambda: history.exists() and '"nemesis"' in history.read_text(), "a fault")
+
+    def test_attached_exiting_worker_is_valid(self):
+        self.use_orders_client()
+        self.set_mode("crash")
+        said = self.ordeal(0, *self.run_arguments(None), *self.start_own_copy(), "--time-limit", "60")
+        self.assertIn("worker→db", said)
