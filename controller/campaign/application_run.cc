@@ -10,6 +10,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <poll.h>
+
 #include <algorithm>
 
 namespace ordeal::campaign {
@@ -70,6 +72,12 @@ void ApplicationRun::begin(env::Cluster& cluster, Plan& plan, Observer& observer
     }
   }
   dependencies_ = env::find_dependencies(cluster);
+  if (aims) {
+    // A worker connects to its database only when the trial's requests have passed the queue.
+    constexpr int kSecondLookMs = 2500;
+    ::poll(nullptr, 0, kSecondLookMs);
+    dependencies_.merge(env::find_dependencies(cluster));
+  }
   std::erase_if(dependencies_, [&](const auto& pair) {
     return !running_.contains(pair.first) || !running_.contains(pair.second);
   });

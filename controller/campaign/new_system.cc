@@ -109,14 +109,22 @@ const env::Component& guess_entry(const std::vector<env::Component>& components)
   });
 }
 
-std::string source_line(const ApplicationSource& source, const fs::path& folder) {
+std::string source_lines(const ApplicationSource& source, const fs::path& folder) {
   std::vector<std::string> paths;
   paths.reserve(source.paths.size());
   for (const fs::path path : source.paths)
     paths.push_back(quoted_yaml(path.lexically_relative(folder).string()));
   const std::string list = paths.size() == 1 ? paths.front() : fmt::format("[{}]", fmt::join(paths, ", "));
-  if (source.kind == SourceKind::kChart) return fmt::format("chart: {{path: {}, values: []}}", list);
-  return fmt::format("{}: {}", source.kind == SourceKind::kCompose ? "compose" : "manifests", list);
+  std::string text =
+      source.kind == SourceKind::kChart
+          ? fmt::format("chart: {{path: {}, values: []}}", list)
+          : fmt::format("{}: {}", source.kind == SourceKind::kCompose ? "compose" : "manifests", list);
+  if (source.left_out.empty()) return text;
+  std::vector<std::string> names;
+  names.reserve(source.left_out.size());
+  for (const std::string& name : source.left_out) names.push_back(quoted_yaml(name));
+  return fmt::format("{}\nleave_out: [{}]  # a private copy cannot contain these", text,
+                     fmt::join(names, ", "));
 }
 
 std::string application_text(const std::string& name, const std::string& source,
@@ -146,22 +154,26 @@ Status write_starter(const fs::path& folder) {
 
 Result<NewApplication> write_application(const fs::path& folder, const fs::path& from) {
   if (Status vacant = check_vacant(folder); !vacant.ok()) return vacant.error();
-  const Result<ApplicationSource> source = source_at(from);
+  Result<ApplicationSource> source = source_at(from);
   if (!source.ok()) return source.error();
   const std::string name = report::directory_name(whole_path(folder).filename().string());
-  const Result<env::Application> application = env::read_application(*source, "/", name);
+  Result<env::Application> application = env::read_application(*source, "/", name);
   if (!application.ok()) return application.error();
   const Result<std::string> client =
       os::read_file(fs::path(shipped_systems_folder()) / "application-client.py");
   if (!client.ok()) return Error{ErrorCode::kInternal, client.error().message + ". Install Ordeal again"};
   env::Component entry = guess_entry(application->components);
   if (entry.port == 0) entry.port = 80;
-  const std::string text = application_text(name, source_line(*source, whole_path(folder)), entry);
+  application->dispensable.erase(entry.name);
+  source->left_out.assign(application->dispensable.begin(), application->dispensable.end());
+  if (!source->left_out.empty()) application = env::read_application(*source, "/", name);
+  if (!application.ok()) return application.error();
+  const std::string text = application_text(name, source_lines(*source, whole_path(folder)), entry);
   if (Status written = write_files(folder, {{"system.yaml", text}, {"client.py", *client}}); !written.ok())
     return written.error();
   return NewApplication{application->environment, entry.name,
                         fmt::format("{} at port {}", entry.path.empty() ? "/" : entry.path, entry.port),
-                        application->refusal};
+                        application->refusal, source->left_out};
 }
 
 }  // namespace ordeal::campaign

@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 namespace ordeal::campaign {
 
@@ -16,6 +17,7 @@ struct NewApplication {
   std::string entry;    ///< the component that was guessed
   std::string request;  ///< "/live at port 8080"
   std::string refusal;  ///< why it cannot run as it is; empty: it can
+  std::vector<std::string> left_out;
 };
 /// A system that points to `from`: a compose file, a chart, manifests, or the folder of one of those. Errors
 /// as above, and those of its tools.

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,9 @@ struct Application {
   std::vector<std::string> notes = {};         ///< how the copy differs from the original, as sentences
   std::vector<std::string> secret_files = {};  ///< that its definition takes values from
   std::string refusal = {};                    ///< why no isolated copy can be started; empty: one can
+  /// For `leave_out`: what is refused because it serves the machine or the cluster, as a monitor or a proxy
+  /// does, and on which nothing depends.
+  std::set<std::string> dispensable = {};
   /// Reads it again for a namespace, whose name a chart may put into any value. Null for a compose file.
   std::function<Result<Application>(const std::string& name_space)> for_namespace = nullptr;
 

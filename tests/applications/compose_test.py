@@ -33,7 +33,8 @@ class Short(Compose):
         self.add_service("tool:\n    image: shop.local/shop:1\n    privileged: true")
         said = self.ordeal(254, "run", "--system", "shop", "--dry-run")
         self.assertIn("compose.yaml:5: tool is privileged", said)
-        self.system.write_text(self.system.read_text() + "leave_out: [tool]\n")
+        shutil.rmtree(self.system.parent)
+        self.assertIn("leaves out tool", self.ordeal(0, "init", "shop", "--from", "."))
         self.assertIn("web: 2 replicas", self.ordeal(0, "run", "--system", "shop", "--dry-run"))
 
 

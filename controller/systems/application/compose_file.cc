@@ -171,7 +171,10 @@ class ComposeReader {
     if (os::part_at(service, "/build").is_null()) component.image = os::text_at(service, "/image");
     component.spec = json::serialize(service);
     find_service_port(service, component);
+    const std::size_t refused = refusals_.size();
     check_privileges(name, service);
+    check_bind_mounts(name, service);
+    if (refusals_.size() > refused && !component.is_depended_on) application_.dispensable.insert(name);
     check_files(name, service);
     note_differences(name, service);
     application_.components.push_back(std::move(component));
@@ -208,16 +211,24 @@ class ComposeReader {
     }
   }
 
+  void check_bind_mounts(const std::string& name, const json::value& service) {
+    for (const json::value& mount : os::list_at(service, "/volumes")) {
+      const std::string source = os::text_at(mount, "/source");
+      const std::string what = os::text_at(mount, "/type") == "bind" ? why_not_copied(source) : "";
+      if (!what.empty())
+        refuse(name, path_of_volume(name, os::text_at(mount, "/target")),
+               fmt::format("mounts {}, {}", source, what));
+    }
+  }
+
   void check_files(const std::string& name, const json::value& service) {
     for (const json::value& mount : os::list_at(service, "/volumes")) {
       const std::string type = os::text_at(mount, "/type");
       const std::string source = os::text_at(mount, "/source");
       const std::string key = path_of_volume(name, os::text_at(mount, "/target"));
       const json::value& volume = os::part_at(model_, "/volumes/" + source);
-      if (type == "bind") {
-        if (const std::string what = why_not_copied(source); !what.empty())
-          refuse(name, key, fmt::format("mounts {}, {}", source, what));
-      } else if (type != "volume" && type != "tmpfs") {
+      if (type == "bind") continue;
+      if (type != "volume" && type != "tmpfs") {
         refuse(name, key, fmt::format("has a mount of the type {}", type));
       } else if (os::flag_at(volume, "/external")) {
         refuse(name, key, fmt::format("mounts the external volume {}", source));

@@ -41,6 +41,9 @@ const Kinds kClusterKinds = {"APIService",
                              "PriorityClass",
                              "StorageClass",
                              "ValidatingWebhookConfiguration"};
+/// A copy cannot reach the API server, and has no machines of its own.
+const Kinds kDispensableKinds = {"ClusterRole", "ClusterRoleBinding", "DaemonSet",
+                                 "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"};
 const Kinds kPrivateVolumes = {"name",      "configMap", "downwardAPI",           "emptyDir",
                                "ephemeral", "image",     "persistentVolumeClaim", "projected",
                                "secret"};
@@ -138,6 +141,7 @@ class ObjectRules {
   void add(const KubernetesObject& object) {
     const std::string kind = kind_of(object.body);
     const std::string name_space = os::text_at(object.body, "/metadata/namespace");
+    if (kDispensableKinds.contains(kind)) application_.dispensable.insert(kind);
     if (kind.empty() || name_of(object.body).empty()) {
       refusals_.push_back(object.place_of("") +
                           ": this is not a Kubernetes object, which has a kind and a name");

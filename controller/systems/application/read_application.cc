@@ -67,6 +67,9 @@ Result<Application> read_for(const ApplicationSource& source, const std::string&
   if (Status fit = check_components(*application); !fit.ok()) return fit.error();
   application->environment = environment_of(source.kind);
   application->allowed = source.allowed;
+  if (!source.left_out.empty())
+    application->notes.push_back(
+        terminal_text(fmt::format("the copy leaves out {}", fmt::join(source.left_out, ", ")), PATH_MAX));
   return application;
 }
 

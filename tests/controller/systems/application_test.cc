@@ -70,6 +70,15 @@ TEST(ComposeFile, RefusesWhatCannotBeIsolated) {
       "");
 }
 
+TEST(ComposeFile, OnlyAnUnneededToolOfTheMachineIsDispensable) {
+  const Application all = of_services(
+      R"("monitor": {"image": "m", "privileged": true}, "vpn": {"image": "v", "privileged": true},
+         "web": {"image": "w", "depends_on": {"vpn": {"condition": "service_started"}}},
+         "db": {"image": "d", "volumes": [{"type": "volume", "source": "old", "target": "/x"}]})",
+      R"(, "volumes": {"old": {"external": true}})");
+  EXPECT_THAT(all.dispensable, ElementsAre("monitor"));
+}
+
 TEST(Manifests, RefuseWithTheLine) {
   for (const auto& [pod, reason] : std::vector<std::pair<std::string, std::string>>{
            {"hostNetwork: true", "shares a namespace"},
