@@ -13,8 +13,9 @@ ORDERS = ("exec", "db-0", "--", "psql", "-U", "postgres", "-c", "table orders")
 
 def setUpModule():
     with tempfile.TemporaryDirectory() as folder:
-        shell(ORDEAL, "image", "--tag", IMAGE, "--output", f"{folder}/ordeal.tar")
-        shell("bash", "-c", 'source "$0" && load_image "$1"', ROOT / "tests/k8s/lab/lab.sh", f"{folder}/ordeal.tar")
+        archive = f"{folder}/ordeal.tar"
+        shell(ORDEAL, "image", "--tag", IMAGE, "--output", archive)
+        shell("bash", "-c", 'source "$0" && load_image "$1"', ROOT / "tests/k8s/lab/lab.sh", archive)
 
 
 class Long(LongShop, Shop):
@@ -42,7 +43,8 @@ class Long(LongShop, Shop):
 
     def start_own_copy(self):
         self.addCleanup(shell, "kubectl", "delete", "namespace", "own")
-        shell("helm", "install", "shop", "chart", "--namespace=own", "--create-namespace", "--wait", cwd=self.folder)
+        shell("helm", "install", "shop", "chart", "--namespace=own", "--create-namespace", "--wait",
+              cwd=self.folder)
         wait_for(lambda: subprocess.run([*OWN, *ORDERS], capture_output=True).returncode == 0, "the table")
         return ["-l", "app.kubernetes.io/instance=shop", "--namespace=own"]
 

@@ -1,12 +1,11 @@
-"""The example shop from its compose file. Run it in `with docker`, with the program in the variable ORDEAL."""
+"""The example shop from its compose file. Run it in `with docker`. The variable ORDEAL names the program."""
 
 import json
 import shutil
 import subprocess
 import unittest
-from pathlib import Path
 
-from shop import FAULTS_ON_DB, NO_FAULTS, ORDEAL, ROOT, LongShop, Shop, shell, wait_for
+from shop import FAULTS_ON_DB, NO_FAULTS, ORDEAL, LongShop, Shop, shell, wait_for
 
 RUN_LABEL = "--filter=label=ordeal.run"
 
@@ -40,7 +39,7 @@ class Short(Compose):
 
 class Long(LongShop, Compose):
     def outside_address(self):
-        return json.loads(shell("docker", "network", "inspect", "bridge"))[0]["IPAM"]["Config"][0]["Gateway"]
+        return json.loads(shell("ip", "-json", "-4", "addr", "show", "docker0"))[0]["addr_info"][0]["local"]
 
     def add_caller(self, script):
         self.add_service(f"caller: {{image: 'shop.local/shop:1', command: [sh, -c, '{script}']}}")
@@ -78,16 +77,15 @@ class Long(LongShop, Compose):
     def test_own_fault_runs_in_the_container(self):
         self.system.write_text(self.system.read_text() + "faults:\n  mark: {inject: [touch, /data/mark], "
                                "verify: [test, -e, /data/mark], heal: [rm, -f, /data/mark]}\n")
-        self.run_shop(0, NO_FAULTS + "faults: {events: [{at: 1s, for: 1s, fault: mark, target: queue}]}\n")
+        self.run_shop(0, "version: 1\ntime_limit: 10s\n"
+                         "faults: {events: [{at: 1s, for: 1s, fault: mark, target: queue}]}\n")
 
     def in_container(self, plan):
         """The command for a controller that has only the engine's socket and the project's folder."""
         work = self.folder.parent
-        shutil.copytree(Path(ORDEAL).parent, work / "bin", ignore=shutil.ignore_patterns("*_test*"))
         shell(ORDEAL, "image", "--tag=controller:base", "--output=base.tar", cwd=work)
         shell("docker", "load", "--input=base.tar", cwd=work)
         shutil.copy(shutil.which("docker-compose"), work)
-        shutil.copytree(ROOT / "systems", work / "systems")
         (work / "Dockerfile").write_text("FROM controller:base\nCOPY --from=shop.local/shop:1 / /\n"
                                          "COPY docker-compose /usr/local/bin/\nUSER 0\n")
         shell("docker", "build", "--tag=controller:1", ".", cwd=work)

@@ -17,15 +17,16 @@ ORDEAL = os.environ["ORDEAL"]
 
 FAULTS_ON_DB = """\
 version: 1
-time_limit: 21s
+time_limit: 20s
 load: {concurrency: 4, rate: 20}
+expect: {operations: 5}
 faults:
   events:
-    - {at: 1s, for: 1s, fault: kill, target: db}
-    - {at: 6s, for: 1s, fault: pause, target: db-1}
-    - {at: 9s, for: 1500ms, fault: disk, shape: slow, target: db}
-    - {at: 12s, for: 1500ms, fault: clock, shape: jump-forward, target: db}
-    - {at: 16s, for: 1500ms, fault: partition, target: worker, to: db, reject: true}
+    - {at: 1s, for: 2s, fault: disk, shape: slow, target: db}
+    - {at: 4s, for: 2s, fault: clock, shape: jump-forward, target: db}
+    - {at: 8s, for: 3s, fault: partition, target: worker, to: db, reject: true}
+    - {at: 13s, for: 1s, fault: pause, target: db-1}
+    - {at: 16s, for: 1s, fault: kill, target: db}
 """
 NO_FAULTS = "version: 1\ntime_limit: 4s\nload: {concurrency: 2, rate: 20}\n"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Packs the shop's three images from the programs of Debian 12, so that no registry is needed. Run it as root:
+"""Packs the shop's three images from the programs of Debian 12, without a registry. Run it as root:
 
     apt-get install busybox-static gosu postgresql-15 python3-psycopg2 python3-redis redis-server
     ./images.py FOLDER
@@ -15,10 +15,12 @@ import subprocess
 import sys
 import tempfile
 from pathlib import Path
+from typing import Any
 
 APP = Path(__file__).resolve().parent / "app"
 UNNEEDED = shutil.ignore_patterns("bitcode", "llvmjit*", "test", "config-3*", "sitecustomize*", "pgxs", "man")
-BASE = ["/usr/bin/busybox", *(f"/lib/x86_64-linux-gnu/{name}" for name in ("libdl.so.2", "libpthread.so.0", "librt.so.1"))]
+LIBRARIES = ("libdl.so.2", "libpthread.so.0", "librt.so.1")
+BASE = ["/usr/bin/busybox", *(f"/lib/x86_64-linux-gnu/{name}" for name in LIBRARIES)]
 PATH = "PATH=/usr/lib/postgresql/15/bin:/usr/local/bin:/bin:/usr/bin:/usr/sbin"
 PYTHON_MODULES = ("redis", "psycopg2", "deprecated", "wrapt", "packaging", "async_timeout")
 
@@ -39,13 +41,15 @@ def fill(root: Path, paths: list[str]) -> None:
             continue
         inside = root / path.lstrip("/")
         shutil.copytree(path, inside, ignore=UNNEEDED, ignore_dangling_symlinks=True, dirs_exist_ok=True)
-        programs += [f"/{file.relative_to(root)}" for file in inside.rglob("*") if file.suffix == ".so" or file.parent.name == "bin"]
+        programs += [f"/{file.relative_to(root)}" for file in inside.rglob("*")
+                     if file.suffix == ".so" or file.parent.name == "bin"]
     needs = subprocess.run(["ldd", *programs], capture_output=True, text=True).stdout
     for library in set(re.findall(r"(/[^ :\n]+) \(", needs)):
         copy(library, root, library)
 
 
-def pack(name: str, archive: Path, paths: list[str], own_files: dict[str, str], config: dict[str, object]) -> None:
+def pack(name: str, archive: Path, paths: list[str], own_files: dict[str, str],
+         config: dict[str, Any]) -> None:
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)
         root = work / "root"
@@ -60,25 +64,29 @@ def pack(name: str, archive: Path, paths: list[str], own_files: dict[str, str], 
         (root / "etc/passwd").write_text("root:x:0:0::/:/bin/sh\npostgres:x:999:999::/tmp:/bin/sh\n")
         (root / "etc/group").write_text("root:x:0:\npostgres:x:999:\n")
         (root / "etc/nsswitch.conf").write_text("hosts: files dns\n")
-        subprocess.run(["tar", "-C", root, "--owner=0", "--group=0", "-cf", work / "layer.tar", "."], check=True)
-        layers = {"type": "layers", "diff_ids": ["sha256:" + hashlib.sha256((work / "layer.tar").read_bytes()).hexdigest()]}
-        image = {"architecture": "amd64", "os": "linux", "config": {"Env": [PATH], **config}, "rootfs": layers}
-        (work / "config.json").write_text(json.dumps(image))
-        (work / "manifest.json").write_text(json.dumps([{"Config": "config.json", "RepoTags": [name], "Layers": ["layer.tar"]}]))
-        subprocess.run(["tar", "-C", work, "-cf", archive, "manifest.json", "config.json", "layer.tar"], check=True)
+        layer = work / "layer.tar"
+        subprocess.run(["tar", "-C", root, "--owner=0", "--group=0", "-cf", layer, "."], check=True)
+        digest = "sha256:" + hashlib.sha256(layer.read_bytes()).hexdigest()
+        (work / "config.json").write_text(json.dumps({
+            "architecture": "amd64", "os": "linux", "config": {"Env": [PATH]} | config,
+            "rootfs": {"type": "layers", "diff_ids": [digest]}}))
+        (work / "manifest.json").write_text(
+            json.dumps([{"Config": "config.json", "RepoTags": [name], "Layers": ["layer.tar"]}]))
+        subprocess.run(["tar", "-C", work, "-cf", archive, "manifest.json", "config.json", "layer.tar"],
+                       check=True)
 
 
 def main(folder: Path) -> None:
     folder.mkdir(parents=True, exist_ok=True)
-    python = ["/usr/bin/python3", "/usr/lib/python3.11", *(f"/usr/lib/python3/dist-packages/{name}" for name in PYTHON_MODULES)]
-    pack("shop.local/shop:1", folder / "shop.tar", python,
+    modules = [f"/usr/lib/python3/dist-packages/{name}" for name in PYTHON_MODULES]
+    pack("shop.local/shop:1", folder / "shop.tar", ["/usr/bin/python3", "/usr/lib/python3.11", *modules],
          {"/app/web.py": "web.py", "/app/worker.py": "worker.py"}, {"User": "1000"})
     data = "/var/lib/postgresql/data"
     pack("shop.local/postgres:15", folder / "postgres.tar",
          ["/usr/lib/postgresql/15", "/usr/share/postgresql/15", "/usr/share/zoneinfo/UTC", "/usr/sbin/gosu"],
          {"/usr/local/bin/entrypoint.sh": "pg-entrypoint.sh"},
-         {"Entrypoint": ["entrypoint.sh"], "Cmd": ["postgres"], "Env": [PATH, f"PGDATA={data}"], "Volumes": {data: {}},
-          "StopSignal": "SIGINT"})
+         {"Entrypoint": ["entrypoint.sh"], "Cmd": ["postgres"], "Env": [PATH, f"PGDATA={data}"],
+          "Volumes": {data: {}}, "StopSignal": "SIGINT"})
     pack("shop.local/redis:7", folder / "redis.tar", ["/usr/bin/redis-server", "/usr/bin/redis-cli"], {},
          {"Cmd": ["redis-server"]})
 

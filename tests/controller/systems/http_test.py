@@ -68,7 +68,8 @@ class Checker(unittest.TestCase):
         self.expect("invalid", "n2 did not recover", fault, lambda n, at: n == "n2" and 5 < at)
 
     def test_a_fault_behind_the_entries_excuses_them_until_they_must_have_recovered(self) -> None:
-        for verdict, phrase, end, fault in (("valid", "", 12, "n4"), ("invalid", "n1 did not recover", 16, "n4"),
+        for verdict, phrase, end, fault in (("valid", "", 12, "n4"),
+                                            ("invalid", "n1 did not recover", 16, "n4"),
                                             ("invalid", "during the fault kill of n2", 12, "n2")):
             self.expect(verdict, phrase, [kill(5, 10, fault)], lambda n, at: n == "n1" and 5 < at < end,
                         "availability=if-replicated", nodes=4, entries="n1,n2,n3")

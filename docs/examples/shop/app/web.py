@@ -11,7 +11,8 @@ import psycopg2.pool
 import redis
 
 queue = redis.Redis("queue", socket_timeout=1, socket_connect_timeout=1)
-pool = psycopg2.pool.ThreadedConnectionPool(0, 40, "host=db user=postgres connect_timeout=2 tcp_user_timeout=2000")
+pool = psycopg2.pool.ThreadedConnectionPool(
+    0, 40, "host=db user=postgres connect_timeout=2 tcp_user_timeout=2000")
 pool.minconn = 6  # Set afterwards, so that the server starts without the database.
 
 

@@ -31,7 +31,8 @@ while True:
             began = True
         if job:
             time.sleep(0.02)  # The work of shipping.
-            db.cursor().execute("update orders set shipped = true where key = %s and id = %s", job[1].decode().split())
+            db.cursor().execute("update orders set shipped = true where key = %s and id = %s",
+                                job[1].decode().split())
         if MODE != "lossy" and time.monotonic() > swept + 1:
             db.cursor().execute("update orders set shipped = true where not shipped")
             swept = time.monotonic()
