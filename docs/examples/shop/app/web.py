@@ -8,7 +8,7 @@ import sys
 from typing import Any
 
 import psycopg2.pool
-import redis
+import redis  # type: ignore[import]
 
 queue = redis.Redis("queue", socket_timeout=1, socket_connect_timeout=1)
 pool = psycopg2.pool.ThreadedConnectionPool(

@@ -11,7 +11,7 @@ import sys
 import time
 
 import psycopg2
-import redis
+import redis  # type: ignore[import]
 
 MODE = os.environ.get("MODE", "lossy")
 
