@@ -1,5 +1,7 @@
 #include "controller/systems/external/log_checker.h"
 
+#include "workloads/workload.h"
+
 #include <gtest/gtest.h>
 #include <unistd.h>
 
