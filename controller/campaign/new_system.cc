@@ -160,7 +160,7 @@ Result<NewApplication> write_application(const fs::path& folder, const fs::path&
   Result<env::Application> application = env::read_application(*source, "/", name);
   if (!application.ok()) return application.error();
   const Result<std::string> client =
-      os::read_file(fs::path(shipped_systems_folder()) / "application-client.py");
+      os::read_file(fs::path(shipped_systems_folder()) / "starter/application/client.py");
   if (!client.ok()) return Error{ErrorCode::kInternal, client.error().message + ". Install Ordeal again"};
   env::Component entry = guess_entry(application->components);
   if (entry.port == 0) entry.port = 80;

@@ -1,5 +1,5 @@
 ordeal_library(env_core
-  HEADERS addresses.h application.h beside.h cluster.h doctor.h fault_support.h namespaces.h place.h pod_spec.h replica_end.h
+  HEADERS addresses.h application.h beside.h cluster.h doctor.h fault_support.h namespaces.h place.h replica_end.h
           container/archive.h container/caretaker.h container/image.h container/run_owner.h
           driver/contact.h driver/counter_reader.h driver/driver.h driver/fault_injector.h driver/http_contact.h driver/observer.h
           faults/agent_injector.h faults/agents.h faults/cluster_state.h file_call_watch.h faults/link_probe.h faults/runtime.h
@@ -27,7 +27,7 @@ ordeal_library(env_docker
   PRIVATE_DEPS ordeal::os_json CURL::libcurl Boost::json)
 
 ordeal_library(env_k8s
-  HEADERS k8s/access.h k8s/api.h k8s/application_copy.h k8s/application_pods.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/leftovers.h k8s/log_stream.h
+  HEADERS k8s/access.h k8s/api.h k8s/application_copy.h k8s/application_pods.h k8s/pod_spec.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/leftovers.h k8s/log_stream.h
           k8s/manifests.h k8s/place.h k8s/pod_cluster.h k8s/pods.h k8s/rights.h k8s/settings.h k8s/started.h k8s/target.h
           k8s/attach_label.h k8s/briefing.h k8s/fault_events.h k8s/network_policy.h k8s/run_traffic.h k8s/exec_plugin.h k8s/proxy.h
           k8s/folder_lines.h k8s/obstacles.h k8s/pod_settings.h k8s/secret_sources.h k8s/services.h k8s/store_transfer.h

@@ -51,6 +51,12 @@ void add_clock_and_disk_options(CLI::App& app, Options& options) {
 }
 
 void add_network_options(CLI::App& app, Options& options) {
+  auto* confines = app.add_flag("--confine", options.confines,
+                                "Refuse the node's connections to anything but its peers and name servers, "
+                                "for as long as its network namespace exists.");
+  app.add_option("--allow", options.allowed,
+                 "Also let the node connect to this address or host. May be repeated.")
+      ->needs(confines);
   app.add_option("--probe-port", options.probe_port,
                  "Use this UDP port for probes. It must be the same on every node.")
       ->check(CLI::Range(1, 65535))
@@ -106,12 +112,6 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
                  "member, including this node.");
   app.add_option("--client", clients,
                  "Mark a peer as a client of the system, so that its requests can be reset.");
-  auto* confines = app.add_flag("--confine", options.confines,
-                                "Refuse the node's connections to anything but its peers and name servers, "
-                                "for as long as its network namespace exists.");
-  app.add_option("--allow", options.allowed,
-                 "Also let the node connect to this address or host. May be repeated.")
-      ->needs(confines);
   add_network_options(app, options);
   app.add_option(
       "--state", options.state,

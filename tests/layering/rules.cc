@@ -241,9 +241,11 @@ Faults check_system_kind(const SourceFile& file) {
 }
 
 Faults check_environments(const SourceFile& file) {
-  // Its folder, the registry, the pods of --parallel, the flags, and the titles of environments in reports.
-  for (const std::string_view own : {"controller/env/k8s", "controller/env/places.cc", "controller/shards",
-                                     "controller/cli", "controller/experiments/words.cc", "tests", "bench"}) {
+  // Its folder, the registry, the pods of --parallel, the flags, the titles of environments in reports, and
+  // the readers of charts and manifests.
+  for (const std::string_view own :
+       {"controller/env/k8s", "controller/env/places.cc", "controller/shards", "controller/cli",
+        "controller/experiments/words.cc", "controller/systems/application", "tests", "bench"}) {
     if (in_folder(file.path, own)) return {};
   }
   Faults faults;

@@ -6,8 +6,8 @@
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/obstacles.h"
 #include "controller/env/k8s/pod_cluster.h"
+#include "controller/env/k8s/pod_spec.h"
 #include "controller/env/namespaces.h"
-#include "controller/env/pod_spec.h"
 #include "os/clocks.h"
 #include "os/percent.h"
 

@@ -2,7 +2,7 @@
 
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/pod_settings.h"
-#include "controller/env/pod_spec.h"
+#include "controller/env/k8s/pod_spec.h"
 
 #include <fmt/format.h>
 

@@ -3,10 +3,10 @@
 #include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/job.h"
 #include "controller/env/k8s/json.h"
+#include "controller/env/k8s/pod_spec.h"
 #include "controller/env/k8s/pods.h"
 #include "controller/env/k8s/rights.h"
 #include "controller/env/k8s/target_pods.h"
-#include "controller/env/pod_spec.h"
 #include "controller/plan/listed_faults.h"
 #include "nemesis/faults/traits.h"
 

@@ -3,7 +3,7 @@
 #include "controller/systems/application/kubernetes_objects.h"
 
 #include "common/user_text.h"
-#include "controller/env/pod_spec.h"
+#include "controller/env/k8s/pod_spec.h"
 #include "controller/plan/yaml_tree.h"
 #include "controller/systems/application/read_application.h"
 #include "os/json.h"
