@@ -243,8 +243,9 @@ class Writer {
     }
     std::string tale = known.tale.empty() ? sentence : std::string(known.tale);
     if (known.with_detail) tale += " (" + sentence + ")";
+    // A checker program gives its own account.
     compose(witness == nullptr ? "" : keys_of(*witness), {.text = tale, .told = {}},
-            /*names_earlier_faults=*/witness != nullptr);
+            /*names_earlier_faults=*/witness != nullptr && witness->anomaly != "system-invariant");
   }
 
   /// When and where the answer was given, and what was broken then.
