@@ -3,9 +3,11 @@
 #include "common/duration.h"
 #include "common/user_text.h"
 #include "controller/env/application.h"
+#include "controller/env/namespaces.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/application_section.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -25,14 +27,39 @@ std::string dependencies_text(const Dependencies& dependencies) {
   return fmt::format("connections: {}", fmt::join(arrows, ", "));
 }
 
-void add_health_finding(const Plan& plan, const env::Cluster::Health& health,
+/// The nodes that their restart policy still keeps starting after `limit`. It returns as soon as none of
+/// those that are not `ignored` has been restarted for a while.
+std::set<NodeId> find_looping(env::Cluster& cluster, Duration limit, const std::set<NodeId>& ignored) {
+  constexpr Duration kQuiet = seconds(3);
+  constexpr int kLookEveryMs = 250;
+  const MonotonicTime began = os::monotonic_now();
+  std::map<NodeId, std::int64_t> counts = cluster.restarts();
+  std::map<NodeId, MonotonicTime> restarted;
+  for (const auto& [node, count] : counts) restarted[node] = began;
+  for (;; ::poll(nullptr, 0, kLookEveryMs)) {
+    const MonotonicTime now = os::monotonic_now();
+    for (const auto& [node, count] : cluster.restarts()) {
+      if (std::exchange(counts[node], count) != count) restarted[node] = now;
+    }
+    std::set<NodeId> looping;
+    for (const auto& [node, at] : restarted) {
+      if (now - at < kQuiet && !ignored.contains(node)) looping.insert(node);
+    }
+    if (env::interrupts() > 0) return {};
+    if (looping.empty() || now - began > limit + kQuiet) return looping;
+    // Ignored: this only keeps the agents from ending alone.
+    static_cast<void>(env::find_dependencies(cluster));
+  }
+}
+
+void add_health_finding(const Plan& plan, const env::Cluster::Health& health, const std::set<NodeId>& looping,
                         const std::vector<report::FaultRecord>& faults, report::ReportInput& input) {
-  if (health.checked == 0) return;
+  if (health.checked == 0 && looping.empty()) return;
   const auto may_last = [&](const report::FaultRecord& fault) {
     return !report::describe_damage(fault).empty() ||
            std::ranges::count(plan.system.permanent_faults, fault.kind) > 0;
   };
-  if (!health.failing.empty() && std::ranges::any_of(faults, may_last)) {
+  if ((!health.failing.empty() || !looping.empty()) && std::ranges::any_of(faults, may_last)) {
     input.summary.unchecked.push_back({"health",
                                        "the application's health checks, because a node with damaged files "
                                        "or a permanent fault may fail them"});
@@ -44,7 +71,15 @@ void add_health_finding(const Plan& plan, const env::Cluster::Health& health,
       fmt::format("{} passed the application's own health check in the end", plural(health.checked, "node")),
       {},
       {}};
-  if (!health.failing.empty()) {
+  if (!looping.empty()) {
+    finding.verdict = Verdict::kInvalid;
+    finding.anomaly = "unhealthy";
+    finding.why = finding.summary = fmt::format(
+        "{} did not recover: it ran steadily before the load, but still kept exiting more than {} after the "
+        "final "
+        "heal. See its log. The limit is expect.recovery",
+        node_name(*looping.begin()), print_duration(plan.expect_recovery));
+  } else if (!health.failing.empty()) {
     const auto& [node, words] = *health.failing.begin();
     finding.verdict = Verdict::kInvalid;
     finding.anomaly = "unhealthy";
@@ -71,6 +106,7 @@ void ApplicationRun::begin(env::Cluster& cluster, Plan& plan, Observer& observer
                     fmt::format("note: {} has exited with code 0, so it counts as a one-off job", role));
     }
   }
+  looping_before_ = find_looping(cluster, seconds(7), {});
   dependencies_ = env::find_dependencies(cluster);
   if (aims) {
     // A worker connects to its database only when the trial's requests have passed the queue.
@@ -91,7 +127,10 @@ void ApplicationRun::end(env::Cluster& cluster, const Plan& plan, const RunSumma
   if (plan.system.node_names.empty()) return;
   // Attached nodes may have changed places.
   if (!plan.system.is_attached) dependencies_.merge(env::find_dependencies(cluster));
-  if (summary.healed && summary.vacuous.empty()) health_ = cluster.await_health(plan.expect_recovery);
+  if (summary.healed && summary.vacuous.empty()) {
+    looping_ = find_looping(cluster, plan.expect_recovery, looping_before_);
+    if (looping_.empty()) health_ = cluster.await_health(plan.expect_recovery);
+  }
   const std::map<NodeId, std::int64_t> before = std::exchange(restarts_, cluster.restarts());
   for (const auto& [node, count] : before) restarts_[node] -= count;
 }
@@ -110,7 +149,12 @@ void ApplicationRun::conclude(const Plan& plan, report::ReportInput& input) cons
     for (const NodeId node : nodes) component.restarts += restarts_.contains(node) ? restarts_.at(node) : 0;
   }
   const std::vector<report::FaultRecord> faults = report::faults_of(input.history);
-  add_health_finding(plan, health_, faults, input);
+  add_health_finding(plan, health_, looping_, faults, input);
+  for (const NodeId node : looping_before_)
+    input.summary.unchecked.push_back(
+        {"health",
+         fmt::format("whether {} works, because it kept exiting before the first fault. See its log",
+                     node_name(node))});
   std::vector<std::string> spared;
   for (const report::ApplicationPart& part : report::application_parts(input.info, faults)) {
     if (part.faults.empty()) spared.push_back(part.name());

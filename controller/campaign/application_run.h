@@ -24,6 +24,8 @@ class ApplicationRun {
   Roles running_;  ///< without the jobs that have finished
   Dependencies dependencies_;
   std::map<NodeId, std::int64_t> restarts_;  ///< since the load began
+  std::set<NodeId> looping_before_;          ///< that kept exiting before the load
+  std::set<NodeId> looping_;                 ///< the others that did so after the final heal
   env::Cluster::Health health_;
 };
 

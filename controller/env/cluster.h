@@ -168,7 +168,7 @@ class Cluster {
     return {};
   }
   /// How often the platform's restart policy has started each node again.
-  [[nodiscard]] virtual std::map<NodeId, std::int64_t> restarts() const { return {}; }
+  [[nodiscard]] virtual std::map<NodeId, std::int64_t> restarts() { return {}; }
   /// The nodes that turned out to be one-off jobs, and have finished. Asked once, before the load.
   [[nodiscard]] virtual std::vector<NodeId> take_finished() { return {}; }
   struct Health {

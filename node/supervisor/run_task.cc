@@ -179,10 +179,20 @@ class Runner {
       if (listed && restart(*it, status)) continue;
       // A launcher may have left the server itself behind. Other such processes end in many ways.
       const bool orphan_crashed = !is_step && !task_.is_container && WIFSIGNALED(status) && is_crash(status);
-      if (!ended_ && (asked_to_stop_ ? is_crash(status) : listed || orphan_crashed))
+      if (!ended_ && (asked_to_stop_ ? crashed_while_stopping(status) : listed || orphan_crashed))
         note_unexpected(listed ? *it : Running{"a child process", gone, ""}, status);
       if (listed) processes_.erase(it);
     }
+  }
+
+  /// The runtimes of applications often abort when they exit with threads that still run. The platform does
+  /// not mind, and expect.drain shows whether a request suffered.
+  [[nodiscard]] bool crashed_while_stopping(int status) const {
+    const bool aborted =
+        WIFSIGNALED(status) ? WTERMSIG(status) == SIGABRT : WEXITSTATUS(status) == 128 + SIGABRT;
+    if (!aborted || !task_.is_container) return is_crash(status);
+    std::fprintf(stderr, "a process aborted after it was asked to stop, which does not count as a crash\n");
+    return false;
   }
 
   bool restart(Running& running, int status) {

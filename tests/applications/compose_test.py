@@ -42,7 +42,7 @@ class Long(LongShop, Compose):
         return json.loads(shell("ip", "-json", "-4", "addr", "show", "docker0"))[0]["addr_info"][0]["local"]
 
     def add_caller(self, script):
-        self.add_service(f"caller: {{image: 'shop.local/shop:1', command: [sh, -c, '{script}']}}")
+        self.add_service(f"caller: {{image: 'shop.local/shop:1', restart: always, command: [sh, -c, '{script}']}}")
 
     def compose(self, *arguments):
         return shell("docker-compose", *arguments, cwd=self.folder)
@@ -73,6 +73,18 @@ class Long(LongShop, Compose):
         self.run_shop(0, NO_FAULTS)
         self.assertEqual([path.name for path in (self.folder / "notes").iterdir()], ["given"])
         self.assertEqual(self.leftovers(), [])
+
+    def test_files_and_secrets_are_mounted_as_compose_does(self):
+        (self.folder / ".env").write_text("TOKEN=quince-0815\n")
+        (self.folder / "one.conf").write_text("one")
+        script = "grep -q quince /run/secrets/token && grep -q one /tmp/conf && ! touch /data/x && sleep 999"
+        self.add_service("hard: {image: 'shop.local/shop:1', read_only: true, tmpfs: [/run, /tmp],\n"
+                         "    secrets: [token], volumes: ['./one.conf:/tmp/conf'],\n"
+                         f"    command: [sh, -c, '{script}']}}")
+        self.edit(self.folder / "compose.yaml", "\nvolumes:", "\nsecrets: {token: {environment: TOKEN}}\nvolumes:")
+        self.run_shop(0, NO_FAULTS)
+        for file in (self.folder / "store").rglob("*"):
+            self.assertFalse(file.is_file() and b"quince-0815" in file.read_bytes(), file)
 
     def test_own_fault_runs_in_the_container(self):
         self.system.write_text(self.system.read_text() + "faults:\n  mark: {inject: [touch, /data/mark], "

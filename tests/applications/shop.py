@@ -160,6 +160,12 @@ class LongShop:
         self.run_shop(0, NO_FAULTS)
         self.assertGreater(mock.connections, 0)
 
+    def test_crash_loop_after_a_kill_is_invalid(self):
+        self.add_caller("test -e /tmp/lock && exit 1; touch /tmp/lock; exec sleep 999")
+        said = self.run_shop(1, NO_FAULTS + "expect: {recovery: 10s}\n"
+                             "faults: {events: [{at: 1s, for: 1s, fault: kill, target: caller}]}\n")
+        self.assertIn("caller-1 did not recover", said)
+
     def test_own_copy_is_untouched(self):
         self.start_own_copy()
         before = self.own_copy_state()

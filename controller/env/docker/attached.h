@@ -35,7 +35,7 @@ class AttachedCluster : public Cluster {
   [[nodiscard]] const std::string& token() const override { return token_; }
   [[nodiscard]] std::map<std::string, NodeId> names() const override { return names_of_targets(targets_); }
   [[nodiscard]] std::vector<std::string> notes() const override;
-  [[nodiscard]] std::map<NodeId, std::int64_t> restarts() const override { return restarts_; }
+  [[nodiscard]] std::map<NodeId, std::int64_t> restarts() override { return restarts_; }
   [[nodiscard]] NodeRuntime* runtime() override { return &runtime_; }
   [[nodiscard]] std::vector<Death> deaths() override;
   [[nodiscard]] std::vector<std::string> logs() const override { return logs_; }

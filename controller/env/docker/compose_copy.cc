@@ -98,7 +98,10 @@ class ComposeCopy final : public Cluster {
     }
     return notes;
   }
-  [[nodiscard]] std::map<NodeId, std::int64_t> restarts() const override { return restarts_; }
+  [[nodiscard]] std::map<NodeId, std::int64_t> restarts() override {
+    poll();
+    return restarts_;
+  }
 
   [[nodiscard]] std::vector<NodeId> take_finished() override {
     poll();
@@ -253,15 +256,13 @@ class ComposeCopy final : public Cluster {
     if (!programs.ok()) return programs.error();
     std::vector<Healthy> agents;
     for (Member& member : members_) {
-      CopiedFiles files;
-      Result<std::vector<Mount>> mounts = volumes.mounts_of(*member.service, files);
+      Result<std::vector<Mount>> mounts = volumes.mounts_of(*member.service);
       if (!mounts.ok()) return mounts.error();
       const Result<Mount> state = volumes.state();
       if (!state.ok()) return state.error();
       Status done = start_agent(member, *state, *mounts);
       mounts->insert(mounts->end(), {*state, *programs});
       if (done.ok()) done = create_node(member, *mounts);
-      if (done.ok()) done = files.send(engine_, member.container);
       if (!done.ok())
         return Error{done.error().code,
                      fmt::format("cannot create {}: {}", member.name, done.error().message)};
@@ -287,8 +288,9 @@ class ComposeCopy final : public Cluster {
   }
 
   Status start_agent(Member& member, const Mount& state, const std::vector<Mount>& mounts) {
-    const auto data = std::ranges::find_if(
-        mounts, [](const Mount& mount) { return !mount.read_only && is_data_path(mount.target); });
+    const auto data = std::ranges::find_if(mounts, [](const Mount& mount) {
+      return !mount.read_only && !mount.source.starts_with('/') && is_data_path(mount.target);
+    });
     if (data != mounts.end()) member.site.data_folder = data->target;
     ContainerSpec spec = agent_container(
         {run_, agent_image_, "", log_of(member, "agent"), options_.preloads, declared_limit_}, member.site);

@@ -179,6 +179,7 @@ std::string Service::container_body(const ContainerSpec& base, const std::string
                                       {"GroupAdd", "/group_add"},
                                       {"SecurityOpt", "/security_opt"}})
     host[name] = json::value_from(words_at(spec_, pointer));
+  host["ReadonlyRootfs"] = os::flag_at(spec_, "/read_only");
   host["Tmpfs"] = tmpfs_of(spec_);
   host["Sysctls"] = sysctls_of(spec_, false);
   add_limits(spec_, host);

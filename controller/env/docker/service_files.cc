@@ -15,6 +15,7 @@ namespace ordeal::env::docker {
 namespace {
 
 constexpr const char* kFilled = "/filled";
+constexpr const char* kFilledFile = "/filled/file";
 
 /// Compose prints a mode as octal text, or in older versions as a number.
 std::int64_t number_in_base(const boost::json::value& use, const char* pointer, int base) {
@@ -66,63 +67,68 @@ Result<Mount> ServiceFiles::state() {
   return Mount{*volume, kCopyState};
 }
 
+Result<std::string> ServiceFiles::make_file(const std::function<Status(CopiedFiles&)>& fill) {
+  const Result<std::string> name = make_volume(fill);
+  const Result<std::string> facts = name.ok() ? engine_.ask("GET", "/volumes/" + *name) : name;
+  if (!facts.ok()) return facts.error();
+  return os::text_at(os::read_json(*facts), "/Mountpoint") + "/file";
+}
+
 Result<std::string> ServiceFiles::volume_of(const std::string& source) {
   if (const auto known = volumes_.find(source); known != volumes_.end()) return known->second;
-  const auto copy = [&](CopiedFiles& files) { return files.add_copy(source, kFilled); };
-  Result<std::string> volume = source.starts_with('/') ? make_volume(copy) : make_volume(nullptr);
+  std::error_code missing;
+  const bool is_file = source.starts_with('/') && std::filesystem::exists(source, missing) &&
+                       !std::filesystem::is_directory(source, missing);
+  const auto copy = [&](CopiedFiles& files) {
+    return files.add_copy(source, is_file ? kFilledFile : kFilled);
+  };
+  Result<std::string> volume = is_file                   ? make_file(copy)
+                               : source.starts_with('/') ? make_volume(copy)
+                                                         : make_volume(nullptr);
   if (volume.ok() && !source.empty()) volumes_[source] = *volume;
   return volume;
 }
 
-Status ServiceFiles::add_secrets(const Service& service, const std::string& kind, CopiedFiles& files,
-                                 std::vector<std::string>& paths) const {
+Status ServiceFiles::add_secrets(const Service& service, const std::string& kind,
+                                 std::vector<Mount>& mounts) {
   for (const boost::json::value& use : os::list_at(service.spec(), "/" + kind)) {
     const std::string name = os::text_at(use, "/source");
     const std::string target = os::text_at(use, "/target");
-    const std::string& path = paths.emplace_back(
-        std::filesystem::path(kind == "secrets" ? "/run/secrets" : "/") / (target.empty() ? name : target));
+    const std::string path =
+        std::filesystem::path(kind == "secrets" ? "/run/secrets" : "/") / (target.empty() ? name : target);
     const boost::json::value& origin = os::part_at(model_, fmt::format("/{}/{}", kind, name));
     const std::string file = os::text_at(origin, "/file");
-    const Result<std::string> content =
-        file.empty()
-            ? os::text_at(origin, "/content") + os::variable(os::text_at(origin, "/environment").c_str())
-            : os::read_file(file);
+    const Result<std::string> content = file.empty() ? os::text_at(origin, "/content") : os::read_file(file);
     if (!content.ok())
       return invalid_argument(fmt::format("{} of the compose file: {}", kind, content.error().message));
     const auto mode = static_cast<std::uint32_t>(number_in_base(use, "/mode", 8));
     // Compose mounts a file, and then ignores the mode and the owner.
-    files.add_file(path, *content,
-                   file.empty() ? CopiedFiles::Owner{mode == 0 ? 0444 : mode, number_in_base(use, "/uid", 10),
-                                                     number_in_base(use, "/gid", 10)}
-                                : CopiedFiles::Owner{0555});
+    const CopiedFiles::Owner owner =
+        file.empty() ? CopiedFiles::Owner{mode == 0 ? 0444 : mode, number_in_base(use, "/uid", 10),
+                                          number_in_base(use, "/gid", 10)}
+                     : CopiedFiles::Owner{0555};
+    const Result<std::string> copy = make_file([&](CopiedFiles& files) {
+      files.add_file(kFilledFile, *content, owner);
+      return Status();
+    });
+    if (!copy.ok()) return copy.error();
+    // Compose copies any other into the container, where its program may change it.
+    mounts.push_back({*copy, path, /*read_only=*/!file.empty()});
   }
   return {};
 }
 
-Result<std::vector<Mount>> ServiceFiles::mounts_of(const Service& service, CopiedFiles& files) {
+Result<std::vector<Mount>> ServiceFiles::mounts_of(const Service& service) {
   std::vector<Mount> mounts;
-  std::vector<std::string> paths;
   for (const ServiceVolume& wanted : service.volumes()) {
-    std::error_code missing;
-    if (wanted.source.starts_with('/') && std::filesystem::exists(wanted.source, missing) &&
-        !std::filesystem::is_directory(wanted.source, missing)) {
-      if (Status added = files.add_copy(wanted.source, paths.emplace_back(wanted.target)); !added.ok())
-        return added.error();
-      continue;
-    }
     const auto volume = volume_of(wanted.source);
     if (!volume.ok()) return volume.error();
     // Docker fills an empty volume from the image, but not a bind mount.
-    mounts.push_back(
-        {*volume, wanted.target, wanted.read_only, /*stays_empty=*/wanted.source.starts_with('/')});
+    mounts.push_back({*volume, wanted.target, wanted.read_only,
+                      /*stays_empty=*/wanted.source.starts_with('/') && !volume->starts_with('/')});
   }
   for (const char* kind : {"secrets", "configs"}) {
-    if (Status added = add_secrets(service, kind, files, paths); !added.ok()) return added.error();
-  }
-  // The engine cannot copy a file into a mount that is read-only.
-  for (Mount& mount : mounts) {
-    const auto is_inside = [&](const std::string& path) { return path.starts_with(mount.target + "/"); };
-    mount.read_only = mount.read_only && std::ranges::none_of(paths, is_inside);
+    if (Status added = add_secrets(service, kind, mounts); !added.ok()) return added.error();
   }
   return mounts;
 }

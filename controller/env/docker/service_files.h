@@ -32,15 +32,18 @@ class ServiceFiles {
   [[nodiscard]] Result<Mount> programs(const std::string& folder);
   /// A fresh volume in which any user can write.
   [[nodiscard]] Result<Mount> state();
-  /// For one container of the service, in the order of Service::volumes. Adds its files to `files`.
-  [[nodiscard]] Result<std::vector<Mount>> mounts_of(const Service& service, CopiedFiles& files);
+  /// For one container of the service, in the order of Service::volumes.
+  [[nodiscard]] Result<std::vector<Mount>> mounts_of(const Service& service);
 
  private:
   /// `fill` may be null. Its paths start with kFilled.
   [[nodiscard]] Result<std::string> make_volume(const std::function<Status(CopiedFiles&)>& fill);
   [[nodiscard]] Result<std::string> volume_of(const std::string& source);
-  [[nodiscard]] Status add_secrets(const Service& service, const std::string& kind, CopiedFiles& files,
-                                   std::vector<std::string>& paths) const;
+  /// The engine's own path of the file that `fill` puts at kFilledFile in a fresh volume. Older engines can
+  /// mount a single file only by its path.
+  [[nodiscard]] Result<std::string> make_file(const std::function<Status(CopiedFiles&)>& fill);
+  [[nodiscard]] Status add_secrets(const Service& service, const std::string& kind,
+                                   std::vector<Mount>& mounts);
 
   Engine engine_;
   std::string run_;

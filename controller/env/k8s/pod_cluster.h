@@ -24,7 +24,10 @@ class PodCluster : public Cluster, public NodeRuntime {
   [[nodiscard]] const std::string& token() const override { return token_; }
   [[nodiscard]] NodeRuntime* runtime() override { return this; }
   [[nodiscard]] std::vector<Death> deaths() override;
-  [[nodiscard]] std::map<NodeId, std::int64_t> restarts() const override { return restarts_; }
+  [[nodiscard]] std::map<NodeId, std::int64_t> restarts() override {
+    poll();
+    return restarts_;
+  }
   [[nodiscard]] std::vector<std::string> logs() const override;
 
   Async<Result<Endpoint>> locate(Transport& transport, Endpoint last) override;

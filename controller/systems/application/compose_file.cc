@@ -7,6 +7,7 @@
 #include "controller/systems/application/read_application.h"
 #include "os/files.h"
 #include "os/json.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -15,6 +16,7 @@
 #include <algorithm>
 #include <climits>
 #include <filesystem>
+#include <optional>
 #include <regex>
 
 namespace ordeal::env {
@@ -230,6 +232,8 @@ class ComposeReader {
       if (type == "bind") continue;
       if (type != "volume" && type != "tmpfs") {
         refuse(name, key, fmt::format("has a mount of the type {}", type));
+      } else if (!os::text_at(mount, "/volume/subpath").empty()) {
+        refuse(name, key, "mounts a subpath of a volume, which a copy does not support");
       } else if (os::flag_at(volume, "/external")) {
         refuse(name, key, fmt::format("mounts the external volume {}", source));
       } else if (!os::object_at(volume, "/driver_opts").empty()) {
@@ -274,6 +278,34 @@ class ComposeReader {
   Application application_;
 };
 
+/// Gives each secret or config that comes from a variable its `content`, which the model lacks. The variable
+/// may stand in .env, so Compose is asked. An older Compose cannot say, and then only our own variables
+/// count.
+void fill_in_variables(Application& application, BatchProgram tool) {
+  json::value model = os::read_json(application.shared);
+  tool.command.insert(tool.command.end(), {"config", "--environment"});
+  std::optional<std::string> variables;
+  for (auto& kind : model.as_object()) {
+    if ((kind.key() != "secrets" && kind.key() != "configs") || !kind.value().is_object()) continue;
+    for (auto& item : kind.value().as_object()) {
+      const std::string name = os::text_at(item.value(), "/environment");
+      if (name.empty()) continue;
+      if (!variables) {
+        const Result<std::string> said = run_tool(tool);
+        variables = "\n" + (said.ok() ? *said : "");
+      }
+      std::string content = os::variable(name.c_str());
+      if (const std::size_t at = variables->find("\n" + name + "=");
+          content.empty() && at != std::string::npos) {
+        const std::size_t begin = at + name.size() + 2;
+        content = variables->substr(begin, variables->find('\n', begin) - begin);
+      }
+      item.value().as_object()["content"] = content;
+    }
+  }
+  application.shared = json::serialize(model);
+}
+
 /// The plugin, or else the program of the same code.
 Result<std::vector<std::string>> find_compose() {
   using Words = std::vector<std::string>;
@@ -305,12 +337,15 @@ Result<Application> read_compose_file(const ApplicationSource& source) {
   BatchProgram tool{*compose, std::filesystem::path(source.paths.front()).parent_path()};
   for (const std::string& path : source.paths) tool.command.push_back("--file=" + path);
   for (const std::string& profile : source.profiles) tool.command.push_back("--profile=" + profile);
-  tool.command.insert(tool.command.end(), {"config", "--format", "json"});
   for (const auto& [name, value] : source.settings)
     tool.environment.push_back(fmt::format("{}={}", name, value));
-  const Result<std::string> text = run_tool(tool);
+  BatchProgram printing = tool;
+  printing.command.insert(printing.command.end(), {"config", "--format", "json"});
+  const Result<std::string> text = run_tool(printing);
   if (!text.ok()) return text.error();
-  return parse_compose_model(*text, source);
+  Result<Application> application = parse_compose_model(*text, source);
+  if (application.ok()) fill_in_variables(*application, std::move(tool));
+  return application;
 }
 
 }  // namespace ordeal::env

@@ -19,7 +19,7 @@ from typing import Any
 
 APP = Path(__file__).resolve().parent / "app"
 UNNEEDED = shutil.ignore_patterns("bitcode", "llvmjit*", "test", "config-3*", "sitecustomize*", "pgxs", "man")
-LIBRARIES = ("libdl.so.2", "libpthread.so.0", "librt.so.1")
+LIBRARIES = ("libdl.so.2", "libpthread.so.0", "librt.so.1", "libgcc_s.so.1")
 BASE = ["/usr/bin/busybox", *(f"/lib/x86_64-linux-gnu/{name}" for name in LIBRARIES)]
 PATH = "PATH=/usr/lib/postgresql/15/bin:/usr/local/bin:/bin:/usr/bin:/usr/sbin"
 PYTHON_MODULES = ("redis", "psycopg2", "deprecated", "wrapt", "packaging", "async_timeout")

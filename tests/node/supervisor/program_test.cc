@@ -127,6 +127,20 @@ TEST_F(SupervisedSystem, AServerBehindALauncherIsAskedToStopAndItsCrashIsNoted) 
   EXPECT_THAT(text("pid"), HasSubstr("signal 6"));
 }
 
+TEST_F(SupervisedSystem, AContainerMayAbortWhileItStopsButNotFault) {
+  for (const auto& [signal, is_crash] : {std::pair("ABRT", false), {"SEGV", true}}) {
+    const std::string up = path(signal);
+    program_.emplace(std::vector<std::string>{"ordeal-supervisor", "--container", path("pid"), "--", "sh",
+                                              "-c",
+                                              std::string("trap 'kill -") + signal + " $$' TERM; echo up > " +
+                                                  up + "; while :; do sleep 0.05; done"});
+    ASSERT_TRUE(eventually([&] { return !read_file(up).empty() && replica() != 0; }));
+    kill(replica(), SIGTERM);
+    ASSERT_TRUE(eventually([&] { return replica() == 0; }));
+    EXPECT_THAT(text("pid"), HasSubstr(is_crash ? "signal 11" : "signal 15"));
+  }
+}
+
 TEST(SupervisorProgram, SaysWhatIsWrongWithItsArguments) {
   EXPECT_EQ(run_program({"ordeal-supervisor"}).exit_code, 254);
   EXPECT_THAT(run_program({"ordeal-supervisor", "--task"}).err,
