@@ -91,9 +91,11 @@ Result<ApplicationSource> source_at(fs::path from) {
   if (!is_compose_file(from)) return ApplicationSource{SourceKind::kManifests, {from}};
   ApplicationSource source{SourceKind::kCompose, {from}};
   // `docker compose up` reads this one too.
-  for (const char* ending : {".override.yaml", ".override.yml"}) {
-    if (const fs::path more = fs::path(from).replace_extension(ending); fs::exists(more, error))
-      source.paths.push_back(more);
+  const bool is_usual = from.stem() == "compose" || from.stem() == "docker-compose";
+  for (const char* name : {"compose.override.yml", "compose.override.yaml", "docker-compose.override.yml",
+                           "docker-compose.override.yaml"}) {
+    if (is_usual && source.paths.size() == 1 && fs::exists(from.parent_path() / name, error))
+      source.paths.push_back(from.parent_path() / name);
   }
   return source;
 }
@@ -104,7 +106,7 @@ const env::Component& guess_entry(const std::vector<env::Component>& components)
   return *std::ranges::max_element(components, {}, [](const env::Component& component) {
     const bool speaks_http = !component.path.empty() || std::ranges::count(kWebPorts, component.port) > 0;
     return std::tuple(!component.is_job, speaks_http && component.is_published, speaks_http,
-                      component.is_published, !component.path.empty(), !component.is_depended_on,
+                      component.is_published, !component.is_depended_on, !component.path.empty(),
                       component.port != 0);
   });
 }

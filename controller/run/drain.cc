@@ -66,17 +66,26 @@ class DrainChecker final : public Checker {
     finding.checker = name();
     const std::vector<FaultTime> faults = fault_times(history);
     std::size_t finished = 0;
+    std::size_t refused = 0;
     for (const FaultTime& stop : faults) {
       if (fault_traits(stop.kind).kind != FaultKind::kShutdown) continue;
       std::vector<OperationRow> cut = accepted_at(history, stop, faults);
-      finished += std::erase_if(
-          cut, [&](const OperationRow& row) { return history.type(row.complete) != OpType::kInfo; });
+      finished +=
+          std::erase_if(cut, [&](const OperationRow& row) { return is_answer(history.op(row.complete)); });
+      refused += std::erase_if(
+          cut, [&](const OperationRow& row) { return history.type(row.complete) == OpType::kFail; });
       if (!cut.empty() && finding.witnesses.empty())
         finding.witnesses.push_back(cut_off_witness(history, stop, cut));
     }
     if (!finding.witnesses.empty()) {
       finding.verdict = Verdict::kInvalid;
       finding.why = finding.witnesses.front().why;
+    } else if (refused > 0) {
+      finding.why = fmt::format(
+          "expect.drain is undecided, because {} failed that had been open at a clean stop. The node may "
+          "have "
+          "aborted them, or never accepted them",
+          plural(refused, "request"));
     } else if (finished > 0) {
       finding.verdict = Verdict::kValid;
       finding.why =

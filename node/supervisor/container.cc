@@ -124,6 +124,8 @@ ReadTask container_task(const std::vector<std::string>& words) {
       task.stop = value;
     } else if (name == "restart" && (value == "always" || value == "on-failure")) {
       process.restart = restart_codes(value);
+    } else if (name == "tmpfs") {
+      task.emptied.push_back(value);
     } else if (name == "env") {
       task.environment.push_back(with_own_preload(value));
     } else {

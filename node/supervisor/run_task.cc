@@ -51,6 +51,20 @@ bool is_crash(int status) {
   return WIFSIGNALED(status) ? is_crash_signal(WTERMSIG(status)) : is_crash_exit_code(WEXITSTATUS(status));
 }
 
+/// Spares whatever is mounted below it.
+void empty_file_system(const std::filesystem::path& folder) {
+  struct stat top {};
+  if (lstat(folder.c_str(), &top) != 0) return;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
+    struct stat entry {};
+    if (lstat(at->path().c_str(), &entry) != 0 || entry.st_dev != top.st_dev) continue;
+    if (S_ISDIR(entry.st_mode)) empty_file_system(at->path());
+    static_cast<void>(
+        std::remove(at->path().c_str()));  // Ignored: it leads to a mount, or is another user's.
+  }
+}
+
 /// With the folders above it. Otherwise a power loss would take what is not the system's to keep.
 bool sync_path(std::filesystem::path path) {
   bool synced = true;
@@ -77,6 +91,7 @@ class Runner {
     if (const std::string problem = prepare(); !problem.empty()) return refuse(problem);
     const bool first = !task_.started_note.empty() && access(task_.started_note.c_str(), F_OK) != 0;
     if (first && !take_steps(task_.before_first_start)) return give_up_steps();
+    std::ranges::for_each(task_.emptied, empty_file_system);
     for (const TaskProcess& process : task_.processes) {
       processes_.push_back(
           {process.name, launch(launch_of(process.command, process.log)), process.log, &process});
@@ -202,6 +217,7 @@ class Runner {
       return false;
     if (task_.is_container) {
       end_children();
+      std::ranges::for_each(task_.emptied, empty_file_system);
       std::fprintf(stderr, "\n%s%s%d\n", kLogPrefix, kRestartedAfter, code);
     } else {
       std::fprintf(stderr, "%s exited with exit code %d, and is started again\n", running.name.c_str(), code);

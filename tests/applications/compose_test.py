@@ -42,7 +42,8 @@ class Long(LongShop, Compose):
         return json.loads(shell("ip", "-json", "-4", "addr", "show", "docker0"))[0]["addr_info"][0]["local"]
 
     def add_caller(self, script):
-        self.add_service(f"caller: {{image: 'shop.local/shop:1', restart: always, command: [sh, -c, '{script}']}}")
+        self.add_service(f"caller: {{image: 'shop.local/shop:1', restart: always,\n"
+                         f"    command: [sh, -c, '{script}']}}")
 
     def compose(self, *arguments):
         return shell("docker-compose", *arguments, cwd=self.folder)
@@ -81,10 +82,16 @@ class Long(LongShop, Compose):
         self.add_service("hard: {image: 'shop.local/shop:1', read_only: true, tmpfs: [/run, /tmp],\n"
                          "    secrets: [token], volumes: ['./one.conf:/tmp/conf'],\n"
                          f"    command: [sh, -c, '{script}']}}")
-        self.edit(self.folder / "compose.yaml", "\nvolumes:", "\nsecrets: {token: {environment: TOKEN}}\nvolumes:")
+        self.edit(self.folder / "compose.yaml", "\nvolumes:",
+                  "\nsecrets: {token: {environment: TOKEN}}\nvolumes:")
         self.run_shop(0, NO_FAULTS)
         for file in (self.folder / "store").rglob("*"):
             self.assertFalse(file.is_file() and b"quince-0815" in file.read_bytes(), file)
+
+    def test_a_kill_empties_a_tmpfs(self):
+        self.add_service("locker: {image: 'shop.local/shop:1', tmpfs: [/tmp], restart: always,\n"
+                         "    command: [sh, -c, 'mkdir /tmp/lock && exec sleep 999']}")
+        self.run_shop(0, NO_FAULTS + "faults: {events: [{at: 1s, for: 1s, fault: kill, target: locker}]}\n")
 
     def test_own_fault_runs_in_the_container(self):
         self.system.write_text(self.system.read_text() + "faults:\n  mark: {inject: [touch, /data/mark], "

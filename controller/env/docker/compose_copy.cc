@@ -322,6 +322,8 @@ class ComposeCopy final : public Cluster {
         component.is_job ? std::min(component.restart, RestartPolicy::kOnFailure) : component.restart;
     spec.command = supervisor_prefix(
         {kCopyPrograms, member.site, policy, member.service->stop_signal(), options_.preloads});
+    for (const std::string& path : member.service->tmpfs_paths())
+      spec.command.insert(spec.command.end() - 1, "tmpfs=" + path);
     spec.command.insert(spec.command.end(), command.begin(), command.end());
     spec.mounts = mounts;
     spec.labels = labels();

@@ -157,6 +157,12 @@ std::vector<ServiceVolume> Service::volumes() const {
   return volumes;
 }
 
+std::vector<std::string> Service::tmpfs_paths() const {
+  std::vector<std::string> paths;
+  for (const auto& folder : tmpfs_of(spec_)) paths.emplace_back(folder.key());
+  return paths;
+}
+
 std::string Service::container_body(const ContainerSpec& base, const std::string& agent) const {
   ContainerSpec spec = base;
   spec.joins = agent;

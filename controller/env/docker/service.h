@@ -35,6 +35,8 @@ class Service {
   /// Those that are likeliest to hold its data come first. They include the volumes that its image declares.
   [[nodiscard]] std::vector<ServiceVolume> volumes() const;
 
+  [[nodiscard]] std::vector<std::string> tmpfs_paths() const;
+
   /// The body of POST /containers/create, for a container that joins the network and the processes of
   /// `agent`.
   [[nodiscard]] std::string container_body(const ContainerSpec& base, const std::string& agent) const;

@@ -123,10 +123,15 @@ std::optional<Entrypoint> parse_entrypoint(const json::value& pod, const std::st
   if (number_at(read, "/stop") == 0) return std::nullopt;
   const json::value& container = default_container(pod);
   Entrypoint entrypoint{words_in(container, "/command"), static_cast<int>(number_at(read, "/stop"))};
-  const Words arguments = words_in(container, "/args");
+  Words arguments = words_in(container, "/args");
   if (entrypoint.command.empty()) {
     entrypoint.command = words_in(read, "/command");
-    if (!arguments.empty() && !entrypoint.command.empty()) entrypoint.command.pop_back();
+    // The reader got the first argument. If that named a script, the kernel has put the script's path there.
+    if (!arguments.empty() && !entrypoint.command.empty()) {
+      if (entrypoint.command.back().ends_with('/' + arguments.front()))
+        arguments.front() = entrypoint.command.back();
+      entrypoint.command.pop_back();
+    }
     // Kubernetes expands $(NAME) and $$ in a pod's command, but not in an image's.
     for (std::string& word : entrypoint.command) {
       for (std::size_t at = word.find('$'); at != std::string::npos; at = word.find('$', at + 2))

@@ -54,15 +54,15 @@ void find_service_port(const json::value& service, Component& component) {
   for (const json::value& word : os::list_at(service, "/healthcheck/test"))
     test += os::text_at(word, "") + " ";
   static const std::regex url(
-      R"(\b(curl|wget|http)\b.*?(https?://)?(localhost|127\.0\.0\.1|0\.0\.0\.0)(:(\d{1,5}))?(/[^\s'"|;&)$]*)?)");
+      R"(\b(curl|wget|http)\b.*?(https?://)?(localhost|127\.0\.0\.1|0\.0\.0\.0)(:(\d{1,5})|:\$\{?\w+\}?)?(/[^\s'"|;&)$?]*)?)");
   constexpr std::size_t kSearchedBytesMax = 2000;  // std::regex recurses for each.
   test.resize(std::min(test.size(), kSearchedBytesMax));
   std::smatch found;
   if (!std::regex_search(test, found, url)) return;
   component.uses_tls = test.find("https://") != std::string::npos;
-  component.port = static_cast<std::uint16_t>(found[5].matched     ? std::stoul(found[5])
-                                              : component.uses_tls ? 443
-                                                                   : 80);
+  if (found[5].matched) component.port = static_cast<std::uint16_t>(std::stoul(found[5]));
+  if (!found[4].matched) component.port = component.uses_tls ? 443 : 80;
+  // Without its query, which may hold a secret.
   component.path = found[6].matched ? found[6].str() : "/";
 }
 
@@ -306,6 +306,17 @@ void fill_in_variables(Application& application, BatchProgram tool) {
   application.shared = json::serialize(model);
 }
 
+/// Those whose names have variables, or come from another file. An older Compose cannot list them.
+void add_env_files(Application& application, BatchProgram tool) {
+  tool.command.insert(tool.command.end(), {"config", "--format", "json", "--no-env-resolution"});
+  const Result<std::string> said = run_tool(tool);
+  const json::value model = os::read_json(said.ok() ? *said : "");
+  for (const auto& service : os::object_at(model, "/services")) {
+    for (const json::value& file : os::list_at(service.value(), "/env_file"))
+      application.secret_files.push_back(os::text_at(file, file.is_string() ? "" : "/path"));
+  }
+}
+
 /// The plugin, or else the program of the same code.
 Result<std::vector<std::string>> find_compose() {
   using Words = std::vector<std::string>;
@@ -344,7 +355,9 @@ Result<Application> read_compose_file(const ApplicationSource& source) {
   const Result<std::string> text = run_tool(printing);
   if (!text.ok()) return text.error();
   Result<Application> application = parse_compose_model(*text, source);
-  if (application.ok()) fill_in_variables(*application, std::move(tool));
+  if (!application.ok()) return application;
+  add_env_files(*application, tool);
+  fill_in_variables(*application, tool);
   return application;
 }
 

@@ -33,6 +33,7 @@ constexpr Duration kPauseMax = seconds(1);
 struct Hit {
   Window window;  ///< it ends with the history if the fault was never healed
   std::string what;
+  bool is_behind = false;  ///< on a back end, which the target may notice only after the heal
 };
 
 /// A node, or the URL.
@@ -91,6 +92,7 @@ void add_hit(Target& target, const Hit& hit) {
     target.hits.back().window.end = hit.window.end;
     target.hits.back().what = hit.what;
   }
+  target.hits.back().is_behind = target.hits.back().is_behind || hit.is_behind;
 }
 
 class HttpCheck {
@@ -214,7 +216,7 @@ class HttpCheck {
           (value.find("cuts") != nullptr || value.find("links") != nullptr ||
            std::ranges::any_of(names, [&](const auto& name) { return node_named(name) == nullptr; }));
       for (Target& node : nodes_) {
-        if (is_behind || names.contains(node.name)) add_hit(node, hit);
+        if (is_behind || names.contains(node.name)) add_hit(node, {hit.window, hit.what, is_behind});
       }
     }
   }
@@ -245,6 +247,15 @@ class HttpCheck {
     judge_share(target, outside, "while no fault was active");
   }
 
+  /// Drops the answers before the last failure that came soon after the heal. They do not show a recovery.
+  void skip_to_late_failure(std::vector<OperationRow>& rows, Duration healed) const {
+    constexpr Duration kNoticedWithin = seconds(10);
+    const auto last = std::find_if(rows.rbegin(), rows.rend(), [&](const OperationRow& row) {
+      return !is_ok(row) && history_.time(row.invoke) - healed <= std::min(kNoticedWithin, recovery_);
+    });
+    if (last != rows.rend()) rows.erase(rows.begin(), std::prev(last.base()));
+  }
+
   /// Returns the position at which the target has recovered, or `next`, where the next fault hits it.
   std::uint32_t judge_recovery(const Target& target, const Hit& hit, std::uint32_t next) {
     const std::uint32_t healed = hit.window.end;
@@ -260,6 +271,7 @@ class HttpCheck {
       return (is_ok(row) ? row.complete : row.invoke) < healed || row.complete > next;
     });
     std::ranges::sort(rows, {}, &OperationRow::complete);
+    if (hit.is_behind) skip_to_late_failure(rows, history_.time(healed));
     const auto first_ok = std::ranges::find_if(rows, [&](const OperationRow& row) { return is_ok(row); });
     const bool answered = first_ok != rows.end();
     const std::uint32_t end = answered ? first_ok->complete : next;

@@ -45,7 +45,7 @@ TEST(ComposeFile, HonoursReplicasJobsPoliciesAndHealthChecks) {
   EXPECT_EQ(web.restart, RestartPolicy::kOnFailure);
   EXPECT_EQ(web.grace, seconds(20));
   EXPECT_EQ(web.port, 81);
-  EXPECT_EQ(web.path, "/up?x=1");
+  EXPECT_EQ(web.path, "/up");
 }
 
 TEST(ComposeFile, RefusesWhatCannotBeIsolated) {

@@ -74,6 +74,11 @@ class Checker(unittest.TestCase):
             self.expect(verdict, phrase, [kill(5, 10, fault)], lambda n, at: n == "n1" and 5 < at < end,
                         "availability=if-replicated", nodes=4, entries="n1,n2,n3")
 
+    def test_an_entry_may_notice_a_fault_behind_it_late(self) -> None:
+        for verdict, begin in ("valid", 11), ("invalid", 21):
+            self.expect(verdict, "", [kill(5, 10, "n4")], lambda n, at: n == "n1" and 0 < at - begin < 3.5,
+                        "availability=if-replicated", nodes=4, entries="n1,n2,n3")
+
     def test_one_answer_ends_the_excuse(self) -> None:
         self.expect("invalid", "n2 gave no good answer", [kill(5, 10, "n2")],
                     lambda n, at: n == "n2" and 11 < at < 15)

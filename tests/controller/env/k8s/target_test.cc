@@ -2,6 +2,7 @@
 
 #include "controller/env/k8s/target.h"
 
+#include "controller/env/k8s/application_pods.h"
 #include "controller/env/k8s/bundle.h"
 #include "controller/env/k8s/pods.h"
 #include "controller/env/replica_end.h"
@@ -42,6 +43,17 @@ TEST(KubernetesTarget, OnlyARecentRestartMeetsTheBackOff) {
   container.restarts = 1;
   EXPECT_TRUE(container.meets_back_off(WallTime(seconds(100).ns())));
   EXPECT_FALSE(container.meets_back_off(WallTime(seconds(700).ns())));
+}
+
+TEST(KubernetesCopy, AnArgumentThatNamesAScriptKeepsItsPath) {
+  const json::value pod =
+      read_json(R"({"spec": {"containers": [{"name": "a", "args": ["celery", "worker"]}]}})");
+  const auto command = [&](const std::string& read) {
+    return parse_entrypoint(pod, R"({"stop": 15, "command": )" + read + "}").value_or(Entrypoint()).command;
+  };
+  EXPECT_THAT(command(R"(["python3", "/bin/celery"])"),
+              testing::ElementsAre("python3", "/bin/celery", "worker"));
+  EXPECT_THAT(command(R"(["/entry", "celery"])"), testing::ElementsAre("/entry", "celery", "worker"));
 }
 
 TEST(KubernetesTarget, OnlyDeletingPodsNeedsNoAgent) {
