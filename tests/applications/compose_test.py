@@ -121,12 +121,13 @@ class Long(LongShop, Compose):
         self.assertEqual(self.leftovers(), [])
 
     def test_nothing_remains_after_a_kill_of_the_controller_container(self):
+        before = shell("docker", "ps", "--all", "--quiet")
         with subprocess.Popen(self.in_container(None), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL):
             try:
                 self.wait_for_a_fault()
             finally:
                 shell("docker", "kill", "controller")
-        wait_for(lambda: not self.leftovers() and not shell("docker", "ps", "--all", "--quiet"),
+        wait_for(lambda: not self.leftovers() and shell("docker", "ps", "--all", "--quiet") == before,
                  "the removal of the copy")
 
 

@@ -45,6 +45,12 @@ class SupervisedSystem : public ::testing::Test {
     const std::string note = text("pid");
     return std::regex_search(note, found, std::regex(R"("replica": (\d+))")) ? std::stoi(found[1]) : 0;
   }
+  /// The note may come after the replica's first work. A pid of 0 would signal our own process group.
+  void signal_replica(int signal) const {
+    pid_t process = 0;
+    ASSERT_TRUE(eventually([&] { return (process = replica()) != 0; }));
+    kill(process, signal);
+  }
   /// A pid that a process wrote into a file.
   [[nodiscard]] pid_t pid_in(const std::string& name) const {
     const std::string found = text(name);
@@ -68,7 +74,7 @@ TEST_F(SupervisedSystem, StepsComeOnceAndAreRepeatedUntilTheySucceed) {
   EXPECT_EQ(text("one.log"), "port 7\n");
 
   const pid_t first = pid_in("one");
-  kill(replica(), SIGKILL);
+  signal_replica(SIGKILL);
   ASSERT_TRUE(eventually([&] { return replica() == 0; }));
   EXPECT_FALSE(alive(first)) << "it was noted as down while its process ran";
   program_->send(SIGUSR1);
@@ -81,7 +87,7 @@ TEST_F(SupervisedSystem, WhatAKilledProcessLeftBehindIsGoneToo) {
     ["sh", "-c", "setsid sh -c 'echo $$ > DIR/child; exec sleep 1000' & wait"]}]})");
   ASSERT_TRUE(eventually([&] { return pid_in("child") != 0; }));
   const pid_t child = pid_in("child");
-  kill(replica(), SIGKILL);
+  signal_replica(SIGKILL);
   ASSERT_TRUE(eventually([&] { return replica() == 0; }));
   EXPECT_FALSE(alive(child));
 }
@@ -111,7 +117,7 @@ TEST_F(SupervisedSystem, AnExitWithZeroIsToldFromAStopThatWasAskedFor) {
   EXPECT_THAT(text("pid"), HasSubstr("exit code 0 without being asked to stop"));
   program_->send(SIGUSR1);
   ASSERT_TRUE(eventually([&] { return !text("up").empty() && replica() != 0; }));
-  kill(replica(), SIGTERM);
+  signal_replica(SIGTERM);
   ASSERT_TRUE(eventually([&] { return replica() == 0; }));
   EXPECT_THAT(text("pid"), HasSubstr("signal 15"));
 }
@@ -122,7 +128,7 @@ TEST_F(SupervisedSystem, AServerBehindALauncherIsAskedToStopAndItsCrashIsNoted) 
   start(R"({"folder": "DIR", "processes": [{"name": "one", "command": ["sh", "-c", "sh )" + server +
         R"( & wait"]}]})");
   ASSERT_TRUE(eventually([&] { return !text("up").empty() && replica() != 0; }));
-  kill(replica(), SIGTERM);
+  signal_replica(SIGTERM);
   ASSERT_TRUE(eventually([&] { return replica() == 0; }));
   EXPECT_THAT(text("pid"), HasSubstr("signal 6"));
 }
@@ -135,7 +141,7 @@ TEST_F(SupervisedSystem, AContainerMayAbortWhileItStopsButNotFault) {
                                               std::string("trap 'kill -") + signal + " $$' TERM; echo up > " +
                                                   up + "; while :; do sleep 0.05; done"});
     ASSERT_TRUE(eventually([&] { return !read_file(up).empty() && replica() != 0; }));
-    kill(replica(), SIGTERM);
+    signal_replica(SIGTERM);
     ASSERT_TRUE(eventually([&] { return replica() == 0; }));
     EXPECT_THAT(text("pid"), HasSubstr(is_crash ? "signal 11" : "signal 15"));
   }
