@@ -189,8 +189,8 @@ Status remove_run(const Engine& engine, const std::string& run) {
     const auto removed = remove_network(engine, network.id);
     if (first.ok() && !removed.ok() && removed.error().code != ErrorCode::kNotFound) first = removed.error();
   }
-  // It may be this process.
-  return first.ok() ? remove_container(engine, reaper_name(run)) : first;
+  // Only a controller in a container has a reaper, which may be this process.
+  return first.ok() && find_own_container(engine) ? remove_container(engine, reaper_name(run)) : first;
 }
 
 Result<Swept> sweep(const Engine& engine) {
