@@ -79,8 +79,8 @@ bool is_compose_file(const fs::path& file) {
 Result<ApplicationSource> source_at(fs::path from) {
   std::error_code error;
   if (!fs::exists(from, error))
-    return invalid_argument(
-        fmt::format("--from {}: there is no such file or folder", terminal_text(from.string(), PATH_MAX)));
+    return invalid_argument(fmt::format("--from {} does not exist. Name a compose file, a chart or manifests",
+                                        terminal_text(from.string(), PATH_MAX)));
   from = whole_path(from);
   if (from.filename() == "Chart.yaml") from = from.parent_path();
   if (fs::exists(from / "Chart.yaml", error) || from.extension() == ".tgz")

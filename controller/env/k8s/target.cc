@@ -251,7 +251,7 @@ FaultSupport support_of(const Target& target) {
   const std::string back_off =
       target.why_no_deletion.empty()
           ? "If the container has restarted before, Kubernetes would delay it, so its pod is DELETED and "
-            "recreated with the same volumes"
+            "recreated with the same volumes. A shutdown always DELETES the pod"
           : "The second restart takes 10 s, the third 20 s, and later ones take too long for a verdict, so "
             "random faults spare a container that has restarted in the last 10 minutes. "
             "Ordeal does not replace the pods instead, because " +

@@ -300,6 +300,10 @@ void fill_in_variables(Application& application, BatchProgram tool) {
         const std::size_t begin = at + name.size() + 2;
         content = variables->substr(begin, variables->find('\n', begin) - begin);
       }
+      if (content.empty())
+        application.notes.push_back(
+            fmt::format("{} is empty, because Ordeal found no value of {}. Export that variable",
+                        terminal_text(item.key()), terminal_text(name)));
       item.value().as_object()["content"] = content;
     }
   }
@@ -310,7 +314,13 @@ void fill_in_variables(Application& application, BatchProgram tool) {
 void add_env_files(Application& application, BatchProgram tool) {
   tool.command.insert(tool.command.end(), {"config", "--format", "json", "--no-env-resolution"});
   const Result<std::string> said = run_tool(tool);
-  const json::value model = os::read_json(said.ok() ? *said : "");
+  if (!said.ok()) {
+    application.notes.emplace_back(
+        "this Compose cannot list its env files. If the system's folder has one with a variable in its name, "
+        "or from `extends`, list it in .ordealignore");
+    return;
+  }
+  const json::value model = os::read_json(*said);
   for (const auto& service : os::object_at(model, "/services")) {
     for (const json::value& file : os::list_at(service.value(), "/env_file"))
       application.secret_files.push_back(os::text_at(file, file.is_string() ? "" : "/path"));
