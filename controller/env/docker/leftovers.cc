@@ -149,7 +149,7 @@ Status remove_volumes_and_images(const Engine& engine, const std::string& run) {
 /// The controller's own container may have joined it.
 Result<std::string> remove_network(const Engine& engine, const std::string& id) {
   const auto seen = engine.ask("GET", "/networks/" + id);
-  if (!seen.ok()) return seen;
+  if (!seen.ok()) return seen.error();
   const boost::json::value network = os::read_json(*seen);
   for (const auto& member : os::object_at(network, "/Containers")) {
     const std::string body = fmt::format(R"({{"Container":"{}","Force":true}})", std::string(member.key()));
