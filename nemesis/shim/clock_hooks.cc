@@ -212,11 +212,9 @@ ORDEAL_HOOK long syscall(long number, ...) noexcept {
   const auto first = static_cast<int>(a);
   Clocks clocks;
   // NOLINTBEGIN(performance-no-int-to-ptr): the caller passed pointers.
-  if (number == SYS_fsync) return fsync(first);
-  if (number == SYS_fdatasync) return fdatasync(first);
-  if (number == SYS_syncfs) return syncfs(first);
-  if (number == SYS_pwritev2)
-    return pwritev2(first, reinterpret_cast<const iovec*>(b), static_cast<int>(c), d, static_cast<int>(f));
+  if (number == SYS_fsync || number == SYS_fdatasync) return sync_by_number(number, first);
+  if (number == SYS_syncfs) return sync_file_system(first);
+  if (number == SYS_pwritev2) return write_with_flags(first, b, c, d, static_cast<int>(f));
   if (number == SYS_clock_gettime && b != 0 && read_clocks(clocks))
     return clock_gettime(first, reinterpret_cast<timespec*>(b));
   const auto operation = static_cast<int>(b);

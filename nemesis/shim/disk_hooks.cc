@@ -92,7 +92,7 @@ void note_write(int descriptor) {
 }
 
 template <class Sync>
-int sync_and_note(int descriptor, Sync* next) {
+int sync_and_note(int descriptor, Sync next) {
   WrittenFile before;
   const bool watched = is_watched(descriptor, before);
   const int result = next(descriptor);
@@ -103,6 +103,17 @@ int sync_and_note(int descriptor, Sync* next) {
   while (before.owns(word) && word < synced && !slot.compare_exchange_weak(word, synced)) {
   }
   return 0;
+}
+
+/// If `next` is another library's and goes through syscall(), the sync comes here twice.
+template <class Sync>
+int sync_once(int file, Sync next) {
+  thread_local bool is_syncing = false;
+  if (is_syncing) return next(file);
+  is_syncing = true;
+  const int result = before_sync(file) ? sync_and_note(file, next) : -1;
+  is_syncing = false;
+  return result;
 }
 
 /// After a sync that names no file.
@@ -162,6 +173,24 @@ void note_write_flags(int descriptor, int flags) {
 }
 
 }  // namespace
+
+int sync_by_number(long number, int file) {
+  const auto next = [number](int descriptor) { return static_cast<int>(raw_syscall(number, descriptor)); };
+  return sync_once(file, next);
+}
+
+int sync_file_system(int file) {
+  const auto result = static_cast<int>(raw_syscall(SYS_syncfs, file));
+  if (result == 0) note_all_durable();
+  return result;
+}
+
+long write_with_flags(int file, long parts, long count, long at, int flags) {
+  if (!before_write(file)) return -1;
+  note_write_flags(file, flags);
+  return raw_syscall(SYS_pwritev2, file, parts, count, at, 0, flags);
+}
+
 }  // namespace ordeal::shim
 
 using namespace ordeal::shim;
@@ -176,12 +205,12 @@ using namespace ordeal::shim;
 
 ORDEAL_HOOK int fsync(int file) {
   static auto* const next = next_function<int(int)>("fsync");
-  return before_sync(file) ? sync_and_note(file, next) : -1;
+  return sync_once(file, next);
 }
 
 ORDEAL_HOOK int fdatasync(int file) {
   static auto* const next = next_function<int(int)>("fdatasync");
-  return before_sync(file) ? sync_and_note(file, next) : -1;
+  return sync_once(file, next);
 }
 
 ORDEAL_HOOK void sync() noexcept {
@@ -190,9 +219,7 @@ ORDEAL_HOOK void sync() noexcept {
 }
 
 ORDEAL_HOOK int syncfs(int file) noexcept {
-  const auto result = static_cast<int>(raw_syscall(SYS_syncfs, file));
-  if (result == 0) note_all_durable();
-  return result;
+  return sync_file_system(file);
 }
 
 ORDEAL_HOOK int msync(void* address, size_t size, int flags) {
@@ -216,9 +243,7 @@ ORDEAL_DISK_HOOK(ssize_t, pwritev64, before_write, (int file, const iovec* parts
                  (file, parts, number, at))
 
 ORDEAL_HOOK ssize_t pwritev2(int file, const iovec* parts, int number, off_t at, int flags) {
-  if (!before_write(file)) return -1;
-  note_write_flags(file, flags);
-  return raw_syscall(SYS_pwritev2, file, reinterpret_cast<long>(parts), number, at, 0, flags);
+  return write_with_flags(file, reinterpret_cast<long>(parts), number, at, flags);
 }
 
 ORDEAL_HOOK ssize_t pwritev64v2(int file, const iovec* parts, int number, off64_t at, int flags) {

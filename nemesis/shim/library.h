@@ -22,6 +22,12 @@ namespace ordeal::shim {
 [[nodiscard]] bool read_clocks(Clocks& clocks);
 [[nodiscard]] bool read_disk(Disk& disk);
 
+/// What the hook of syscall() does for these calls. It must not call a function by its public name, because
+/// another library may define that function through syscall().
+[[nodiscard]] int sync_by_number(long number, int file);
+[[nodiscard]] int sync_file_system(int file);
+[[nodiscard]] long write_with_flags(int file, long parts, long count, long at, int flags);
+
 /// The true time, past every hook.
 [[nodiscard]] std::int64_t true_time(clockid_t clock);
 

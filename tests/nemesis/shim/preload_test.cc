@@ -120,6 +120,22 @@ TEST_F(Preload, DiskIsSlowFullOrFailsBelowItsFolderAlone) {
   EXPECT_TRUE(comes([](const Line& line) { return line.sync_error == 0; }));
 }
 
+TEST_F(Preload, ASyncThroughAnotherLibraryIsDelayedOnce) {
+  const std::string ours = shim::find_library(ORDEAL_BINARY_DIR);
+  const std::string theirs = std::string(ORDEAL_BINARY_DIR) + "/libown_fsync.so";
+  const std::string data = folder_.path() + "/data";
+  std::filesystem::create_directory(data);
+  record_->set_disk({.until = (os::monotonic_now() + seconds(600)).ns(), .sync_delay = 1}, data);
+  for (const std::string& libraries : {ours + ":" + theirs, theirs + ":" + ours}) {
+    const std::uint64_t before = record_->look().evidence.syncs_delayed;
+    const auto done = ordeal::test::run_program(
+        {"/bin/dd", "if=/dev/null", "of=" + data + "/file", "conv=fsync"}, std::chrono::seconds(60),
+        {"LD_PRELOAD=" + libraries, std::string(shim::kRecordVariable) + "=" + record_path()});
+    EXPECT_EQ(done.exit_code, 0) << libraries << done.err;
+    EXPECT_EQ(record_->look().evidence.syncs_delayed, before + 1) << libraries;
+  }
+}
+
 TEST_F(Preload, PowerLossSparesWhatWasSyncedInAnyWay) {
   EXPECT_TRUE(loses_once([&](const std::string& data) {
     UnsyncedWrites writes(record_path(), data, {});
