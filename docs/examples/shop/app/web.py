@@ -12,7 +12,7 @@ import redis  # type: ignore[import]
 
 queue = redis.Redis("queue", socket_timeout=1, socket_connect_timeout=1)
 pool = psycopg2.pool.ThreadedConnectionPool(
-    0, 40, "host=db user=postgres connect_timeout=2 tcp_user_timeout=2000")
+    0, 40, "host=db user=postgres connect_timeout=2 tcp_user_timeout=2000 keepalives_idle=1")
 pool.minconn = 6  # Set afterwards, so that the server starts without the database.
 
 

@@ -14,6 +14,8 @@ import psycopg2
 import redis  # type: ignore[import]
 
 MODE = os.environ.get("MODE", "lossy")
+# Without keepalives, it would wait for ever for the answer of a database that has lost power.
+DATABASE = "host=db user=postgres connect_timeout=2 tcp_user_timeout=2000 keepalives_idle=1"
 
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
 queue = redis.Redis("queue", socket_timeout=2, socket_connect_timeout=1)
@@ -24,7 +26,7 @@ while True:
     try:
         job = queue.brpop("jobs", 1)
         if db is None:
-            db = psycopg2.connect("host=db user=postgres connect_timeout=2 tcp_user_timeout=2000")
+            db = psycopg2.connect(DATABASE)
             db.autocommit = True
             db.cursor().execute(
                 "create table if not exists orders (key text, id int, shipped bool, primary key (key, id))")
