@@ -15,6 +15,12 @@ void add(Value::Map& map, const char* name, std::int64_t figure) {
   if (figure != 0) map.emplace(name, figure);
 }
 
+/// A whole percentage is an integer, as in older histories.
+void add_percent(Value::Map& map, const char* name, double percent) {
+  const auto whole = static_cast<std::int64_t>(percent);
+  if (percent > 0) map.emplace(name, percent > static_cast<double>(whole) ? Value(percent) : Value(whole));
+}
+
 struct Describe {
   Value::Map operator()(const PartitionFault& fault) const {
     Value::Map map{{"cuts", pairs(fault.cuts)}};
@@ -45,9 +51,9 @@ struct Describe {
     Value::Map map{{"links", pairs(fault.links)}};
     add(map, "delay-ns", fault.delay.ns());
     add(map, "jitter-ns", fault.jitter.ns());
-    add(map, "loss-percent", fault.loss);
-    add(map, "duplicates-percent", fault.duplicates);
-    add(map, "corrupt-percent", fault.corrupt);
+    add_percent(map, "loss-percent", fault.loss);
+    add_percent(map, "duplicates-percent", fault.duplicates);
+    add_percent(map, "corrupt-percent", fault.corrupt);
     if (fault.overtaking) map.emplace("overtaking", true);
     add(map, "bytes-per-second", static_cast<std::int64_t>(fault.bytes_per_second));
     add(map, "size-max", fault.size_max);
@@ -70,6 +76,8 @@ struct Describe {
     if (fault.lies) map.emplace("lies", true);
     if (fault.unreadable) map.emplace("unreadable", true);
     if (fault.flipped_bit) map.emplace("flipped-bit", true);
+    add_percent(map, "share-percent", fault.share);
+    add(map, "calls", static_cast<std::int64_t>(fault.calls_max));
     if (fault.lasting) map.emplace("lasting", true);
     if (!fault.files.empty()) map.emplace("files", Value::List(fault.files.begin(), fault.files.end()));
     return map;
@@ -83,8 +91,9 @@ struct Describe {
             {"headroom-bytes", static_cast<std::int64_t>(fault.headroom_bytes)}};
   }
   Value::Map operator()(const RequestFault& fault) const {
-    return {{"nodes", JsonFields::value_of(fault.nodes)},
-            {"share-percent", static_cast<std::int64_t>(fault.share)}};
+    Value::Map map{{"nodes", JsonFields::value_of(fault.nodes)}};
+    add_percent(map, "share-percent", fault.share);
+    return map;
   }
   Value::Map operator()(const CommandFault& fault) const {
     return {{"nodes", JsonFields::value_of(fault.nodes)}};
@@ -115,8 +124,9 @@ struct TraitsOf {
     return {fault.packets ? "packets" : "partition", kNetwork, kRuns};
   }
   SpecTraits operator()(const DiskFault& fault) const {
-    const bool breaks =
-        fault.failing_sync || fault.unreadable || fault.full || (fault.damages_files() && !fault.lasting);
+    const bool breaks = fault.failing_sync || fault.unreadable || fault.full || fault.failing_calls ||
+                        fault.failing_reads || fault.short_writes ||
+                        (fault.damages_files() && !fault.lasting);
     return {"disk", kMachine, breaks ? kMayCrash : kRuns};
   }
   SpecTraits operator()(const CpuFault&) const { return {"cpu", kMachine, kRuns}; }

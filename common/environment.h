@@ -5,6 +5,7 @@
 
 #include "common/ids.h"
 #include "common/match.h"
+#include "common/power_shape.h"
 #include "common/time.h"
 #include "common/value.h"
 
@@ -54,6 +55,8 @@ struct PauseFault {
 /// again.
 struct PowerFault {
   std::vector<NodeId> nodes;
+  PowerShape shape = PowerShape::kPlain;
+  std::uint32_t seed = 0;  ///< decides what survives a torn one
 };
 /// The nodes' clocks go wrong: the wall clock by a jump, both by their rate. Removing the fault jumps back
 /// and restores the rate; what the monotonic clock gained or lost stays.
@@ -69,9 +72,9 @@ struct PacketFault {
   std::vector<Cut> links;
   Duration delay;
   Duration jitter;
-  std::uint32_t loss = 0;        ///< percent
-  std::uint32_t duplicates = 0;  ///< percent
-  std::uint32_t corrupt = 0;     ///< percent; the receiver's checksum finds it, so that they are lost
+  double loss = 0;        ///< percent
+  double duplicates = 0;  ///< percent
+  double corrupt = 0;     ///< percent; the receiver's checksum finds it, so that they are lost
   bool overtaking = false;
   std::uint64_t bytes_per_second = 0;  ///< 0: as wide as usual
   std::uint32_t size_max = 0;          ///< larger ones are lost, bytes with headers; 0: none for its size
@@ -101,10 +104,17 @@ struct DiskFault {
   bool truncated = false;
   bool restored = false;  ///< the files are copied, and removing the fault puts the copies back
   bool deleted = false;
-  std::vector<std::string> files = {};  ///< patterns; empty: the files that were written last
+  std::vector<std::string> files = {};  ///< patterns; empty: all files, or for damage those written last
   std::uint32_t bits = 1;               ///< flipped in each file
   std::uint64_t bytes = 0;              ///< cut off each file; 0: half
   bool lasting = false;                 ///< removing the fault does not repair the files
+  // Only on real nodes, and not for damage.
+  bool failing_calls = false;  ///< those that change or sync a file
+  bool failing_reads = false;
+  bool short_writes = false;
+  double share = 0;             ///< of the calls that it strikes, in percent; 0: all
+  std::uint64_t calls_max = 0;  ///< that it strikes at each node; 0: any number
+  std::uint32_t seed = 0;       ///< chooses the share
 
   [[nodiscard]] bool damages_files() const { return flipped_bit || truncated || restored || deleted; }
 };
@@ -122,7 +132,7 @@ struct MemoryFault {
 /// This share of the requests that clients send to the nodes get a TCP reset. Peers and health checks do not.
 struct RequestFault {
   std::vector<NodeId> nodes;
-  std::uint32_t share = 0;  ///< percent
+  double share = 0;  ///< percent
 };
 /// The leader, whoever that is, is asked to hand over to `target`. Nothing to remove.
 struct TransferFault {

@@ -1,35 +1,30 @@
 #include "os/file_call_filter.h"
 
-#include "os/process.h"
-
-#include <fmt/format.h>
-
 #include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/syscall.h>
-#include <sys/uio.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <climits>
 #include <cstddef>
 #include <cstring>
-#include <filesystem>
 
 namespace ordeal::os {
 namespace {
+namespace filter {
+
+using enum FileCallKind;
 
 /// Linux 5.19. Without it, any signal would free a thread that is being held, and Go sends many.
 constexpr unsigned kWaitKillable = 1U << 5U;
-/// Linux 6.6: the listener runs on the caller's processor, which halves the cost of a call.
-constexpr unsigned kSetListenerFlags = _IOW('!', 4, std::uint64_t);
 
 #ifdef __x86_64__
 constexpr std::uint32_t kArchitecture = AUDIT_ARCH_X86_64;
@@ -37,42 +32,52 @@ constexpr std::uint32_t kArchitecture = AUDIT_ARCH_X86_64;
 constexpr std::uint32_t kArchitecture = AUDIT_ARCH_AARCH64;
 #endif
 
-constexpr int kNoArgument = -1;
+constexpr int kNone = FilteredCall::kNone;
 
-/// The numbers are places among the call's arguments.
-struct FilteredCall {
-  std::uint32_t number;
-  std::string_view name;
-  int descriptor;  ///< of the file, or of the folder if there is a path
-  int path = kNoArgument;
-  int open_flags = kNoArgument;
-};
-
-constexpr std::array kFilteredCalls = {
-    FilteredCall{SYS_write, "write", 0},
-    FilteredCall{SYS_pwrite64, "write", 0},
-    FilteredCall{SYS_writev, "write", 0},
-    FilteredCall{SYS_pwritev, "write", 0},
-    FilteredCall{SYS_pwritev2, "write", 0},
-    FilteredCall{SYS_fsync, "sync", 0},
-    FilteredCall{SYS_fdatasync, "sync", 0},
-    FilteredCall{SYS_ftruncate, "resize", 0},
-    FilteredCall{SYS_fallocate, "resize", 0},
-    FilteredCall{SYS_truncate, "resize", kNoArgument, 0},
-    FilteredCall{SYS_renameat, "rename", 2, 3},
-    FilteredCall{SYS_renameat2, "rename", 2, 3},
-    FilteredCall{SYS_unlinkat, "unlink", 0, 1},
-    FilteredCall{SYS_mkdirat, "mkdir", 0, 1},
-    FilteredCall{SYS_linkat, "create", 2, 3},
-    FilteredCall{SYS_openat, "create", 0, 1, 2},
+constexpr std::array kCalls = {
+    FilteredCall{SYS_write, kWrite, 0},
+    FilteredCall{SYS_pwrite64, kWrite, 0},
+    FilteredCall{SYS_writev, kWrite, 0},
+    FilteredCall{SYS_pwritev, kWrite, 0},
+    FilteredCall{SYS_pwritev2, kWrite, 0},
+    FilteredCall{SYS_sendfile, kWrite, 0},
+    FilteredCall{SYS_splice, kWrite, 2},
+    FilteredCall{SYS_copy_file_range, kWrite, 2},
+    FilteredCall{SYS_read, kRead, 0},
+    FilteredCall{SYS_pread64, kRead, 0},
+    FilteredCall{SYS_readv, kRead, 0},
+    FilteredCall{SYS_preadv, kRead, 0},
+    FilteredCall{SYS_preadv2, kRead, 0},
+    FilteredCall{SYS_fsync, kSync, 0},
+    FilteredCall{SYS_fdatasync, kSync, 0},
+    FilteredCall{SYS_ftruncate, kResize, 0},
+    FilteredCall{SYS_fallocate, kResize, 0},
+    FilteredCall{SYS_truncate, kResize, kNone, 0},
+    FilteredCall{SYS_renameat, kRename, 2, 3},
+    FilteredCall{SYS_renameat2, kRename, 2, 3},
+    FilteredCall{SYS_unlinkat, kUnlink, 0, 1},
+    FilteredCall{SYS_mkdirat, kMkdir, 0, 1},
+    FilteredCall{SYS_linkat, kLink, 2, 3},
+    FilteredCall{SYS_symlinkat, kSymlink, 1, 2},
+    FilteredCall{SYS_openat, kOpen, 0, 1, 2, O_CREAT | O_TRUNC},
+    FilteredCall{SYS_openat2, kOpen, 0, 1},
+    FilteredCall{SYS_sync, kSyncAll},
+    FilteredCall{SYS_syncfs, kSyncAll},
+    FilteredCall{SYS_mmap, kMap, 4, kNone, 3, MAP_SHARED},
+    FilteredCall{SYS_msync, kSyncMap, kNone, kNone, 2, MS_SYNC},
+    FilteredCall{SYS_io_uring_setup, kQueue},
+    FilteredCall{SYS_io_setup, kQueue},
+    FilteredCall{SYS_statfs, kSpace, kNone, 0},
+    FilteredCall{SYS_fstatfs, kSpace, 0},
 #ifdef __x86_64__
-    FilteredCall{SYS_rename, "rename", kNoArgument, 1},
-    FilteredCall{SYS_unlink, "unlink", kNoArgument, 0},
-    FilteredCall{SYS_rmdir, "unlink", kNoArgument, 0},
-    FilteredCall{SYS_mkdir, "mkdir", kNoArgument, 0},
-    FilteredCall{SYS_link, "create", kNoArgument, 1},
-    FilteredCall{SYS_creat, "create", kNoArgument, 0},
-    FilteredCall{SYS_open, "create", kNoArgument, 0, 1},
+    FilteredCall{SYS_rename, kRename, kNone, 1},
+    FilteredCall{SYS_unlink, kUnlink, kNone, 0},
+    FilteredCall{SYS_rmdir, kUnlink, kNone, 0},
+    FilteredCall{SYS_mkdir, kMkdir, kNone, 0},
+    FilteredCall{SYS_link, kLink, kNone, 1},
+    FilteredCall{SYS_symlink, kSymlink, kNone, 1},
+    FilteredCall{SYS_creat, kOpen, kNone, 0},
+    FilteredCall{SYS_open, kOpen, kNone, 0, 1, O_CREAT | O_TRUNC},
 #endif
 };
 
@@ -84,12 +89,11 @@ constexpr sock_filter skip_unless(int test, std::uint32_t value, std::uint8_t co
   return {static_cast<std::uint16_t>(BPF_JMP | test | BPF_K), 0, count, value};
 }
 
-/// Gives the listener, or -1 with errno set.
-int load_filter() {
+int load(bool reads) {
   constexpr int kLoad = BPF_LD | BPF_W | BPF_ABS;
   constexpr sock_filter kAllow = statement(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
   constexpr sock_filter kReport = statement(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF);
-  std::array<sock_filter, 5 * (kFilteredCalls.size() + 1)> code{};
+  std::array<sock_filter, 5 * (kCalls.size() + 1)> code{};
   std::size_t size = 0;
   const auto add = [&](std::initializer_list<sock_filter> steps) {
     for (const sock_filter& step : steps) code[size++] = step;
@@ -98,14 +102,15 @@ int load_filter() {
        {BPF_JMP | BPF_JEQ | BPF_K, 1, 0, kArchitecture},
        kAllow,
        statement(kLoad, offsetof(seccomp_data, nr))});
-  for (const FilteredCall& call : kFilteredCalls) {
-    if (call.open_flags == kNoArgument) {
+  for (const FilteredCall& call : kCalls) {
+    if (call.kind == kRead && !reads) continue;
+    if (call.flags == kNone) {
       add({skip_unless(BPF_JEQ, call.number, 1), kReport});
       continue;
     }
-    const std::size_t flags = offsetof(seccomp_data, args) + 8 * static_cast<std::size_t>(call.open_flags);
+    const std::size_t flags = offsetof(seccomp_data, args) + 8 * static_cast<std::size_t>(call.flags);
     add({skip_unless(BPF_JEQ, call.number, 4), statement(kLoad, flags),
-         skip_unless(BPF_JSET, O_CREAT | O_TRUNC, 1), kReport, kAllow});
+         skip_unless(BPF_JSET, call.flags_mask, 1), kReport, kAllow});
   }
   add({kAllow});
   const sock_fprog program{static_cast<std::uint16_t>(size), code.data()};
@@ -113,107 +118,86 @@ int load_filter() {
                                     SECCOMP_FILTER_FLAG_NEW_LISTENER | kWaitKillable, &program));
 }
 
-/// One byte that carries a descriptor.
-struct DescriptorMessage {
+/// One byte that may carry a descriptor.
+struct Message {
   char byte = 0;
   iovec data{&byte, 1};
   alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> control{};
   msghdr header{nullptr, 0, &data, 1, control.data(), control.size(), 0};
 };
 
-std::string path_of_descriptor(pid_t thread, int descriptor) {
-  const std::string link = descriptor == AT_FDCWD ? fmt::format("/proc/{}/cwd", thread)
-                                                  : fmt::format("/proc/{}/fd/{}", thread, descriptor);
-  std::array<char, PATH_MAX> buffer;
-  const ssize_t length = ::readlink(link.c_str(), buffer.data(), buffer.size());
-  if (length <= 0 || buffer[0] != '/') return {};
-  const std::string_view path(buffer.data(), static_cast<std::size_t>(length));
-  return std::string(path.ends_with(" (deleted)") ? "" : path);
-}
-
-std::string text_in_process(pid_t thread, std::uint64_t address) {
-  constexpr std::size_t kPageBytes = 4096;
-  std::array<char, 2 * kPageBytes> buffer{};
-  const iovec here{buffer.data(), buffer.size() - 1};
-  // Page by page, because the next one may not be mapped.
-  const std::size_t first = kPageBytes - address % kPageBytes;
-  // NOLINTNEXTLINE(performance-no-int-to-ptr): an address in another process
-  char* const start = reinterpret_cast<char*>(address);
-  const std::array there = {iovec{start, first}, iovec{start + first, kPageBytes}};
-  return ::process_vm_readv(thread, &here, 1, there.data(), there.size(), 0) > 0 ? buffer.data() : "";
-}
-
-std::string path_of_call(const FilteredCall& call, const seccomp_notif& seen) {
-  const auto thread = static_cast<pid_t>(seen.pid);
-  const int descriptor =
-      call.descriptor == kNoArgument ? AT_FDCWD : static_cast<int>(seen.data.args[call.descriptor]);
-  if (call.path == kNoArgument) return path_of_descriptor(thread, descriptor);
-  std::filesystem::path path = text_in_process(thread, seen.data.args[call.path]);
-  if (path.empty()) return {};
-  if (path.is_relative()) path = path_of_descriptor(thread, descriptor) / path;
-  if (!path.has_filename()) path = path.parent_path();
-  // Descriptors are named without symbolic links, and both names of a file must agree.
-  std::error_code ignored;
-  return path.is_absolute() ? std::filesystem::weakly_canonical(path.parent_path(), ignored) / path.filename()
-                            : "";
-}
-
+}  // namespace filter
 }  // namespace
 
-Status check_file_call_filter() {
-  const pid_t child = ::fork();
-  if (child == 0) ::_exit(::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && load_filter() >= 0 ? 0 : 1);
-  if (child > 0 && wait_for_child(child) == 0) return {};
-  return Error{ErrorCode::kUnsupported, "it needs seccomp user notification, as of Linux 5.19"};
+const FilteredCall& filtered_call(std::uint32_t number) {
+  return *std::ranges::find(filter::kCalls, number, &FilteredCall::number);
 }
 
-bool install_file_call_filter(int socket) {
-  const int listener = load_filter();
-  if (listener < 0) return false;
-  DescriptorMessage message;
+int load_file_call_filter(bool reads) {
+  const int listener = filter::load(reads);
+  if (listener >= 0 || errno != EACCES) return listener;
+  return ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 ? filter::load(reads) : -1;
+}
+
+int try_file_call_filter() {
+  const pid_t child = ::fork();
+  if (child < 0) return errno;
+  // Not _exit, in which a sanitizer may make calls that nobody answers.
+  if (child == 0) ::syscall(SYS_exit_group, load_file_call_filter(false) >= 0 ? 0 : errno);
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
+  }
+  return WIFEXITED(status) ? WEXITSTATUS(status) : EPERM;
+}
+
+std::string explain_filter_error(int error) {
+  if (error == EBUSY)
+    return "another seccomp listener already watches these processes, and Linux allows only one. WSL 2 has "
+           "one if its networkingMode is mirrored";
+  if (error == EINVAL || error == ENOSYS) return "it needs seccomp user notification, as of Linux 5.19";
+  return std::string("a seccomp filter cannot be loaded: ") + std::strerror(error);
+}
+
+void answer_file_call(int listener, std::uint64_t id, std::optional<std::int64_t> result) {
+  seccomp_notif_resp answer{id, std::max<std::int64_t>(result.value_or(0), 0),
+                            static_cast<std::int32_t>(std::min<std::int64_t>(result.value_or(0), 0)),
+                            result ? 0 : static_cast<std::uint32_t>(SECCOMP_USER_NOTIF_FLAG_CONTINUE)};
+  // Ignored otherwise: the caller has died.
+  while (::ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer) != 0 && errno == EINTR) {
+  }
+}
+
+sockaddr_un file_call_address(std::string_view pid_file) {
+  sockaddr_un address{AF_UNIX, {}};
+  // Its end tells the nodes of two runs on one machine apart.
+  constexpr std::size_t kBytesMax = sizeof address.sun_path - 1;
+  pid_file.remove_prefix(pid_file.size() - std::min(pid_file.size(), kBytesMax));
+  std::ranges::copy(pid_file, address.sun_path + 1);
+  return address;
+}
+
+bool send_byte(int socket, char byte, int descriptor) {
+  filter::Message message;
+  message.byte = byte;
   cmsghdr* const rights = CMSG_FIRSTHDR(&message.header);
-  rights->cmsg_len = CMSG_LEN(sizeof listener);
+  rights->cmsg_len = CMSG_LEN(sizeof descriptor);
   rights->cmsg_level = SOL_SOCKET;
   rights->cmsg_type = SCM_RIGHTS;
-  std::memcpy(CMSG_DATA(rights), &listener, sizeof listener);
-  const bool sent = ::sendmsg(socket, &message.header, MSG_NOSIGNAL) == 1;
-  ::close(listener);
-  return sent;
+  std::memcpy(CMSG_DATA(rights), &descriptor, sizeof descriptor);
+  if (descriptor < 0) message.header.msg_controllen = 0;
+  return ::sendmsg(socket, &message.header, MSG_NOSIGNAL) == 1;
 }
 
-Result<FileCallListener> FileCallListener::receive(int socket) {
-  DescriptorMessage message;
+std::optional<ReceivedByte> receive_byte(int socket) {
+  filter::Message message;
   ssize_t length = -1;
   while ((length = ::recvmsg(socket, &message.header, MSG_CMSG_CLOEXEC)) < 0 && errno == EINTR) {
   }
-  const cmsghdr* const rights = length == 1 ? CMSG_FIRSTHDR(&message.header) : nullptr;
-  if (rights == nullptr)
-    return Error{ErrorCode::kUnsupported, "cannot filter the file calls of a node. Run `ordeal doctor`"};
-  int listener = -1;
-  std::memcpy(&listener, CMSG_DATA(rights), sizeof listener);
-  // Ignored: an older kernel is only slower.
-  ::ioctl(listener, kSetListenerFlags, 1UL);
-  return FileCallListener(Fd(listener));
-}
-
-std::optional<TrappedCall> FileCallListener::next() const {
-  seccomp_notif seen{};
-  if (::ioctl(listener_.get(), SECCOMP_IOCTL_NOTIF_RECV, &seen) != 0) return std::nullopt;
-  const auto* const call =
-      std::ranges::find(kFilteredCalls, static_cast<std::uint32_t>(seen.data.nr), &FilteredCall::number);
-  std::string path = path_of_call(*call, seen);
-  // Many programs pass O_CREAT whenever they open a file.
-  if (call->open_flags != kNoArgument && (seen.data.args[call->open_flags] & O_TRUNC) == 0 &&
-      ::access(path.c_str(), F_OK) == 0)
-    path.clear();
-  return TrappedCall{seen.id, static_cast<pid_t>(seen.pid), call->name, std::move(path)};
-}
-
-void FileCallListener::resume(std::uint64_t id) const {
-  seccomp_notif_resp answer{id, 0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE};
-  // Ignored otherwise: the caller has died.
-  while (::ioctl(listener_.get(), SECCOMP_IOCTL_NOTIF_SEND, &answer) != 0 && errno == EINTR) {
-  }
+  if (length != 1) return std::nullopt;
+  int descriptor = -1;
+  if (const cmsghdr* const rights = CMSG_FIRSTHDR(&message.header))
+    std::memcpy(&descriptor, CMSG_DATA(rights), sizeof descriptor);
+  return ReceivedByte{message.byte, Fd(descriptor)};
 }
 
 }  // namespace ordeal::os

@@ -142,7 +142,6 @@ Result<Process> Process::start(Options options) {
   child.output = options.output >= 0 ? options.output : out.get();
   child.errors = out.get();
   child.folder = options.folder;
-  child.file_calls = options.file_calls;
   child.mounts = options.mounts;
   child.mounts_of = options.mounts_of;
   if (!options.user.empty()) {

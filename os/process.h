@@ -34,8 +34,7 @@ class Process {
     std::string folder = {};     ///< to work in; empty: this process's own
     int input = -1;  ///< descriptors in place of the empty input and of the log for standard output
     int output = -1;
-    int file_calls = -1;                 ///< as in SpawnOptions
-    std::vector<BindMount> mounts = {};  ///< likewise
+    std::vector<BindMount> mounts = {};  ///< as in SpawnOptions
     std::string mounts_of = {};          ///< likewise
   };
 

@@ -1,6 +1,5 @@
 #include "os/spawn.h"
 
-#include "os/file_call_filter.h"
 #include "os/pipe.h"
 
 #include <fmt/format.h>
@@ -83,7 +82,6 @@ bool enter(const SpawnOptions& options) {
       !hand_over(options.errors, STDERR_FILENO) || !hand_over(options.channel, kChannel))
     return false;
   if (!options.folder.empty() && ::chdir(options.folder.c_str()) != 0) return false;
-  if (options.file_calls >= 0 && !install_file_call_filter(options.file_calls)) return false;
   if (const auto& identity = options.identity; identity && identity->user != ::geteuid()) {
     if (::setgroups(identity->groups.size(), identity->groups.data()) != 0 ||
         ::setgid(identity->group) != 0 || ::setuid(identity->user) != 0)

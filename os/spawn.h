@@ -61,9 +61,6 @@ struct SpawnOptions {
   int network_namespace = -1;  ///< descriptor of the one to enter
   std::string folder = {};     ///< to work in
   std::optional<Identity> identity = {};
-  /// A Unix socket that gets the listener of the child's file calls (file_call_filter.h). Needs
-  /// CAP_SYS_ADMIN.
-  int file_calls = -1;
   /// Made in this order, in a mount namespace of the child's own. It still sees what this process mounts
   /// later in a shared mount. Needs CAP_SYS_ADMIN.
   std::vector<BindMount> mounts = {};

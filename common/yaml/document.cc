@@ -351,6 +351,11 @@ YamlRefusal explain(const YAML::Exception& error, std::string_view text, int las
   }
   if (const std::string_view slip = find_slip_in_key(line); !slip.empty()) return at(index, slip);
   if (has_colon_in_value(line)) return at(index, "a value contains a colon. Put quotes around the value");
+  if (error.msg.starts_with(YAML::ErrorMsg::UNKNOWN_ANCHOR) || error.msg == YAML::ErrorMsg::ALIAS_NOT_FOUND ||
+      error.msg == YAML::ErrorMsg::CHAR_IN_ALIAS)
+    return at(index,
+              "a value that starts with * refers to an anchor, and there is none of that name. If it is a "
+              "pattern, put quotes around it, as in \"*.log\"");
   const std::string why = terminal_text(error.msg);
   return at(index, line.find("{{") == std::string_view::npos ? why : fmt::format("{}. {}", why, kBracesHint));
 }

@@ -2,7 +2,7 @@
 // The file of a stored run that lists the nodes' file calls (docs/formats/store.md).
 
 #include "common/result.h"
-#include "controller/env/file_call_watch.h"
+#include "controller/env/driver/file_call_watch.h"
 
 #include <filesystem>
 #include <vector>

@@ -10,6 +10,7 @@
 #include "controller/env/beside.h"
 #include "controller/env/doctor.h"
 #include "controller/env/driver/driver.h"
+#include "controller/env/driver/file_call_watch.h"
 #include "controller/env/namespaces.h"
 #include "controller/maelstrom/conclusion.h"
 #include "controller/plan/expectations.h"
@@ -173,14 +174,30 @@ class Campaign {
     cluster_options.attach = options_.attach;
     cluster_options.programs = options_.programs;
     cluster_options.preloads = env::strikes_programs(plan);
-    cluster_options.watches_file_calls = options_.watches_file_calls || find_file_call_event(plan);
-    // A node's files, and their names, may hold the secrets.
-    if (!secrets_.empty())
-      cluster_options.mask_path = [this](std::string_view path) { return secrets_.mask_whole(path); };
+    cluster_options.lists_file_calls = lists_file_calls();
     cluster_options.defers_removal = secrets_.empty();
     cluster_options.log_directory = folders_.logs();
     env::ask_for_holders(plan, cluster_options);
     return options_.place->start(std::move(cluster_options));
+  }
+
+  [[nodiscard]] bool lists_file_calls() const {
+    return options_.watches_file_calls || find_file_call_event(options_.plan);
+  }
+
+  /// The names of a node's files may hold the secrets.
+  [[nodiscard]] env::PathMask path_mask() const {
+    if (secrets_.empty()) return nullptr;
+    return [this](std::string_view path) { return secrets_.mask_whole(path); };
+  }
+
+  Status save_file_calls() {
+    if (!lists_file_calls()) return {};
+    const auto counts = env::fetch_file_calls(*cluster_, path_mask());
+    if (counts.ok()) return write_file_calls(run_.path(), *counts);
+    observer_.note(NoteKind::kCleanup, fmt::format("{} was not written: {}", report::file_names::kFileCalls,
+                                                   counts.error().message));
+    return {};
   }
 
   void save_data() {
@@ -248,11 +265,10 @@ class Campaign {
       summary_.unchecked.push_back(std::move(entry));
     for (std::string& reason : options_.system->keep_logs(plan, folders_, *cluster_))
       summary_.vacuous.emplace_back("logs-missing", std::move(reason));
+    const Status calls_saved = save_file_calls();
     for (const std::string& left : cluster_->stop()) observer_.note(NoteKind::kCleanup, left);
     report::remove_live(run_.path());
-    if (env::FileCallWatch* calls = cluster_->file_calls()) {
-      if (Status written = write_file_calls(run_.path(), calls->counts()); !written.ok()) return written;
-    }
+    if (!calls_saved.ok()) return calls_saved;
     checkers_ = make_checkers(loop.workload(), plan);
     add_replica_checker(summary_.replicas, checkers_);
     for (auto& checker : make_examiner_checkers(loop.workload(), plan))
@@ -305,6 +321,8 @@ class Campaign {
     hooks.on_counts = [&](NodeCounts counts) { info_.counts = std::move(counts); };
     if (env::may_lose_power(options_.plan))
       hooks.before_load = [&] { return env::make_data_durable(cluster); };
+    if (lists_file_calls()) hooks.file_call_events = &options_.plan.fault_events;
+    hooks.mask_path = path_mask();
     hooks.make_contact = connection.make_contact;
     hooks.make_injector = options_.place->injector(cluster, connection.node_api);
     if (connection.add_own_faults) hooks.make_injector = connection.add_own_faults(hooks.make_injector);

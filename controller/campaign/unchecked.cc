@@ -84,6 +84,12 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const report::ReportI
          "what a power loss took from a node that gets no requests, if a cache in front of it "
          "still has that data. To check it, cut the power of all nodes"});
   }
+  if (std::ranges::any_of(
+          faults, [](const auto& fault) { return report::total_of(fault, "unseen_io").has_value(); })) {
+    unchecked.push_back({"durability",
+                         "durability, because the system uses io_uring or asynchronous I/O. An emulated "
+                         "power loss cannot see those requests, so unsynced data may have survived"});
+  }
   if (system_kind(plan).runs_on_pipes) {
     unchecked.push_back(
         {"recovery-time", "the time to recover from a fault, for which Maelstrom has no limit"});

@@ -67,7 +67,7 @@ Result<Where> find_where(RunCommandOptions& options) {
 /// What is to be struck, and with what.
 void print_place(const env::FaultSupport& support, const std::vector<std::string>& nodes) {
   for (std::size_t i = 0; i < nodes.size(); ++i) fmt::print("n{} is {}\n", i + 1, nodes[i]);
-  for (const auto& [name, kind] : support.kinds)
+  for (const auto& [name, kind] : support.kinds_for_users())
     fmt::print("fault {:<10} {}{}{}\n", name, kind.available ? "yes" : "no", kind.detail.empty() ? "" : ": ",
                kind.detail);
   std::fflush(stdout);

@@ -112,8 +112,7 @@ void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std
   add_value(command, "--plant", "ID", plan.plants,
             "Switch on a planted bug of a built-in protocol. May be repeated.");
   add_number(command, "--seed", {0}, plan.seed, "Seed the search's random choices. Default: a random seed.");
-  add_value(command, "--env", "ENV", flags->environment,
-            "Run the nodes in local or docker. Only local has crashes at file calls. Default: local.")
+  add_value(command, "--env", "ENV", flags->environment, "Run the nodes in local or docker. Default: local.")
       ->check(one_of({"local", "docker"}));
   add_shard_option(command, flags->shard,
                    "Try only part I of N of the crash points. Each shard has its own page.");

@@ -27,7 +27,11 @@ std::vector<std::string> supervisor_prefix(const Supervised& how) {
                                     fmt::format("stop={}", how.stop_signal)};
   if (how.restart != RestartPolicy::kNever)
     words.emplace_back(how.restart == RestartPolicy::kAlways ? "restart=always" : "restart=on-failure");
-  if (how.preloads) {
+  if (how.options != nullptr) {
+    for (const std::string& variable : file_call_environment(*how.options))
+      words.push_back("calls" + variable.substr(variable.find('=')));
+  }
+  if (how.options != nullptr && how.options->preloads) {
     for (const std::string& variable : shim_environment(how.programs + "/libordeal_shim.so", how.site))
       words.push_back("env=" + variable);
   }

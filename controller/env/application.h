@@ -64,7 +64,8 @@ struct Supervised {
   NodeSite site;
   RestartPolicy restart = RestartPolicy::kNever;
   int stop_signal = 0;
-  bool preloads = false;
+  const ClusterOptions* options =
+      nullptr;  ///< say what the run puts between it and the kernel; null: nothing
 };
 /// The words that go before the container's own command.
 [[nodiscard]] std::vector<std::string> supervisor_prefix(const Supervised& how);

@@ -3,9 +3,12 @@
 #include "controller/env/addresses.h"
 #include "controller/env/fault_support.h"
 #include "controller/env/wire/agent_wire.h"
+#include "controller/plan/listed_faults.h"
+#include "nemesis/faults/traits.h"
 #include "nemesis/shim/record.h"
 #include "os/clocks.h"
 #include "os/fd.h"
+#include "os/file_call_filter.h"
 #include "os/json.h"
 
 #include <fmt/format.h>
@@ -89,6 +92,29 @@ std::vector<std::string> shim_environment(const std::string& library, const Node
   return {"LD_PRELOAD=" + library, fmt::format("{}={}", shim::kRecordVariable, shim_record(site))};
 }
 
+std::vector<std::string> file_call_environment(const ClusterOptions& options, bool own_disk) {
+  if (options.plan == nullptr) return {};
+  const Plan& plan = *options.plan;
+  const auto has_shape = [&](std::string_view shape) {
+    return std::ranges::any_of(listed_faults(plan), [&](const ListedFault& fault) {
+      return fault_traits(fault.request.fault).kind == FaultKind::kDisk && fault.request.shape == shape;
+    });
+  };
+  const bool reads =
+      has_shape("read-error") || std::ranges::any_of(plan.fault_events, [](const FaultEvent& event) {
+        return event.trigger && event.trigger->point.call == "read";
+      });
+  // These two also work without the listener, but then a full disk cuts no write, and a loss misses more.
+  const bool may_fill =
+      has_shape("full") ||
+      (plan.random_faults && std::ranges::any_of(plan.random_faults->kinds, [](const std::string& kind) {
+         return fault_traits(kind).may_fill_disk;
+       }));
+  const bool emulates_power = !own_disk && may_lose_power(plan);
+  if (!options.lists_file_calls && !find_file_call_fault(plan) && !may_fill && !emulates_power) return {};
+  return {fmt::format("{}={}", os::kFileCallsVariable, reads ? os::kFilterReads : os::kFilterChanges)};
+}
+
 std::vector<std::string> agent_command(const NodeSite& site, const AgentFiles& files) {
   const Endpoint& self = site.self;
   std::vector<std::string> command = {files.program,
@@ -101,9 +127,9 @@ std::vector<std::string> agent_command(const NodeSite& site, const AgentFiles& f
                                       "--state",
                                       files.state};
   if (!files.token.empty()) command.insert(command.end(), {"--token-file", files.token});
-  if (!site.pid_file.empty()) command.insert(command.end(), {"--pid-file", site.pid_file});
-  if (!files.shim_record.empty())
-    command.insert(command.end(), {"--shim-record", files.shim_record, "--data", system_data(site)});
+  if (!site.pid_file.empty())
+    command.insert(command.end(), {"--pid-file", site.pid_file, "--data", system_data(site)});
+  if (!files.shim_record.empty()) command.insert(command.end(), {"--shim-record", files.shim_record});
   for (const Endpoint& peer : site.all) {
     const std::vector<std::string> addresses = peer.addresses();
     command.insert(command.end(),
@@ -144,10 +170,8 @@ Status make_data_durable(const Cluster& cluster) {
 
 Status fit_faults_to_node(FaultSupport support, NodeId node, Plan& plan) {
   if (support.is_traced) {
-    // A system's own faults and file calls need no agent. The environment has accepted them before the nodes
-    // started.
+    // A system's own faults need no agent. The environment has accepted them before the nodes started.
     support.runs_commands = true;
-    support.file_calls = Status();
     support.limit_to_traced("the program on " + node_name(node));
     if (const auto problem = support.find_problem(plan))
       return invalid_argument(fmt::format("{} {}", problem->path, problem->message));

@@ -23,6 +23,11 @@ namespace ordeal::env {
 /// What programs need so that their clocks and disks can be struck. `library`: where they find it.
 [[nodiscard]] std::vector<std::string> shim_environment(const std::string& library, const NodeSite& site);
 
+/// For a node's supervisor, so that the agent gets its file calls. Empty: nothing needs them, so the node
+/// runs at full speed. `own_disk`: the kernel can carry out a plain power loss.
+[[nodiscard]] std::vector<std::string> file_call_environment(const ClusterOptions& options,
+                                                             bool own_disk = false);
+
 struct AgentFiles {
   std::string program;           ///< ordeal-agent
   std::string token;             ///< file

@@ -17,9 +17,8 @@
 
 namespace ordeal::env {
 
-struct Application;   // application.h
-class FileCallWatch;  // file_call_watch.h
-class NodeRuntime;    // runtime.h
+struct Application;  // application.h
+class NodeRuntime;   // runtime.h
 
 /// What the controller and the other nodes need to know of a node, wherever it runs.
 struct Endpoint {
@@ -115,9 +114,7 @@ struct ClusterOptions {
   std::string attach = {};     ///< what runs already, in the words of the place; empty: a cluster is started
   /// Faults of clocks and disks are to come: the system's programs are started with libordeal_shim.so.
   bool preloads = false;
-  bool watches_file_calls = false;  ///< Requires: `plan`, and a place that can
-  std::function<std::string(std::string_view)> mask_path =
-      {};  ///< takes secrets out of the paths of file calls
+  bool lists_file_calls = false;  ///< also if no fault needs them
   /// `stop` leaves the nodes' data for `save_data`. `remove_data` or the destructor removes it.
   bool defers_removal = false;
   Duration start_timeout = seconds(20);
@@ -182,9 +179,6 @@ class Cluster {
 
   /// Of nodes that only their own runtime can end and start; null: their agents do it.
   [[nodiscard]] virtual NodeRuntime* runtime() { return nullptr; }
-
-  /// Null: it was not asked for.
-  [[nodiscard]] virtual FileCallWatch* file_calls() { return nullptr; }
 
   /// Whether `stop` leaves the nodes' data, which only some places can.
   [[nodiscard]] virtual bool holds_data() const { return false; }

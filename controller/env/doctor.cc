@@ -145,9 +145,9 @@ void add_agent_capabilities(const std::string& programs, std::vector<DoctorCheck
     checks.push_back(make_check(capability.name, Need::kOptional, capability.available, capability.detail,
                                 capability.install));
   }
-  for (const auto& [name, kind] : faults->kinds)
+  for (const auto& [name, kind] : faults->kinds_for_users())
     checks.push_back(make_check("fault " + name, Need::kRequired, kind.available,
-                                kind.available ? "supported by the agent" : kind.detail,
+                                kind.detail.empty() ? "supported by the agent" : kind.detail,
                                 "see the capabilities above"));
 }
 

@@ -7,7 +7,6 @@
 #include "nemesis/faults/remote_fault.h"
 #include "nemesis/faults/traits.h"
 #include "nemesis/shim/linkage.h"
-#include "os/file_call_filter.h"
 #include "os/json.h"
 #include "os/loop_disk.h"
 #include "os/process.h"
@@ -74,6 +73,35 @@ bool has_fault_that(const Plan& plan, Fits fits) {
 
 }  // namespace
 
+std::map<std::string, FaultSupport::Kind> FaultSupport::kinds_for_users() const {
+  // What the agents carry out as a kind of its own, and how a plan asks for it.
+  static const std::map<std::string, std::pair<std::string, std::string>> kParts = {
+      {"flip", {"disk", "the shape flip-bit"}},
+      {"damage", {"disk", "the shapes truncate, restore and delete"}},
+      {"dependency", {"partition", "`to`"}},
+      {"reject", {"partition", "`reject`"}},
+      {"requests", {"gray", "the shape flaky-requests"}}};
+  std::map<std::string, Kind> named;
+  for (const FaultTraits& fault : fault_table()) {
+    const std::string name(fault.name);
+    const auto is_possible = [&](const ShapeTraits& shape) { return check(name, shape.name).ok(); };
+    if (const auto kind = kinds.find(name); kind != kinds.end()) {
+      named[name] = kind->second;
+    } else if (fault.needs == FaultNeeds::kNothing && std::ranges::any_of(fault.shapes, is_possible)) {
+      named[name].available = true;
+    }
+  }
+  for (const auto& [name, part] : kParts) {
+    const auto own = kinds.find(name);
+    const auto whole = named.find(part.first);
+    if (own == kinds.end() || own->second.available || whole == named.end() || !whole->second.available)
+      continue;
+    std::string& detail = whole->second.detail;
+    detail += fmt::format("{}not with {}: {}", detail.empty() ? "" : "; ", part.second, own->second.detail);
+  }
+  return named;
+}
+
 void FaultSupport::limit_to_traced(std::string_view program) {
   for (const auto& [name, limited] : traced) {
     const auto found = kinds.find(name);
@@ -134,6 +162,12 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
     return PlanProblem{fmt::format("faults.events[{}].when", *event),
                        "is file-call, which cannot be done here: " + file_calls.error().message};
   }
+  if (const auto fault = find_file_call_fault(plan); fault && !file_calls.ok()) {
+    return PlanProblem{
+        fault->path + ".fault",
+        fmt::format("is {} {}, which cannot be done here, because Ordeal cannot follow file calls: {}",
+                    fault->request.fault, fault->request.shape, file_calls.error().message)};
+  }
   for (const auto& [path, request] : listed_faults(plan)) {
     if (request.to.empty() && !request.reject) continue;
     const auto kind = kinds.find(request.to.empty() ? "reject" : "dependency");
@@ -171,6 +205,9 @@ Result<FaultSupport> parse_fault_support(std::string_view body) {
   }
   for (const auto& kind : os::object_at(root, "/traced_faults"))
     support.traced[std::string(kind.key())] = read_kind(kind.value());
+  if (const auto& calls = os::part_at(root, "/capabilities/file_calls"); calls.is_object())
+    support.file_calls =
+        os::flag_at(calls, "/available") ? Status() : unsupported(os::text_at(calls, "/detail"));
   support.is_traced = os::flag_at(root, "/traced");
   return support;
 }
@@ -191,7 +228,6 @@ Result<FaultSupport> ask_agent_program(const std::string& programs) {
   auto support = parse_fault_support(output->text);
   // The agent cannot know that it will get a disk of its own.
   if (support.ok() && os::check_loop_disks().ok()) support->traced.erase("power");
-  if (support.ok()) support->file_calls = os::check_file_call_filter();
   return support;
 }
 

@@ -23,10 +23,14 @@ struct FaultSupport {
   std::map<std::string, Kind, std::less<>> traced = {};
   bool is_traced = false;      ///< the agent that answered runs beside such a program
   bool runs_commands = false;  ///< the faults that a system declares as commands work here
-  /// Whether a fault can wait for a file call.
-  Status file_calls = Error{ErrorCode::kUnsupported, "it works only with --env local, and without --attach"};
+  /// Whether the agents can listen to the nodes' file calls.
+  Status file_calls = Error{ErrorCode::kUnsupported,
+                            "it works only on nodes that Ordeal starts, with agents of this version"};
 
   std::vector<std::string> unseen = {};  ///< what only a run can show, as sentences for a dry run
+
+  /// `kinds` by the names that a plan uses, without those that only the agents know.
+  [[nodiscard]] std::map<std::string, Kind> kinds_for_users() const;
 
   /// Makes `kinds` those of such a program. `program` is its name, for messages.
   void limit_to_traced(std::string_view program);

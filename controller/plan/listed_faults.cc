@@ -1,5 +1,7 @@
 #include "controller/plan/listed_faults.h"
 
+#include "nemesis/faults/disk.h"
+
 #include <fmt/format.h>
 
 namespace ordeal {
@@ -25,6 +27,13 @@ std::vector<std::pair<std::string, Remote>> listed_services(const Plan& plan) {
     if (remote.ok() && remote->kind == Remote::Kind::kService) services.emplace_back(fault.path, *remote);
   }
   return services;
+}
+
+std::optional<ListedFault> find_file_call_fault(const Plan& plan) {
+  for (const ListedFault& fault : listed_faults(plan)) {
+    if (needs_file_calls(fault.request)) return fault;
+  }
+  return std::nullopt;
 }
 
 std::optional<std::size_t> find_file_call_event(const Plan& plan) {

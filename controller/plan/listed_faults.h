@@ -25,5 +25,7 @@ struct ListedFault {
 
 /// The place in `fault_events` of the first that waits for a file call.
 [[nodiscard]] std::optional<std::size_t> find_file_call_event(const Plan& plan);
+/// The first fault that only the listener of file calls can carry out.
+[[nodiscard]] std::optional<ListedFault> find_file_call_fault(const Plan& plan);
 
 }  // namespace ordeal

@@ -42,9 +42,7 @@ std::string magnitudes(const FaultRequest& request) {
   for (const Figure& figure : all_figures()) {
     const auto given = request.figures.find(figure.key);
     if (given == request.figures.end()) continue;
-    text += fmt::format(
-        ", {}: {}", figure.key,
-        figure.is_duration ? print_duration(Duration(given->second)) : fmt::format("{}", given->second));
+    text += fmt::format(", {}: {}", figure.key, print_figure(figure, given->second));
   }
   return text;
 }

@@ -12,6 +12,7 @@
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/client.h"
 #include "nemesis/faults/command.h"
+#include "nemesis/faults/disk.h"
 #include "nemesis/faults/partition.h"
 #include "nemesis/faults/repetition.h"
 #include "nemesis/faults/targets.h"
@@ -211,6 +212,17 @@ Problem check_trigger(const FaultTrigger& trigger, const std::string& path, cons
   if (trigger.point.file.starts_with('/'))
     return PlanProblem{path + ".file",
                        "is absolute. Name the file from the node's data folder on, as in wal/#.log"};
+  const std::string& follows = trigger.point.follows;
+  for (const auto& [key, file] :
+       {std::pair(".file", trigger.point.file), {".follows", follows.substr(follows.find(' ') + 1)}}) {
+    // Unlike `files`, a point names no folder by a slash at its end.
+    const Status within = file.empty() || file == "." ? Status() : check_file_pattern(file + "/");
+    if (!within.ok())
+      return PlanProblem{
+          path + key,
+          fmt::format("has '{}', which is not a path within the node's data folder. Write it as in wal/#.log",
+                      terminal_text(file))};
+  }
   return first({
       [&] {
         return check_range(path + ".within", trigger.within.value_or(plan.time_limit), milliseconds(1),

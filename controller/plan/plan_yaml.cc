@@ -40,7 +40,9 @@ Field figure_field(const Figure& figure, Figures& into) {
   return {figure.key, [&into, key = figure.key, is_duration = figure.is_duration](const YamlNode& node,
                                                                                   const std::string& path) {
             const auto number = [&]() -> std::uint64_t {
-              if (key == "share") return read_share(node, path, 100);
+              if (key == kShareKey)
+                return read_text(node, path).ends_with('%') ? read_share(node, path, 1000)
+                                                            : std::uint64_t{10} * read_share(node, path, 100);
               if (key == "rate" || key == "bytes") return read_size(node, path);
               return key == "headroom" ? read_mebibytes(node, path) : read_integer(node, path, UINT32_MAX);
             };

@@ -1,5 +1,6 @@
 #include "controller/report/fault_effects.h"
 
+#include "checkers/detail_members.h"
 #include "checkers/shown_at.h"
 #include "common/byte_text.h"
 #include "controller/report/wording.h"
@@ -12,18 +13,34 @@
 namespace ordeal::report {
 namespace {
 
+/// ". On n1, log kept 512 of 5012 appended bytes". The report has the full lists among the counters.
+std::string survival_words(const FaultRecord& fault) {
+  constexpr std::size_t kLinesMax = 3;
+  std::string text;
+  std::size_t told = 0;
+  for (const auto& [node, counters] : totals_of(fault)) {
+    const std::span<const Value> lines = detail_list(counters, "survived");
+    for (std::size_t i = 0; i < lines.size() && told < kLinesMax && lines[i].as_string() != nullptr;
+         ++i, ++told)
+      text += (i == 0 ? fmt::format(". On {}, ", printable(node)) : "; ") + printable(*lines[i].as_string());
+  }
+  const std::uint64_t all = total_of(fault, "unsynced_files").value_or(0);
+  return all > told ? fmt::format("{}; and {} more", text, all - told) : text;
+}
+
 std::string power_effect(const FaultRecord& fault, std::uint64_t lost) {
   const std::uint64_t kept = total_of(fault, "kept_bytes").value_or(0);
   const bool real = total_of(fault, "own_disk") == totals_of(fault).size();
   const auto size = total_of(fault, "written_file_bytes");
   const bool closed = total_of(fault, "silent").value_or(totals_of(fault).size()) < totals_of(fault).size();
-  return fmt::format("{} and lost {}{}. The load had written to {}{}{}",
+  return fmt::format("{} and lost {}{}. The load had written to {}{}{}{}",
                      real ? "shut down the data file system" : "emulated the loss",
                      count_words(lost, "unsynced byte", "unsynced bytes"),
                      kept == 0 ? "" : fmt::format(", but up to {} more survived", count_words(kept)),
                      count_words(total_of(fault, "written_files").value_or(0), "file", "files"),
                      size.value_or(0) == 0 ? "" : " of " + count_words(*size, "byte", "bytes"),
-                     closed ? ". Peers saw the connections close, because there is no packet filter" : "");
+                     closed ? ". Peers saw the connections close, because there is no packet filter" : "",
+                     survival_words(fault));
 }
 
 std::string downtime_effect(const FaultRecord& fault) {
@@ -42,7 +59,7 @@ std::string downtime_effect(const FaultRecord& fault) {
 std::optional<std::string> why_without_effect(const FaultRecord& fault, Duration load_end) {
   // The probe of these waits until the system meets them, which may be long after the injection.
   const bool awaited = total_of(fault, "reads") || total_of(fault, "syncs") || total_of(fault, "refused") ||
-                       total_of(fault, "reset");
+                       total_of(fault, "reset") || total_of(fault, "struck_calls");
   if (const Duration seen = awaited ? fault.probed : fault.began->latest; seen > load_end)
     return fmt::format("was first seen at {}, after the load had ended", moment_words(seen));
   if (is_idle_on_links(fault)) return "changed none of the system's packets";
@@ -104,10 +121,8 @@ std::optional<std::string> surviving_writes(const std::vector<FaultRecord>& faul
       if (file == nullptr) continue;
       return fmt::format(
           "the power loss at {} was emulated, and could not discard the unsynced writes to {} on {}. "
-          "Emulation "
-          "discards only data that was appended with write(), and cannot be checked on tmpfs. For a real "
-          "power "
-          "loss, run as root with --env local",
+          "Emulation does not see io_uring, a mapped file above 4 MiB, or a process that the node did not "
+          "start. For a real power loss, run as root with --env local, and without a shape",
           moment_words(fault.asked), value_words(*file), value_words(Value(node)));
     }
   }
@@ -150,8 +165,13 @@ std::string describe_effect(const FaultRecord& fault) {
   if (const auto syncs = total_of(fault, "syncs"))
     return fmt::format("{} {}", fault.shape == "sync-error" ? "failed" : "delayed",
                        count_words(*syncs, "sync", "syncs"));
+  const std::uint64_t short_writes = total_of(fault, "short_writes").value_or(0);
+  const std::string cut = fmt::format("cut {} short", count_words(short_writes, "write", "writes"));
+  if (const auto calls = total_of(fault, "struck_calls"))
+    return short_writes > 0 ? cut : "failed " + count_words(*calls, "call", "calls");
   if (const auto refused = total_of(fault, "refused"))
-    return fmt::format("refused {} for disk space", count_words(*refused, "request", "requests"));
+    return fmt::format("{}refused {} for disk space", short_writes > 0 ? cut + ", and " : "",
+                       count_words(*refused - std::min(*refused, short_writes), "request", "requests"));
   if (const auto reset = total_of(fault, "reset"))
     return fmt::format("reset {}", count_words(*reset, "request", "requests"));
   if (const auto held = times_throttled(fault))

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 namespace ordeal::sim {
 namespace {
@@ -26,8 +27,10 @@ concept NotSimulated = OneOf<Fault, CpuFault, MemoryFault, RequestFault, Command
 Weather worsened(Weather weather, const PacketFault& fault) {
   weather.delay_min = weather.delay_min + fault.delay;
   weather.delay_max = weather.delay_max + fault.delay + fault.jitter;
-  weather.loss = std::min(1000U, weather.loss + (fault.loss + fault.corrupt) * 10);
-  weather.duplicates = std::min(1000U, weather.duplicates + fault.duplicates * 10);
+  weather.loss = std::min(
+      1000U, weather.loss + static_cast<std::uint32_t>(std::lround((fault.loss + fault.corrupt) * 10)));
+  weather.duplicates =
+      std::min(1000U, weather.duplicates + static_cast<std::uint32_t>(std::lround(fault.duplicates * 10)));
   weather.overtaking = weather.overtaking || fault.overtaking;
   const std::uint64_t narrow = fault.bytes_per_second;
   if (fault.size_max > 0 && (weather.size_max == 0 || fault.size_max < weather.size_max))

@@ -73,6 +73,8 @@ Status check_simulated(const Plan& plan) {
     if (!fault_traits(request.fault).shape(request.shape).is_simulated())
       return refuse(listed.path + ".fault", request.fault, request.shape);
   }
+  if (const auto fault = find_file_call_fault(plan))
+    return refuse(fault->path + ".fault", fault->request.fault, "with `files`, `share` or `calls`");
   if (!plan.random_faults) return {};
   for (const std::string& kind : plan.random_faults->kinds) {
     for (const FaultRequest& request : fitting_requests(*plan.random_faults, kind, plan.nodes)) {

@@ -45,7 +45,7 @@ spec:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
           securityContext:
             allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL], add: [NET_ADMIN, NET_RAW, KILL, DAC_OVERRIDE, SYS_PTRACE]}
+            capabilities: {drop: [ALL], add: [NET_ADMIN, NET_RAW, KILL, DAC_OVERRIDE, SYS_PTRACE, CHOWN]}
           volumeMounts: &mounts
             - {name: bundle, mountPath: /ordeal/bundle}
             - {name: shared, mountPath: /ordeal/shared}

@@ -103,11 +103,11 @@ Status protect_machine(const Options& options, const Capabilities& capabilities)
 class Running {
  public:
   Running(const Options& options, std::string token, const Capabilities& capabilities, Metrics& metrics,
-          Mechanisms& mechanisms, Guardian guardian)
+          Mechanisms& mechanisms, FileCallListener& calls, Guardian guardian)
       : service_(mechanisms, std::move(guardian), UndoFile(options.state), metrics),
         probes_(io_, options.peers, options.node, options.probe_port, metrics),
         routes_(
-            options, service_, mechanisms, probes_, metrics, capabilities,
+            options, service_, mechanisms, calls, probes_, metrics, capabilities,
             [this](std::function<void()> work) { on_worker(std::move(work)); },
             [this] { end_after_answer(); }),
         server_(io_, std::move(token),
@@ -229,15 +229,21 @@ Status run_agent(const Options& options) {
           ? find_machine_capabilities()
           : find_capabilities(options.only_target ? TryWhere::kScratchOnly : TryWhere::kScratchOrPlace);
   Metrics metrics(member_name(options.node));
-  Mechanisms mechanisms = make_mechanisms(options, capabilities, metrics);
+  const std::shared_ptr<FileCallListener> calls = make_listener(options);
+  Mechanisms mechanisms = make_mechanisms(options, capabilities, metrics, calls);
   if (Status usable = options.only_target ? Status() : check_place(capabilities, mechanisms); !usable)
     return usable;
   if (Status safe = protect_machine(options, capabilities); !safe) return safe;
   if (Status confined = confine(options, options.peers); !confined) return confined;
   auto guardian = Guardian::start(mechanisms);
   if (!guardian) return guardian.error();
-  Running running(options, std::move(*token), capabilities, metrics, mechanisms, std::move(*guardian));
-  return running.run(options);
+  Running running(options, std::move(*token), capabilities, metrics, mechanisms, *calls,
+                  std::move(*guardian));
+  // After the fork of the guardian, which must not keep the listener's sockets open.
+  if (!options.pid_file.empty()) calls->start(options.pid_file, capabilities.file_calls());
+  Status ended = running.run(options);
+  calls->stop();
+  return ended;
 }
 
 }  // namespace ordeal::agent

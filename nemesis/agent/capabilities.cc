@@ -6,10 +6,11 @@
 #include "nemesis/agent/links/packet_queue.h"
 #include "nemesis/agent/packet_filter.h"
 #include "nemesis/agent/proc.h"
-#include "os/fd.h"
+#include "os/file_call_filter.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/capability.h>
 #include <sched.h>
 #include <unistd.h>
 #include <boost/json/value.hpp>
@@ -17,6 +18,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <optional>
 #include <thread>
 
 namespace ordeal::agent {
@@ -90,14 +92,29 @@ Capability find_freezer() {
           writable ? "" : "a delegated cgroup (optional, because pauses use SIGSTOP)"};
 }
 
-/// Signals to processes of another user.
-Capability find_signals() {
-  constexpr unsigned kCapKill = 5;
+/// None: /proc is not mounted.
+std::optional<bool> has_right(unsigned capability) {
   const auto status = read_small_file("/proc/self/status");
   const std::size_t at = status ? status->find("CapEff:") : std::string::npos;
-  if (at == std::string::npos) return {"process_signals", false, "/proc is not mounted", "mount /proc"};
-  const std::uint64_t effective = std::stoull(status->substr(at + 7), nullptr, 16);
-  if ((effective >> kCapKill & 1U) != 0) return {"process_signals", true, "CAP_KILL", ""};
+  if (at == std::string::npos) return std::nullopt;
+  return (std::stoull(status->substr(at + 7), nullptr, 16) >> capability & 1U) != 0;
+}
+
+Capability try_file_calls() {
+  const std::string name(kFileCallFilter);
+  if (const int error = os::try_file_call_filter(); error != 0)
+    return {name, false, os::explain_filter_error(error), ""};
+  if (has_right(CAP_SYS_PTRACE) != true)
+    return {name, false, "without CAP_SYS_PTRACE, the agent cannot read a call's arguments",
+            "CAP_SYS_PTRACE"};
+  return {name, true, "seccomp user notification", ""};
+}
+
+/// Signals to processes of another user.
+Capability find_signals() {
+  const std::optional<bool> may_kill = has_right(CAP_KILL);
+  if (!may_kill) return {"process_signals", false, "/proc is not mounted", "mount /proc"};
+  if (*may_kill) return {"process_signals", true, "CAP_KILL", ""};
   return {"process_signals", false, "without CAP_KILL only processes of the same user can be signalled",
           "run as root or with CAP_KILL"};
 }
@@ -181,6 +198,12 @@ bool Capabilities::has(std::string_view name) const {
   return at(name).available;
 }
 
+Status Capabilities::file_calls() const {
+  const auto found = std::ranges::find(all, kFileCallFilter, &Capability::name);
+  if (found != all.end() && found->available) return {};
+  return Error{ErrorCode::kUnsupported, found == all.end() ? "it was not tried" : found->detail};
+}
+
 const Capability& Capabilities::at(std::string_view name) const {
   const auto found =
       std::find_if(all.begin(), all.end(), [&](const Capability& c) { return c.name == name; });
@@ -197,6 +220,7 @@ Capabilities find_capabilities(TryWhere where) {
     found = try_all(scratch, why, scratch || where == TryWhere::kScratchOrPlace);
   });
   trial.join();
+  found.all.push_back(try_file_calls());
   return found;
 }
 

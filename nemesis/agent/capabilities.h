@@ -3,6 +3,7 @@
 // long as the thread that tries; where none can be made, the packet filter alone is tried in place, in a
 // chain of ours that nothing jumps to.
 
+#include "common/result.h"
 #include "nemesis/agent/peers.h"
 
 #include <boost/json/object.hpp>
@@ -26,6 +27,8 @@ struct Capabilities {
   bool uses_nft = false;          ///< an NftFilter stands in for the table `filter`
 
   [[nodiscard]] bool has(std::string_view name) const;
+  /// kUnsupported says why the node's file calls cannot be followed.
+  [[nodiscard]] Status file_calls() const;
   /// Requires: there is one of this name.
   [[nodiscard]] const Capability& at(std::string_view name) const;
 };
@@ -52,6 +55,7 @@ inline constexpr std::string_view kIpv6 = "ipv6";
 inline constexpr std::string_view kFilterIpv4 = "packet_filter_ipv4";
 inline constexpr std::string_view kFilterIpv6 = "packet_filter_ipv6";
 inline constexpr std::string_view kKernelExpiry = "kernel_expiry";
+inline constexpr std::string_view kFileCallFilter = "file_calls";
 inline constexpr std::string_view kPacketQueue = "nfqueue";
 
 [[nodiscard]] inline std::string_view filter_name(Family family) {

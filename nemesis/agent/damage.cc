@@ -105,6 +105,7 @@ Status Damage::set(const std::vector<WantedFault>& faults, const Guard& guard) {
     if (Status restored = while_down(guard, restore); !restored) return restored;
   }
   if (Status undone = undo(note().what); !undone) return undone;
+  folder_.on_change();
   struck_.reset();
   return guard({});
 }
@@ -134,6 +135,7 @@ Status Damage::while_down(const Guard& guard, const std::function<Status()>& dam
     if (Status killed = replica_.kill(*replica); !killed) return killed;
   }
   if (Status damaged = damage(); !damaged) return damaged;
+  folder_.on_change();
   if (Status synced = sync_with_folders(struck_->files); !synced) return synced;
   if (replica) {
     if (Status started = replica_.start(); !started) return started;

@@ -65,10 +65,7 @@ std::vector<DataFile> list_files(const DataFolder& folder, const std::vector<std
       return std::filesystem::equivalent(it->path(), spared, gone);
     };
     const std::string name = it->path().lexically_relative(folder.path);
-    const auto matches = [&](const std::string& pattern) {
-      return fnmatch((pattern.ends_with('/') ? pattern + "*" : pattern).c_str(), name.c_str(),
-                     FNM_LEADING_DIR) == 0;
-    };
+    const auto matches = [&](const std::string& pattern) { return matches_file_pattern(pattern, name); };
     if (std::ranges::any_of(folder.spared, is_this)) {
       it.disable_recursion_pending();
     } else if (std::filesystem::is_regular_file(it->symlink_status(gone)) &&
@@ -80,6 +77,11 @@ std::vector<DataFile> list_files(const DataFolder& folder, const std::vector<std
 }
 
 }  // namespace
+
+bool matches_file_pattern(const std::string& pattern, const std::string& name) {
+  return fnmatch((pattern.ends_with('/') ? pattern + "*" : pattern).c_str(), name.c_str(), FNM_LEADING_DIR) ==
+         0;
+}
 
 Result<std::vector<std::string>> choose_files(const DataFolder& folder,
                                               const std::vector<std::string>& patterns) {

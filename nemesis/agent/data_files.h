@@ -6,6 +6,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -14,7 +15,12 @@ namespace ordeal::agent {
 struct DataFolder {
   std::string path;
   std::vector<std::string> spared = {};  ///< Ordeal's own files and folders
+  /// Called once a fault has changed the files behind the node's back.
+  std::function<void()> on_change = [] {};
 };
+
+/// `name` is below the data folder. A pattern that matches a folder matches all files in it.
+[[nodiscard]] bool matches_file_pattern(const std::string& pattern, const std::string& name);
 
 /// The paths of the regular files that hold data and match a pattern, the fullest first. Without patterns,
 /// the files that were written last, which as a rule include the write-ahead log. kUnavailable: there is

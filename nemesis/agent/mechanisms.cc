@@ -133,17 +133,18 @@ Status find_shim(const Options& options) {
   return {};
 }
 
-/// Of the node's data, as the kernel names the files below it.
-std::string data_folder(const Options& options) {
+/// As /proc shows an open file. It need not exist yet.
+std::string kernel_name(const std::string& path) {
   std::error_code error;
-  return std::filesystem::weakly_canonical(options.data, error);
+  return path.empty() ? "" : std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
 }
 
-PowerLoss make_power_loss(const Options& options, const Status& shim) {
-  UnsyncedWrites writes(options.shim_record, data_folder(options), shim);
-  if (options.disk_image.empty()) return PowerLoss(std::move(writes));
-  return PowerLoss(std::move(writes),
-                   os::LoopDisk{options.disk_image, options.disk_device, data_folder(options)});
+PowerLoss make_power_loss(const Options& options, const Status& shim,
+                          std::shared_ptr<FileCallListener> calls) {
+  UnsyncedWrites writes(options.shim_record, kernel_name(options.data), shim);
+  if (options.disk_image.empty()) return {std::move(writes), std::move(calls)};
+  return {std::move(writes), std::move(calls),
+          os::LoopDisk{options.disk_image, options.disk_device, kernel_name(options.data)}};
 }
 
 Silence make_silence(const Options& options, const Capabilities& capabilities) {
@@ -180,7 +181,12 @@ boost::json::object to_json(const FaultKind& kind) {
 
 }  // namespace
 
-Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilities, Metrics& metrics) {
+std::shared_ptr<FileCallListener> make_listener(const Options& options) {
+  return std::make_shared<FileCallListener>(kernel_name(options.data), kernel_name(options.shim_record));
+}
+
+Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilities, Metrics& metrics,
+                           const std::shared_ptr<FileCallListener>& calls) {
   Mechanisms all;
   if (options.only_target) {
     all.push_back(std::make_unique<TargetFaults>(options.target));
@@ -196,12 +202,13 @@ Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilit
     return all;
   }
   const Status shim = find_shim(options);
-  all.push_back(std::make_unique<ReplicaFaults>(Replica(options.pid_file), make_power_loss(options, shim),
-                                                make_silence(options, capabilities)));
-  all.push_back(std::make_unique<ProgramFaults>(options.shim_record, data_folder(options),
-                                                Replica(options.pid_file), shim));
-  DataFolder data{data_folder(options),
-                  {options.shim_record, options.pid_file, options.state, options.token_file}};
+  all.push_back(std::make_unique<ReplicaFaults>(
+      Replica(options.pid_file), make_power_loss(options, shim, calls), make_silence(options, capabilities)));
+  all.push_back(std::make_unique<ProgramFaults>(options.shim_record, kernel_name(options.data),
+                                                Replica(options.pid_file), calls, shim));
+  DataFolder data{kernel_name(options.data),
+                  {options.shim_record, options.pid_file, options.state, options.token_file},
+                  [calls] { calls->with_changes([](UnsyncedChanges& changes) { changes.sync_all(); }); }};
   all.push_back(std::make_unique<Damage>(Replica(options.pid_file), std::move(data), shim));
   all.push_back(std::make_unique<MemoryLimit>(Replica(options.pid_file)));
   all.push_back(make_request_resets(options, capabilities));
@@ -235,7 +242,7 @@ std::string capabilities_body(const Capabilities& capabilities, const Mechanisms
       faults[{kind.name.data(), kind.name.size()}] = to_json(kind);
   }
   boost::json::object traced;
-  for (const FaultKind& kind : traced_kinds(!options.disk_image.empty()))
+  for (const FaultKind& kind : traced_kinds(!options.disk_image.empty(), capabilities.file_calls()))
     traced[{kind.name.data(), kind.name.size()}] = to_json(kind);
   boost::json::object body{{"version", 1},
                            {"capabilities", to_json(capabilities)},

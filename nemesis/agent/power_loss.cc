@@ -1,6 +1,7 @@
 #include "nemesis/agent/power_loss.h"
 
 #include "common/byte_text.h"
+#include "nemesis/agent/program_faults.h"
 
 #include <fcntl.h>
 #include <boost/json/value.hpp>
@@ -13,6 +14,7 @@ namespace {
 
 /// The loss is measured by comparing files before and after it. Beyond this many bytes it is a lower bound.
 constexpr std::size_t kComparedBytesMax = 64 << 20;
+constexpr std::size_t kListedFilesMax = 32;
 constexpr std::size_t kPieceBytes = 64 << 10;
 
 std::string read_piece(const os::Fd& file, off_t at) {
@@ -58,7 +60,28 @@ void PowerLoss::begin() {
   if (!disk_) writes_.begin();
 }
 
+bool PowerLoss::is_blind() const {
+  return !calls_->is_listening() ||
+         calls_->with_changes([](UnsyncedChanges& changes) { return changes.is_blind(); });
+}
+
+Status PowerLoss::prepare(PowerShape shape, const Replica& replica) const {
+  if (shape == PowerShape::kPlain && disk_) return {};
+  const Status listening = calls_->is_listening();
+  if (listening && shape == PowerShape::kTorn) calls_->hold_next_sync();
+  if (listening || shape != PowerShape::kPlain) return listening;
+  if (!find_traced(replica)) return writes_.watch();
+  return Error{ErrorCode::kUnsupported,
+               "the node's program is statically linked or written in Go, so the agent cannot tell which "
+               "writes it has synced: " +
+                   listening.error().message};
+}
+
 Status PowerLoss::make_durable(const Replica& replica) {
+  calls_->with_changes([](UnsyncedChanges& changes) {
+    changes.begin();
+    changes.sync_all();
+  });
   durable_until_ns_ = file_time_now_ns();
   if (!disk_) writes_.make_durable();
   Status synced = disk_ ? disk_->sync() : Status();
@@ -71,6 +94,7 @@ void PowerLoss::note_end() {
 }
 
 Result<Loss> PowerLoss::cut_power() const {
+  calls_->with_changes([](UnsyncedChanges& changes) { changes.drop(); });
   std::map<std::string, Pieces> before;
   std::size_t bytes_left = kComparedBytesMax;
   for (const ChangedFile& file : files_changed_since(writes_.folder(), durable_until_ns_))
@@ -82,16 +106,47 @@ Result<Loss> PowerLoss::cut_power() const {
   return loss;
 }
 
-Result<boost::json::object> PowerLoss::strike() const {
-  const Result<Loss> loss = disk_ ? cut_power() : writes_.lose();
+Result<Loss> PowerLoss::emulate(PowerShape shape, const Rng& rng) const {
+  const bool sees_calls = !is_blind();
+  if (!sees_calls) calls_->with_changes([](UnsyncedChanges& changes) { changes.drop(); });
+  if (!sees_calls && shape == PowerShape::kPlain) return writes_.lose();
+  std::vector<std::string> unseen;
+  Result<Loss> loss = calls_->with_changes([&](UnsyncedChanges& changes) {
+    for (ChangedFile& file : files_changed_since(writes_.folder(), durable_until_ns_)) {
+      struct stat status {};
+      // A start often sets the owner of all files, which writes to none.
+      if (lstat(file.path.c_str(), &status) == 0 && stamp_ns(status.st_mtim) >= durable_until_ns_ &&
+          !(sees_calls && changes.follows(FileId::of(status))))
+        unseen.push_back(std::move(file.path));
+    }
+    return changes.lose(shape, rng);
+  });
+  if (!loss) return loss;
+  count_kept(unseen, writes_.folder(), *loss);
+  // What has survived is on the disk now, also for a later loss that is not emulated.
+  if (Status synced = disk_ ? disk_->sync() : Status(); !synced) return synced.error();
+  if (!disk_) writes_.forget();
+  return loss;
+}
+
+Result<boost::json::object> PowerLoss::strike(PowerShape shape, const Rng& rng) const {
+  const bool is_real = disk_ && shape == PowerShape::kPlain;
+  const Result<Loss> loss = is_real ? cut_power() : emulate(shape, rng);
   if (!loss) return loss.error();
   // Without a load every file counts.
   const WriteWatch::Seen seen =
       watch_ ? watch_->seen() : WriteWatch::Seen{.files = files_below(writes_.folder()).size()};
   boost::json::object counters{
-      {"own_disk", disk_ ? 1 : 0}, {"written_files", seen.files}, {"lost_bytes", loss->lost_bytes}};
+      {"own_disk", is_real ? 1 : 0}, {"written_files", seen.files}, {"lost_bytes", loss->lost_bytes}};
   if (watch_) counters["written_file_bytes"] = seen.file_bytes;
-  if (seen.unflushed_bytes > 0) counters["unflushed_bytes"] = seen.unflushed_bytes;
+  if (is_real && seen.unflushed_bytes > 0) counters["unflushed_bytes"] = seen.unflushed_bytes;
+  if (!is_real && calls_->is_listening() && is_blind()) counters["unseen_io"] = 1;
+  if (!loss->files.empty()) {
+    boost::json::array& listed = counters["survived"].emplace_array();
+    for (std::size_t i = 0; i < std::min(loss->files.size(), kListedFilesMax); ++i)
+      listed.emplace_back(printable(loss->files[i]));
+    counters["unsynced_files"] = loss->files.size();
+  }
   if (loss->kept_bytes > 0) {
     counters["kept_bytes"] = loss->kept_bytes;
     counters["kept_file"] = printable(loss->kept_file);

@@ -12,6 +12,7 @@
 #include <boost/json/value.hpp>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <system_error>
 
@@ -20,6 +21,8 @@ namespace {
 
 constexpr std::string_view kRecord = "record";  ///< of an undo note
 constexpr std::string_view kClock = "clock";
+constexpr std::array<std::string_view, 6> kDiskShapes = {"slow",  "full",        "sync-error",
+                                                         "error", "short-write", "read-error"};
 constexpr std::int64_t kYearUs = 365LL * 24 * 3600 * 1'000'000;
 constexpr std::int64_t kMinuteUs = 60'000'000;
 
@@ -37,12 +40,6 @@ Status read_number(JsonObject& body, const char* name, std::int64_t low, std::in
   const auto value = body.integer_or(name, low, high, 0);
   if (!value) return value.error();
   if (*value != 0) members[name] = *value;
-  return {};
-}
-Status read_struck_flag(JsonObject& body, const char* name, boost::json::object& members) {
-  const auto value = body.flag_or(name, false);
-  if (!value) return value.error();
-  if (*value) members[name] = true;
   return {};
 }
 
@@ -63,12 +60,8 @@ Result<boost::json::object> read_clock(JsonObject& body) {
   return finish_members(std::move(members), read, "wall_jump_us, rate_ppm");
 }
 
-Result<boost::json::object> read_disk(JsonObject& body) {
-  boost::json::object members;
-  Status read = read_number(body, "sync_delay_us", 1, kMinuteUs, members);
-  if (read) read = read_struck_flag(body, "full", members);
-  if (read) read = read_struck_flag(body, "sync_fails", members);
-  return finish_members(std::move(members), read, "sync_delay_us, full, sync_fails");
+bool may_end_program(const WantedFault& fault) {
+  return std::ranges::any_of(kDiskEffects, [&](const char* name) { return has_flag(fault, name); });
 }
 
 Error not_met(std::string why) {
@@ -102,7 +95,15 @@ shim::Disk wanted_disk(const std::vector<WantedFault>& faults) {
 }
 
 Result<boost::json::object> ProgramFaults::read(std::string_view kind, JsonObject& body) const {
-  return kind == kClock ? read_clock(body) : read_disk(body);
+  return kind == kClock ? read_clock(body) : read_disk_fault(body);
+}
+
+std::vector<FaultKind> ProgramFaults::kinds() const {
+  return {{"clock", {}, possible_}, {"disk", {kDiskShapes.begin(), kDiskShapes.end()}, possible_}};
+}
+
+Status ProgramFaults::check(const WantedFault& fault, const std::vector<WantedFault>&) const {
+  return needs_listener(fault) ? calls_->is_listening() : Status();
 }
 
 ProgramFaults::Before ProgramFaults::count(const shim::Record& record) {
@@ -116,9 +117,13 @@ ProgramFaults::Before ProgramFaults::count(const shim::Record& record) {
 }
 
 Status ProgramFaults::set(const std::vector<WantedFault>& faults, const Guard& guard) {
-  const shim::Disk before = wanted_disk(wanted_);
-  const bool failed = before.sync_fails != 0 || before.full != 0;
-  wanted_ = faults;
+  const bool failed =
+      std::ranges::any_of(wanted_, may_end_program) || std::ranges::any_of(of_calls_, may_end_program);
+  const bool is_listening = calls_->is_listening().ok();
+  wanted_.clear();
+  of_calls_.clear();
+  for (const WantedFault& fault : faults)
+    (is_listening && fault.body.kind != kClock ? of_calls_ : wanted_).push_back(fault);
   if (faults.empty() && !record_) return {};
   if (!record_) {
     auto opened = ShimRecord::open(path_);
@@ -136,10 +141,10 @@ Status ProgramFaults::set(const std::vector<WantedFault>& faults, const Guard& g
   });
   for (const WantedFault& fault : faults) before_.try_emplace(fault.id, count(record_->look()));
   record_->set_clocks(wanted_clocks(faults), os::monotonic_now());
-  const shim::Disk disk = wanted_disk(faults);
-  record_->set_disk(disk, folder_);
-  if (Status traced = trace(faults); !traced) return traced;
-  if (failed && disk.sync_fails == 0 && disk.full == 0) {
+  record_->set_disk(wanted_disk(wanted_), folder_);
+  calls_->set_faults(of_calls_);
+  if (Status traced = trace(wanted_); !traced) return traced;
+  if (failed && std::ranges::none_of(faults, may_end_program)) {
     if (Status started = start_broken(); !started) return started;
   }
   return faults.empty() ? guard({}) : Status();
@@ -164,14 +169,15 @@ std::optional<ProcessRef> find_traced(const Replica& node) {
   return std::nullopt;
 }
 
-std::vector<FaultKind> traced_kinds(bool own_disk) {
-  FaultKind disk{"disk", {"slow"}};
-  if (kCanFailCalls) disk.shapes.insert(disk.shapes.end(), {"full", "sync-error"});
+std::vector<FaultKind> traced_kinds(bool own_disk, const Status& file_calls) {
+  FaultKind disk{"disk", {kDiskShapes.begin(), kDiskShapes.end()}};
+  if (!kCanFailCalls) disk.shapes = {"slow"};
   FaultKind power{"power"};
-  if (!own_disk)
-    power.possible =
-        Error{ErrorCode::kUnsupported,
-              "power loss for static and Go programs needs a loop device. Use --env local as root"};
+  if (!own_disk && !file_calls)
+    power.possible = Error{ErrorCode::kUnsupported,
+                           fmt::format("its power loss needs a loop device, because its file calls cannot be "
+                                       "followed: {}. Use --env local as root",
+                                       file_calls.error().message)};
   return {{"clock", {"jump-forward", "jump-back", "strobe"}, VdsoClock::possible()}, disk, power};
 }
 
@@ -267,6 +273,7 @@ Result<std::map<std::string, FaultSeen>> ProgramFaults::observe() {
   std::map<std::string, FaultSeen> seen;
   if (!record_) return seen;
   for (const WantedFault& fault : wanted_) seen[fault.id] = look(fault, record_->look());
+  for (const WantedFault& fault : of_calls_) seen[fault.id] = calls_->observe(fault.id);
   return seen;
 }
 

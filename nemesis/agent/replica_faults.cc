@@ -1,7 +1,6 @@
 #include "nemesis/agent/replica_faults.h"
 
 #include "nemesis/agent/family.h"
-#include "nemesis/agent/program_faults.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>
@@ -20,6 +19,8 @@ constexpr std::string_view kPause = "pause";
 constexpr std::string_view kCpu = "cpu";
 constexpr const char* kShare = "share_percent";
 constexpr const char* kClean = "clean";
+constexpr const char* kShape = "shape";
+constexpr const char* kSeed = "seed";
 constexpr const char* kGrace = "grace_ms";
 constexpr std::int64_t kGraceMsUsual = 4000;
 constexpr std::int64_t kGraceMsMax = 3'600'000;
@@ -34,6 +35,23 @@ bool is_pause(const WantedFault& fault) {
 
 bool is_power(const WantedFault& fault) {
   return fault.body.kind == kPower;
+}
+
+/// Of the first power loss among them. Requires: there is one.
+PowerShape power_shape(const std::vector<WantedFault>& faults) {
+  const boost::json::value* shape = std::ranges::find_if(faults, is_power)->body.members.if_contains(kShape);
+  return shape == nullptr ? PowerShape::kPlain
+                          : find_power_shape(shape->get_string()).value_or(PowerShape::kPlain);
+}
+
+Result<boost::json::object> read_power(JsonObject& body) {
+  if (!body.has(kShape)) return boost::json::object();
+  const auto shape = body.text(kShape);
+  if (!shape) return shape.error();
+  if (!find_power_shape(*shape)) return invalid_argument("shape must be torn or strict");
+  const auto seed = body.integer_or(kSeed, 0, INT64_MAX, 0);
+  if (!seed) return seed.error();
+  return boost::json::object{{kShape, *shape}, {kSeed, *seed}};
 }
 
 /// How long the replica may take to end. Zero: a fault wants it to die at once, or none wants it dead.
@@ -134,6 +152,7 @@ Result<boost::json::object> ReplicaFaults::read(std::string_view kind, JsonObjec
     if (!grace) return grace.error();
     return *clean ? boost::json::object{{kClean, true}, {kGrace, *grace}} : boost::json::object();
   }
+  if (kind == kPower) return read_power(body);
   if (kind != kCpu) return boost::json::object();
   const auto share = body.integer(kShare, 1, 100);
   if (!share) return share.error();
@@ -192,7 +211,9 @@ Status ReplicaFaults::keep_power_off(const Guard& guard) {
   if (Status held = hold_silence(guard); !held) return held;
   if (loss_) return {};
   silence_.forget_connections();
-  auto loss = power_.strike();
+  const boost::json::value* seed = std::ranges::find_if(wanted_, is_power)->body.members.if_contains(kSeed);
+  auto loss =
+      power_.strike(power_shape(wanted_), Rng(seed == nullptr ? 0 : seed->to_number<std::uint64_t>()));
   if (!loss) return loss.error();
   loss_ = *std::move(loss);
   (*loss_)["silent"] = undo_.silenced ? 1 : 0;
@@ -256,11 +277,7 @@ Status ReplicaFaults::kill(const Guard& guard) {
   if (!supervisor) return supervisor.error();
   const bool power_off = std::ranges::any_of(wanted_, is_power);
   if (power_off) {
-    if (!power_.has_own_disk() && find_traced(replica_))
-      return Error{ErrorCode::kUnsupported,
-                   "the node's program is statically linked or written in Go, so the agent cannot tell which "
-                   "writes it has synced"};
-    if (Status prepared = power_.prepare(); !prepared) return prepared;
+    if (Status prepared = power_.prepare(power_shape(wanted_), replica_); !prepared) return prepared;
   }
   const ReplicaUndo before = std::exchange(undo_, {*replica, *supervisor, undo_.silenced});
   if (Status told = tell(guard); !told) {

@@ -20,6 +20,7 @@ namespace {
 
 constexpr std::string_view kResetChain = "ORDEAL_REQUESTS";
 constexpr const char* kResetShare = "share_percent";
+constexpr const char* kFineResetShare = "share_ppm";
 constexpr std::string_view kCarriesData = "--tcp-flags PSH PSH";
 constexpr std::array kHealthRequests = {"GET /health", "GET /livez", "GET /readyz", "GET /v1/status"};
 
@@ -59,9 +60,11 @@ Status remove_reset_chain(Family family) {
 }  // namespace
 
 Result<boost::json::object> RequestResets::read(std::string_view, JsonObject& body) const {
-  const auto share = body.integer(kResetShare, 1, 100);
+  const bool is_fine = body.has(kFineResetShare);
+  const char* const name = is_fine ? kFineResetShare : kResetShare;
+  const auto share = body.integer(name, 1, is_fine ? 1'000'000 : 100);
   if (!share) return share.error();
-  return boost::json::object{{kResetShare, *share}};
+  return boost::json::object{{name, *share}};
 }
 
 std::vector<std::string> RequestResets::request_matches() const {
@@ -92,7 +95,9 @@ std::string RequestResets::rules(Family family, MonotonicTime deadline) const {
   const std::time_t stop = stop_second((now.wall + (deadline - now.monotonic)).ns());
   for (const std::string& match : request_matches()) {
     for (const WantedFault& fault : wanted_) {
-      const double share = static_cast<double>(fault.body.members.at(kResetShare).get_int64()) / 100;
+      const auto& given = *fault.body.members.begin();
+      const double share =
+          static_cast<double>(given.value().get_int64()) / (given.key() == kResetShare ? 1e2 : 1e6);
       text += fmt::format(
           "-A {} {} -m time --datestop {:%Y-%m-%dT%H:%M:%S} -m statistic --mode random --probability {} -j "
           "REJECT --reject-with tcp-reset\n",

@@ -79,12 +79,13 @@ boost::json::array interface_addresses(const PeerAddresses& known) {
 
 }  // namespace
 
-Routes::Routes(const Options& options, Service& service, const Mechanisms& mechanisms, ProbePort& probes,
-               Metrics& metrics, const Capabilities& capabilities, OnWorker on_worker,
-               std::function<void()> end)
+Routes::Routes(const Options& options, Service& service, const Mechanisms& mechanisms,
+               FileCallListener& calls, ProbePort& probes, Metrics& metrics, const Capabilities& capabilities,
+               OnWorker on_worker, std::function<void()> end)
     : options_(options),
       service_(service),
       mechanisms_(mechanisms),
+      calls_(calls),
       replica_(options.pid_file, options.target),
       probes_(probes),
       metrics_(metrics),
@@ -113,6 +114,12 @@ void Routes::dispatch(const HttpRequest& request, const HttpServer::Reply& reply
   if (target == "/peers") return peers(request, reply);
   if (target == "/ready") return ready(request, reply);
   if (target == "/sync") return sync(request, reply);
+  if (target == "/file-calls") return file_calls(request, reply);
+  if (target == "/file-calls/held") {
+    if (request.method != "POST") return reply(not_allowed(request, "POST"));
+    return calls_.await_held(
+        [reply](const boost::json::object& held) { reply(ok(boost::json::serialize(held))); });
+  }
   if (target == "/connections") return connections(request, reply);
   if (target == "/resolve") return resolve(request, reply);
   if (target == "/caller") {
@@ -262,6 +269,16 @@ void Routes::sync(const HttpRequest& request, const HttpServer::Reply& reply) {
         return ok("{}");
       },
       reply);
+}
+
+/// Not on the worker thread: a held call must not wait for a fault that takes seconds.
+void Routes::file_calls(const HttpRequest& request, const HttpServer::Reply& reply) {
+  if (request.method != "GET" && request.method != "PUT") return reply(not_allowed(request, "GET, PUT"));
+  if (request.method == "GET") return reply(ok(boost::json::serialize(calls_.counts())));
+  const auto wanted = parse_wanted_holds(request.body);
+  if (!wanted) return reply(failure(wanted.error()));
+  calls_.set_holds(*wanted);
+  reply(ok("{}"));
 }
 
 void Routes::connections(const HttpRequest& request, const HttpServer::Reply& reply) {

@@ -4,6 +4,7 @@
 // never delays a fault.
 
 #include "nemesis/agent/api.h"
+#include "nemesis/agent/calls/listener.h"
 #include "nemesis/agent/capabilities.h"
 #include "nemesis/agent/http_server.h"
 #include "nemesis/agent/mechanism.h"
@@ -25,8 +26,9 @@ class Routes {
   using OnWorker = std::function<void(std::function<void()> work)>;
 
   /// `mechanisms`: what they can do is asked on any thread, and never changes. `end` ends the agent.
-  Routes(const Options& options, Service& service, const Mechanisms& mechanisms, ProbePort& probes,
-         Metrics& metrics, const Capabilities& capabilities, OnWorker on_worker, std::function<void()> end);
+  Routes(const Options& options, Service& service, const Mechanisms& mechanisms, FileCallListener& calls,
+         ProbePort& probes, Metrics& metrics, const Capabilities& capabilities, OnWorker on_worker,
+         std::function<void()> end);
 
   void handle(const HttpRequest& request, const HttpServer::Reply& reply);
 
@@ -39,6 +41,7 @@ class Routes {
   void peers(const HttpRequest& request, const HttpServer::Reply& reply);
   void ready(const HttpRequest& request, const HttpServer::Reply& reply);
   void sync(const HttpRequest& request, const HttpServer::Reply& reply);
+  void file_calls(const HttpRequest& request, const HttpServer::Reply& reply);
   void connections(const HttpRequest& request, const HttpServer::Reply& reply);
   void resolve(const HttpRequest& request, const HttpServer::Reply& reply);
   void quit(const HttpRequest& request, const HttpServer::Reply& reply);
@@ -48,6 +51,7 @@ class Routes {
   const Options& options_;
   Service& service_;
   const Mechanisms& mechanisms_;
+  FileCallListener& calls_;
   const Replica replica_;
   ProbePort& probes_;
   Metrics& metrics_;

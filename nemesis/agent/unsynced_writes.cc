@@ -72,9 +72,27 @@ std::vector<std::string> files_below(const std::string& folder) {
   return files;
 }
 
-void UnsyncedWrites::make_durable() const {
+void count_kept(const std::vector<std::string>& paths, const std::string& folder, Loss& loss) {
+  std::uint64_t most_kept = 0;
+  for (const std::string& path : paths) {
+    const os::Fd file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+    const std::uint64_t kept =
+        dirty_bytes(file, 0, static_cast<std::uint64_t>(std::max<off_t>(lseek(file.get(), 0, SEEK_END), 0)));
+    loss.kept_bytes += kept;
+    if (kept <= most_kept) continue;
+    most_kept = kept;
+    loss.kept_file = std::filesystem::path(path).lexically_relative(folder);
+  }
+}
+
+void UnsyncedWrites::forget() const {
   if (!possible_) return;
   if (auto record = ShimRecord::open(record_)) record->forget_writes();
+}
+
+void UnsyncedWrites::make_durable() const {
+  if (!possible_) return;
+  forget();
   for (const std::string& path : files_below(folder_)) {
     const os::Fd file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
     // Ignored when it fails: the file was removed meanwhile, or a later power loss reports it as kept.

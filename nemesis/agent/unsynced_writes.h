@@ -1,8 +1,8 @@
 #pragma once
-// A power loss for a node without a disk of its own. The library inside the program notes how much of each
-// file is synced, and the rest is cut off afterwards. The library misses many ways to write and to sync, so
-// the kernel's dirty pages check it: nothing is cut that is on the disk, and what should have been lost but
-// was not is reported.
+// A power loss for a node without a disk of its own, where the listener cannot serve
+// (calls/unsynced_changes.h). The library inside the program notes how much of each file is synced, and the
+// rest is cut off afterwards. The library misses many ways to write and to sync, so the kernel's dirty pages
+// check it: nothing is cut that is on the disk, and what should have been lost but was not is reported.
 
 #include "common/result.h"
 
@@ -18,9 +18,13 @@ namespace ordeal::agent {
 /// What a power loss did to a node's data.
 struct Loss {
   std::uint64_t lost_bytes = 0;
-  std::uint64_t kept_bytes = 0;  ///< not synced, and still there; in whole pages
-  std::string kept_file = {};    ///< the file with most of those
+  std::uint64_t kept_bytes = 0;         ///< not synced, and still there; in whole pages
+  std::string kept_file = {};           ///< the file with most of those
+  std::vector<std::string> files = {};  ///< what became of each, if that is known
 };
+
+/// Adds what the kernel has yet to write of these files to the data that was kept.
+void count_kept(const std::vector<std::string>& paths, const std::string& folder, Loss& loss);
 
 class UnsyncedWrites {
  public:
@@ -35,6 +39,8 @@ class UnsyncedWrites {
   /// Before the strike: if nothing has been watched yet, watches for a moment. kUnsupported: the library is
   /// not in the program.
   [[nodiscard]] Status watch() const;
+  /// Whatever the files hold now counts as synced.
+  void forget() const;
   /// Syncs every file, so that no power loss takes what they hold now.
   void make_durable() const;
   /// Requires: the program that was watched is dead.

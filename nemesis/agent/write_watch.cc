@@ -23,11 +23,11 @@ constexpr Duration kStartWithoutListening = seconds(5);
 /// Fewer samples with writes may be the kernel's writeback between two commits of the journal.
 constexpr int kWritingSamplesMin = 5;
 
+}  // namespace
+
 std::int64_t stamp_ns(const timespec& time) {
   return std::int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
 }
-
-}  // namespace
 
 std::int64_t file_time_now_ns() {
   timespec now{};

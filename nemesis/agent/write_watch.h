@@ -19,6 +19,7 @@
 
 namespace ordeal::agent {
 
+[[nodiscard]] std::int64_t stamp_ns(const timespec& time);
 /// The time stamp that a file would get now.
 [[nodiscard]] std::int64_t file_time_now_ns();
 

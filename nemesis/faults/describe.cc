@@ -78,7 +78,10 @@ struct Describe {
     return (fault.clean ? "shutdown " : "kill ") + names(fault.nodes);
   }
   std::string operator()(const PauseFault& fault) const { return "pause " + names(fault.nodes); }
-  std::string operator()(const PowerFault& fault) const { return "power " + names(fault.nodes); }
+  std::string operator()(const PowerFault& fault) const {
+    return "power " + names(fault.nodes) + (fault.shape == PowerShape::kPlain ? "" : " ") +
+           std::string(to_text(fault.shape));
+  }
   std::string operator()(const ClockFault& fault) const {
     if (fault.strobe > Duration())
       return fmt::format("clock {} by {} every other {}", names(fault.nodes), to_text(fault.wall_jump),
@@ -99,15 +102,18 @@ struct Describe {
   }
   std::string operator()(const DiskFault& fault) const {
     return fmt::format("disk {} {}", names(fault.nodes),
-                       fault.full           ? "full"
-                       : fault.failing_sync ? "fails a sync"
-                       : fault.flipped_bit  ? "has flipped bits"
-                       : fault.truncated    ? "has truncated files"
-                       : fault.restored     ? "goes back to a copy"
-                       : fault.deleted      ? "has lost files"
-                       : fault.lies         ? "lies"
-                       : fault.unreadable   ? "unreadable"
-                                            : "slow");
+                       fault.full            ? "full"
+                       : fault.failing_sync  ? "fails a sync"
+                       : fault.flipped_bit   ? "has flipped bits"
+                       : fault.truncated     ? "has truncated files"
+                       : fault.restored      ? "goes back to a copy"
+                       : fault.deleted       ? "has lost files"
+                       : fault.failing_calls ? "fails calls"
+                       : fault.failing_reads ? "fails reads"
+                       : fault.short_writes  ? "cuts writes short"
+                       : fault.lies          ? "lies"
+                       : fault.unreadable    ? "unreadable"
+                                             : "slow");
   }
   std::string operator()(const CpuFault& fault) const {
     return fmt::format("cpu {} at {}%", names(fault.nodes), fault.share);

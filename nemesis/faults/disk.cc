@@ -19,6 +19,14 @@ bool damages_files(const FaultRequest& request) {
   return fault.kind == FaultKind::kDisk && fault.shape(request.shape).effect == FaultEffect::kStops;
 }
 
+bool needs_file_calls(const FaultRequest& request) {
+  const FaultTraits& fault = fault_traits(request.fault);
+  if (fault.kind == FaultKind::kPower) return !request.shape.empty();
+  return fault.kind == FaultKind::kDisk && !damages_files(request) &&
+         (!fault.shape(request.shape).is_simulated() || !request.files.empty() ||
+          request.figures.contains(kShareKey) || request.figures.contains("calls"));
+}
+
 Status check_file_pattern(std::string_view pattern) {
   const std::string parts =
       fmt::format("/{}{}", pattern, pattern.size() > 1 && pattern.ends_with('/') ? "" : "/");
@@ -29,9 +37,12 @@ Status check_file_pattern(std::string_view pattern) {
 }
 
 Status check_files_and_lasting(const FaultRequest& request) {
-  if (!damages_files(request) && (request.lasting || !request.files.empty()))
-    return invalid_argument(
-        "only the disk shapes flip-bit, truncate, restore and delete take `files` and `lasting`");
+  if (!damages_files(request) && request.lasting)
+    return invalid_argument("only the disk shapes flip-bit, truncate, restore and delete take `lasting`");
+  const FaultTraits& fault = fault_traits(request.fault);
+  if (!request.files.empty() &&
+      (fault.kind != FaultKind::kDisk || !fault.shape(request.shape).is_for_real_nodes()))
+    return invalid_argument("only the disk shapes of real nodes take `files`");
   for (const std::string& pattern : request.files) {
     if (Status status = check_file_pattern(pattern); !status.ok()) return status;
   }
@@ -39,7 +50,11 @@ Status check_files_and_lasting(const FaultRequest& request) {
 }
 
 std::vector<Figure> Disk::figures() const {
-  return {{"delay", true, {"slow"}, microseconds(1).ns(), seconds(60).ns()},
+  const std::vector<std::string_view> of_calls = {"slow",  "full",        "sync-error",
+                                                  "error", "short-write", "read-error"};
+  return {share_figure(of_calls),
+          {"calls", false, of_calls, 1, UINT32_MAX},
+          {"delay", true, {"slow"}, microseconds(1).ns(), seconds(60).ns()},
           {"bits", false, {"flip-bit"}, 1, 1024},
           {"bytes", false, {"truncate"}, 1, UINT32_MAX}};
 }
@@ -62,6 +77,12 @@ Result<FaultSpec> Disk::choose(const FaultRequest& request, const ClusterView& c
   fault.truncated = request.shape == "truncate";
   fault.restored = request.shape == "restore";
   fault.deleted = request.shape == "delete";
+  fault.failing_calls = request.shape == "error";
+  fault.short_writes = request.shape == "short-write";
+  fault.failing_reads = request.shape == "read-error";
+  fault.share = percent_or(request.figures, 0);
+  fault.calls_max = static_cast<std::uint64_t>(figure_or(request.figures, "calls", 0));
+  if (fault.share > 0) fault.seed = static_cast<std::uint32_t>(rng.next());
   fault.files = request.files;
   fault.bits = static_cast<std::uint32_t>(figure_or(request.figures, "bits", kUsualBits));
   fault.bytes = static_cast<std::uint64_t>(figure_or(request.figures, "bytes", 0));

@@ -8,6 +8,12 @@
 //                counts on a majority of disks promises to survive that.
 //   unreadable   a record of the log reads as an error: a node that needs it ends until the fault is over
 //
+// These, `files`, `share` and `calls` need the listener of a real node's file calls:
+//
+//   error        calls that change or sync a file fail
+//   short-write  a write stores only a part of its bytes
+//   read-error   reads fail
+//
 // The other shapes damage the files of a real node, which is killed for that and started again:
 //
 //   flip-bit     flips `bits` bits in each file. The heal puts them back, unless they are `lasting`
@@ -20,7 +26,9 @@
 namespace ordeal {
 
 [[nodiscard]] bool damages_files(const FaultRequest& request);
-/// Of any fault: only damage takes `files`, and they lie within the node's data folder.
+/// Of any fault: whether only the listener of file calls can carry it out.
+[[nodiscard]] bool needs_file_calls(const FaultRequest& request);
+/// Of any fault: only a disk takes `files`, and they lie within the node's data folder.
 [[nodiscard]] Status check_files_and_lasting(const FaultRequest& request);
 [[nodiscard]] Status check_file_pattern(std::string_view pattern);
 

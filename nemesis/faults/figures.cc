@@ -8,13 +8,26 @@
 #include <algorithm>
 
 namespace ordeal {
-namespace {
 
-std::string print(const Figure& figure, std::int64_t value) {
+std::string print_figure(const Figure& figure, std::int64_t value) {
+  if (figure.key == kShareKey)
+    return value % 10 == 0 ? fmt::format("{}", value / 10) : fmt::format("{}.{}%", value / 10, value % 10);
   return figure.is_duration ? print_duration(Duration(value)) : fmt::format("{}", value);
 }
 
-}  // namespace
+Figure share_figure(std::vector<std::string_view> shapes) {
+  return {kShareKey, false, std::move(shapes), 1, 1000};
+}
+
+double percent_or(const Figures& figures, double otherwise) {
+  const auto found = figures.find(kShareKey);
+  return found == figures.end() ? otherwise : static_cast<double>(found->second) / 10;
+}
+
+Status check_whole_percent(const Figures& figures) {
+  if (figure_or(figures, kShareKey, 0) % 10 == 0) return {};
+  return invalid_argument("a share of a processor must be a whole percentage, from 1% to 100%");
+}
 
 std::int64_t figure_or(const Figures& figures, std::string_view key, std::int64_t otherwise) {
   const auto found = figures.find(key);
@@ -45,8 +58,9 @@ Status check_figures(const Figures& figures, const std::vector<Figure>& known, s
                                                             key, fmt::join(allowed, ", ")));
     }
     if (value < figure->low || value > figure->high)
-      return invalid_argument(fmt::format("{} is {}; allowed: {} to {}", key, print(*figure, value),
-                                          print(*figure, figure->low), print(*figure, figure->high)));
+      return invalid_argument(fmt::format("{} is {}; allowed: {} to {}", key, print_figure(*figure, value),
+                                          print_figure(*figure, figure->low),
+                                          print_figure(*figure, figure->high)));
   }
   return {};
 }

@@ -27,6 +27,15 @@ using Figures = std::map<std::string, std::int64_t, std::less<>>;
 [[nodiscard]] std::int64_t figure_or(const Figures& figures, std::string_view key, std::int64_t otherwise);
 [[nodiscard]] Duration figure_or(const Figures& figures, std::string_view key, Duration otherwise);
 
+/// The figure `share` counts tenths of a percent. In a plan, a bare number is a percentage.
+inline constexpr std::string_view kShareKey = "share";
+[[nodiscard]] Figure share_figure(std::vector<std::string_view> shapes);
+[[nodiscard]] double percent_or(const Figures& figures, double otherwise);
+/// For a share of a processor.
+[[nodiscard]] Status check_whole_percent(const Figures& figures);
+/// As a plan has it.
+[[nodiscard]] std::string print_figure(const Figure& figure, std::int64_t value);
+
 /// Whether each of the figures is known for the shape and within its bounds. The message says what is
 /// allowed.
 [[nodiscard]] Status check_figures(const Figures& figures, const std::vector<Figure>& known,

@@ -73,7 +73,7 @@ std::string file_pattern(std::string_view path) {
 }
 
 bool FilePoint::matches(const FilePoint& seen) const {
-  return (call.empty() || call == seen.call) &&
+  return (call.empty() ? seen.call != "read" : call == seen.call) &&
          (file.empty() || fits_pattern(file_pattern(file), seen.file)) &&
          (follows.empty() || fits_pattern(file_pattern(follows), seen.follows));
 }

@@ -9,14 +9,14 @@ namespace ordeal {
 
 class JsonFields;
 
-inline constexpr std::array<std::string_view, 7> kFileCalls = {"write",  "sync",   "resize", "create",
-                                                               "rename", "unlink", "mkdir"};
+inline constexpr std::array<std::string_view, 8> kFileCalls = {"write",  "sync",   "resize", "create",
+                                                               "rename", "unlink", "mkdir",  "read"};
 /// What a node's first calls follow.
 inline constexpr std::string_view kFollowsStart = "start";
 /// What a call follows if the node has made it before, and has changed no folder since.
 inline constexpr std::string_view kFollowsItself = "itself";
 
-/// In a trigger, an empty member matches everything, and `*` matches any text.
+/// In a trigger, an empty member matches everything but a read, and `*` matches any text.
 struct FilePoint {
   std::string call;     ///< of kFileCalls
   std::string file;     ///< below the node's data folder, as file_pattern gives it; "." is that folder

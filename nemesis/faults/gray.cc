@@ -25,10 +25,12 @@ std::vector<Cut> links_to_peers(const std::vector<NodeId>& nodes, const ClusterV
 
 std::vector<Figure> Gray::figures() const {
   return {{"delay", true, {"slow-peers", "slow-sync"}, microseconds(1).ns(), seconds(60).ns()},
-          {"share", false, {"one-way-loss", "slow-cpu", "flaky-requests"}, 1, 100}};
+          share_figure({"one-way-loss", "slow-cpu", "flaky-requests"})};
 }
 
 Status Gray::check(const FaultRequest& request, std::uint32_t nodes) const {
+  if (Status whole = check_whole_percent(request.figures); !whole.ok() && request.shape == "slow-cpu")
+    return whole;
   return check_node_fault(request, nodes, shapes());
 }
 
@@ -36,10 +38,8 @@ Result<FaultSpec> Gray::choose(const FaultRequest& request, const ClusterView& c
   auto chosen = choose_nodes(request, cluster, shapes(), rng);
   if (!chosen.ok()) return chosen.error();
   const std::vector<NodeId> nodes = std::move(chosen).value();
-  const auto percent = [&](std::int64_t usual) {
-    return static_cast<std::uint32_t>(figure_or(request.figures, "share", usual));
-  };
-  if (request.shape == "slow-cpu") return FaultSpec(CpuFault{nodes, percent(10)});
+  const auto percent = [&](double usual) { return percent_or(request.figures, usual); };
+  if (request.shape == "slow-cpu") return FaultSpec(CpuFault{nodes, static_cast<std::uint32_t>(percent(10))});
   if (request.shape == "flaky-requests") return FaultSpec(RequestFault{nodes, percent(30)});
   if (request.shape == "slow-sync") {
     DiskFault slow;

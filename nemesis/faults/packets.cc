@@ -47,10 +47,6 @@ std::vector<Cut> links_of(const std::vector<NodeId>& nodes, const ClusterView& c
   return links;
 }
 
-std::uint32_t share(const FaultRequest& request, std::int64_t usual) {
-  return static_cast<std::uint32_t>(figure_or(request.figures, "share", usual));
-}
-
 /// What the shape does to a link.
 PacketFault weather(const FaultRequest& request) {
   PacketFault fault;
@@ -60,9 +56,9 @@ PacketFault weather(const FaultRequest& request) {
     fault.delay = figure_or(figures, "delay", milliseconds(50));
     fault.jitter = figure_or(figures, "jitter", given ? Duration() : milliseconds(200));
   }
-  if (request.shape == "loss") fault.loss = share(request, 30);
-  if (request.shape == "duplicate") fault.duplicates = share(request, 30);
-  if (request.shape == "corrupt") fault.corrupt = share(request, 10);
+  if (request.shape == "loss") fault.loss = percent_or(figures, 30);
+  if (request.shape == "duplicate") fault.duplicates = percent_or(figures, 30);
+  if (request.shape == "corrupt") fault.corrupt = percent_or(figures, 10);
   if (request.shape == "reorder") {
     fault.jitter = figure_or(figures, "jitter", milliseconds(100));
     fault.overtaking = true;
@@ -80,7 +76,7 @@ std::vector<Figure> Packets::figures() const {
   const std::int64_t longest = seconds(60).ns();
   return {{"delay", true, {"delay"}, microseconds(1).ns(), longest},
           {"jitter", true, {"delay", "reorder"}, microseconds(1).ns(), longest},
-          {"share", false, {"loss", "duplicate", "corrupt"}, 1, 100},
+          share_figure({"loss", "duplicate", "corrupt"}),
           {"rate", false, {"throttle"}, 1'000, 4'000'000'000},
           {"sample", false, {"delay", "loss", "duplicate", "reorder", "corrupt"}, 100, 100'000}};
 }

@@ -1,6 +1,7 @@
 #pragma once
 // Power: the machines under the target lose power. Unlike a killed process they lose what was not synced, as
-// a suffix of what was written; a protocol that acknowledges before its disk does is found out.
+// a suffix of what was written; a protocol that acknowledges before its disk does is found out. On real
+// nodes, the shapes of common/power_shape.h choose what survives.
 
 #include "nemesis/faults/fault.h"
 

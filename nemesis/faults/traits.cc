@@ -28,6 +28,8 @@ constexpr std::array kPauseShapes{
 };
 constexpr std::array kPowerShapes{
     ShapeTraits{"", kEverywhere, kRandom, kStops, "without power"},
+    ShapeTraits{"torn", kOnRealNodes, kOnRequest, kStops, "without power"},
+    ShapeTraits{"strict", kOnRealNodes, kOnRequest, kStops, "without power"},
 };
 constexpr std::array kClockShapes{
     ShapeTraits{"jump-forward", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
@@ -56,6 +58,9 @@ constexpr std::array kDiskShapes{
     ShapeTraits{"truncate", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
     ShapeTraits{"restore", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
     ShapeTraits{"delete", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
+    ShapeTraits{"error", kOnRealNodes, kOnRequest, kMayCrash, "on a faulty disk"},
+    ShapeTraits{"short-write", kOnRealNodes, kOnRequest, kMayCrash, "on a faulty disk"},
+    ShapeTraits{"read-error", kOnRealNodes, kOnRequest, kMayCrash, "on a faulty disk"},
 };
 constexpr std::array kCpuShapes{
     ShapeTraits{"", kOnRealNodes, kRandom, kKeepsRunning, "CPU-throttled"},

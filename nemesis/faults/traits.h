@@ -81,7 +81,7 @@ struct FaultTraits {
   FaultKind kind = trait_is_missing<FaultKind>();
   /// As in plans and histories.
   std::string_view name = trait_is_missing<std::string_view>();
-  /// Never empty. A kind that takes no shape has one with an empty name.
+  /// Never empty. If a kind needs no shape, the first has an empty name.
   std::span<const ShapeTraits> shapes = trait_is_missing<std::span<const ShapeTraits>>();
   FaultNeeds needs = trait_is_missing<FaultNeeds>();
   /// Real nodes must be started with libordeal_shim.so.

@@ -1,7 +1,8 @@
 # What ordeal-node --supervised and ordeal-supervisor share. Standard library and system calls alone.
 ordeal_library(supervisor
-  HEADERS children.h pid_note.h supervise.h
-  SOURCES children.cc pid_note.cc supervise.cc)
+  HEADERS children.h file_calls.h pid_note.h supervise.h
+  SOURCES children.cc file_calls.cc pid_note.cc supervise.cc
+  PRIVATE_DEPS ordeal::os_file_calls)
 
 # A library of its own, because task.cc holds all of Boost.JSON, which other programs have as a shared one.
 ordeal_library(supervisor_task

@@ -126,6 +126,8 @@ ReadTask container_task(const std::vector<std::string>& words) {
       process.restart = restart_codes(value);
     } else if (name == "tmpfs") {
       task.emptied.push_back(value);
+    } else if (name == "calls") {
+      task.file_calls = value;
     } else if (name == "env") {
       task.environment.push_back(with_own_preload(value));
     } else {

@@ -9,7 +9,8 @@
 
 namespace ordeal::supervisor {
 
-/// `words`: "[stop=SIGNAL] [restart=always|on-failure] [env=NAME=VALUE]... [tmpfs=PATH]... -- COMMAND...".
+/// `words`: "[stop=SIGNAL] [restart=always|on-failure] [calls=FILTER] [env=NAME=VALUE]... [tmpfs=PATH]... --
+/// COMMAND...".
 [[nodiscard]] ReadTask container_task(const std::vector<std::string>& words);
 
 /// Waits for another container of this pod to start, and holds it before its first instruction. Prints its

@@ -5,11 +5,13 @@
 #include "node/supervisor/pid_note.h"
 #include "node/supervisor/run_task.h"
 #include "node/supervisor/supervise.h"
+#include "os/file_call_filter.h"
 #include "os/version.h"
 
 #include <unistd.h>
 
 #include <cstdio>
+#include <cstdlib>
 #include <fstream>
 #include <sstream>
 #include <string>
@@ -47,6 +49,7 @@ int supervise_container(const std::string& pid_file, const std::vector<std::stri
     std::fprintf(stderr, "ordeal-supervisor: %s\n%s", read.problem.c_str(), kUsage);
     return kBadArguments;
   }
+  if (!read.task.file_calls.empty()) setenv(ordeal::os::kFileCallsVariable, read.task.file_calls.c_str(), 1);
   // The program shares this stream, and may have left a line unfinished.
   const auto log = [](const std::string& line) {
     std::fprintf(stderr, "\n%s%s\n", ordeal::supervisor::kLogPrefix, line.c_str());

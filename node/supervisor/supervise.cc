@@ -1,6 +1,7 @@
 #include "node/supervisor/supervise.h"
 
 #include "node/supervisor/children.h"
+#include "node/supervisor/file_calls.h"
 #include "node/supervisor/pid_note.h"
 
 #include <signal.h>
@@ -74,6 +75,7 @@ class Supervisor {
     // The supervisor may have died before that line.
     if (getppid() != parent) _exit(1);
     sigprocmask(SIG_SETMASK, &signals_before_, nullptr);
+    submit_file_calls(supervision_.pid_file);
     supervision_.become_replica();
     _exit(127);
   }

@@ -43,6 +43,7 @@ struct Task {
   /// Its one process is treated as a container's first: it alone gets the signal to stop, and all that it has
   /// started ends with it.
   bool is_container = false;
+  std::string file_calls = {};       ///< of a container: os::kFileCallsVariable for its supervisor
   std::vector<std::string> emptied;  ///< file systems in memory, which a container loses at each start
 };
 

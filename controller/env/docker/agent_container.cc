@@ -34,8 +34,9 @@ void give_rights(ContainerSpec& spec, bool strikes_processes) {
   };
   wish("SYS_NICE", CAP_SYS_NICE);  // delays that end on time
   if (strikes_processes) {
+    wish("CHOWN", CAP_CHOWN);  // a deleted file that a power loss brings back
     wish("KILL", CAP_KILL);
-    wish("SYS_PTRACE", CAP_SYS_PTRACE);      // clocks and disks of programs in Go
+    wish("SYS_PTRACE", CAP_SYS_PTRACE);      // file calls, and the clocks of programs in Go
     wish("SYS_RESOURCE", CAP_SYS_RESOURCE);  // the memory of another user's process
   }
   spec.fixed_files = true;
@@ -77,7 +78,7 @@ Result<FaultSupport> ask_agent_container(const std::string& programs) {
   const std::string run = draw_run_name();
   ContainerSpec spec{
       .name = run, .image = *image, .command = {agent_program(), "--capabilities", "--in-place"}};
-  give_rights(spec, false);
+  give_rights(spec, true);
   spec.labels = {{kRunLabel, run}, {kControllerLabel, controller_name()}};
   const auto said = run_to_its_end(*engine, spec);
   const Status removed = remove_run(*engine, run);

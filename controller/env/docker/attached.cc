@@ -39,6 +39,7 @@ Result<FaultSupport> ask_attached_faults(const std::string& programs) {
     if (name == "partition" || name == "packets" || name == "dependency" || name == "reject") continue;
     kind = {false, "it only works on nodes that Ordeal started, for example with --env docker", {}};
   }
+  support->file_calls = FaultSupport().file_calls;
   for (const char* kind : {"kill", "pause", "cpu"})
     support->kinds[kind] = {true,
                             "injected by the Docker engine, and does not expire. If the run is killed, the "

@@ -191,6 +191,7 @@ ContainerSpec DockerCluster::node_container(const NodeProcess& process, const No
     for (std::string& variable : shim_environment(shim, site))
       spec.environment.push_back(std::move(variable));
   }
+  std::ranges::move(file_call_environment(options_), std::back_inserter(spec.environment));
   if (system.image.empty() && !system.programs.empty()) {
     for (Mount& mount : machine_mounts()) spec.mounts.push_back(std::move(mount));
     if (const char* path = std::getenv("PATH")) spec.environment.push_back(fmt::format("PATH={}", path));

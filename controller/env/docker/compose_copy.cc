@@ -320,8 +320,8 @@ class ComposeCopy final : public Cluster {
     // A job that succeeds has finished, whatever its policy says.
     const RestartPolicy policy =
         component.is_job ? std::min(component.restart, RestartPolicy::kOnFailure) : component.restart;
-    spec.command = supervisor_prefix(
-        {kCopyPrograms, member.site, policy, member.service->stop_signal(), options_.preloads});
+    spec.command =
+        supervisor_prefix({kCopyPrograms, member.site, policy, member.service->stop_signal(), &options_});
     for (const std::string& path : member.service->tmpfs_paths())
       spec.command.insert(spec.command.end() - 1, "tmpfs=" + path);
     spec.command.insert(spec.command.end(), command.begin(), command.end());

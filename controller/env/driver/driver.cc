@@ -1,6 +1,6 @@
 #include "controller/env/driver/driver.h"
 
-#include "controller/env/file_call_watch.h"
+#include "controller/env/driver/file_call_watch.h"
 #include "controller/env/wire/line_channel.h"
 #include "controller/env/wire/transport.h"
 #include "os/clocks.h"
@@ -55,6 +55,7 @@ class Driver {
   LatenessHistogram invoke_lateness_;
   std::unique_ptr<Contact> contact_;
   std::unique_ptr<FaultInjector> injector_;
+  std::optional<FileCallWatch> file_calls_;
   std::unique_ptr<CounterReader> at_load_start_;
   std::unique_ptr<CounterReader> at_load_end_;
 };
@@ -73,12 +74,10 @@ Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
   injector_ = hooks_.make_injector(transport_, {tell, tell, moved, hooks.on_note});
   for (const Cluster::PlacedClient& client : cluster.clients())
     clients_.try_emplace(client.endpoint.node, client.channel, transport_);
-  if (FileCallWatch* watch = cluster.file_calls()) {
-    transport_.watch(watch->descriptor(),
-                     [tell, watch] { std::ranges::for_each(watch->take_events(), tell); });
-  }
+  if (hooks.file_call_events != nullptr)
+    file_calls_.emplace(*hooks.file_call_events, hooks.mask_path, cluster, transport_, tell);
   const auto observed = [this](NodeObservation observation) {
-    if (FileCallWatch* watch = cluster_.file_calls()) watch->observe(observation);
+    if (file_calls_) file_calls_->observe(observation);
     hooks_.on_observation(observation);
     inbox_.emplace_back(std::move(observation));
   };
@@ -104,16 +103,13 @@ RunReport Driver::run() {
       if (!finished_) step(input);
     }
     if (finished_) break;
+    if (file_calls_) file_calls_->run_due(os::monotonic_now());
     if (const MonotonicTime late = os::monotonic_now(); late >= next_wake_) {
       wake_lateness_.add(late - next_wake_);
       step(Wake{});
     } else {
       transport_.wait(next_event());
     }
-  }
-  if (FileCallWatch* watch = cluster_.file_calls()) {
-    watch->load_ended();
-    transport_.unwatch(watch->descriptor());
   }
   tell_counts();
   hooks_.on_progress(loop_.progress());
@@ -171,11 +167,10 @@ void Driver::end_calls(const std::vector<CallId>& calls) {
 }
 
 void Driver::tell_file_calls(const RunOutput& output) {
-  FileCallWatch* watch = cluster_.file_calls();
-  if (watch == nullptr) return;
-  if (output.load_began) watch->load_began(os::monotonic_now());
-  for (const std::size_t hold : output.released) watch->release(hold);
-  if (output.load_ended) watch->load_ended();
+  if (!file_calls_) return;
+  if (output.load_began) file_calls_->load_began(os::monotonic_now());
+  for (const std::size_t hold : output.released) file_calls_->release(hold);
+  if (output.load_ended) file_calls_->load_ended();
 }
 
 void Driver::note_lateness(const RunOutput& output) {
@@ -188,7 +183,6 @@ void Driver::note_lateness(const RunOutput& output) {
 void Driver::look_around() {
   next_look_ = os::monotonic_now() + kProgressInterval;
   for (; interrupts_ < hooks_.interrupted(); ++interrupts_) inbox_.emplace_back(Interrupt{});
-  if (FileCallWatch* watch = cluster_.file_calls()) watch->expire(os::monotonic_now());
   tell_deaths();
   hooks_.on_progress(loop_.progress());
 }
@@ -213,6 +207,7 @@ MonotonicTime Driver::next_event() const {
   MonotonicTime next = std::min({next_wake_, next_look_, os::monotonic_now() + kWaitMax});
   if (const auto due = contact_->next_due()) next = std::min(next, *due);
   if (const auto due = injector_->next_due()) next = std::min(next, *due);
+  if (const auto due = file_calls_ ? file_calls_->next_due() : std::nullopt) next = std::min(next, *due);
   return next;
 }
 

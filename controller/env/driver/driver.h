@@ -5,6 +5,7 @@
 #include "controller/env/cluster.h"
 #include "controller/env/driver/contact.h"
 #include "controller/env/driver/fault_injector.h"
+#include "controller/env/wire/file_call_wire.h"
 #include "controller/run/run_loop.h"
 
 #include <cstdint>
@@ -32,6 +33,9 @@ struct DriverHooks {
   /// Optional. Called before the first request of the load is sent, and may block. An error makes the run
   /// vacuous.
   std::function<Status()> before_load = {};
+  /// Optional: the plan's events, if the agents are to count and hold file calls.
+  const std::vector<FaultEvent>* file_call_events = nullptr;
+  PathMask mask_path = {};
 };
 
 /// How late something was done, over all that was done.

@@ -335,6 +335,8 @@ Async<Agents::Probed> Agents::probe_states(FaultId fault, Duration limit) {
       if (!state->second.kept_file.empty()) counters.emplace("kept_file", state->second.kept_file);
       if (const std::vector<std::string>& files = state->second.damaged; !files.empty())
         counters.emplace("damaged", Value::List(files.begin(), files.end()));
+      if (const std::vector<std::string>& lines = state->second.survived; !lines.empty())
+        counters.emplace("survived", Value::List(lines.begin(), lines.end()));
       measured.emplace(node_name(nodes[i]), std::move(counters));
     }
     probed.measured = std::move(measured);

@@ -47,15 +47,15 @@ void add_family(LinkSeen& seen, const json::value& family) {
 }
 
 /// Whether `count` of `of` may come of a share in percent.
-bool fits_share(std::uint64_t count, std::uint64_t of, std::uint32_t percent) {
-  const double share = std::min(percent, 100U) / 100.0;
+bool fits_share(std::uint64_t count, std::uint64_t of, double percent) {
+  const double share = std::min(percent, 100.0) / 100;
   const double expected = static_cast<double>(of) * share;
   return std::abs(static_cast<double>(count) - expected) <=
          kDeviations * std::sqrt(expected * (1 - share)) + 1;
 }
 
 /// That at least one of two independent things happens, in percent.
-std::uint32_t either(std::uint32_t one, std::uint32_t other) {
+double either(double one, double other) {
   return one + other - one * other / 100;
 }
 
@@ -154,9 +154,10 @@ std::string difference(const Cut& link, const LinkSeen& seen, const PacketFault&
   const bool narrow = weather.bytes_per_second > 0;
   const std::uint64_t lost = sent - std::min(sent, seen.arrived);
   // What shares a narrow line with the load may find no room on it: more may be lost there, but not less.
-  const bool crowded_out = narrow && lost * 100 >= sent * weather.loss;
+  const bool crowded_out =
+      narrow && static_cast<double>(lost) * 100 >= static_cast<double>(sent) * weather.loss;
   if (!crowded_out && !fits_share(lost, sent, weather.loss))
-    return fmt::format("{} should drop {} % of packets, but {} of {} datagrams arrived", name, weather.loss,
+    return fmt::format("{} should drop {:g} % of packets, but {} of {} datagrams arrived", name, weather.loss,
                        seen.arrived, sent);
   if (!fits_share(seen.twice, seen.arrived, weather.duplicates))
     return fmt::format("{} should duplicate {} % of packets, but {} of {} arrived twice", name,

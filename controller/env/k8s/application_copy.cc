@@ -281,8 +281,8 @@ class ApplicationCopy final : public SupervisedPods {
   }
 
   Status create_workload(const Workload& workload) {
-    json::object pod = copy_template(
-        workload.object, settings_, workload.entrypoint ? &*workload.entrypoint : nullptr, options_.preloads);
+    json::object pod = copy_template(workload.object, settings_,
+                                     workload.entrypoint ? &*workload.entrypoint : nullptr, &options_);
     if (workload.is_stateful() || workload.component->is_job) {
       json::value object = workload.object;
       object.at("spec").as_object()["template"] = std::move(pod);

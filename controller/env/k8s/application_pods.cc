@@ -69,9 +69,9 @@ json::object ordered_container(const char* name, const Settings& settings, const
 }
 
 void supervise_container(json::object& container, const NodeSite& site, const Entrypoint& entrypoint,
-                         bool preloads) {
+                         const ClusterOptions* options) {
   Words command =
-      supervisor_prefix({kCopiedPrograms, site, RestartPolicy::kAlways, entrypoint.stop_signal, preloads});
+      supervisor_prefix({kCopiedPrograms, site, RestartPolicy::kAlways, entrypoint.stop_signal, options});
   command.insert(command.end(), entrypoint.command.begin(), entrypoint.command.end());
   container["command"] = json::value_from(command);
   container.erase("args");
@@ -150,7 +150,7 @@ NodeSite site_in_workload(const json::value& workload) {
 }
 
 json::object copy_template(const json::value& workload, const Settings& settings,
-                           const Entrypoint* entrypoint, bool preloads) {
+                           const Entrypoint* entrypoint, const ClusterOptions* options) {
   json::object pod = os::object_at(workload, "/spec/template");
   const std::string main = text_at(default_container(pod), "/name");
   json::object& spec = pod["spec"].as_object();
@@ -161,7 +161,7 @@ json::object copy_template(const json::value& workload, const Settings& settings
         if (port.is_object()) port.as_object().erase("hostPort");
       }
       if (entrypoint != nullptr && text_at(each, "/name") == main)
-        supervise_container(each.as_object(), site_in_workload(workload), *entrypoint, preloads);
+        supervise_container(each.as_object(), site_in_workload(workload), *entrypoint, options);
     }
   }
   const std::string orders = entrypoint == nullptr ? kJobOrders : "$(POD)";

@@ -41,6 +41,6 @@ struct Entrypoint {
 
 /// The workload's pod template for the copy. `entrypoint`: null for a job, which needs no supervisor.
 [[nodiscard]] json::object copy_template(const json::value& workload, const Settings& settings,
-                                         const Entrypoint* entrypoint, bool preloads);
+                                         const Entrypoint* entrypoint, const ClusterOptions* options);
 
 }  // namespace ordeal::env::k8s

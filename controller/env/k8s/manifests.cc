@@ -135,7 +135,7 @@ json::object bare_container(const std::string& name, const std::string& image, c
 
 Texts agent_capabilities(bool traces) {
   Texts capabilities = {"NET_ADMIN", "NET_RAW", "KILL", "DAC_OVERRIDE"};
-  if (traces) capabilities.emplace_back("SYS_PTRACE");
+  if (traces) capabilities.insert(capabilities.end(), {"SYS_PTRACE", "CHOWN"});
   return capabilities;
 }
 

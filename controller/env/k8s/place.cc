@@ -47,6 +47,7 @@ FaultSupport support_of_own_pods() {
                            "power", "dependency", "reject"})
     support.kinds[kind] = {
         true, "if the Kubernetes nodes support it. Ordeal asks the agents before the load starts", {}};
+  support.file_calls = Status();
   return support;
 }
 

@@ -161,6 +161,7 @@ class StartedCluster final : public SupervisedPods {
         orders.environment.push_back(
             fmt::format("LD_LIBRARY_PATH={}:/usr/lib/ordeal", docker::kProgramFolder));
     }
+    std::ranges::move(file_call_environment(options_), std::back_inserter(orders.environment));
     if (system.folder.empty()) return orders;
     if (Status added = add_folder(orders, system.folder, site.remote_folder); !added.ok())
       return added.error();

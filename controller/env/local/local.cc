@@ -105,8 +105,6 @@ LocalCluster::LocalCluster(ClusterOptions options) : options_(std::move(options)
   if (options_.nodes + options_.clients > kNodesMax) options_.clients = 0;
   if (options_.programs.empty()) options_.programs = os::program_folder();
   if (options_.preloads) shim_ = shim::find_library(options_.programs);
-  if (options_.watches_file_calls)
-    file_calls_ = std::make_unique<FileCallWatch>(options_.plan->fault_events, options_.mask_path);
   memory_kills_ = count_memory_kills();
 }
 
@@ -185,22 +183,9 @@ Status LocalCluster::start_child(Member& member, NodeProcess wanted, bool agent,
   options.input = input;
   options.user = std::move(wanted.user);
   if (std::ranges::find(logs_, options.log) == logs_.end()) logs_.push_back(options.log);
-  const bool is_watched = file_calls_ && !agent && !member.site.self.client;
-  std::array<int, 2> ends = {-1, -1};
-  if (is_watched && ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
-    return Error{ErrorCode::kResourceExhausted, "cannot create a socket for a node. Raise `ulimit -n`"};
-  const os::Fd our_end(ends[0]);
-  os::Fd its_end(ends[1]);
-  options.file_calls = its_end.get();
   auto process = os::Process::start(std::move(options));
   if (!process.ok()) return process.error();
   member.children.push_back({*std::move(process), agent});
-  if (!is_watched) return {};
-  its_end.close();
-  Result<os::FileCallListener> listener = os::FileCallListener::receive(our_end.get());
-  if (!listener.ok()) return listener.error();
-  file_calls_->add(node, system_data(member.site), member.children.back().process.pid(),
-                   *std::move(listener));
   return {};
 }
 
@@ -245,12 +230,14 @@ Status LocalCluster::make_private_tmp(Member& member) {
 Status LocalCluster::start_node(Member& member) {
   if (options_.plan != nullptr && may_lose_power(*options_.plan) && !member.site.data_folder.empty()) {
     if (const Status made = make_disk(member); !made.ok() && notes_.empty())
-      notes_.push_back("power losses are emulated by truncating files, because " + made.error().message);
+      notes_.push_back("power losses are emulated, because " + made.error().message);
   }
   if (Status made = make_private_tmp(member); !made.ok()) return made;
   if (Status given = os::give_to(options_.system.user, member.site.data); !given.ok()) return given;
   for (NodeProcess& process : options_.system.processes(member.site)) {
     if (Status given = os::give_to(process.user, member.site.data); !given.ok()) return given;
+    std::ranges::move(file_call_environment(options_, member.disk.has_value()),
+                      std::back_inserter(process.environment));
     if (Status status = start_child(member, std::move(process), false); !status.ok()) return status;
   }
   return {};
@@ -294,7 +281,6 @@ Status LocalCluster::start_agent(Member& member) {
                            shim_.empty() ? "" : shim_record(member.site)});
   if (member.disk) {
     const os::LoopDisk& disk = member.disk->disk;
-    if (shim_.empty()) agent.command.insert(agent.command.end(), {"--data", disk.folder});
     agent.command.insert(agent.command.end(), {"--disk-image", disk.image, "--disk-device", disk.device});
   }
   return start_child(member, std::move(agent), true);

@@ -5,7 +5,6 @@
 
 #include "controller/env/addresses.h"
 #include "controller/env/cluster.h"
-#include "controller/env/file_call_watch.h"
 #include "os/fd.h"
 #include "os/loop_disk.h"
 #include "os/process.h"
@@ -33,7 +32,6 @@ class LocalCluster : public Cluster {
     return members_.at(node.value() - 1).network_namespace.get();
   }
   [[nodiscard]] std::string mounts_of(NodeId node) const override;
-  [[nodiscard]] FileCallWatch* file_calls() override { return file_calls_.get(); }
   [[nodiscard]] bool holds_data() const override { return options_.defers_removal; }
   std::vector<std::string> save_data(const std::string& folder, std::uint64_t bytes_max) override;
   [[nodiscard]] std::vector<std::string> remove_data() override;
@@ -76,7 +74,6 @@ class LocalCluster : public Cluster {
   std::vector<Endpoint> endpoints_;
   std::string token_;
   std::string shim_;  ///< libordeal_shim.so, with which the system's programs are started; empty: without
-  std::unique_ptr<FileCallWatch> file_calls_;
   std::vector<Member> members_;
   std::vector<std::string> logs_;
   std::vector<std::string> notes_;

@@ -68,8 +68,8 @@ int Network::impair(Message& message) {
   for (const auto& [id, fault] : active_) {
     if (fault.cuts || !affects(fault, message)) continue;
     const PacketFault& packets = fault.packets;
-    const bool dropped = rng_.chance(packets.loss, 100);
-    const bool doubled = rng_.chance(packets.duplicates, 100);
+    const bool dropped = rng_.unit() * 100 < packets.loss;
+    const bool doubled = rng_.unit() * 100 < packets.duplicates;
     const Duration delay = packets.delay + Duration(rng_.between(0, packets.jitter.ns()));
     if (dropped || doubled || delay > Duration()) ++records_[fault.record].affected;
     if (dropped) return 0;

@@ -44,8 +44,7 @@ class MachineCluster final : public Cluster {
     // A machine must count as lost before its outage could count against the system.
     silence_max_ = std::clamp(options_.plan->expect_recovery / 2, seconds(1), silence_max_);
     if (may_lose_power(*options_.plan))
-      notes_.emplace_back(
-          "power losses are emulated by truncating files, and do not silence the machine's network");
+      notes_.emplace_back("power losses are emulated, and do not silence the machine's network");
   }
   // Ignored: who wants to know what was left calls stop().
   // NOLINTNEXTLINE(bugprone-exception-escape): a Result is read only as what it holds
@@ -193,6 +192,7 @@ class MachineCluster final : public Cluster {
       for (std::string& variable : shim_environment(program_path(kShimName), site))
         node.environment.push_back(std::move(variable));
     }
+    std::ranges::move(file_call_environment(options_), std::back_inserter(node.environment));
     node.files[path_of("token")] = token_;
     node.files[path_of(keeper::kOrdersFile)] = boost::json::serialize(
         boost::json::object{{"user", options_.system.user},

@@ -134,6 +134,10 @@ Result<FaultSupport> common_support(const std::vector<Machine>& machines) {
   for (const Machine& machine : machines) {
     const Result<FaultSupport> support = parse_fault_support(machine.capabilities);
     if (!support.ok()) return support.error();
+    if (!support->file_calls.ok())
+      common->file_calls = Error{ErrorCode::kUnsupported,
+                                 fmt::format("on {}: {}", machine.host.name,
+                                             terminal_text(support->file_calls.error().message, 1000))};
     for (const auto& [name, kind] : support->kinds) {
       if (!kind.available)
         common->kinds[name] = {

@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 
 #include <algorithm>
+#include <cmath>
 
 namespace ordeal::env {
 namespace {
@@ -20,7 +21,7 @@ json::array names_of(const std::vector<NodeId>& nodes) {
 
 /// Of every fault in a list, whatever its kind.
 bool is_general(json::string_view member) {
-  return member == "asked_ns" || member == "done_ns" || member == "expires_in_ms";
+  return member == "asked_ns" || member == "done_ns" || member == "expires_in_ms" || member == "seed";
 }
 
 Error not_understood(const HttpAnswer& answer, NodeId node) {
@@ -49,15 +50,18 @@ void put_figure(json::object& body, const char* name, std::int64_t figure) {
   if (figure != 0) body[name] = figure;
 }
 
+std::int64_t ppm_of(double percent) {
+  return std::llround(percent * 10'000);
+}
+
 /// At the node to which the packets go. The caller adds where they come from.
 json::object packets_body(const PacketFault& fault, Duration lease) {
-  constexpr std::int64_t kPpmOfPercent = 10'000;
   json::object body{{"kind", "packets"}, {"ttl_ms", lease.ms()}};
   put_figure(body, "delay_us", fault.delay.us());
   put_figure(body, "jitter_us", fault.jitter.us());
-  put_figure(body, "loss_ppm", fault.loss * kPpmOfPercent);
-  put_figure(body, "duplicates_ppm", fault.duplicates * kPpmOfPercent);
-  put_figure(body, "corrupt_ppm", fault.corrupt * kPpmOfPercent);
+  put_figure(body, "loss_ppm", ppm_of(fault.loss));
+  put_figure(body, "duplicates_ppm", ppm_of(fault.duplicates));
+  put_figure(body, "corrupt_ppm", ppm_of(fault.corrupt));
   put_figure(body, "size_max", fault.size_max);
   put_figure(body, "bytes_per_second", static_cast<std::int64_t>(fault.bytes_per_second));
   if (fault.overtaking) body["overtaking"] = true;
@@ -104,7 +108,10 @@ struct BodiesOf {
     return same_for(fault.nodes, "kill");
   }
   Result<Bodies> operator()(const PauseFault& fault) const { return same_for(fault.nodes, "pause"); }
-  Result<Bodies> operator()(const PowerFault& fault) const { return same_for(fault.nodes, "power"); }
+  Result<Bodies> operator()(const PowerFault& fault) const {
+    if (fault.shape == PowerShape::kPlain) return same_for(fault.nodes, "power");
+    return seeded_for(fault.nodes, {{"kind", "power"}, {"shape", to_text(fault.shape)}}, fault.seed);
+  }
   Result<Bodies> operator()(const ClockFault& fault) const {
     json::object body{{"kind", "clock"}};
     put_figure(body, "wall_jump_us", fault.wall_jump.us());
@@ -131,7 +138,13 @@ struct BodiesOf {
     put_figure(body, "sync_delay_us", fault.delay.us());
     if (fault.full) body["full"] = true;
     if (fault.failing_sync) body["sync_fails"] = true;
-    return same_for(fault.nodes, std::move(body));
+    if (fault.failing_calls) body["calls_fail"] = true;
+    if (fault.failing_reads) body["reads_fail"] = true;
+    if (fault.short_writes) body["cuts_writes"] = true;
+    if (!fault.files.empty()) body["files"] = json::array(fault.files.begin(), fault.files.end());
+    put_figure(body, "share_ppm", ppm_of(fault.share));
+    put_figure(body, "calls_max", static_cast<std::int64_t>(fault.calls_max));
+    return seeded_for(fault.nodes, std::move(body), fault.seed);
   }
   Result<Bodies> operator()(const CpuFault& fault) const {
     return same_for(fault.nodes, json::object{{"kind", "cpu"}, {"share_percent", fault.share}});
@@ -140,7 +153,11 @@ struct BodiesOf {
     return same_for(fault.nodes, json::object{{"kind", "memory"}, {"headroom_bytes", fault.headroom_bytes}});
   }
   Result<Bodies> operator()(const RequestFault& fault) const {
-    return same_for(fault.nodes, json::object{{"kind", "requests"}, {"share_percent", fault.share}});
+    const std::int64_t ppm = ppm_of(fault.share);
+    // An older agent knows only whole percentages.
+    return same_for(fault.nodes, ppm % 10'000 == 0
+                                     ? json::object{{"kind", "requests"}, {"share_percent", ppm / 10'000}}
+                                     : json::object{{"kind", "requests"}, {"share_ppm", ppm}});
   }
   Result<Bodies> operator()(const RemoteFault&) const {
     return no_mechanism("dependency, without addresses");
@@ -158,6 +175,16 @@ struct BodiesOf {
     body["ttl_ms"] = lease.ms();
     Bodies bodies;
     for (const NodeId node : nodes) bodies[node] = json::serialize(body);
+    return bodies;
+  }
+  /// Each node gets a seed of its own, unless there is none.
+  Result<Bodies> seeded_for(const std::vector<NodeId>& nodes, json::object body, std::uint32_t seed) const {
+    body["ttl_ms"] = lease.ms();
+    Bodies bodies;
+    for (const NodeId node : nodes) {
+      if (seed != 0) body["seed"] = std::uint64_t{seed} + node.value();
+      bodies[node] = json::serialize(body);
+    }
     return bodies;
   }
   static Error no_mechanism(std::string_view kind) {
@@ -270,6 +297,8 @@ Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& a
     }
     for (const json::value& file : os::list_at(fault, "/damaged"))
       state.damaged.push_back(os::text_at(file, ""));
+    for (const json::value& line : os::list_at(fault, "/survived"))
+      state.survived.push_back(os::text_at(line, ""));
     const json::value& lateness = os::part_at(fault, "/lateness_us");
     if (!lateness.is_object()) continue;
     for (const char* quantile : {"p50", "p99", "max"})

@@ -56,8 +56,9 @@ struct FaultState {
   std::string state;                             ///< in-force, absent, failed
   std::string reason;                            ///< of failed
   std::map<std::string, std::int64_t> counters;  ///< what was asked, and what its mechanism counted
-  std::string kept_file = {};             ///< of an emulated power loss: where most unsynced data survived
-  std::vector<std::string> damaged = {};  ///< files, from the node's data folder on
+  std::string kept_file = {};              ///< of an emulated power loss: where most unsynced data survived
+  std::vector<std::string> damaged = {};   ///< files, from the node's data folder on
+  std::vector<std::string> survived = {};  ///< of a power loss: a line for each file
 };
 /// Of GET /faults and POST /lease: all faults of the agent by name.
 [[nodiscard]] Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& answer,

@@ -297,6 +297,14 @@ class Writer {
     if (sentences.size() > kToldMax)
       sentences = {fmt::format("{} faults had damaged files", sentences.size())};
     for (const std::string& sentence : sentences) add_sentence(text, sentence);
+    const auto is_strict_loss = [&](const FaultRecord& fault) {
+      return fault.began && fault.traits().loses_unsynced && fault.shape == to_text(PowerShape::kStrict) &&
+             fault.from() <= headline_.time.value_or(fault.from());
+    };
+    if (std::ranges::any_of(faults_, is_strict_loss))
+      add_sentence(text,
+                   "A strict power loss had kept only what POSIX promises, so this may happen only on some "
+                   "file systems");
   }
 
   void compose_sentence(const std::string& key, const std::string& tale) {

@@ -8,6 +8,7 @@
 #include "controller/sim/settings.h"
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/schedule.h"
+#include "os/file_call_filter.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -70,10 +71,37 @@ TEST(FaultTable, ClaimsRealNodesExactlyWhereARequestExists) {
 TEST(FaultTable, AgreesWithDryRunsWhereAgentsCanDoEverything) {
   for_each_shape([](const FaultRequest& request, const ShapeTraits& shape) {
     env::FaultSupport support;
+    support.file_calls = Status();
     support.kinds[std::string(fault_kind(spec_of(request).value()))].available = true;
     support.kinds["flip"].available = support.kinds["damage"].available = true;
     EXPECT_EQ(!support.find_problem(plan_with(request)), shape.is_for_real_nodes());
   });
+}
+
+TEST(FaultTable, UsersSeeOnlyNamesThatAPlanTakes) {
+  env::FaultSupport support;
+  for (const char* kind : {"partition", "kill", "disk", "damage", "dependency", "reject", "requests"})
+    support.kinds[kind].available = true;
+  support.kinds["flip"] = {false, "no reason", {}};
+  const auto kinds = support.kinds_for_users();
+  for (const auto& [name, kind] : kinds) EXPECT_NE(find_fault(name), nullptr) << name;
+  EXPECT_TRUE(kinds.at("shutdown").available);
+  EXPECT_EQ(kinds.at("disk").detail, "not with the shape flip-bit: no reason");
+}
+
+TEST(FaultTable, FaultsOnFileCallsNeedTheListener) {
+  env::FaultSupport support;
+  support.kinds["disk"].available = support.kinds["power"].available = true;
+  support.file_calls = Error{ErrorCode::kUnsupported, os::explain_filter_error(EBUSY)};
+  for (const FaultRequest& request :
+       {FaultRequest{"power", "torn", "n1"}, FaultRequest{"disk", "full", "n1", {{"calls", 1}}},
+        FaultRequest{.fault = "disk", .shape = "slow", .target = "n1", .files = {"wal"}}}) {
+    EXPECT_THAT(support.find_problem(plan_with(request)).value().message,
+                testing::HasSubstr("another seccomp listener"));
+    EXPECT_FALSE(sim::Settings::read(plan_with(request)).ok());
+  }
+  EXPECT_FALSE(support.find_problem(plan_with({"disk", "full", "n1"})));
+  EXPECT_FALSE(support.find_problem(plan_with({"power", "", "n1"})));
 }
 
 TEST(FaultTable, AgreesWithTheSimulator) {
@@ -90,7 +118,9 @@ TEST(FaultTable, AgreesWithTheList) {
                         : !first.is_for_real_nodes() ? "in the simulator"
                                                      : "everywhere";
     std::vector<std::string_view> shapes;
-    for (const ShapeTraits& shape : fault.shapes) shapes.push_back(shape.name);
+    for (const ShapeTraits& shape : fault.shapes) {
+      if (!shape.name.empty()) shapes.push_back(shape.name);
+    }
     EXPECT_THAT(list, testing::ContainsRegex(
                           fmt::format("\n{} +{} +{}\n", fault.name, where, fmt::join(shapes, ", "))));
   }

@@ -112,10 +112,30 @@ TEST(Plan, AnEventSaysHowBadItsFaultIs) {
       "    - {at: 3s, for: 1s, fault: cpu, target: n3, share: 25}\n");
   EXPECT_EQ(plan.fault_events[0].request.figures,
             (Figures{{"delay", milliseconds(50).ns()}, {"jitter", microseconds(1500).ns()}}));
-  EXPECT_EQ(plan.fault_events[1].request.figures, (Figures{{"share", 25}}));
+  EXPECT_EQ(plan.fault_events[1].request.figures, (Figures{{"share", 250}}));
   EXPECT_EQ(parsed(print_plan(plan)), plan);
   EXPECT_EQ(refusal("version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: kill, share: 5}"),
             "plan.yaml:4: faults.events[0] is invalid: kill has no parameter 'share'");
+}
+
+TEST(Plan, AShareMayHaveTenthsOfAPercent) {
+  const auto plan = parse_plan(
+      "version: 1\nfaults: {events: [{at: 1s, for: 1s, fault: packets, shape: loss, share: 0.5%}]}",
+      "plan.yaml");
+  ASSERT_TRUE(plan.ok()) << plan.error().message;
+  EXPECT_EQ(percent_or(plan->fault_events[0].request.figures, 0), 0.5);
+  EXPECT_EQ(parse_plan(print_plan(*plan), "plan.yaml")->fault_events, plan->fault_events);
+}
+
+TEST(Plan, RefusesAPointThatNoCallCanMatch) {
+  const auto refusal_of = [](const std::string& point) {
+    return refusal("version: 1\nfaults: {events: [{when: file-call, for: 1s, fault: kill, " + point + "}]}");
+  };
+  for (const char* point :
+       {"file: ./log", "file: wal/", "file: a/../log", "file: '{{data}}/log'", "follows: create ./log"})
+    EXPECT_THAT(refusal_of(point), testing::HasSubstr("not a path within the node's data folder")) << point;
+  EXPECT_THAT(refusal_of("file: *.log"), testing::HasSubstr("put quotes around it"));
+  EXPECT_THAT(refusal_of("file: *, call: sync"), testing::HasSubstr("put quotes around it"));
 }
 
 TEST(Plan, ABareTimeLimitIsOfSeconds) {
@@ -192,12 +212,13 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"version: 1\nworkload:\n  keys: 3\n  shpae: 4",
                 "plan.yaml:4: unknown key 'shpae'; allowed: name, keys, "
                 "operations_per_key, concurrency_per_key, values, mix, skew"},
-        Refused{"version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: partition,\n   "
-                "    shpae: halves}",
-                "plan.yaml:5: unknown key 'shpae'; allowed: at, when, node, count, after, within, skip, "
-                "call, file, follows, for, every, rolling, fault, shape, target, role, to, reject, files, "
-                "lasting, by, ppm, period, delay, jitter, share, rate, sample, bits, bytes, headroom. Did "
-                "you mean 'shape'?"},
+        Refused{
+            "version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: partition,\n   "
+            "    shpae: halves}",
+            "plan.yaml:5: unknown key 'shpae'; allowed: at, when, node, count, after, within, skip, "
+            "call, file, follows, for, every, rolling, fault, shape, target, role, to, reject, files, "
+            "lasting, by, ppm, period, delay, jitter, share, rate, sample, calls, bits, bytes, headroom. Did "
+            "you mean 'shape'?"},
         Refused{"version: 1\nnodes: 3\nload: {}\nnodes: 5",
                 "plan.yaml:4: duplicate key 'nodes', first used in line 2"},
         Refused{"nodes: 3", "plan.yaml:1: the plan lacks 'version: 1'"},

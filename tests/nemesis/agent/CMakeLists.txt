@@ -37,3 +37,5 @@ ordeal_test(agent_links_test
   DEPS ordeal::agent_test_support
   LABEL integration TIMEOUT 300 RUN_SERIAL)
 add_dependencies(agent_links_test ordeal-agent agent_dummy_node)
+
+ordeal_test(agent_calls_test SOURCES unsynced_changes_test.cc DEPS ordeal::agent LABEL integration)

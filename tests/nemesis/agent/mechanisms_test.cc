@@ -72,7 +72,7 @@ TEST(ReplicaFaults, KillOutranksPauseWhicheverCameFirstByName) {
 }
 
 TEST(ReplicaFaults, RefusePauseOfKilledReplicaAndNameTheKiller) {
-  const ReplicaFaults faults(Replica(""), PowerLoss(UnsyncedWrites("", "", Status())));
+  const ReplicaFaults faults(Replica(""), PowerLoss(UnsyncedWrites("", "", Status()), make_listener({})));
   const Status refused = faults.check(pause_fault("p1"), {pause_fault("a"), kill_fault("k1")});
   ASSERT_FALSE(refused.ok());
   EXPECT_EQ(refused.error().code, ErrorCode::kUnavailable);

@@ -32,21 +32,22 @@ TEST(Figures, ReplaceTheUsualMagnitude) {
       std::get<PacketFault>(choose_with({"packets", "delay", "n1", {{"delay", milliseconds(50).ns()}}}));
   EXPECT_EQ(late.delay, milliseconds(50));
   EXPECT_EQ(late.jitter, Duration()) << "who names a delay means it";
-  EXPECT_EQ(std::get<PacketFault>(choose_with({"packets", "loss", "n1", {{"share", 5}}})).loss, 5U);
+  EXPECT_EQ(std::get<PacketFault>(choose_with({"packets", "loss", "n1", {{"share", 5}}})).loss, 0.5);
   EXPECT_EQ(
       std::get<ClockFault>(choose_with({"clock", "jump-back", "n1", {{"by", seconds(2).ns()}}})).wall_jump,
       seconds(-2));
   EXPECT_EQ(std::get<ClockFault>(choose_with({"clock", "slow", "n1", {{"ppm", 100}}})).rate_ppm, -100);
   EXPECT_EQ(std::get<DiskFault>(choose_with({"disk", "slow", "n1", {{"delay", seconds(1).ns()}}})).delay,
             seconds(1));
-  EXPECT_EQ(std::get<CpuFault>(choose_with({"cpu", "", "n1", {{"share", 25}}})).share, 25U);
+  EXPECT_EQ(std::get<CpuFault>(choose_with({"cpu", "", "n1", {{"share", 250}}})).share, 25U);
 }
 
 TEST(Figures, AreRefusedWhereTheyMeanNothing) {
   EXPECT_EQ(refusal_of({"packets", "loss", "n1", {{"delay", 1'000'000}}}),
             "packets loss has no parameter 'delay'; allowed: share, sample");
   EXPECT_EQ(refusal_of({"kill", "", "n1", {{"share", 5}}}), "kill has no parameter 'share'");
-  EXPECT_EQ(refusal_of({"packets", "loss", "n1", {{"share", 101}}}), "share is 101; allowed: 1 to 100");
+  EXPECT_EQ(refusal_of({"packets", "loss", "n1", {{"share", 1010}}}), "share is 101; allowed: 0.1% to 100");
+  EXPECT_THAT(refusal_of({"cpu", "", "n1", {{"share", 25}}}), HasSubstr("must be a whole percentage"));
   EXPECT_THAT(refusal_of({"packets", "delay", "n1", {{"delay", seconds(61).ns()}}}),
               HasSubstr("allowed: 1us to 1m"));
 }

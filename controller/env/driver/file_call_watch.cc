@@ -1,0 +1,178 @@
+#include "controller/env/driver/file_call_watch.h"
+
+#include "controller/env/wire/agent_wire.h"
+#include "os/clocks.h"
+
+#include <algorithm>
+
+namespace ordeal::env {
+namespace {
+
+/// As long as the lease of a fault.
+constexpr Duration kHoldMax = seconds(10);
+constexpr Duration kAskAgentAgain = milliseconds(200);
+
+HttpRequest to_listener(const Cluster& cluster, NodeId node, std::string method, const char* path,
+                        std::string body = {}) {
+  const Endpoint& endpoint = cluster.endpoints().at(node.value() - 1);
+  return {std::move(method), endpoint.agent_url() + path, std::move(body),
+          cluster.token(),   endpoint.agent_socket,       kHoldMax};
+}
+
+}  // namespace
+
+FileCallWatch::FileCallWatch(const std::vector<FaultEvent>& events, PathMask mask, const Cluster& cluster,
+                             Transport& transport, std::function<void(NodeEvent)> tell)
+    : mask_(std::move(mask)),
+      cluster_(cluster),
+      transport_(transport),
+      tell_(std::move(tell)),
+      lease_(kHoldMax) {
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    if (!events[i].trigger || events[i].trigger->kind != NodeEventKind::kFileCall) continue;
+    holds_.push_back({i + 1, events[i]});
+    // The agents' own limit is for a controller that has died, so it must come later than ours.
+    lease_ = std::max(lease_, events[i].trigger->after + kHoldMax * 2);
+  }
+  for (const Endpoint& endpoint : cluster.endpoints()) nodes_[endpoint.node];
+}
+
+void FileCallWatch::load_began(MonotonicTime now) {
+  load_start_ = now;
+  run_due(now);
+  for (const auto& [id, node] : nodes_) {
+    if (!holds_.empty()) flows_.start(listen(id));
+  }
+}
+
+void FileCallWatch::observe(const NodeObservation& observation) {
+  if (const auto node = nodes_.find(observation.node); node != nodes_.end())
+    node->second.role = observation.reachable ? observation.role : "";
+}
+
+bool FileCallWatch::is_armed(const Hold& hold, NodeId node, MonotonicTime now) const {
+  const FaultTrigger& trigger = *hold.event.trigger;
+  return !hold.until && trigger.is_armed(hold.event.at, elapsed(now)) &&
+         trigger.matches({node, NodeEventKind::kFileCall, nodes_.at(node).role});
+}
+
+std::vector<FilePoint> FileCallWatch::points_of(NodeId node, MonotonicTime now) const {
+  if (std::ranges::any_of(holds_, &Hold::holds_all)) return {FilePoint()};
+  std::vector<FilePoint> points;
+  for (const Hold& hold : holds_) {
+    if (is_armed(hold, node, now)) points.push_back(hold.event.trigger->point);
+  }
+  std::ranges::sort(points);
+  points.erase(std::unique(points.begin(), points.end()), points.end());
+  return points;
+}
+
+void FileCallWatch::run_due(MonotonicTime now) {
+  if (!load_start_) return;
+  last_look_ = now;
+  alarms_.run_due(now);
+  release_if([now](const Hold& hold) { return hold.until && now >= *hold.until; });
+  for (auto& [id, node] : nodes_) {
+    if (node.is_being_told) continue;
+    std::vector<FilePoint> points = points_of(id, now);
+    if (points != node.told || !node.to_release.empty()) flows_.start(tell_agent(id, std::move(points)));
+  }
+}
+
+std::optional<MonotonicTime> FileCallWatch::next_due() const {
+  std::optional<MonotonicTime> next = alarms_.next();
+  if (!load_start_) return next;
+  for (const Hold& hold : holds_) {
+    const MonotonicTime armed = *load_start_ + hold.event.at - skipped_;
+    if (armed > last_look_) next = std::min(next.value_or(armed), armed);
+  }
+  return next;
+}
+
+Async<Nothing> FileCallWatch::tell_agent(NodeId id, std::vector<FilePoint> points) {
+  Node& node = nodes_.at(id);
+  node.is_being_told = true;
+  const std::vector<std::int64_t> released = std::exchange(node.to_release, {});
+  std::vector<HttpRequest> requests;
+  requests.push_back(to_listener(cluster_, id, "PUT", "/file-calls",
+                                 holds_body(os::monotonic_now() - *load_start_, lease_, points, released)));
+  const std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+  if (answers[0].answered && answers[0].status == 200) {
+    node.told = std::move(points);
+  } else {
+    // Whoever renews the agent's leases reports it as lost. A pod's agent may also come back.
+    node.told.reset();
+    node.to_release.insert(node.to_release.end(), released.begin(), released.end());
+    co_await alarms_.at(os::monotonic_now() + kAskAgentAgain);
+  }
+  node.is_being_told = false;
+  co_return Nothing{};
+}
+
+Async<Nothing> FileCallWatch::listen(NodeId id) {
+  for (;;) {
+    std::vector<HttpRequest> requests;
+    requests.push_back(to_listener(cluster_, id, "POST", "/file-calls/held"));
+    const std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+    HeldCalls held = parse_held_calls(answers[0], mask_);
+    for (HeldCall& call : held.calls) {
+      const std::int64_t number = call.hold;
+      if (!keep(id, std::move(call))) nodes_.at(id).to_release.push_back(number);
+    }
+    if (held.is_armed) continue;
+    nodes_.at(id).told.reset();
+    co_await alarms_.at(os::monotonic_now() + kAskAgentAgain);
+  }
+}
+
+bool FileCallWatch::keep(NodeId node, HeldCall call) {
+  const MonotonicTime now = os::monotonic_now();
+  for (Hold& hold : holds_) {
+    const FaultTrigger& trigger = *hold.event.trigger;
+    if (!hold.holds_all()) {
+      if (!is_armed(hold, node, now) || !trigger.point.matches(call.point) || ++hold.seen < trigger.count)
+        continue;
+      skipped_ = skipped_ + trigger.time_skipped(hold.event.at, elapsed(now));
+      hold.until = now + trigger.after + kHoldMax;
+      call.described.emplace("node", node_name(node));
+      call.described.emplace("event", static_cast<std::int64_t>(hold.number - 1));
+      tell_({node, NodeEventKind::kFileCall, nodes_.at(node).role, hold.number, std::move(call.described)});
+    }
+    hold.calls.emplace_back(node, call.hold);
+    return true;
+  }
+  return false;
+}
+
+void FileCallWatch::release_if(const std::function<bool(const Hold&)>& which) {
+  std::erase_if(holds_, [&](const Hold& hold) {
+    if (!which(hold)) return false;
+    for (const auto& [node, call] : hold.calls) nodes_.at(node).to_release.push_back(call);
+    return true;
+  });
+}
+
+void FileCallWatch::load_ended() {
+  release_if([](const Hold&) { return true; });
+}
+
+void FileCallWatch::release(std::size_t hold) {
+  release_if([hold](const Hold& each) { return each.number == hold; });
+}
+
+Result<std::vector<FileCallCount>> fetch_file_calls(const Cluster& cluster, const PathMask& mask) {
+  std::vector<HttpRequest> requests;
+  for (const Endpoint& endpoint : cluster.endpoints())
+    requests.push_back(to_listener(cluster, endpoint.node, "GET", "/file-calls"));
+  const std::vector<HttpAnswer> answers = fetch_now(std::move(requests));
+  std::vector<FileCallCount> counts;
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    const NodeId node = cluster.endpoints()[i].node;
+    if (!answers[i].answered || answers[i].status != 200) return answer_error(answers[i], node);
+    std::ranges::move(parse_file_call_counts(answers[i], node, mask), std::back_inserter(counts));
+  }
+  std::ranges::stable_sort(counts, {}, &FileCallCount::at);
+  return counts;
+}
+
+}  // namespace ordeal::env

@@ -1,0 +1,181 @@
+#include "nemesis/agent/calls/call_faults.h"
+
+#include "nemesis/agent/calls/unsynced_file.h"
+#include "nemesis/agent/data_files.h"
+
+#include <fcntl.h>
+#include <sys/syscall.h>
+#include <boost/json/value.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <utility>
+
+namespace ordeal::agent {
+namespace {
+
+constexpr std::int64_t kAllCallsPpm = 1'000'000;
+constexpr std::int64_t kBlockBytes = 4096;
+/// A disk fills up over time: a program that looks for room sees that there is none before a write fails.
+constexpr Duration kFillingUp = seconds(1);
+
+bool has_member(const WantedFault& fault, const char* name) {
+  return fault.body.members.contains(name);
+}
+
+std::int64_t member_or(const WantedFault& fault, const char* name, std::int64_t otherwise) {
+  return has_member(fault, name) ? fault.body.members.at(name).get_int64() : otherwise;
+}
+
+/// A real disk runs out of blocks, so it never cuts a write of whole sectors within one block. 0: it is such
+/// a write, or cannot be cut.
+std::int64_t part_of_write(const FileCall& call) {
+  if (call.kind != FileCallKind::kWrite) return 0;
+  const WriteRange range = range_of_write(call);
+  if (range.buffers.empty()) return 0;
+  const std::int64_t to_block = kBlockBytes - range.offset % kBlockBytes;
+  if (to_block < range.size) return to_block;
+  return range.offset % kSectorBytes == 0 && range.size % kSectorBytes == 0 ? 0 : range.size / 2;
+}
+
+bool needs_space(const FileCall& call) {
+  return call.kind == FileCallKind::kWrite || call.seen.data.nr == SYS_fallocate;
+}
+
+}  // namespace
+
+Result<boost::json::object> read_disk_fault(JsonObject& body) {
+  boost::json::object members;
+  for (const char* name : kDiskEffects) {
+    const auto is_set = body.flag_or(name, false);
+    if (!is_set) return is_set.error();
+    if (*is_set) members[name] = true;
+  }
+  if (members.empty() && !body.has("sync_delay_us"))
+    return invalid_argument(
+        "needs at least one of sync_delay_us, full, sync_fails, calls_fail, reads_fail, cuts_writes");
+  for (const auto& [name, most] : {std::pair("sync_delay_us", seconds(60).us()),
+                                   {"share_ppm", kAllCallsPpm},
+                                   {"calls_max", INT64_MAX},
+                                   {"seed", INT64_MAX}}) {
+    const auto number = body.integer_or(name, 1, most, 0);
+    if (!number) return number.error();
+    if (*number != 0) members[name] = *number;
+  }
+  if (!body.has("files")) return members;
+  const auto files = body.texts("files");
+  if (!files) return files.error();
+  members["files"] = boost::json::array(files->begin(), files->end());
+  return members;
+}
+
+bool needs_listener(const WantedFault& fault) {
+  return std::ranges::any_of(
+      std::array{"calls_fail", "reads_fail", "cuts_writes", "files", "share_ppm", "calls_max"},
+      [&](const char* name) { return has_member(fault, name); });
+}
+
+bool CallFaults::set(const std::vector<WantedFault>& faults) {
+  std::erase_if(faults_, [&](const auto& active) {
+    return std::ranges::count(faults, active.first, &WantedFault::id) == 0;
+  });
+  bool any_new = false;
+  for (const WantedFault& fault : faults) {
+    const Rng rng(static_cast<std::uint64_t>(member_or(fault, "seed", fault.deadline.ns())));
+    const auto [active, is_new] = faults_.try_emplace(fault.id, Active{fault, rng});
+    active->second.wanted = fault;
+    active->second.is_new = is_new;
+    any_new = any_new || is_new;
+  }
+  return any_new;
+}
+
+/// The first call is always chosen, because a fault counts only once the program has met it.
+bool CallFaults::is_chosen(Active& fault, const FileCall& call) {
+  const WantedFault& wanted = fault.wanted;
+  const auto matches = [&](const boost::json::value& pattern) {
+    return matches_file_pattern(std::string(pattern.get_string()), call.path);
+  };
+  if (has_member(wanted, "files") &&
+      std::ranges::none_of(wanted.body.members.at("files").get_array(), matches))
+    return false;
+  if (std::cmp_greater_equal(fault.struck, member_or(wanted, "calls_max", INT64_MAX))) return false;
+  return fault.struck == 0 ||
+         fault.rng.chance(static_cast<std::uint64_t>(member_or(wanted, "share_ppm", kAllCallsPpm)),
+                          kAllCallsPpm);
+}
+
+bool CallFaults::strike(Active& fault, const FileCall& call, bool is_held, CallFate& fate) {
+  const WantedFault& wanted = fault.wanted;
+  const bool is_sync = call.kind == FileCallKind::kSync;
+  const bool is_read = call.kind == FileCallKind::kRead;
+  const std::int64_t slowest = microseconds(member_or(wanted, "sync_delay_us", 0)).ns();
+  const bool is_slow = slowest > 0 && (is_sync || is_held);
+  const bool fails = has_member(wanted, is_read ? "reads_fail" : "calls_fail") ||
+                     (has_member(wanted, "sync_fails") && is_sync);
+  const bool is_full = has_member(wanted, "full") && (needs_space(call) || (is_held && !is_read));
+  // A fault that may strike only one call must still make that one fail.
+  const bool fills_up = is_full && fault.short_writes == 0 && member_or(wanted, "calls_max", 0) != 1;
+  const std::int64_t part = fills_up || has_member(wanted, "cuts_writes") ? part_of_write(call) : 0;
+  if ((!is_slow && !fails && !is_full && part == 0) || !is_chosen(fault, call)) return false;
+  ++fault.struck;
+  if (is_slow) {
+    const Duration delay(is_held ? slowest : fault.rng.between(0, slowest));
+    fault.delays = fault.delays + delay;
+    fate.delay = fate.delay + delay;
+  }
+  if (fails || (is_full && part == 0)) fate.error = fails ? EIO : ENOSPC;
+  if (part > 0) {
+    fate.part = part;
+    ++fault.short_writes;
+  }
+  return true;
+}
+
+std::optional<CallFate> CallFaults::judge(const FileCall& call, MonotonicTime now, bool is_held) {
+  CallFate fate;
+  bool is_struck = false;
+  for (auto& [id, fault] : faults_) {
+    if (now >= fault.wanted.deadline || call.path.empty() || (is_held && !fault.is_new)) continue;
+    if (has_member(fault.wanted, "full") && !needs_listener(fault.wanted)) {
+      if (call.kind == FileCallKind::kSpace) {
+        ++fault.refusals_of_space;
+        fate.finds_no_space = is_struck = true;
+      }
+      if (is_held) fault.full_from = now;
+      if (needs_space(call) && !fault.full_from) fault.full_from = now + kFillingUp;
+      if (needs_space(call) && now < fault.full_from) continue;
+    }
+    if (!call.name().empty() && strike(fault, call, is_held, fate)) is_struck = true;
+  }
+  return is_struck ? std::optional(fate) : std::nullopt;
+}
+
+FaultSeen CallFaults::observe(const std::string& fault) const {
+  if (!faults_.contains(fault)) return {Error{ErrorCode::kInternal, "it was not injected"}, {}};
+  const Active& active = faults_.at(fault);
+  const WantedFault& wanted = active.wanted;
+  FaultSeen seen;
+  const char* what = "made a call that it applies to";
+  if (has_member(wanted, "full")) {
+    what = "tried to use more disk space";
+    seen.counters = {{"refused", active.struck + active.refusals_of_space}};
+  } else if (has_member(wanted, "sync_delay_us") || has_member(wanted, "sync_fails")) {
+    what = "synced a file";
+    const auto syncs = static_cast<std::int64_t>(active.struck);
+    seen.counters = {{"syncs", syncs},
+                     {"delay_mean_ns", active.delays.ns() / std::max<std::int64_t>(syncs, 1)}};
+  } else {
+    seen.counters = {{"struck_calls", active.struck}};
+  }
+  if (active.short_writes > 0) seen.counters["short_writes"] = active.short_writes;
+  if (active.struck + active.refusals_of_space == 0)
+    seen.in_force =
+        Error{ErrorCode::kInternal,
+              std::string("the node's program has not ") + what + " since the fault was injected" +
+                  (has_member(wanted, "files") ? ", among those that `files` names" : "")};
+  return seen;
+}
+
+}  // namespace ordeal::agent

@@ -1,0 +1,59 @@
+#pragma once
+// A system call that waits for the listener, read from the caller's registers, memory and folder in /proc.
+
+#include "nemesis/agent/calls/data_root.h"
+#include "os/file_call_filter.h"
+
+#include <linux/seccomp.h>
+#include <sys/uio.h>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ordeal::agent {
+
+using os::FileCallKind;
+
+struct FileCall {
+  seccomp_notif seen{};
+  FileCallKind kind = FileCallKind::kWrite;
+  /// Below the data folder; of a rename, the new name. Empty: the file is elsewhere, or has no name.
+  std::string path = {};
+  std::string old_path = {};  ///< of a rename, likewise
+  /// The file or folder that the call is about. None: it does not exist yet, or is of another type.
+  std::optional<FileId> file = {};
+  int open_flags = 0;  ///< of kOpen
+
+  [[nodiscard]] pid_t thread() const { return static_cast<pid_t>(seen.pid); }
+  [[nodiscard]] std::int64_t argument(int place) const {
+    return static_cast<std::int64_t>(seen.data.args[place]);
+  }
+  /// One of kFileCalls (nemesis/faults/file_point.h). Empty: it is no point at which a fault can come.
+  [[nodiscard]] std::string_view name() const;
+};
+
+/// `root`: what this process reads as /proc/PID/root of the node, without a slash at the end.
+[[nodiscard]] FileCall read_file_call(const seccomp_notif& seen, const DataRoot& data, std::string_view root);
+
+/// What a write is about to do, if it comes now.
+struct WriteRange {
+  std::int64_t offset = 0;
+  std::int64_t size = 0;
+  int flags = 0;            ///< with which its descriptor was opened
+  bool is_durable = false;  ///< once it returns, without a sync
+  /// In the caller's memory. Empty: it copies from another descriptor.
+  std::vector<iovec> buffers = {};
+};
+[[nodiscard]] WriteRange range_of_write(const FileCall& call);
+
+/// Writes the first bytes in the caller's place. Gives the count, or a negative errno.
+[[nodiscard]] std::int64_t write_part(const FileCall& call, const WriteRange& range, std::int64_t size);
+/// Answers kSpace in the caller's place: nothing is free. Gives 0, or a negative errno.
+[[nodiscard]] std::int64_t report_no_space(const FileCall& call, const DataRoot& data);
+/// The inodes that a kSyncMap covers.
+[[nodiscard]] std::vector<ino_t> synced_inodes(const FileCall& call);
+
+}  // namespace ordeal::agent

@@ -1,0 +1,76 @@
+#pragma once
+// A power loss on any file system, for a program in any language. The listener shows each call here before it
+// goes on. The old bytes, sizes and names are kept until their sync, and a loss puts them back.
+//
+// Nothing that was synced is ever lost. Where that is in doubt, a change counts as synced: from the moment a
+// sync is let go, and whenever a limit of memory or descriptors is reached.
+
+#include "nemesis/agent/calls/file_call.h"
+#include "nemesis/agent/calls/unsynced_file.h"
+#include "nemesis/agent/calls/unsynced_names.h"
+#include "nemesis/agent/unsynced_writes.h"
+
+#include <map>
+#include <set>
+#include <string>
+
+namespace ordeal::agent {
+
+class UnsyncedChanges {
+ public:
+  /// `spared`: a file of Ordeal's own, which the node may map.
+  UnsyncedChanges(DataRoot data, const std::string& spared)
+      : data_(std::move(data)), spared_(data_.below(spared)), names_(data_) {}
+
+  /// Changes are kept only from here on, so a plan without a power loss does not pay for that.
+  void begin() { has_begun_ = true; }
+  /// Everything counts as synced.
+  void sync_all();
+  /// Just before the call goes on.
+  void before(const FileCall& call);
+  /// All of the node's processes have ended.
+  void node_ended();
+  void node_started();
+
+  /// The node has io_uring or asynchronous I/O, by which it may have synced anything.
+  [[nodiscard]] bool is_blind() const { return is_blind_; }
+  /// Whether the file's changes are seen here.
+  [[nodiscard]] bool follows(FileId file) const { return seen_.contains(file) && !too_large_.contains(file); }
+
+  /// Requires: the node's processes are dead.
+  [[nodiscard]] Result<Loss> lose(PowerShape shape, const Rng& rng);
+  /// Closes all files, so that their file system can be unmounted.
+  void drop();
+
+ private:
+  /// Null: the call is not about a regular file of the data folder.
+  [[nodiscard]] UnsyncedFile* file_of(const FileCall& call);
+  void before_change(const FileCall& call, std::int64_t from, std::int64_t to);
+  void before_write(const FileCall& call);
+  void before_resize(const FileCall& call);
+  void before_rename(const FileCall& call);
+  void before_map(const FileCall& call);
+  /// Before a call takes a name from a file.
+  void before_unlink(const FileCall& call);
+  void sync(FileId file);
+  [[nodiscard]] std::vector<std::int64_t> change_times() const;
+  void forget_if_changed_by_others();
+
+  DataRoot data_;
+  std::string spared_;
+  bool has_begun_ = false;
+  bool is_blind_ = false;
+  std::map<FileId, UnsyncedFile> files_;
+  UnsyncedNames names_;
+  std::int64_t saved_bytes_ = 0;  ///< in `files_`, or more
+  std::vector<FileId> unlinked_;  ///< the last files that were about to lose a name
+  std::set<FileId> seen_;
+  /// Writes through a mapping make no call, so all of such a file is saved at each sync. It stays in
+  /// `files_`.
+  std::set<FileId> mapped_;
+  std::set<FileId> too_large_;                             ///< mapped, and not saved
+  std::map<pid_t, FileId> durable_writes_;                 ///< by thread; they may still be under way
+  std::optional<std::vector<std::int64_t>> times_at_end_;  ///< while the node is down
+};
+
+}  // namespace ordeal::agent

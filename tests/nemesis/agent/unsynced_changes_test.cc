@@ -1,0 +1,339 @@
+// Random programs of real file calls run under the real filter. A model says what POSIX has promised them.
+
+#include "nemesis/agent/calls/listener.h"
+#include "os/files.h"
+#include "os/process.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+#include <sys/mman.h>
+#include <sys/uio.h>
+
+#include <filesystem>
+#include <fstream>
+#include <memory>
+
+namespace ordeal::agent {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct Inode;
+using Entries = std::map<std::string, std::shared_ptr<Inode>>;
+struct Inode {
+  bool is_folder = false;
+  std::string live = {};
+  std::string synced = {};
+  std::size_t least = 0;  ///< size since the sync
+  Entries entries = {};
+  Entries synced_entries = {};
+  std::vector<Inode*> tied = {};  ///< by a rename
+
+  void sync() {
+    synced = live;
+    least = live.size();
+    synced_entries = entries;
+    for (Inode* other : std::exchange(tied, {})) {
+      std::erase(other->tied, this);
+      other->sync();
+    }
+  }
+  void resize(std::size_t size) {
+    live.resize(size);
+    least = std::min(least, size);
+  }
+  void write(std::size_t at, const std::string& bytes) {
+    live.resize(std::max(live.size(), at + bytes.size()));
+    live.replace(at, bytes.size(), bytes);
+  }
+};
+
+/// Makes each call both on the real folder and on the model.
+class Program {
+ public:
+  Program(std::string folder, std::uint64_t seed) : folder_(std::move(folder)), rng_(seed) {}
+  Program(const Program&) = delete;
+  Program& operator=(const Program&) = delete;
+  ~Program() {
+    for (const auto& inode : all_) *inode = {};  // Folders of different times may hold each other.
+  }
+
+  void step() {
+    const Place place = draw_place();
+    if (place.parent == nullptr) return;
+    const std::shared_ptr<Inode> found = place.find();
+    if (found == nullptr) return create(place);
+    const std::uint64_t choice = rng_.below(10);
+    if (choice < 2) return rename(place, draw_place());
+    if (choice == 2 && std::remove(place.path.c_str()) == 0) place.parent->entries.erase(place.name);
+    if (choice == 3) sync(fs::path(place.path).parent_path(), *place.parent);
+    if (choice > 3 && !found->is_folder) change(place, found);
+  }
+
+  void sync_all() {
+    ASSERT_EQ(syncfs(os::Fd(open(folder_.c_str(), O_RDONLY)).get()), 0);
+    for (const auto& inode : all_) inode->sync();
+  }
+
+  /// By path. Null: a folder.
+  [[nodiscard]] std::map<std::string, const Inode*> tree(Entries Inode::*which) const {
+    std::map<std::string, const Inode*> files;
+    list(*all_.front(), which, folder_, files);
+    return files;
+  }
+
+ private:
+  struct Place {
+    Inode* parent = nullptr;
+    std::string name;
+    std::string path;
+
+    [[nodiscard]] std::shared_ptr<Inode> find() const {
+      return parent->entries.contains(name) ? parent->entries.at(name) : nullptr;
+    }
+  };
+
+  static void list(const Inode& folder, Entries Inode::*which, const std::string& path,
+                   std::map<std::string, const Inode*>& files) {
+    for (const auto& [name, inode] : folder.*which) {
+      const std::string below = fs::path(path) / name;
+      files[below] = inode->is_folder ? nullptr : inode.get();
+      list(*inode, which, below, files);
+    }
+  }
+
+  Place draw_place() {
+    Place place{all_.front().get(), "", folder_};
+    for (;;) {
+      place.name = std::string(1, static_cast<char>('a' + rng_.below(4)));
+      place.path += "/" + place.name;
+      const std::shared_ptr<Inode> found = place.find();
+      if (found == nullptr || !found->is_folder || rng_.chance(1, 3)) return place;
+      place.parent = found.get();
+    }
+  }
+
+  void create(const Place& place) {
+    const bool is_folder = rng_.chance(1, 4);
+    ASSERT_TRUE(is_folder ? mkdir(place.path.c_str(), 0755) == 0
+                          : os::Fd(open(place.path.c_str(), O_CREAT | O_WRONLY, 0644)).open());
+    place.parent->entries[place.name] = all_.emplace_back(std::make_shared<Inode>(Inode{is_folder}));
+  }
+
+  void rename(const Place& from, const Place& to) {
+    if (from.parent != to.parent) {
+      from.parent->tied.push_back(to.parent);
+      to.parent->tied.push_back(from.parent);
+    }
+    // Linux does nothing if both names are of one file.
+    if (std::rename(from.path.c_str(), to.path.c_str()) != 0 || from.find() == to.find()) return;
+    to.parent->entries[to.name] = from.find();
+    from.parent->entries.erase(from.name);
+  }
+
+  static void sync(const std::string& path, Inode& inode) {
+    ASSERT_EQ(fsync(os::Fd(open(path.c_str(), O_RDONLY)).get()), 0);
+    inode.sync();
+  }
+
+  void write(const Place& place, Inode& inode) {
+    std::string bytes(1 + rng_.below(1500), '\0');
+    for (char& byte : bytes) byte = static_cast<char>(1 + rng_.below(255));
+    const int flags = (rng_.chance(1, 2) ? O_APPEND : 0) | (rng_.chance(1, 10) ? O_DSYNC : 0);
+    const std::size_t at = (flags & O_APPEND) != 0 ? inode.live.size() : rng_.below(inode.live.size() + 1);
+    const os::Fd file(open(place.path.c_str(), O_WRONLY | flags));
+    const std::array parts = {iovec{bytes.data(), 1}, iovec{bytes.data() + 1, bytes.size() - 1}};
+    lseek(file.get(), static_cast<off_t>(at), SEEK_SET);
+    ASSERT_EQ(rng_.chance(1, 2) ? writev(file.get(), parts.data(), 2)
+                                : pwrite(file.get(), bytes.data(), bytes.size(), static_cast<off_t>(at)),
+              std::ssize(bytes));
+    inode.write(at, bytes);
+    if ((flags & O_DSYNC) != 0) inode.sync();
+  }
+
+  void write_by_mapping(const Place& place, Inode& inode) {
+    const std::size_t size = inode.live.size();
+    const os::Fd file(open(place.path.c_str(), O_RDWR));
+    void* const memory = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, file.get(), 0);
+    if (memory == MAP_FAILED) return;  // It is empty.
+    for (int stores = 0; stores < 2; ++stores) {
+      const std::size_t at = rng_.below(size);
+      static_cast<char*>(memory)[at] = ++inode.live[at];
+      if (rng_.chance(1, 2) && msync(memory, size, MS_SYNC) == 0) inode.sync();
+    }
+    munmap(memory, size);
+  }
+
+  void change(const Place& place, const std::shared_ptr<Inode>& inode) {
+    const char* const path = place.path.c_str();
+    const std::uint64_t choice = rng_.below(16);
+    const std::size_t size = rng_.below(inode->live.size() + 700);
+    if (choice < 7) write(place, *inode);
+    if (choice == 7 || choice == 8 || choice == 9) sync(place.path, *inode);
+    if (choice == 10 && truncate(path, static_cast<off_t>(size)) == 0) inode->resize(size);
+    if (choice == 11 && os::Fd(open(path, O_WRONLY | O_TRUNC)).open()) inode->resize(0);
+    if (choice == 12) {
+      EXPECT_FALSE(os::Fd(open(path, O_WRONLY | O_CREAT | O_EXCL | O_TRUNC, 0644)).open());
+    }
+    if (choice == 13) write_by_mapping(place, *inode);
+    if (const Place other = draw_place(); choice == 14 && link(path, other.path.c_str()) == 0)
+      other.parent->entries[other.name] = inode;
+    if (choice == 15 && rng_.chance(1, 4)) sync_all();
+  }
+
+  std::string folder_;
+  Rng rng_;
+  std::vector<std::shared_ptr<Inode>> all_ = {std::make_shared<Inode>(Inode{true})};
+};
+
+class UnsyncedChangesTest : public testing::Test {
+ protected:
+  /// ORDEAL_SEEDS may ask for more.
+  static std::uint64_t seeds() {
+    return std::max<std::uint64_t>(300, std::strtoull(os::variable("ORDEAL_SEEDS").c_str(), nullptr, 10));
+  }
+
+  void SetUp() override {
+    if (const int error = os::try_file_call_filter(); error != 0)
+      GTEST_SKIP() << os::explain_filter_error(error);
+    // In memory, where a sync costs nothing.
+    std::string pattern = fs::canonical("/dev/shm") / "ordeal-power-XXXXXX";
+    ASSERT_NE(mkdtemp(pattern.data()), nullptr);
+    root_ = pattern;
+    data_ = root_ + "/data";
+  }
+  void TearDown() override {
+    if (!root_.empty()) fs::remove_all(root_);
+  }
+
+  /// A filter holds only for the thread that loads it.
+  Loss lose_after(const std::function<void()>& calls, PowerShape shape, std::uint64_t seed) {
+    FileCallListener listener(data_, "");
+    listener.start(data_, Status());
+    listener.with_changes([](UnsyncedChanges& changes) { changes.begin(); });
+    std::thread([&] {
+      const sockaddr_un address = os::file_call_address(data_);
+      const os::Fd agent(socket(AF_UNIX, SOCK_STREAM, 0));
+      ASSERT_EQ(connect(agent.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
+      ASSERT_TRUE(os::receive_byte(agent.get()));
+      ASSERT_TRUE(os::send_byte(agent.get(), 0, os::Fd(os::load_file_call_filter(false)).get()));
+      calls();
+    }).join();
+    const Result<Loss> loss =
+        listener.with_changes([&](UnsyncedChanges& changes) { return changes.lose(shape, Rng(seed)); });
+    EXPECT_TRUE(loss.ok()) << loss.error().message;
+    return loss.ok() ? *loss : Loss();
+  }
+
+  /// Checks the names, and gives each file's content to `check`.
+  void run_programs(PowerShape shape, const std::function<void(const Inode&, const std::string&)>& check) {
+    for (std::uint64_t seed = 1; seed <= seeds() && !HasFailure(); ++seed) {
+      SCOPED_TRACE(fmt::format("seed {}", seed));
+      fs::remove_all(data_);
+      fs::create_directory(data_);
+      Program program(data_, seed);
+      const auto calls = [&] {
+        for (std::uint64_t step = 0; step < 40 + seed % 100; ++step)
+          step == 30 ? program.sync_all() : program.step();
+      };
+      lose_after(calls, shape, seed);
+      auto expected = program.tree(shape == PowerShape::kStrict ? &Inode::synced_entries : &Inode::entries);
+      for (const fs::directory_entry& entry : fs::recursive_directory_iterator(data_)) {
+        SCOPED_TRACE(entry.path());
+        const auto file = expected.extract(entry.path());
+        ASSERT_TRUE(file) << "this name should be gone";
+        ASSERT_EQ(entry.is_directory(), file.mapped() == nullptr);
+        if (file.mapped() != nullptr) check(*file.mapped(), *os::read_file(entry.path()));
+      }
+      EXPECT_TRUE(expected.empty()) << expected.begin()->first << " is lost";
+    }
+  }
+
+  std::string root_;
+  std::string data_;
+};
+
+TEST_F(UnsyncedChangesTest, AStrictLossLeavesExactlyWhatWasSynced) {
+  int changed = 0;
+  run_programs(PowerShape::kStrict, [&](const Inode& file, const std::string& left) {
+    EXPECT_TRUE(left == file.synced) << left.size() << " bytes of " << file.synced.size();
+    changed += file.live != file.synced ? 1 : 0;
+  });
+  EXPECT_GT(changed, 100);
+}
+
+TEST_F(UnsyncedChangesTest, APlainLossTakesAllUnsyncedDataAndNoName) {
+  int changed = 0;
+  run_programs(PowerShape::kPlain, [&](const Inode& file, const std::string& left) {
+    std::string expected = file.synced.substr(0, file.least);
+    expected.resize(std::clamp(left.size(), file.least, file.live.size()));  // A resize may survive.
+    EXPECT_TRUE(left == expected) << left.size() << " bytes, and at least " << file.least;
+    changed += left != file.live ? 1 : 0;
+  });
+  EXPECT_GT(changed, 100);
+}
+
+TEST_F(UnsyncedChangesTest, ATornLossLeavesEachSectorOldOrNewAndAPrefixOfTheTail) {
+  std::set<std::string> seen;
+  run_programs(PowerShape::kTorn, [&](const Inode& file, const std::string& left) {
+    ASSERT_GE(left.size(), file.least);
+    ASSERT_LE(left.size(), file.live.size());
+    if (file.live.size() > file.least)
+      seen.insert(left.size() == file.least        ? "no tail"
+                  : left.size() < file.live.size() ? "some tail"
+                                                   : "tail");
+    std::string old = file.synced.substr(0, file.least);
+    old.resize(left.size());
+    bool has_lost_one = false;
+    for (std::size_t at = 0; at < left.size(); at += kSectorBytes) {
+      const std::string sector = left.substr(at, kSectorBytes);
+      const std::string fresh = file.live.substr(at, sector.size());
+      const std::string stale = old.substr(at, sector.size());
+      // The sector in which the tail begins is old up to there.
+      const auto differs = std::ranges::mismatch(sector, stale).in1 - sector.begin();
+      const auto same = static_cast<std::size_t>(differs);
+      ASSERT_TRUE(sector == fresh || sector == stale ||
+                  (at + same >= file.least && sector.substr(same) == fresh.substr(same)))
+          << "at " << at;
+      if (fresh == stale || at + kSectorBytes > file.least) continue;
+      seen.insert(sector == stale ? "old sector"
+                  : has_lost_one  ? "new sector behind an old one"
+                                  : "new sector");
+      has_lost_one = has_lost_one || sector == stale;
+    }
+  });
+  EXPECT_EQ(seen, (std::set<std::string>{"no tail", "some tail", "tail", "old sector", "new sector",
+                                         "new sector behind an old one"}));
+}
+
+TEST_F(UnsyncedChangesTest, TheSeedDecidesWhatATornLossLeaves) {
+  const auto left_by = [&](std::uint64_t seed) {
+    fs::remove_all(data_);
+    fs::create_directory(data_);
+    return lose_after([&] { std::ofstream(data_ + "/log") << std::string(1 << 20, 'x'); }, PowerShape::kTorn,
+                      seed)
+        .files;
+  };
+  EXPECT_EQ(left_by(1), left_by(1));
+  EXPECT_NE(left_by(1), left_by(2));
+}
+
+TEST_F(UnsyncedChangesTest, FollowsNoLinkOutOfTheDataFolder) {
+  fs::create_directories(data_);
+  fs::create_directory(root_ + "/outside");
+  std::ofstream(root_ + "/outside/old") << "old";
+  fs::create_directory_symlink(root_ + "/outside", data_ + "/folder");
+  fs::create_symlink("../outside/old", data_ + "/file");
+  const auto calls = [&] {
+    std::ofstream(data_ + "/folder/new") << "new";
+    std::ofstream(data_ + "/file") << "changed";
+    fs::remove(data_ + "/file");
+  };
+  EXPECT_EQ(lose_after(calls, PowerShape::kStrict, 1).files, std::vector<std::string>{"file is back"});
+  EXPECT_EQ(*os::read_file(root_ + "/outside/new"), "new");
+  EXPECT_EQ(*os::read_file(data_ + "/file"), "changed");
+}
+
+}  // namespace
+}  // namespace ordeal::agent
