@@ -28,6 +28,17 @@ faults:
     - {at: 13s, for: 1s, fault: pause, target: db-1}
     - {at: 16s, for: 1s, fault: kill, target: db}
 """
+FAULTS_IN_WRITES = """\
+version: 1
+time_limit: 24s
+load: {concurrency: 4, rate: 20}
+expect: {operations: 5}
+faults:
+  events:
+    - {when: file-call, call: sync, file: "*pg_wal/*", at: 1s, for: 1s, fault: kill, target: that-node}
+    - {when: file-call, call: sync, file: "*pg_wal/*", at: 10s, for: 1s, fault: power, shape: torn, target: db}
+    - {at: 20s, for: 1s, fault: power, shape: strict, target: db}
+"""
 NO_FAULTS = "version: 1\ntime_limit: 4s\nload: {concurrency: 2, rate: 20}\n"
 
 
@@ -147,6 +158,15 @@ class LongShop:
         self.run_shop(0, FAULTS_ON_DB)
         self.assert_faults_on_db_were_verified()
         self.assertGreater(self.components()["worker"]["restarts"], 0)
+
+    def test_database_survives_faults_inside_its_writes(self):
+        self.use_orders_client()
+        self.set_mode("safe")
+        said = self.ordeal(0, *self.run_arguments(FAULTS_IN_WRITES), "--verbose")
+        self.assertRegex(said, r"injected: kill db-1 at sync \S*pg_wal/#")
+        self.assertRegex(said, r"power torn db-1: emulated .*pg_wal/\w+ kept \d+ of [1-9]\d* changed sectors")
+        self.assertRegex(said, r"power strict db-1: emulated the loss")
+        self.assertIn("faults: 3 requested, 3 took effect", said)
 
     def test_copy_reaches_only_what_is_allowed(self):
         mock = Mock(self, self.outside_address())

@@ -418,6 +418,16 @@ class Long(Case):
         self.finish(self.start("--system", "etcd"), 0)
         figure(f"etcd: valid with {len(self.verified())} faults")
 
+    def test_etcd_survives_faults_inside_its_writes(self):
+        if not on("db1", "command -v etcd"):
+            self.skipTest("etcd is not installed")
+        at_sync = "when: file-call, call: sync, file: '*.wal', for: 1s, target: that-node"
+        plan = self.plan(14, [f"{{{at_sync}, at: 1s, fault: kill}}",
+                              f"{{{at_sync}, at: 7s, fault: power, shape: torn}}"])
+        said = self.finish(self.start("--system", "etcd", *plan), 0, "at sync etcd/member/wal/#-#.wal")
+        self.assertRegex(said, r"power torn n\d: emulated .*\.wal kept \d+ of [1-9]\d* changed sectors")
+        self.assertEqual(len(self.verified()), 2)
+
     def test_a_planted_bug_is_invalid(self):
         self.finish(self.start("--plan", "plants/R5"), 1, "stale read")
 

@@ -1,0 +1,12 @@
+# One node that keeps sets, in files of its own or in SQLite. files.py and sqlite.py list the styles.
+version: 1
+name: sets
+nodes: 1
+options:
+  server: [files.py, sqlite.py]
+  style: log
+node:
+  processes:
+    server: [python3, -BS, "{{folder}}/{{server}}", "{{ip}}", "{{data}}", "{{style}}"]
+client: [python3, -BS, client.py]
+workloads: {set: set-full}
