@@ -105,10 +105,11 @@ int sync_and_note(int descriptor, Sync next) {
   return 0;
 }
 
+thread_local bool is_syncing = false;
+
 /// If `next` is another library's and goes through syscall(), the sync comes here twice.
 template <class Sync>
 int sync_once(int file, Sync next) {
-  thread_local bool is_syncing = false;
   if (is_syncing) return next(file);
   is_syncing = true;
   const int result = before_sync(file) ? sync_and_note(file, next) : -1;
