@@ -10,6 +10,7 @@
 #include "os/fd.h"
 #include "os/file_call_filter.h"
 #include "os/json.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -93,7 +94,7 @@ std::vector<std::string> shim_environment(const std::string& library, const Node
 }
 
 std::vector<std::string> file_call_environment(const ClusterOptions& options, bool own_disk) {
-  if (options.plan == nullptr) return {};
+  if (options.plan == nullptr || os::variable(os::kFileCallsVariable) == "off") return {};
   const Plan& plan = *options.plan;
   const auto has_shape = [&](std::string_view shape) {
     return std::ranges::any_of(listed_faults(plan), [&](const ListedFault& fault) {

@@ -175,11 +175,13 @@ class Styles(Disks):
 
 class Databases(Disks):
     def lose_power(self, name, shape, losses):
-        # Each loss waits until the system works again, and then skips the rest of its minute.
-        events = [f"when: file-call, call: {'sync' if i % 2 and not name.endswith('off') else 'write'}, "
-                  f"count: {40 + i % 7}, at: {60 * i}s, within: 59s, skip: true, after: {i % 3 * 5}ms, "
+        # Each loss waits until the system works again, and then skips the rest of its period.
+        syncs = not name.endswith("off")
+        period = 60 if syncs else 10  # Without syncs, it may never work again.
+        events = [f"when: file-call, call: {'sync' if i % 2 and syncs else 'write'}, count: {40 + i % 7}, "
+                  f"at: {period * i}s, within: {period - 1}s, skip: true, after: {i % 3 * 5}ms, "
                   f"for: 100ms, fault: power, shape: {shape}, target: all" for i in range(losses)]
-        seconds = 60 * losses + 3
+        seconds = period * losses + 3
         if name.startswith("sqlite"):
             return Run(events, "--set", "server=sqlite.py", "--set", "style=" + name[7:], seconds=seconds)
         if name.startswith("postgresql"):

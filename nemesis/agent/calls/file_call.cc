@@ -21,6 +21,7 @@ namespace ordeal::agent {
 namespace {
 
 constexpr std::size_t kMemoryPageBytes = 4096;
+constexpr int kPidfdOfThread = O_EXCL;  ///< Linux 6.9. Before, only the main thread lends its descriptors.
 
 iovec in_caller(std::int64_t address, std::size_t size) {
   // NOLINTNEXTLINE(performance-no-int-to-ptr): an address in another process
@@ -202,13 +203,26 @@ WriteRange range_of_write(const FileCall& call) {
   return range;
 }
 
-std::int64_t write_part(const FileCall& call, const WriteRange& range, std::int64_t size) {
+bool may_be_under_way(const seccomp_notif& seen) {
+  const auto state = read_small_file(fmt::format("/proc/{}/syscall", seen.pid));
+  if (!state) return access(fmt::format("/proc/{}", seen.pid).c_str(), F_OK) == 0;
+  return state->starts_with("running") || state->starts_with(fmt::format("{} ", seen.data.nr));
+}
+
+os::Fd open_by_descriptor(const FileCall& call) {
+  return os::Fd(open(descriptor_link(call, descriptor_of(call)).c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+}
+
+std::optional<std::int64_t> write_part(const FileCall& call, const WriteRange& range, std::int64_t size) {
   // The caller's own descriptor, so that its position moves and its flags apply.
-  const auto status = read_small_file(fmt::format("/proc/{}/status", call.thread()));
-  const os::Fd process(
-      static_cast<int>(syscall(SYS_pidfd_open, status ? number_after(*status, "\nTgid:", 10) : 0, 0)));
-  const os::Fd file(static_cast<int>(syscall(SYS_pidfd_getfd, process.get(), descriptor_of(call), 0)));
-  if (!file.open()) return -errno;
+  os::Fd caller(static_cast<int>(syscall(SYS_pidfd_open, call.thread(), kPidfdOfThread)));
+  if (!caller.open()) {
+    const auto status = read_small_file(fmt::format("/proc/{}/status", call.thread()));
+    caller = os::Fd(
+        static_cast<int>(syscall(SYS_pidfd_open, status ? number_after(*status, "\nTgid:", 10) : 0, 0)));
+  }
+  const os::Fd file(static_cast<int>(syscall(SYS_pidfd_getfd, caller.get(), descriptor_of(call), 0)));
+  if (!file.open()) return std::nullopt;
   std::vector<char> memory(static_cast<std::size_t>(size) + kMemoryPageBytes);
   const std::size_t to_page =  // as O_DIRECT needs
       kMemoryPageBytes - reinterpret_cast<std::uintptr_t>(memory.data()) % kMemoryPageBytes;
@@ -236,7 +250,7 @@ std::vector<ino_t> synced_inodes(const FileCall& call) {
   std::ifstream maps(fmt::format("/proc/{}/maps", call.thread()));
   for (std::string line; std::getline(maps, line);) {
     char* rest = nullptr;
-    if (std::strtoull(line.c_str(), &rest, 16) > last) break;
+    if (std::strtoull(line.c_str(), &rest, 16) >= last) break;
     if (std::strtoull(rest + 1, &rest, 16) <= first) continue;
     std::string skipped;  // permissions, offset and device
     std::istringstream(rest) >> skipped >> skipped >> skipped >> inodes.emplace_back();

@@ -49,8 +49,15 @@ struct WriteRange {
 };
 [[nodiscard]] WriteRange range_of_write(const FileCall& call);
 
-/// Writes the first bytes in the caller's place. Gives the count, or a negative errno.
-[[nodiscard]] std::int64_t write_part(const FileCall& call, const WriteRange& range, std::int64_t size);
+/// False: the call has returned, or its thread has ended.
+[[nodiscard]] bool may_be_under_way(const seccomp_notif& seen);
+/// For reading. It finds the file also if the name by which the caller opened it is gone.
+[[nodiscard]] os::Fd open_by_descriptor(const FileCall& call);
+
+/// Writes the first bytes in the caller's place. Gives the count, or a negative errno. None: the caller has
+/// to write them all itself.
+[[nodiscard]] std::optional<std::int64_t> write_part(const FileCall& call, const WriteRange& range,
+                                                     std::int64_t size);
 /// Answers kSpace in the caller's place: nothing is free. Gives 0, or a negative errno.
 [[nodiscard]] std::int64_t report_no_space(const FileCall& call, const DataRoot& data);
 /// The inodes that a kSyncMap covers.

@@ -6,6 +6,7 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <cerrno>
 
 namespace ordeal::agent {
 namespace {
@@ -20,6 +21,7 @@ constexpr std::int64_t kMappedBytesMax = std::int64_t{4} << 20;
 void UnsyncedChanges::sync_all() {
   names_.sync_all();
   std::erase_if(files_, [this](const auto& file) { return !mapped_.contains(file.first); });
+  for (auto& [id, file] : files_) file.sync();
   saved_bytes_ = 0;
   for (const FileId file : mapped_) sync(file);
 }
@@ -39,9 +41,10 @@ void UnsyncedChanges::sync(FileId file) {
     return;
   }
   found->second.sync();
-  if (found->second.size() > kMappedBytesMax) {
+  if (found->second.size() > kMappedBytesMax || saved_bytes_ >= kOldBytesMax / 2) {
     too_large_.insert(file);
-  } else if (saved_bytes_ < kOldBytesMax / 2) {
+  } else {
+    too_large_.erase(file);
     found->second.before_change(0, kMappedBytesMax);
     saved_bytes_ += found->second.saved_bytes();
   }
@@ -53,22 +56,27 @@ UnsyncedFile* UnsyncedChanges::file_of(const FileCall& call) {
   if (call.path.empty() || call.path == spared_) return nullptr;
   if (files_.size() >= kUnsyncedFilesMax) sync_all();
   seen_.insert(*call.file);
-  os::Fd file = data_.open(call.path, O_RDWR | O_NONBLOCK);
-  if (FileId::of(status_of(file)) != *call.file || files_.size() >= kUnsyncedFilesMax) {
+  // Only for reading, or the node could not execute it.
+  os::Fd file = data_.open(call.path, O_RDONLY | O_NONBLOCK);
+  if (!file.open() && errno == ENOENT && call.file->device == status_of(data_.open(".", O_PATH)).st_dev)
+    file = open_by_descriptor(call);
+  const struct stat status = status_of(file);
+  if (FileId::of(status) != *call.file || !S_ISREG(status.st_mode) || files_.size() >= kUnsyncedFilesMax) {
     seen_.erase(*call.file);
     return nullptr;
   }
   return &files_.try_emplace(*call.file, std::move(file), call.path).first->second;
 }
 
+bool UnsyncedChanges::is_written_durably(FileId file) const {
+  return std::ranges::any_of(durable_writes_, [&](const auto& write) { return write.second.file == file; });
+}
+
 void UnsyncedChanges::before_change(const FileCall& call, std::int64_t from, std::int64_t to) {
   if (saved_bytes_ > kOldBytesMax) sync_all();
   UnsyncedFile* const file = file_of(call);
   if (file == nullptr) return;
-  // The size of a file must not be taken for its synced size while a durable write is about to add to it.
-  const bool may_be_syncing =
-      std::ranges::any_of(durable_writes_, [&](const auto& write) { return write.second == *call.file; });
-  if (may_be_syncing || file->bytes_to_save(from, to) > kOldBytesMax) {
+  if (is_written_durably(*call.file) || file->bytes_to_save(from, to) > kOldBytesMax) {
     if (mapped_.erase(*call.file) > 0) too_large_.insert(*call.file);
     return sync(*call.file);
   }
@@ -80,7 +88,7 @@ void UnsyncedChanges::before_change(const FileCall& call, std::int64_t from, std
 void UnsyncedChanges::before_write(const FileCall& call) {
   if (!call.file || (call.path.empty() && !files_.contains(*call.file))) return;
   const WriteRange range = range_of_write(call);
-  if (range.is_durable) durable_writes_[call.thread()] = *call.file;
+  if (range.is_durable) durable_writes_[call.thread()] = call;
   before_change(call, range.offset, range.offset + range.size);
 }
 
@@ -135,18 +143,19 @@ void UnsyncedChanges::before_map(const FileCall& call) {
   const UnsyncedFile* const file = (call.argument(2) & PROT_WRITE) != 0 ? file_of(call) : nullptr;
   if (file == nullptr) return;
   mapped_.insert(*call.file);
-  if (file->size() > kMappedBytesMax) {
-    too_large_.insert(*call.file);
-  } else {
-    before_change(call, 0, kMappedBytesMax);
-  }
+  const bool is_large = file->size() > kMappedBytesMax;
+  if (is_large) too_large_.insert(*call.file);
+  if (has_begun_) before_change(call, 0, is_large ? 0 : kMappedBytesMax);
 }
 
 void UnsyncedChanges::before(const FileCall& call) {
   durable_writes_.erase(call.thread());
+  std::erase_if(durable_writes_, [&](const auto& write) {
+    return write.second.file == call.file && !may_be_under_way(write.second.seen);
+  });
   if (call.kind == FileCallKind::kQueue) is_blind_ = true;
   if (call.kind == FileCallKind::kMap) before_map(call);
-  if (!has_begun_) return;
+  if (!has_begun_) return call.kind == FileCallKind::kUnlink ? before_unlink(call) : void();
   switch (call.kind) {
     case FileCallKind::kWrite:
       return before_write(call);
@@ -209,6 +218,7 @@ Result<Loss> UnsyncedChanges::lose(PowerShape shape, const Rng& rng) {
   Loss loss;
   Status done;
   for (auto& [id, file] : files_) {
+    if (!file.has_name() && !(shape == PowerShape::kStrict && names_.may_bring_back(id))) continue;
     Rng own = rng.split(file.path());
     const Result<FileLoss> lost = file.lose(shape, own);
     if (!lost) {

@@ -52,6 +52,8 @@ class UnsyncedChanges {
   void before_map(const FileCall& call);
   /// Before a call takes a name from a file.
   void before_unlink(const FileCall& call);
+  /// Then its size must not be taken for its synced size.
+  [[nodiscard]] bool is_written_durably(FileId file) const;
   void sync(FileId file);
   [[nodiscard]] std::vector<std::int64_t> change_times() const;
   void forget_if_changed_by_others();
@@ -69,7 +71,7 @@ class UnsyncedChanges {
   /// `files_`.
   std::set<FileId> mapped_;
   std::set<FileId> too_large_;                             ///< mapped, and not saved
-  std::map<pid_t, FileId> durable_writes_;                 ///< by thread; they may still be under way
+  std::map<pid_t, FileCall> durable_writes_;               ///< by thread; they may still be under way
   std::optional<std::vector<std::int64_t>> times_at_end_;  ///< while the node is down
 };
 

@@ -23,7 +23,7 @@ struct FileLoss {
 
 class UnsyncedFile {
  public:
-  /// The file's present content counts as synced. `file` is open for reading and writing.
+  /// The file's present content counts as synced. `file` is open for reading.
   UnsyncedFile(os::Fd file, std::string path);
 
   /// The name by which it was last changed, for reports.
@@ -31,7 +31,9 @@ class UnsyncedFile {
   [[nodiscard]] std::int64_t size() const { return status_of(file_).st_size; }
   [[nodiscard]] bool has_name() const { return status_of(file_).st_nlink > 0; }
   [[nodiscard]] timespec change_time() const { return status_of(file_).st_ctim; }
-  [[nodiscard]] std::int64_t saved_bytes() const { return std::ssize(old_sectors_) * kSectorBytes; }
+  [[nodiscard]] std::int64_t saved_bytes() const {
+    return (std::ssize(old_sectors_) + std::ssize(renamed_sectors_)) * kSectorBytes;
+  }
   /// How much `before_change` would have to read at most.
   [[nodiscard]] std::int64_t bytes_to_save(std::int64_t from, std::int64_t to) const;
 
@@ -47,9 +49,12 @@ class UnsyncedFile {
   [[nodiscard]] Result<FileLoss> lose(PowerShape shape, Rng& rng);
 
  private:
+  using Sectors = std::map<std::int64_t, std::string>;  ///< by offset
+
+  void notice_truncation();
+  void save(Sectors& into, std::int64_t from, std::int64_t to) const;
   /// The sectors that may differ from what the disk is sure to hold, below this size.
-  [[nodiscard]] std::map<std::int64_t, std::string> sectors_at_risk(PowerShape shape,
-                                                                    std::int64_t size) const;
+  [[nodiscard]] Sectors sectors_at_risk(PowerShape shape, std::int64_t size) const;
 
   os::Fd file_;
   std::string path_;
@@ -58,7 +63,8 @@ class UnsyncedFile {
   /// That a resize has asked for, or that a rename has saved. File systems change such a size in one step.
   std::int64_t grown_size_ = 0;
   std::int64_t renamed_size_ = 0;
-  std::map<std::int64_t, std::string> old_sectors_;  ///< by offset, below `synced_size_`
+  Sectors old_sectors_;      ///< below `synced_size_`
+  Sectors renamed_sectors_;  ///< as the rename has saved them, below `renamed_size_`
 };
 
 }  // namespace ordeal::agent

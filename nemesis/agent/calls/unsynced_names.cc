@@ -111,6 +111,18 @@ std::vector<std::int64_t> UnsyncedNames::change_times() const {
   return times;
 }
 
+void UnsyncedNames::forget_lost_folders() {
+  for (bool has_forgotten = true; has_forgotten;) {
+    std::set<FileId> named;
+    for (const auto& [id, folder] : folders_) {
+      for (const auto& [name, old] : folder.entries) named.insert(FileId::of(status_of(old)));
+    }
+    has_forgotten = std::erase_if(folders_, [&](const auto& folder) {
+                      return status_of(folder.second.handle).st_nlink == 0 && !named.contains(folder.first);
+                    }) > 0;
+  }
+}
+
 Status UnsyncedNames::clear_names(const os::Fd& bin, std::vector<std::string>& lines) {
   for (auto& [id, folder] : folders_) {
     for (auto entry = folder.entries.begin(); entry != folder.entries.end();) {
@@ -163,6 +175,7 @@ Status UnsyncedNames::bring_back_entries(FileId folder, const os::Fd& into) {
 
 Result<std::vector<std::string>> UnsyncedNames::lose() {
   std::vector<std::string> lines;
+  forget_lost_folders();
   if (folders_.empty()) return lines;
   // All names are cleared first, because a file may have moved from one of them to another.
   const os::Fd root = data_.open(".", O_PATH);

@@ -39,6 +39,8 @@ class UnsyncedNames {
 
   /// Gives the folder. None: the name cannot be followed.
   [[nodiscard]] std::optional<FileId> remember(const std::string& path);
+  /// Forgets the removed folders that no remembered name would bring back.
+  void forget_lost_folders();
   /// Moves away what has taken a remembered name, and drops the entries that are as they were.
   [[nodiscard]] Status clear_names(const os::Fd& bin, std::vector<std::string>& lines);
   [[nodiscard]] Status bring_back_entries(FileId folder, const os::Fd& into);

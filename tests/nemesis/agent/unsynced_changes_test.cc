@@ -25,7 +25,8 @@ struct Inode {
   bool is_folder = false;
   std::string live = {};
   std::string synced = {};
-  std::size_t least = 0;  ///< size since the sync
+  std::size_t least = 0;                  ///< size since the sync
+  std::vector<std::string> renamed = {};  ///< its content whenever it was to replace a file since
   Entries entries = {};
   Entries synced_entries = {};
   std::vector<Inode*> tied = {};  ///< by a rename
@@ -33,6 +34,7 @@ struct Inode {
   void sync() {
     synced = live;
     least = live.size();
+    renamed.clear();
     synced_entries = entries;
     for (Inode* other : std::exchange(tied, {})) {
       std::erase(other->tied, this);
@@ -42,6 +44,7 @@ struct Inode {
   void resize(std::size_t size) {
     live.resize(size);
     least = std::min(least, size);
+    for (std::string& content : renamed) content.resize(std::min(content.size(), size));
   }
   void write(std::size_t at, const std::string& bytes) {
     live.resize(std::max(live.size(), at + bytes.size()));
@@ -126,6 +129,7 @@ class Program {
       from.parent->tied.push_back(to.parent);
       to.parent->tied.push_back(from.parent);
     }
+    if (to.find() != nullptr) from.find()->renamed.push_back(from.find()->live);
     // Linux does nothing if both names are of one file.
     if (std::rename(from.path.c_str(), to.path.c_str()) != 0 || from.find() == to.find()) return;
     to.parent->entries[to.name] = from.find();
@@ -290,6 +294,18 @@ TEST_F(UnsyncedChangesTest, ATornLossLeavesEachSectorOldOrNewAndAPrefixOfTheTail
       const std::string sector = left.substr(at, kSectorBytes);
       const std::string fresh = file.live.substr(at, sector.size());
       const std::string stale = old.substr(at, sector.size());
+      if (std::ranges::any_of(file.renamed,
+                              [&](std::string content) {
+                                const std::size_t size =
+                                    std::clamp(content.size(), at, at + sector.size()) - at;
+                                content.resize(left.size());
+                                const std::string then = content.substr(at, sector.size());
+                                const auto same = static_cast<std::size_t>(
+                                    std::ranges::mismatch(sector, then).in1 - sector.begin());
+                                return same >= size && sector.substr(same) == fresh.substr(same);
+                              }) &&
+          sector != fresh && sector != stale)
+        continue;
       // The sector in which the tail begins is old up to there.
       const auto differs = std::ranges::mismatch(sector, stale).in1 - sector.begin();
       const auto same = static_cast<std::size_t>(differs);
@@ -317,6 +333,74 @@ TEST_F(UnsyncedChangesTest, TheSeedDecidesWhatATornLossLeaves) {
   };
   EXPECT_EQ(left_by(1), left_by(1));
   EXPECT_NE(left_by(1), left_by(2));
+}
+
+TEST_F(UnsyncedChangesTest, ATornLossTearsOnlyWhatCameAfterAReplacingRename) {
+  fs::create_directory(data_);
+  std::ofstream(data_ + "/log") << "replaced";
+  const auto calls = [&] {
+    std::ofstream(data_ + "/new") << std::string(1 << 16, 'a');
+    fs::rename(data_ + "/new", data_ + "/log");
+    std::ofstream(data_ + "/log", std::ios::in) << std::string(1 << 16, 'b');
+  };
+  lose_after(calls, PowerShape::kTorn, 1);
+  const std::string left = *os::read_file(data_ + "/log");
+  EXPECT_EQ(left.size(), 1U << 16U);
+  EXPECT_EQ(std::set<char>(left.begin(), left.end()), (std::set{'a', 'b'}));
+}
+
+TEST_F(UnsyncedChangesTest, ADurableWriteOfAThreadThatHasEndedSparesNoLaterOne) {
+  fs::create_directory(data_);
+  std::ofstream(data_ + "/log").close();
+  const auto calls = [&] {
+    pid_t writer = 0;
+    std::thread([&] {
+      writer = gettid();
+      EXPECT_EQ(write(os::Fd(open((data_ + "/log").c_str(), O_WRONLY | O_DSYNC)).get(), "a", 1), 1);
+    }).join();
+    while (fs::exists(fmt::format("/proc/{}", writer))) std::this_thread::yield();
+    std::ofstream(data_ + "/log", std::ios::app) << "b";
+  };
+  lose_after(calls, PowerShape::kStrict, 1);
+  EXPECT_EQ(*os::read_file(data_ + "/log"), "a");
+}
+
+TEST_F(UnsyncedChangesTest, ASyncOfAMappingSparesNotItsNeighbour) {
+  fs::create_directory(data_);
+  const auto page = static_cast<std::size_t>(sysconf(_SC_PAGESIZE));
+  for (const char* name : {"/0", "/1"}) std::ofstream(data_ + name) << std::string(page, 'a');
+  const auto calls = [&] {
+    char* const memory = static_cast<char*>(mmap(nullptr, 2 * page, 0, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
+    for (const std::size_t number : {0U, 1U}) {
+      const os::Fd file(open(fmt::format("{}/{}", data_, number).c_str(), O_RDWR));
+      *static_cast<char*>(
+          mmap(memory + number * page, page, PROT_WRITE, MAP_SHARED | MAP_FIXED, file.get(), 0)) = 'b';
+    }
+    EXPECT_EQ(msync(memory, page, MS_SYNC), 0);
+    munmap(memory, 2 * page);
+  };
+  EXPECT_EQ(lose_after(calls, PowerShape::kStrict, 1).files,
+            std::vector<std::string>{"1 kept 0 of 1 changed sectors"});
+}
+
+TEST_F(UnsyncedChangesTest, FollowsAFileThatHasLostTheNameByWhichItWasOpened) {
+  fs::create_directory(data_);
+  std::ofstream file(data_ + "/new");
+  fs::create_hard_link(data_ + "/new", data_ + "/log");
+  fs::remove(data_ + "/new");
+  lose_after([&] { file << "a" << std::flush; }, PowerShape::kStrict, 1);
+  EXPECT_EQ(*os::read_file(data_ + "/log"), "");
+}
+
+TEST_F(UnsyncedChangesTest, KeepsNoFileOpenForWritingSoThatItCanBeExecuted) {
+  fs::create_directory(data_);
+  const auto calls = [&] {
+    std::ofstream(data_ + "/program") << "a";
+    // Like exec, a read lease is refused while anybody may write.
+    EXPECT_EQ(fcntl(os::Fd(open((data_ + "/program").c_str(), O_RDONLY)).get(), F_SETLEASE, F_RDLCK), 0);
+    fs::permissions(data_ + "/program", fs::perms::owner_read | fs::perms::owner_exec);
+  };
+  EXPECT_EQ(lose_after(calls, PowerShape::kPlain, 1).lost_bytes, 1U);
 }
 
 TEST_F(UnsyncedChangesTest, FollowsNoLinkOutOfTheDataFolder) {
