@@ -60,8 +60,24 @@ struct Describe {
     if (fault.clogged) map.emplace("clogged", true);
     return map;
   }
+  Value::Map operator()(const MessageFault& fault) const {
+    Value::Map map;
+    add_percent(map, "share-percent", fault.share);
+    add(map, "calls", static_cast<std::int64_t>(fault.calls_max));
+    add(map, "delay-ns", fault.delay.ns());
+    add(map, "status", fault.status);
+    const MessageKeys& keys = fault.keys;
+    if (!keys.method.empty()) map.emplace("method", keys.method);
+    if (!keys.path.empty()) map.emplace("path", keys.path);
+    if (!keys.names.empty()) map.emplace("names", Value::List(keys.names.begin(), keys.names.end()));
+    if (keys.silent) map.emplace("silent", true);
+    if (keys.reply) map.emplace("reply", true);
+    return map;
+  }
   Value::Map operator()(const RemoteFault& fault) const {
-    Value::Map map = fault.packets ? (*this)(*fault.packets) : Value::Map();
+    Value::Map map = fault.packets    ? (*this)(*fault.packets)
+                     : fault.messages ? (*this)(*fault.messages)
+                                      : Value::Map();
     map.erase("links");
     map.emplace("nodes", JsonFields::value_of(fault.nodes));
     map.emplace("to", fault.to);
@@ -121,7 +137,10 @@ struct TraitsOf {
   SpecTraits operator()(const ClockFault&) const { return {"clock", kMachine, kRuns}; }
   SpecTraits operator()(const PacketFault&) const { return {"packets", kNetwork, kRuns}; }
   SpecTraits operator()(const RemoteFault& fault) const {
-    return {fault.packets ? "packets" : "partition", kNetwork, kRuns};
+    return {fault.messages  ? fault.messages->kind()
+            : fault.packets ? "packets"
+                            : "partition",
+            kNetwork, kRuns};
   }
   SpecTraits operator()(const DiskFault& fault) const {
     const bool breaks = fault.failing_sync || fault.unreadable || fault.full || fault.failing_calls ||

@@ -5,6 +5,7 @@
 
 #include "common/ids.h"
 #include "common/match.h"
+#include "common/message_fault.h"
 #include "common/power_shape.h"
 #include "common/time.h"
 #include "common/value.h"
@@ -81,13 +82,14 @@ struct PacketFault {
   bool clogged = false;
   std::uint32_t sample = 0;  ///< real links, once struck, are measured with this many datagrams each
 };
-/// A partition or a packet fault between the nodes and something else: a dependency, or the clients.
+/// A fault between the nodes and something else: a dependency, or the clients.
 struct RemoteFault {
   std::vector<NodeId> nodes;
-  std::string to;       ///< passes parse_remote (common/remote.h)
+  std::string to;       ///< passes parse_remote (common/remote.h), or is kToResolver
   bool reject = false;  ///< of a partition, as in PartitionFault
-  /// What the packets suffer that come from there. It has no links. None: this is a partition.
+  /// What the packets suffer that come from there. It has no links.
   std::optional<PacketFault> packets = {};
+  std::optional<MessageFault> messages = {};  ///< without this and `packets`, it is a partition
 };
 /// The nodes' disks are slow, full, fail the next sync (which ends the node; removing the fault starts it),
 /// call durable what a power loss takes, or cannot read a record of the log (a node that needs it ends, and

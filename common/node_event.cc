@@ -10,7 +10,7 @@ namespace {
 
 using Kind = NodeEventKind;
 
-constexpr std::array<NodeEventTraits, 17> kKinds = {{
+constexpr std::array<NodeEventTraits, 18> kKinds = {{
     {Kind::kLeaderElected, "leader-elected", "became-leader", false, true},
     {Kind::kLeaderSteppedDown, "leader-stepped-down", "stepped-down", false, true},
     {Kind::kElectionStarted, "election-started", "election-started", false, true},
@@ -28,6 +28,7 @@ constexpr std::array<NodeEventTraits, 17> kKinds = {{
     {Kind::kBeforeSync, "before-sync", "", true, false},
     {Kind::kAfterSync, "after-sync", "", true, false},
     {Kind::kFileCall, "file-call", "", true, true},
+    {Kind::kNetCall, "net-call", "", true, true},
 }};
 
 template <class Test>

@@ -32,7 +32,13 @@ enum class NodeEventKind : std::uint8_t {
   kBeforeSync,   ///< all was handed to the disk, nothing of it is sure
   kAfterSync,    ///< it is sure, and the messages that waited for it are on their way
   kFileCall,     ///< a thread is about to change or sync a file, and is held until the fault is active
+  kNetCall,      ///< likewise, it is about to send
 };
+
+/// The node's agent holds such a call, and tells of it.
+[[nodiscard]] constexpr bool is_held_call(NodeEventKind kind) {
+  return kind == NodeEventKind::kFileCall || kind == NodeEventKind::kNetCall;
+}
 
 struct NodeEventTraits {
   NodeEventKind kind;
@@ -53,7 +59,7 @@ struct NodeEvent {
   NodeId node;
   NodeEventKind kind = NodeEventKind::kLeaderElected;
   std::string role = {};  ///< of the node then, as in its status: leader, follower, candidate, learner
-  /// Of a file call: which of the plan's fault events it is held for, from 1, and the call for the history.
+  /// Of a held call: which of the plan's fault events it is held for, from 1, and the call for the history.
   std::size_t hold = 0;
   Value call = {};
 

@@ -33,6 +33,8 @@ constexpr std::uint32_t kArchitecture = AUDIT_ARCH_AARCH64;
 #endif
 
 constexpr int kNone = FilteredCall::kNone;
+/// Of send_byte. The second flag means nothing to a stream, so no program passes these two.
+constexpr int kOwnSendFlags = MSG_NOSIGNAL | MSG_CONFIRM;
 
 constexpr std::array kCalls = {
     FilteredCall{SYS_write, kWrite, 0},
@@ -48,6 +50,9 @@ constexpr std::array kCalls = {
     FilteredCall{SYS_readv, kRead, 0},
     FilteredCall{SYS_preadv, kRead, 0},
     FilteredCall{SYS_preadv2, kRead, 0},
+    FilteredCall{SYS_sendto, kSend, 0},
+    FilteredCall{SYS_sendmsg, kSend, 0},
+    FilteredCall{SYS_sendmmsg, kSend, 0},
     FilteredCall{SYS_fsync, kSync, 0},
     FilteredCall{SYS_fdatasync, kSync, 0},
     FilteredCall{SYS_ftruncate, kResize, 0},
@@ -89,7 +94,7 @@ constexpr sock_filter skip_unless(int test, std::uint32_t value, std::uint8_t co
   return {static_cast<std::uint16_t>(BPF_JMP | test | BPF_K), 0, count, value};
 }
 
-int load(bool reads) {
+int load(std::string_view wanted) {
   constexpr int kLoad = BPF_LD | BPF_W | BPF_ABS;
   constexpr sock_filter kAllow = statement(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
   constexpr sock_filter kReport = statement(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF);
@@ -103,7 +108,14 @@ int load(bool reads) {
        kAllow,
        statement(kLoad, offsetof(seccomp_data, nr))});
   for (const FilteredCall& call : kCalls) {
-    if (call.kind == kRead && !reads) continue;
+    if (call.kind == kRead && wanted.find(kFilterReads) == std::string_view::npos) continue;
+    if (call.kind == kSend && wanted.find(kFilterSends) == std::string_view::npos) continue;
+    if (call.number == SYS_sendmsg) {
+      // Whoever loads the filter has yet to send its listener away, so nobody would answer that call.
+      add({skip_unless(BPF_JEQ, call.number, 4), statement(kLoad, offsetof(seccomp_data, args) + 16),
+           skip_unless(BPF_JEQ, kOwnSendFlags, 1), kAllow, kReport});
+      continue;
+    }
     if (call.flags == kNone) {
       add({skip_unless(BPF_JEQ, call.number, 1), kReport});
       continue;
@@ -133,17 +145,17 @@ const FilteredCall& filtered_call(std::uint32_t number) {
   return *std::ranges::find(filter::kCalls, number, &FilteredCall::number);
 }
 
-int load_file_call_filter(bool reads) {
-  const int listener = filter::load(reads);
+int load_file_call_filter(std::string_view wanted) {
+  const int listener = filter::load(wanted);
   if (listener >= 0 || errno != EACCES) return listener;
-  return ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 ? filter::load(reads) : -1;
+  return ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 ? filter::load(wanted) : -1;
 }
 
 int try_file_call_filter() {
   const pid_t child = ::fork();
   if (child < 0) return errno;
   // Not _exit, in which a sanitizer may make calls that nobody answers.
-  if (child == 0) ::syscall(SYS_exit_group, load_file_call_filter(false) >= 0 ? 0 : errno);
+  if (child == 0) ::syscall(SYS_exit_group, load_file_call_filter(kFilterChanges) >= 0 ? 0 : errno);
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }
@@ -185,7 +197,7 @@ bool send_byte(int socket, char byte, int descriptor) {
   rights->cmsg_type = SCM_RIGHTS;
   std::memcpy(CMSG_DATA(rights), &descriptor, sizeof descriptor);
   if (descriptor < 0) message.header.msg_controllen = 0;
-  return ::sendmsg(socket, &message.header, MSG_NOSIGNAL) == 1;
+  return ::sendmsg(socket, &message.header, filter::kOwnSendFlags) == 1;
 }
 
 std::optional<ReceivedByte> receive_byte(int socket) {

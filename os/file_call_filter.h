@@ -21,10 +21,12 @@
 
 namespace ordeal::os {
 
-/// In a supervisor's environment: kFilterChanges or kFilterReads. Unset: the node runs without the filter.
+/// In a supervisor's environment: kFilterChanges, and perhaps the other two behind it. Unset: the node runs
+/// without the filter.
 inline constexpr const char* kFileCallsVariable = "ORDEAL_FILE_CALLS";
 inline constexpr std::string_view kFilterChanges = "changes";
-inline constexpr std::string_view kFilterReads = "changes,reads";
+inline constexpr std::string_view kFilterReads = ",reads";
+inline constexpr std::string_view kFilterSends = ",sends";
 
 inline constexpr char kWillListen = 'y';
 inline constexpr char kStopsListening = 'q';
@@ -32,6 +34,7 @@ inline constexpr char kStopsListening = 'q';
 enum class FileCallKind : std::uint8_t {
   kWrite,
   kRead,
+  kSend,  ///< that only a socket takes
   kSync,
   kResize,
   kOpen,  ///< that may create or empty a file
@@ -63,7 +66,7 @@ struct FilteredCall {
 
 /// Filters the calling process. Gives the listener, or -1 with errno set. Without CAP_SYS_ADMIN, the process
 /// can no longer gain privileges. Async-signal-safe.
-[[nodiscard]] int load_file_call_filter(bool reads);
+[[nodiscard]] int load_file_call_filter(std::string_view wanted);
 /// 0, or the errno with which a child process failed to load the filter.
 [[nodiscard]] int try_file_call_filter();
 /// Why the filter could not be loaded, as a clause.

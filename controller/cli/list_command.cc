@@ -95,9 +95,9 @@ std::string node_events() {
       "Events that can trigger a fault, and where they work. See `when` in docs/formats/plan.md.\n\n";
   for (const NodeEventTraits& kind : node_event_kinds())
     text += fmt::format("{:<20} {}\n", kind.name,
-                        kind.kind == NodeEventKind::kFileCall ? "on real nodes"
-                        : kind.on_real_nodes                  ? "everywhere"
-                                                              : "in the simulator");
+                        is_held_call(kind.kind) ? "on real nodes"
+                        : kind.on_real_nodes    ? "everywhere"
+                                                : "in the simulator");
   return text;
 }
 

@@ -113,7 +113,11 @@ std::vector<std::string> file_call_environment(const ClusterOptions& options, bo
        }));
   const bool emulates_power = !own_disk && may_lose_power(plan);
   if (!options.lists_file_calls && !find_file_call_fault(plan) && !may_fill && !emulates_power) return {};
-  return {fmt::format("{}={}", os::kFileCallsVariable, reads ? os::kFilterReads : os::kFilterChanges)};
+  const bool sends = std::ranges::any_of(plan.fault_events, [](const FaultEvent& event) {
+    return event.trigger && event.trigger->kind == NodeEventKind::kNetCall;
+  });
+  return {fmt::format("{}={}{}{}", os::kFileCallsVariable, os::kFilterChanges, reads ? os::kFilterReads : "",
+                      sends ? os::kFilterSends : "")};
 }
 
 std::vector<std::string> agent_command(const NodeSite& site, const AgentFiles& files) {

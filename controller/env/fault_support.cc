@@ -159,8 +159,10 @@ Status FaultSupport::check(std::string_view fault, std::string_view shape) const
 
 std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
   if (const auto event = find_file_call_event(plan); event && !file_calls.ok()) {
-    return PlanProblem{fmt::format("faults.events[{}].when", *event),
-                       "is file-call, which cannot be done here: " + file_calls.error().message};
+    return PlanProblem{
+        fmt::format("faults.events[{}].when", *event),
+        fmt::format("is {}, which cannot be done here: {}",
+                    traits(plan.fault_events[*event].trigger->kind).name, file_calls.error().message)};
   }
   if (const auto fault = find_file_call_fault(plan); fault && !file_calls.ok()) {
     return PlanProblem{
@@ -182,7 +184,7 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
   leave_out_impossible(fitted);
   return find_problem_of_place(
       fitted, [&](const std::string& fault, const std::string& shape) -> std::optional<std::string> {
-        if (find_fault(fault) == nullptr) {
+        if (find_fault(fault, shape) == nullptr) {
           if (runs_commands) return std::nullopt;
           return "faults that system.yaml declares work only with --env local, and without --attach";
         }

@@ -107,8 +107,15 @@ void resolve_remote(const std::vector<Replica>& replicas, std::string& to) {
 void add_network_faults(const std::string& kind, const Dependencies& dependencies,
                         std::vector<FaultRequest>& deck) {
   const bool cuts = fault_traits(kind).kind == FaultKind::kPartition;
+  const bool loses_replies = fault_traits(kind).kind == FaultKind::kRequest;
   for (const auto& [from, to] : dependencies) {
-    FaultRequest request{kind, cuts ? "" : "delay", from == to ? "one" : "all"};
+    FaultRequest request{kind,
+                         cuts            ? ""
+                         : loses_replies ? "lose-reply"
+                                         : "delay",
+                         from == to ? "one" : "all"};
+    // With every reply lost, no caller would get beyond the first step of a transaction.
+    if (loses_replies) request.figures[std::string(kShareKey)] = 300;
     request.role = from;
     request.to = to;
     deck.push_back(request);
@@ -143,7 +150,10 @@ std::optional<PlanProblem> resolve_names(const std::vector<Replica>& replicas, P
     if (auto problem = resolve_text(names, naming)) return problem;
   }
   for (FaultRequest& request : plan.standing_faults) resolve_remote(replicas, request.to);
-  for (FaultEvent& event : plan.fault_events) resolve_remote(replicas, event.request.to);
+  for (FaultEvent& event : plan.fault_events) {
+    resolve_remote(replicas, event.request.to);
+    if (event.trigger) resolve_remote(replicas, event.trigger->send.peer);
+  }
   return std::nullopt;
 }
 
@@ -161,7 +171,7 @@ std::vector<FaultRequest> deck_of(const Plan& plan, const Roles& roles, const De
   std::vector<FaultRequest> deck;
   for (const std::string& kind : random.kinds) {
     const FaultKind drawn = fault_traits(kind).kind;
-    if (drawn == FaultKind::kPartition || drawn == FaultKind::kPackets) {
+    if (drawn == FaultKind::kPartition || drawn == FaultKind::kPackets || drawn == FaultKind::kRequest) {
       add_network_faults(kind, dependencies, deck);
       continue;
     }

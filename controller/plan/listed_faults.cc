@@ -39,7 +39,7 @@ std::optional<ListedFault> find_file_call_fault(const Plan& plan) {
 std::optional<std::size_t> find_file_call_event(const Plan& plan) {
   for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
     const std::optional<FaultTrigger>& trigger = plan.fault_events[i].trigger;
-    if (trigger && trigger->kind == NodeEventKind::kFileCall) return i;
+    if (trigger && is_held_call(trigger->kind)) return i;
   }
   return std::nullopt;
 }

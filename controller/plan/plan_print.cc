@@ -34,6 +34,14 @@ std::string fault_and_target(const FaultRequest& request) {
   std::ranges::transform(request.files, files.begin(), quoted_yaml);
   if (!files.empty()) text += ", files: " + list(files);
   if (request.lasting) text += ", lasting: true";
+  const MessageKeys& keys = request.messages;
+  if (!keys.method.empty()) text += ", method: " + quoted_yaml(keys.method);
+  if (!keys.path.empty()) text += ", path: " + quoted_yaml(keys.path);
+  std::vector<std::string> hosts(keys.names.size());
+  std::ranges::transform(keys.names, hosts.begin(), quoted_yaml);
+  if (!hosts.empty()) text += ", names: " + list(hosts);
+  if (keys.silent) text += ", silent: true";
+  if (keys.reply) text += ", reply: true";
   return text;
 }
 
@@ -55,6 +63,10 @@ std::string event_line(const FaultEvent& event) {
     if (!point.call.empty()) line += ", call: " + point.call;
     if (!point.file.empty()) line += ", file: " + quoted_yaml(point.file);
     if (!point.follows.empty()) line += ", follows: " + quoted_yaml(point.follows);
+    const NetPoint& send = event.trigger->send;
+    if (!send.peer.empty()) line += ", peer: " + quoted_yaml(send.peer);
+    if (!send.begins.empty()) line += ", begins: " + quoted_yaml(send.begins);
+    if (send.unsynced) line += ", unsynced: true";
     if (event.trigger->within) line += ", within: " + print_duration(*event.trigger->within);
     if (event.trigger->skips) line += ", skip: true";
     if (!event.trigger->node.empty()) line += ", node: " + quoted_yaml(event.trigger->node);

@@ -1,5 +1,6 @@
 #include "controller/plan/plan_rules.h"
 
+#include "common/remote.h"
 #include "common/user_text.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
@@ -111,8 +112,11 @@ PlanProblem refused_request(const std::string& path, const FaultRequest& request
 Status check_request(const FaultRequest& written, const Plan& plan) {
   const FaultRequest request = with_example_nodes(written, plan);
   // With a shape or a magnitude, the name is more likely that of a built-in fault, misspelled.
-  const bool own = is_own_fault(plan, request.fault) && request.shape.empty() && request.figures.empty() &&
-                   request.to.empty() && !request.reject && request.files.empty() && !request.lasting;
+  const bool may_be_own = is_own_fault(plan, request.fault) ||
+                          (system_kind(plan).has_folder && fault_traits(request.fault).shares_its_name());
+  const bool own = may_be_own && request.shape.empty() && request.figures.empty() && request.to.empty() &&
+                   !request.reject && request.files.empty() && !request.lasting &&
+                   request.messages == MessageKeys();
   return own ? check_command_fault(request, plan.nodes) : check_fault(request, plan.nodes);
 }
 
@@ -200,12 +204,30 @@ Problem check_random(const RandomFaults& random, const Plan& plan) {
   });
 }
 
+/// Its agent cannot look up a name at each send.
+Problem check_peer(const std::string& peer, const std::string& path, const Plan& plan) {
+  const Result<Remote> remote = parse_remote(peer);
+  if (!remote.ok()) return PlanProblem{path, remote.error().message};
+  const NodeId node = parse_node_name(remote->name);
+  const bool is_known = remote->kind == Remote::Kind::kHost
+                            ? remote->name == kToPeers || (node != kNoNode ? node.value() <= plan.nodes
+                                                                           : system_kind(plan).has_folder)
+                            : remote->kind != Remote::Kind::kService;
+  if (is_known) return std::nullopt;
+  return PlanProblem{
+      path, fmt::format("is '{}'; allowed: clients, peers, a node of n1 to n{}, a role or an address", peer,
+                        plan.nodes)};
+}
+
 Problem check_trigger(const FaultTrigger& trigger, const std::string& path, const Plan& plan) {
   if (Status status = check_trigger_node(trigger, plan.nodes); !status.ok())
     return PlanProblem{path + ".node", status.error().message};
   if (const std::string& call = trigger.point.call; !call.empty()) {
     if (Problem problem = check_name_known(path + ".call", call, {kFileCalls.begin(), kFileCalls.end()}))
       return problem;
+  }
+  if (!trigger.send.peer.empty()) {
+    if (Problem problem = check_peer(trigger.send.peer, path + ".peer", plan)) return problem;
   }
   if (trigger.skips && !trigger.within)
     return PlanProblem{path + ".skip", "skips the rest of 'within'. Add 'within', or remove 'skip'"};

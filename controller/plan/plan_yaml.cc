@@ -181,6 +181,12 @@ std::vector<std::string> read_patterns(const YamlNode& node, const std::string& 
   return patterns;
 }
 
+std::vector<std::string> read_host_names(const YamlNode& node, const std::string& path) {
+  std::vector<std::string> names = node.is_scalar() ? std::vector{node.text} : read_texts(node, path);
+  if (names.empty()) fail(node, fmt::format("{} is empty. Name hosts, or remove it", path));
+  return names;
+}
+
 std::vector<Field> request_fields(FaultRequest& request) {
   std::vector<Field> fields = {text_field("fault", request.fault),
                                text_field("shape", request.shape),
@@ -189,7 +195,12 @@ std::vector<Field> request_fields(FaultRequest& request) {
                                value_field("to", request.to, read_remote),
                                boolean_field("reject", request.reject),
                                value_field("files", request.files, read_patterns),
-                               boolean_field("lasting", request.lasting)};
+                               boolean_field("lasting", request.lasting),
+                               text_field("method", request.messages.method),
+                               text_field("path", request.messages.path),
+                               value_field("names", request.messages.names, read_host_names),
+                               boolean_field("silent", request.messages.silent),
+                               boolean_field("reply", request.messages.reply)};
   for (const Figure& figure : all_figures()) fields.push_back(figure_field(figure, request.figures));
   return fields;
 }
@@ -207,6 +218,9 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
                                text_field("call", trigger.point.call),
                                text_field("file", trigger.point.file),
                                text_field("follows", trigger.point.follows),
+                               value_field("peer", trigger.send.peer, read_remote),
+                               text_field("begins", trigger.send.begins),
+                               boolean_field("unsynced", trigger.send.unsynced),
                                duration_field("for", event.length),
                                duration_field("every", event.every),
                                duration_field("rolling", event.rolling)};
@@ -224,11 +238,18 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
       fail(*member,
            fmt::format("{}.{} applies only to an event with 'when'. Add 'when', or remove it", path, key));
   }
-  for (const char* key : {"call", "file", "follows", "skip"}) {
-    if (const YamlNode* member = node.find(key);
-        member != nullptr && trigger.kind != NodeEventKind::kFileCall)
-      fail(*member, fmt::format("{}.{} applies only to an event with 'when: file-call'", path, key));
-  }
+  const bool at_file = trigger.kind == NodeEventKind::kFileCall;
+  const bool at_send = trigger.kind == NodeEventKind::kNetCall;
+  const auto refuse_unless = [&](bool applies, std::initializer_list<const char*> keys, const char* needed) {
+    for (const char* key : keys) {
+      if (const YamlNode* member = node.find(key); member != nullptr && !applies)
+        fail(*member, fmt::format("{}.{} applies only to an event with {}", path, key, needed));
+    }
+  };
+  refuse_unless(at_file, {"call", "follows"}, "'when: file-call'");
+  refuse_unless(at_file || trigger.send.unsynced, {"file"}, "'when: file-call' or 'unsynced: true'");
+  refuse_unless(at_file || at_send, {"skip"}, "'when: file-call' or 'when: net-call'");
+  refuse_unless(at_send, {"peer", "begins", "unsynced"}, "'when: net-call'");
   if (waits) event.trigger = std::move(trigger);
   return event;
 }

@@ -144,6 +144,7 @@ Status check_powers(const ProtocolRow& protocol, const FaultTrigger& trigger) {
     case NodeEventKind::kBeforeSync:
     case NodeEventKind::kAfterSync:
     case NodeEventKind::kFileCall:
+    case NodeEventKind::kNetCall:
       break;
   }
   const bool role =

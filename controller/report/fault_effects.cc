@@ -55,6 +55,13 @@ std::string downtime_effect(const FaultRecord& fault) {
   return text;
 }
 
+std::string message_effect(const FaultRecord& fault) {
+  const std::uint64_t met = total_of(fault, "messages").value_or(0);
+  return fmt::format("struck {} of {}", count_words(total_of(fault, "struck_messages").value_or(0)),
+                     fault.traits().kind == FaultKind::kDns ? count_words(met, "lookup", "lookups")
+                                                            : count_words(met, "request", "requests"));
+}
+
 /// Completes "the fault ...". None: it had an effect during the load, or nothing was counted.
 std::optional<std::string> why_without_effect(const FaultRecord& fault, Duration load_end) {
   // The probe of these waits until the system meets them, which may be long after the injection.
@@ -62,6 +69,7 @@ std::optional<std::string> why_without_effect(const FaultRecord& fault, Duration
                        total_of(fault, "reset") || total_of(fault, "struck_calls");
   if (const Duration seen = awaited ? fault.probed : fault.began->latest; seen > load_end)
     return fmt::format("was first seen at {}, after the load had ended", moment_words(seen));
+  if (total_of(fault, "struck_messages") == std::uint64_t{0}) return message_effect(fault);
   if (is_idle_on_links(fault)) return "changed none of the system's packets";
   if (times_throttled(fault) == std::uint64_t{0})
     return "never throttled the system, which used less than its share";
@@ -152,6 +160,7 @@ std::string describe_effect(const FaultRecord& fault) {
   if (fault.came_back) return "came back after its heal";
   if (was_forced_to_stop(fault)) return "killed a node that did not stop within its grace period";
   if (!fault.downtimes.empty()) return downtime_effect(fault);
+  if (total_of(fault, "struck_messages")) return message_effect(fault);
   if (const auto packets = total_of(fault, "system_packets"))
     return fmt::format("{} {} of the system's packets",
                        fault.reject                ? "rejected"

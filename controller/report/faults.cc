@@ -274,6 +274,7 @@ std::optional<std::uint64_t> times_throttled(const FaultRecord& fault) {
 
 /// No probe travels to a dependency or the clients, so there a missing count proves nothing either.
 bool is_idle_on_links(const FaultRecord& fault) {
+  if (const auto struck = total_of(fault, "struck_messages")) return *struck == 0;
   const auto packets = total_of(fault, "system_packets");
   return packets ? *packets == 0 : !fault.remote.empty();
 }
@@ -295,6 +296,10 @@ std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
   const std::string manner = fault.reject ? " with reject" : "";
   if (!fault.remote.empty()) {
     const std::string names = fault.nodes.empty() ? "nodes" : node_list_words(fault.nodes);
+    if (fault.traits().kind == FaultKind::kDns) return fmt::format("{} {}", fault.shape, names);
+    if (fault.traits().kind == FaultKind::kRequest)
+      return fault.remote == "clients" ? fmt::format("{} clients→{}", fault.shape, names)
+                                       : fmt::format("{} {}→{}", fault.shape, names, fault.remote);
     return fault.traits().cuts_links ? fmt::format("{} | {}{}", names, fault.remote, manner)
                                      : fmt::format("{} {}→{}", fault.shape, fault.remote, names);
   }

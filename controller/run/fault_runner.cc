@@ -97,7 +97,8 @@ void FaultRunner::run_due(MonotonicTime now, const ClusterView& cluster, RunOutp
     for (DueFault& due : schedule_->take(now - load_start_)) {
       std::string& target = due.request.target;
       const bool needs_leader = target == "leader" || target == "follower";
-      if (due.random && needs_leader && may_lack_leader_ && find_fault(due.request.fault) != nullptr)
+      if (due.random && needs_leader && may_lack_leader_ &&
+          find_fault(due.request.fault, due.request.shape) != nullptr)
         target = "one";
       waiting_.push_back({std::move(due), now, now + kChooseGiveUp});
     }
@@ -230,7 +231,7 @@ Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster) 
       due.request.role.empty() ? due.request
                                : aim_at_role(due.request, system_.roles.at(due.request.role), cluster, rng_);
   if (!request.ok()) return request.error();
-  const Fault* policy = find_fault(request->fault);
+  const Fault* policy = find_fault(request->fault, request->shape);
   Result<FaultSpec> spec = policy != nullptr ? policy->choose(*request, cluster, rng_)
                                              : choose_command_fault(*request, cluster, rng_);
   if (!spec.ok()) return spec;

@@ -41,6 +41,8 @@ struct FaultRole {
     case FaultKind::kMembers:
     case FaultKind::kMemory:
     case FaultKind::kDeletePod:
+    case FaultKind::kRequest:
+    case FaultKind::kDns:
     case FaultKind::kUnknown:
       break;
   }

@@ -61,10 +61,13 @@ Repertoire repertoire_of(const Plan& base, const env::SearchScope& scope, const 
   RandomFaults random = *default_plan().random_faults;
   random.targets = {"leader", "leader", "follower", "one", "minority", "majority", "all"};
   std::vector<std::string> kinds;
-  for (const FaultTraits& kind : fault_table()) kinds.emplace_back(kind.name);
+  for (const FaultTraits& kind : fault_table()) {
+    // They need a choice of requests or names, and a stored search must go on with the faults that it had.
+    if (!kind.shares_its_name()) kinds.emplace_back(kind.name);
+  }
   for (const auto& [name, target] : scope.own_faults) {
     kinds.push_back(name);
-    if (!target.empty()) random.own_targets[name] = target;
+    if (!target.empty() || fault_traits(name).shares_its_name()) random.own_targets[name] = target;
   }
   std::vector<std::string> impossible;
   for (const std::string& kind : kinds) {

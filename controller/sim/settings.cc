@@ -93,9 +93,9 @@ Result<Settings> Settings::read(const Plan& plan) {
         "The simulator runs only Ordeal's built-in protocols. Test an external system with `ordeal run`.");
   if (const auto event = find_file_call_event(plan)) {
     return invalid_argument(
-        fmt::format("faults.events[{}].when is file-call, but simulated nodes have no files. "
+        fmt::format("faults.events[{}].when is {}, but simulated nodes have no files or sockets. "
                     "Use before-sync, or `ordeal run`",
-                    *event));
+                    *event, traits(plan.fault_events[*event].trigger->kind).name));
   }
   Settings settings;
   if (Status status = check_simulated(plan); !status.ok()) return status.error();

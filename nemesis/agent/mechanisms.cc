@@ -3,6 +3,7 @@
 #include "nemesis/agent/damage.h"
 #include "nemesis/agent/links/links.h"
 #include "nemesis/agent/memory_limit.h"
+#include "nemesis/agent/messages/message_faults.h"
 #include "nemesis/agent/partitions.h"
 #include "nemesis/agent/program_faults.h"
 #include "nemesis/agent/remotes/remote_cuts.h"
@@ -107,6 +108,18 @@ std::unique_ptr<Mechanism> make_links(const Options& options, const Capabilities
                    remote_rule_settings(options, capabilities)));
 }
 
+std::unique_ptr<Mechanism> make_message_faults(const Options& options, const Capabilities& capabilities,
+                                               const Mechanism& links) {
+  Status possible = links.kinds().front().possible;
+  if (possible && capabilities.uses_nft)
+    possible =
+        Error{ErrorCode::kUnsupported, "it needs iptables, and Ordeal has to use nftables on this machine"};
+  std::vector<Family> families = possible ? filtered_families(capabilities) : std::vector<Family>();
+  return std::make_unique<MessageFaults>(std::move(families), remote_rule_settings(options, capabilities),
+                                         std::move(possible),
+                                         capabilities.is_whole_machine || !options.ssh_ports.empty());
+}
+
 std::unique_ptr<Mechanism> make_request_resets(const Options& options, const Capabilities& capabilities) {
   Status possible;
   if (const Capability& expiry = capabilities.at(kKernelExpiry); !expiry.available)
@@ -199,6 +212,7 @@ Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilit
     all.push_back(std::make_unique<TargetFaults>(options.target));
     all.push_back(make_request_resets(options, capabilities));
     all.push_back(make_remote_cuts(options, capabilities, *all.front()));
+    all.push_back(make_message_faults(options, capabilities, *all[1]));
     return all;
   }
   const Status shim = find_shim(options);
@@ -213,6 +227,7 @@ Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilit
   all.push_back(std::make_unique<MemoryLimit>(Replica(options.pid_file)));
   all.push_back(make_request_resets(options, capabilities));
   all.push_back(make_remote_cuts(options, capabilities, *all.front()));
+  all.push_back(make_message_faults(options, capabilities, *all[1]));
   return all;
 }
 

@@ -9,6 +9,7 @@
 #include "nemesis/faults/kill.h"
 #include "nemesis/faults/members.h"
 #include "nemesis/faults/memory.h"
+#include "nemesis/faults/messages.h"
 #include "nemesis/faults/packets.h"
 #include "nemesis/faults/partition.h"
 #include "nemesis/faults/pause.h"
@@ -41,10 +42,12 @@ const std::array<const Fault*, kFaultKindCount>& all_faults() {
   static const Shutdown shutdown;
   static const MemoryQuota memory;
   static const DeletePod delete_pod;
+  static const Request request;
+  static const Dns dns;
   // The size is deduced, so a kind without a policy does not match the return type.
   static const auto all =
       std::to_array<const Fault*>({&partition, &kill, &pause, &power, &clock, &packets, &disk, &cpu, &gray,
-                                   &transfer, &members, &shutdown, &memory, &delete_pod});
+                                   &transfer, &members, &shutdown, &memory, &delete_pod, &request, &dns});
   return all;
 }
 
@@ -61,6 +64,10 @@ const Fault* find_fault(std::string_view name) {
     if (fault->name() == name) return fault;
   }
   return nullptr;
+}
+
+const Fault* find_fault(std::string_view name, std::string_view shape) {
+  return shape.empty() && fault_traits(name).shares_its_name() ? nullptr : find_fault(name);
 }
 
 std::vector<std::string_view> shapes_drawn(FaultKind kind) {
@@ -90,6 +97,7 @@ Status check_fault(const FaultRequest& request, std::uint32_t nodes) {
     if (!figures.ok()) return figures;
     if (Status remote = check_to_and_reject(request, nodes); !remote.ok()) return remote;
     if (Status files = check_files_and_lasting(request); !files.ok()) return files;
+    if (Status keys = check_message_keys(request); !keys.ok()) return keys;
     if (!targets_clients(request.target)) return fault->check(request, nodes);
     const auto of_client = make_client_fault(request, nodes);
     return of_client.ok() ? Status() : of_client.error();

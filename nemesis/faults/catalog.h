@@ -13,6 +13,8 @@ namespace ordeal {
 [[nodiscard]] std::vector<std::string_view> fault_names();
 /// Null when there is no such fault. Lives for ever.
 [[nodiscard]] const Fault* find_fault(std::string_view name);
+/// Null also if only a system's own fault can be meant.
+[[nodiscard]] const Fault* find_fault(std::string_view name, std::string_view shape);
 /// The shapes that random faults pick from. A kind that takes no shape has one empty name.
 [[nodiscard]] std::vector<std::string_view> shapes_drawn(FaultKind kind);
 /// Every magnitude that some fault takes, each key once: the keys of an event.

@@ -94,6 +94,9 @@ struct Describe {
     return fmt::format("packets on {} links:{}", fault.links.size(), impairments(fault));
   }
   std::string operator()(const RemoteFault& fault) const {
+    if (fault.messages)
+      return fmt::format("{} {} between {} and {}", fault.messages->kind(), fault.messages->shape,
+                         names(fault.nodes), fault.to);
     if (fault.packets)
       return fmt::format("packets from {} to {}:{}", fault.to, names(fault.nodes),
                          impairments(*fault.packets));

@@ -34,6 +34,7 @@ struct FaultRequest {
   std::vector<std::string> files = {};  ///< patterns of the files to damage
   bool lasting = false;                 ///< flipped bits are not put back
   std::string role = {};                ///< the target is chosen among the nodes of this role (targets.h)
+  MessageKeys messages = {};
 
   friend bool operator==(const FaultRequest&, const FaultRequest&) = default;
 };

@@ -37,6 +37,8 @@ bool is_number_or_random(std::string_view word) {
   return word.size() >= 6 && changes >= 3;
 }
 
+}  // namespace
+
 bool fits_pattern(std::string_view wanted, std::string_view seen) {
   std::size_t star = wanted.find('*');
   if (star == std::string_view::npos) return wanted == seen;
@@ -51,8 +53,6 @@ bool fits_pattern(std::string_view wanted, std::string_view seen) {
   }
   return seen.ends_with(wanted);
 }
-
-}  // namespace
 
 std::string file_pattern(std::string_view path) {
   std::string pattern;

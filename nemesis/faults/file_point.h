@@ -34,6 +34,8 @@ struct FilePoint {
 };
 void json_fields(JsonFields& json, FilePoint& point);
 
+/// `*` in `wanted` matches any text.
+[[nodiscard]] bool fits_pattern(std::string_view wanted, std::string_view seen);
 /// The path with `#` in place of numbers and of words that look random.
 [[nodiscard]] std::string file_pattern(std::string_view path);
 

@@ -22,8 +22,8 @@ Status check_to_and_reject(const FaultRequest& request, std::uint32_t nodes) {
   const FaultKind kind = fault_traits(request.fault).kind;
   if (request.reject && kind != FaultKind::kPartition)
     return invalid_argument("only a partition takes `reject`");
-  if (kind != FaultKind::kPartition && kind != FaultKind::kPackets)
-    return invalid_argument("only partition and packets take `to`");
+  if (kind != FaultKind::kPartition && kind != FaultKind::kPackets && kind != FaultKind::kRequest)
+    return invalid_argument("only partition, packets and request take `to`");
   if (targets_clients(request.target))
     return invalid_argument(
         fmt::format("the target {} takes neither `to` nor `reject`. To cut nodes off from the clients, "

@@ -1,6 +1,6 @@
 #pragma once
-// The policy of `partition` and `packets` with `to`. The fault is then between the target's nodes and a
-// dependency or the clients (common/remote.h), and the links between nodes stay as they are.
+// The policy of `partition`, `packets` and `request` with `to`. The fault is then between the target's nodes
+// and a dependency or the clients (common/remote.h), and the links between nodes stay as they are.
 
 #include "nemesis/faults/fault.h"
 

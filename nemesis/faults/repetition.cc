@@ -47,7 +47,8 @@ Status check_rolling(const FaultEvent& event, Duration time_limit, std::uint32_t
   const Duration end = event.at + event.length * steps + *event.rolling * (steps - 1);
   const FaultRequest step = first_step(event, nodes).request;
   if (end <= time_limit)
-    return find_fault(step.fault) != nullptr ? check_fault(step, nodes) : check_command_fault(step, nodes);
+    return find_fault(step.fault, step.shape) != nullptr ? check_fault(step, nodes)
+                                                         : check_command_fault(step, nodes);
   return invalid_argument(fmt::format("its {} steps last until at least {}, which is beyond time_limit {}",
                                       steps, print_duration(end), print_duration(time_limit)));
 }

@@ -26,7 +26,7 @@ Duration between(Duration low, Duration high, Rng& rng) {
 
 std::vector<FaultRequest> fitting_commands(const RandomFaults& random, const std::string& kind,
                                            std::uint32_t nodes) {
-  if (const auto own = random.own_targets.find(kind); own != random.own_targets.end())
+  if (const auto own = random.own_targets.find(kind); own != random.own_targets.end() && !own->second.empty())
     return {FaultRequest{kind, "", own->second}};
   std::vector<FaultRequest> requests;
   for (const std::string& target : random.targets) {
@@ -40,7 +40,8 @@ std::vector<FaultRequest> fitting_commands(const RandomFaults& random, const std
 
 std::vector<FaultRequest> fitting_requests(const RandomFaults& random, std::string_view kind,
                                            std::uint32_t nodes) {
-  if (find_fault(kind) == nullptr) return fitting_commands(random, std::string(kind), nodes);
+  if (find_fault(kind) == nullptr || random.own_targets.contains(std::string(kind)))
+    return fitting_commands(random, std::string(kind), nodes);
   std::vector<std::string> shapes = random.shapes;
   if (const FaultKind drawn = fault_traits(kind).kind; drawn != FaultKind::kPartition) {
     const auto known = shapes_drawn(drawn);

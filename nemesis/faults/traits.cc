@@ -89,6 +89,19 @@ constexpr std::array kMemoryShapes{
 constexpr std::array kDeletePodShapes{
     ShapeTraits{"", kOnAttachedPods, kRandom, kStops, "down"},
 };
+constexpr std::array kRequestShapes{
+    ShapeTraits{"lose-reply", kOnRealNodes, kRandom, kKeepsRunning, "losing replies"},
+    ShapeTraits{"status", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{"delay", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{"repeat", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{"hold", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+};
+constexpr std::array kDnsShapes{
+    ShapeTraits{"fail", kOnRealNodes, kRandom, kKeepsRunning, "unable to look up names"},
+    ShapeTraits{"not-found", kOnRealNodes, kOnRequest, kKeepsRunning, "unable to look up names"},
+    ShapeTraits{"timeout", kOnRealNodes, kRandom, kKeepsRunning, "unable to look up names"},
+    ShapeTraits{"delay", kOnRealNodes, kRandom, kKeepsRunning, ""},
+};
 constexpr std::array kUnknownShapes{
     ShapeTraits{"", kNowhere, kOnRequest, kKeepsRunning, ""},
 };
@@ -275,6 +288,32 @@ constexpr std::array kAll{
         .loses_unsynced = false,
         .can_be_gray = true,
         .after_restart = "had restarted",
+    },
+    FaultTraits{
+        .kind = FaultKind::kRequest,
+        .name = "request",
+        .shapes = kRequestShapes,
+        .needs = kNothing,
+        .needs_shim = false,
+        .lasts = true,
+        .cuts_links = false,
+        .may_fill_disk = false,
+        .loses_unsynced = false,
+        .can_be_gray = true,
+        .after_restart = "",
+    },
+    FaultTraits{
+        .kind = FaultKind::kDns,
+        .name = "dns",
+        .shapes = kDnsShapes,
+        .needs = kNothing,
+        .needs_shim = false,
+        .lasts = true,
+        .cuts_links = false,
+        .may_fill_disk = false,
+        .loses_unsynced = false,
+        .can_be_gray = true,
+        .after_restart = "",
     },
     FaultTraits{
         .kind = FaultKind::kUnknown,

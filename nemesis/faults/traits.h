@@ -28,6 +28,8 @@ enum class FaultKind : std::uint8_t {
   kShutdown,
   kMemory,
   kDeletePod,
+  kRequest,
+  kDns,
   kUnknown,  ///< any other name, such as one in another tool's history; must stay last
 };
 inline constexpr auto kFaultKindCount = static_cast<std::size_t>(FaultKind::kUnknown);
@@ -101,6 +103,10 @@ struct FaultTraits {
 
   [[nodiscard]] bool is_only_for_attached_pods() const {
     return shapes.front().runs == FaultRuns::kOnAttachedPods;
+  }
+  /// Systems could declare a fault of this name before it was built in. Without a shape, it is still theirs.
+  [[nodiscard]] bool shares_its_name() const {
+    return kind == FaultKind::kRequest || kind == FaultKind::kDns;
   }
   /// Null if the kind has no such shape. An empty name finds the first.
   [[nodiscard]] const ShapeTraits* find_shape(std::string_view shape_name) const;

@@ -55,6 +55,8 @@ std::string describe(const FaultTrigger& trigger) {
   for (const std::string& part : {trigger.point.call, trigger.point.file})
     text += part.empty() ? "" : " " + part;
   if (!trigger.point.follows.empty()) text += " after " + trigger.point.follows;
+  if (!trigger.send.peer.empty()) text += " to " + trigger.send.peer;
+  if (trigger.send.unsynced) text += " with unsynced data";
   if (!trigger.node.empty()) text += " at " + trigger.node;
   if (trigger.count > 1) text += fmt::format(", occurrence {}", trigger.count);
   return text;

@@ -14,6 +14,16 @@
 
 namespace ordeal {
 
+/// A send of a node. An empty member matches everything.
+struct NetPoint {
+  std::string peer;    ///< clients, peers, a node, a role or an address, with or without a port
+  std::string begins;  ///< a pattern of its first bytes
+  /// It is sent while the node has unsynced data in the trigger's files. The node's syncs are held instead.
+  bool unsynced = false;
+
+  friend bool operator==(const NetPoint&, const NetPoint&) = default;
+};
+
 struct FaultTrigger {
   NodeEventKind kind = NodeEventKind::kLeaderElected;
   /// Whose events count: leader, follower, candidate, learner, or names "n1,n3"; empty: everybody's.
@@ -23,6 +33,7 @@ struct FaultTrigger {
   std::optional<Duration> within = {};  ///< events later than this after the fault's `at` do not count
   bool skips = false;    ///< once the event has come, the plan's clock jumps to the end of `within`
   FilePoint point = {};  ///< of a file call
+  NetPoint send = {};    ///< of a net call
 
   [[nodiscard]] bool matches(const NodeEvent& event) const;
   /// Whether an event counts at this time, if the fault's `at` is `from`.

@@ -61,12 +61,12 @@ void stand_by(const os::Fd& agent, const os::Fd& listener, const os::Fd& replica
 void submit_file_calls(const std::string& pid_file) {
   const char* wanted = std::getenv(os::kFileCallsVariable);
   if (wanted == nullptr) return;
-  const bool reads = wanted == os::kFilterReads;
+  const std::string calls = wanted;
   unsetenv(os::kFileCallsVariable);  // The node's program may be a supervisor too.
   const os::Fd agent = connect_to_agent(pid_file);
   if (!os::receive_byte(agent.get())) return;
   const os::Fd replica(static_cast<int>(syscall(SYS_pidfd_open, getpid(), 0)));
-  const os::Fd listener(replica.open() ? os::load_file_call_filter(reads) : -1);
+  const os::Fd listener(replica.open() ? os::load_file_call_filter(calls) : -1);
   // Ignored: the standby sees that the agent is gone.
   static_cast<void>(
       os::send_byte(agent.get(), static_cast<char>(listener.open() ? 0 : errno), listener.get()));

@@ -36,7 +36,9 @@ Result<FaultSupport> ask_attached_faults(const std::string& programs) {
   auto support = ask_agent_container(programs);
   if (!support.ok()) return support;
   for (auto& [name, kind] : support->kinds) {
-    if (name == "partition" || name == "packets" || name == "dependency" || name == "reject") continue;
+    if (name == "partition" || name == "packets" || name == "dependency" || name == "reject" ||
+        name == "request" || name == "dns")
+      continue;
     kind = {false, "it only works on nodes that Ordeal started, for example with --env docker", {}};
   }
   support->file_calls = FaultSupport().file_calls;

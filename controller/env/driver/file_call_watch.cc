@@ -1,5 +1,6 @@
 #include "controller/env/driver/file_call_watch.h"
 
+#include "common/remote.h"
 #include "controller/env/wire/agent_wire.h"
 #include "os/clocks.h"
 
@@ -29,7 +30,7 @@ FileCallWatch::FileCallWatch(const std::vector<FaultEvent>& events, PathMask mas
       tell_(std::move(tell)),
       lease_(kHoldMax) {
   for (std::size_t i = 0; i < events.size(); ++i) {
-    if (!events[i].trigger || events[i].trigger->kind != NodeEventKind::kFileCall) continue;
+    if (!events[i].trigger || !is_held_call(events[i].trigger->kind)) continue;
     holds_.push_back({i + 1, events[i]});
     // The agents' own limit is for a controller that has died, so it must come later than ours.
     lease_ = std::max(lease_, events[i].trigger->after + kHoldMax * 2);
@@ -53,18 +54,48 @@ void FileCallWatch::observe(const NodeObservation& observation) {
 bool FileCallWatch::is_armed(const Hold& hold, NodeId node, MonotonicTime now) const {
   const FaultTrigger& trigger = *hold.event.trigger;
   return !hold.until && trigger.is_armed(hold.event.at, elapsed(now)) &&
-         trigger.matches({node, NodeEventKind::kFileCall, nodes_.at(node).role});
+         trigger.matches({node, trigger.kind, nodes_.at(node).role});
 }
 
-std::vector<FilePoint> FileCallWatch::points_of(NodeId node, MonotonicTime now) const {
-  if (std::ranges::any_of(holds_, &Hold::holds_all)) return {FilePoint()};
+WantedSend FileCallWatch::send_of(const Hold& hold) const {
+  const FaultTrigger& trigger = *hold.event.trigger;
+  WantedSend send{hold.number, {}, false, trigger.send.begins, trigger.send.unsynced, trigger.point.file};
+  send.any_peer = trigger.send.peer.empty() && !send.unsynced;
+  if (send.any_peer) return send;
+  const Remote peer = parse_remote(trigger.send.peer.empty() ? "clients" : trigger.send.peer).value();
+  send.clients = peer.kind == Remote::Kind::kClients;
+  if (peer.kind == Remote::Kind::kAddress) send.addresses.push_back(with_port(peer.name, peer.port));
+  const auto role = cluster_.roles().find(peer.name);
+  const bool is_role = role != cluster_.roles().end();
+  for (const Endpoint& each : cluster_.endpoints()) {
+    const bool is_named = is_role
+                              ? std::ranges::count(role->second, each.node) > 0
+                              : send.clients || peer.name == kToPeers || peer.name == node_name(each.node);
+    if (!is_named || each.client) continue;
+    for (const std::string& address : each.addresses())
+      send.addresses.push_back(with_port(address, peer.port));
+  }
+  for (const std::string& address :
+       is_role ? cluster_.service_addresses(peer.name) : std::vector<std::string>())
+    send.addresses.push_back(with_port(address, peer.port));
+  return send;
+}
+
+FileCallWatch::Points FileCallWatch::points_of(NodeId node, MonotonicTime now) const {
+  if (std::ranges::any_of(holds_, &Hold::holds_all)) return {{FilePoint()}, {}};
   std::vector<FilePoint> points;
+  std::vector<WantedSend> sends;
   for (const Hold& hold : holds_) {
-    if (is_armed(hold, node, now)) points.push_back(hold.event.trigger->point);
+    if (!is_armed(hold, node, now)) continue;
+    if (hold.event.trigger->kind == NodeEventKind::kNetCall) {
+      sends.push_back(send_of(hold));
+    } else {
+      points.push_back(hold.event.trigger->point);
+    }
   }
   std::ranges::sort(points);
   points.erase(std::unique(points.begin(), points.end()), points.end());
-  return points;
+  return {std::move(points), std::move(sends)};
 }
 
 void FileCallWatch::run_due(MonotonicTime now) {
@@ -74,7 +105,7 @@ void FileCallWatch::run_due(MonotonicTime now) {
   release_if([now](const Hold& hold) { return hold.until && now >= *hold.until; });
   for (auto& [id, node] : nodes_) {
     if (node.is_being_told) continue;
-    std::vector<FilePoint> points = points_of(id, now);
+    Points points = points_of(id, now);
     if (points != node.told || !node.to_release.empty()) flows_.start(tell_agent(id, std::move(points)));
   }
 }
@@ -89,13 +120,14 @@ std::optional<MonotonicTime> FileCallWatch::next_due() const {
   return next;
 }
 
-Async<Nothing> FileCallWatch::tell_agent(NodeId id, std::vector<FilePoint> points) {
+Async<Nothing> FileCallWatch::tell_agent(NodeId id, Points points) {
   Node& node = nodes_.at(id);
   node.is_being_told = true;
   const std::vector<std::int64_t> released = std::exchange(node.to_release, {});
   std::vector<HttpRequest> requests;
-  requests.push_back(to_listener(cluster_, id, "PUT", "/file-calls",
-                                 holds_body(os::monotonic_now() - *load_start_, lease_, points, released)));
+  requests.push_back(to_listener(
+      cluster_, id, "PUT", "/file-calls",
+      holds_body(os::monotonic_now() - *load_start_, lease_, points.first, points.second, released)));
   const std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
   if (answers[0].answered && answers[0].status == 200) {
     node.told = std::move(points);
@@ -130,13 +162,15 @@ bool FileCallWatch::keep(NodeId node, HeldCall call) {
   for (Hold& hold : holds_) {
     const FaultTrigger& trigger = *hold.event.trigger;
     if (!hold.holds_all()) {
-      if (!is_armed(hold, node, now) || !trigger.point.matches(call.point) || ++hold.seen < trigger.count)
-        continue;
+      const bool matches = trigger.kind == NodeEventKind::kNetCall
+                               ? call.event == hold.number
+                               : call.event == 0 && trigger.point.matches(call.point);
+      if (!is_armed(hold, node, now) || !matches || ++hold.seen < trigger.count) continue;
       skipped_ = skipped_ + trigger.time_skipped(hold.event.at, elapsed(now));
       hold.until = now + trigger.after + kHoldMax;
       call.described.emplace("node", node_name(node));
       call.described.emplace("event", static_cast<std::int64_t>(hold.number - 1));
-      tell_({node, NodeEventKind::kFileCall, nodes_.at(node).role, hold.number, std::move(call.described)});
+      tell_({node, trigger.kind, nodes_.at(node).role, hold.number, std::move(call.described)});
     }
     hold.calls.emplace_back(node, call.hold);
     return true;

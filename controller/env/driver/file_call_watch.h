@@ -1,7 +1,7 @@
 #pragma once
-// Waits for the file calls of a plan's triggers, on all nodes together. Each agent holds the calls at the
-// points that are armed, and reports them. This counts them, and releases all but the one that a fault waits
-// for. Nothing here blocks.
+// Waits for the file calls and net calls of a plan's triggers, on all nodes together. Each agent holds the
+// calls at the points that are armed, and reports them. This counts them, and releases all but the one that a
+// fault waits for. Nothing here blocks.
 
 #include "common/environment.h"
 #include "common/node_event.h"
@@ -37,9 +37,10 @@ class FileCallWatch {
   [[nodiscard]] std::optional<MonotonicTime> next_due() const;
 
  private:
+  using Points = std::pair<std::vector<FilePoint>, std::vector<WantedSend>>;
   struct Node {
     std::string role = {};
-    std::optional<std::vector<FilePoint>> told = {};  ///< the points that its agent has; none: unknown
+    std::optional<Points> told = {};  ///< the points that its agent has; none: unknown
     std::vector<std::int64_t> to_release = {};
     bool is_being_told = false;
   };
@@ -56,12 +57,13 @@ class FileCallWatch {
 
   [[nodiscard]] Duration elapsed(MonotonicTime now) const { return now - *load_start_ + skipped_; }
   [[nodiscard]] bool is_armed(const Hold& hold, NodeId node, MonotonicTime now) const;
-  [[nodiscard]] std::vector<FilePoint> points_of(NodeId node, MonotonicTime now) const;
+  [[nodiscard]] WantedSend send_of(const Hold& hold) const;
+  [[nodiscard]] Points points_of(NodeId node, MonotonicTime now) const;
   /// True: the call stays held.
   [[nodiscard]] bool keep(NodeId node, HeldCall call);
   void release_if(const std::function<bool(const Hold&)>& which);
   Async<Nothing> listen(NodeId node);
-  Async<Nothing> tell_agent(NodeId node, std::vector<FilePoint> points);
+  Async<Nothing> tell_agent(NodeId node, Points points);
 
   const PathMask mask_;
   const Cluster& cluster_;

@@ -109,7 +109,8 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
     co_return declined;
   }
   auto bodies = fault_bodies(verb.spec, kLease);
-  if (const auto* remote = std::get_if<RemoteFault>(&verb.spec))
+  if (const auto* remote = std::get_if<RemoteFault>(&verb.spec);
+      remote != nullptr && remote->to != kToResolver)
     bodies = co_await prepare_remote(fault, *remote);
   if (!bodies.ok()) co_return failed(bodies.error(), os::monotonic_now());
   std::vector<NodeId> nodes;

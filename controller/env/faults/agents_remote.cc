@@ -31,7 +31,13 @@ Async<Result<std::map<NodeId, std::string>>> Agents::prepare_remote(FaultId id, 
   const Remote remote = parse_remote(fault.to).value();  // The plan was checked.
   std::vector<NodeId> present = fault.nodes;
   std::erase_if(present, [this](NodeId node) { return presence_.at(node).absent; });
-  Result<Addresses> found = co_await find_remote(remote, std::move(present));
+  const bool to_peers = fault.messages && remote.name == kToPeers && !roles_.contains(remote.name);
+  Result<Addresses> found = Addresses();
+  if (!to_peers) found = co_await find_remote(remote, std::move(present));
+  for (const Endpoint& each : endpoints_) {
+    if (!to_peers || each.client) continue;
+    for (const std::string& address : each.addresses()) found->insert(with_port(address, remote.port));
+  }
   if (faults_.erase(id) == 0) co_return without_address(kHealedMeanwhile);
   if (!found.ok()) co_return without_address(found.error().message);
   if (found->empty()) co_return without_address(fmt::format("found no address for {}", fault.to));
@@ -39,7 +45,7 @@ Async<Result<std::map<NodeId, std::string>>> Agents::prepare_remote(FaultId id, 
     if (const Result<Remote> usable = parse_remote(address); !usable.ok())
       co_return without_address(fmt::format("{}: {}", fault.to, usable.error().message));
   }
-  if (remote.kind != Remote::Kind::kAddress && !roles_.contains(remote.name) && events_.note)
+  if (remote.kind != Remote::Kind::kAddress && !roles_.contains(remote.name) && !to_peers && events_.note)
     events_.note(fmt::format("addresses of {}: {}", fault.to, fmt::join(*found, ", ")));
   co_return remote_bodies(fault, *found, remote.kind == Remote::Kind::kClients, kLease);
 }
@@ -143,7 +149,8 @@ Async<Result<Agents::Addresses>> Agents::find_clients(std::vector<NodeId> nodes)
 bool Agents::is_hidden_from_clients(NodeId node) const {
   return std::ranges::any_of(faults_, [&](const auto& entry) {
     const auto* remote = std::get_if<RemoteFault>(&entry.second.spec);
-    return remote != nullptr && parse_remote(remote->to)->kind == Remote::Kind::kClients &&
+    return remote != nullptr && remote->to != kToResolver &&
+           parse_remote(remote->to)->kind == Remote::Kind::kClients &&
            std::ranges::count(remote->nodes, node) > 0;
   });
 }

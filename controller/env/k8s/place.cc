@@ -44,7 +44,7 @@ Status check_image_given(const Settings& settings) {
 FaultSupport support_of_own_pods() {
   FaultSupport support;
   for (const char* kind : {"partition", "packets", "kill", "pause", "clock", "cpu", "disk", "flip", "damage",
-                           "power", "dependency", "reject"})
+                           "power", "dependency", "reject", "request", "dns"})
     support.kinds[kind] = {
         true, "if the Kubernetes nodes support it. Ordeal asks the agents before the load starts", {}};
   support.file_calls = Status();

@@ -246,6 +246,9 @@ FaultSupport support_of(const Target& target) {
     }
   }
   for (const char* kind : {"dependency", "reject"}) support.kinds[kind].available = true;
+  for (const char* kind : {"request", "dns"})
+    support.kinds[kind] = {
+        target.may_duplicate, target.may_duplicate ? "" : "a policy of the cluster refuses NET_RAW", {}};
   for (const char* kind : {"clock", "cpu", "disk", "flip", "damage", "power"})
     support.kinds[kind].detail = "it only works on nodes that Ordeal started (--env k8s)";
   const std::string back_off =
@@ -317,9 +320,14 @@ bool duplicates_packets(const Plan& plan) {
   const auto is_packets = [](const std::string& name) {
     return fault_traits(name).kind == FaultKind::kPackets;
   };
-  if (plan.random_faults && std::ranges::any_of(plan.random_faults->kinds, is_packets)) return true;
+  const auto forges = [](const std::string& name) {
+    return fault_traits(name).kind == FaultKind::kRequest || fault_traits(name).kind == FaultKind::kDns;
+  };
+  if (plan.random_faults && (std::ranges::any_of(plan.random_faults->kinds, is_packets) ||
+                             std::ranges::any_of(plan.random_faults->kinds, forges)))
+    return true;
   const auto duplicates = [&](const FaultRequest& request) {
-    return is_packets(request.fault) && request.shape == "duplicate";
+    return (is_packets(request.fault) && request.shape == "duplicate") || forges(request.fault);
   };
   return std::ranges::any_of(plan.standing_faults, duplicates) ||
          std::ranges::any_of(plan.fault_events, duplicates, &FaultEvent::request);

@@ -80,6 +80,20 @@ json::object damage_body(const DiskFault& fault) {
   return body;
 }
 
+json::object messages_body(const MessageFault& fault) {
+  const MessageKeys& keys = fault.keys;
+  json::object body{{"kind", fault.kind()}, {"shape", fault.shape}, {"share_ppm", ppm_of(fault.share)}};
+  put_figure(body, "calls_max", static_cast<std::int64_t>(fault.calls_max));
+  put_figure(body, "delay_us", fault.delay.us());
+  put_figure(body, "status", fault.status);
+  if (!keys.method.empty()) body["method"] = keys.method;
+  if (!keys.path.empty()) body["path"] = keys.path;
+  if (!keys.names.empty()) body["names"] = json::array(keys.names.begin(), keys.names.end());
+  if (keys.silent) body["silent"] = true;
+  if (keys.reply) body["reply"] = true;
+  return body;
+}
+
 std::string reject_body(const std::vector<NodeId>& from, Duration lease) {
   return json::serialize(json::object{{"kind", "reject"}, {"from", names_of(from)}, {"ttl_ms", lease.ms()}});
 }
@@ -159,7 +173,9 @@ struct BodiesOf {
                                      ? json::object{{"kind", "requests"}, {"share_percent", ppm / 10'000}}
                                      : json::object{{"kind", "requests"}, {"share_ppm", ppm}});
   }
-  Result<Bodies> operator()(const RemoteFault&) const {
+  Result<Bodies> operator()(const RemoteFault& fault) const {
+    if (fault.messages && fault.messages->of_lookups)
+      return seeded_for(fault.nodes, messages_body(*fault.messages), fault.messages->seed);
     return no_mechanism("dependency, without addresses");
   }
   Result<Bodies> operator()(const CommandFault& fault) const { return no_mechanism(fault.name); }
@@ -243,11 +259,14 @@ Result<std::map<NodeId, std::string>> fault_bodies(const FaultSpec& spec, Durati
 
 std::map<NodeId, std::string> remote_bodies(const RemoteFault& fault, const std::set<std::string>& addresses,
                                             bool clients, Duration lease) {
-  json::object body = fault.packets ? packets_body(*fault.packets, lease)
-                                    : json::object{{"kind", "dependency"}, {"reject", fault.reject}};
+  json::object body = fault.packets    ? packets_body(*fault.packets, lease)
+                      : fault.messages ? messages_body(*fault.messages)
+                                       : json::object{{"kind", "dependency"}, {"reject", fault.reject}};
   body["addresses"] = json::array(addresses.begin(), addresses.end());
   body["clients"] = clients;
-  return BodiesOf{lease}.same_for(fault.nodes, std::move(body)).value();
+  return BodiesOf{lease}
+      .seeded_for(fault.nodes, std::move(body), fault.messages ? fault.messages->seed : 0)
+      .value();
 }
 
 Error answer_error(const HttpAnswer& answer, NodeId node) {

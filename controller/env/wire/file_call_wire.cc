@@ -28,6 +28,14 @@ FilePoint mask_point(FilePoint point, const boost::json::object& paths, const Pa
 
 Value::Map describe_held(const boost::json::value& call, const PathMask& mask) {
   const boost::json::object& paths = os::object_at(call, "/paths");
+  // Never its bytes, which may hold a secret.
+  if (os::count_at(call, "/event") > 0) {
+    Value::Map send{
+        {"call", "send"}, {"peer", os::text_at(call, "/peer")}, {"bytes", os::number_at(call, "/bytes")}};
+    if (const std::string file = os::text_at(call, "/unsynced"); !file.empty())
+      send.emplace("unsynced", mask ? mask(file) : file);
+    return send;
+  }
   Value::List before;
   for (const boost::json::value& earlier : os::list_at(call, "/before")) {
     const std::string name = mask_point(read_point(earlier), paths, mask).name();
@@ -42,14 +50,24 @@ Value::Map describe_held(const boost::json::value& call, const PathMask& mask) {
 }  // namespace
 
 std::string holds_body(Duration elapsed, Duration lease, const std::vector<FilePoint>& points,
-                       const std::vector<std::int64_t>& released) {
+                       const std::vector<WantedSend>& sends, const std::vector<std::int64_t>& released) {
   boost::json::array listed;
   for (const FilePoint& point : points)
     listed.push_back(
         boost::json::object{{"call", point.call}, {"file", point.file}, {"follows", point.follows}});
+  boost::json::array listed_sends;
+  for (const WantedSend& send : sends)
+    listed_sends.push_back(boost::json::object{{"event", send.event},
+                                               {"addresses", boost::json::value_from(send.addresses)},
+                                               {"clients", send.clients},
+                                               {"any_peer", send.any_peer},
+                                               {"begins", send.begins},
+                                               {"unsynced", send.unsynced},
+                                               {"file", send.file}});
   return boost::json::serialize(boost::json::object{{"elapsed_ms", elapsed.ms()},
                                                     {"ttl_ms", lease.ms()},
                                                     {"points", std::move(listed)},
+                                                    {"sends", std::move(listed_sends)},
                                                     {"release", boost::json::value_from(released)}});
 }
 
@@ -57,7 +75,8 @@ HeldCalls parse_held_calls(const HttpAnswer& answer, const PathMask& mask) {
   const boost::json::value root = os::read_json(answer.body);
   HeldCalls held{os::flag_at(root, "/armed"), {}};
   for (const boost::json::value& call : os::list_at(root, "/held"))
-    held.calls.push_back({os::number_at(call, "/hold"), read_point(call), describe_held(call, mask)});
+    held.calls.push_back({os::number_at(call, "/hold"), read_point(call), describe_held(call, mask),
+                          os::count_at(call, "/event")});
   return held;
 }
 

@@ -23,18 +23,6 @@ namespace {
 constexpr std::size_t kMemoryPageBytes = 4096;
 constexpr int kPidfdOfThread = O_EXCL;  ///< Linux 6.9. Before, only the main thread lends its descriptors.
 
-iovec in_caller(std::int64_t address, std::size_t size) {
-  // NOLINTNEXTLINE(performance-no-int-to-ptr): an address in another process
-  return {reinterpret_cast<void*>(address), size};
-}
-
-/// Leaves `into` as it is if the caller has no such memory.
-void read_memory(const FileCall& call, std::int64_t address, void* into, std::size_t size) {
-  const iovec here{into, size};
-  const iovec there = in_caller(address, size);
-  process_vm_readv(call.thread(), &here, 1, &there, 1, 0);
-}
-
 std::string text_in_caller(const FileCall& call, std::int64_t address) {
   std::array<char, 2 * kMemoryPageBytes + 1> buffer{};
   const iovec here{buffer.data(), buffer.size() - 1};
@@ -128,6 +116,17 @@ std::int64_t offset_of_write(const FileCall& call) {
 
 }  // namespace
 
+iovec in_caller(std::int64_t address, std::size_t size) {
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): an address in another process
+  return {reinterpret_cast<void*>(address), size};
+}
+
+void read_memory(const FileCall& call, std::int64_t address, void* into, std::size_t size) {
+  const iovec here{into, size};
+  const iovec there = in_caller(address, size);
+  process_vm_readv(call.thread(), &here, 1, &there, 1, 0);
+}
+
 std::string_view FileCall::name() const {
   if (path.empty()) return {};
   switch (kind) {
@@ -213,15 +212,18 @@ os::Fd open_by_descriptor(const FileCall& call) {
   return os::Fd(open(descriptor_link(call, descriptor_of(call)).c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
 }
 
-std::optional<std::int64_t> write_part(const FileCall& call, const WriteRange& range, std::int64_t size) {
-  // The caller's own descriptor, so that its position moves and its flags apply.
+os::Fd borrow_descriptor(const FileCall& call) {
   os::Fd caller(static_cast<int>(syscall(SYS_pidfd_open, call.thread(), kPidfdOfThread)));
   if (!caller.open()) {
     const auto status = read_small_file(fmt::format("/proc/{}/status", call.thread()));
     caller = os::Fd(
         static_cast<int>(syscall(SYS_pidfd_open, status ? number_after(*status, "\nTgid:", 10) : 0, 0)));
   }
-  const os::Fd file(static_cast<int>(syscall(SYS_pidfd_getfd, caller.get(), descriptor_of(call), 0)));
+  return os::Fd(static_cast<int>(syscall(SYS_pidfd_getfd, caller.get(), descriptor_of(call), 0)));
+}
+
+std::optional<std::int64_t> write_part(const FileCall& call, const WriteRange& range, std::int64_t size) {
+  const os::Fd file = borrow_descriptor(call);  // Its position moves, and its flags apply.
   if (!file.open()) return std::nullopt;
   std::vector<char> memory(static_cast<std::size_t>(size) + kMemoryPageBytes);
   const std::size_t to_page =  // as O_DIRECT needs

@@ -49,6 +49,11 @@ struct WriteRange {
 };
 [[nodiscard]] WriteRange range_of_write(const FileCall& call);
 
+[[nodiscard]] iovec in_caller(std::int64_t address, std::size_t size);
+/// Leaves `into` as it is if the caller has no such memory.
+void read_memory(const FileCall& call, std::int64_t address, void* into, std::size_t size);
+/// A duplicate of the descriptor that the call is about.
+[[nodiscard]] os::Fd borrow_descriptor(const FileCall& call);
 /// False: the call has returned, or its thread has ended.
 [[nodiscard]] bool may_be_under_way(const seccomp_notif& seen);
 /// For reading. It finds the file also if the name by which the caller opened it is gone.

@@ -1,5 +1,6 @@
 #include "nemesis/agent/calls/listener.h"
 
+#include "common/byte_text.h"
 #include "nemesis/agent/wait.h"
 #include "os/clocks.h"
 #include "os/json.h"
@@ -50,6 +51,7 @@ Result<WantedHolds> parse_wanted_holds(std::string_view body) {
   for (const boost::json::value& point : os::list_at(root, "/points"))
     wanted.points.push_back(
         {os::text_at(point, "/call"), os::text_at(point, "/file"), os::text_at(point, "/follows")});
+  for (const boost::json::value& send : os::list_at(root, "/sends")) wanted.sends.emplace_back(send);
   for (const boost::json::value& hold : os::list_at(root, "/release"))
     wanted.released.push_back(os::number_at(hold, ""));
   return wanted;
@@ -106,9 +108,14 @@ void FileCallListener::serve() {
     if (ready[1].revents != 0) greet_replica();
     const MonotonicTime now = os::monotonic_now();
     release([&](const Waiting& waiting) {
-      if (now >= waiting.until && waiting.stage == Stage::kHeld) holds_.points.clear();
+      if (now >= waiting.until && (waiting.stage == Stage::kHeld || waiting.stage == Stage::kSent)) {
+        holds_.points.clear();
+        holds_.sends.clear();
+      }
       return now >= waiting.until;
     });
+    release(
+        [&](const Waiting& waiting) { return waiting.stage == Stage::kBehindSend && !has_sent_unsynced(); });
     if (tell_ && (!untold_.empty() || now >= tell_by_)) tell_held();
   }
 }
@@ -173,8 +180,34 @@ void FileCallListener::take_call() {
       return call_waits_.notify_all();
     }
   }
+  if (hold_send(call, now)) return;
   const std::optional<CallFate> fate = faults_.judge(call, now, false);
   judge(std::move(call), fate);
+}
+
+bool FileCallListener::has_sent_unsynced() const {
+  return std::ranges::count(waiting_, Stage::kSent, &Waiting::stage) > 0;
+}
+
+bool FileCallListener::hold_send(FileCall& call, MonotonicTime now) {
+  const std::optional<Send> send = holds_.sends.empty() ? std::nullopt : read_send(call);
+  if (!send) return false;
+  for (const WantedSend& wanted : holds_.sends) {
+    const std::string file = wanted.unsynced ? changes_.find_unsynced(wanted.file) : "";
+    if ((wanted.unsynced && file.empty()) || !wanted.matches(*send)) continue;
+    untold_.push_back({{"hold", ++last_hold_},
+                       {"event", wanted.event},
+                       {"peer", send->peer()},
+                       {"bytes", send->size},
+                       {"unsynced", printable(file)}});
+    // An early acknowledgement does harm only once it has left.
+    if (wanted.unsynced) os::answer_file_call(calls_.get(), call.seen.id);
+    waiting_.push_back(
+        {std::move(call), wanted.unsynced ? Stage::kSent : Stage::kHeld, now + holds_.lease, last_hold_});
+    call_waits_.notify_all();
+    return true;
+  }
+  return false;
 }
 
 void FileCallListener::judge(FileCall call, std::optional<CallFate> fate) {
@@ -193,6 +226,9 @@ void FileCallListener::finish(FileCall call, const CallFate& fate) {
     waiting_.push_back({std::move(call), Stage::kBeforePowerLoss, holds_syncs_until_});
     return call_waits_.notify_all();
   }
+  if ((is_sync || call.kind == FileCallKind::kSyncAll) && has_sent_unsynced())
+    return waiting_.push_back(
+        {std::move(call), Stage::kBehindSend, os::monotonic_now() + holds_.lease, 0, fate});
   changes_.before(call);
   if (fate.part == 0) return os::answer_file_call(calls, id);
   os::answer_file_call(calls, id, write_part(call, range_of_write(call), fate.part));
@@ -207,7 +243,9 @@ void FileCallListener::release(const std::function<bool(const Waiting&)>& is_due
   }
   for (Waiting& waiting : due) {
     // The number of a thread that has died may be another's by now.
-    if (ioctl(calls_.get(), SECCOMP_IOCTL_NOTIF_ID_VALID, &waiting.call.seen.id) != 0) continue;
+    if (waiting.stage == Stage::kSent ||
+        ioctl(calls_.get(), SECCOMP_IOCTL_NOTIF_ID_VALID, &waiting.call.seen.id) != 0)
+      continue;
     if (waiting.stage != Stage::kHeld) {
       finish(std::move(waiting.call), waiting.fate);
       continue;
@@ -227,8 +265,10 @@ void FileCallListener::set_holds(const WantedHolds& wanted) {
   const std::scoped_lock lock(mutex_);
   if (!load_start_) load_start_ = os::monotonic_now() - wanted.elapsed;
   holds_ = wanted;
+  if (std::ranges::any_of(wanted.sends, &WantedSend::unsynced)) changes_.begin();
   release([&](const Waiting& waiting) {
-    return std::ranges::count(wanted.released, waiting.hold) > 0 && waiting.stage == Stage::kHeld;
+    return std::ranges::count(wanted.released, waiting.hold) > 0 &&
+           (waiting.stage == Stage::kHeld || waiting.stage == Stage::kSent);
   });
   eventfd_write(wake_.get(), 1);
 }
@@ -254,6 +294,7 @@ boost::json::object FileCallListener::counts() const {
 void FileCallListener::set_faults(const std::vector<WantedFault>& faults) {
   const std::scoped_lock lock(mutex_);
   if (!faults_.set(faults)) return;
+  release([](const Waiting& waiting) { return waiting.stage == Stage::kSent; });
   const MonotonicTime now = os::monotonic_now();
   for (Waiting& waiting : waiting_) {
     if (waiting.stage != Stage::kHeld) continue;

@@ -9,6 +9,7 @@
 
 #include "nemesis/agent/calls/call_faults.h"
 #include "nemesis/agent/calls/call_points.h"
+#include "nemesis/agent/calls/sends.h"
 #include "nemesis/agent/calls/unsynced_changes.h"
 
 #include <condition_variable>
@@ -25,6 +26,7 @@ struct WantedHolds {
   Duration lease;    ///< of a hold. When one expires, the controller is gone, and nothing more is held.
   std::vector<FilePoint> points;
   std::vector<std::int64_t> released;
+  std::vector<WantedSend> sends = {};
 };
 [[nodiscard]] Result<WantedHolds> parse_wanted_holds(std::string_view body);
 
@@ -64,7 +66,13 @@ class FileCallListener {
   }
 
  private:
-  enum class Stage : std::uint8_t { kHeld, kDelayed, kBeforePowerLoss };
+  enum class Stage : std::uint8_t {
+    kHeld,
+    kDelayed,
+    kBeforePowerLoss,
+    kSent,  ///< a send that has gone on with unsynced data. Until its release, no sync does
+    kBehindSend,
+  };
   struct Waiting {
     FileCall call;
     Stage stage;
@@ -79,6 +87,9 @@ class FileCallListener {
   void accept_replica();
   void end_replica();
   void take_call();
+  /// False: no trigger waits for this call as a send.
+  [[nodiscard]] bool hold_send(FileCall& call, MonotonicTime now);
+  [[nodiscard]] bool has_sent_unsynced() const;
   void judge(FileCall call, std::optional<CallFate> fate);
   void finish(FileCall call, const CallFate& fate);
   /// Moves on the waiting calls that `is_due` accepts.

@@ -1,4 +1,5 @@
 #include "nemesis/agent/calls/unsynced_changes.h"
+#include "nemesis/faults/file_point.h"
 
 #include <fcntl.h>
 #include <linux/falloc.h>
@@ -184,6 +185,15 @@ void UnsyncedChanges::before(const FileCall& call) {
     default:
       return;
   }
+}
+
+std::string UnsyncedChanges::find_unsynced(const std::string& pattern) const {
+  for (const auto& [id, file] : files_) {
+    if (!mapped_.contains(id) && file.has_name() &&
+        (pattern.empty() || fits_pattern(file_pattern(pattern), file_pattern(file.path()))))
+      return file.path();
+  }
+  return {};
 }
 
 std::vector<std::int64_t> UnsyncedChanges::change_times() const {

@@ -37,6 +37,9 @@ class UnsyncedChanges {
   /// Whether the file's changes are seen here.
   [[nodiscard]] bool follows(FileId file) const { return seen_.contains(file) && !too_large_.contains(file); }
 
+  /// A file that has changed since its last sync, and fits this pattern of a trigger. Empty: there is none.
+  [[nodiscard]] std::string find_unsynced(const std::string& pattern) const;
+
   /// Requires: the node's processes are dead.
   [[nodiscard]] Result<Loss> lose(PowerShape shape, const Rng& rng);
   /// Closes all files, so that their file system can be unmounted.

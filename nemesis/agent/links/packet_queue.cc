@@ -28,7 +28,7 @@ constexpr std::size_t kIpv6HeaderSize = 40;
 /// One message to the kernel's queues: a header, then attributes, each padded to four bytes.
 class QueueMessage {
  public:
-  QueueMessage(int type, std::uint16_t flags) {
+  QueueMessage(std::uint16_t queue, int type, std::uint16_t flags) {
     nlmsghdr header{};
     header.nlmsg_type = static_cast<std::uint16_t>(NFNL_SUBSYS_QUEUE << 8 | type);
     header.nlmsg_flags = static_cast<std::uint16_t>(NLM_F_REQUEST | flags);
@@ -36,7 +36,7 @@ class QueueMessage {
     nfgenmsg family{};
     family.nfgen_family = AF_UNSPEC;
     family.version = NFNETLINK_V0;
-    family.res_id = htons(kQueueNumber);
+    family.res_id = htons(queue);
     add(&family, sizeof family);
   }
 
@@ -78,8 +78,8 @@ int read_answer(int socket) {
 }
 
 /// 0, or an errno.
-int configure(int socket, int type, const void* data, std::size_t size) {
-  QueueMessage message(NFQNL_MSG_CONFIG, NLM_F_ACK);
+int configure(int socket, std::uint16_t queue, int type, const void* data, std::size_t size) {
+  QueueMessage message(queue, NFQNL_MSG_CONFIG, NLM_F_ACK);
   return message.attribute(type, data, size).send(socket) ? read_answer(socket) : errno;
 }
 
@@ -90,12 +90,12 @@ nfqnl_msg_config_params copy_of(std::uint32_t bytes) {
   return params;
 }
 
-void give_verdict(int socket, std::uint32_t id, std::uint32_t verdict,
+void give_verdict(int socket, std::uint16_t queue, std::uint32_t id, std::uint32_t verdict,
                   std::span<const std::uint8_t> changed) {
   nfqnl_msg_verdict_hdr header{};
   header.verdict = htonl(verdict);
   header.id = htonl(id);
-  QueueMessage message(NFQNL_MSG_VERDICT, 0);
+  QueueMessage message(queue, NFQNL_MSG_VERDICT, 0);
   message.attribute(NFQA_VERDICT_HDR, &header, sizeof header);
   if (!changed.empty()) message.attribute(NFQA_PAYLOAD, changed.data(), changed.size());
   // Ignored when it fails: the packet was dropped already, with an interface or an overflowing queue.
@@ -132,33 +132,34 @@ os::Fd open_raw(int family) {
 
 }  // namespace
 
-PacketQueue::PacketQueue(os::Fd socket) : socket_(std::move(socket)), buffer_(kAllBytes + 4096) {}
+PacketQueue::PacketQueue(os::Fd socket, std::uint16_t number)
+    : socket_(std::move(socket)), number_(number), buffer_(kAllBytes + 4096) {}
 
-Result<PacketQueue> PacketQueue::open() {
+Result<PacketQueue> PacketQueue::open(std::uint16_t number) {
   os::Fd socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER));
-  const auto failed = [](int error) {
+  const auto failed = [number](int error) {
     const bool taken = error == EBUSY || error == EPERM;
     return Error{taken ? ErrorCode::kUnavailable : ErrorCode::kUnsupported,
-                 fmt::format("cannot use packet queue {} of this network namespace: {}", kQueueNumber,
+                 fmt::format("cannot use packet queue {} of this network namespace: {}", number,
                              std::strerror(error))};
   };
   if (!socket.open()) return failed(errno);
   nfqnl_msg_config_cmd bind{};
   bind.command = NFQNL_CFG_CMD_BIND;
-  if (const int error = configure(socket.get(), NFQA_CFG_CMD, &bind, sizeof bind); error != 0)
+  if (const int error = configure(socket.get(), number, NFQA_CFG_CMD, &bind, sizeof bind); error != 0)
     return failed(error);
   const nfqnl_msg_config_params params = copy_of(kHeaderBytes);
-  if (const int error = configure(socket.get(), NFQA_CFG_PARAMS, &params, sizeof params); error != 0)
+  if (const int error = configure(socket.get(), number, NFQA_CFG_PARAMS, &params, sizeof params); error != 0)
     return failed(error);
   const std::uint32_t length = htonl(kQueueLength);
   // Ignored when it fails, here and below: then a flood loses packets earlier.
-  static_cast<void>(configure(socket.get(), NFQA_CFG_QUEUE_MAXLEN, &length, sizeof length));
+  static_cast<void>(configure(socket.get(), number, NFQA_CFG_QUEUE_MAXLEN, &length, sizeof length));
   const int yes = 1;
   // A full buffer would end reading with an error instead of a loss.
   setsockopt(socket.get(), SOL_NETLINK, NETLINK_NO_ENOBUFS, &yes, sizeof yes);
   if (setsockopt(socket.get(), SOL_SOCKET, SO_RCVBUFFORCE, &kQueueBufferSize, sizeof kQueueBufferSize) != 0)
     setsockopt(socket.get(), SOL_SOCKET, SO_RCVBUF, &kQueueBufferSize, sizeof kQueueBufferSize);
-  return PacketQueue(std::move(socket));
+  return PacketQueue(std::move(socket), number);
 }
 
 void PacketQueue::take(int most, const Arrived& arrived) {
@@ -183,25 +184,25 @@ void PacketQueue::want_payload(bool whole) {
   whole_ = whole;
   const nfqnl_msg_config_params params = copy_of(whole ? kAllBytes : kHeaderBytes);
   // Without an answer, which would come among the packets.
-  static_cast<void>(QueueMessage(NFQNL_MSG_CONFIG, 0)
+  static_cast<void>(QueueMessage(number_, NFQNL_MSG_CONFIG, 0)
                         .attribute(NFQA_CFG_PARAMS, &params, sizeof params)
                         .send(descriptor()));
 }
 
 void PacketQueue::accept(std::uint32_t id) {
-  give_verdict(descriptor(), id, NF_ACCEPT, {});
+  give_verdict(descriptor(), number_, id, NF_ACCEPT, {});
 }
 void PacketQueue::accept_changed(std::uint32_t id, std::span<const std::uint8_t> packet) {
-  give_verdict(descriptor(), id, NF_ACCEPT, packet);
+  give_verdict(descriptor(), number_, id, NF_ACCEPT, packet);
 }
 void PacketQueue::drop(std::uint32_t id) {
-  give_verdict(descriptor(), id, NF_DROP, {});
+  give_verdict(descriptor(), number_, id, NF_DROP, {});
 }
 
 Status PacketQueue::allow_copies() {
   if (!raw_ipv4_.open()) raw_ipv4_ = open_raw(AF_INET);
   if (!raw_ipv4_.open())
-    return Error{ErrorCode::kUnsupported, fmt::format("cannot open the raw socket that duplicates packets "
+    return Error{ErrorCode::kUnsupported, fmt::format("cannot open the raw socket that sends our own packets "
                                                       "({}). The agent needs CAP_NET_RAW and CAP_NET_ADMIN",
                                                       std::strerror(errno))};
   // A kernel without IPv6 has no packets to double in it either.

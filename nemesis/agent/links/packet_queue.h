@@ -15,6 +15,9 @@ namespace ordeal::agent {
 
 /// Of the rules too. Nobody else in the node's network namespace should use it.
 inline constexpr std::uint16_t kQueueNumber = 7118;
+/// Those of messages/. The one before them must have no reader.
+inline constexpr std::uint16_t kIncomingMessagesQueue = kQueueNumber + 2;
+inline constexpr std::uint16_t kOutgoingMessagesQueue = kQueueNumber + 3;
 /// Second copies carry it, so that they do not come to the queue again.
 inline constexpr std::uint32_t kCopyMark = 0x4f52;
 
@@ -24,7 +27,7 @@ class PacketQueue {
   using Arrived = std::function<void(std::uint32_t id, std::span<const std::uint8_t> packet)>;
 
   /// kUnsupported: the kernel has no such queues. kUnavailable: another process has this one.
-  [[nodiscard]] static Result<PacketQueue> open();
+  [[nodiscard]] static Result<PacketQueue> open(std::uint16_t number = kQueueNumber);
 
   [[nodiscard]] int descriptor() const { return socket_.get(); }
   /// Gives what has come, at most `most` messages of the kernel.
@@ -42,9 +45,10 @@ class PacketQueue {
   void inject(std::span<const std::uint8_t> packet);
 
  private:
-  explicit PacketQueue(os::Fd socket);
+  PacketQueue(os::Fd socket, std::uint16_t number);
 
   os::Fd socket_;
+  std::uint16_t number_;
   bool whole_ = false;
   os::Fd raw_ipv4_;
   os::Fd raw_ipv6_;

@@ -22,6 +22,14 @@ class RemoteRuleWriter {
 
   std::vector<std::string> write(const std::vector<RemoteRule>& rules) && {
     const int probe_port = settings_.probe_port;
+    if (std::ranges::count(rules, RemoteRule::Action::kInspect, &RemoteRule::action) > 0)
+      lines_.push_back(fmt::format("-m mark --mark {:#x} -j RETURN", kCopyMark));
+    for (const RemoteRule& rule : rules) {
+      if (rule.scope != RemoteRule::Scope::kLookups || incoming_) continue;
+      matches_ = true;
+      lines_.push_back(fmt::format("-p udp --dport 53 -m comment --comment {}{} -j {}", kCommentPrefix,
+                                   rule.fault, target(rule.action, false)));
+    }
     lines_.emplace_back(incoming_ ? "-i lo -j RETURN" : "-o lo -j RETURN");
     spare_own_ports(settings_.agent_port);
     spare_own_ports(fmt::format("{}:{}", std::min(probe_port + 1, UINT16_MAX),
@@ -75,6 +83,9 @@ class RemoteRuleWriter {
     if (action == RemoteRule::Action::kReject) return tcp ? "REJECT --reject-with tcp-reset" : "REJECT";
     if (action == RemoteRule::Action::kQueue)
       return fmt::format("NFQUEUE --queue-num {} --queue-bypass", kQueueNumber);
+    if (action == RemoteRule::Action::kInspect)
+      return fmt::format("NFQUEUE --queue-num {} --queue-bypass",
+                         incoming_ ? kIncomingMessagesQueue : kOutgoingMessagesQueue);
     if (incoming_ || !settings_.has_queues) return "DROP";
     return fmt::format("NFQUEUE --queue-num {}", kQueueWithoutReader);
   }

@@ -3,6 +3,7 @@
 // They match only TCP and UDP, so neighbour discovery and ICMP errors always pass. Their order protects what
 // no fault may cut off:
 //
+//   0. The rules for lookups, because a resolver is often on loopback.
 //   1. Loopback and the agents' TCP ports pass.
 //   2. The rules for peers. They drop the agents' probes too, because those measure the partition.
 //   3. The agents' probes pass.
@@ -24,8 +25,8 @@
 namespace ordeal::agent {
 
 struct RemoteRule {
-  enum class Scope : std::uint8_t { kPeers, kClients, kDependency };
-  enum class Action : std::uint8_t { kDrop, kReject, kQueue };
+  enum class Scope : std::uint8_t { kPeers, kClients, kDependency, kLookups };
+  enum class Action : std::uint8_t { kDrop, kReject, kQueue, kInspect };
 
   std::string fault;
   std::vector<Remote> remotes;  ///< all of them addresses

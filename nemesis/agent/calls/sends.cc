@@ -1,0 +1,99 @@
+#include "nemesis/agent/calls/sends.h"
+
+#include "nemesis/agent/sockets.h"
+#include "nemesis/faults/file_point.h"
+#include "os/json.h"
+
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <array>
+
+namespace ordeal::agent {
+namespace {
+
+constexpr std::size_t kFirstBytesMax = 256;
+
+/// Where a datagram goes, and the buffers of any send.
+std::vector<iovec> read_message(const FileCall& call, sockaddr_in6& to) {
+  if (call.kind == FileCallKind::kWrite) return range_of_write(call).buffers;
+  const auto read_address = [&](std::int64_t address, std::size_t size) {
+    if (to.sin6_family == AF_UNSPEC) read_memory(call, address, &to, std::min(size, sizeof to));
+  };
+  if (call.seen.data.nr == SYS_sendto) {
+    read_address(call.argument(4), static_cast<std::size_t>(call.argument(5)));
+    return {in_caller(call.argument(1), static_cast<std::size_t>(call.argument(2)))};
+  }
+  msghdr message{};  // With sendmmsg, the first one.
+  read_memory(call, call.argument(1), &message, sizeof message);
+  read_address(reinterpret_cast<std::intptr_t>(message.msg_name), message.msg_namelen);
+  std::vector<iovec> buffers(std::min<std::size_t>(message.msg_iovlen, IOV_MAX));
+  read_memory(call, reinterpret_cast<std::intptr_t>(message.msg_iov), buffers.data(),
+              buffers.size() * sizeof(iovec));
+  return buffers;
+}
+
+}  // namespace
+
+std::string Send::peer() const {
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  inet_ntop(host.size() == sizeof(in_addr) ? AF_INET : AF_INET6, host.data(), text.data(), text.size());
+  return with_port(text.data(), port);
+}
+
+std::optional<Send> read_send(const FileCall& call) {
+  if (call.file || (call.kind != FileCallKind::kWrite && call.kind != FileCallKind::kSend))
+    return std::nullopt;
+  const os::Fd socket = borrow_descriptor(call);
+  sockaddr_in6 own{};
+  sockaddr_in6 far{};
+  socklen_t size = sizeof own;
+  if (getsockname(socket.get(), reinterpret_cast<sockaddr*>(&own), &size) != 0) return std::nullopt;
+  getpeername(socket.get(), reinterpret_cast<sockaddr*>(&far), &(size = sizeof far));
+  const std::vector<iovec> buffers = read_message(call, far);
+  if (far.sin6_family != AF_INET && far.sin6_family != AF_INET6) return std::nullopt;
+  // Both families have the port in one place, and IPv4 has its address behind it.
+  const auto* const ipv6 = reinterpret_cast<const char*>(&far.sin6_addr);
+  Send send{far.sin6_family == AF_INET ? std::string(reinterpret_cast<const char*>(&far.sin6_flowinfo), 4)
+            : IN6_IS_ADDR_V4MAPPED(&far.sin6_addr) ? std::string(ipv6 + 12, 4)
+                                                   : std::string(ipv6, sizeof far.sin6_addr),
+            ntohs(far.sin6_port), ntohs(own.sin6_port)};
+  if (send.host.size() == 4 ? send.host.front() == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&far.sin6_addr))
+    return std::nullopt;
+  for (const iovec& buffer : buffers)
+    send.size += static_cast<std::int64_t>(std::min<std::size_t>(buffer.iov_len, INT32_MAX));
+  send.first_bytes.resize(std::min(static_cast<std::size_t>(send.size), kFirstBytesMax));
+  const iovec here{send.first_bytes.data(), send.first_bytes.size()};
+  process_vm_readv(call.thread(), &here, 1, buffers.data(), buffers.size(), 0);
+  return send;
+}
+
+WantedSend::WantedSend(const boost::json::value& body)
+    : event(os::count_at(body, "/event")),
+      any_peer(os::flag_at(body, "/any_peer")),
+      of_clients(os::flag_at(body, "/clients")),
+      begins(os::text_at(body, "/begins")),
+      unsynced(os::flag_at(body, "/unsynced")),
+      file(os::text_at(body, "/file")) {
+  for (const boost::json::value& address : os::list_at(body, "/addresses")) {
+    // Ignored otherwise: no send matches it, and the run says that the event never came.
+    if (Result<Remote> remote = parse_remote(os::text_at(address, "")))
+      addresses.push_back(*std::move(remote));
+  }
+}
+
+bool WantedSend::matches(const Send& send) const {
+  if (!fits_pattern(begins + "*", send.first_bytes)) return false;
+  const bool is_named = std::ranges::any_of(addresses, [&](const Remote& each) {
+    return each.contains(send.host) && (each.port == 0 || each.port == send.port);
+  });
+  if (any_peer || !of_clients) return any_peer || is_named;
+  return !is_named && std::ranges::any_of(read_sockets(), [&](const SocketEntry& socket) {
+    return socket.listens && socket.port == send.own_port;
+  });
+}
+
+}  // namespace ordeal::agent

@@ -1,0 +1,227 @@
+#include "nemesis/agent/messages/conversations.h"
+
+#include "common/check.h"
+
+#include <algorithm>
+
+namespace ordeal::agent {
+namespace {
+
+constexpr std::uint16_t kDnsPort = 53;
+constexpr std::size_t kConnectionsMax = 65'536;
+/// Of a connection, and of all datagrams. More are dropped.
+constexpr std::size_t kHeldPacketsMax = 10'000;
+constexpr Duration kForgetAfter = seconds(30);
+
+}  // namespace
+
+void Conversations::set_rules(std::map<std::string, MessageRule> rules) {
+  for (auto& [id, rule] : rules) {
+    if (const auto old = rules_.find(id); old != rules_.end()) rule = old->second;
+  }
+  rules_ = std::move(rules);
+  for (auto& [ends, connection] : connections_) {
+    if (connection.stage != Stage::kPassing && !rules_.contains(connection.fault))
+      end_stage(ends, connection);
+  }
+  for (const HeldDatagram& held : datagrams_) {
+    if (!rules_.contains(held.fault)) actions_.accept(held.packet);
+  }
+  std::erase_if(datagrams_, [&](const HeldDatagram& held) { return !rules_.contains(held.fault); });
+  if (rules_.empty()) connections_.clear();
+}
+
+MonotonicTime Conversations::run_due(MonotonicTime now) {
+  if (now < next_due_) return next_due_;
+  next_due_ = now + kForgetAfter;
+  const auto has_come = [&](const std::optional<MonotonicTime>& due) {
+    if (due && *due > now) next_due_ = std::min(next_due_, *due);
+    return due && *due <= now;
+  };
+  for (auto& [ends, connection] : connections_) {
+    if (has_come(connection.due)) end_stage(ends, connection);
+  }
+  std::erase_if(connections_, [&](const auto& each) {
+    return (each.second.stage == Stage::kPassing || each.second.stage == Stage::kAnswered) &&
+           now > each.second.seen + kForgetAfter;
+  });
+  for (const HeldDatagram& held : datagrams_) {
+    if (has_come(held.due)) actions_.accept(held.packet);
+  }
+  std::erase_if(datagrams_, [&](const HeldDatagram& held) { return has_come(held.due); });
+  return next_due_;
+}
+
+void Conversations::end_stage(const Ends& ends, Connection& connection) {
+  const auto& [caller, server] = ends;
+  if (connection.stage == Stage::kLosingReply) {
+    // Also the server is reset, or it would send the reply again.
+    actions_.forge({caller, server, true, connection.request_end.value_or(0), 0, Segment::kReset});
+    actions_.forge({server, caller, true, connection.reply_start, 0, Segment::kReset});
+  }
+  for (const QueuedPacket packet : std::exchange(connection.held, {})) actions_.accept(packet);
+  connection.stage = Stage::kPassing;
+  connection.due.reset();
+  connection.request = {};
+}
+
+void Conversations::take(QueuedPacket packet, std::string_view bytes, MonotonicTime now) {
+  const std::optional<Segment> segment = read_segment(bytes);
+  if (!segment) return actions_.accept(packet);
+  if (!segment->is_tcp) return take_datagram(packet, *segment, now);
+  for (const auto& [id, rule] : rules_) {
+    if (rule.covers(packet.is_incoming ? segment->from : segment->to))
+      return take_segment(packet, *segment, rule.of_clients == packet.is_incoming, now);
+  }
+  actions_.accept(packet);
+}
+
+void Conversations::take_datagram(QueuedPacket packet, const Segment& datagram, MonotonicTime now) {
+  const auto query =
+      !packet.is_incoming && datagram.to.port == kDnsPort ? read_dns_query(datagram.data) : std::nullopt;
+  for (auto& [id, rule] : rules_) {
+    const bool is_reply = rule.of_clients != packet.is_incoming;
+    const bool applies = rule.of_lookups
+                             ? query && rule.applies_to(*query)
+                             : rule.covers(packet.is_incoming ? datagram.from : datagram.to) &&
+                                   rule.applies_to(std::nullopt) &&
+                                   is_reply == (rule.shape == MessageShape::kLoseReply || rule.delays_reply);
+    if (!applies || !rule.choose()) continue;
+    ++rule.struck;
+    if (rule.shape == MessageShape::kRepeat) {
+      actions_.forge(datagram);
+      break;
+    }
+    if (query && (rule.shape == MessageShape::kFail || rule.shape == MessageShape::kNotFound)) {
+      const std::string reply = dns_error(*query, rule.shape == MessageShape::kNotFound);
+      actions_.forge({datagram.to, datagram.from, false, 0, 0, 0, reply});
+    }
+    const bool is_delayed = rule.shape == MessageShape::kDelay;
+    if ((!is_delayed && rule.shape != MessageShape::kHold) || datagrams_.size() == kHeldPacketsMax)
+      return actions_.drop(packet);
+    datagrams_.push_back({packet, id, is_delayed ? std::optional(now + rule.delay) : std::nullopt});
+    if (is_delayed) next_due_ = std::min(next_due_, now + rule.delay);
+    return;
+  }
+  actions_.accept(packet);
+}
+
+std::string_view Conversations::new_data(Connection& connection, const Segment& segment) {
+  const std::uint32_t known = connection.request_end.value_or(segment.sequence);
+  if (segment.data.empty() || !is_before(known, segment.end())) return {};
+  connection.request_end = segment.end();
+  std::string_view data =
+      segment.data.substr(is_before(segment.sequence, known) ? known - segment.sequence : 0);
+  if (!connection.is_callers_turn) return data;
+  // If the answer to a handshake were lost, no request would ever arrive.
+  const std::size_t handshake = tls_handshake_size(data);
+  if (handshake > data.size()) *connection.request_end += static_cast<std::uint32_t>(handshake - data.size());
+  return data.substr(std::min(handshake, data.size()));
+}
+
+void Conversations::meet_request(Connection& connection, const Segment& segment, std::string_view data,
+                                 bool from_caller, bool is_incoming) {
+  ORDEAL_CHECK(connection.stage == Stage::kPassing && connection.held.empty());
+  const std::optional<RequestLine> line = from_caller ? read_request_line(data) : std::nullopt;
+  connection.is_spared = from_caller;
+  for (auto& [id, rule] : rules_) {
+    if (!rule.covers(is_incoming ? segment.from : segment.to) || !rule.applies_to(line) ||
+        (rule.shape == MessageShape::kRepeat && !line) || (!from_caller && rule.shape != MessageShape::kHold))
+      continue;
+    connection.is_spared = false;
+    if (!rule.choose()) continue;
+    connection.fault = id;
+    connection.stage = Stage::kAwaitingReply;
+    if (rule.shape == MessageShape::kLoseReply || rule.shape == MessageShape::kRepeat || rule.delays_reply)
+      return;
+    ++rule.struck;
+    if (rule.shape == MessageShape::kStatus) {
+      connection.stage = Stage::kAnswered;
+      connection.reply_start = segment.acknowledged;
+      // To the server, an idle connection ends.
+      return actions_.forge({segment.from, segment.to, true, segment.sequence, segment.acknowledged,
+                             Segment::kFin | Segment::kAck});
+    }
+    connection.stage = Stage::kHolding;
+    connection.holds_caller = true;
+    connection.holds_server = rule.shape == MessageShape::kHold;
+    if (rule.shape == MessageShape::kDelay) connection.due = connection.seen + rule.delay;
+    return;
+  }
+}
+
+void Conversations::meet_reply(Connection& connection, const Segment& segment) {
+  ORDEAL_CHECK(connection.stage == Stage::kAwaitingReply);
+  MessageRule& rule = rules_.at(connection.fault);
+  if (rule.shape == MessageShape::kRepeat) {
+    connection.request.resize(whole_request_size(connection.request));
+    if (!connection.request.empty())
+      actions_.repeat(connection.fault, segment.from, std::exchange(connection.request, {}));
+    connection.stage = Stage::kPassing;
+    return;
+  }
+  ++rule.struck;
+  connection.reply_start = segment.sequence;
+  connection.stage = rule.delays_reply ? Stage::kHolding : Stage::kLosingReply;
+  connection.holds_caller = false;
+  connection.holds_server = true;
+  if (!rule.is_silent) connection.due = connection.seen + (rule.delays_reply ? rule.delay : kResetAfter);
+}
+
+/// We are the server to the caller, and a closed socket to the server.
+void Conversations::answer(const Connection& connection, const Segment& segment, bool from_caller) {
+  if (segment.has(Segment::kReset) || (segment.data.empty() && !segment.has(Segment::kFin))) return;
+  if (!from_caller)
+    return actions_.forge({segment.to, segment.from, true, segment.acknowledged, 0, Segment::kReset});
+  const std::string reply = error_reply(rules_.at(connection.fault).status);
+  const std::uint32_t received = segment.end() + (segment.has(Segment::kFin) ? 1 : 0);
+  Segment own{segment.to, segment.from,
+              true,       connection.reply_start,
+              received,   Segment::kAck | Segment::kPush | Segment::kFin,
+              reply};
+  if (is_before(own.end(), segment.acknowledged))
+    own = {segment.to, segment.from, true, segment.acknowledged, received, Segment::kAck};
+  actions_.forge(own);
+}
+
+void Conversations::take_segment(QueuedPacket packet, const Segment& segment, bool from_caller,
+                                 MonotonicTime now) {
+  const Ends ends = from_caller ? Ends(segment.from, segment.to) : Ends(segment.to, segment.from);
+  if (connections_.size() >= kConnectionsMax && !connections_.contains(ends)) return actions_.accept(packet);
+  Connection& connection = connections_[ends];
+  if (from_caller && segment.has(Segment::kSyn)) {
+    end_stage(ends, connection);
+    connection = {};
+  }
+  connection.seen = now;
+  const bool is_reply = !from_caller && !segment.data.empty() && !is_interim_reply(segment.data);
+  const std::string_view data = from_caller ? new_data(connection, segment) : std::string_view();
+  // A stream between peers may flow only towards its caller.
+  if (connection.stage == Stage::kPassing &&
+      (data.empty() ? is_reply && !connection.is_spared && connection.is_callers_turn
+                    : connection.is_callers_turn))
+    meet_request(connection, segment, data, from_caller, packet.is_incoming);
+  if (is_reply || !data.empty()) connection.is_callers_turn = is_reply;
+  if (connection.stage == Stage::kAwaitingReply) {
+    if (rules_.at(connection.fault).shape == MessageShape::kRepeat &&
+        connection.request.size() < kRepeatedBytesMax)
+      connection.request += data;
+    if (is_reply) meet_reply(connection, segment);
+  }
+  if (connection.due) next_due_ = std::min(next_due_, *connection.due);
+  if (connection.stage == Stage::kAnswered) {
+    actions_.drop(packet);
+    return answer(connection, segment, from_caller);
+  }
+  if (connection.stage == Stage::kHolding &&
+      (from_caller ? connection.holds_caller : connection.holds_server))
+    return connection.held.size() < kHeldPacketsMax ? connection.held.push_back(packet)
+                                                    : actions_.drop(packet);
+  const bool ends_it = segment.has(Segment::kFin | Segment::kReset);
+  if (connection.stage == Stage::kLosingReply && !from_caller && (ends_it || !segment.data.empty()))
+    return actions_.drop(packet);
+  actions_.accept(packet);
+  if (connection.stage == Stage::kLosingReply && ends_it && !connection.due) end_stage(ends, connection);
+}
+
+}  // namespace ordeal::agent

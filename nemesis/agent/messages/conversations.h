@@ -1,0 +1,101 @@
+#pragma once
+// Decides the fate of each packet that a fault on messages may concern. It is not a proxy: it lets packets
+// pass, holds or drops them, and forges a few. So it reaches connections that were open before, and changes
+// nothing in those that it does not strike. Pure.
+//
+// A request is what the caller sends first, or after data of the server. Its reply is the server's next data.
+
+#include "nemesis/agent/messages/message_rule.h"
+
+#include <list>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace ordeal::agent {
+
+struct QueuedPacket {
+  bool is_incoming = false;
+  std::uint32_t id = 0;
+};
+
+class PacketActions {
+ public:
+  PacketActions() = default;
+  PacketActions(const PacketActions&) = delete;
+  PacketActions& operator=(const PacketActions&) = delete;
+  virtual ~PacketActions() = default;
+
+  virtual void accept(QueuedPacket packet) = 0;
+  virtual void drop(QueuedPacket packet) = 0;
+  virtual void forge(const Segment& segment) = 0;
+  /// Sends the request on a connection of its own, and counts it in `struck` of that fault once it is sent.
+  virtual void repeat(const std::string& fault, const SocketAddress& server, std::string request) = 0;
+};
+
+class Conversations {
+ public:
+  /// A reset waits so long, because what TLS or HTTP/2 sends first may come before the request has arrived.
+  static constexpr Duration kResetAfter = milliseconds(50);
+
+  explicit Conversations(PacketActions& actions) : actions_(actions) {}
+
+  /// By the ids of the faults. Those that stay keep their counts. What the others held is let go.
+  void set_rules(std::map<std::string, MessageRule> rules);
+  [[nodiscard]] std::map<std::string, MessageRule>& rules() { return rules_; }
+
+  /// Each packet gets exactly one verdict, now or later.
+  void take(QueuedPacket packet, std::string_view bytes, MonotonicTime now);
+  /// Gives when to call it again.
+  [[nodiscard]] MonotonicTime run_due(MonotonicTime now);
+
+ private:
+  enum class Stage : std::uint8_t {
+    kPassing,
+    kAwaitingReply,  ///< to a request that was chosen
+    kLosingReply,    ///< nothing of the server reaches the caller any more
+    kHolding,
+    kAnswered,  ///< we have answered in the server's place
+  };
+  /// The caller and the server.
+  using Ends = std::pair<SocketAddress, SocketAddress>;
+  struct Connection {
+    Stage stage = Stage::kPassing;
+    std::string fault = {};  ///< unless it is passing
+    MonotonicTime seen = {};
+    std::optional<MonotonicTime> due = {};          ///< the end of the stage
+    bool is_callers_turn = true;                    ///< its next new data is a request
+    bool is_spared = false;                         ///< the last request was one that no fault applies to
+    std::optional<std::uint32_t> request_end = {};  ///< of what the caller has sent
+    std::uint32_t reply_start = 0;                  ///< of the lost reply or of our own
+    bool holds_caller = false;
+    bool holds_server = false;
+    std::vector<QueuedPacket> held = {};
+    std::string request = {};  ///< to be repeated
+  };
+  struct HeldDatagram {
+    QueuedPacket packet;
+    std::string fault;
+    std::optional<MonotonicTime> due;
+  };
+
+  void take_datagram(QueuedPacket packet, const Segment& datagram, MonotonicTime now);
+  void take_segment(QueuedPacket packet, const Segment& segment, bool from_caller, MonotonicTime now);
+  /// Gives what the caller sends for the first time.
+  static std::string_view new_data(Connection& connection, const Segment& segment);
+  void meet_request(Connection& connection, const Segment& segment, std::string_view data, bool from_caller,
+                    bool is_incoming);
+  void meet_reply(Connection& connection, const Segment& segment);
+  void answer(const Connection& connection, const Segment& segment, bool from_caller);
+  void end_stage(const Ends& ends, Connection& connection);
+
+  PacketActions& actions_;
+  std::map<std::string, MessageRule> rules_;
+  std::map<Ends, Connection> connections_;
+  std::list<HeldDatagram> datagrams_;
+  MonotonicTime next_due_;
+};
+
+}  // namespace ordeal::agent

@@ -1,0 +1,54 @@
+#include "nemesis/agent/messages/message_faults.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace ordeal::agent {
+
+MessageFaults::MessageFaults(std::vector<Family> families, RemoteRuleSettings settings, Status possible,
+                             bool whole_machine)
+    : chains_("mangle",
+              {{"ORDEAL_MESSAGES_IN", Direction::kIncoming}, {"ORDEAL_MESSAGES_OUT", Direction::kOutgoing}},
+              std::move(families), std::move(settings)),
+      possible_(std::move(possible)),
+      lookups_possible_(whole_machine
+                            ? Error{ErrorCode::kUnsupported, "it would fail the lookups of the whole machine"}
+                            : possible_) {}
+
+Status MessageFaults::set(const std::vector<WantedFault>& faults, const Guard& guard) {
+  wanted_ = faults;
+  UndoNote note{"rules", {}, /*lasting=*/true};
+  std::vector<RemoteRule> diverted;
+  std::map<std::string, MessageRule> rules;
+  for (const WantedFault& fault : faults) {
+    note.deadline = std::max(note.deadline, fault.deadline);
+    const bool of_lookups = rules.try_emplace(fault.id, fault.body.members).first->second.of_lookups;
+    diverted.push_back(
+        of_lookups ? RemoteRule{fault.id, {}, RemoteRule::Scope::kLookups, RemoteRule::Action::kInspect}
+                   : remote_rule(fault.id, fault.body.members, RemoteRule::Action::kInspect));
+  }
+  if (!faults.empty()) {
+    guarded_ = true;
+    if (Status guarded = guard(note); !guarded) return guarded;
+    auto started = engine_ ? std::move(engine_) : MessageEngine::start();
+    if (!started) return started.error();
+    engine_ = *std::move(started);
+  }
+  // First, so that what was held leaves before the packets that no longer come to the engine.
+  if (engine_) engine_->set_rules(std::move(rules));
+  if (Status written = chains_.write(diverted); !written) return written;
+  return faults.empty() && std::exchange(guarded_, false) ? guard({}) : Status();
+}
+
+Result<std::map<std::string, FaultSeen>> MessageFaults::observe() {
+  const auto chains = chains_.observe();
+  if (!chains) return chains.error();
+  std::map<std::string, FaultSeen> seen;
+  for (const WantedFault& fault : wanted_) {
+    seen[fault.id] = engine_ ? FaultSeen{chains->in_force, engine_->counters(fault.id)}
+                             : FaultSeen{Error{ErrorCode::kInternal, "its packet queues are not open"}, {}};
+  }
+  return seen;
+}
+
+}  // namespace ordeal::agent

@@ -1,0 +1,44 @@
+#pragma once
+// The kinds `request` and `dns`. Rules send the packets that they may concern to the MessageEngine.
+
+#include "nemesis/agent/mechanism.h"
+#include "nemesis/agent/messages/message_engine.h"
+#include "nemesis/agent/remotes/remote_chains.h"
+
+namespace ordeal::agent {
+
+class MessageFaults : public Mechanism {
+ public:
+  /// `possible`: why this machine cannot, if it cannot. On a `whole_machine`, other programs look up names
+  /// too.
+  MessageFaults(std::vector<Family> families, RemoteRuleSettings settings, Status possible,
+                bool whole_machine);
+
+  [[nodiscard]] std::string_view name() const override { return "messages"; }
+  [[nodiscard]] std::vector<FaultKind> kinds() const override {
+    return {{"request", {}, possible_}, {"dns", {}, lookups_possible_}};
+  }
+  [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override {
+    return read_message_fault(kind == "dns", body);
+  }
+  [[nodiscard]] Status check(const WantedFault&, const std::vector<WantedFault>&) const override {
+    return {};
+  }
+  [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
+  [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
+  [[nodiscard]] Status undo(std::string_view what) const override {
+    return what.empty() ? Status() : chains_.remove();
+  }
+  /// An iptables-restore that the agent had started may outlive it.
+  [[nodiscard]] bool may_strike_late(std::string_view) const override { return true; }
+
+ private:
+  RemoteChains chains_;
+  Status possible_;
+  Status lookups_possible_;
+  std::unique_ptr<MessageEngine> engine_;  ///< from the first fault on
+  std::vector<WantedFault> wanted_;        ///< since the last set()
+  bool guarded_ = false;                   ///< the guardian has a note
+};
+
+}  // namespace ordeal::agent

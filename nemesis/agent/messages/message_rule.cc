@@ -1,0 +1,135 @@
+#include "nemesis/agent/messages/message_rule.h"
+
+#include "common/user_text.h"
+#include "nemesis/agent/remotes/remote_rules.h"
+#include "os/json.h"
+
+#include <fmt/format.h>
+#include <fnmatch.h>
+#include <boost/json/value.hpp>
+
+#include <algorithm>
+#include <array>
+
+namespace ordeal::agent {
+namespace {
+
+constexpr std::int64_t kAllMessagesPpm = 1'000'000;
+
+struct NamedShape {
+  std::string_view name;
+  MessageShape shape;
+  bool of_requests;
+  bool of_lookups;
+};
+constexpr std::array kMessageShapes = {NamedShape{"lose-reply", MessageShape::kLoseReply, true, false},
+                                       NamedShape{"status", MessageShape::kStatus, true, false},
+                                       NamedShape{"delay", MessageShape::kDelay, true, true},
+                                       NamedShape{"repeat", MessageShape::kRepeat, true, false},
+                                       NamedShape{"hold", MessageShape::kHold, true, false},
+                                       NamedShape{"fail", MessageShape::kFail, false, true},
+                                       NamedShape{"not-found", MessageShape::kNotFound, false, true},
+                                       NamedShape{"timeout", MessageShape::kTimeout, false, true}};
+
+bool fits_glob(const std::string& pattern, const std::string& text) {
+  return fnmatch(pattern.c_str(), text.c_str(), FNM_NOESCAPE) == 0;
+}
+
+Status read_message_keys(JsonObject& body, boost::json::object& members) {
+  for (const char* name : {"method", "path"}) {
+    const auto text = body.has(name) ? body.text(name) : Result<std::string>("");
+    if (!text) return text.error();
+    members[name] = *text;
+  }
+  for (const char* name : {"silent", "reply"}) {
+    const auto flag = body.flag_or(name, false);
+    if (!flag) return flag.error();
+    members[name] = *flag;
+  }
+  const auto status = body.integer_or("status", 400, 599, 503);
+  if (!status) return status.error();
+  members["status"] = *status;
+  return read_remotes(body, members);
+}
+
+}  // namespace
+
+Result<boost::json::object> read_message_fault(bool of_lookups, JsonObject& body) {
+  const auto shape = body.text("shape");
+  if (!shape) return shape.error();
+  const auto* const known = std::ranges::find(kMessageShapes, *shape, &NamedShape::name);
+  if (known == kMessageShapes.end() || !(of_lookups ? known->of_lookups : known->of_requests))
+    return invalid_argument(of_lookups ? "shape must be fail, not-found, timeout or delay"
+                                       : "shape must be lose-reply, status, delay, repeat or hold");
+  boost::json::object members{{"shape", *shape}};
+  for (const auto& [name, most, usual] : {std::tuple("share_ppm", kAllMessagesPpm, kAllMessagesPpm),
+                                          {"calls_max", INT64_MAX, 0},
+                                          {"delay_us", seconds(60).us(), 0},
+                                          {"seed", INT64_MAX, 0}}) {
+    const auto number = body.integer_or(name, 0, most, usual);
+    if (!number) return number.error();
+    members[name] = *number;
+  }
+  if (!of_lookups) {
+    if (Status keys = read_message_keys(body, members); !keys) return keys.error();
+  } else if (body.has("names")) {
+    const auto names = body.texts("names");
+    if (!names) return names.error();
+    members["names"] = boost::json::array(names->begin(), names->end());
+  }
+  return members;
+}
+
+MessageRule::MessageRule(const boost::json::object& members)
+    : of_lookups(!members.contains("addresses")), rng(os::count_at(members, "/seed")) {
+  const boost::json::value body = members;
+  shape = std::ranges::find(kMessageShapes, os::text_at(body, "/shape"), &NamedShape::name)->shape;
+  of_clients = os::flag_at(body, "/clients");
+  if (!of_lookups) remotes = remote_rule("", members, RemoteRule::Action::kInspect).remotes;
+  method = os::text_at(body, "/method");
+  path = os::text_at(body, "/path");
+  for (const boost::json::value& name : os::list_at(body, "/names")) {
+    names.push_back(ascii_lower(os::text_at(name, "")));
+    if (names.back().ends_with('.')) names.back().pop_back();
+  }
+  is_silent = os::flag_at(body, "/silent");
+  delays_reply = os::flag_at(body, "/reply");
+  delay = microseconds(os::number_at(body, "/delay_us"));
+  status = static_cast<std::uint32_t>(os::count_at(body, "/status"));
+  share_ppm = os::count_at(body, "/share_ppm");
+  calls_max = os::count_at(body, "/calls_max");
+}
+
+bool MessageRule::covers(const SocketAddress& remote) const {
+  return std::ranges::any_of(remotes, [&](const Remote& each) {
+    return each.contains(remote.host) && (each.port == 0 || each.port == remote.port);
+  });
+}
+
+bool MessageRule::applies_to(const std::optional<RequestLine>& line) const {
+  if (!line) return method.empty() && path.empty() && shape != MessageShape::kStatus;
+  if (!method.empty() && method != line->method) return false;
+  if (!path.empty()) return fits_glob(path, line->path);
+  // Ordeal's own checks would use up `calls`.
+  return line->method != "GET" ||
+         std::ranges::none_of(std::array{"/health", "/livez", "/readyz", "/v1/status"},
+                              [&](const char* check) { return line->path.starts_with(check); });
+}
+
+bool MessageRule::applies_to(const DnsQuery& query) const {
+  // A resolver also tries the name with each of its search domains.
+  return of_lookups && (names.empty() || std::ranges::any_of(names, [&](const std::string& name) {
+                          return fits_glob(name, query.name) || fits_glob(name + ".*", query.name);
+                        }));
+}
+
+bool MessageRule::choose() {
+  ++met;
+  if (share_ppm == 0 || (calls_max > 0 && chosen == calls_max) ||
+      (chosen > 0 && !rng.chance(share_ppm, kAllMessagesPpm)))
+    return false;
+  ++chosen;
+  return true;
+}
+
+}  // namespace ordeal::agent
