@@ -4,7 +4,7 @@ import subprocess
 import tempfile
 import unittest
 
-from shop import ORDEAL, ROOT, LongShop, Shop, shell, wait_for
+from shop import ORDEAL, ROOT, ROOT, LongShop, Shop, shell, wait_for
 
 IMAGE = "k8s-lab.local/ordeal:test"
 OWN = ("kubectl", "--namespace=own")
@@ -34,8 +34,11 @@ class Long(LongShop, Shop):
     def outside_address(self):
         return "10.231.0.254"
 
-    def add_caller(self, script):
-        container = f"{{name: caller, image: 'shop.local/shop:1', command: [sh, -c, '{script}']}}"
+    def load_image(self, archive):
+        shell("bash", "-c", 'source "$1" && load_image "$2"', "-", ROOT / "tests/k8s/lab/lab.sh", archive)
+
+    def add_caller(self, script, image="shop.local/shop:1"):
+        container = f"{{name: caller, image: '{image}', command: [sh, -c, '{script}']}}"
         (self.folder / "chart/templates/caller.yaml").write_text(
             "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: caller}\n"
             "spec:\n  selector: {matchLabels: {app: caller}}\n"

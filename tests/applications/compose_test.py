@@ -41,8 +41,11 @@ class Long(LongShop, Compose):
     def outside_address(self):
         return json.loads(shell("ip", "-json", "-4", "addr", "show", "docker0"))[0]["addr_info"][0]["local"]
 
-    def add_caller(self, script):
-        self.add_service(f"caller: {{image: 'shop.local/shop:1', restart: always,\n"
+    def load_image(self, archive):
+        shell("docker", "load", "--input", archive)
+
+    def add_caller(self, script, image="shop.local/shop:1"):
+        self.add_service(f"caller: {{image: '{image}', restart: always,\n"
                          f"    command: [sh, -c, '{script}']}}")
 
     def compose(self, *arguments):

@@ -2,6 +2,8 @@
 
 import json
 import os
+import re
+import runpy
 import shutil
 import signal
 import socket
@@ -38,6 +40,19 @@ faults:
     - {when: file-call, call: sync, file: "*pg_wal/*", at: 1s, for: 1s, fault: kill, target: that-node}
     - {when: file-call, call: sync, file: "*pg_wal/*", at: 10s, for: 1s, fault: power, shape: torn, target: db}
     - {at: 20s, for: 1s, fault: power, shape: strict, target: db}
+"""
+FAULTS_ON_MESSAGES = """\
+version: 1
+time_limit: 26s
+load: {concurrency: 4, rate: 20}
+expect: {operations: 5}
+faults:
+  events:
+    - {at: 2s, for: 3s, fault: dns, shape: fail, target: caller, names: db}
+    - {at: 7s, for: 2s, fault: request, shape: lose-reply, target: web, to: db, share: 30%}
+    - {at: 11s, for: 2s, fault: request, shape: lose-reply, target: web, to: queue, share: 30%}
+    - {at: 15s, for: 2s, fault: request, shape: status, target: web, method: POST}
+    - {at: 19s, when: net-call, node: web, peer: queue, begins: "*LPUSH", for: 1s, fault: kill, target: that-node}
 """
 NO_FAULTS = "version: 1\ntime_limit: 4s\nload: {concurrency: 2, rate: 20}\n"
 
@@ -167,6 +182,33 @@ class LongShop:
         self.assertRegex(said, r"power torn db-1: emulated .*pg_wal/\w+ kept \d+ of [1-9]\d* changed sectors")
         self.assertRegex(said, r"power strict db-1: emulated the loss")
         self.assertIn("faults: 3 requested, 3 took effect", said)
+
+    def load_resolvers(self):
+        """An image with a program for each of glibc, musl and Go."""
+        if not shutil.which("go") or not shutil.which("musl-gcc"):
+            self.skipTest("it needs golang-go and musl-tools")
+        sources, image = ROOT / "tests/requests", self.folder.parent / "resolvers.tar"
+        programs = {f"/bin/{name}": self.folder.parent / name for name in ("glibc", "musl", "go")}
+        shell("gcc", "-o", programs["/bin/glibc"], sources / "look_up.c")
+        shell("musl-gcc", "-static", "-o", programs["/bin/musl"], sources / "look_up.c")
+        shell("env", "CGO_ENABLED=0", "go", "build", "-o", programs["/bin/go"], sources / "client.go")
+        pack = runpy.run_path(ROOT / "docs/examples/shop/images.py")["pack"]
+        pack("shop.local/resolvers:1", image, ["/usr/bin/getent"], programs, {"User": "1000"})
+        self.load_image(image)
+
+    def test_requests_and_lookups_are_struck(self):
+        self.load_resolvers()
+        self.use_orders_client()
+        self.set_mode("safe")
+        self.add_caller("while true; do glibc db && echo glibc ok || echo glibc no; "
+                        "musl db && echo musl ok || echo musl no; go db && echo go ok || echo go no; "
+                        "sleep 0.3; done", "shop.local/resolvers:1")
+        said = self.ordeal(0, *self.run_arguments(FAULTS_ON_MESSAGES), "--verbose")
+        self.assertIn("faults: 5 requested, 5 took effect", said)
+        self.assertEqual(len(re.findall(r"struck [1-9]\d* of", said)), 4, said)
+        logs = "".join(log.read_text() for log in (self.folder / "store/latest/nodes").rglob("*.log"))
+        for library in "glibc", "musl", "go":
+            self.assertRegex(" ".join(re.findall(library + " (ok|no)", logs)), "ok no.* ok$", library)
 
     def test_copy_reaches_only_what_is_allowed(self):
         mock = Mock(self, self.outside_address())

@@ -221,7 +221,7 @@ class UnsyncedChangesTest : public testing::Test {
       const os::Fd agent(socket(AF_UNIX, SOCK_STREAM, 0));
       ASSERT_EQ(connect(agent.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
       ASSERT_TRUE(os::receive_byte(agent.get()));
-      ASSERT_TRUE(os::send_byte(agent.get(), 0, os::Fd(os::load_file_call_filter(false)).get()));
+      ASSERT_TRUE(os::send_byte(agent.get(), 0, os::Fd(os::load_file_call_filter(os::kFilterChanges)).get()));
       calls();
     }).join();
     const Result<Loss> loss =

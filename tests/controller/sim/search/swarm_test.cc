@@ -33,7 +33,7 @@ TEST(Swarm, SwitchesFaultsOffAndReachesAllOfThem) {
   }
   // Three are for real nodes alone. The others would change what every seed means, for faults that it has
   // under other names.
-  for (const char* left_out : {"cpu", "memory", "gray", "shutdown", "delete-pod"})
+  for (const char* left_out : {"cpu", "memory", "gray", "shutdown", "delete-pod", "request", "dns"})
     EXPECT_TRUE(drawn.insert(left_out).second) << left_out;
   EXPECT_EQ(drawn.size(), fault_names().size());
   EXPECT_LE(*kinds_of_a_seed.begin(), 2U);

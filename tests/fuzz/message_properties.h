@@ -1,0 +1,46 @@
+#pragma once
+// What must hold for any bytes that the agent's faults on messages read. A violation aborts.
+
+#include "common/check.h"
+#include "nemesis/agent/messages/protocols.h"
+#include "nemesis/agent/messages/segment.h"
+
+#include <string_view>
+
+namespace ordeal::fuzz {
+
+inline void check_http(std::string_view bytes) {
+  const auto line = agent::read_request_line(bytes);
+  ORDEAL_CHECK(!line || bytes.starts_with(line->method + " " + line->path));
+  const std::size_t size = agent::whole_request_size(bytes);
+  ORDEAL_CHECK(size <= bytes.size());
+  ORDEAL_CHECK(size == 0 || agent::whole_request_size(bytes.substr(0, size)) == size);
+  ORDEAL_CHECK(!line || !agent::is_interim_reply(bytes));
+  ORDEAL_CHECK(!line || agent::tls_handshake_size(bytes) == 0);
+}
+
+inline void check_dns(std::string_view bytes) {
+  const auto query = agent::read_dns_query(bytes);
+  if (!query) return;
+  const std::string reply = agent::dns_error(*query, true);
+  ORDEAL_CHECK(reply.size() <= bytes.size() && reply.starts_with(bytes.substr(0, 2)));
+  ORDEAL_CHECK(!agent::read_dns_query(reply));
+}
+
+inline void check_segment(std::string_view bytes) {
+  const auto segment = agent::read_segment(bytes);
+  if (!segment) return;
+  const std::string written = agent::write_segment(*segment);
+  const auto again = agent::read_segment(written);
+  ORDEAL_CHECK(again && again->from == segment->from && again->to == segment->to &&
+               again->data == segment->data && again->sequence == segment->sequence &&
+               again->flags == segment->flags);
+}
+
+inline void check_messages(std::string_view bytes) {
+  check_http(bytes);
+  check_dns(bytes);
+  check_segment(bytes);
+}
+
+}  // namespace ordeal::fuzz

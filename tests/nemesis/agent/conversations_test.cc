@@ -1,0 +1,121 @@
+#include "nemesis/agent/messages/conversations.h"
+
+#include "tests/fuzz/message_properties.h"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+namespace ordeal::agent {
+namespace {
+
+using namespace std::string_literals;
+
+const std::vector<std::string> kMessages = {
+    "POST /pay?a=1 HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n",
+    "GET / HTTP/1.1\r\nContent-Length: 2\r\n\r\nab",
+    "HTTP/1.1 100 Continue\r\n\r\n",
+    "id\1\0\0\1\0\0\0\0\0\0\2db\3lab\0\0\1\0\1"s,
+    "\x16\3\3\0\2ab\x17\3\3\0\1a"s,
+    ""};
+
+class Recorder : public PacketActions {
+ public:
+  void accept(QueuedPacket packet) override { verdicts[packet.id] += 'a'; }
+  void drop(QueuedPacket packet) override { verdicts[packet.id] += 'd'; }
+  void forge(const Segment&) override { ++forged; }
+  void repeat(const std::string&, const SocketAddress&, std::string) override { ++forged; }
+
+  std::map<std::uint32_t, std::string> verdicts;
+  int forged = 0;
+};
+
+MessageRule rule_of(std::string_view shape, bool clients, int share_ppm) {
+  const bool of_lookups = shape == "fail" || shape == "timeout";
+  auto body = JsonObject::parse(fmt::format(
+      R"({{"shape": "{}", "delay_us": 30000, "share_ppm": {}, "addresses": ["1.1.1.1"], "clients": {}}})",
+      shape, share_ppm, clients));
+  return MessageRule(read_message_fault(of_lookups, *body).value());
+}
+
+constexpr std::uint32_t kPackets = 300;
+
+void send_any_packets(Conversations& conversations, int share_ppm, Rng& rng) {
+  const std::vector<std::string_view> shapes = {"lose-reply", "status", "delay",  "repeat",
+                                                "hold",       "fail",   "timeout"};
+  for (std::uint32_t id = 0; id < kPackets; ++id) {
+    if (id % 50 == 0) {
+      const std::string_view shape = rng.pick(shapes);
+      conversations.set_rules({{std::string(shape), rule_of(shape, rng.chance(1, 2), share_ppm)}});
+    }
+    const bool is_incoming = rng.chance(1, 2);
+    Segment segment{{"\2\2\2\2", static_cast<std::uint16_t>(rng.below(3))},
+                    {"\1\1\1\1", 53},
+                    rng.chance(3, 4),
+                    id * 100 - static_cast<std::uint32_t>(rng.below(150)),
+                    id,
+                    static_cast<std::uint8_t>(rng.chance(1, 8) ? rng.next() : Segment::kAck),
+                    rng.pick(kMessages)};
+    if (is_incoming) std::swap(segment.from, segment.to);
+    const MonotonicTime now = MonotonicTime() + milliseconds(10) * id;
+    conversations.take({is_incoming, id}, write_segment(segment), now);
+    EXPECT_GT(conversations.run_due(now), now);
+  }
+  conversations.set_rules({});
+}
+
+TEST(Conversations, EachPacketGetsOneVerdictByTheHeal) {
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    Recorder recorder;
+    Conversations conversations(recorder);
+    Rng rng(seed);
+    send_any_packets(conversations, 500'000, rng);
+    ASSERT_EQ(recorder.verdicts.size(), kPackets) << seed;
+    for (const auto& [id, verdicts] : recorder.verdicts) ASSERT_EQ(verdicts.size(), 1U) << seed;
+  }
+}
+
+TEST(Conversations, AShareOfZeroChangesNoPacket) {
+  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+    Recorder recorder;
+    Conversations conversations(recorder);
+    Rng rng(seed);
+    send_any_packets(conversations, 0, rng);
+    ASSERT_EQ(recorder.verdicts.size(), kPackets) << seed;
+    for (const auto& [id, verdicts] : recorder.verdicts) ASSERT_EQ(verdicts, "a") << seed;
+    EXPECT_EQ(recorder.forged, 0);
+  }
+}
+
+TEST(Conversations, OneDatagramIsHeldWhileTheOthersFlow) {
+  Recorder recorder;
+  Conversations conversations(recorder);
+  MessageRule rule = rule_of("hold", false, 1'000'000);
+  rule.calls_max = 1;
+  conversations.set_rules({{"f1", rule}});
+  for (const std::uint32_t id : {1U, 2U})
+    conversations.take({false, id}, write_segment({{"\2\2\2\2", 1}, {"\1\1\1\1", 2}, false, 0, 0, 0, "vote"}),
+                       {});
+  EXPECT_EQ(recorder.verdicts, (std::map<std::uint32_t, std::string>{{2, "a"}}));
+  conversations.set_rules({});
+  EXPECT_EQ(recorder.verdicts[1], "a");
+}
+
+TEST(MessageReaders, TakeMutatedMessages) {
+  Rng rng(1);
+  int requests = 0;
+  int queries = 0;
+  for (int round = 0; round < 50'000; ++round) {
+    std::string bytes = rng.pick(kMessages);
+    if (rng.chance(1, 4))
+      bytes = write_segment({{"\2\2\2\2", 1}, {"\1\1\1\1", 2}, rng.chance(1, 2), 0, 0, 0, bytes});
+    for (std::uint64_t changes = rng.below(4); changes > 0; --changes)
+      bytes.replace(rng.below(bytes.size() + 1), rng.below(3), rng.below(3), static_cast<char>(rng.next()));
+    fuzz::check_messages(bytes);
+    requests += whole_request_size(bytes) > 0 ? 1 : 0;
+    queries += read_dns_query(bytes) ? 1 : 0;
+  }
+  EXPECT_GT(std::min(requests, queries), 1000);
+}
+
+}  // namespace
+}  // namespace ordeal::agent

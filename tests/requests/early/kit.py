@@ -1,0 +1,1 @@
+../../disks/sets/kit.py
