@@ -260,8 +260,9 @@ void FaultRunner::apply(const DueFault& due, FaultSpec spec, MonotonicTime now, 
   fault.spec = spec;
   fault.value = *described.as_map();
   fault.text = describe(spec);
-  if (const Value* call = due.call.find("call"))
-    fault.text += fmt::format(" at {} {}", *call->as_string(), *due.call.find("file")->as_string());
+  if (const Value* peer = due.call.find("peer")) fault.text += " at a send to " + *peer->as_string();
+  if (const Value* file = due.call.find("file"))
+    fault.text += fmt::format(" at {} {}", *due.call.find("call")->as_string(), *file->as_string());
   fault.request = ask(ApplyFault{id, std::move(spec)}, output);
   await(std::move(fault), now, output);
 }

@@ -13,7 +13,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ORDEAL = os.path.abspath(sys.argv.pop(1))
 VALID, INVALID, VACUOUS, REFUSED, NO_ENVIRONMENT = 0, 1, 2, 254, 255
 
-LOSE = "at: 1s, for: 1s, fault: request, shape: lose-reply, target: n1"
+LOSE = "at: 1s, for: 2s, fault: request, shape: lose-reply, share: 50%, target: n1"
 UNSYNCED = ["at: 0s, for: 100ms, fault: kill, target: n1",
             "when: net-call, unsynced: true, node: n1, at: 100ms, within: 3s, for: 100ms, fault: power, "
             "target: that-node"]
@@ -112,7 +112,7 @@ class Short(Requests):
             subprocess.check_call(["cp", "-rL", f"{HERE}/pay/.", folder])
             with open(folder + "/system.yaml", "a") as system:
                 system.write(f"faults: {{dns: {{inject: [touch, {folder}/hit], heal: ['true'], "
-                             f"probe: [test, -e, {folder}/hit]}}}}\n")
+                             f"verify: [test, -e, {folder}/hit]}}}}\n")
             run = Run(folder, ["at: 0s, for: 100ms, fault: dns, target: n2"], seconds=1,
                       plan="workload: counter\nclient: {nodes: [n1]}")
             self.assertTrue(os.path.exists(folder + "/hit"), run.words)

@@ -203,13 +203,15 @@ class Long(Wires):
         self.build()
         (self.folder / "large").write_bytes(os.urandom(100_000_000))
         (self.folder / "nginx.conf").write_text(
-            "daemon off; master_process off; error_log stderr debug; pid pid; events {}\n"
-            "error_log stderr notice; http { access_log off; error_log /dev/null; client_max_body_size 0;\n"
+            "daemon off; master_process off; error_log stderr notice; pid pid; events {}\n"
+            "http { access_log off; client_body_temp_path body; proxy_temp_path proxy; client_max_body_size 0;\n"
             f"upstream far {{ server {FAR}; keepalive 4; }} server {{ listen 8080; location / {{\n"
             "proxy_pass http://far; proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade;\n"
             "proxy_set_header Connection $http_connection; } } }")
-        self.start(*self.node, "nginx", "-p", self.folder, "-c", "nginx.conf", "-e", "stderr", ready="nginx/")
+        self.start(*self.node, "nginx", "-p", self.folder, "-c", "nginx.conf", "-e", "stderr", ready="event method")
         url = f"http://{NODE}:8080"
+        run(*CURL, "--retry", "30", "--retry-connrefused", url, check=True)
+        self.served()
 
         def behaviour():
             with socket.create_connection((NODE, 8080)) as connection, connection.makefile("rb") as lines:
