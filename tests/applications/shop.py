@@ -48,7 +48,7 @@ load: {concurrency: 4, rate: 20}
 expect: {operations: 5}
 faults:
   events:
-    - {at: 2s, for: 3s, fault: dns, shape: fail, target: caller, names: db}
+    - {at: 2s, for: 4s, fault: dns, shape: fail, target: caller, names: db}
     - {at: 7s, for: 2s, fault: request, shape: lose-reply, target: web, to: db, share: 30%}
     - {at: 11s, for: 2s, fault: request, shape: lose-reply, target: web, to: queue, share: 30%}
     - {at: 15s, for: 2s, fault: request, shape: status, target: web, method: POST}
@@ -200,9 +200,10 @@ class LongShop:
         self.load_resolvers()
         self.use_orders_client()
         self.set_mode("safe")
-        self.add_caller("while true; do glibc db && echo glibc ok || echo glibc no; "
-                        "musl db && echo musl ok || echo musl no; go db && echo go ok || echo go no; "
-                        "sleep 0.3; done", "shop.local/resolvers:1")
+        # Side by side, because musl waits for seconds after an error.
+        loops = [f"while true; do {name} db && echo {name} ok || echo {name} no; sleep 0.3; done &"
+                 for name in ("glibc", "musl", "go")]
+        self.add_caller(" ".join(loops) + " wait", "shop.local/resolvers:1")
         said = self.ordeal(0, *self.run_arguments(FAULTS_ON_MESSAGES), "--verbose")
         self.assertIn("faults: 5 requested, 5 took effect", said)
         self.assertEqual(len(re.findall(r"struck [1-9]\d* of", said)), 4, said)
