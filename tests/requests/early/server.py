@@ -24,6 +24,11 @@ outbox = queue.Queue()
 is_first = style == "acknowledges-first"
 
 
+def sync_after(handler):
+    handler.join()
+    os.fsync(log)
+
+
 def at_queue(f, key, value):
     global is_first
     with lock:
@@ -33,7 +38,7 @@ def at_queue(f, key, value):
         rows.append([key, value])
         if role == "api" and is_first:
             is_first = False
-            threading.Timer(0.002, os.fsync, [log]).start()
+            threading.Thread(target=sync_after, args=[threading.current_thread()]).start()
         else:
             os.fsync(log)
 
