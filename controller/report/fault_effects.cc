@@ -58,7 +58,7 @@ std::string downtime_effect(const FaultRecord& fault) {
 std::string message_effect(const FaultRecord& fault) {
   const std::uint64_t met = total_of(fault, "messages").value_or(0);
   return fmt::format("struck {} of {}", count_words(total_of(fault, "struck_messages").value_or(0)),
-                     fault.traits().kind == FaultKind::kDns ? count_words(met, "lookup", "lookups")
+                     fault.traits().kind == FaultKind::kDns ? count_words(met, "query", "queries")
                                                             : count_words(met, "request", "requests"));
 }
 
@@ -160,7 +160,11 @@ std::string describe_effect(const FaultRecord& fault) {
   if (fault.came_back) return "came back after its heal";
   if (was_forced_to_stop(fault)) return "killed a node that did not stop within its grace period";
   if (!fault.downtimes.empty()) return downtime_effect(fault);
-  if (total_of(fault, "struck_messages")) return message_effect(fault);
+  if (total_of(fault, "struck_messages"))
+    return message_effect(fault) +
+           (fault.shape == "repeat"
+                ? ". A system that does not promise to recognise a repeated write may apply it twice"
+                : "");
   if (const auto packets = total_of(fault, "system_packets"))
     return fmt::format("{} {} of the system's packets",
                        fault.reject                ? "rejected"

@@ -16,7 +16,9 @@ inline void check_http(std::string_view bytes) {
   ORDEAL_CHECK(size <= bytes.size());
   ORDEAL_CHECK(size == 0 || agent::whole_request_size(bytes.substr(0, size)) == size);
   ORDEAL_CHECK(!line || !agent::is_interim_reply(bytes));
-  ORDEAL_CHECK(!line || agent::tls_handshake_size(bytes) == 0);
+  bool is_unfinished = false;
+  const std::size_t handshake = agent::tls_handshake_size(bytes, is_unfinished);
+  ORDEAL_CHECK(handshake == 0 ? !is_unfinished : !line);
 }
 
 inline void check_dns(std::string_view bytes) {

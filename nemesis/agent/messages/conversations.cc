@@ -15,7 +15,10 @@ constexpr Duration kForgetAfter = seconds(30);
 
 }  // namespace
 
-void Conversations::set_rules(std::map<std::string, MessageRule> rules) {
+void Conversations::set_rules(std::map<std::string, MessageRule> rules, RemoteRuleSettings ports) {
+  ports_ = std::move(ports);
+  const bool are_same = std::ranges::equal(
+      rules, rules_, [](const auto& one, const auto& other) { return one.first == other.first; });
   for (auto& [id, rule] : rules) {
     if (const auto old = rules_.find(id); old != rules_.end()) rule = old->second;
   }
@@ -28,7 +31,15 @@ void Conversations::set_rules(std::map<std::string, MessageRule> rules) {
     if (!rules_.contains(held.fault)) actions_.accept(held.packet);
   }
   std::erase_if(datagrams_, [&](const HeldDatagram& held) { return !rules_.contains(held.fault); });
-  if (rules_.empty()) connections_.clear();
+  // What is known of them may be from before a time in which their packets did not come here.
+  if (!are_same)
+    std::erase_if(connections_, [](const auto& each) { return each.second.stage == Stage::kPassing; });
+}
+
+void Conversations::end_repeat(const std::string& fault, const Ends& ends) {
+  const auto found = connections_.find(ends);
+  if (found != connections_.end() && found->second.stage == Stage::kHolding && found->second.fault == fault)
+    end_stage(ends, found->second);
 }
 
 MonotonicTime Conversations::run_due(MonotonicTime now) {
@@ -69,11 +80,9 @@ void Conversations::take(QueuedPacket packet, std::string_view bytes, MonotonicT
   const std::optional<Segment> segment = read_segment(bytes);
   if (!segment) return actions_.accept(packet);
   if (!segment->is_tcp) return take_datagram(packet, *segment, now);
-  for (const auto& [id, rule] : rules_) {
-    if (rule.covers(packet.is_incoming ? segment->from : segment->to))
-      return take_segment(packet, *segment, rule.of_clients == packet.is_incoming, now);
-  }
-  actions_.accept(packet);
+  const std::uint16_t port = packet.is_incoming ? segment->to.port : segment->from.port;
+  const bool is_served = port < ports_.first_ephemeral_port || ports_.listening.contains(port);
+  take_segment(packet, *segment, is_served == packet.is_incoming, now);
 }
 
 void Conversations::take_datagram(QueuedPacket packet, const Segment& datagram, MonotonicTime now) {
@@ -112,9 +121,12 @@ std::string_view Conversations::new_data(Connection& connection, const Segment& 
   connection.request_end = segment.end();
   std::string_view data =
       segment.data.substr(is_before(segment.sequence, known) ? known - segment.sequence : 0);
+  const std::size_t first = connection.is_callers_turn ? whole_request_size(data) : 0;
+  if ((first > 0 || !connection.is_callers_turn) && read_request_line(data.substr(first)))
+    connection.pipelines = true;
   if (!connection.is_callers_turn) return data;
   // If the answer to a handshake were lost, no request would ever arrive.
-  const std::size_t handshake = tls_handshake_size(data);
+  const std::size_t handshake = tls_handshake_size(data, connection.is_handshake_unfinished);
   if (handshake > data.size()) *connection.request_end += static_cast<std::uint32_t>(handshake - data.size());
   return data.substr(std::min(handshake, data.size()));
 }
@@ -125,7 +137,9 @@ void Conversations::meet_request(Connection& connection, const Segment& segment,
   const std::optional<RequestLine> line = from_caller ? read_request_line(data) : std::nullopt;
   connection.is_spared = from_caller;
   for (auto& [id, rule] : rules_) {
-    if (!rule.covers(is_incoming ? segment.from : segment.to) || !rule.applies_to(line) ||
+    if (rule.of_clients != (from_caller == is_incoming) ||
+        (rule.shape == MessageShape::kStatus && connection.pipelines) ||
+        !rule.covers(is_incoming ? segment.from : segment.to) || !rule.applies_to(line) ||
         (rule.shape == MessageShape::kRepeat && !line) || (!from_caller && rule.shape != MessageShape::kHold))
       continue;
     connection.is_spared = false;
@@ -155,17 +169,18 @@ void Conversations::meet_reply(Connection& connection, const Segment& segment) {
   MessageRule& rule = rules_.at(connection.fault);
   if (rule.shape == MessageShape::kRepeat) {
     connection.request.resize(whole_request_size(connection.request));
-    if (!connection.request.empty())
-      actions_.repeat(connection.fault, segment.from, std::exchange(connection.request, {}));
-    connection.stage = Stage::kPassing;
-    return;
+    if (connection.request.empty()) return end_stage({segment.to, segment.from}, connection);
+    actions_.repeat(connection.fault, {segment.to, segment.from}, std::exchange(connection.request, {}));
+  } else {
+    ++rule.struck;
   }
-  ++rule.struck;
+  const bool loses = rule.shape == MessageShape::kLoseReply;
   connection.reply_start = segment.sequence;
-  connection.stage = rule.delays_reply ? Stage::kHolding : Stage::kLosingReply;
+  connection.stage = loses ? Stage::kLosingReply : Stage::kHolding;
   connection.holds_caller = false;
   connection.holds_server = true;
-  if (!rule.is_silent) connection.due = connection.seen + (rule.delays_reply ? rule.delay : kResetAfter);
+  if (rule.delays_reply || (loses && !rule.is_silent))
+    connection.due = connection.seen + (rule.delays_reply ? rule.delay : kResetAfter);
 }
 
 /// We are the server to the caller, and a closed socket to the server.

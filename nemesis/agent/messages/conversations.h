@@ -6,6 +6,7 @@
 // A request is what the caller sends first, or after data of the server. Its reply is the server's next data.
 
 #include "nemesis/agent/messages/message_rule.h"
+#include "nemesis/agent/remotes/remote_rules.h"
 
 #include <list>
 #include <map>
@@ -21,6 +22,9 @@ struct QueuedPacket {
   std::uint32_t id = 0;
 };
 
+/// The caller and the server.
+using Ends = std::pair<SocketAddress, SocketAddress>;
+
 class PacketActions {
  public:
   PacketActions() = default;
@@ -32,7 +36,8 @@ class PacketActions {
   virtual void drop(QueuedPacket packet) = 0;
   virtual void forge(const Segment& segment) = 0;
   /// Sends the request on a connection of its own, and counts it in `struck` of that fault once it is sent.
-  virtual void repeat(const std::string& fault, const SocketAddress& server, std::string request) = 0;
+  /// Call `end_repeat` when it is answered or has failed.
+  virtual void repeat(const std::string& fault, const Ends& ends, std::string request) = 0;
 };
 
 class Conversations {
@@ -43,7 +48,10 @@ class Conversations {
   explicit Conversations(PacketActions& actions) : actions_(actions) {}
 
   /// By the ids of the faults. Those that stay keep their counts. What the others held is let go.
-  void set_rules(std::map<std::string, MessageRule> rules);
+  /// `ports` tells who has called whom.
+  void set_rules(std::map<std::string, MessageRule> rules, RemoteRuleSettings ports = {});
+  /// Lets the first reply go. Before, the copy could be served after its caller has gone on.
+  void end_repeat(const std::string& fault, const Ends& ends);
   [[nodiscard]] std::map<std::string, MessageRule>& rules() { return rules_; }
 
   /// Each packet gets exactly one verdict, now or later.
@@ -59,8 +67,6 @@ class Conversations {
     kHolding,
     kAnswered,  ///< we have answered in the server's place
   };
-  /// The caller and the server.
-  using Ends = std::pair<SocketAddress, SocketAddress>;
   struct Connection {
     Stage stage = Stage::kPassing;
     std::string fault = {};  ///< unless it is passing
@@ -70,6 +76,8 @@ class Conversations {
     bool is_spared = false;                         ///< the last request was one that no fault applies to
     std::optional<std::uint32_t> request_end = {};  ///< of what the caller has sent
     std::uint32_t reply_start = 0;                  ///< of the lost reply or of our own
+    bool is_handshake_unfinished = false;
+    bool pipelines = false;  ///< then our own reply could be taken for that to an earlier request
     bool holds_caller = false;
     bool holds_server = false;
     std::vector<QueuedPacket> held = {};
@@ -93,6 +101,7 @@ class Conversations {
 
   PacketActions& actions_;
   std::map<std::string, MessageRule> rules_;
+  RemoteRuleSettings ports_;
   std::map<Ends, Connection> connections_;
   std::list<HeldDatagram> datagrams_;
   MonotonicTime next_due_;

@@ -59,9 +59,9 @@ MessageEngine::~MessageEngine() {
   thread_.join();
 }
 
-void MessageEngine::set_rules(std::map<std::string, MessageRule> rules) {
+void MessageEngine::set_rules(std::map<std::string, MessageRule> rules, RemoteRuleSettings ports) {
   const std::scoped_lock lock(mutex_);
-  conversations_.set_rules(std::move(rules));
+  conversations_.set_rules(std::move(rules), std::move(ports));
 }
 
 boost::json::object MessageEngine::counters(const std::string& fault) {
@@ -77,7 +77,9 @@ void MessageEngine::serve() {
   pthread_sigmask(SIG_BLOCK, &all, nullptr);
   std::unique_lock lock(mutex_);
   for (;;) {
-    const Duration left = conversations_.run_due(os::monotonic_now()) - os::monotonic_now();
+    const MonotonicTime due = conversations_.run_due(os::monotonic_now());
+    const Duration left =
+        (copies_.empty() ? due : std::min(due, copies_.front().until)) - os::monotonic_now();
     std::vector ready = {pollfd{stop_.get(), POLLIN, 0}, pollfd{incoming_.descriptor(), POLLIN, 0},
                          pollfd{outgoing_.descriptor(), POLLIN, 0}};
     for (const Copy& copy : copies_)
@@ -94,7 +96,11 @@ void MessageEngine::serve() {
                                 {reinterpret_cast<const char*>(packet.data()), packet.size()}, now);
           });
     }
-    copies_.remove_if([&](Copy& copy) { return now > copy.until || !advance(copy); });
+    copies_.remove_if([&](Copy& copy) {
+      if (now < copy.until && advance(copy)) return false;
+      conversations_.end_repeat(copy.fault, copy.ends);
+      return true;
+    });
   }
 }
 
@@ -103,10 +109,10 @@ void MessageEngine::forge(const Segment& segment) {
   outgoing_.inject({reinterpret_cast<const std::uint8_t*>(packet.data()), packet.size()});
 }
 
-void MessageEngine::repeat(const std::string& fault, const SocketAddress& server, std::string request) {
-  if (copies_.size() < kCopiesMax)
-    copies_.push_back(
-        {fault, begin_to_connect(server), std::move(request), os::monotonic_now() + kCopyLimit});
+void MessageEngine::repeat(const std::string& fault, const Ends& ends, std::string request) {
+  // Without a socket, it fails in its first turn.
+  os::Fd socket = copies_.size() < kCopiesMax ? begin_to_connect(ends.second) : os::Fd();
+  copies_.push_back({fault, ends, std::move(socket), std::move(request), os::monotonic_now() + kCopyLimit});
 }
 
 bool MessageEngine::advance(Copy& copy) {

@@ -18,7 +18,7 @@ class MessageEngine : private PacketActions {
   MessageEngine(PacketQueue incoming, PacketQueue outgoing);
   ~MessageEngine() override;
 
-  void set_rules(std::map<std::string, MessageRule> rules);
+  void set_rules(std::map<std::string, MessageRule> rules, RemoteRuleSettings ports);
   /// As the API shows them.
   [[nodiscard]] boost::json::object counters(const std::string& fault);
 
@@ -26,6 +26,7 @@ class MessageEngine : private PacketActions {
   /// The second copy of a request, on its way.
   struct Copy {
     std::string fault;
+    Ends ends;  ///< of the first
     os::Fd socket;
     std::string unsent;
     MonotonicTime until;
@@ -37,7 +38,7 @@ class MessageEngine : private PacketActions {
   void accept(QueuedPacket packet) override { queue_of(packet).accept(packet.id); }
   void drop(QueuedPacket packet) override { queue_of(packet).drop(packet.id); }
   void forge(const Segment& segment) override;
-  void repeat(const std::string& fault, const SocketAddress& server, std::string request) override;
+  void repeat(const std::string& fault, const Ends& ends, std::string request) override;
   [[nodiscard]] PacketQueue& queue_of(QueuedPacket packet) {
     return packet.is_incoming ? incoming_ : outgoing_;
   }

@@ -35,7 +35,7 @@ Status MessageFaults::set(const std::vector<WantedFault>& faults, const Guard& g
     engine_ = *std::move(started);
   }
   // First, so that what was held leaves before the packets that no longer come to the engine.
-  if (engine_) engine_->set_rules(std::move(rules));
+  if (engine_) engine_->set_rules(std::move(rules), chains_.served_ports());
   if (Status written = chains_.write(diverted); !written) return written;
   return faults.empty() && std::exchange(guarded_, false) ? guard({}) : Status();
 }

@@ -62,13 +62,18 @@ std::string error_reply(std::uint32_t status) {
                      std::string(http::obsolete_reason(http::int_to_status(status))));
 }
 
-std::size_t tls_handshake_size(std::string_view bytes) {
+std::size_t tls_handshake_size(std::string_view bytes, bool& is_unfinished) {
   constexpr std::uint32_t kChangeCipherSpec = 0x1403;
   constexpr std::uint32_t kHandshake = 0x1603;
+  constexpr std::uint32_t kData = 0x1703;
   std::size_t size = 0;
-  while (size + kTlsHeaderBytes <= bytes.size() &&
-         (number_in(bytes, size, 2) == kChangeCipherSpec || number_in(bytes, size, 2) == kHandshake))
+  for (std::uint32_t before = 0; size + kTlsHeaderBytes <= bytes.size();) {
+    const std::uint32_t type = number_in(bytes, size, 2);
+    if (type != kChangeCipherSpec && type != kHandshake && !(type == kData && is_unfinished)) break;
+    if (type != kChangeCipherSpec) is_unfinished = type == kHandshake && before != kChangeCipherSpec;
+    before = type;
     size += kTlsHeaderBytes + number_in(bytes, size + 3, 2);
+  }
   return size;
 }
 

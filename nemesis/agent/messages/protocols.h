@@ -25,7 +25,8 @@ struct RequestLine {
 [[nodiscard]] std::string error_reply(std::uint32_t status);
 
 /// The length of the records of a TLS handshake with which the bytes begin. The last may go on beyond them.
-[[nodiscard]] std::size_t tls_handshake_size(std::string_view bytes);
+/// `is_unfinished`: the caller has begun a handshake. In TLS 1.3, its last record looks like data.
+[[nodiscard]] std::size_t tls_handshake_size(std::string_view bytes, bool& is_unfinished);
 
 struct DnsQuery {
   std::string name;           ///< in lower case, without the last dot

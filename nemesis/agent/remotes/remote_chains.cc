@@ -97,6 +97,11 @@ Result<RemoteChains::Listing> RemoteChains::replace(Family family, const Rules& 
   return before;
 }
 
+const RemoteRuleSettings& RemoteChains::served_ports() {
+  add_served_ports(settings_);
+  return settings_;
+}
+
 Status RemoteChains::write(const std::vector<RemoteRule>& rules) {
   if (!rules.empty()) add_served_ports(settings_);
   for (const Family family : families_) {

@@ -26,6 +26,8 @@ class RemoteChains {
 
   /// Makes exactly these rules active. Without any, it removes the chains. After an error, call it again.
   [[nodiscard]] Status write(const std::vector<RemoteRule>& rules);
+  /// The settings, with the ports at which the node has served up to now.
+  [[nodiscard]] const RemoteRuleSettings& served_ports();
   /// Removes the chains, whoever wrote them.
   [[nodiscard]] Status remove() const;
 

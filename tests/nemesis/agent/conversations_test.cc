@@ -23,7 +23,7 @@ class Recorder : public PacketActions {
   void accept(QueuedPacket packet) override { verdicts[packet.id] += 'a'; }
   void drop(QueuedPacket packet) override { verdicts[packet.id] += 'd'; }
   void forge(const Segment&) override { ++forged; }
-  void repeat(const std::string&, const SocketAddress&, std::string) override { ++forged; }
+  void repeat(const std::string&, const Ends&, std::string) override { ++forged; }
 
   std::map<std::uint32_t, std::string> verdicts;
   int forged = 0;
@@ -48,7 +48,7 @@ void send_any_packets(Conversations& conversations, int share_ppm, Rng& rng) {
       conversations.set_rules({{std::string(shape), rule_of(shape, rng.chance(1, 2), share_ppm)}});
     }
     const bool is_incoming = rng.chance(1, 2);
-    Segment segment{{"\2\2\2\2", static_cast<std::uint16_t>(rng.below(3))},
+    Segment segment{{"\2\2\2\2", static_cast<std::uint16_t>(1023 + rng.below(3))},
                     {"\1\1\1\1", 53},
                     rng.chance(3, 4),
                     id * 100 - static_cast<std::uint32_t>(rng.below(150)),
@@ -98,6 +98,67 @@ TEST(Conversations, OneDatagramIsHeldWhileTheOthersFlow) {
   EXPECT_EQ(recorder.verdicts, (std::map<std::uint32_t, std::string>{{2, "a"}}));
   conversations.set_rules({});
   EXPECT_EQ(recorder.verdicts[1], "a");
+}
+
+/// The node calls 1.1.1.1.
+class Calls : public testing::Test {
+ protected:
+  /// Gives the verdict so far.
+  std::string send(bool from_node, std::string_view data) {
+    std::uint32_t& sequence = from_node ? sent_ : received_;
+    Segment segment{{"\2\2\2\2", 40'000}, {"\1\1\1\1", 80}, true, sequence, 0, Segment::kAck, data};
+    if (!from_node) std::swap(segment.from, segment.to);
+    sequence = segment.end();
+    conversations_.take({!from_node, ++last_}, write_segment(segment), {});
+    return recorder_.verdicts[last_];
+  }
+
+  Recorder recorder_;
+  Conversations conversations_{recorder_};
+  std::uint32_t sent_ = 0;
+  std::uint32_t received_ = 0;
+  std::uint32_t last_ = 0;
+};
+
+TEST_F(Calls, OnlyTheRuleOfTheirDirectionApplies) {
+  conversations_.set_rules(
+      {{"f1", rule_of("status", true, 1'000'000)}, {"f2", rule_of("lose-reply", false, 1'000'000)}});
+  EXPECT_EQ(send(true, kMessages[1]), "a");
+  EXPECT_EQ(send(false, "reply"), "d");
+}
+
+TEST_F(Calls, TheEndOfATls13HandshakeIsNoRequest) {
+  conversations_.set_rules({{"f1", rule_of("lose-reply", false, 1'000'000)}});
+  const std::string data = "\x17\3\3\0\1a"s;
+  for (const std::string& flight : {"\x16\3\1\0\1a"s, "\x14\3\3\0\1\1"s + data}) {
+    send(true, flight);
+    EXPECT_EQ(send(false, data), "a");
+  }
+  send(true, data);
+  EXPECT_EQ(send(false, data), "d");
+}
+
+TEST_F(Calls, ACallerThatPipelinesGetsNoStatus) {
+  conversations_.set_rules({{"f1", rule_of("status", false, 1'000'000)}});
+  send(true, kMessages[1] + kMessages[1]);
+  send(false, "the first reply");
+  EXPECT_EQ(send(true, kMessages[1]), "a");
+  EXPECT_EQ(recorder_.forged, 0);
+}
+
+TEST_F(Calls, TheReplyWaitsUntilTheCopyIsAnswered) {
+  conversations_.set_rules({{"f1", rule_of("repeat", false, 1'000'000)}});
+  send(true, kMessages[1]);
+  EXPECT_EQ(send(false, "reply"), "");
+  conversations_.end_repeat("f1", {{"\2\2\2\2", 40'000}, {"\1\1\1\1", 80}});
+  EXPECT_EQ(recorder_.verdicts[last_], "a");
+}
+
+TEST_F(Calls, AStreamIsHeldAgainWhileAnotherFaultStays) {
+  for (const char* fault : {"f2", "f3"}) {
+    conversations_.set_rules({{"f1", rule_of("fail", false, 0)}, {fault, rule_of("hold", false, 1'000'000)}});
+    EXPECT_EQ(send(true, "entry"), "") << fault;
+  }
 }
 
 TEST(MessageReaders, TakeMutatedMessages) {
