@@ -374,7 +374,7 @@ Rows bad_commands() {
        "Bearer TOKEN"},
       {"unknown fault", fault(R"("kind":"meteor","ttl_ms":9000)"), 400,
        "kind must be partition, packets, kill, power, pause, cpu, clock, disk, flip, damage, memory, "
-       "requests, dependency or reject, not meteor"},
+       "requests, dependency, reject, request or dns, not meteor"},
       {"no fault", fault(R"("ttl_ms":9000)"), 400, "kind is missing"},
       {"fault id with a space", fault(kill, "a%20b"), 400, id},
       {"fault id that leaves", fault(kill, "../x"), 400, id},

@@ -63,7 +63,12 @@ TEST(FaultTable, ClaimsRealNodesExactlyWhereARequestExists) {
   for_each_shape([](const FaultRequest& request, const ShapeTraits& shape) {
     const auto spec = spec_of(request);
     ASSERT_TRUE(spec.ok()) << spec.error().message;
-    EXPECT_EQ(is_asked_of_cluster(*spec) || env::fault_bodies(*spec, seconds(1)).ok(),
+    const auto* remote = std::get_if<RemoteFault>(&*spec);
+    const bool needs_addresses =
+        remote != nullptr && env::remote_bodies(*remote, {"10.0.0.9"}, true, seconds(1))
+                                 .begin()
+                                 ->second.starts_with(R"({"kind":"request")");
+    EXPECT_EQ(is_asked_of_cluster(*spec) || needs_addresses || env::fault_bodies(*spec, seconds(1)).ok(),
               shape.is_for_real_nodes());
   });
 }

@@ -212,13 +212,14 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"version: 1\nworkload:\n  keys: 3\n  shpae: 4",
                 "plan.yaml:4: unknown key 'shpae'; allowed: name, keys, "
                 "operations_per_key, concurrency_per_key, values, mix, skew"},
-        Refused{
-            "version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: partition,\n   "
-            "    shpae: halves}",
-            "plan.yaml:5: unknown key 'shpae'; allowed: at, when, node, count, after, within, skip, "
-            "call, file, follows, for, every, rolling, fault, shape, target, role, to, reject, files, "
-            "lasting, by, ppm, period, delay, jitter, share, rate, sample, calls, bits, bytes, headroom. Did "
-            "you mean 'shape'?"},
+        Refused{"version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: partition,\n   "
+                "    shpae: halves}",
+                "plan.yaml:5: unknown key 'shpae'; allowed: at, when, node, count, after, within, skip, "
+                "call, file, follows, peer, begins, unsynced, for, every, rolling, fault, shape, target, "
+                "role, to, reject, files, "
+                "lasting, method, path, names, silent, reply, by, ppm, period, delay, jitter, share, rate, "
+                "sample, calls, bits, bytes, headroom, status. Did "
+                "you mean 'shape'?"},
         Refused{"version: 1\nnodes: 3\nload: {}\nnodes: 5",
                 "plan.yaml:4: duplicate key 'nodes', first used in line 2"},
         Refused{"nodes: 3", "plan.yaml:1: the plan lacks 'version: 1'"},
@@ -409,11 +410,12 @@ INSTANTIATE_TEST_SUITE_P(
 INSTANTIATE_TEST_SUITE_P(
     Triggers, PlanErrors,
     ::testing::Values(
-        Refused{"version: 1\nfaults:\n  events:\n    - for: 1s\n      when: leader-fell\n      fault: kill",
-                "plan.yaml:5: faults.events[0].when is 'leader-fell'; allowed: leader-elected, "
-                "leader-stepped-down, election-started, vote-granted, term-changed, entry-appended, "
-                "entry-committed, log-cut, log-compacted, snapshot-started, snapshot-installed, "
-                "members-changed, transfer-started, node-started, before-sync, after-sync, file-call"},
+        Refused{
+            "version: 1\nfaults:\n  events:\n    - for: 1s\n      when: leader-fell\n      fault: kill",
+            "plan.yaml:5: faults.events[0].when is 'leader-fell'; allowed: leader-elected, "
+            "leader-stepped-down, election-started, vote-granted, term-changed, entry-appended, "
+            "entry-committed, log-cut, log-compacted, snapshot-started, snapshot-installed, "
+            "members-changed, transfer-started, node-started, before-sync, after-sync, file-call, net-call"},
         Refused{"version: 1\nfaults:\n  events:\n    - for: 1s\n      fault: kill",
                 "plan.yaml:4: faults.events[0] lacks 'at'. An event needs 'fault', 'for', and 'at' or "
                 "'when'. Some faults also need 'shape' and 'target'"},

@@ -66,7 +66,8 @@ INSTANTIATE_TEST_SUITE_P(
         Hostile{std::string("{\"kind\0\":1}", 11), "invalid JSON"}, Hostile{"{}", "kind is missing"},
         Hostile{R"({"kind": 1})", "kind must be a string"},
         Hostile{R"({"kind": "melt", "ttl_ms": 1000})",
-                "pause, cpu, clock, disk, flip, damage, memory, requests, dependency or reject, not melt"},
+                "pause, cpu, clock, disk, flip, damage, memory, requests, dependency, reject, request or "
+                "dns, not melt"},
         Hostile{R"({"kind": "kill"})", "ttl_ms is missing"},
         Hostile{R"({"kind": "kill", "ttl_ms": 999})", "from 1000 to 600000"},
         Hostile{R"({"kind": "kill", "ttl_ms": 600001})", "from 1000 to 600000"},

@@ -216,7 +216,7 @@ TEST(Mechanisms, NeedNoFilterForAFamilyInWhichNobodyHasAnAddress) {
   EXPECT_TRUE(check_kind(mechanisms, "partition").ok());
   EXPECT_EQ(check_kind(mechanisms, "melt").error().message,
             "kind must be partition, packets, kill, power, pause, cpu, clock, disk, flip, damage, memory, "
-            "requests, dependency or reject, not melt");
+            "requests, dependency, reject, request or dns, not melt");
 }
 
 /// Anything at all, to see that a mechanism is a file and a line in the list.

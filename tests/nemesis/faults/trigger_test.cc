@@ -22,7 +22,7 @@ FaultSchedule schedule_of(FaultTrigger trigger, Duration at = {}) {
 }
 
 TEST(NodeEvents, EachHasItsOwnNameAndIsFoundByIt) {
-  EXPECT_THAT(node_event_kinds(), SizeIs(17));
+  EXPECT_THAT(node_event_kinds(), SizeIs(18));
   for (const NodeEventTraits& kind : node_event_kinds()) {
     EXPECT_EQ(find_node_event(kind.name), kind.kind);
     EXPECT_EQ(&traits(kind.kind), &kind);
