@@ -4,7 +4,7 @@ import subprocess
 import tempfile
 import unittest
 
-from shop import ORDEAL, ROOT, ROOT, LongShop, Shop, shell, wait_for
+from shop import ORDEAL, ROOT, LongShop, Shop, shell, wait_for
 
 IMAGE = "k8s-lab.local/ordeal:test"
 OWN = ("kubectl", "--namespace=own")

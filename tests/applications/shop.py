@@ -38,7 +38,8 @@ expect: {operations: 5}
 faults:
   events:
     - {when: file-call, call: sync, file: "*pg_wal/*", at: 1s, for: 1s, fault: kill, target: that-node}
-    - {when: file-call, call: sync, file: "*pg_wal/*", at: 10s, for: 1s, fault: power, shape: torn, target: db}
+    - {when: file-call, call: sync, file: "*pg_wal/*", at: 10s, for: 1s,
+       fault: power, shape: torn, target: db}
     - {at: 20s, for: 1s, fault: power, shape: strict, target: db}
 """
 FAULTS_ON_MESSAGES = """\
@@ -52,7 +53,8 @@ faults:
     - {at: 7s, for: 2s, fault: request, shape: lose-reply, target: web, to: db, share: 30%}
     - {at: 11s, for: 2s, fault: request, shape: lose-reply, target: web, to: queue, share: 30%}
     - {at: 15s, for: 2s, fault: request, shape: status, target: web, method: POST}
-    - {at: 19s, when: net-call, node: web, peer: queue, begins: "*LPUSH", for: 1s, fault: kill, target: that-node}
+    - {at: 19s, when: net-call, node: web, peer: queue, begins: "*LPUSH", for: 1s,
+       fault: kill, target: that-node}
 """
 NO_FAULTS = "version: 1\ntime_limit: 4s\nload: {concurrency: 2, rate: 20}\n"
 

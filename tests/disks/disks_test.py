@@ -73,8 +73,9 @@ class Pair(contextlib.ExitStack):
         return process
 
     def ask(self, method, path, body=""):
-        return subprocess.check_output([*self.inside, "curl", "-sS", "--noproxy", "*", "-X", method, "-d", body,
-                                        "-H", "Authorization: Bearer word", "127.0.0.1:7000" + path], text=True)
+        return subprocess.check_output(
+            [*self.inside, "curl", "-sS", "--noproxy", "*", "-X", method, "-d", body,
+             "-H", "Authorization: Bearer word", "127.0.0.1:7000" + path], text=True)
 
     def hold_a_write(self):
         programs = pathlib.Path(ORDEAL).parent
@@ -82,7 +83,8 @@ class Pair(contextlib.ExitStack):
         (self.folder / "data").mkdir()
         pid_file = self.folder / "pid.json"
         self.agent = self.start(
-            "unshare", "-Urn", "setpriv", "--pdeathsig=KILL", "sh", "-c", 'ip link set lo up && exec "$@"', "-",
+            "unshare", "-Urn", "setpriv", "--pdeathsig=KILL",
+            "sh", "-c", 'ip link set lo up && exec "$@"', "-",
             programs / "ordeal-agent", "--node=n1", "--peer=n1", "--listen=127.0.0.1:7000",
             "--state", self.folder, "--pid-file", pid_file, "--data", self.folder / "data",
             env={**os.environ, "ORDEAL_AGENT_TOKEN": "word"})
@@ -195,7 +197,8 @@ class Databases(Disks):
         for name, run in zip(expected, runs):
             verified = run.verified("power")
             took = sum(any(node["lost_bytes"] for node in loss["measured"].values()) for loss in verified)
-            print(f"{name}, {shape}: exit code {run.code}; {took} of {len(verified)} losses took data", flush=True)
+            print(f"{name}, {shape}: exit code {run.code}; {took} of {len(verified)} losses took data",
+                  flush=True)
             with self.subTest(name):
                 self.expect(expected[name], run)
                 self.assertTrue(run.code == INVALID or len(verified) == losses, run.said[-2000:])

@@ -46,7 +46,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 class Server(socketserver.ThreadingTCPServer):
     address_family = socket.AF_INET6
-    daemon_threads = True
+    allow_reuse_address = daemon_threads = True
 
     def handle_error(self, *arguments):
         pass
@@ -60,7 +60,7 @@ names = socket.socket(type=socket.SOCK_DGRAM)
 names.bind((address, 53))
 for server in plain, secure:
     threading.Thread(target=server.serve_forever, daemon=True).start()
-print("ready", flush=True)
+print("it serves", flush=True)
 while True:
     query, asker = names.recvfrom(512)
     question = query[12:query.index(0, 12) + 5]

@@ -44,9 +44,10 @@ class Wires(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.folder.chmod(0o777)
         (self.folder / "requests").touch()
-        run("openssl", "req", "-x509", "-nodes", "-newkey", "rsa:2048", "-subj", "/CN=test", "-keyout", "key.pem",
-            "-out", "key.pem", cwd=self.folder, check=True)
-        (self.folder / "resolv.conf").write_text(f"nameserver {FAR}\nsearch lab\noptions timeout:1 attempts:1\n")
+        run("openssl", "req", "-x509", "-nodes", "-newkey", "rsa:2048", "-subj", "/CN=test",
+            "-keyout", "key.pem", "-out", "key.pem", cwd=self.folder, check=True)
+        (self.folder / "resolv.conf").write_text(
+            f"nameserver {FAR}\nsearch lab\noptions timeout:1 attempts:1\n")
         run("mount", "--bind", self.folder / "resolv.conf", "/etc/resolv.conf", check=True)
         self.addCleanup(run, "umount", "/etc/resolv.conf")
         holder = self.start("unshare", "-n", "sh", "-c", "echo ready; exec sleep infinity", ready="ready")
@@ -57,7 +58,7 @@ class Wires(unittest.TestCase):
             run(*place, "ip", "-batch", "-", check=True,
                 input=f"link set lo up\naddress add {address}/24 dev wire\nlink set wire up\n"
                       f"address add fd09::{address[-1]}/64 dev wire nodad\n")
-            self.start(*place, sys.executable, HERE / "servers.py", address, self.folder, ready="ready")
+            self.start(*place, sys.executable, HERE / "servers.py", address, self.folder, ready="it serves")
         self.agent = self.start(*self.node, "env", "ORDEAL_AGENT_TOKEN=word", AGENT, "--node=n1",
                                 f"--peer=n1={NODE},fd09::2", f"--listen={NODE}:7000", "--state", self.folder,
                                 ready="listens on")
@@ -204,18 +205,21 @@ class Long(Wires):
         (self.folder / "large").write_bytes(os.urandom(100_000_000))
         (self.folder / "nginx.conf").write_text(
             "daemon off; master_process off; error_log stderr notice; pid pid; events {}\n"
-            "http { access_log off; client_body_temp_path body; proxy_temp_path proxy; client_max_body_size 0;\n"
+            "http { access_log off; client_body_temp_path body; proxy_temp_path proxy;\n"
+            "client_max_body_size 0;\n"
             f"upstream far {{ server {FAR}; keepalive 4; }} server {{ listen 8080; location / {{\n"
             "proxy_pass http://far; proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade;\n"
             "proxy_set_header Connection $http_connection; } } }")
-        self.start(*self.node, "nginx", "-p", self.folder, "-c", "nginx.conf", "-e", "stderr", ready="event method")
+        self.start(*self.node, "nginx", "-p", self.folder, "-c", "nginx.conf", "-e", "stderr",
+                   ready="event method")
         url = f"http://{NODE}:8080"
         run(*CURL, "--retry", "30", "--retry-connrefused", url, check=True)
         self.served()
 
         def behaviour():
             with socket.create_connection((NODE, 8080)) as connection, connection.makefile("rb") as lines:
-                connection.sendall(b"GET / HTTP/1.1\r\nHost: a\r\nUpgrade: websocket\r\nConnection: upgrade\r\n\r\n")
+                connection.sendall(b"GET / HTTP/1.1\r\nHost: a\r\n"
+                                   b"Upgrade: websocket\r\nConnection: upgrade\r\n\r\n")
                 upgrade = list(iter(lines.readline, b"\r\n"))[0]
                 connection.sendall(b"\x81\x02hi")
                 frame = lines.read(4)
