@@ -67,7 +67,7 @@ bool PowerLoss::is_blind() const {
 
 Status PowerLoss::prepare(PowerShape shape, const Replica& replica) const {
   if (shape == PowerShape::kPlain && disk_) return {};
-  const Status listening = calls_->is_listening();
+  Status listening = calls_->is_listening();
   if (listening && shape == PowerShape::kTorn) calls_->hold_next_sync();
   if (listening || shape != PowerShape::kPlain) return listening;
   if (!find_traced(replica)) return writes_.watch();
