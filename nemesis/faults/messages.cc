@@ -1,6 +1,6 @@
 #include "nemesis/faults/messages.h"
 
-#include "common/byte_text.h"
+#include "common/user_text.h"
 #include "nemesis/faults/remote_fault.h"
 #include "nemesis/faults/targets.h"
 
