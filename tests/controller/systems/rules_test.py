@@ -148,8 +148,8 @@ def perform(op):
     if (op.get("final") or op.get("process", 8) < 8) and not has_worker():
         return {"type": "fail", "error": "busy"}
     return serve(op)"""
-        plan = {"load": {"concurrency": 8, "rate": 100, "mix": {"read": 1, "write": 1}},
-                "expect": {"operations": 1, "recovery": "5s"}}
+        plan = {"load": {"concurrency": 8, "rate": 100}, "expect": {"operations": 1, "recovery": "5s"},
+                "workload": {"name": "register", "mix": {"read": 1, "write": 1}}}
         self.describe(code, plan, client=["python3", "-S", "client.py", "{{shared}}"])
         self.finish(self.start_run(), 0, "they were disconnected after the load")
 
