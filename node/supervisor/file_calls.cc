@@ -60,7 +60,8 @@ void stand_by(const os::Fd& agent, const os::Fd& listener, const os::Fd& replica
 
 void submit_file_calls(const std::string& pid_file) {
   const char* wanted = std::getenv(os::kFileCallsVariable);
-  if (wanted == nullptr) return;
+  // A local node inherits the "off" that its controller was given.
+  if (wanted == nullptr || !std::string_view(wanted).starts_with(os::kFilterChanges)) return;
   const std::string calls = wanted;
   unsetenv(os::kFileCallsVariable);  // The node's program may be a supervisor too.
   const os::Fd agent = connect_to_agent(pid_file);

@@ -66,7 +66,7 @@ TEST_F(RemoteFaults, APlanThatCannotWorkIsRefusedWithTheReason) {
   EXPECT_THAT(refusal("fault: partition, shape: halves, to: redis"), HasSubstr("takes no shape"));
   EXPECT_THAT(refusal("fault: partition, target: clients, reject: true"), HasSubstr("write `to: clients`"));
   EXPECT_THAT(refusal("fault: packets, shape: loss, reject: true"), HasSubstr("only a partition"));
-  EXPECT_THAT(refusal("fault: kill, to: redis"), HasSubstr("only partition and packets"));
+  EXPECT_THAT(refusal("fault: kill, to: redis"), HasSubstr("only partition, packets and request"));
 }
 
 }  // namespace

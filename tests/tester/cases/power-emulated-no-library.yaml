@@ -1,6 +1,6 @@
-# This store never syncs, and emulation cannot take its writes.
-# expect: vacuous
-# says: could not discard the unsynced writes
+# This store never syncs, and the listener takes its writes.
+# expect: invalid
+# says: emulated the loss
 # wrapper: prlimit --fsize=200000000
 version: 1
 seed: 1

@@ -1,0 +1,13 @@
+# The library takes no durable data. It may find a write in flight that it cannot account for.
+# expect: valid or vacuous
+# says: emulated the loss
+# wrapper: env ORDEAL_FILE_CALLS=off prlimit --fsize=200000000
+version: 1
+seed: 1
+system: {folder: ../toy, server: journal}
+time_limit: 2s
+workload: {name: set}
+load: {concurrency: 2, rate: 60}
+client: {operation_timeout: 1s}
+expect: {operations: 5}
+faults: {events: [{at: 1s, for: 200ms, fault: power, target: n1}]}
