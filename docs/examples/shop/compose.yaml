@@ -7,7 +7,7 @@ services:
     restart: unless-stopped
   queue:
     image: shop.local/redis:7
-    command: [redis-server, --appendonly, "yes", --protected-mode, "no", --dir, /data]
+    command: [redis-server, --appendonly, "yes", --appendfsync, always, --protected-mode, "no", --dir, /data]
     volumes: ["queue:/data"]
     restart: unless-stopped
   web:

@@ -28,7 +28,7 @@ spec:
     metadata: {labels: *l}
     spec:
       containers:
-        - {name: redis, image: "shop.local/redis:7", args: [redis-server, --appendonly, "yes", --protected-mode, "no", --dir, /data], volumeMounts: [{name: data, mountPath: /data}]}
+        - {name: redis, image: "shop.local/redis:7", args: [redis-server, --appendonly, "yes", --appendfsync, always, --protected-mode, "no", --dir, /data], volumeMounts: [{name: data, mountPath: /data}]}
   volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]
 {{- range $name, $n := dict "web" 2 "worker" 1 }}
 ---
