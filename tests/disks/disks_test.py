@@ -211,6 +211,11 @@ class Databases(Disks):
         names = "etcd-off", "postgresql-off", "sqlite-wal-off", "sqlite-delete-off"
         self.check("torn", 10, dict.fromkeys(names, INVALID))
 
+    def test_a_full_disk_tears_no_sector_of_a_preallocated_log(self):
+        events = [f"at: {at}s, for: 550ms, fault: disk, shape: full, target: leader, share: 100%"
+                  for at in (1, 6, 11)]
+        self.expect(VALID, Run(events, seconds=20, system="etcd", plan="workload: list-append"))
+
     def test_strict_losses(self):
         names = "etcd", "raft", "postgresql-on", "sqlite-wal-full", "sqlite-delete-extra"
         # Only `extra` syncs the folder after the journal is deleted, which is what commits.

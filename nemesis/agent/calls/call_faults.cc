@@ -7,6 +7,7 @@
 #include <sys/syscall.h>
 #include <boost/json/value.hpp>
 
+#include <sys/stat.h>
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -28,14 +29,21 @@ std::int64_t member_or(const WantedFault& fault, const char* name, std::int64_t 
   return has_member(fault, name) ? fault.body.members.at(name).get_int64() : otherwise;
 }
 
-/// A real disk runs out of blocks, so it never cuts a write of whole sectors within one block. 0: it is such
-/// a write, or cannot be cut.
-std::int64_t part_of_write(const FileCall& call) {
+bool grows_file(const FileCall& call, const WriteRange& range) {
+  struct stat status {};
+  return fstat(open_by_descriptor(call).get(), &status) == 0 && range.offset + range.size > status.st_size;
+}
+
+/// A real disk runs out of blocks, so it never cuts a write of whole sectors within one block. Nor does it
+/// leave a sector half new and half old, which a full disk would: the program cannot write the rest.
+/// 0: it is such a write, or cannot be cut.
+std::int64_t part_of_write(const FileCall& call, bool is_full) {
   if (call.kind != FileCallKind::kWrite) return 0;
   const WriteRange range = range_of_write(call);
   if (range.buffers.empty()) return 0;
   const std::int64_t to_block = kBlockBytes - range.offset % kBlockBytes;
   if (to_block < range.size) return to_block;
+  if (is_full && !grows_file(call, range)) return 0;
   return range.offset % kSectorBytes == 0 && range.size % kSectorBytes == 0 ? 0 : range.size / 2;
 }
 
@@ -117,7 +125,7 @@ bool CallFaults::strike(Active& fault, const FileCall& call, bool is_held, CallF
   const bool is_full = has_member(wanted, "full") && (needs_space(call) || (is_held && !is_read));
   // A fault that may strike only one call must still make that one fail.
   const bool fills_up = is_full && fault.short_writes == 0 && member_or(wanted, "calls_max", 0) != 1;
-  const std::int64_t part = fills_up || has_member(wanted, "cuts_writes") ? part_of_write(call) : 0;
+  const std::int64_t part = fills_up || has_member(wanted, "cuts_writes") ? part_of_write(call, is_full) : 0;
   if ((!is_slow && !fails && !is_full && part == 0) || !is_chosen(fault, call)) return false;
   ++fault.struck;
   if (is_slow) {
