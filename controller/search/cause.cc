@@ -174,9 +174,11 @@ std::string Cause::sentence(bool is_proven) const {
   if (events.size() > kToldMax) text = fmt::format("a sequence of {} faults", events.size());
   text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
   const std::string result = kind == Symptom::Kind::kOutage ? "outage" : symptom;
-  return fmt::format("{}{} {} {} {}{}.", text, events.size() > 1 && events.size() <= kToldMax ? "," : "",
-                     is_proven ? "leads to" : "may lead to", result.find_first_of("aeiou") == 0 ? "an" : "a",
-                     result, crash_words.empty() || component.empty() ? "" : " of " + component);
+  const bool is_plural = result.ends_with('s') && !result.ends_with("ss");
+  const char* article = is_plural ? "" : result.find_first_of("aeiou") == 0 ? "an " : "a ";
+  return fmt::format("{}{} {} {}{}{}.", text, events.size() > 1 && events.size() <= kToldMax ? "," : "",
+                     is_proven ? "leads to" : "may lead to", article, result,
+                     crash_words.empty() || component.empty() ? "" : " of " + component);
 }
 
 }  // namespace ordeal::search
