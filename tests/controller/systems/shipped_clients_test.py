@@ -5,6 +5,7 @@ import json
 import pathlib
 import runpy
 import sys
+import tempfile
 import types
 import unittest
 from unittest import mock
@@ -134,6 +135,61 @@ class Redis(unittest.TestCase):
             with mock.patch("socket.create_connection",
                             lambda address, _: mock.Mock(makefile=lambda _: io.BytesIO(replies[address[1]]))):
                 self.assertEqual(outcome("redis", ["1"], "write", 5), expected)
+
+
+class Siblings(unittest.TestCase):
+    """For clients that import files of their own folder."""
+
+    def outcome(self, system, *arguments, **members):
+        with mock.patch.object(sys, "path", [str(SYSTEMS / system), *sys.path]), \
+                mock.patch.object(sys, "dont_write_bytecode", True), mock.patch.dict(sys.modules):
+            return outcome(system, *arguments, **members)
+
+    def serve_http(self, *replies):
+        connection = self.enterContext(mock.patch("http.client.HTTPConnection")).return_value
+        connection.getresponse.side_effect = [
+            mock.Mock(status=status, read=lambda body=body: json.dumps(body).encode())
+            for status, body in replies]
+
+
+class Vault(Siblings):
+    SEVEN = 200, {"data": {"data": {"v": 7}, "metadata": {"version": 3}}}
+
+    def ask(self, f, value, *replies):
+        self.serve_http(*replies)
+        keys = self.enterContext(tempfile.NamedTemporaryFile("w", buffering=1))
+        print('{"root_token": "t"}', file=keys)
+        return self.outcome("vault", [keys.name], f, value)
+
+    def test_an_error_of_the_server_may_come_after_the_commit(self):
+        for status, expected in (500, "info"), (503, "info"), (307, "info"), (200, "ok"):
+            self.assertEqual(self.ask("write", 5, (status, {})), expected, status)
+
+    def test_only_another_value_is_a_mismatch(self):
+        self.assertEqual(self.ask("cas", [5, 6], self.SEVEN), "mismatch")
+        self.assertEqual(self.ask("cas", [7, 8], self.SEVEN, (400, {"errors": ["check-and-set"]})), "fail")
+        self.assertEqual(self.ask("cas", [7, 8], self.SEVEN, (500, {})), "info")
+
+    def test_a_missing_route_is_not_a_missing_secret(self):
+        self.assertEqual(self.ask("read", None, (404, {"errors": []})), "ok")
+        self.assertEqual(self.ask("read", None, (404, {"errors": ["no handler for route"]})), "fail")
+
+
+class ObjectStores(Siblings):
+    def test_an_upload_without_a_quorum_may_be_stored(self):
+        for system in "garage", "seaweedfs":
+            for status, expected in (503, "info"), (200, "ok"):
+                self.serve_http((status, {}))
+                self.assertEqual(self.outcome(system, [], "add", 5, workload="set"), expected, system)
+
+
+class ValkeyCluster(Siblings):
+    def test_only_a_refusal_is_a_failure(self):
+        for reply, expected in ((b"-CLUSTERDOWN not served\r\n", "fail"), (b"-ERR other\r\n", "info"),
+                                (b"", "info"), (b"-MOVED 1 db:6379\r\n+OK\r\n", "ok")):
+            server = mock.Mock(makefile=lambda _: io.BytesIO(reply))
+            with mock.patch("socket.create_connection", return_value=server):
+                self.assertEqual(self.outcome("valkey-cluster", [], "write", 5), expected, reply)
 
 
 class MembersWithDnsNames(unittest.TestCase):
