@@ -75,6 +75,7 @@ struct Witness {
   std::string why;                 ///< what is wrong, in a sentence; empty: the finding's `why` says it
   std::string summary = {};        ///< `why` without the anomaly's name, for headlines; it is not stored
   std::string anomaly = {};        ///< a code of docs/formats/store.md: "lost", "g-single-realtime", ...
+  bool is_of_own_model = false;    ///< its operations mean what the user's model says; it is not stored
 };
 
 /// Something that a verdict does not cover: a code for programs, and a sentence for people.

@@ -59,12 +59,15 @@ Excerpts::Excerpts(const HistoryTable& history, ExcerptOf what) : history_(histo
     const Op asked = history.op(operation.invoke);
     if (writes_what_it_expects(asked))
       renewals_[Value::List{asked.key, asked.value.as_list()->back()}].push_back(operation.invoke);
-    for (Value& write : writes_of(asked)) writer_.emplace(std::move(write), operation.invoke);
+    for (Value& write : writes_of(asked)) {
+      std::vector<std::uint32_t>& writers = writers_[std::move(write)];
+      if (writers.empty() || writers.back() != operation.invoke) writers.push_back(operation.invoke);
+    }
   }
   if (what == ExcerptOf::kProof) return;
   // What several tried to write was written by the one that did not fail.
   for (const std::uint32_t invoke : failed) {
-    for (Value& write : writes_of(history.op(invoke))) writer_.emplace(std::move(write), invoke);
+    for (Value& write : writes_of(history.op(invoke))) writers_.try_emplace(std::move(write), 1, invoke);
   }
 }
 
@@ -106,8 +109,17 @@ History Excerpts::only(std::vector<std::uint32_t> invocations) const {
 
 bool Excerpts::is_of_others(const char* f, const Value& key, const Value& value,
                             const std::vector<std::uint32_t>& kept) const {
-  const auto writer = writer_.find(Value::List{f, key, value});
-  return writer != writer_.end() && !std::ranges::binary_search(kept, writer->second);
+  const auto writers = writers_.find(Value::List{f, key, value});
+  return writers != writers_.end() && !std::ranges::all_of(writers->second, [&](std::uint32_t writer) {
+           return std::ranges::binary_search(kept, writer);
+         });
+}
+
+bool Excerpts::reads_of_others(const Op& op, const MicroOp& step,
+                               const std::vector<std::uint32_t>& kept) const {
+  // Anywhere else, nil only holds the place of an answer.
+  const bool is_answer = op.type == OpType::kOk || !step.value->is_nil();
+  return step.f == "r" && is_answer && is_of_others("w", key_of_step(op, *step.key), *step.value, kept);
 }
 
 bool Excerpts::is_renewed_by_others(const Value& key, const Value& value,
@@ -131,7 +143,7 @@ void Excerpts::leave_out_questions(Op& asked, const Op& answer,
   if (questions == nullptr || answers == nullptr || questions->size() != answers->size()) return;
   for (std::size_t i = answers->size(); i-- > 0;) {
     const std::optional<MicroOp> micro = as_micro_op((*answers)[i]);
-    if (micro && micro->f == "r" && is_of_others("w", key_of_step(answer, *micro->key), *micro->value, kept))
+    if (micro && reads_of_others(answer, *micro, kept))
       questions->erase(questions->begin() + static_cast<std::ptrdiff_t>(i));
   }
 }
@@ -154,7 +166,7 @@ void Excerpts::leave_out_others(Op& op, const std::vector<std::uint32_t>& kept) 
       step.as_list()->pop_back();
     if (!micro || micro->f != "r") return false;
     const Value key = key_of_step(op, *micro->key);
-    if (is_of_others("w", key, *micro->value, kept)) return true;
+    if (reads_of_others(op, *micro, kept)) return true;
     Value& answer = (*step.as_list())[2];
     if (Value::List* elements = answer.as_list()) {
       std::erase_if(*elements,
@@ -169,8 +181,8 @@ void Excerpts::add_writers(std::uint32_t invoke, std::vector<std::uint32_t>& wri
   const auto operation = std::ranges::lower_bound(operations_, invoke, {}, &OperationRow::invoke);
   if (operation == operations_.end() || operation->invoke != invoke || !operation->completed()) return;
   const auto add = [&](const char* f, const Value& key, const Value& value) {
-    const auto writer = writer_.find(Value::List{f, key, value});
-    if (writer != writer_.end()) writers.push_back(writer->second);
+    const auto found = writers_.find(Value::List{f, key, value});
+    if (found != writers_.end()) writers.insert(writers.end(), found->second.begin(), found->second.end());
   };
   const Op answer = history_.op(operation->complete);
   if (answer.f == "read") add("w", answer.key, answer.value);

@@ -6,6 +6,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/history_table.h"
+#include "checkers/micro_op.h"
 #include "common/history.h"
 
 #include <cstdint>
@@ -46,13 +47,16 @@ class Excerpts {
   /// Takes the reads from an invocation that leave_out_others takes from its completion. The two must match.
   void leave_out_questions(Op& asked, const Op& answer, const std::vector<std::uint32_t>& kept) const;
   void leave_out_others(Op& op, const std::vector<std::uint32_t>& kept) const;
+  [[nodiscard]] bool reads_of_others(const Op& op, const MicroOp& step,
+                                     const std::vector<std::uint32_t>& kept) const;
   [[nodiscard]] bool is_of_others(const char* f, const Value& key, const Value& value,
                                   const std::vector<std::uint32_t>& kept) const;
 
   const HistoryTable& history_;
   const ExcerptOf what_;
   std::vector<OperationRow> operations_;
-  std::map<Value, std::uint32_t> writer_;  ///< by [w KEY VALUE] or [append KEY ELEMENT]: its invocation
+  /// By [w KEY VALUE] or [append KEY ELEMENT]: the invocations, ascending. A read may have seen any of them.
+  std::map<Value, std::vector<std::uint32_t>> writers_;
   std::map<Value, std::vector<std::uint32_t>> renewals_;  ///< of [KEY VALUE], by a compare-and-set in place
 };
 

@@ -15,4 +15,19 @@ std::optional<MicroOp> as_micro_op(const Value& value) {
                  .version = parts->size() == 4 ? &(*parts)[3] : nullptr};
 }
 
+bool complete_reads(Op& op) {
+  if (op.process == kNemesisProcess || op.type == OpType::kOk || op.f != "txn" ||
+      op.value.as_list() == nullptr)
+    return false;
+  bool some = false;
+  for (Value& step : *op.value.as_list()) {
+    Value::List* parts = step.as_list();
+    const std::string* f = parts != nullptr && parts->size() == 2 ? parts->front().as_string() : nullptr;
+    if (f == nullptr || (*f != "r" && *f != ":r" && *f != "read" && *f != ":read")) continue;
+    parts->emplace_back();
+    some = true;
+  }
+  return some;
+}
+
 }  // namespace ordeal

@@ -2,6 +2,7 @@
 // Micro-operations, as Jepsen writes transactions: [F KEY VALUE], and [F KEY VALUE VERSION] where the server
 // says which version of the key that value is.
 
+#include "common/op.h"
 #include "common/value.h"
 
 #include <optional>
@@ -18,5 +19,9 @@ struct MicroOp {
 
 /// Nothing when the value is no list of three or four that begins with a word. Valid as long as the value.
 [[nodiscard]] std::optional<MicroOp> as_micro_op(const Value& value);
+
+/// Elle takes [r KEY] for [r KEY nil]. In a success that would invent a result. Whether there was any.
+bool complete_reads(Op& op);
+inline constexpr std::string_view kShortReadsNote = "[r KEY] was read as [r KEY nil]";
 
 }  // namespace ordeal

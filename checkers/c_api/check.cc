@@ -6,6 +6,7 @@
 #include "checkers/c_api/border.h"
 #include "checkers/c_api/history_handle.h"
 #include "checkers/driver/driver.h"
+#include "checkers/driver/json_model.h"
 #include "checkers/formats/json_text.h"
 
 // NOLINTNEXTLINE(readability-identifier-naming): the name of C.
@@ -64,12 +65,35 @@ Status check_whole(const ordeal_history& history) {
   return Error{status.error().code, status.error().message + " (counted from 0)"};
 }
 
-std::unique_ptr<ordeal_finding> make_finding(const Finding& finding) {
-  auto handle = std::make_unique<ordeal_finding>();
-  handle->verdict = number_of(finding.verdict);
-  handle->why = finding.why;
-  handle->json = print_json(to_value(finding));
-  return handle;
+/// `check(loaded, limits)` gives a Result<Finding>.
+template <class Check>
+Status make_finding(const ordeal_history* history, const ordeal_budget* budget, ordeal_finding** finding,
+                    const Check& check) {
+  if (finding == nullptr) return null_argument("finding");
+  *finding = nullptr;
+  if (history == nullptr) return null_argument("history");
+  const Result<CheckLimits> limits = limits_of(budget);
+  if (!limits.ok()) return limits.error();
+  if (Status whole = check_whole(*history); !whole.ok()) return whole;
+  const Result<Finding> found = check(history->loaded, *limits);
+  if (!found.ok()) return found.error();
+  *finding = new ordeal_finding{number_of(found->verdict), found->why, print_json(to_value(*found))};
+  return {};
+}
+
+Result<OwnModel> own_model_of(const ordeal_model* model) {
+  if (model == nullptr) return null_argument("model");
+  if (model->struct_size != sizeof(ordeal_model))
+    return invalid_argument(
+        fmt::format("the model's struct_size is {}, but version {} of this library expects {}",
+                    model->struct_size, ordeal_checkers_version(), sizeof(ordeal_model)));
+  if (model->description == nullptr) return null_argument("the model's description");
+  if (model->step == nullptr) return null_argument("the model's step");
+  return make_json_model(model->description, [model](const std::string& question) -> Result<std::string> {
+    const char* answer = model->step(model->context, question.c_str());
+    if (answer == nullptr) return invalid_argument("the model's step returned NULL");
+    return std::string(answer);
+  });
 }
 
 }  // namespace
@@ -83,18 +107,22 @@ extern "C" {
 
 ordeal_code ordeal_check(const ordeal_history* history, const char* model, const ordeal_budget* budget,
                          ordeal_finding** finding, char** message) {
-  return guarded(message, [&]() -> Status {
-    if (finding == nullptr) return null_argument("finding");
-    *finding = nullptr;
-    if (history == nullptr) return null_argument("history");
-    const Result<CheckLimits> limits = limits_of(budget);
-    if (!limits.ok()) return limits.error();
-    if (Status whole = check_whole(*history); !whole.ok()) return whole;
-    const Result<Finding> found = check_loaded(history->loaded, model != nullptr ? model : "", *limits);
-    if (!found.ok()) return found.error();
-    *finding = make_finding(*found).release();
-    return {};
+  return guarded(message, [&] {
+    return make_finding(history, budget, finding,
+                        [&](const LoadedHistory& loaded, const CheckLimits& limits) {
+                          return check_loaded(loaded, model != nullptr ? model : "", limits);
+                        });
   });
+}
+
+ordeal_code ordeal_check_model(const ordeal_history* history, const ordeal_model* model,
+                               const ordeal_budget* budget, ordeal_finding** finding, char** message) {
+  const auto check = [&](const LoadedHistory& loaded, const CheckLimits& limits) -> Result<Finding> {
+    Result<OwnModel> own = own_model_of(model);
+    if (!own.ok()) return own.error();
+    return check_loaded(loaded, *make_own_model_checker(*std::move(own)), limits);
+  };
+  return guarded(message, [&] { return make_finding(history, budget, finding, check); });
 }
 
 ordeal_verdict ordeal_finding_verdict(const ordeal_finding* finding) {

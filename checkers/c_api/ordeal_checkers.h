@@ -19,7 +19,7 @@
 // Raised by what breaks a caller; the name libordeal-checkers.so.MAJOR has it too.
 #define ORDEAL_CHECKERS_MAJOR 1
 // Raised by what only adds.
-#define ORDEAL_CHECKERS_MINOR 0
+#define ORDEAL_CHECKERS_MINOR 1
 
 #ifdef __cplusplus
 extern "C" {
@@ -64,6 +64,17 @@ typedef struct ordeal_budget {
   int (*stop)(void*);     ///< asked every few thousand steps, from several threads; not 0: give up
   void* stop_context;     ///< the argument of `stop`
 } ordeal_budget;
+
+/// A sequential specification of the caller's own. docs/formats/model.md defines the three kinds of JSON
+/// text.
+typedef struct ordeal_model {
+  size_t struct_size;       ///< sizeof(ordeal_model)
+  const char* description;  ///< such as {"initial": 0, "reads": ["get"]}
+  /// Answers a question. The answer must stay valid until the next call. NULL makes the verdict unknown. It
+  /// is called from any thread, but never from two at the same time.
+  const char* (*step)(void* context, const char* question);
+  void* context;
+} ordeal_model;
 
 #if defined(__GNUC__)
 #pragma GCC visibility push(default)
@@ -120,6 +131,10 @@ void ordeal_history_free(ordeal_history* history);
 /// finding does not need the history any longer. *finding is the caller's to free, and NULL on failure.
 ordeal_code ordeal_check(const ordeal_history* history, const char* model, const ordeal_budget* budget,
                          ordeal_finding** finding, char** message);
+
+/// The same for linearizability under the caller's own model. Since version 1.1.
+ordeal_code ordeal_check_model(const ordeal_history* history, const ordeal_model* model,
+                               const ordeal_budget* budget, ordeal_finding** finding, char** message);
 
 /// ORDEAL_UNKNOWN for NULL.
 ordeal_verdict ordeal_finding_verdict(const ordeal_finding* finding);

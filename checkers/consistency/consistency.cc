@@ -1,32 +1,29 @@
 #include "checkers/consistency/consistency.h"
 
-#include "checkers/causal/causal.h"
-#include "checkers/causal/reader_order.h"
-#include "checkers/causal/session_guarantees.h"
 #include "checkers/consistency/anomaly_rows.h"
 #include "checkers/consistency/anomaly_witness.h"
 #include "checkers/consistency/databases.h"
+#include "checkers/consistency/level_table.h"
 #include "checkers/consistency/list_levels.h"
 #include "checkers/consistency/lost_appends.h"
 #include "checkers/consistency/named_circle.h"
 #include "checkers/consistency/register_order.h"
 #include "checkers/consistency/register_story.h"
+#include "checkers/consistency/repeated_values.h"
 #include "checkers/consistency/serial_order.h"
 #include "checkers/excerpt.h"
 #include "checkers/keyed_checker.h"
+#include "checkers/linearizability/linearizable.h"
 #include "checkers/transactions/anomaly_tally.h"
 #include "checkers/transactions/describe.h"
 #include "checkers/transactions/list_append.h"
 #include "checkers/transactions/register_history.h"
 #include "checkers/transactions/register_isolation.h"
 #include "checkers/transactions/version_claims.h"
-#include "checkers/transactions/weak_isolation.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
-#include <iterator>
 #include <span>
 #include <string>
 #include <utility>
@@ -34,170 +31,10 @@
 namespace ordeal {
 namespace {
 
-/// Writers of a key that follow each other by what the server said.
-using Versions = std::span<const DependencyEdge>;
-using RegisterCheck =
-    std::function<LevelFinding(const TransactionTable&, const ReadsFrom&, Versions, const Budget&)>;
-
-struct Level {
-  ConsistencyLevelInfo info;
-  RegisterCheck registers;  ///< empty: registers tell it by their isolation, if at all
-  std::optional<std::pair<IsolationLevel, SessionOrder>>
-      isolation;  ///< of lists, and of registers for which there is nothing else
-  /// Which of the server's versions all agree with; nothing: each may have an order of its own.
-  std::optional<ClaimsOf> versions = ClaimsOf::kEveryWrite;
-  std::optional<ListLevel> lists = {};  ///< for lists, if they are not judged by their isolation
-  bool monotonic_view = false;          ///< beyond its isolation, it forbids a non-monotonic view
-};
-
-RegisterCheck guarantee(SessionGuarantee which) {
-  return [which](const TransactionTable& table, const ReadsFrom& reads, Versions versions, const Budget&) {
-    return check_session_guarantee(which, table, reads, Writers(table, reads), versions);
-  };
-}
-RegisterCheck causal(LevelFinding CausalFindings::*which) {
-  return [which](const TransactionTable& table, const ReadsFrom& reads, Versions versions,
-                 const Budget& budget) {
-    const CausalScope scope =
-        which == &CausalFindings::memory ? CausalScope::kAll : CausalScope::kWithoutMemory;
-    return check_causal(table, reads, budget, scope, versions).*which;
-  };
-}
-LevelFinding pram(const TransactionTable& table, const ReadsFrom& reads, Versions, const Budget& budget) {
-  return check_pram(table, reads, Writers(table, reads), budget);
-}
-LevelFinding read_committed(const TransactionTable& table, const ReadsFrom& reads, Versions, const Budget&) {
-  return check_read_committed(table, reads);
-}
-LevelFinding monotonic_atomic_view(const TransactionTable& table, const ReadsFrom& reads, Versions versions,
-                                   const Budget&) {
-  return check_monotonic_atomic_view(table, reads, versions);
-}
-LevelFinding read_atomic(const TransactionTable& table, const ReadsFrom& reads, Versions versions,
-                         const Budget&) {
-  return check_read_atomic(table, reads, versions);
-}
-
-/// The levels that need an order of all transactions.
-std::vector<Level> make_ordered_levels() {
-  using I = IsolationLevel;
-  using S = SessionOrder;
-  return {
-      {{"sequential", "one total order explains every read and respects each session's order (Lamport)"},
-       {},
-       {{I::kSerializable, S::kProcess}}},
-      {{"snapshot-isolation",
-        "each transaction reads from one snapshot, and concurrent transactions never write the same key"},
-       {},
-       {{I::kSnapshotIsolation, S::kNone}}},
-      {{"strong-session-snapshot-isolation", "snapshot isolation that respects each session's order"},
-       {},
-       {{I::kSnapshotIsolation, S::kProcess}}},
-      {{"strong-snapshot-isolation", "snapshot isolation that respects real-time order"},
-       {},
-       {{I::kSnapshotIsolation, S::kRealtime}}},
-      // Adya's PL-2.99 differs from PL-3 only in predicate reads, which these histories do not have.
-      {{"repeatable-read",
-        "read committed, and no cycle with an anti-dependency on an item (G2-item); Adya's PL-2.99. Without "
-        "predicate reads, it allows the same histories as serializable"},
-       {},
-       {{I::kSerializable, S::kNone}}},
-      {{"serializable", "transactions appear to run one at a time, in some order"},
-       {},
-       {{I::kSerializable, S::kNone}}},
-      {{"strong-session-serializable", "serializable in an order that respects each session's order"},
-       {},
-       {{I::kSerializable, S::kProcess}}},
-      {{"strict-serializable", "serializable in an order that respects real time"},
-       {},
-       {{I::kSerializable, S::kRealtime}}},
-  };
-}
-
-/// The levels that allow every anti-dependency between transactions that do not see each other.
-std::vector<Level> make_weak_levels() {
-  using I = IsolationLevel;
-  using S = SessionOrder;
-  return {
-      {{"read-uncommitted", "no cycle of write dependencies (G0); Adya's PL-1"},
-       {},
-       {{I::kReadUncommitted, S::kNone}}},
-      {{"read-committed",
-        "no aborted read, intermediate read or cycle of write and read dependencies (Adya's PL-2). On "
-        "registers, a transaction's reads must also be monotonic"},
-       read_committed,
-       {{I::kReadCommitted, S::kNone}}},
-      {{"monotonic-atomic-view",
-        "Adya's PL-2, and once a transaction has seen a write of another, its later reads see all writes of "
-        "that transaction"},
-       monotonic_atomic_view,
-       {{I::kReadCommitted, S::kNone}},
-       ClaimsOf::kEveryWrite,
-       {},
-       true},
-  };
-}
-
-/// The levels that speak of what a session sees.
-std::vector<Level> make_session_levels() {
-  return {
-      {{"read-your-writes", "session guarantee: a session sees its own writes"},
-       guarantee(SessionGuarantee::kReadYourWrites),
-       {},
-       ClaimsOf::kLastWrites,
-       ListLevel::kReadYourWrites},
-      {{"monotonic-reads",
-        "session guarantee: a session never reads an older state than it has already seen"},
-       guarantee(SessionGuarantee::kMonotonicReads),
-       {},
-       ClaimsOf::kLastWrites,
-       ListLevel::kMonotonicReads},
-      {{"monotonic-writes",
-        "session guarantee: every session sees another session's writes in the order they were made"},
-       guarantee(SessionGuarantee::kMonotonicWrites),
-       {},
-       ClaimsOf::kLastWrites,
-       ListLevel::kMonotonicWrites},
-      {{"writes-follow-reads",
-        "session guarantee: a write is visible only after the writes that its session had read"},
-       guarantee(SessionGuarantee::kWritesFollowReads),
-       {},
-       ClaimsOf::kLastWrites,
-       ListLevel::kWritesFollowReads},
-      {{"read-atomic", "either all of a transaction's writes are visible or none are"},
-       read_atomic,
-       {},
-       ClaimsOf::kEveryWrite,
-       ListLevel::kReadAtomic},
-      {{"pram", "each session sees every other session's writes in the order they were made"}, pram, {}, {}},
-      {{"causal",
-        "causal consistency (CC, POPL 2017): a session that sees a write also sees its causal past"},
-       causal(&CausalFindings::causal),
-       {},
-       {},
-       ListLevel::kCausal},
-      {{"causal-convergence",
-        "causal convergence (CCv): causal, and all sessions order conflicting writes the same way"},
-       causal(&CausalFindings::convergence),
-       {},
-       ClaimsOf::kEveryWrite,
-       ListLevel::kCausalConvergence},
-      {{"causal-memory", "causal memory (CM): causal, and each session's reads fit one order of the writes"},
-       causal(&CausalFindings::memory),
-       {},
-       {}},
-  };
-}
-
-const std::vector<Level>& levels() {
-  static const std::vector<Level> all = [] {
-    std::vector<Level> out;
-    for (const auto make : {make_weak_levels, make_session_levels, make_ordered_levels})
-      std::ranges::move(make(), std::back_inserter(out));
-    return out;
-  }();
-  return all;
-}
+using consistency::find_level;
+using consistency::Level;
+using consistency::levels;
+using consistency::Versions;
 
 /// The anomalies that a level forbids, and whether there are any.
 void tell_isolation(std::pair<IsolationLevel, SessionOrder> level, const IsolationFinding& found,
@@ -332,12 +169,6 @@ void check_isolation(const Level& level, const TransactionTable& table,
   if (count == CountAnomalies::kYes) tabulate_anomalies(*found, names_of(table, recorded), finding);
 }
 
-const Level* find_level(std::string_view name) {
-  const auto at = std::find_if(levels().begin(), levels().end(),
-                               [name](const Level& level) { return level.info.name == name; });
-  return at == levels().end() ? nullptr : &*at;
-}
-
 void check_without_times(const Level& level, const TransactionTable& table, const Budget& budget,
                          Finding& finding) {
   const std::string_view weaker = level_without_times(level.info.name);
@@ -422,7 +253,7 @@ void forbid_non_monotonic_view(IsolationFinding& found) {
 
 class ConsistencyChecker final : public HistoryProver {
  public:
-  explicit ConsistencyChecker(const Level& level) : level_(level) {}
+  ConsistencyChecker(const Level& level, Value initial) : level_(level), initial_(std::move(initial)) {}
 
   [[nodiscard]] std::string_view name() const override { return level_.info.name; }
 
@@ -437,7 +268,8 @@ class ConsistencyChecker final : public HistoryProver {
   }
 
   [[nodiscard]] bool has_proofs() const override {
-    return level_.isolation && level_.isolation->first >= IsolationLevel::kSnapshotIsolation;
+    return initial_.is_nil() && level_.isolation &&
+           level_.isolation->first >= IsolationLevel::kSnapshotIsolation;
   }
 
   [[nodiscard]] KeyProof prove(const HistoryTable& history, const Budget& budget) const override {
@@ -505,6 +337,8 @@ class ConsistencyChecker final : public HistoryProver {
           "instead, or record a register history";
       return;
     }
+    if (!initial_.is_nil())
+      return void(finding.why = "lists begin empty, and take no initial value. Name the level alone");
     const Result<ListHistory> lists = read_list_history(history, operations);
     if (!lists.ok()) return void(finding.why = lists.error().message);
     Result<IsolationFinding> found = check_list_append(*lists);
@@ -532,21 +366,46 @@ class ConsistencyChecker final : public HistoryProver {
 
   void check_registers(const HistoryTable& history, Operations operations, const Budget& budget,
                        Finding& finding) const {
-    const Result<RegisterHistory> registers = read_register_history(history, operations);
+    const Result<RegisterHistory> registers = read_register_history(history, operations, initial_);
     if (!registers.ok()) return void(finding.why = registers.error().message);
     const RecordedOperations recorded(history, operations);
-    if (level_.registers) {
-      check_with_versions(level_, *registers, budget, recorded, finding);
-      tabulate_weak_level(level_, registers->table, registers->versions, registers->completes, recorded,
-                          finding);
-    } else {
-      check_isolation(level_, registers->table, registers->versions, registers->completes, budget, recorded,
-                      finding);
+    const auto check_unique = [&](const RegisterHistory& unique, const Budget& limit) {
+      Finding found = start();
+      if (level_.registers) {
+        check_with_versions(level_, unique, limit, recorded, found);
+        tabulate_weak_level(level_, unique.table, unique.versions, unique.completes, recorded, found);
+      } else {
+        check_isolation(level_, unique.table, unique.versions, unique.completes, limit, recorded, found);
+      }
+      return found;
+    };
+    finding = check_unique(*registers, budget);
+    if (finding.verdict == Verdict::kUnknown && !resolve_reads(registers->table).ok()) {
+      finding = registers->versions.empty() ? check_linearizable(history, operations, budget) : start();
+      if (finding.verdict != Verdict::kValid)
+        finding = check_repeated_values(*registers, check_unique, budget);
     }
     recorded.complete(finding);
   }
 
+  /// Linearizability implies every level, and its search does not mind repeated values. Only valid counts.
+  [[nodiscard]] Finding check_linearizable(const HistoryTable& history, Operations operations,
+                                           Budget budget) const {
+    constexpr std::uint64_t kStepsPerOperation = 100;
+    const auto is_of_several = [&](const OperationRow& operation) {
+      return is_transaction(history, operation);
+    };
+    if (std::ranges::any_of(operations, is_of_several)) return start();
+    budget.steps_max = std::min(budget.steps_max, kStepsPerOperation * operations.size());
+    Finding finding =
+        start(fmt::format("{} operations are linearizable, which implies this level", operations.size()));
+    finding.verdict =
+        make_linearizable_register_checker({.initial = initial_})->check(history, budget).verdict;
+    return finding;
+  }
+
   const Level& level_;
+  const Value initial_;
 };
 
 }  // namespace
@@ -569,9 +428,9 @@ std::optional<LevelTraits> find_level_traits(std::string_view name) {
                          (level->isolation && level->isolation->second != SessionOrder::kNone)};
 }
 
-std::unique_ptr<Checker> make_consistency_checker(std::string_view name) {
+std::unique_ptr<Checker> make_consistency_checker(std::string_view name, Value initial) {
   const Level* level = find_level(name);
-  return level == nullptr ? nullptr : std::make_unique<ConsistencyChecker>(*level);
+  return level == nullptr ? nullptr : std::make_unique<ConsistencyChecker>(*level, std::move(initial));
 }
 
 std::string_view level_without_times(std::string_view name) {

@@ -29,8 +29,8 @@ struct LevelTraits {
 [[nodiscard]] std::optional<LevelTraits> find_level_traits(std::string_view name);
 
 /// Null when there is no such level. The checker has the level's name. A history that does not tell enough
-/// for it gives unknown with the reason.
-[[nodiscard]] std::unique_ptr<Checker> make_consistency_checker(std::string_view name);
+/// for it gives unknown with the reason. Every register begins with `initial`.
+[[nodiscard]] std::unique_ptr<Checker> make_consistency_checker(std::string_view name, Value initial = {});
 
 /// The level that can be judged without times: a level that asks for real time asks for the order of each
 /// session, too. Any other is its own. Requires: there is such a level.

@@ -59,6 +59,7 @@ std::optional<std::vector<std::uint32_t>> find_serial_order(const HistoryTable& 
   const Result<RegisterHistory> registers = read_register_history(history);
   const TransactionTable& table = registers->table;
   const auto finding = check_register_isolation(table, registers->versions, registers->completes);
+  if (!finding.ok()) return std::nullopt;  // Values are repeated.
   if (finding->unordered) {
     found = search_register_order(table, *resolve_reads(table), {finding->versions, registers->completes},
                                   level, order, budget)

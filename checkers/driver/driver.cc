@@ -84,7 +84,7 @@ Error no_proofs(std::string_view model) {
   return {ErrorCode::kUnsupported,
           fmt::format("certificates are not available for the model \"{}\". They exist for the linearizable "
                       "models, such as registers and sets, and for repeatable-read, snapshot-isolation and "
-                      "stronger levels",
+                      "stronger levels without an initial value",
                       model)};
 }
 
@@ -102,10 +102,18 @@ Error not_minimisable(std::string_view model) {
 }
 
 /// What is wrong with what is asked for besides the verdict.
-Status check_extras(const Checker& checker, const CheckOptions& options) {
-  if (options.prove && !has_proofs(checker)) return no_proofs(checker.name());
-  if (!options.minimise || can_minimise(checker)) return {};
-  return not_minimisable(checker.name());
+Status check_extras(const std::string& model, const CheckOptions& options) {
+  if (model == kOwnModel && !options.checkers.empty()) {
+    if (!options.prove) return {};
+    return Error{ErrorCode::kUnsupported,
+                 "certificates are not available for an own model, because ordeal-verify knows only the "
+                 "built-in ones"};
+  }
+  const Result<std::unique_ptr<Checker>> checker = make_model_checker(model);
+  if (!checker.ok()) return checker.error();
+  if (options.prove && !has_proofs(**checker)) return no_proofs((*checker)->name());
+  if (!options.minimise || can_minimise(**checker)) return {};
+  return not_minimisable((*checker)->name());
 }
 
 /// Keys that are judged at the same time share the memory.
@@ -137,8 +145,7 @@ Status check_fitness(const CheckReport& report, const CheckOptions& options) {
     return Error{ErrorCode::kUnsupported,
                  "certificates are not available for formats that hold only transactions, without "
                  "invocations and completions"};
-  const Result<std::unique_ptr<Checker>> checker = make_model_checker(report.model);
-  return checker.ok() ? check_extras(**checker, options) : checker.error();
+  return check_extras(report.model, options);
 }
 
 /// Faults alone are nothing to judge, but to Knossos, whose reading `cas-register` is, they are valid.
@@ -232,12 +239,10 @@ void add_initial_note(CheckReport& report) {
     const auto read = find_initial_read(history, history.key(witness.stuck.front().invoke));
     if (!read) continue;
     const Value found = history.pool().value(history.value(*read));
-    const std::string how =
-        level ? "record null instead, because consistency levels assume that every key starts as null"
-              : fmt::format("pass --model '{}:{}'", report.model, print_json(found));
-    report.notes.push_back(fmt::format(
-        "operation {} read {} before any operation wrote it. If this is the initial value of every key, {}",
-        history.number(*read), to_text(found), how));
+    report.notes.push_back(
+        fmt::format("operation {} read {} before any operation wrote it. If this is the initial value of "
+                    "every key, pass --model '{}:{}'",
+                    history.number(*read), to_text(found), report.model, print_json(found)));
     return;
   }
 }
@@ -288,6 +293,31 @@ Finding judge(const Checker& checker, const HistoryTable& history, const BudgetC
   Finding finding = keyed != nullptr ? check_keys(*keyed, history, clock.budget(), threads)
                                      : checker.check(history, clock.budget());
   clock.explain(finding);
+  return finding;
+}
+
+Error needs_timestamps(std::string_view model, HistoryFormat format) {
+  return invalid_argument(
+      fmt::format("model \"{}\" needs a history with timestamps, but the format {} holds only "
+                  "transactions. Choose a consistency level such as causal-convergence",
+                  model, to_text(format)));
+}
+
+Finding nothing_checked(const Checker& checker) {
+  return {std::string(checker.name()),
+          Verdict::kUnknown,
+          "the history has no operations: nothing was checked",
+          {},
+          {}};
+}
+
+/// Not check_history: what was loaded is known to be well-formed.
+Finding judge_loaded(const Checker& checker, std::string_view model, const LoadedHistory& loaded,
+                     const CheckLimits& limits) {
+  Finding finding = judge(checker, loaded.history, BudgetClock(limits), thread_count(limits));
+  require_final_reads(loaded.history, finding);
+  require_answers(loaded.history, model, finding);
+  finding.unchecked.insert(finding.unchecked.end(), loaded.unchecked.begin(), loaded.unchecked.end());
   return finding;
 }
 
@@ -343,13 +373,8 @@ Result<Finding> check_loaded(const LoadedHistory& loaded, const std::string& mod
   Result<std::unique_ptr<Checker>> checker = make_model_checker(name);
   if (!checker.ok()) return checker.error();
   const std::optional<TransactionTable>& transactions = loaded.transactions;
-  if (transactions ? transactions->access_count() == 0 : !can_be_judged(loaded.history, name)) {
-    return Finding{.checker = std::string((*checker)->name()),
-                   .verdict = Verdict::kUnknown,
-                   .why = "the history has no operations: nothing was checked",
-                   .witnesses = {},
-                   .details = {}};
-  }
+  if (transactions ? transactions->access_count() == 0 : !can_be_judged(loaded.history, name))
+    return nothing_checked(**checker);
   const bool guessed = model.empty() || names_linearizability(model);
   const std::optional<std::string> no_register =
       transactions || !guessed ? std::nullopt : find_no_register(loaded.history);
@@ -362,24 +387,22 @@ Result<Finding> check_loaded(const LoadedHistory& loaded, const std::string& mod
                    .witnesses = {},
                    .details = {}};
   }
+  if (!transactions) return judge_loaded(**checker, name, loaded, limits);
   const BudgetClock clock(limits);
-  if (transactions) {
-    std::optional<Finding> finding = check_register_level(name, *transactions, clock.budget());
-    if (!finding) {
-      return invalid_argument(
-          fmt::format("model \"{}\" needs a history with timestamps, but the format {} holds only "
-                      "transactions. Choose a consistency level such as causal-convergence",
-                      name, to_text(loaded.format)));
-    }
-    clock.explain(*finding);
-    return *std::move(finding);
-  }
-  // Not check_history: what was loaded is known to be well-formed.
-  Finding finding = judge(**checker, loaded.history, clock, thread_count(limits));
-  require_final_reads(loaded.history, finding);
-  require_answers(loaded.history, name, finding);
-  finding.unchecked.insert(finding.unchecked.end(), loaded.unchecked.begin(), loaded.unchecked.end());
-  return finding;
+  std::optional<Finding> finding = check_register_level(name, *transactions, clock.budget());
+  if (!finding && find_level_traits((*checker)->name()))
+    return invalid_argument(
+        fmt::format("the format {} has its own initial value. Name the level alone", to_text(loaded.format)));
+  if (!finding) return needs_timestamps(name, loaded.format);
+  clock.explain(*finding);
+  return *std::move(finding);
+}
+
+Result<Finding> check_loaded(const LoadedHistory& loaded, const Checker& own_model,
+                             const CheckLimits& limits) {
+  if (loaded.transactions) return needs_timestamps(kOwnModel, loaded.format);
+  return can_be_judged(loaded.history, kOwnModel) ? judge_loaded(own_model, kOwnModel, loaded, limits)
+                                                  : nothing_checked(own_model);
 }
 
 namespace {
@@ -423,6 +446,7 @@ Result<History> minimise_by(const CheckReport& report, const HistoryTable& check
 }  // namespace
 
 Status check_minimisable(const std::string& model) {
+  if (model == kOwnModel) return {};
   const auto checker = make_model_checker(model_meant(model, HistoryFormat::kJsonl));
   if (!checker.ok()) return checker.error();
   return can_minimise(**checker) ? Status() : Status(not_minimisable((*checker)->name()));
@@ -450,9 +474,8 @@ Result<CheckReport> check_file(const std::string& path, const CheckOptions& opti
   const Clock::time_point start = Clock::now();
   // What is wrong with the command is said before a large file is read.
   if (!options.model.empty()) {
-    const auto known = make_model_checker(model_meant(options.model, HistoryFormat::kJsonl));
-    if (!known.ok()) return known.error();
-    if (Status fit = check_extras(**known, options); !fit.ok()) return fit.error();
+    if (Status fit = check_extras(model_meant(options.model, HistoryFormat::kJsonl), options); !fit.ok())
+      return fit.error();
   }
   Result<LoadedHistory> loaded =
       load_history_file(path, {.format = options.format, .memory_bytes = options.limits.memory_bytes});
@@ -464,16 +487,19 @@ Result<CheckReport> check_file(const std::string& path, const CheckOptions& opti
       report.transactions ? report.transactions->access_count() : report.history.operations().size();
   if (Status fit = check_fitness(report, options); !fit.ok()) return fit.error();
   const Clock::time_point read = Clock::now();
+  const bool is_own = options.model == kOwnModel;
   const bool given = !options.checkers.empty() && !report.transactions && report.operations > 0;
-  if (given) {
-    const BudgetClock clock(options.limits);
-    for (const auto& checker : options.checkers)
-      report.findings.push_back(judge(*checker, report.history, clock, thread_count(options.limits)));
-    for (Finding& finding : report.findings) require_final_reads(report.history, finding);
-  } else {
-    Result<Finding> finding = check_loaded(report, options.model, options.limits);
+  if (is_own || !given) {
+    Result<Finding> finding = is_own ? check_loaded(report, *options.checkers.front(), options.limits)
+                                     : check_loaded(report, options.model, options.limits);
     if (!finding.ok()) return finding.error();
     report.findings.push_back(*std::move(finding));
+  }
+  const BudgetClock clock(options.limits);
+  for (std::size_t i = report.findings.size(); given && i < options.checkers.size(); ++i) {
+    report.findings.push_back(
+        judge(*options.checkers[i], report.history, clock, thread_count(options.limits)));
+    require_final_reads(report.history, report.findings.back());
   }
   if (options.model.empty()) add_model_note(report);
   add_initial_note(report);

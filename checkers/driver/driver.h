@@ -26,6 +26,9 @@ struct CheckLimits {
   std::function<bool()> stop;  ///< asked from several threads; true: give up
 };
 
+/// As CheckOptions::model, it says that the first of `checkers` is of an own model.
+inline constexpr std::string_view kOwnModel = "own";
+
 struct CheckOptions {
   std::string model;   ///< a name of list_models; empty: the usual one of the format
   std::string format;  ///< a name of list_formats; empty: by what the file looks like
@@ -74,6 +77,10 @@ struct CheckReport : LoadedHistory {
 /// What one model says of a history; `model` as in CheckOptions. The error says that there is no such model,
 /// or none for such a history.
 [[nodiscard]] Result<Finding> check_loaded(const LoadedHistory& loaded, const std::string& model,
+                                           const CheckLimits& limits);
+
+/// The same for the checker of an own model.
+[[nodiscard]] Result<Finding> check_loaded(const LoadedHistory& loaded, const Checker& own_model,
                                            const CheckLimits& limits);
 
 /// One finding per checker, in their order. Requires: history.check_well_formed().

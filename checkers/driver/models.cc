@@ -90,6 +90,12 @@ std::unique_ptr<Checker> make_plain_checker(std::string_view name) {
 /// Why the model cannot begin with the value; empty: it can.
 std::string_view refuse_initial(std::string_view model, const Value& value) {
   if (model == "register" || model == "cas-register") return {};
+  // Whoever writes a map means a value for each key, as multi-register takes it.
+  if (find_level_traits(model))
+    return value.as_map() == nullptr
+               ? ""
+               : "a level takes one initial value for all keys. To give each key its own, "
+                 "begin the history with a transaction that writes them";
   if (model == "mutex") {
     const bool known = value == Value("free") || value == Value("held");
     return known ? "" : "the initial state of a mutex must be \"free\" or \"held\"";
@@ -129,7 +135,9 @@ std::vector<ModelInfo> linearizable_model_infos() {
       {"append", "linearizable appends to a string or list, and reads and writes of the whole value"},
       {"fifo-queue", "linearizable enqueue and dequeue. A dequeue returns nil if the queue is empty"},
       {"linearizable-set", "linearizable add, remove, contains and read of the whole set"},
-      {"linearizable-counter", "linearizable add, increment, decrement and read"},
+      {"linearizable-counter",
+       "linearizable add, increment, decrement and read. If increments and decrements return a number, all "
+       "return the new sum, the old sum or their argument"},
       {"multi-register",
        "linearizable transactions that read and write several registers. Nil reads are ignored"},
   };
@@ -238,6 +246,7 @@ Result<std::unique_ptr<Checker>> make_model_checker(std::string_view name) {
     if (semantics) semantics->initial = initial;
   }
   if (semantics) return make_linearizable_register_checker(*semantics);
+  if (find_level_traits(model)) return make_consistency_checker(model, initial);
   return make_linearizable_checker(*find_object(model, initial));
 }
 

@@ -77,23 +77,6 @@ bool is_transaction(const Value& value) {
          });
 }
 
-/// Elle takes [:r k] for [:r k nil]. In a success that would invent a result. Whether there was any.
-bool complete_reads(History& history) {
-  bool some = false;
-  for (Op& op : history) {
-    if (op.process == kNemesisProcess || op.type == OpType::kOk || op.f != "txn" ||
-        op.value.as_list() == nullptr)
-      continue;
-    for (Value& step : *op.value.as_list()) {
-      const std::string* f = pair_in(step) != nullptr ? pair_in(step)->front().as_string() : nullptr;
-      if (f == nullptr || (*f != "r" && *f != ":r" && *f != "read" && *f != ":read")) continue;
-      step.as_list()->emplace_back();
-      some = true;
-    }
-  }
-  return some;
-}
-
 /// Whether there are answers of transactions alone, as in Elle's examples.
 bool has_no_invocations(const History& history) {
   bool some = false;
@@ -259,7 +242,9 @@ Result<ParsedHistory> ForeignOps::settle() && {
     split_values(history);
     notes.emplace_back("values were read as [key value], as jepsen.independent writes them");
   }
-  if (complete_reads(history)) notes.emplace_back("[r KEY] was read as [r KEY nil]");
+  bool had_short_reads = false;
+  for (Op& op : history) had_short_reads = complete_reads(op) || had_short_reads;
+  if (had_short_reads) notes.emplace_back(kShortReadsNote);
   if (has_no_invocations(history)) {
     history = with_invocations(std::move(history));
     notes.emplace_back(

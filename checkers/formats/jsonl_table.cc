@@ -2,6 +2,7 @@
 
 #include "checkers/formats/json_event.h"
 #include "checkers/formats/jsonl.h"
+#include "checkers/micro_op.h"
 
 #include <fmt/format.h>
 
@@ -39,6 +40,8 @@ Status JsonlTableReader::read_long_way(std::string_view line) {
                                         op->index, next_index_, gaps_allowed_ ? kIndexAdvice : ""));
   }
   next_index_ = std::exchange(op->index, static_cast<std::int64_t>(parsed_.table.size()));
+  if (complete_reads(*op) && !std::exchange(had_short_reads_, true))
+    parsed_.notes.emplace_back(kShortReadsNote);
   return parsed_.table.add(*op);
 }
 

@@ -41,6 +41,7 @@ class JsonlTableReader {
   std::size_t bytes_read_ = 0;
   std::int64_t next_index_ = 0;
   bool gaps_allowed_ = false;
+  bool had_short_reads_ = false;
   JsonlLines lines_;
 };
 

@@ -209,9 +209,11 @@ class ObjectJudge {
  public:
   explicit ObjectJudge(ObjectFactory factory) : factory_(std::move(factory)) {}
 
-  [[nodiscard]] Decision<KnownCore> decide(const HistoryTable& history, const KeySlice& slice,
-                                           const Budget& budget, bool with_order) const {
+  [[nodiscard]] Decision<KnownCore> decide(const HistoryTable& history, const KeySlice& slice, Budget budget,
+                                           bool with_order) const {
     std::unique_ptr<SequentialObject> object = factory_(history, slice);
+    object->limit(budget);
+    budget.stop = [&asked = *object, stop = budget.stop] { return !asked.status().ok() || (stop && stop()); };
     const Result<std::vector<ObjectProblem>> problems = make_object_problems(*object, history, slice);
     if (!problems.ok()) return {.why = problems.error().message};
     Decision<KnownCore> decision{.verdict = Verdict::kValid};
@@ -222,6 +224,8 @@ class ObjectJudge {
       Budget rest = budget;
       rest.steps_max -= std::min(decision.steps, budget.steps_max);
       SearchResult result = search(*object, problem, rest);
+      if (const Status status = object->status(); !status.ok())
+        return {.why = "no verdict: " + status.error().message, .steps = result.steps};
       decision.steps += result.steps;
       decision.bytes = std::max(decision.bytes, result.bytes);
       if (result.end == SearchEnd::kFound) {

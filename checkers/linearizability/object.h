@@ -56,8 +56,13 @@ class SequentialObject {
   SequentialObject& operator=(const SequentialObject&) = delete;
   virtual ~SequentialObject() = default;
 
+  /// The user's model may give any meaning to an operation's name, and has its own words for a violation.
+  [[nodiscard]] virtual bool is_own_model() const { return false; }
+
   // Translation.
 
+  /// Whether an operation that failed shows something of the state. It is then translated too, as kFail.
+  [[nodiscard]] virtual bool learns_from(const OperationRow& /*failed*/) const { return false; }
   /// The action of an operation that did not fail; nothing when it constrains nothing. `outcome` is kOk or
   /// kInfo. The error says what is wrong, without the operation's position.
   [[nodiscard]] virtual Result<std::optional<ActionId>> translate(const OperationRow& operation,
@@ -87,6 +92,11 @@ class SequentialObject {
 
   // The search.
 
+  /// Told before the search, for an object that takes long to answer.
+  virtual void limit(const Budget& /*budget*/) {}
+  /// After an error, `apply` refuses all that it was not asked before, and a search proves nothing.
+  [[nodiscard]] virtual Status status() const { return {}; }
+  /// Each search begins with this.
   [[nodiscard]] virtual StateId initial() = 0;
   /// Whether the action never changes any state.
   [[nodiscard]] virtual bool looks(ActionId action) const = 0;
@@ -110,6 +120,8 @@ class SequentialObject {
   /// Whether the story is still true without the group, and a certificate has a step that leaves it out. If
   /// not, only a minimised history does without.
   [[nodiscard]] virtual bool story_does_without(ActionId /*action*/) const { return true; }
+  /// Whether the action is legal in some state that the latest search came to. Requires: is_own_model().
+  [[nodiscard]] virtual bool fits_a_reached_state(ActionId /*action*/) { return false; }
   /// "the queue holds [1 2]".
   [[nodiscard]] virtual std::string state_text(StateId state) const = 0;
   /// "it returned 3, but the first element is 2". Requires: !apply(action, state).

@@ -185,13 +185,27 @@ class ObjectShrinker {
     steps_ += result.steps;
     stopped_ = stopped_ || result.end == SearchEnd::kStopped;
     if (result.end != SearchEnd::kNone) return false;
+    const bool is_same =
+        !further_ || !object_.is_own_model() || keeps_violation(problem[result.furthest->returning]);
+    stopped_ = stopped_ || !object_.status().ok();
+    if (!is_same || !object_.status().ok()) return false;
     core_ = {.problem = std::move(problem), .furthest = std::move(*result.furthest)};
     smaller_.reset();
     return true;
   }
 
+  /// Nothing is known of what an own model's operations depend on. Without the write that it saw, a stale
+  /// read is still illegal, but for another reason. So an answer that fitted some state must go on to fit
+  /// one.
+  bool keeps_violation(const ObjectOp& offender) {
+    if (offender.response != core_.end()) return false;
+    if (!fitted_) fitted_ = object_.fits_a_reached_state(offender.action);
+    return !*fitted_ || object_.fits_a_reached_state(offender.action);
+  }
+
   SequentialObject& object_;
   ObjectCore core_;
+  std::optional<bool> fitted_;            ///< of the first search, from which nothing was left out yet
   std::optional<ObjectProblem> smaller_;  ///< has no order either; how far one can go was not asked yet
   const Budget& budget_;
   const bool further_;
@@ -221,8 +235,8 @@ Result<std::vector<ObjectProblem>> make_object_problems(SequentialObject& object
   for (std::uint32_t i = 0; i < slice.operations.size(); ++i) {
     const OperationRow& operation = slice.operations[i];
     const OpType outcome = operation.completed() ? history.type(operation.complete) : OpType::kInfo;
-    if (outcome == OpType::kFail) continue;
-    if (repeats_argument(history, operation)) {
+    if (outcome == OpType::kFail && !object.learns_from(operation)) continue;
+    if (!object.is_own_model() && repeats_argument(history, operation)) {
       if (Status same = check_completion(history, operation); !same.ok()) return same.error();
     }
     Result<std::optional<ActionId>> action = object.translate(operation, outcome);
@@ -233,7 +247,7 @@ Result<std::vector<ObjectProblem>> make_object_problems(SequentialObject& object
     all.push_back({.operation = i,
                    .action = **action,
                    .invoke = operation.invoke,
-                   .response = outcome == OpType::kOk ? operation.complete : kNever});
+                   .response = outcome == OpType::kInfo ? kNever : operation.complete});
   }
   std::map<std::uint32_t, ObjectProblem> parts;
   for (const ObjectOp& op : all) parts[object.part(op.action)].push_back(op);
@@ -305,6 +319,12 @@ Witness explain(SequentialObject& object, const HistoryTable& history, const Key
             : " may come next, but no order that continues from there explains every response");
   };
   witness.stuck.push_back(step(furthest.returning, accuse(furthest.returning)));
+  if (object.is_own_model()) {
+    const ActionId action = core.problem[furthest.returning].action;
+    witness.is_of_own_model = true;
+    witness.why = witness.stuck.front().text;
+    if (!object.apply(action, state)) witness.summary = object.refusal(action, state);
+  }
   for (std::size_t i = 0; i < furthest.waiting.size() && i < kWaitingMax; ++i) {
     witness.stuck.push_back(step(furthest.waiting[i], accuse(furthest.waiting[i])));
     witness.stuck.back().bystander = true;

@@ -15,15 +15,16 @@ namespace {
 
 class RegisterReader {
  public:
-  RegisterReader(const HistoryTable& history, std::span<const OperationRow> operations)
+  RegisterReader(const HistoryTable& history, std::span<const OperationRow> operations, const Value& initial)
       : history_(history),
         operations_(operations),
         read_(history.find_name("read")),
         write_(history.find_name("write")),
         cas_(history.find_name("cas")),
-        has_keys_(std::ranges::any_of(operations, [&](const OperationRow& operation) {
-          return !history.key(operation.invoke).is_nil();
-        })) {}
+        has_keys_(std::ranges::any_of(
+            operations,
+            [&](const OperationRow& operation) { return !history.key(operation.invoke).is_nil(); })),
+        builder_(initial) {}
 
   Result<RegisterHistory> run() && {
     for (const OperationRow& operation : operations_) {
@@ -178,8 +179,9 @@ class RegisterReader {
 }  // namespace
 
 Result<RegisterHistory> read_register_history(const HistoryTable& history,
-                                              std::span<const OperationRow> operations) {
-  return RegisterReader(history, operations).run();
+                                              std::span<const OperationRow> operations,
+                                              const Value& initial) {
+  return RegisterReader(history, operations, initial).run();
 }
 
 }  // namespace ordeal

@@ -30,9 +30,10 @@ struct RegisterHistory {
 };
 
 /// The error names the operation that is none of these. Requires: history.check_well_formed(), and
-/// `operations` are of it, in order of invocation.
+/// `operations` are of it, in order of invocation. Every key begins with `initial`.
 [[nodiscard]] Result<RegisterHistory> read_register_history(const HistoryTable& history,
-                                                            std::span<const OperationRow> operations);
+                                                            std::span<const OperationRow> operations,
+                                                            const Value& initial = {});
 [[nodiscard]] inline Result<RegisterHistory> read_register_history(const HistoryTable& history) {
   return read_register_history(history, history.operations());
 }

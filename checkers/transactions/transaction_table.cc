@@ -65,8 +65,27 @@ TransactionTable TransactionTable::without_sessions() const {
   return copy;
 }
 
+TransactionTable TransactionTable::with_values(const std::vector<ValueCode>& values) const {
+  TransactionTable copy = *this;
+  for (auto* column : {&copy.low_, &copy.high_, &copy.marks_}) column->clear();
+  for (TransactionIndex t = 0; t < transaction_count(); ++t) {
+    for (std::uint32_t i = access_begin_[t]; i < access_begin_[t + 1]; ++i) {
+      if (values[i] == kLeftOutCode) continue;
+      copy.low_.push_back(static_cast<std::uint32_t>(values[i]));
+      copy.high_.push_back(static_cast<std::uint32_t>(values[i] >> 32));
+      copy.marks_.push_back(marks_[i]);
+    }
+    copy.access_begin_[t + 1] = copy.access_count();
+  }
+  return copy;
+}
+
+ValueCode TransactionTable::add_namesake(ValueCode code) {
+  return kPooled | values_pool_.add_apart(value_name(code));
+}
+
 Value TransactionTable::value_name(ValueCode code) const {
-  if (code == kInitialCode) return {};
+  if (code == kInitialCode) return initial_;
   if ((code & kPooled) != 0) return values_pool_.value(static_cast<std::uint32_t>(code & ~kPooled));
   return static_cast<std::int64_t>(code);
 }
@@ -85,7 +104,7 @@ ValueCode TransactionTableBuilder::value(std::int64_t value) {
 }
 
 ValueCode TransactionTableBuilder::value(const Value& value) {
-  if (value.is_nil()) return kInitialCode;
+  if (table_.initial_.is_nil() ? value.is_nil() : value == table_.initial_) return kInitialCode;
   if (const std::int64_t* integer = value.as_int()) return this->value(*integer);
   return kPooled | table_.values_pool_.index_of(value);
 }

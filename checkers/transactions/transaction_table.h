@@ -25,6 +25,8 @@ using ValueCode = std::uint64_t;
 
 /// What every key holds before the first write.
 inline constexpr ValueCode kInitialCode = 0;
+/// For TransactionTable::with_values. No value has it.
+inline constexpr ValueCode kLeftOutCode = UINT64_MAX;
 /// Stands for the writer of the initial values.
 inline constexpr TransactionIndex kInitialWriter = UINT32_MAX;
 
@@ -84,12 +86,16 @@ class TransactionTable {
   /// The same transactions under the same numbers, each in a session of its own.
   [[nodiscard]] TransactionTable without_sessions() const;
 
+  /// The same transactions with a value for each access, or without the access if that is kLeftOutCode.
+  [[nodiscard]] TransactionTable with_values(const std::vector<ValueCode>& values) const;
+  /// A new code that has the same name.
+  [[nodiscard]] ValueCode add_namesake(ValueCode code);
+
   /// Whether there are values whose codes need more than 32 bits.
   [[nodiscard]] bool has_wide_values() const { return !high_.empty(); }
 
   [[nodiscard]] Value key_name(KeyIndex key) const { return keys_.value(key); }
   [[nodiscard]] Value session_name(SessionIndex session) const { return sessions_.value(session); }
-  /// Nil for the initial value.
   [[nodiscard]] Value value_name(ValueCode code) const;
 
  private:
@@ -111,18 +117,22 @@ class TransactionTable {
   Interner sessions_;
   Interner keys_;
   Interner values_pool_;  ///< values that are no code by themselves
+  Value initial_;         ///< of every key
 };
 
 /// Collects transactions in the order in which a source tells of them.
 class TransactionTableBuilder {
  public:
+  TransactionTableBuilder() = default;
+  /// Every key begins with this value, and not with nil.
+  explicit TransactionTableBuilder(Value initial) { table_.initial_ = std::move(initial); }
+
   [[nodiscard]] SessionIndex session(const Value& name) { return table_.sessions_.index_of(name); }
   [[nodiscard]] KeyIndex key(const Value& name) { return table_.keys_.index_of(name); }
-  /// Nil is the initial value.
   [[nodiscard]] ValueCode value(const Value& value);
   /// A value that nobody can write, whatever it is called.
   [[nodiscard]] ValueCode impossible_value(const Value& name);
-  // The same for integers, without making a Value.
+  // The same for integers, without making a Value. None of them is the initial value.
   [[nodiscard]] SessionIndex session(std::int64_t name) { return table_.sessions_.index_of(name); }
   [[nodiscard]] KeyIndex key(std::int64_t name) { return table_.keys_.index_of(name); }
   [[nodiscard]] ValueCode value(std::int64_t value);

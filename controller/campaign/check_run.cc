@@ -8,6 +8,7 @@
 #include "controller/report/headline/subject.h"
 #include "controller/systems/external/own_parts.h"
 #include "controller/systems/external/program_checker.h"
+#include "controller/systems/external/program_model.h"
 #include "controller/systems/system_under_test.h"
 
 #include <fmt/format.h>
@@ -74,18 +75,10 @@ bool has_stored_program_finding(const std::filesystem::path& run) {
 bool had_checker_program(const std::filesystem::path& run, const Plan& plan) {
   if (!system_kind(plan).has_folder) return false;
   return (has_own_workload(plan) && plan.system.level.empty()) ||
-         env::load_checker_program(run / env::kSystemCopy, plan).ok() || has_stored_program_finding(run);
+         env::load_checker_programs(run / env::kSystemCopy, plan).ok() || has_stored_program_finding(run);
 }
 
-/// Null: the run needs none.
-Result<std::unique_ptr<Checker>> checker_program_of(const std::filesystem::path& run, const Plan& plan,
-                                                    const std::string& system) {
-  if (!system.empty()) {
-    Result<env::BatchProgram> program = env::load_checker_program(system, plan);
-    if (!program.ok()) return program.error();
-    return env::make_program_checker(*std::move(program));
-  }
-  if (!had_checker_program(run, plan)) return std::unique_ptr<Checker>();
+std::unique_ptr<Checker> withheld_program(const std::filesystem::path& run) {
   return env::make_withheld_checker(
       fmt::format("this run has a checker program, which was not run, because a store may come from someone "
                   "else. If you trust the run's own copy, add --system {}",
@@ -104,11 +97,15 @@ Result<std::vector<std::unique_ptr<Checker>>> planned_checkers(const std::filesy
         env::make_withheld_checker("this run has a checker program, which cannot run, because "
                                    "plan.executed.yaml is missing or damaged"));
   if (!plan) return checkers;
-  Result<std::unique_ptr<Checker>> program = checker_program_of(run, *plan, system);
-  if (!program.ok()) return program.error();
-  if (*program) checkers.push_back(*std::move(program));
+  const Result<env::CheckerPrograms> programs =
+      system.empty() ? env::CheckerPrograms() : env::load_checker_programs(system, *plan);
+  if (!programs.ok()) return programs.error();
+  if (programs->model) checkers.insert(checkers.begin(), env::make_model_program_checker(*programs->model));
+  if (programs->check) checkers.push_back(env::make_program_checker(*programs->check));
+  if (system.empty() && had_checker_program(run, *plan)) checkers.push_back(withheld_program(run));
+  if (has_own_workload(*plan) || programs->model)
+    options.model = programs->model ? kOwnModel : plan->system.level;
   if (!has_own_workload(*plan)) return checkers;
-  options.model = plan->system.level;
   if (!options.model.empty()) return checkers;
   if (options.prove || options.minimise)
     return invalid_argument(
@@ -142,7 +139,8 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   const bool as_planned = run && options.model.empty();
   const std::optional<Plan> plan = run ? executed_plan(*run) : std::nullopt;
   if (!system.empty() && (!as_planned || !plan))
-    return invalid_argument("--system needs the folder of a stored run, and cannot be combined with --model");
+    return invalid_argument(
+        "--system needs the folder of a stored run, and cannot be combined with --model or --model-program");
   std::vector<std::unique_ptr<Checker>> checkers;
   if (as_planned) {
     auto planned = planned_checkers(*run, plan, system, options);
@@ -159,7 +157,8 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   const Result<report::VerdictRecord> record = run ? read_verdict(*run) : Error();
   Result<CheckReport> file = check_file(history, options);
   if (!file.ok()) return file.error();
-  if (as_planned && plan && has_own_workload(*plan) && plan->system.level.empty())
+  if (as_planned && plan && has_own_workload(*plan) && plan->system.level.empty() &&
+      options.model != kOwnModel)
     file->model = env::kProgramCheckerName;
   if (record.ok()) {
     // Another checker may clear a run whose reasons for being vacuous were dropped when it was found invalid.

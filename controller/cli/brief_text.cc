@@ -29,20 +29,36 @@ std::string brief_sentence(std::string_view text) {
   return report::clip(terminal_text(text, text.size()), kBriefSentenceMax);
 }
 
-/// The end of a long list, because the newest elements are usually the ones in question.
-std::optional<std::string> long_list_words(const Value& value) {
+/// A long list by the elements in question. If none is known, by its end, because the newest usually are.
+std::optional<std::string> long_list_words(const Value& value, const Value::List& added) {
   constexpr std::size_t kElementsShown = 8;
   const Value::List* list = value.as_list();
   if (list == nullptr || list->size() <= 2 * kElementsShown) return std::nullopt;
+  std::string words = report::count_words(list->size()) + " elements";
+  for (const Value& element : added) {
+    const auto count = std::ranges::count(*list, element);
+    words += fmt::format(", {} {}{}", count == 0 ? "without" : "with", to_text(element),
+                         count > 1 ? fmt::format(" {} times", count) : "");
+  }
   const Value::List last(list->end() - kElementsShown, list->end());
-  return fmt::format("{} elements, ending in {}", report::count_words(list->size()), to_text(Value(last)));
+  return added.empty() ? fmt::format("{}, ending in {}", words, to_text(Value(last))) : words;
+}
+
+/// What the headline's operations add to the key.
+Value::List added_to(const Value& key, const report::Headline& headline, const HistoryTable& history) {
+  Value::List added;
+  for (const std::size_t position : headline.operations) {
+    const Op invoke = history.op(position);
+    if (invoke.f == "add" && invoke.key == key) added.push_back(invoke.value);
+  }
+  return added;
 }
 
 /// "key r9: write 3-7".
-std::string action_words(const Op& invoke, const std::optional<Op>& complete) {
+std::string action_words(const Op& invoke, const std::optional<Op>& complete, const Value::List& added) {
   std::string words = report::operation_words(invoke, complete ? &*complete : nullptr);
   if (complete && complete->type == OpType::kOk) {
-    const std::optional<std::string> elements = long_list_words(complete->value);
+    const std::optional<std::string> elements = long_list_words(complete->value, added);
     if (invoke.f == "read" && elements) words = "read → " + *elements;
     // The answer to a transaction repeats its arguments.
     if (invoke.f == "txn") words = "txn " + to_text(complete->value);
@@ -64,7 +80,7 @@ std::string operation_rows(const report::Headline& headline, const HistoryTable&
                     history.has_times() ? fmt::format("{:.3f} to {}", invoke.time.seconds(), until) : "",
                     fmt::format("process {}", invoke.process.value()),
                     node == kNoNode ? "" : "at " + report::with_node_names(node_name(node), info.node_names),
-                    action_words(invoke, complete)});
+                    action_words(invoke, complete, added_to(invoke.key, headline, history))});
   }
   std::string out;
   for (std::size_t row = 0; row < rows.size(); ++row) {

@@ -18,6 +18,8 @@
 #include "controller/results/verdict_text.h"
 #include "controller/store/machine.h"
 #include "controller/store/run_info.h"
+#include "controller/systems/external/commands.h"
+#include "controller/systems/external/program_model.h"
 
 #include <fmt/format.h>
 #include <sys/resource.h>
@@ -175,12 +177,14 @@ void print_checked(const campaign::CheckedRun& checked, const report::VerdictRec
   fmt::print("{}{}", reservations_text(verdict), verdict_line(report::to_text(verdict.verdict)));
 }
 
-int check_one(const CheckCommandOptions& options) {
+/// `own_model` has the checker of --model-program, or is empty.
+int check_one(const CheckCommandOptions& options, std::span<const std::unique_ptr<Checker>> own_model) {
   const std::string history = history_path(options.path, options.format);
   if (const Status writable = check_outputs(options, history); !writable.ok())
     return refused(writable.error());
   CheckOptions check;
-  check.model = options.model;
+  check.model = own_model.empty() ? options.model : kOwnModel;
+  check.checkers = own_model;
   check.format = options.format;
   check.limits.seconds = options.seconds;
   check.limits.memory_bytes = options.memory_mb << 20;
@@ -245,9 +249,14 @@ void add_check_options(CLI::App& command, CheckCommandOptions& options) {
   add_value(command, "--model", "MODEL", options.model,
             "Check against this model. See `ordeal list models`. Default: the model of the stored run, "
             "or one chosen from the history.");
+  add_text(
+      command, "--model-program", "COMMAND", options.model_program,
+      "Check linearizability against your own model, which this command runs. See docs/formats/model.md.")
+      ->excludes("--model");
   add_text(command, "--system", "FOLDER", options.system,
-           "Run the checker program of the system in this folder on a stored run. Without this flag, "
-           "no program runs.")
+           "Run the checker program and the model program of the system in this folder on a stored run. "
+           "Without this flag, "
+           "neither runs.")
       ->transform(found_by(campaign::find_system));
   add_value(command, "--format", "FORMAT", options.format,
             "Read this format. See `ordeal list formats`. Default: detected from the content.");
@@ -276,7 +285,17 @@ int check_command(const CheckCommandOptions& options) {
   if (const Status allowed = learn::refuse_call_from_homework(options.path); !allowed.ok())
     return refused(allowed.error());
   tune_large_blocks();
-  if (options.more_paths.empty()) return check_one(options);
+  const std::vector<std::string> model_words = split_command(options.model_program);
+  if (!options.model_program.empty() && model_words.empty())
+    return refused(invalid_argument("--model-program needs a command, such as 'python3 model.py'"));
+  // One for each history, because a program that has failed stays failed.
+  const auto own_model = [&] {
+    std::vector<std::unique_ptr<Checker>> checkers;
+    if (!options.model_program.empty())
+      checkers.push_back(env::make_model_program_checker({model_words, "."}));
+    return checkers;
+  };
+  if (options.more_paths.empty()) return check_one(options, own_model());
   if (!(options.report + options.certificate + options.minimise).empty())
     return refused(
         invalid_argument("--report, --certificate and --minimise take one history. Check each by itself"));
@@ -289,7 +308,7 @@ int check_command(const CheckCommandOptions& options) {
     one.path = path;
     fmt::print("{}:\n", terminal_text(path, 4096));
     std::fflush(stdout);
-    const int code = check_one(one);
+    const int code = check_one(one, own_model());
     fmt::print("\n");
     table += fmt::format("  {:<8} {}\n", report::verdict_of_exit(code), terminal_text(path, 4096));
     worst = worst_exit(worst, code);

@@ -17,7 +17,8 @@ struct CheckCommandOptions {
   std::string path;                     ///< a history, or a run's directory in the store; "-": standard input
   std::vector<std::string> more_paths;  ///< each is checked by itself, after `path`
   std::string model;
-  std::string system;  ///< folder whose checker program may run; empty: none runs
+  std::string model_program;  ///< the command of an own model
+  std::string system;         ///< folder whose checker program may run; empty: none runs
   std::string format;
   double seconds = 60;
   std::uint64_t memory_mb = usual_memory_mb();

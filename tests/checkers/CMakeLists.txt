@@ -18,10 +18,15 @@ ordeal_test(causal_test
 
 ordeal_test(consistency_test
   SOURCES consistency/databases_test.cc consistency/levels_test.cc consistency/lists_test.cc
-          consistency/recorded_history_test.cc consistency/single_operations_test.cc linearizability/random_history.cc transactions/brute_force.cc
+          consistency/recorded_history_test.cc consistency/repeated_values_test.cc
+          consistency/single_operations_test.cc linearizability/random_history.cc transactions/brute_force.cc
           transactions/random_transactions.cc transactions/text_history.cc
   DEPS ordeal::consistency ordeal::formats ordeal::linearizability
   TIMEOUT ${twins_timeout} PLAIN)
+
+add_test(NAME repeated_million_test COMMAND consistency_test --gtest_filter=RepeatedValues.AgreeWithBruteForce)
+set_tests_properties(repeated_million_test PROPERTIES ENVIRONMENT ORDEAL_FUZZ_HISTORIES=1070000 LABELS long TIMEOUT 3600)
+add_custom_target(repeated_million_test DEPENDS consistency_test) # what `./test unit` builds for it
 
 ordeal_test(list_levels_test
   SOURCES consistency/list_levels_test.cc

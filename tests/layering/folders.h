@@ -143,6 +143,7 @@ inline const std::vector<Folder> kFolders = {
       "os",
       "checkers/checker.h",
       "checkers/consistency/consistency.h",
+      "checkers/driver/json_model.h",
       "checkers/driver/models.h",
       "checkers/formats/json_text.h",
       "checkers/formats/jsonl.h",

@@ -17,6 +17,8 @@ struct MutexSemantics {
 [[nodiscard]] ObjectFactory make_mutex(const MutexSemantics& semantics);
 
 /// add DELTA, increment and decrement (by one, or by their value), read -> SUM; integers, 0 at the beginning.
+/// An increment or a decrement may answer with the sum: all of a key with the new one, or all with the old
+/// one.
 [[nodiscard]] ObjectFactory make_counter();
 
 /// add ELEMENT, remove ELEMENT, contains ELEMENT -> true or false, read -> all elements. An add or a remove

@@ -167,6 +167,8 @@ class Writer {
   bool write_register(const Subject& subject) {
     const std::string& checker = subject.finding->checker;
     if (checker != "linearizable" && checker != "live") return false;
+    // An own model explains itself, and its reads and writes need not be those of a register.
+    if (subject.witness != nullptr && subject.witness->is_of_own_model) return false;
     std::optional<RegisterCase> found = register_case(subject);
     if (!found) return false;
     // A key that is soon written again hides a loss, which another key may show.
@@ -198,7 +200,9 @@ class Writer {
     const Op complete = history_.op(shown_);
     place(shown_);
     const std::vector<WitnessStep>& before = subject.witness->longest;
-    const bool locked = invoke.f == "acquire" && !before.empty() && before.back().invoke < history_.size() &&
+    const std::string& reason = subject.witness->summary;
+    const bool locked = !subject.witness->is_of_own_model && invoke.f == "acquire" && !before.empty() &&
+                        before.back().invoke < history_.size() &&
                         history_.f_text(before.back().invoke) == "acquire";
     headline_.kind = locked ? "double lock" : "linearizability violation";
     const std::string tale =
@@ -206,7 +210,8 @@ class Writer {
                              history_.process(before.back().invoke))
                : fmt::format("no legal order of the operations explains the result of {} by process {}",
                              operation_words(invoke, &complete), invoke.process);
-    compose(keys_of(*subject.witness), {.text = tale, .told = {}});
+    compose(keys_of(*subject.witness),
+            {.text = reason.empty() ? tale : fmt::format("{}: {}", tale, reason), .told = {}});
     return true;
   }
 
@@ -274,7 +279,9 @@ class Writer {
       const std::string others = situation_.others(tale.told, *headline_.time);
       if (!others.empty()) add_sentence(text, "At that time, " + others);
       const bool calm = !faults_.empty() && situation_.calm(*headline_.time);
-      if (calm) add_sentence(text, "No fault was active");
+      if (calm)
+        add_sentence(
+            text, was_open_during_fault() ? "An operation was open during a fault" : "No fault was active");
       // What is said of the faults of that moment reads as the cause, which may as well lie earlier.
       const bool suggests_cause = !tale.explains && (calm || !others.empty() || !tale.told.empty());
       if (const std::string earlier = situation_.earlier(*headline_.time);
@@ -282,6 +289,15 @@ class Writer {
         add_sentence(text, earlier);
     }
     compose_sentence(key, text);
+  }
+
+  /// Of those that the headline lists.
+  [[nodiscard]] bool was_open_during_fault() const {
+    return std::ranges::any_of(headline_.operations, [&](std::size_t invoke) {
+      const std::optional<std::size_t> end =
+          invoke < history_.size() ? completion_of(history_, invoke) : std::nullopt;
+      return end && situation_.had_fault(history_.time(invoke), history_.time(*end));
+    });
   }
 
   /// Damage may show long after its fault is over, and the history does not tell which damage shows.

@@ -40,7 +40,7 @@ constexpr std::array kRows = {
     // Transactions: checkers/transactions, checkers/consistency.
     Row{"lost-update",
         {"lost update",
-         "two transactions read the same value and both overwrote it, so one update was lost"}},
+         "a transaction read a key and then updated it, but missed another update in between"}},
     Row{"g0", {"dirty write", "transactions overwrote each other's uncommitted writes"}},
     Row{"g0-realtime", kAgainstRealTime},
     Row{"g0-process", kAgainstSession},

@@ -203,6 +203,12 @@ bool Situation::calm(Duration at) const {
   });
 }
 
+bool Situation::had_fault(Duration from, Duration to) const {
+  return std::ranges::any_of(faults_, [&](const FaultRecord& fault) {
+    return fault.began && fault.from() <= to && from <= fault.to(end_);
+  });
+}
+
 std::vector<std::string> Situation::in_force(Duration at) const {
   std::vector<std::string> texts;
   for (const FaultRecord& fault : faults_) {

@@ -41,6 +41,8 @@ class Situation {
   [[nodiscard]] bool led(NodeId node, Duration at) const;
   /// No fault was in force then, nor shortly before: what a fault did may show when it is over.
   [[nodiscard]] bool calm(Duration at) const;
+  /// Whether a fault may have been in force at some time between the two.
+  [[nodiscard]] bool had_fault(Duration from, Duration to) const;
   /// The texts of all faults that may have been in force then, as the tables have them.
   [[nodiscard]] std::vector<std::string> in_force(Duration at) const;
 

@@ -129,6 +129,26 @@ TEST(CApi, ChecksBytes) {
   EXPECT_THAT(checked.why(), HasSubstr("p1 read -> nil"));
 }
 
+TEST(CApi, ChecksAgainstAModelOfTheCaller) {
+  const Opened history = open(write_then_read("1"));
+  const auto verdict_if = [&](const char* answer, const char* description = R"({"initial": null})") {
+    const auto step = [](void* context, const char* question) {
+      EXPECT_THAT(question, HasSubstr(R"("key":"x")"));
+      return *static_cast<const char**>(context);
+    };
+    const ordeal_model model{sizeof(ordeal_model), description, step, static_cast<void*>(&answer)};
+    ordeal_finding* finding = nullptr;
+    const ordeal_code code = ordeal_check_model(history.history.get(), &model, nullptr, &finding, nullptr);
+    const ordeal_verdict verdict = code == ORDEAL_OK ? ordeal_finding_verdict(finding) : -code;
+    ordeal_finding_free(finding);
+    return verdict;
+  };
+  EXPECT_EQ(verdict_if(R"({"legal": true})"), ORDEAL_VALID);
+  EXPECT_EQ(verdict_if(R"({"legal": false})"), ORDEAL_INVALID);
+  EXPECT_EQ(verdict_if(nullptr), ORDEAL_UNKNOWN);
+  EXPECT_EQ(verdict_if("{}", "{}"), -ORDEAL_INVALID_ARGUMENT);
+}
+
 TEST(CApi, GivesTheWholeFindingAsJson) {
   const Opened bad = open(write_then_read("null"));
   const Checked checked = check(bad.history);

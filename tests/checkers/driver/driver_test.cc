@@ -227,7 +227,7 @@ TEST_F(CheckFile, SaysHowToNameWhatRegistersHoldAtTheBeginning) {
   options.model = "register:0";
   EXPECT_EQ(check_file(path, options)->verdict(), Verdict::kValid);
   options.model = "sequential";
-  EXPECT_THAT(check_file(path, options)->notes, ::testing::Contains(HasSubstr("record null instead")));
+  EXPECT_THAT(check_file(path, options)->notes, ::testing::Contains(HasSubstr("--model 'sequential:0'")));
   HistoryBuilder written;
   written.write(0, 1);
   written.read(0, 1);
@@ -253,6 +253,8 @@ TEST_F(CheckFile, SaysWhatIsWrongWithAnOption) {
   EXPECT_THAT(
       error_of(path, options),
       HasSubstr("unknown model \"queue\". Choose one of register, cas-register, mutex, owned-mutex, "));
+  options.model = R"(serializable:{"x":1})";
+  EXPECT_THAT(error_of(path, options), HasSubstr("one initial value for all keys"));
   options.model = "register:[";
   EXPECT_THAT(error_of(path, options), HasSubstr("the initial value in \"register:[\" is not JSON"));
   options.model.clear();

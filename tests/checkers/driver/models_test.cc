@@ -55,7 +55,8 @@ TEST(Models, ABankTakesRules) {
 }
 
 TEST(Models, SayWhatTheyMayBeginWith) {
-  for (const char* name : {"mutex:\"free\"", "mutex:\"held\"", "register:null", "cas-register:[1]"})
+  for (const char* name :
+       {"mutex:\"free\"", "mutex:\"held\"", "register:null", "cas-register:[1]", "serializable:1"})
     EXPECT_TRUE(make_model_checker(name).ok()) << name;
   for (const char* name : {"mutex:5", "mutex:null", "mutex:\"taken\""}) {
     const auto checker = make_model_checker(name);
@@ -63,7 +64,7 @@ TEST(Models, SayWhatTheyMayBeginWith) {
     EXPECT_THAT(checker.error().message,
                 HasSubstr("the initial state of a mutex must be \"free\" or \"held\""));
   }
-  for (const char* name : {"fifo-queue:[]", "counter:5", "serializable:1"}) {
+  for (const char* name : {"fifo-queue:[]", "counter:5"}) {
     const auto checker = make_model_checker(name);
     ASSERT_FALSE(checker.ok()) << name;
     EXPECT_THAT(checker.error().message, HasSubstr("the model takes no initial value"));

@@ -73,30 +73,39 @@ Kind mutex_kind(const MutexSemantics& semantics) {
           }};
 }
 
+/// The state is the sum, and whether increments may return the new one, the old one, or their argument.
+std::vector<Value> counter_effects(const Op& invoke, const Op* completion, const Value& state) {
+  const Value::List& before = *state.as_list();
+  if (invoke.f == "read") return only_if(!is_ok(completion) || completion->value == before[0], state);
+  const std::int64_t by = invoke.value.is_nil() ? 1 : *invoke.value.as_int();
+  const Value sum = *before[0].as_int() + (invoke.f == "decrement" ? -by : by);
+  const bool is_silent = invoke.f == "add" || !is_ok(completion) || completion->value.is_nil();
+  const bool is_new = *before[1].as_bool() && (is_silent || completion->value == sum);
+  const bool is_old = *before[2].as_bool() && (is_silent || completion->value == before[0]);
+  const bool is_echo = *before[3].as_bool() && (is_silent || completion->value == invoke.value);
+  return only_if(is_new || is_old || is_echo, Value::List{sum, is_new, is_old, is_echo});
+}
+
 Kind counter_kind() {
-  return {.name = "linearizable-counter",
-          .factory = make_counter(),
-          .initial = 0,
-          .effects = [](const Op& invoke, const Op* completion, const Value& state) -> std::vector<Value> {
-            const std::int64_t sum = *state.as_int();
-            if (invoke.f == "read") return only_if(!is_ok(completion) || completion->value == state, state);
-            const std::int64_t by = invoke.value.is_nil() ? 1 : *invoke.value.as_int();
-            return {sum + (invoke.f == "decrement" ? -by : by)};
+  return {
+      .name = "linearizable-counter",
+      .factory = make_counter(),
+      .initial = Value::List{0, true, true, true},
+      .effects = counter_effects,
+      .invocation =
+          [](Rng& rng, std::int64_t) {
+            const std::uint64_t kind = rng.below(6);
+            if (kind < 3) return invocation("read");
+            if (kind == 3) return invocation("increment");
+            if (kind == 4) return invocation("decrement", rng.chance(1, 2) ? Value() : Value(2));
+            return invocation("add", rng.between(-2, 3));
           },
-          .invocation =
-              [](Rng& rng, std::int64_t) {
-                const std::uint64_t kind = rng.below(6);
-                if (kind < 3) return invocation("read");
-                if (kind == 3) return invocation("increment");
-                if (kind == 4) return invocation("decrement", rng.chance(1, 2) ? Value() : Value(2));
-                return invocation("add", rng.between(-2, 3));
-              },
-          .answers =
-              [](const Op& invoke, const Value& state) {
-                if (invoke.f != "read") return std::vector<Value>{invoke.value};
-                const std::int64_t sum = *state.as_int();
-                return std::vector<Value>{sum, sum + 1, sum - 1, 0};
-              }};
+      .answers =
+          [](const Op& invoke, const Value& state) {
+            if (invoke.f == "add") return std::vector<Value>{invoke.value};
+            const std::int64_t sum = *state.as_list()->front().as_int();
+            return std::vector<Value>{sum, sum + 1, sum - 1, invoke.f == "read" ? Value(0) : invoke.value};
+          }};
 }
 
 std::vector<Value> set_effects(const Op& invoke, const Op* completion, const Value& state) {

@@ -16,8 +16,9 @@ if(ORDEAL_ROCKSDB)
   set_tests_properties(input_run_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
 endif()
 
+add_test(NAME own_model_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/own_model_test.py)
 add_test(NAME terminal_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/terminal_test.py)
-set_tests_properties(terminal_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 300)
+set_tests_properties(own_model_test terminal_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 300)
 
 set(real_files_test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/real_files_test.py)
 add_test(NAME real_files_test COMMAND ${real_files_test} Histories Plans)

@@ -50,6 +50,16 @@ class Histories(Case):
             self.check(edn(append, ("txn", "[[:r 1]]", answered)), "--model", "strict-serializable",
                        code=code)
 
+    def test_an_invoked_read_in_json_may_lack_its_value(self):
+        steps = ("invoke", [["r", "x"], ["w", "x", 1]]), ("ok", [["r", "x", None], ["w", "x", 1]])
+        self.check(lines([{"index": i, "time": i, "process": 0, "type": kind, "f": "txn", "value": value}
+                          for i, (kind, value) in enumerate(steps)]), "--model", "serializable")
+
+    def test_a_long_read_is_shown_by_the_element_in_question(self):
+        adds = [("add", element, element) for element in range(40)]
+        reads = [("read", "nil", [each for each in range(40) if each != lost]) for lost in (None, 3)]
+        self.check(edn(*adds, *reads), "--model", "set-full", code=1, says="39 elements, without 3")
+
     def test_a_predicate_read_is_named(self):
         self.check(edn(("txn", "[[:w 1 5]]", "[[:w 1 5]]"),
                        ("txn", "[[:rp :odd nil]]", "[[:rp :odd {1 5}]]")),

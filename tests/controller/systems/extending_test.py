@@ -49,6 +49,17 @@ class Starter(FolderTest):
         (self.stored / "plan.executed.yaml").unlink()
         self.finish(self.start("check", "store/latest"), 2, "missing or damaged")
 
+    def test_a_model_may_be_a_program(self):
+        self.plan(workload={"name": "increments"})
+        self.change("system.yaml", "model: register", "model: [python3, register.py]")
+        self.write("register.py", (SOURCES / "docs/examples/models/register.py").read_text())
+        self.finish(self.start_run(), 0, "linearizable: valid")
+        self.finish(self.start("check", "store/latest"), 2, "--system")
+        self.change("register.py", 'op["result"] == state', 'op["result"] is None')
+        self.finish(self.start("check", "store/latest", "--system", "toy", "--minimise", "small.jsonl"), 1,
+                    "the register holds", "minimised: small.jsonl")
+        self.finish(self.start_run(), 1, "the register holds")
+
     def test_a_stored_checker_runs_only_on_request(self):
         self.plan("read-only", time_limit="3s")
         self.finish(self.start_run(), 0, "read-only n1", "is overbooked")

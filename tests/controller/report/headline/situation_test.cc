@@ -29,6 +29,25 @@ TEST(Headline, DatesAFaultFromWhenItIsProven) {
   EXPECT_THAT(text_with(504), HasSubstr("since 0.51 s")) << "the write of 0.50 s may have crossed the cut";
 }
 
+TEST(Headline, SaysThatAnOperationWasOpenDuringAFaultThatIsLongOver) {
+  const auto text_if = [](bool is_open) {
+    Story story;
+    story.write(2, "a", 2);
+    if (is_open) story.invoke(1, "write", "b");
+    story.cut_off(2);
+    story.join();
+    story.key("other");
+    for (int i = 0; i < 30; ++i) story.write(3, "z", 1);
+    story.key("x");
+    if (!is_open) story.invoke(1, "write", "b");
+    story.ok(1);
+    story.read(2, "a", 1);
+    return story.headline().text;
+  };
+  EXPECT_THAT(text_if(false), HasSubstr("No fault was active"));
+  EXPECT_THAT(text_if(true), HasSubstr("An operation was open during a fault"));
+}
+
 TEST(Headline, DoesNotCallAFaultActiveWhileItComesOrGoes) {
   Story coming;
   coming.kill(1);
