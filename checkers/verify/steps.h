@@ -86,10 +86,15 @@ inline bool fence(bool free, json::value& last, const json::value& value) {
   return value.is_null() || (free ? last.as_int64() > before : last == before);
 }
 
-/// After an addition of value[0], which answered value[1]. All answer with the new sum, or all with the old.
-inline bool returned(std::int64_t sum, json::value& is_new, const json::value& value) {
-  if (is_new.is_null()) is_new = value.at(1) == sum;
-  return value.at(1) == (is_new.get_bool() ? sum : sum - value.at(0).as_int64());
+/// After an addition of value[0] with the argument value[2], which answered value[1]. All answer with the new
+/// sum, or all with the old one, or all with their argument. `ways` has a bit for each that is still
+/// possible.
+inline bool returned(std::int64_t sum, json::value& ways, const json::value& value) {
+  const json::value& answer = value.at(1);
+  const std::int64_t fitting = (answer == sum ? 1 : 0) | (answer == sum - value.at(0).as_int64() ? 2 : 0) |
+                               (answer == value.at(2) ? 4 : 0);
+  ways = ways.is_null() ? fitting : fitting & ways.as_int64();
+  return ways != 0;
 }
 
 /// Takes the step, if it can come next.
@@ -103,7 +108,7 @@ inline bool take(const Step& step, State& state) {
   if (verb == "is only") return held.is_null() || held.as_array().front() == value;
   if (verb == "pop" || verb == "pop any") return pop(held, value);
   if (verb == "fence") return fence(held.is_null(), state["fence"], value);
-  if (verb == "return") return returned(held.as_int64(), state["returns the new sum"], value);
+  if (verb == "return") return returned(held.as_int64(), state["ways to answer"], value);
   if (verb == "write" || verb == "put") held = value;
   if (verb == "add" && __builtin_add_overflow(held.as_int64(), value.as_int64(), &held.as_int64()))
     throw Refused("the sum does not fit into 64 bits");

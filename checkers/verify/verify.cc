@@ -179,9 +179,8 @@ Steps of_counter(const Operation& o) {
   // Of the least number there is none with the other sign.
   if ((o.f != "add" && o.f != "increment" && o.f != "decrement") || by < -kNever) o.refuse();
   const Step add{"add", "", o.f == "decrement" ? -by : by};
-  if (!o.ok || o.f == "add" || !o.answer.is_int64() || o.answer == o.argument)
-    return by == 0 ? Steps{} : Steps{add};
-  return by == 0 ? Steps{{"is", "", o.answer}} : Steps{add, {"return", "", json::array{add.value, o.answer}}};
+  if (!o.ok || o.f == "add" || !o.answer.is_int64()) return by == 0 ? Steps{} : Steps{add};
+  return {add, {"return", "", json::array{add.value, o.answer, o.argument}}};
 }
 
 std::string without_colon(const json::value& word) {
