@@ -21,8 +21,8 @@ def send(host: str, port: int, method: str, path: str, body: Optional[str], head
 
 
 def call(host: str, name: str, body: Any = None) -> Any:
-    status, text = send(host, 3903, "GET" if body is None else "POST", "/v2/" + name, body and json.dumps(body),
-                        {"Authorization": "Bearer test"}, 5)
+    status, text = send(host, 3903, "GET" if body is None else "POST", "/v2/" + name,
+                        body and json.dumps(body), {"Authorization": "Bearer test"}, 5)
     if status not in (200, 409):  # An earlier try may have made it.
         raise RuntimeError(f"{status} {text[:300]}")
     return json.loads(text)
@@ -50,7 +50,8 @@ def sync_tables(host: str) -> None:
 
 def set_up(host: str, hosts: dict[str, str]) -> None:
     if call(host, "GetClusterLayout")["version"] == 0:
-        roles = [{"id": id_of(each), "zone": name, "capacity": 10**9, "tags": []} for name, each in hosts.items()]
+        roles = [{"id": id_of(each), "zone": name, "capacity": 10**9, "tags": []}
+                 for name, each in hosts.items()]
         call(host, "UpdateClusterLayout", {"roles": roles})
         call(host, "ApplyClusterLayout", {"version": 1})
     call(host, "ImportKey", {"accessKeyId": KEY, "secretAccessKey": SECRET, "name": "test"})

@@ -1,4 +1,4 @@
-"""The client of Garage's S3 API. A set is a prefix with an object for each element. A register is an object."""
+"""Uses Garage's S3 API. A set is a prefix with an object for each element. A register is an object."""
 import hashlib
 import hmac
 import http.client

@@ -1,4 +1,4 @@
-"""Registers in Vault's KV version 2 engine. A cas reads the secret, and writes it if its version is unchanged."""
+"""Registers in Vault's KV version 2 engine. A cas reads the secret, and writes it if it is unchanged."""
 import functools
 import http.client
 import json

@@ -105,7 +105,8 @@ class OwnModel(unittest.TestCase):
 
     def test_the_program_ends_when_ordeal_is_killed(self):
         os.mkfifo(self.top / "pid")
-        text = "import os, signal\nwith open('pid', 'w') as file: print(os.getpid(), file=file)\nsignal.pause()"
+        text = ("import os, signal\nwith open('pid', 'w') as file: print(os.getpid(), file=file)\n"
+                "signal.pause()")
         command = [ORDEAL, "check", "history.jsonl", "--model-program", self.model(text) + "; true"]
         with subprocess.Popen(command, cwd=self.top) as ordeal:
             program = os.pidfd_open(int((self.top / "pid").read_text()))
