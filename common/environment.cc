@@ -58,6 +58,8 @@ struct Describe {
     add(map, "bytes-per-second", static_cast<std::int64_t>(fault.bytes_per_second));
     add(map, "size-max", fault.size_max);
     if (fault.clogged) map.emplace("clogged", true);
+    if (!fault.message_kinds.empty())
+      map.emplace("messages", Value::List(fault.message_kinds.begin(), fault.message_kinds.end()));
     return map;
   }
   Value::Map operator()(const MessageFault& fault) const {

@@ -81,6 +81,8 @@ struct PacketFault {
   std::uint32_t size_max = 0;          ///< larger ones are lost, bytes with headers; 0: none for its size
   bool clogged = false;
   std::uint32_t sample = 0;  ///< real links, once struck, are measured with this many datagrams each
+  /// Not empty: only such messages are lost or clogged, or arrive again when the fault is over.
+  std::vector<std::string> message_kinds = {};
 };
 /// A fault between the nodes and something else: a dependency, or the clients.
 struct RemoteFault {

@@ -21,6 +21,7 @@ struct MessageKeys {
   std::vector<std::string> names = {};  ///< patterns of the names that are looked up
   bool silent = false;                  ///< after a lost reply, the connection is not reset
   bool reply = false;                   ///< the reply is delayed instead of the request
+  std::vector<std::string> kinds = {};  ///< of `packets` in the simulator: only these messages are affected
 
   friend bool operator==(const MessageKeys&, const MessageKeys&) = default;
 };

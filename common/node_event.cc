@@ -10,7 +10,7 @@ namespace {
 
 using Kind = NodeEventKind;
 
-constexpr std::array<NodeEventTraits, 18> kKinds = {{
+constexpr std::array<NodeEventTraits, 19> kKinds = {{
     {Kind::kLeaderElected, "leader-elected", "became-leader", false, true},
     {Kind::kLeaderSteppedDown, "leader-stepped-down", "stepped-down", false, true},
     {Kind::kElectionStarted, "election-started", "election-started", false, true},
@@ -29,6 +29,7 @@ constexpr std::array<NodeEventTraits, 18> kKinds = {{
     {Kind::kAfterSync, "after-sync", "", true, false},
     {Kind::kFileCall, "file-call", "", true, true},
     {Kind::kNetCall, "net-call", "", true, true},
+    {Kind::kOwn, "", "", true, false},
 }};
 
 template <class Test>
@@ -40,7 +41,7 @@ std::optional<NodeEventKind> find(Test test) {
 }  // namespace
 
 std::span<const NodeEventTraits> node_event_kinds() {
-  return kKinds;
+  return std::span(kKinds).first(kKinds.size() - 1);
 }
 
 const NodeEventTraits& traits(NodeEventKind kind) {
@@ -50,7 +51,7 @@ const NodeEventTraits& traits(NodeEventKind kind) {
 }
 
 std::optional<NodeEventKind> find_node_event(std::string_view name) {
-  return find([&](const NodeEventTraits& kind) { return kind.name == name; });
+  return find([&](const NodeEventTraits& kind) { return !name.empty() && kind.name == name; });
 }
 
 std::optional<NodeEventKind> find_core_event(std::string_view core_event) {

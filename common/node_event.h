@@ -33,6 +33,7 @@ enum class NodeEventKind : std::uint8_t {
   kAfterSync,    ///< it is sure, and the messages that waited for it are on their way
   kFileCall,     ///< a thread is about to change or sync a file, and is held until the fault is active
   kNetCall,      ///< likewise, it is about to send
+  kOwn,          ///< one that its protocol names (ProtocolRow::coverage)
 };
 
 /// The node's agent holds such a call, and tells of it.
@@ -48,6 +49,7 @@ struct NodeEventTraits {
   bool on_real_nodes = false;   ///< their status shows it
 };
 
+/// Without kOwn.
 [[nodiscard]] std::span<const NodeEventTraits> node_event_kinds();
 [[nodiscard]] const NodeEventTraits& traits(NodeEventKind kind);
 /// By the name in plans; none: there is no such kind.
@@ -62,6 +64,7 @@ struct NodeEvent {
   /// Of a held call: which of the plan's fault events it is held for, from 1, and the call for the history.
   std::size_t hold = 0;
   Value call = {};
+  std::string own_name = {};  ///< of kOwn
 
   friend bool operator==(const NodeEvent&, const NodeEvent&) = default;
 };

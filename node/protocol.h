@@ -182,7 +182,7 @@ using SnapshotStep = std::variant<SnapshotTake, SnapshotRead, SnapshotDrop, Snap
 /// read it, and faults of a plan wait for those that common/node_event.h names.
 struct Event {
   std::string name;  ///< a word with dashes: became-leader, stepped-down, snapshot-installed, plant-active
-  std::string text;  ///< a sentence
+  std::string text;  ///< a sentence; empty: a routine step, which is not logged, but faults can wait for it
 };
 
 struct Output {

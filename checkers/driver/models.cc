@@ -164,7 +164,8 @@ std::vector<ModelInfo> simple_model_infos() {
        "read of all accounts, as a map or list: the total is constant and no balance is negative. Set the "
        "rules with bank:{\"total\": 100, \"negative-balances\": true}"},
       {"bank-transfers",
-       "each final balance matches the transfers. bank-transfers:100 sets the initial balance of each "
+       "each final balance matches the transfers, and none is negative. bank-transfers:100 sets the initial "
+       "balance of each "
        "account"},
       {"availability",
        "measures the fraction of successful operations and the longest outage. Set limits with "

@@ -107,15 +107,25 @@ class BankTransfersRun {
       }
       const std::int64_t low = first_balance_ + change.low;
       const std::int64_t high = first_balance_ + change.high;
-      if (low <= *balance && *balance <= high) continue;
+      const bool is_explained = low <= *balance && *balance <= high;
+      if (is_explained && *balance >= 0) continue;
+      if (is_explained)
+        return accuse(
+            "negative-balance", read,
+            fmt::format("{} read a final balance of {} for account {}, which no transfer may overdraw",
+                        who_and_when(history_, read), *balance, account));
       const std::string why =
           fmt::format("{} read a final balance of {} for account {}, but the transfers leave it with {}",
                       who_and_when(history_, read), *balance, account,
                       low == high ? fmt::format("{}", low) : fmt::format("{} to {}", low, high));
-      Witness witness;
-      witness.stuck = {step_of(read, why)};
-      return builder_.accuse("wrong-balance", std::move(witness), why);
+      return accuse("wrong-balance", read, why);
     }
+  }
+
+  void accuse(const char* anomaly, const OperationRow& read, const std::string& why) {
+    Witness witness;
+    witness.stuck = {step_of(read, why)};
+    builder_.accuse(anomaly, std::move(witness), why);
   }
 
   const HistoryTable& history_;
@@ -131,7 +141,7 @@ class BankTransfers final : public Checker {
   [[nodiscard]] std::string_view name() const override { return "bank-transfers"; }
   [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
     FindingBuilder builder(name());
-    for (const char* figure : {"wrong-balance", "reads"}) builder.count(figure, 0);
+    for (const char* figure : {"wrong-balance", "negative-balance", "reads"}) builder.count(figure, 0);
     const FinalReads finals = find_final_reads(history);
     judge_keys(history, budget, {"read", "transfer"}, builder, [&](const auto& operations) {
       const auto reads = finals.find(history.key(operations.front().invoke));

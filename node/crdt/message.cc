@@ -86,10 +86,14 @@ std::optional<Message> decode_message(std::string_view payload) {
   return in.finished() ? std::optional(std::move(message)) : std::nullopt;
 }
 
+std::span<const std::string_view> kind_names() {
+  static constexpr std::array<std::string_view, 5> kNames = {"digest", "deltas", "state-part", "state-wanted",
+                                                             "rights-wanted"};
+  return kNames;
+}
+
 std::string_view kind_name(const Message& message) {
-  constexpr std::array<std::string_view, 5> kNames = {"digest", "deltas", "state-part", "state-wanted",
-                                                      "rights-wanted"};
-  return kNames[message.index()];
+  return kind_names()[message.index()];
 }
 
 std::string to_text(const Message& message) {

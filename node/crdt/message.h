@@ -71,6 +71,7 @@ using Message = std::variant<Digest, Deltas, StatePart, StateWanted, RightsWante
 
 /// "digest", "deltas", "state-part", "state-wanted", "rights-wanted".
 [[nodiscard]] std::string_view kind_name(const Message& message);
+[[nodiscard]] std::span<const std::string_view> kind_names();
 /// All that it says, but for the data.
 [[nodiscard]] std::string to_text(const Message& message);
 

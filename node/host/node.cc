@@ -329,7 +329,7 @@ class Node : private HttpHandler, private CoreOutlet {
   void happened(const Event& event) override {
     if (event.name == "storage-error") return core_thread_.failed({ErrorCode::kInternal, event.text});
     ++events_[event.name];
-    spdlog::info("{}: {}", event.name, event.text);
+    if (!event.text.empty()) spdlog::info("{}: {}", event.name, event.text);
   }
 
   // --- The end

@@ -38,10 +38,10 @@ void Core::preempt(NodeId from) {
   send(from, promised_, Preempted{});
 }
 
-bool Core::is_withheld(NodeId from, const Prepare& m) const {
+bool Core::is_withheld(NodeId from) const {
   // Live 5.2: leases stand on acceptors that promise nobody else anything while the leader is alive. Without
   // leases, surveys keep the peace, and withholding would only cost availability.
-  return config_.read_mode == ReadMode::kLease && !m.transfer && from != leader_ && leader_is_alive();
+  return config_.read_mode == ReadMode::kLease && from != leader_ && leader_is_alive();
 }
 
 void Core::handle(NodeId from, const Ballot& ballot, Prepare& m) {
@@ -49,7 +49,7 @@ void Core::handle(NodeId from, const Ballot& ballot, Prepare& m) {
   // one is a repetition, or asks for the rest of a long answer.
   if (ballot < promised_) return preempt(from);
   if (ballot > promised_) {
-    if (is_withheld(from, m)) return;
+    if (!m.transfer && is_withheld(from)) return;
     promise(ballot);
   }
   // Whoever has promised gives the proposer time, as long as it gets on. One that only repeats itself may be
@@ -109,6 +109,8 @@ bool Core::hear_leader(NodeId from, const Ballot& ballot) {
     preempt(from);
     return false;
   }
+  // To follow is to promise. The sender may have won among earlier members, who knew nothing of the lease.
+  if (ballot > promised_ && is_withheld(from)) return false;
   // Two leaders with one ballot cannot be; when a planted bug makes them, the log must show it, not a crash.
   if (proposing_ && proposing_->ballot == ballot) {
     event("two-leaders", fmt::format("{} claims to lead ballot {}, which {} already leads", node_name(from),

@@ -226,7 +226,7 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   void follow(NodeId leader, const Ballot& ballot);
   void restart_claims();
   void claim(LogIndex received);
-  [[nodiscard]] bool is_withheld(NodeId from, const Prepare& m) const;
+  [[nodiscard]] bool is_withheld(NodeId from) const;
   [[nodiscard]] Promise report_slots(const Prepare& asked, LogIndex from);
   /// Whether another than `node` has this acceptor's promise and is getting on with phase 1.
   [[nodiscard]] bool helps_another(NodeId node) const;

@@ -13,6 +13,20 @@ Violation violation(std::string_view invariant, std::string text) {
   return Violation{std::string(invariant), std::move(text)};
 }
 
+/// Only of new acceptances: a restart can turn a slot that was learned, without a promise, into an open one.
+std::optional<Violation> check_accepts(const Inspection& now, const std::map<LogIndex, Mark>& before) {
+  for (const Mark& mark : now.marks) {
+    if (mark.index <= now.chosen || mark.ballot <= now.promised) continue;
+    const auto old = before.find(mark.index);
+    if (old != before.end() && old->second.ballot == mark.ballot) continue;
+    return violation(
+        "monotonicity",
+        fmt::format("{} accepts slot {} in ballot {}, but its promise stays at {}", node_name(now.node),
+                    mark.index, to_text(mark.ballot), to_text(now.promised)));
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<Violation> check_transition(const Inspection& before, const Inspection& after) {
@@ -46,6 +60,7 @@ std::optional<Violation> ClusterInvariants::observe(const Protocol& core) {
   const LogIndex marks_from = back ? LogIndex{1} : std::min(known.volatile_from, chosen_before + 1);
   inspect(core, marks_from, now_);
   std::swap(known.seen, now_);
+  if (auto broken = back ? std::nullopt : check_accepts(known.seen, known.slots)) return broken;
   const std::map<LogIndex, Mark> before = back ? std::exchange(known.slots, {}) : std::map<LogIndex, Mark>();
   follow_slots(known, marks_from);
   if (auto broken = back ? check_return(known, before) : std::nullopt) return broken;

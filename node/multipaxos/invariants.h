@@ -11,7 +11,8 @@
 //                          asks of the host that a core is told StorageDone before the sends that waited for
 //                          it leave
 //   durability             a node comes back with the promise and the slots that were durable
-//   monotonicity           promises, chosen and executed slots do not go back
+//   monotonicity           promises, chosen and executed slots do not go back, and to accept is to promise
+//                          (Complex 2.2)
 //
 // check_transition looks at one node before and after; ClusterInvariants remembers what it needs of all.
 

@@ -127,12 +127,16 @@ Bytes AcceptWriter::finish() && {
   return std::move(out).take();
 }
 
-std::string_view kind_name(const MessageBody& body) {
+std::span<const std::string_view> kind_names() {
   static constexpr std::array<std::string_view, std::variant_size_v<MessageBody>> kNames = {
       "survey",        "survey-reply", "prepare",         "promise",        "preempted",     "accept",
       "accept-reply",  "heartbeat",    "heartbeat-reply", "chosen-notice",  "learn-request", "lesson",
       "snapshot-part", "take-over",    "forward",         "forward-replies"};
-  return kNames[body.index()];
+  return kNames;
+}
+
+std::string_view kind_name(const MessageBody& body) {
+  return kind_names()[body.index()];
 }
 
 }  // namespace ordeal::multipaxos

@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <variant>
 #include <vector>
@@ -199,6 +200,7 @@ class AcceptWriter {
 
 /// "prepare", "accept": for traces.
 [[nodiscard]] std::string_view kind_name(const MessageBody& body);
+[[nodiscard]] std::span<const std::string_view> kind_names();
 /// One line for traces: what the message says, without its ballot.
 [[nodiscard]] std::string to_text(const MessageBody& body);
 

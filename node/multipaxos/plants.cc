@@ -26,7 +26,7 @@ constexpr std::array<Plant, 15> kPlants = {{
      "accepting does not raise the promise, so an older accept can follow a newer one (violates Paxos Made "
      "Moderately Complex 2.2)",
      "an accept at a node that missed the prepare, followed by an older accept",
-     "agreement, lost acknowledged writes", "Brooker 2021, raised against Cassandra"},
+     "monotonicity, agreement, lost acknowledged writes", "Brooker 2021, raised against Cassandra"},
     {"P5", "multipaxos",
      "a proposer counts promises and acceptances without checking their ballot (violates Paxos Made Simple "
      "2.2)",

@@ -175,6 +175,8 @@ void Core::handle(NodeId from, const Ballot& ballot, Promise& m) {
     proposing_->floor = std::max(proposing_->floor, m.chosen);
     study(from, m.chosen);
   }
+  // The quorum of later members may need this promise, though it comes after the election.
+  if (leads()) proposing_->settled = std::max({proposing_->settled, proposing_->found_to, proposing_->floor});
   if (m.next == LogIndex{}) return proposing_->tally.promised(from);
   peer->ask_from = m.next;
   if (!leads()) reset_election_timer();

@@ -12,6 +12,8 @@ void Core::start_reads() {
   if (lead.arrived_reads.empty() || clock() < lead.leads_from) return;
   // What phase 1 found may have been acknowledged by an earlier leader: it must be chosen here too before
   // anything is read.
+  // If it has learned of other members since, only a quorum of those knows all of that.
+  if (!lead.tally.leads(members(), quorum_)) return;
   // PLANT P14: what is executed is enough.
   if (chosen() < lead.settled && !plants_.has(Bug::kP14)) return;
   if (lease_holds()) return confirm(std::exchange(lead.arrived_reads, {}), chosen());

@@ -50,6 +50,8 @@ struct ProtocolPowers {
   bool locks = false;        ///< its nodes are independent lock servers, and clients ask all of them
   bool transactions = true;  ///< false: a command is one get or one put
   bool signs = false;        ///< its nodes need keys (CoreConfig::signer)
+  bool versions = true;      ///< false: two values of a key may have the same version
+  bool spans_nodes = true;   ///< false: it refuses a command whose keys are on several nodes
 };
 
 /// What a cluster with such settings stands, so that the simulator asks for nothing that is not promised.
@@ -60,6 +62,9 @@ struct Endurance {
   bool deaf_nodes = true;
   /// Answers are right while clocks part by less within `patience`; none: they do not depend on clocks.
   std::optional<Duration> clock_drift_max = {};
+
+  /// Answers are right while any two times of day differ by at most this much; none: they need not agree.
+  std::optional<Duration> clock_offset_max = {};
 
   /// This many honest nodes serve without the others. 0: ProtocolPowers::majority says it.
   std::uint32_t nodes_needed = 0;
@@ -105,9 +110,13 @@ struct MessageWords {
   std::string text;       ///< all that it says, but for the data
   std::optional<Term> term = {};
   Subject subject = Subject::kOther;
+  /// What an honest node says only once, such as a vote in one round. Two messages with the same slot and
+  /// different labels prove a lie. Empty: it can contradict nothing.
+  std::string slot = {};
 };
 
 /// A situation that a hunt should have been in, beside those of the simulator (controller/sim/marks.h).
+/// A fault can wait for it.
 struct CoveragePoint {
   std::string_view event;  ///< reached when a core tells of it (Event::name)
   std::string_view text;   ///< "a request came twice"
@@ -121,8 +130,7 @@ struct RefusedSetting {
 /// What a random plan gets from its protocol.
 struct RandomSetup {
   SettingValues settings = {};
-  std::string_view workload = {};  ///< empty: the row's
-  std::string_view model = {};     ///< empty: the workload's own checkers
+  std::string_view model = {};  ///< empty: the workload's own checkers
 };
 
 struct ProtocolRow {
@@ -141,6 +149,8 @@ struct ProtocolRow {
   /// The planted bug that leaves the table of sessions out of snapshots, which the host makes; empty: none.
   std::string_view plant_without_sessions = {};
   std::span<const CoveragePoint> coverage = {};
+  /// Each MessageWords::kind, for the faults that affect messages of some kinds.
+  std::span<const std::string_view> message_kinds = {};
 
   /// Makes a core from what the store holds, which outlives it; `applied`: the applied index of the state in
   /// it. Requires: check_value took the settings. kInvalidArgument: a core's own setting, as "name_of_it:
@@ -161,7 +171,7 @@ struct ProtocolRow {
                                                 std::string_view workload) = nullptr;
   /// Why these settings give up what this checker looks for. Requires: they are not refused.
   std::optional<std::string> (*waives_promise)(const CoreConfig& config, std::string_view checker) = nullptr;
-  /// Settings that keep the promise. `workload`: the one that the plan must have; empty: any.
+  /// Settings that keep the promise with this workload.
   RandomSetup (*random_setup)(Rng& rng, std::uint32_t nodes, std::string_view workload) = nullptr;
 };
 

@@ -87,6 +87,17 @@ constexpr std::array<CoveragePoint, 5> kCrdtCoverage = {{
     {"state-merged", "two states merged"},
 }};
 
+RandomSetup random_crdt_setup(Rng& rng, std::uint32_t /*nodes*/, std::string_view workload) {
+  RandomSetup setup;
+  // The causal models take one value from a read.
+  if (workload.starts_with("crdt-") && rng.chance(1, 2)) setup.settings["registers"] = "siblings";
+  if (rng.chance(1, 2)) setup.settings["snapshot-keep"] = fmt::format("{}", rng.between(1, 20));
+  if (rng.chance(1, 2)) setup.settings["push-interval"] = fmt::format("{}ms", rng.between(1, 50));
+  if (rng.chance(1, 4)) setup.settings["catch-up"] = fmt::format("{}ms", rng.between(10, 300));
+  if (rng.chance(1, 4)) setup.settings["clock-ahead-max"] = fmt::format("{}m", rng.between(10, 60));
+  return setup;
+}
+
 }  // namespace
 
 const ProtocolRow& crdt_row() {
@@ -102,10 +113,12 @@ const ProtocolRow& crdt_row() {
       .settings = kCrdtSettings,
       .plants = crdt::crdt_plants(),
       .coverage = kCrdtCoverage,
+      .message_kinds = crdt::kind_names(),
       .make = make_crdt_core,
       .endurance = endurance_of_crdt,
       .make_invariants = make_invariants_of<crdt::ClusterInvariants>,
       .read_message = read_crdt_message,
+      .random_setup = random_crdt_setup,
   };
   return row;
 }

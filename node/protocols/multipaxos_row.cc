@@ -3,6 +3,7 @@
 #include "node/multipaxos/invariants.h"
 #include "node/multipaxos/message.h"
 #include "node/multipaxos/multipaxos.h"
+#include "node/multipaxos/quorum.h"
 #include "node/protocols/rows.h"
 
 #include <fmt/format.h>
@@ -86,6 +87,11 @@ Endurance endurance_of_multipaxos(const CoreConfig& core) {
   Endurance endurance;
   endurance.patience = config.election_timeout;
   if (config.read_mode == multipaxos::ReadMode::kLease) endurance.clock_drift_max = config.clock_drift_max;
+  if (const std::size_t voters = core.voters.size(); config.accept_quorum != 0) {
+    const multipaxos::QuorumRule rule{.accept = config.accept_quorum};
+    endurance.nodes_needed = static_cast<std::uint32_t>(
+        std::max(multipaxos::accept_quorum(voters, rule), multipaxos::promise_quorum(voters, rule)));
+  }
   return endurance;
 }
 
@@ -129,6 +135,13 @@ constexpr std::array<CoveragePoint, 4> kMultiPaxosCoverage = {{
     {"preempted", "proposer pre-empted by a higher ballot"},
 }};
 
+RandomSetup random_multipaxos_setup(Rng& rng, std::uint32_t nodes, std::string_view /*workload*/) {
+  RandomSetup setup;
+  if (rng.chance(1, 8)) setup.settings["accept-quorum"] = fmt::format("{}", rng.between(1, nodes));
+  if (rng.chance(1, 8)) setup.settings["open-bytes-max"] = fmt::format("{}", rng.between(500, 5000));
+  return setup;
+}
+
 }  // namespace
 
 const ProtocolRow& multipaxos_row() {
@@ -146,10 +159,12 @@ const ProtocolRow& multipaxos_row() {
       .settings = kMultiPaxosSettings,
       .plants = multipaxos::multipaxos_plants(),
       .coverage = kMultiPaxosCoverage,
+      .message_kinds = multipaxos::kind_names(),
       .make = make_multipaxos_core,
       .endurance = endurance_of_multipaxos,
       .make_invariants = make_invariants_of<multipaxos::ClusterInvariants>,
       .read_message = read_multipaxos_message,
+      .random_setup = random_multipaxos_setup,
   };
   return row;
 }

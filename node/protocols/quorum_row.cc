@@ -23,7 +23,7 @@ constexpr std::array<CoreSetting, 5> kQuorumSettings = {{
     {"stamps", Kind::kWord, "ask",
      "order writes by asking a read quorum (ask), or by the time of day (clock)", "ask, clock"},
     {"commit-wait", Kind::kDuration, "0ms",
-     "with stamps from the clock, wait this long before sending a write"},
+     "with stamps from the clock, let no client hear of a write until it is this old"},
     {.name = "retry-every",
      .kind = Kind::kDuration,
      .usual = "100ms",
@@ -31,8 +31,11 @@ constexpr std::array<CoreSetting, 5> kQuorumSettings = {{
      .periodic = true},
 }};
 
-constexpr std::array<CoveragePoint, 1> kQuorumPoints = {
-    {{"read-repair", "read stored the value that it found"}}};
+constexpr std::array<CoveragePoint, 3> kQuorumPoints = {{
+    {"stamp-chosen", "write got its stamp"},
+    {"copy-stored", "replica stored a newer copy"},
+    {"read-repair", "read stored the value that it found"},
+}};
 
 quorum::Config quorum_config(const CoreConfig& core) {
   const SettingReader settings(kQuorumSettings, core.settings);
@@ -61,7 +64,7 @@ std::optional<RefusedSetting> refuse_settings(const CoreConfig& core) {
   if (config.commit_wait >= config.request_timeout && config.commit_wait > Duration())
     return RefusedSetting{
         "commit-wait",
-        fmt::format("is not below request-timeout {}, so no write would be sent. Raise request-timeout",
+        fmt::format("is not below request-timeout {}, so no write would be answered. Raise request-timeout",
                     to_text(config.request_timeout))};
   if (config.clock_stamps || config.commit_wait == Duration()) return std::nullopt;
   return RefusedSetting{"commit-wait", "applies only to stamps from the clock. Set stamps to clock"};
@@ -77,6 +80,7 @@ Result<std::unique_ptr<Protocol>> make_core(const CoreConfig& core, const StoreV
 Endurance endurance_of(const CoreConfig& core) {
   const quorum::Config config = quorum_config(core);
   return {.patience = config.retry_every * 5 + config.commit_wait,
+          .clock_offset_max = config.clock_stamps ? std::optional(config.commit_wait) : std::nullopt,
           .nodes_needed = static_cast<std::uint32_t>(std::max(config.read_quorum, config.write_quorum)),
           .request_syncs = 4};
 }
@@ -96,11 +100,7 @@ std::optional<std::string> waives_promise(const CoreConfig& core, std::string_vi
   if (config.read_quorum + config.write_quorum <= core.voters.size())
     return fmt::format("a read quorum of {} and a write quorum of {} need not overlap among {} nodes",
                        config.read_quorum, config.write_quorum, core.voters.size());
-  if (!config.clock_stamps) return std::nullopt;
-  return fmt::format(
-      "stamps from the clock order writes only while the clocks differ by less than commit-wait, "
-      "which is {}",
-      to_text(config.commit_wait));
+  return std::nullopt;
 }
 
 RandomSetup random_setup(Rng& rng, std::uint32_t nodes, std::string_view /*workload*/) {
@@ -108,6 +108,10 @@ RandomSetup random_setup(Rng& rng, std::uint32_t nodes, std::string_view /*workl
   setup.settings["retry-every"] = fmt::format("{}ms", rng.between(30, 200));
   // A node must sometimes give up before its client does, or nobody would hear what it says then.
   if (rng.chance(1, 3)) setup.settings["request-timeout"] = fmt::format("{}ms", rng.between(300, 1000));
+  if (Rng clocks = rng.split("stamps"); clocks.chance(1, 5)) {
+    setup.settings["stamps"] = "clock";
+    setup.settings["commit-wait"] = fmt::format("{}ms", clocks.between(0, 100));
+  }
   if (rng.chance(1, 2)) return setup;
   const std::int64_t read = rng.between(1, nodes);
   setup.settings["read-quorum"] = fmt::format("{}", read);
@@ -124,14 +128,16 @@ const ProtocolRow& quorum_row() {
           "registers without a leader: each read and each write goes to a quorum (Attiya, Bar-Noy and Dolev, "
           "1995)",
       .promise =
-          "each key is linearizable if the quorums overlap and stamps are asked for; available while both "
+          "each key is linearizable if the quorums overlap (with stamps from the clock, only while clocks "
+          "differ by at most commit-wait); available while both "
           "quorums can be reached",
       .workload = "register",
       .model = "linearizable",
-      .powers = {.majority = true, .sessions = false, .transactions = false},
+      .powers = {.majority = true, .sessions = false, .transactions = false, .versions = false},
       .settings = kQuorumSettings,
       .plants = quorum::plants(),
       .coverage = kQuorumPoints,
+      .message_kinds = quorum::kKindNames,
       .make = make_core,
       .endurance = endurance_of,
       .read_message = read_message,

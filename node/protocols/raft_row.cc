@@ -146,6 +146,7 @@ const ProtocolRow& raft_row() {
       .settings = kRaftSettings,
       .plants = raft::raft_plants(),
       .plant_without_sessions = "R18",
+      .message_kinds = raft::kind_names(),
       .make = make_core,
       .endurance = endurance_of,
       .make_invariants = make_invariants_of<raft::ClusterInvariants>,

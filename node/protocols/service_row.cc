@@ -38,6 +38,7 @@ constexpr std::array<CoreSetting, 12> kServiceSettings = {{
 
 constexpr std::array<CoveragePoint, 1> kServicePoints = {
     {{"request-repeated", "write arrived twice or late"}}};
+constexpr std::array<std::string_view, 2> kServiceMessages = {"call", "response"};
 
 /// The settings that are written once for all nodes.
 struct Cluster {
@@ -150,6 +151,25 @@ std::optional<std::string> waives_promise(const CoreConfig& core, std::string_vi
   return fmt::format("{} nodes each keep a store of their own, and service does not replicate", stores);
 }
 
+/// A cache and shared reads would give up the guarantee.
+RandomSetup random_service_setup(Rng& rng, std::uint32_t nodes, std::string_view /*workload*/) {
+  RandomSetup setup;
+  if (rng.chance(1, 2)) return setup;
+  SettingValues& settings = setup.settings;
+  settings["workers"] = fmt::format("{}", rng.between(2, 16));
+  settings["service-time"] = fmt::format("{}ms", rng.between(1, 5));
+  settings["service-law"] = rng.chance(1, 2) ? "fixed" : "exponential";
+  settings["drop-expired"] = rng.chance(1, 2) ? "true" : "false";
+  settings["call-timeout"] = fmt::format("{}ms", rng.between(500, 1500));
+  settings["rate-limit"] = fmt::format("{}", rng.between(20, 200));
+  if (nodes == 3) settings["calls"] = "n3>n2,n2>n1";
+  if (rng.chance(1, 2)) return setup;
+  settings["scale-every"] = fmt::format("{}ms", rng.between(100, 1000));
+  settings["scale-target"] = fmt::format("{}", rng.between(20, 80));
+  settings["start-delay"] = fmt::format("{}ms", rng.between(0, 1000));
+  return setup;
+}
+
 }  // namespace
 
 const ProtocolRow& service_row() {
@@ -163,11 +183,13 @@ const ProtocolRow& service_row() {
       .model = "linearizable",
       .settings = kServiceSettings,
       .coverage = kServicePoints,
+      .message_kinds = kServiceMessages,
       .make = make_service_core,
       .endurance = endurance_of_service,
       .read_message = read_service_message,
       .refuse_settings = refuse_settings,
       .waives_promise = waives_promise,
+      .random_setup = random_service_setup,
   };
   return row;
 }

@@ -28,7 +28,12 @@ constexpr std::array<CoreSetting, 4> kShardedSettings = {{
      .periodic = true},
 }};
 
-constexpr std::array<CoveragePoint, 4> kShardedPoints = {{
+constexpr std::array<CoveragePoint, 9> kShardedPoints = {{
+    {"prepared", "home voted yes"},
+    {"commit-stored", "coordinator stored a commit"},
+    {"commit-applied", "home applied a commit"},
+    {"step-stored", "coordinator stored the next step of a saga"},
+    {"step-applied", "home did or undid a step"},
     {"recovered-in-doubt", "home restarted while in doubt"},
     {"abort-presumed", "abort presumed for a home in doubt"},
     {"saga-undone", "saga undone"},
@@ -101,7 +106,6 @@ RandomSetup random_setup(Rng& rng, std::uint32_t nodes, std::string_view workloa
   setup.settings["vote-timeout"] = fmt::format("{}ms", rng.between(200, 1000));
   setup.settings["retry-every"] = fmt::format("{}ms", rng.between(30, 200));
   if (nodes > 2 && rng.chance(1, 3)) setup.settings["shards"] = "n1,n2";
-  if (workload.empty()) workload = setup.workload = rng.chance(1, 3) ? "list-append" : "bank";
   if (workload == "bank" && rng.chance(1, 2)) {
     setup.settings["commit"] = "saga";
     setup.model = "bank-transfers";
@@ -127,6 +131,7 @@ const ProtocolRow& sharded_row() {
       .settings = kShardedSettings,
       .plants = sharded::plants(),
       .coverage = kShardedPoints,
+      .message_kinds = sharded::kKindNames,
       .make = make_core,
       .endurance = endurance_of,
       .read_message = read_message,

@@ -11,6 +11,7 @@ namespace ordeal {
 namespace {
 
 constexpr std::array<CoveragePoint, 1> kSingleCopyPoints = {{{"request-repeated", "request arrived twice"}}};
+constexpr std::array<std::string_view, 2> kSingleCopyMessages = {"ask", "tell"};
 
 Result<std::unique_ptr<Protocol>> make_single_copy_core(const CoreConfig& core, const StoreView& store,
                                                         LogIndex /*applied*/, Now /*now*/, Rng& rng) {
@@ -34,6 +35,12 @@ std::optional<MessageWords> read_single_copy_message(std::string_view payload) {
                       fmt::format("number {}, {} bytes", tell.number, tell.reply.size())};
 }
 
+RandomSetup random_single_copy_setup(Rng& rng, std::uint32_t /*nodes*/, std::string_view /*workload*/) {
+  RandomSetup setup;
+  setup.settings["request-timeout"] = fmt::format("{}ms", rng.between(300, 1000));
+  return setup;
+}
+
 }  // namespace
 
 const ProtocolRow& single_copy_row() {
@@ -45,11 +52,14 @@ const ProtocolRow& single_copy_row() {
       .workload = "register",
       .model = "linearizable",
       .example = true,
+      .powers = {.spans_nodes = false},
       .plants = single_copy::plants(),
       .coverage = kSingleCopyPoints,
+      .message_kinds = kSingleCopyMessages,
       .make = make_single_copy_core,
       .endurance = endurance_of_clients,
       .read_message = read_single_copy_message,
+      .random_setup = random_single_copy_setup,
   };
   return row;
 }

@@ -25,13 +25,20 @@ constexpr std::array<CoreSetting, 1> kTendermintSettings = {{
      .periodic = true},
 }};
 
-constexpr std::array<CoveragePoint, 5> kTendermintPoints = {{
+constexpr std::array<CoveragePoint, 9> kTendermintPoints = {{
+    {"proposed", "block proposed"},
+    {"prevoted", "prevote cast"},
+    {"locked", "block locked"},
+    {"decided", "block decided"},
     {"round-started", "height needed another round"},
     {"block-reproposed", "block of an earlier round proposed again"},
     {"lock-released", "lock released by a newer quorum"},
     {"equivocation", "two proposals seen for one round"},
     {"caught-up", "node caught up from decided blocks"},
 }};
+
+constexpr std::array<std::string_view, 9> kTendermintMessages = {
+    "requests", "proposal", "prevote", "precommit", "votes", "probe", "holdings", "catch-up", "decisions"};
 
 Duration round_timeout(const CoreConfig& core) {
   return SettingReader(kTendermintSettings, core.settings).duration("round-timeout");
@@ -86,8 +93,9 @@ MessageWords words_of(const tendermint::Proposal& proposal) {
   const std::string name = block_name(tendermint::make_keyed_hash_signer(kNoNode)->hash(proposal.block));
   std::string text = fmt::format("height {}, round {}, block {}", proposal.height, proposal.round, name);
   if (proposal.valid_round != tendermint::kNoRound) text += fmt::format(" of round {}", proposal.valid_round);
-  return {"proposal", fmt::format("proposal {}.{} {}", proposal.height, proposal.round, name),
-          std::move(text), std::nullopt, Subject::kElection};
+  return {"proposal",         fmt::format("proposal {}.{} {}", proposal.height, proposal.round, name),
+          std::move(text),    std::nullopt,
+          Subject::kElection, fmt::format("{}.{}", proposal.height, proposal.round)};
 }
 
 MessageWords words_of(const tendermint::Votes& message) {
@@ -98,7 +106,13 @@ MessageWords words_of(const tendermint::Votes& message) {
     const std::string label =
         fmt::format("{} {}.{} {}", kind, vote.height, vote.round, block_name(vote.block));
     words.text += fmt::format("{}{} by {}", words.text.empty() ? "" : ", ", label, node_name(vote.voter));
-    if (message.votes.size() == 1) return {kind, label, words.text, std::nullopt, Subject::kReplication};
+    if (message.votes.size() == 1)
+      return {kind,
+              label,
+              words.text,
+              std::nullopt,
+              Subject::kReplication,
+              fmt::format("{} {}.{} {}", kind, vote.height, vote.round, vote.voter)};
   }
   return words;
 }
@@ -115,6 +129,19 @@ MessageWords words_of(const tendermint::Decisions& message) {
           std::nullopt, Subject::kElection};
 }
 
+MessageWords words_of(const tendermint::Probe& probe) {
+  return {"probe", fmt::format("probe {}.{}", probe.height, probe.round),
+          fmt::format("number {}, height {}, round {}", probe.number, probe.height, probe.round),
+          std::nullopt, Subject::kSignOfLife};
+}
+
+MessageWords words_of(const tendermint::Holdings& held) {
+  return {"holdings", fmt::format("holdings {}", held.height),
+          fmt::format("for probe {}: {} messages, at height {}", held.probe, held.fingerprints.size(),
+                      held.height),
+          std::nullopt, Subject::kSignOfLife};
+}
+
 std::optional<MessageWords> read_message(std::string_view payload) {
   const auto message = tendermint::decode_message(payload);
   if (!message) return std::nullopt;
@@ -124,7 +151,6 @@ std::optional<MessageWords> read_message(std::string_view payload) {
 RandomSetup random_setup(Rng& rng, std::uint32_t /*nodes*/, std::string_view /*workload*/) {
   RandomSetup setup;
   setup.settings["round-timeout"] = fmt::format("{}ms", rng.between(50, 300));
-  if (rng.chance(1, 4)) setup.workload = "list-append";
   return setup;
 }
 
@@ -145,6 +171,7 @@ const ProtocolRow& tendermint_row() {
       .settings = kTendermintSettings,
       .plants = tendermint::plants(),
       .coverage = kTendermintPoints,
+      .message_kinds = kTendermintMessages,
       .make = make_core,
       .endurance = endurance_of,
       .make_invariants = make_invariants,

@@ -2,13 +2,10 @@
 
 #include "common/fields.h"
 
-#include <array>
 #include <tuple>
 
 namespace ordeal::quorum {
 namespace {
-
-constexpr std::array<std::string_view, 4> kKindNames = {"query", "found", "store", "stored"};
 
 /// The fields of each type, in the order of its binary form.
 struct Layout {

@@ -3,6 +3,7 @@
 
 #include "common/ids.h"
 
+#include <array>
 #include <compare>
 #include <cstdint>
 #include <optional>
@@ -25,11 +26,15 @@ struct Copy {
 };
 
 enum class Kind : std::uint8_t {
-  kQuery,   ///< has the key
-  kFound,   ///< has the replica's copy
-  kStore,   ///< has the key and a copy
-  kStored,  ///< the replica has that copy, or a newer one
+  kQuery,         ///< has the key
+  kFound,         ///< has the replica's copy
+  kStore,         ///< has the key and a copy
+  kStored,        ///< the replica has that copy, or a newer one
+  kSettled,       ///< has the key, and a stamp that a write quorum has
+  kFoundSettled,  ///< has the replica's copy, which a write quorum has too
 };
+inline constexpr std::array<std::string_view, 6> kKindNames = {"query",  "found",   "store",
+                                                               "stored", "settled", "found-settled"};
 
 struct Message {
   Kind kind = Kind::kQuery;

@@ -1,5 +1,6 @@
 #include "node/quorum/quorum.h"
 
+#include "common/check.h"
 #include "node/kv/codec.h"
 #include "node/kv/state_view.h"
 #include "node/quorum/message.h"
@@ -19,6 +20,8 @@ namespace {
 /// The time between two tries doubles this often, so that a cut-off node does not flood its links.
 constexpr std::uint32_t kDoublingsMax = 2;
 constexpr Duration kSeemsAliveFor = seconds(1);  // PLANT Q2
+/// Forgetting that a value is settled only costs a read one repair.
+constexpr std::size_t kSettledMax = 1 << 16;
 
 class Quorum final : public Protocol, public kv::Viewable {
  public:
@@ -86,7 +89,10 @@ class Quorum final : public Protocol, public kv::Viewable {
     std::set<NodeId> answered = {};  ///< in this phase
     std::set<NodeId> holders = {};   ///< those that have answered the query with `newest`
     MonotonicTime send_at = {};
-    std::uint32_t tries = 0;  ///< in this phase
+    std::uint32_t tries = 0;       ///< in this phase
+    bool is_settled = false;       ///< a write quorum is known to have `newest`
+    MonotonicTime answer_at = {};  ///< the end of the commit wait
+    bool is_done = false;          ///< it waits for nothing else
   };
   using Open = std::map<std::uint64_t, Operation>::iterator;
 
@@ -95,17 +101,20 @@ class Quorum final : public Protocol, public kv::Viewable {
     heard_at_[from] = now_.monotonic;
     if (message->kind == Kind::kQuery || message->kind == Kind::kStore)
       return serve(from, *std::move(message));
+    if (message->kind == Kind::kSettled) return note_settled(message->key, message->copy.stamp);
     const auto open = operations_.find(message->number);
-    if (message->life != life_ || open == operations_.end()) return;
+    if (message->life != life_ || open == operations_.end() || open->second.is_done) return;
     Operation& operation = open->second;
-    if (message->kind != (operation.phase == Kind::kQuery ? Kind::kFound : Kind::kStored)) return;
+    if ((message->kind == Kind::kStored) != (operation.phase == Kind::kStore)) return;
     operation.answered.insert(from);
-    if (message->kind == Kind::kFound) {
+    if (operation.phase == Kind::kQuery && message->copy.stamp >= operation.newest.stamp) {
       if (message->copy.stamp > operation.newest.stamp) {
         operation.newest = message->copy;
         operation.holders.clear();
+        operation.is_settled = false;
       }
-      if (message->copy.stamp == operation.newest.stamp) operation.holders.insert(from);
+      operation.holders.insert(from);
+      operation.is_settled = operation.is_settled || message->kind == Kind::kFoundSettled;
     }
     advance(open);
   }
@@ -120,26 +129,35 @@ class Quorum final : public Protocol, public kv::Viewable {
     Operation operation{request.id, step->key, std::nullopt, now_.monotonic + config_.request_timeout};
     operation.send_at = now_.monotonic;
     if (step->kind == kv::StepKind::kPut) operation.written = step->value;
-    if (operation.written && config_.clock_stamps) {
-      begin_store(operation, static_cast<std::uint64_t>(std::max<std::int64_t>(now_.wall.ns(), 0)));
-      // When the write becomes visible, its stamp is in the past on every clock that errs by less than this.
-      operation.send_at = now_.monotonic + config_.commit_wait;
-    }
+    if (operation.written && config_.clock_stamps) begin_store(operation, time_of_day());
     operations_.emplace(++last_number_, std::move(operation));
+  }
+
+  [[nodiscard]] std::uint64_t time_of_day() const {
+    return static_cast<std::uint64_t>(std::max<std::int64_t>(now_.wall.ns(), 0));
   }
 
   /// A write gets a stamp with a higher counter than this.
   void begin_store(Operation& operation, std::uint64_t counter) {
+    ORDEAL_CHECK(operation.phase == Kind::kQuery);
     operation.phase = Kind::kStore;
     operation.answered = std::move(operation.holders);
     operation.send_at = now_.monotonic;
     operation.tries = 0;
+    // No client may hear of a value before its stamp is in the past on every clock. The copies are sent
+    // meanwhile, so a read that finds one waits too.
+    const Duration age(static_cast<std::int64_t>(time_of_day() - std::min(time_of_day(), counter)));
+    if (age < config_.commit_wait) operation.answer_at = now_.monotonic + config_.commit_wait - age;
     if (!operation.written) return;
     // The counter tells the writes of one process apart, and the life those of two.
     // PLANT Q3: the life is left out.
     last_counter_ = std::max(last_counter_, counter) + 1;
-    operation.newest = {{last_counter_, config_.self, plants_.has(Bug::kQ3) ? 0 : life_}, *operation.written};
+    const Stamp stamp{last_counter_, config_.self, plants_.has(Bug::kQ3) ? 0 : life_};
+    ORDEAL_CHECK(stamp > operation.newest.stamp);
+    operation.newest = {stamp, *operation.written};
     operation.answered.clear();
+    operation.is_settled = false;
+    out_.events.push_back({"stamp-chosen", ""});
   }
 
   void advance(Open open) {
@@ -148,7 +166,8 @@ class Quorum final : public Protocol, public kv::Viewable {
       if (count_answers(operation) < config_.read_quorum) return;
       begin_store(operation, operation.newest.stamp.counter);
       const bool unwritten = operation.newest.stamp == Stamp();
-      if (unwritten || operation.answered.size() >= config_.write_quorum) return answer(open);
+      if (unwritten || operation.is_settled || operation.answered.size() >= config_.write_quorum)
+        return answer(open);
       // A read stores its value too. Otherwise a later read could miss a write that this one has returned.
       send_requests(open);
       if (operation.written) return;
@@ -156,8 +175,16 @@ class Quorum final : public Protocol, public kv::Viewable {
       out_.events.push_back({"read-repair", "a read stores the value that it has found"});
       if (plants_.has(Bug::kQ1)) answer(open);  // PLANT Q1: it does not wait for that.
     } else if (count_answers(operation) >= config_.write_quorum) {
+      tell_settled(operation);
       answer(open);
     }
+  }
+
+  /// A read quorum that is smaller than a write quorum cannot see for itself that no repair is needed.
+  void tell_settled(const Operation& operation) {
+    if (config_.read_quorum >= config_.write_quorum) return;
+    for (const NodeId node : config_.nodes)
+      send(node, {Kind::kSettled, life_, 0, operation.key, {operation.newest.stamp}}, Ticket());
   }
 
   [[nodiscard]] std::size_t count_answers(const Operation& operation) const {
@@ -171,7 +198,13 @@ class Quorum final : public Protocol, public kv::Viewable {
   }
 
   void answer(Open open) {
-    const Operation& operation = open->second;
+    Operation& operation = open->second;
+    ORDEAL_CHECK(operation.phase == Kind::kStore);
+    if (now_.monotonic < operation.answer_at) {
+      operation.is_done = true;
+      operation.send_at = operation.answer_at;
+      return;
+    }
     kv::StepResult result{true, {}, Version(operation.newest.stamp.counter)};
     if (!operation.written && operation.newest.stamp != Stamp()) result.value = operation.newest.value;
     kv::Reply reply;
@@ -189,6 +222,7 @@ class Quorum final : public Protocol, public kv::Viewable {
           {operation.client, unknown ? RefusalCode::kTimeout : RefusalCode::kAborted, kNoNode, {}});
       operations_.erase(open);
     } else if (now_.monotonic >= operation.send_at) {
+      if (operation.is_done) return answer(open);
       send_requests(open);
       advance(open);
     }
@@ -211,15 +245,31 @@ class Quorum final : public Protocol, public kv::Viewable {
     const Bytes key = 'k' + request.key;
     Result<Copy> held = read(key);
     if (!held.ok()) return out_.events.push_back({"storage-error", held.error().message});
-    if (request.kind == Kind::kQuery)
-      return send(from, {Kind::kFound, request.life, request.number, {}, *std::move(held)}, written_);
+    if (request.kind == Kind::kQuery) {
+      const auto settled = settled_.find(request.key);
+      const bool is_settled = settled != settled_.end() && settled->second == held->stamp;
+      return send(from,
+                  {is_settled ? Kind::kFoundSettled : Kind::kFound,
+                   request.life,
+                   request.number,
+                   {},
+                   *std::move(held)},
+                  written_);
+    }
     if (request.copy.stamp > held->stamp) {
       Batch batch;
       batch.put(Space::kState, key, encode_copy(request.copy));
       out_.writes.push_back({++written_, std::move(batch)});
       fresh_[key] = std::move(request.copy);
+      out_.events.push_back({"copy-stored", ""});
     }
     send(from, {Kind::kStored, request.life, request.number}, written_);
+  }
+
+  void note_settled(const Bytes& key, const Stamp& stamp) {
+    if (settled_.size() >= kSettledMax) settled_.clear();
+    Stamp& newest = settled_[key];
+    newest = std::max(newest, stamp);
   }
 
   [[nodiscard]] Result<Copy> read(const Bytes& key) const {
@@ -248,6 +298,7 @@ class Quorum final : public Protocol, public kv::Viewable {
   std::uint64_t repairs_ = 0;
   std::map<NodeId, MonotonicTime> heard_at_;
 
+  std::map<Bytes, Stamp> settled_;
   std::map<Bytes, Copy> fresh_;  ///< written in this step, so the store does not show them yet
   Ticket written_;
   Ticket durable_;

@@ -22,8 +22,8 @@ struct Config {
   std::vector<NodeId> nodes;  ///< all; the same on each node, for ever
   std::size_t read_quorum = 1;
   std::size_t write_quorum = 1;
-  /// A write takes the time of day as its stamp, and asks nobody. It then waits for `commit_wait` before it
-  /// sends anything, as in Spanner (Corbett and others, 2012).
+  /// A write takes the time of day as its stamp, and asks nobody. No client hears of it until
+  /// `commit_wait` later, as in Spanner (Corbett and others, 2012).
   bool clock_stamps = false;
   Duration commit_wait = {};
   Duration retry_every = milliseconds(100);

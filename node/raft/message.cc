@@ -127,13 +127,17 @@ Bytes AppendWriter::finish(Chain chain) && {
   return std::move(out).take();
 }
 
-std::string_view kind_name(const MessageBody& body) {
+std::span<const std::string_view> kind_names() {
   static constexpr std::array<std::string_view, std::variant_size_v<MessageBody>> kNames = {
       "pre-vote-request", "pre-vote-reply", "vote-request",       "vote-reply",       "append",
       "append-reply",     "heartbeat",      "heartbeat-reply",    "commit-notice",    "snapshot-part",
       "snapshot-reply",   "timeout-now",    "read-index-request", "read-index-reply", "forward",
       "forward-replies"};
-  return kNames[body.index()];
+  return kNames;
+}
+
+std::string_view kind_name(const MessageBody& body) {
+  return kind_names()[body.index()];
 }
 
 }  // namespace ordeal::raft

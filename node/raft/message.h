@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <variant>
 #include <vector>
@@ -179,6 +180,7 @@ class AppendWriter {
 
 /// "append", "vote-request": for traces.
 [[nodiscard]] std::string_view kind_name(const MessageBody& body);
+[[nodiscard]] std::span<const std::string_view> kind_names();
 /// One line for traces: what the message says, without its term.
 [[nodiscard]] std::string to_text(const MessageBody& body);
 

@@ -35,8 +35,11 @@ Output Core::step(Now now, Rng& /*rng*/, std::span<const Input> inputs) {
     }
   }
   // The store shows a batch only when the step is over, so a write ends the work of this step.
-  for (const Ticket before = written_; !arrivals_.empty() && written_ == before; arrivals_.pop_front()) {
-    const Status status = handle(arrivals_.front().from, std::move(arrivals_.front().message));
+  for (const Ticket before = written_; !arrivals_.empty() && written_ == before;) {
+    Arrival arrival = std::move(arrivals_.front());
+    arrivals_.pop_front();
+    time_ = std::max(time_, arrival.message.time);
+    const Status status = handle(arrival.from, std::move(arrival.message));
     if (!status.ok()) out_.events.push_back({"storage-error", status.error().message});
   }
   out_.next_wake = on_time();
@@ -115,6 +118,7 @@ Result<StateMachine::Applied> Core::run(std::string_view command, Batch& notes) 
 }
 
 void Core::send(NodeId to, Message message) {
+  if (message.kind != Kind::kPrepare) message.time = time_;
   if (to == config().self) {
     to_self_.emplace_back(written_, std::move(message));
   } else {

@@ -54,6 +54,11 @@ class Core : public Protocol, public kv::Viewable {
   [[nodiscard]] MonotonicTime now() const { return now_; }
   [[nodiscard]] MonotonicTime next_retry() const { return now_ + config().retry_every; }
 
+  /// A Lamport time that is later than all that this node has heard of.
+  [[nodiscard]] std::uint64_t tick() { return ++time_; }
+  /// It is handled before the messages that wait now.
+  void handle_next(NodeId from, Message message) { arrivals_.push_front({from, std::move(message)}); }
+
   void write(Batch batch);
   void write(Bytes key, Bytes record);
   void erase(Bytes key);
@@ -66,7 +71,7 @@ class Core : public Protocol, public kv::Viewable {
   void send(NodeId to, Message message);
   void reply(RequestId client, const kv::Reply& answer);
   void refuse(RequestId client, RefusalCode code);
-  void event(const char* name, const char* text) { out_.events.push_back({name, text}); }
+  void event(const char* name, const char* text = "") { out_.events.push_back({name, text}); }
 
  private:
   struct Arrival {
@@ -81,6 +86,7 @@ class Core : public Protocol, public kv::Viewable {
   LogIndex count_;  ///< of the commands that were run: the versions of values
   std::uint64_t last_number_ = 0;
   std::uint64_t refused_ = 0;
+  std::uint64_t time_ = 0;
   Ticket written_;
   Ticket durable_;
   std::deque<Arrival> arrivals_;

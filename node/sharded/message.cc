@@ -2,19 +2,15 @@
 
 #include "common/fields.h"
 
-#include <array>
 #include <tuple>
 
 namespace ordeal::sharded {
 namespace {
 
-constexpr std::array<std::string_view, 11> kKindNames = {"prepare", "yes", "no",   "commit", "abort", "ack",
-                                                         "inquire", "do",  "done", "undo",   "undone"};
-
 /// The fields of each type, in the order of its binary form.
 struct Layout {
   static auto of(TransactionId& i) { return std::tie(i.coordinator, i.life, i.number); }
-  static auto of(Message& m) { return std::tie(m.kind, m.id, m.part, m.body, m.floor); }
+  static auto of(Message& m) { return std::tie(m.kind, m.id, m.part, m.body, m.floor, m.time); }
   static auto of(Part& p) { return std::tie(p.home, p.command); }
   static auto of(CoordinatorRecord& r) { return std::tie(r.id, r.parts); }
   static auto of(Lock& l) { return std::tie(l.key, l.exclusive); }

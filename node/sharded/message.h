@@ -4,6 +4,7 @@
 #include "common/ids.h"
 #include "node/store.h"
 
+#include <array>
 #include <compare>
 #include <cstdint>
 #include <optional>
@@ -36,12 +37,17 @@ enum class Kind : std::uint8_t {
   kUndone,
 };
 
+inline constexpr std::array<std::string_view, 11> kKindNames = {
+    "prepare", "yes", "no", "commit", "abort", "ack", "inquire", "do", "done", "undo", "undone"};
+
 struct Message {
   Kind kind = Kind::kPrepare;
   TransactionId id;
   std::uint64_t part = 0;  ///< its number in the transaction
   Bytes body = {};
   std::uint64_t floor = 0;  ///< of a prepare: this life's transactions with lower numbers are decided
+  /// Of a prepare: the Lamport time at which its transaction began. Otherwise the sender's Lamport time.
+  std::uint64_t time = 0;
 };
 
 /// The steps of a command that go to one home.

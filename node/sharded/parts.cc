@@ -4,6 +4,7 @@
 #include "node/kv/codec.h"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 namespace ordeal::sharded {
@@ -13,8 +14,15 @@ NodeId home_of(std::string_view key, std::span<const NodeId> shards) {
 }
 
 Parts::Parts(const kv::Command& command, std::span<const NodeId> shards, Split split) {
+  std::vector<std::size_t> order(command.steps.size());
+  std::iota(order.begin(), order.end(), 0);
+  if (split == Split::kByStep)
+    std::stable_partition(order.begin(), order.end(),
+                          [&](std::size_t step) { return command.steps[step].expected.has_value(); });
   std::vector<kv::Command> commands;
-  for (const kv::Step& step : command.steps) {
+  part_of_step_.resize(order.size());
+  for (const std::size_t index : order) {
+    const kv::Step& step = command.steps[index];
     const NodeId home = home_of(step.key, shards);
     const auto found = split == Split::kByHome ? std::ranges::find(parts_, home, &Part::home) : parts_.end();
     const auto part = static_cast<std::size_t>(found - parts_.begin());
@@ -23,7 +31,7 @@ Parts::Parts(const kv::Command& command, std::span<const NodeId> shards, Split s
       commands.emplace_back();
     }
     commands[part].steps.push_back(step);
-    part_of_step_.push_back(part);
+    part_of_step_[index] = part;
   }
   for (std::size_t part = 0; part < parts_.size(); ++part) parts_[part].command = kv::encode(commands[part]);
   replies_.resize(parts_.size());
@@ -45,6 +53,7 @@ kv::Reply Parts::join() const {
   kv::Reply joined;
   for (const std::size_t part : part_of_step_) {
     kv::Reply& reply = replies[part];
+    if (!has_reply(part)) reply.results.push_back({true, {}, {}});
     if (used[part] == reply.results.size()) {
       // The home has refused its part, or the results are too large to send. Nothing may take effect then.
       joined.code = reply.code == kv::ReplyCode::kInvalid ? reply.code : kv::ReplyCode::kAborted;

@@ -15,7 +15,10 @@ namespace ordeal::sharded {
 
 class Parts {
  public:
-  enum class Split : std::uint8_t { kByHome, kByStep };
+  enum class Split : std::uint8_t {
+    kByHome,
+    kByStep,  ///< those with a lower limit come first
+  };
 
   Parts(const kv::Command& command, std::span<const NodeId> shards, Split split);
   /// Of a transaction from before a restart, which has no client to reply to.
@@ -26,8 +29,8 @@ class Parts {
   [[nodiscard]] bool has_all_replies() const;
   void set_reply(std::size_t part, Bytes reply) { replies_[part] = std::move(reply); }
 
-  /// What one node would have answered: the results up to the first step that is not ok. Requires: the parts
-  /// up to that step have replied.
+  /// What one node would have answered: the results up to the first step that is not ok. A part without a
+  /// reply counts as ok, and has no value.
   [[nodiscard]] kv::Reply join() const;
 
  private:

@@ -1,7 +1,9 @@
-// Orchestrated sagas with backward recovery (Garcia-Molina and Salem, 1987). Each step commits by itself, so
-// others see a saga halfway. If a step is refused or takes too long, or the coordinator restarts, the steps
-// are undone in reverse order. Only additions can be undone.
+// Orchestrated sagas (Garcia-Molina and Salem, 1987). Each step commits by itself, so others see a saga
+// halfway. The steps with a lower limit run first. If one of them is refused or takes too long, or the
+// coordinator restarts, they are undone in reverse order. Only additions can be undone. The other steps are
+// repeated until they are done, also after a restart, because what they have added may be spent at once.
 
+#include "common/check.h"
 #include "common/codec.h"
 #include "node/kv/codec.h"
 #include "node/sharded/core.h"
@@ -16,6 +18,8 @@ namespace ordeal::sharded {
 namespace {
 
 constexpr char kSagaPrefix = 's';
+/// A saga whose steps with a limit are done. Its record has all steps.
+constexpr char kFinishingPrefix = 'f';
 /// A home's mark of a step: its reply, or nothing once it is undone.
 constexpr char kMarkPrefix = 'm';
 
@@ -32,6 +36,10 @@ Bytes opposite_of(const Bytes& command) {
   return kv::encode(opposite);
 }
 
+bool has_limit(const Part& part) {
+  return kv::decode_command(part.command)->steps.front().expected.has_value();
+}
+
 bool is_committed(std::string_view reply) {
   const Result<kv::Reply> decoded = kv::decode_reply(reply);
   return decoded.ok() && decoded->code == kv::ReplyCode::kCommitted;
@@ -45,12 +53,13 @@ class Sagas final : public Core {
   enum class Phase : std::uint8_t {
     kAtOnce,  ///< a read, or a single step: nothing will have to be undone
     kForward,
+    kFinishing,  ///< it no longer turns back because of time
     kBackward,
   };
   struct Saga {
     Phase phase;
     Parts parts;
-    std::optional<RequestId> client;  ///< none after a restart
+    std::optional<RequestId> client;  ///< none after a restart, or after its timeout
     std::size_t position = 0;         ///< the step that is being done or undone
     bool refused = false;             ///< by a home, so the client is told which step failed
     MonotonicTime until = {};
@@ -69,12 +78,20 @@ class Sagas final : public Core {
   }
 
   Status recover() override {
-    return load(kSagaPrefix, [this](std::string_view bytes) {
+    Status status = load(kSagaPrefix, [this](std::string_view bytes) {
       std::optional<CoordinatorRecord> record = decode_coordinator_record(bytes);
       if (!record) return false;
       const std::size_t last = record->parts.size() - 1;
       sagas_.emplace(record->id, Saga{Phase::kBackward, Parts(std::move(record->parts)), std::nullopt, last});
       return true;
+    });
+    if (!status.ok()) return status;
+    // The marks of the homes answer the steps that are done already.
+    return load(kFinishingPrefix, [this](std::string_view bytes) {
+      std::optional<CoordinatorRecord> record = decode_coordinator_record(bytes);
+      if (record)
+        sagas_.emplace(record->id, Saga{Phase::kFinishing, Parts(std::move(record->parts)), std::nullopt});
+      return record.has_value();
     });
   }
 
@@ -96,9 +113,12 @@ class Sagas final : public Core {
       return true;
     });
     for (auto& [id, saga] : sagas_) {
-      if (saga.phase == Phase::kForward && saga.until <= now()) turn_back(saga);
+      if (saga.phase == Phase::kForward && saga.until <= now()) turn_back(id, saga);
+      if (saga.phase == Phase::kFinishing && saga.client && saga.until <= now())
+        refuse(*std::exchange(saga.client, std::nullopt), RefusalCode::kTimeout);
       if (saga.retry_at <= now()) send_steps(id, saga);
-      next = std::min({next, saga.retry_at, saga.phase == Phase::kBackward ? next : saga.until});
+      next =
+          std::min({next, saga.retry_at, saga.phase != Phase::kBackward && saga.client ? saga.until : next});
     }
     return next;
   }
@@ -120,10 +140,21 @@ class Sagas final : public Core {
   void begin_step(const TransactionId& id, Saga& saga) {
     saga.until = now() + config().vote_timeout;
     saga.retry_at = now();
-    if (saga.phase == Phase::kAtOnce) return;
+    if (saga.phase != Phase::kForward) return;
+    ORDEAL_CHECK(saga.position < saga.parts.all().size());
+    if (!has_limit(saga.parts.all()[saga.position])) saga.phase = Phase::kFinishing;
+    store_saga(id, saga);
+    event("step-stored");
+  }
+
+  void store_saga(const TransactionId& id, const Saga& saga) {
+    const bool finishes = saga.phase == Phase::kFinishing;
     CoordinatorRecord record{id, saga.parts.all()};
-    record.parts.resize(saga.position + 1);
-    write(record_key(kSagaPrefix, id), encode(record));
+    if (!finishes) record.parts.resize(saga.position + 1);
+    Batch batch;
+    batch.erase(Space::kLog, record_key(finishes ? kSagaPrefix : kFinishingPrefix, id));
+    batch.put(Space::kLog, record_key(finishes ? kFinishingPrefix : kSagaPrefix, id), encode(record));
+    write(std::move(batch));
   }
 
   void send_steps(const TransactionId& id, Saga& saga) {
@@ -142,18 +173,21 @@ class Sagas final : public Core {
   void step_done(Running running, std::size_t part, Bytes answer) {
     auto& [id, saga] = *running;
     if (saga.phase == Phase::kBackward || saga.parts.has_reply(part)) return;
+    if (saga.phase != Phase::kAtOnce && part != saga.position) return;  // It is from before a restart.
     saga.refused = !is_committed(answer);
     saga.parts.set_reply(part, std::move(answer));
-    if (saga.phase == Phase::kForward && saga.refused) return turn_back(saga);
+    if (saga.phase != Phase::kAtOnce && saga.refused) return turn_back(id, saga);
     if (saga.parts.has_all_replies()) return end(running, /*has_reply=*/true);
     if (saga.phase == Phase::kAtOnce) return;
     ++saga.position;
     begin_step(id, saga);
   }
 
-  void turn_back(Saga& saga) {
+  void turn_back(const TransactionId& id, Saga& saga) {
+    // A step without a limit is refused only if its key holds no number, or overflows.
+    ORDEAL_CHECK(saga.phase == Phase::kForward || (saga.phase == Phase::kFinishing && saga.refused));
     event("saga-undone", "a saga is being undone");
-    saga.phase = Phase::kBackward;
+    if (std::exchange(saga.phase, Phase::kBackward) == Phase::kFinishing) store_saga(id, saga);
     saga.retry_at = now();
   }
 
@@ -168,7 +202,8 @@ class Sagas final : public Core {
   /// The client hears of it when the record is gone for good, because a restart would undo the saga.
   void end(Running running, bool has_reply) {
     const Saga& saga = running->second;
-    if (saga.phase != Phase::kAtOnce) erase(record_key(kSagaPrefix, running->first));
+    if (saga.phase != Phase::kAtOnce)
+      erase(record_key(saga.phase == Phase::kFinishing ? kFinishingPrefix : kSagaPrefix, running->first));
     if (saga.client && has_reply) reply(*saga.client, saga.parts.join());
     if (saga.client && !has_reply) refuse(*saga.client, RefusalCode::kAborted);
     sagas_.erase(running);
@@ -218,6 +253,7 @@ class Sagas final : public Core {
     for (Batch::Change& change : effects.changes) batch.changes.push_back(std::move(change));
     batch.put(Space::kLog, mark_key(request), std::move(mark));
     write(std::move(batch));
+    event("step-applied");
   }
 
   std::map<TransactionId, Saga> sagas_;

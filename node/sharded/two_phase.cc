@@ -1,6 +1,9 @@
 // Two-phase commit with presumed abort (Mohan, Lindsay and Obermarck, 1986). A coordinator stores only
-// commits, so a transaction that it does not know has aborted. Locks never wait, so there is no deadlock.
+// commits, so a transaction that it does not know has aborted. Locks follow wait-die (Rosenkrantz,
+// Stearns and Lewis, 1978): a transaction waits only for younger ones. So there is no deadlock, and the
+// oldest transaction gets its locks.
 
+#include "common/check.h"
 #include "node/kv/codec.h"
 #include "node/kv/request_notes.h"
 #include "node/sharded/core.h"
@@ -25,6 +28,7 @@ class TwoPhase final : public Core {
     RequestId client;
     Parts parts;
     bool read_only = false;
+    std::uint64_t began = 0;  ///< Lamport time
     MonotonicTime until;
     MonotonicTime retry_at = {};
   };
@@ -38,12 +42,21 @@ class TwoPhase final : public Core {
   struct InDoubt {
     PreparedRecord record;
     MonotonicTime retry_at = {};
+    std::uint64_t began = 0;  ///< 0 after a restart, so that nothing waits for it
   };
+  /// The home has not voted, because younger transactions hold the locks.
+  struct Waiter {
+    Message request;
+    std::vector<Lock> locks;
+  };
+  /// The older one is less.
+  using Age = std::pair<std::uint64_t, TransactionId>;
 
   [[nodiscard]] Doings doings() const override {
     Doings all;
     for (const auto& [id, voting] : voting_) all.emplace_back(id, "collects votes");
     for (const auto& [id, committing] : committing_) all.emplace_back(id, "committed, awaits acks");
+    for (const auto& [age, waiter] : waiters_) all.emplace_back(age.second, "waits for locks");
     for (const auto& [id, doubt] : in_doubt_) {
       all.emplace_back(id, "in doubt, locks");
       for (const Lock& lock : doubt.record.locks)
@@ -88,7 +101,7 @@ class TwoPhase final : public Core {
     while (!voting_.empty() && voting_.begin()->second.until <= now()) abort_voting(voting_.begin());
     if (!voting_.empty()) next = std::min(next, voting_.begin()->second.until);
     for (auto& [id, voting] : voting_) {
-      if (is_due(voting.retry_at)) ask_for_votes(id, voting.parts);
+      if (is_due(voting.retry_at)) ask_for_votes(id, voting);
     }
     if (planted(Bug::kT4)) abort_unacknowledged();
     for (auto& [id, committing] : committing_) {
@@ -103,15 +116,18 @@ class TwoPhase final : public Core {
   // --- The coordinator
 
   void begin(const TransactionId& id, RequestId client, const kv::Command& command) override {
-    voting_.emplace(id, Voting{client, Parts(command, config().shards, Parts::Split::kByHome),
-                               command.read_only(), now() + config().vote_timeout});
+    const auto inherited = aborted_age_.extract(command.read_only());
+    voting_.emplace(
+        id, Voting{client, Parts(command, config().shards, Parts::Split::kByHome), command.read_only(),
+                   inherited ? inherited.mapped() : tick(), now() + config().vote_timeout});
   }
 
-  void ask_for_votes(const TransactionId& id, const Parts& parts) {
+  void ask_for_votes(const TransactionId& id, const Voting& voting) {
+    const Parts& parts = voting.parts;
     for (std::size_t i = 0; i < parts.all().size(); ++i) {
       const Part& part = parts.all()[i];
       if (!parts.has_reply(i))
-        send(part.home, {Kind::kPrepare, id, i, part.command, voting_.begin()->first.number});
+        send(part.home, {Kind::kPrepare, id, i, part.command, voting_.begin()->first.number, voting.began});
     }
   }
 
@@ -131,15 +147,20 @@ class TwoPhase final : public Core {
       CoordinatorRecord record{vote.id, voting.parts.all()};
       for (Part& part : record.parts) part.command.clear();
       write(record_key(kCommitPrefix, vote.id), encode(record));  // The transaction commits here.
-      committing_.emplace(vote.id, Committing{std::move(record.parts), now()});
+      const bool is_new = committing_.emplace(vote.id, Committing{std::move(record.parts), now()}).second;
+      ORDEAL_CHECK(is_new);
+      event("commit-stored");
     }
     reply(voting.client, answer);
     voting_.erase(found);
   }
 
   void abort_voting(std::map<TransactionId, Voting>::iterator voting) {
+    ORDEAL_CHECK(!committing_.contains(voting->first));
     tell_all(voting->second.parts.all(), Kind::kAbort, voting->first);
     refuse(voting->second.client, RefusalCode::kAborted);
+    std::uint64_t& age = aborted_age_.try_emplace(voting->second.read_only, UINT64_MAX).first->second;
+    age = std::min(age, voting->second.began);
     voting_.erase(voting);
   }
 
@@ -181,10 +202,7 @@ class TwoPhase final : public Core {
       std::vector<Lock> locks;
       for (const kv::Step& step : command.ok() ? command->steps : std::vector<kv::Step>())
         locks.push_back({step.key, step.kind != kv::StepKind::kGet});
-      if (std::ranges::any_of(locks, [this](const Lock& lock) { return conflicts(lock); })) {
-        send(id.coordinator, {Kind::kNo, id, request.part});
-        return {};
-      }
+      if (!may_lock(request, locks)) return {};
       Batch batch;
       const Result<bool> first =
           kv::note_request(store(), {id.coordinator, id.life, id.number, request.floor}, batch);
@@ -195,34 +213,71 @@ class TwoPhase final : public Core {
       PreparedRecord record{id, std::move(locks), std::move(applied->batch), std::move(applied->reply)};
       batch.put(Space::kLog, record_key(kPreparedPrefix, id), encode(record));
       write(std::move(batch));
-      in_doubt_.emplace(id, InDoubt{std::move(record), next_retry()});
+      for (const auto& [other, doubt] : in_doubt_) ORDEAL_CHECK(!conflict(record.locks, doubt.record.locks));
+      in_doubt_.emplace(id, InDoubt{std::move(record), next_retry(), request.time});
+      event("prepared");
+      wake_waiters();  // A younger one must not wait for this one.
     }
     send(id.coordinator, {Kind::kYes, id, request.part, in_doubt_.at(id).record.reply});
     return {};
   }
 
-  [[nodiscard]] bool conflicts(const Lock& wanted) const {
-    // PLANT T3: a read may see a transaction at one home, and miss it at another.
-    if (!wanted.exclusive && planted(Bug::kT3)) return false;
-    return std::ranges::any_of(in_doubt_, [&](const auto& each) {
-      return std::ranges::any_of(each.second.record.locks, [&](const Lock& held) {
-        return held.key == wanted.key && (held.exclusive || wanted.exclusive);
-      });
-    });
+  [[nodiscard]] bool conflict(const std::vector<Lock>& wanted, const std::vector<Lock>& held) const {
+    for (const Lock& one : wanted) {
+      // PLANT T3: a read may see a transaction at one home, and miss it at another.
+      if (!one.exclusive && planted(Bug::kT3)) continue;
+      for (const Lock& other : held) {
+        if (one.key == other.key && (one.exclusive || other.exclusive)) return true;
+      }
+    }
+    return false;
+  }
+
+  /// If not, the transaction waits, or gets a no.
+  [[nodiscard]] bool may_lock(const Message& request, const std::vector<Lock>& locks) {
+    const Age age(request.time, request.id);
+    waiters_.erase(age);
+    bool waits = false;
+    // Otherwise readers that overlap each other would keep a writer waiting for ever.
+    bool dies = std::any_of(waiters_.begin(), waiters_.lower_bound(age),
+                            [&](const auto& older) { return conflict(locks, older.second.locks); });
+    for (const auto& [id, doubt] : in_doubt_) {
+      if (conflict(locks, doubt.record.locks)) (Age(doubt.began, id) < age ? dies : waits) = true;
+    }
+    if (dies) {
+      send(request.id.coordinator, {Kind::kNo, request.id, request.part});
+    } else if (waits) {
+      waiters_.emplace(age, Waiter{request, locks});
+    }
+    return !dies && !waits;
+  }
+
+  /// Each tries again, the oldest first.
+  void wake_waiters() {
+    for (auto waiter = waiters_.rbegin(); waiter != waiters_.rend(); ++waiter)
+      handle_next(waiter->first.second.coordinator, std::move(waiter->second.request));
+    waiters_.clear();
   }
 
   void finish(const TransactionId& id, bool commits) {
+    std::erase_if(waiters_, [&](const auto& waiter) { return waiter.first.second == id; });
     if (auto doubt = in_doubt_.extract(id)) {
       Batch batch = commits ? std::move(doubt.mapped().record.effects) : Batch();
       batch.erase(Space::kLog, record_key(kPreparedPrefix, id));
       write(std::move(batch));
+      if (commits) event("commit-applied");
+      wake_waiters();
     }
     if (commits) send(id.coordinator, {Kind::kAck, id});
   }
 
   std::map<TransactionId, Voting> voting_;  ///< all of this life, so the first one is the oldest
+  /// Wait-die is fair only if a transaction that tries again keeps its age. Here the clients try again, so
+  /// the next transaction that is as read-only takes the age of the oldest that has aborted.
+  std::map<bool, std::uint64_t> aborted_age_;
   std::map<TransactionId, Committing> committing_;
   std::map<TransactionId, InDoubt> in_doubt_;
+  std::map<Age, Waiter> waiters_;
 };
 
 }  // namespace

@@ -32,20 +32,20 @@ Output Core::step(Now now, Rng& rng, std::span<const Input> inputs) {
   expire_requests();
   while (apply_a_rule(rng)) {
   }
-  if (began_ && now_ >= resend_at_) resend();
+  if (began_ && now_ >= probe_at_) probe_peers();
   out_.next_wake = next_wake();
   return std::exchange(out_, {});
 }
 
 MonotonicTime Core::next_wake() const {
-  MonotonicTime next = began_ ? resend_at_ : now_ + kIdleWake;
+  MonotonicTime next = began_ ? probe_at_ : now_ + kIdleWake;
   for (const auto& timer : {step_until_, round_until_}) next = std::min(next, timer.value_or(next));
   return next;
 }
 
 ProtocolStatus Core::status() const {
   ProtocolStatus status;
-  status.serving = resends_ < 2;
+  status.serving = stalls_ < 2;
   status.figures = {{"blocks", height().value() - 1}, {"bad-signatures", bad_signatures_}};
   status.commit = status.applied = status.last_index = ledger_.last_index();
   status.first_index = LogIndex(1);
@@ -71,6 +71,23 @@ void Core::take(const ClientRequest& input) {
     request.stamp.floor = oldest->second.request.stamp.number;
   broadcast(Requests{{request}});
   add_pending(std::move(request), input.id);
+}
+
+/// The paper's valid(). Requests are not signed, so this cannot tell whether a client has sent it.
+bool Core::is_valid(const Request& request) const {
+  const kv::RequestStamp& stamp = request.stamp;
+  return std::ranges::binary_search(config_.nodes, stamp.node) && stamp.floor <= stamp.number &&
+         !request.command.empty();
+}
+
+bool Core::is_valid(const Proposal& proposal) const {
+  const std::vector<Request> requests = decode_block(proposal.block).value_or(Block()).requests;
+  std::size_t size = 0;
+  for (const Request& request : requests) {
+    if (!is_valid(request)) return false;
+    size += request.command.size();
+  }
+  return requests.size() <= kPendingMax && (size <= kBlockBytesMax || requests.size() == 1);
 }
 
 void Core::add_pending(Request request, std::optional<RequestId> client) {
@@ -107,7 +124,13 @@ void Core::hand_to_host(std::vector<Ledger::Entry> entries) {
     const kv::RequestStamp& stamp = entry.request.stamp;
     CommittedEntry committed{entry.index, std::move(entry.request.command), std::nullopt};
     const auto pending = pending_.extract({stamp.node, stamp.life, stamp.number});
-    if (pending && pending.mapped().client) committed.origin = Origin{config_.self, *pending.mapped().client};
+    const std::optional<RequestId> client = pending ? pending.mapped().client : std::nullopt;
+    // A proposer that lies may have put another command under this stamp.
+    if (client && pending.mapped().request.command == committed.command) {
+      committed.origin = Origin{config_.self, *client};
+    } else if (client) {
+      out_.refusals.push_back({*client, RefusalCode::kAborted, kNoNode, {}});
+    }
     out_.committed.push_back(std::move(committed));
   }
 }
@@ -178,7 +201,7 @@ void Core::resume(RoundRecord record) {
     log_of(vote.round).add(vote);
   }
   if (step_ != Step::kPropose) step_until_.reset();
-  resend_at_ = now_;
+  probe_at_ = now_;
 }
 
 }  // namespace ordeal::tendermint

@@ -73,16 +73,23 @@ class Core final : public Protocol, public kv::Viewable {
   void hear(NodeId from, Votes& message);
   void hear(NodeId from, const CatchUp& message);
   void hear(NodeId from, const Decisions& message);
+  void hear(NodeId from, const Probe& probe);
+  void hear(NodeId from, const Holdings& holdings);
   [[nodiscard]] bool wants(NodeId from, Height height);
+  [[nodiscard]] bool make_room(NodeId signer, Height height, Round round);
   [[nodiscard]] bool is_signed(NodeId signer, std::string_view text, std::string_view signature);
   [[nodiscard]] bool is_proven(const Decision& decision);
-  void resend();
+  [[nodiscard]] Probe next_probe();
+  void probe_peers();
+  void catch_up_from(NodeId peer);
   void note_progress();
   void broadcast(const Message& message, Ticket after = {});
 
   // --- Requests and the disk (core.cc)
   void take(const ClientRequest& input);
   void take(const StorageDone& input);
+  [[nodiscard]] bool is_valid(const Request& request) const;
+  [[nodiscard]] bool is_valid(const Proposal& proposal) const;
   void add_pending(Request request, std::optional<RequestId> client);
   void expire_requests();
   [[nodiscard]] std::vector<Request> pending_requests(bool only_own) const;
@@ -119,9 +126,13 @@ class Core final : public Protocol, public kv::Viewable {
   Ticket written_;
   std::deque<std::pair<Ticket, Vote>> unsynced_;  ///< own votes, which count once they are durable
 
-  MonotonicTime resend_at_;
-  std::uint32_t resends_ = 0;  ///< since the last progress
-  Height asked_height_;        ///< in the last CatchUp to a node that is ahead
+  MonotonicTime probe_at_;
+  std::uint32_t stalls_ = 0;  ///< how often it has probed since the last progress
+  std::uint64_t last_probe_ = 0;
+  /// By peer: the answers to probes up to this one do not show what was sent or asked for since.
+  std::map<NodeId, std::uint64_t> outdated_probe_;
+  MonotonicTime probe_ahead_at_;  ///< when a node that is far ahead may be probed again
+  Height asked_height_;           ///< in the last CatchUp
   MonotonicTime ask_again_at_;
   std::uint64_t bad_signatures_ = 0;
 

@@ -2,6 +2,7 @@
 
 #include "common/fields.h"
 
+#include <algorithm>
 #include <tuple>
 
 namespace ordeal::tendermint {
@@ -22,6 +23,8 @@ struct Layout {
   static auto of(Votes& v) { return std::tie(v.votes); }
   static auto of(CatchUp& c) { return std::tie(c.height); }
   static auto of(Decisions& d) { return std::tie(d.decisions, d.more); }
+  static auto of(Probe& p) { return std::tie(p.number, p.height, p.round, p.valid_round); }
+  static auto of(Holdings& h) { return std::tie(h.probe, h.height, h.fingerprints); }
   static auto of(Polka& p) { return std::tie(p.round, p.block); }
   static auto of(RoundRecord& r) {
     return std::tie(r.height, r.round, r.locked, r.valid, r.proposals, r.votes);
@@ -35,6 +38,8 @@ struct Layout {
     return is_round(v.round) && (v.step == Step::kPrevote || v.step == Step::kPrecommit);
   }
   static bool is_sound(const Decision& d) { return decode_block(d.block).has_value(); }
+  static bool is_sound(const Probe& p) { return is_round(p.round); }
+  static bool is_sound(const Holdings& h) { return std::ranges::is_sorted(h.fingerprints); }
 };
 
 using Codec = FieldCodec<Layout>;

@@ -74,7 +74,19 @@ struct Decisions {
   std::vector<Decision> decisions;
   bool more = false;  ///< the sender has later ones too
 };
-using Message = std::variant<Requests, Proposal, Votes, CatchUp, Decisions>;
+/// From a node whose height stalls. It asks what the receiver holds of these rounds.
+struct Probe {
+  std::uint64_t number = 0;  ///< counted by the sender
+  Height height;
+  Round round;
+  Round valid_round = kNoRound;
+};
+struct Holdings {
+  std::uint64_t probe = 0;
+  Height height;                            ///< the sender's open one
+  std::vector<std::uint64_t> fingerprints;  ///< of proposals, votes, and the prober's requests; ascending
+};
+using Message = std::variant<Requests, Proposal, Votes, CatchUp, Decisions, Probe, Holdings>;
 
 /// A block, and the round in which a quorum prevoted for it.
 struct Polka {

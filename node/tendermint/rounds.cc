@@ -1,5 +1,6 @@
 // Algorithm 1 of the paper. The comments give its line numbers.
 
+#include "common/check.h"
 #include "node/tendermint/core.h"
 
 #include <fmt/format.h>
@@ -24,6 +25,7 @@ bool Core::begin_height() {
 
 // Lines 11 to 13, and 21.
 void Core::start_round(Round round) {
+  ORDEAL_CHECK(began_ && round >= round_);
   round_ = round;
   step_ = Step::kPropose;
   step_until_ = timeout();
@@ -52,6 +54,7 @@ bool Core::propose(Rng& rng) {
   log.proposals.push_back(proposal);
   const Ticket stored = store_record();
   broadcast(std::move(proposal), stored);
+  out_.events.push_back({"proposed", ""});
   return true;
 }
 
@@ -66,7 +69,7 @@ bool Core::prevote_for_proposal() {
     const bool released = locked_.round <= earlier && !plants_.has(Bug::kB4);
     const bool free = locked_.round == kNoRound || locked_.block == proposal.id;
     if (released && !free) out_.events.push_back({"lock-released", "a newer quorum has released the lock"});
-    cast(Step::kPrevote, free || released ? proposal.id : BlockId());
+    cast(Step::kPrevote, (free || released) && is_valid(proposal) ? proposal.id : BlockId());
     return true;
   }
   return false;
@@ -82,6 +85,7 @@ bool Core::lock_on_polka() {
     if (step_ == Step::kPrevote) {
       locked_ = valid_;
       cast(Step::kPrecommit, proposal.id);
+      out_.events.push_back({"locked", ""});
     }
     return true;
   }
@@ -128,13 +132,18 @@ bool Core::time_out() {
     cast(step_ == Step::kPropose ? Step::kPrevote : Step::kPrecommit, {});
     return true;
   }
-  // The paper always waits. After a quorum of nil, this round can decide nothing.
-  if (!round_until_ || (now_ < *round_until_ && !quorums_.reached(log, Step::kPrecommit, ""))) return false;
+  // It waits after a quorum of nil too, so that the next proposer learns of this round's valid block.
+  if (!round_until_ || now_ < *round_until_) return false;
   start_round(round_ + 1);
   return true;
 }
 
 void Core::cast(Step step, BlockId block) {
+  ORDEAL_CHECK(step > step_);
+  ORDEAL_CHECK(locked_.round <= valid_.round && valid_.round <= round_);
+  ORDEAL_CHECK(step == Step::kPrevote || block.empty() ||
+               (locked_.round == round_ && locked_.block == block));
+  if (step == Step::kPrevote) out_.events.push_back({"prevoted", ""});
   step_ = step;
   step_until_.reset();
   note_progress();
@@ -146,6 +155,8 @@ void Core::cast(Step step, BlockId block) {
 }
 
 void Core::decide(const Decision& decision) {
+  ORDEAL_CHECK(decision.height == height());
+  out_.events.push_back({"decided", ""});
   acts_.decisions.emplace_back(decision.height, config_.signer->hash(decision.block));
   Batch batch;
   hand_to_host(ledger_.append(decision, batch));

@@ -8,10 +8,10 @@ protocol: tendermint
 nodes: 4
 time_limit: 20s
 workload: {name: register, keys: 2, concurrency_per_key: 6, mix: {read: 1, write: 1}}
-load: {concurrency: 8, rate: 20}
+load: {concurrency: 8, rate: 8}
 client: {operation_timeout: 500ms}
 faults:
   events:
-    - {at: 1s, every: 3s, for: 200ms, fault: power, target: all}
+    - {at: 1s, every: 1500ms, for: 200ms, fault: power, target: all}
 expect: {operations: 10, faults: 3}
 plants: [B3]

@@ -96,7 +96,7 @@ TEST(MultiPaxosPlants, P3TakesALateAccept) {
 }
 
 TEST(MultiPaxosPlants, P4AcceptsWithoutPromising) {
-  expect_caught("P4", "agreement", {.nodes = 5}, [](Cluster& cluster) {
+  expect_caught("P4", "monotonicity", {.nodes = 5}, [](Cluster& cluster) {
     cluster.elect(1);
     cluster.propose(1, "apple");
     cluster.drop_if([](const InFlight& m) { return is_kind(m, "accept") && !is_between(m, 1, 3); });

@@ -1,0 +1,3 @@
+ordeal_test(quorum_test
+  SOURCES quorum_test.cc
+  DEPS ordeal::quorum ordeal::kv ordeal::node_testing)

@@ -1,0 +1,3 @@
+ordeal_test(sharded_test
+  SOURCES sharded_test.cc
+  DEPS ordeal::sharded ordeal::kv ordeal::node_testing)

@@ -1,0 +1,3 @@
+ordeal_test(tendermint_test
+  SOURCES tendermint_test.cc
+  DEPS ordeal::tendermint ordeal::kv ordeal::node_testing)

@@ -1,0 +1,121 @@
+#include "node/tendermint/tendermint.h"
+
+#include "node/tendermint/message.h"
+#include "tests/node/testing/lone_core.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace ordeal::tendermint {
+namespace {
+
+using node_testing::LoneCore;
+using ::testing::IsEmpty;
+using ::testing::SizeIs;
+
+constexpr Duration kRoundTimeout = milliseconds(200);
+
+/// The core is n1 of four. At height 1, n2 proposes in round 0, and n3 in round 1.
+class Tendermint : public ::testing::Test {
+ protected:
+  template <class Body>
+  static std::vector<Body> to_n2(const Output& out) {
+    std::vector<Body> bodies;
+    for (const Send& send : out.sends) {
+      const Message message = *decode_message(send.payload);
+      if (send.to == NodeId(2) && std::holds_alternative<Body>(message))
+        bodies.push_back(std::get<Body>(message));
+    }
+    return bodies;
+  }
+  static Vote own_vote(const Output& out) { return to_n2<Votes>(out).at(0).votes.at(0); }
+
+  static Proposal proposal(std::int64_t round, const Block& block, Round valid_round = kNoRound) {
+    const auto signer = make_keyed_hash_signer(NodeId(static_cast<std::uint32_t>(1 + (round + 1) % 4)));
+    Proposal made{Height(1), Round(round), valid_round, encode_block(block)};
+    made.id = signer->hash(made.block);
+    made.signature = signer->sign(signed_text(made));
+    return made;
+  }
+  Output hear_votes(Step step, std::int64_t round, const BlockId& block,
+                    const std::vector<std::uint32_t>& voters) {
+    Votes message;
+    for (const std::uint32_t voter : voters) {
+      Vote vote{step, Height(1), Round(round), block, NodeId(voter)};
+      vote.signature = make_keyed_hash_signer(vote.voter)->sign(signed_text(vote));
+      message.votes.push_back(vote);
+    }
+    return node.hear(2, encode(message));
+  }
+  Holdings holdings(std::uint64_t probe = 1) {
+    return to_n2<Holdings>(node.hear(2, encode(Probe{probe, Height(1), Round()}))).at(0);
+  }
+
+  LoneCore node{[](const StoreView& store, Rng& rng) {
+    return make_tendermint({NodeId(1),
+                            {NodeId(1), NodeId(2), NodeId(3), NodeId(4)},
+                            make_keyed_hash_signer(NodeId(1)),
+                            kRoundTimeout},
+                           store, LogIndex(), Now{MonotonicTime() + seconds(1), {}}, rng);
+  }};
+};
+
+TEST_F(Tendermint, ALockSurvivesARestartUntilANewerQuorumReleasesIt) {
+  const Proposal first = proposal(0, {1, {}});
+  node.hear(2, encode(first));
+  EXPECT_EQ(own_vote(hear_votes(Step::kPrevote, 0, first.id, {2, 3})).step, Step::kPrecommit);
+  node.restart();
+  const Proposal second = proposal(1, {2, {}});
+  hear_votes(Step::kPrevote, 1, second.id, {2, 3});
+  hear_votes(Step::kPrevote, 4, "", {2, 3});
+  EXPECT_EQ(own_vote(node.hear(2, encode(proposal(4, {2, {}})))).block, "");
+  hear_votes(Step::kPrevote, 1, second.id, {4});
+  hear_votes(Step::kPrevote, 5, "", {2, 3});
+  EXPECT_EQ(own_vote(node.hear(3, encode(proposal(5, {2, {}}, Round(1))))).block, second.id);
+}
+
+TEST_F(Tendermint, ItWaitsAfterAQuorumOfNilPrecommits) {
+  node.hear(2, encode(proposal(0, {1, {}})));
+  node.hear(3, encode(proposal(1, {2, {}})));
+  EXPECT_THAT(to_n2<Votes>(hear_votes(Step::kPrecommit, 0, "", {2, 3, 4})), IsEmpty());
+  EXPECT_EQ(own_vote(node.pass(kRoundTimeout)).round, Round(1));
+}
+
+TEST_F(Tendermint, ItPrevotesNilForABlockWithARequestOfNoMember) {
+  EXPECT_EQ(own_vote(node.hear(2, encode(proposal(0, {1, {{{NodeId(9), 1, 1, 1}, "a"}}})))).block, "");
+}
+
+TEST_F(Tendermint, AClientGetsNoReplyToAnotherCommandWithItsStamp) {
+  Request forged = to_n2<Requests>(node.ask("mine")).at(0).requests.at(0);
+  forged.command = "forged";
+  const Proposal lie = proposal(0, {1, {forged}});
+  node.hear(2, encode(lie));
+  const Output decided = hear_votes(Step::kPrecommit, 0, lie.id, {2, 3, 4});
+  EXPECT_FALSE(decided.committed.at(0).origin);
+  EXPECT_EQ(decided.refusals.at(0).code, RefusalCode::kAborted);
+}
+
+TEST_F(Tendermint, ALiarCannotFillItWithVotesForLaterRounds) {
+  for (std::int64_t round = 10; round < 100; ++round) hear_votes(Step::kPrevote, round, "", {4});
+  hear_votes(Step::kPrevote, 50, "", {4});
+  EXPECT_THAT(holdings().fingerprints, SizeIs(1));
+  hear_votes(Step::kPrevote, 99, "", {3});
+  EXPECT_EQ(to_n2<Probe>(node.pass(kRoundTimeout)).at(0).round, Round(99));
+}
+
+TEST_F(Tendermint, ItResendsOnlyWhatAPeerLacksAndNotWhileThatIsOnItsWay) {
+  node.hear(2, encode(proposal(0, {1, {}})));
+  const Output stalled = node.pass(kRoundTimeout);
+  EXPECT_THAT(to_n2<Proposal>(stalled), IsEmpty());
+  const std::uint64_t first = to_n2<Probe>(stalled).at(0).number;
+  const std::uint64_t second = to_n2<Probe>(node.pass(kRoundTimeout)).at(0).number;
+  const Output resent = node.hear(2, encode(Holdings{first, Height(1), {}}));
+  EXPECT_THAT(to_n2<Proposal>(resent), SizeIs(1));
+  EXPECT_THAT(to_n2<Votes>(resent), SizeIs(1));
+  EXPECT_THAT(node.hear(2, encode(Holdings{second, Height(1), {}})).sends, IsEmpty());
+  const std::uint64_t third = to_n2<Probe>(node.pass(kRoundTimeout * 2)).at(0).number;
+  EXPECT_THAT(node.hear(2, encode(holdings(third))).sends, IsEmpty());
+}
+
+}  // namespace
+}  // namespace ordeal::tendermint
