@@ -34,10 +34,11 @@ std::string json_text(std::string_view text, std::size_t bytes_max) {
 void Recording::sent(Duration at, std::uint64_t id, std::string_view from, std::string_view to,
                      const Message& message) {
   open(at, "sent", fmt::format("m{}", id),
-       fmt::format(R"("from":{},"to":{},"label":{},"text":{}{}{}{})", json_text(from), json_text(to),
+       fmt::format(R"("from":{},"to":{},"label":{},"text":{}{}{}{}{})", json_text(from), json_text(to),
                    json_text(message.label), json_text(message.text, kMessageTextMax),
                    message.is_json ? R"(,"json":true)" : "", message.heartbeat ? R"(,"heartbeat":true)" : "",
-                   message.marked ? R"(,"marked":true)" : ""));
+                   message.marked ? R"(,"marked":true)" : "",
+                   message.contradicts.empty() ? "" : R"(,"contradicts":)" + json_text(message.contradicts)));
 }
 
 void Recording::arrived(Duration at, std::uint64_t id) {

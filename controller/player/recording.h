@@ -28,7 +28,8 @@ struct Message {
   std::string_view text;
   bool is_json = false;  ///< the page then makes the label of the text, if it can
   bool heartbeat = false;
-  bool marked = false;  ///< its end is a key moment
+  bool marked = false;                ///< its end is a key moment
+  std::string_view contradicts = {};  ///< the label of an earlier message that its signer has sent too
 };
 
 /// A line of Maelstrom's protocol, which must outlive the result.

@@ -46,6 +46,7 @@ class Camera final : public sim::Spectator {
          Recording& recording)
       : protocol_(*find_protocol(plan.protocol)),
         vocabulary_(find_kv_vocabulary(plan.workload.name)),
+        has_twins_(plan.node_flags.contains("twins")),
         history_(history),
         end_(end),
         cues_(cues),
@@ -62,10 +63,14 @@ class Camera final : public sim::Spectator {
     const MessageWords words =
         protocol_.read_message(payload).value_or(MessageWords{"malformed", "malformed", ""});
     const std::string term = words.term ? fmt::format(" (term {})", *words.term) : "";
+    const std::string_view first = has_twins_ && !words.slot.empty()
+                                       ? first_labels_.try_emplace(words.slot, words.label).first->second
+                                       : words.label;
     recording_.sent(Duration(at.ns()), message, node_name(link.from), node_name(link.to),
                     {.label = words.label,
                      .text = fmt::format("{}{}: {}", words.kind, term, words.text),
-                     .heartbeat = words.subject == MessageWords::Subject::kSignOfLife});
+                     .heartbeat = words.subject == MessageWords::Subject::kSignOfLife,
+                     .contradicts = first == words.label ? "" : first});
   }
   void arrived(MonotonicTime at, Cut /*link*/, std::uint64_t message) override {
     recording_.arrived(Duration(at.ns()), message);
@@ -162,6 +167,7 @@ class Camera final : public sim::Spectator {
 
   const ProtocolRow& protocol_;
   const KvVocabulary& vocabulary_;
+  const bool has_twins_;
   const History& history_;
   const Duration end_;
   Cues& cues_;
@@ -169,8 +175,9 @@ class Camera final : public sim::Spectator {
   std::vector<bool> stale_;                   ///< by node: it may differ from its last view
   std::vector<std::pair<bool, bool>> lives_;  ///< by node: running, paused
   std::vector<Cut> cuts_;
-  std::map<Bytes, Duration> keys_;  ///< whose values are shown, and when each was last used
-  bool pinned_ = false;             ///< they are those of the violation
+  std::map<Bytes, Duration> keys_;                   ///< whose values are shown, and when each was last used
+  bool pinned_ = false;                              ///< they are those of the violation
+  std::map<std::string, std::string> first_labels_;  ///< by MessageWords::slot
   std::string_view legend_;
   std::size_t lines_ = 0;  ///< of the history so far
   bool diverged_ = false;

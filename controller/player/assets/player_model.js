@@ -128,6 +128,8 @@ class Run {
   /** Finds the steps that the jumps go to, and those that only heartbeats fill. */
   classify() {
     let electing = false;
+    /** @type {Set<string>} */
+    const told = new Set();
     this.steps.forEach((step, number) => {
       /** @param {(event: RunEvent) => unknown} test */
       const has = (test) => step.events.some(test);
@@ -140,7 +142,9 @@ class Run {
       step.leader = roles.some((role) => Run.leads(role) !== Run.leads(role.before)) || has((event) => event.claim);
       step.violation = has((event) => event.what === "violation");
       const marked = has((event) => event.what !== "sent" && (event.of || event).marked);
-      step.moment = step.fault || step.leader || step.violation || standing || marked;
+      const lies = step.events.filter((event) => event.contradicts && !told.has(event.label));
+      for (const lie of lies) told.add(lie.label);
+      step.moment = step.fault || step.leader || step.violation || standing || marked || lies.length > 0;
       step.heartbeat =
         number > 0 && !step.moment && !has((event) => event.what !== "timers" && !(event.of || event).heartbeat);
     });

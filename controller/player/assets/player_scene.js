@@ -30,6 +30,15 @@ function lookOf(state, node) {
   return /leader|proposer/.test(roles) ? "leader" : /candidate/.test(roles) ? "candidate" : "plain";
 }
 
+/** Which copies of a twin talk with this node, counted from 1. */
+/** @param {State} state @param {string} twin @param {string} node */
+function copiesHeard(state, twin, node) {
+  if (state.roles(twin).length < 2) return [];
+  return state
+    .value("facts", twin, [])
+    .flatMap((facts, copy) => ((new Map(facts).get("talks with") || "").split(" ").includes(node) ? [copy + 1] : []));
+}
+
 class Ring {
   /** @param {Run} run */
   constructor(run) {
@@ -93,6 +102,18 @@ class Ring {
     );
   }
 
+  /** On each link of a twin, the copies that talk over it. */
+  /** @param {State} state */
+  twinMarks(state) {
+    return this.run.nodes.flatMap((twin) =>
+      this.run.nodes.flatMap((node) => {
+        const copies = copiesHeard(state, twin, node).join("+");
+        const { x, y } = this.point(twin, node, 0.18, 0);
+        return copies ? [shape("text", { x, y: y + 4, class: "label", "data-twin": `${twin}>${node}` }, copies)] : [];
+      }),
+    );
+  }
+
   /** @param {State} state @param {string} name */
   node(state, name) {
     const { x, y } = /** @type {Place} */ (this.places.get(name));
@@ -115,7 +136,8 @@ class Ring {
     const share = end ? Math.min((time - message.time) / Math.max(end.time - message.time, 1), 1) : 0.3;
     const reach = end && end.what === "arrived" && !state.isCut(message.from, message.to) ? 0.84 : 0.4;
     const point = this.point(message.from, message.to, 0.08 + share * reach);
-    const dot = this.sign(point, message.heartbeat ? "dot heartbeat" : "dot", "M9 0 2-5A5.4 5.4 0 1 0 2 5Z");
+    const look = message.contradicts ? "dot wrong" : message.heartbeat ? "dot heartbeat" : "dot";
+    const dot = this.sign(point, look, "M9 0 2-5A5.4 5.4 0 1 0 2 5Z");
     dot.dataset.message = message.opens;
     dot.append(shape("title", {}, clip(message.label, 200)));
     return dot;
@@ -145,7 +167,8 @@ class Ring {
       if (!way) return [];
       const [from, to, text, share] = way();
       if (!from || !to) return [];
-      const look = event.what === "lost" || (step.violation && event.of) ? "arrow wrong" : "arrow";
+      const isWrong = event.what === "lost" || source.contradicts || (step.violation && event.of);
+      const look = isWrong ? "arrow wrong" : "arrow";
       const client = [from, to].find((name) => !this.places.has(name));
       const corner = /** @type {Place} */ (client && this.place(client, client === from ? to : from));
       const at = client ? { x: Math.sign(corner.x) * 120, y: corner.y + 2 } : this.point(from, to, 0.5, 14);
@@ -171,6 +194,7 @@ class Ring {
     const dotsMax = 300;
     return [
       ...this.links(state),
+      ...this.twinMarks(state),
       ...this.names.map((name) => this.node(state, name)),
       ...flights.slice(-dotsMax).map((message) => this.dot(state, message, time)),
       ...this.arrows(state.step),
@@ -186,6 +210,10 @@ function troublesOf(run, state, node) {
   const clock = state.value("clock", node, 0);
   return [
     unreached.length > 0 && (alone ? "cut off from all nodes" : clip(`cannot reach ${unreached.join(" ")}`, 40)),
+    ...others.map((twin) => {
+      const copies = copiesHeard(state, twin, node);
+      return copies.length > 0 && `hears twin ${copies.join(" and ")} of ${twin}`;
+    }),
     clock !== 0 && `wall clock ${lengthText(Math.abs(clock))} ${clock < 0 ? "behind" : "ahead"}`,
   ].filter(Boolean);
 }

@@ -164,9 +164,11 @@ function narrate(run, step, state) {
   }
   /** @param {RunEvent} event */
   const rank = (event) => (Run.isFault(event) ? 0 : event.what === "role" || event.claim ? 1 : 2);
-  const sentences = [...step.events]
+  const told = [...step.events]
     .sort((a, b) => rank(a) - rank(b))
-    .map((event) => sentenceOf[event.what] && /** @type {Sentence<RunEvent>} */ (sentenceOf[event.what])(event, state))
+    .map((event) => sentenceOf[event.what] && /** @type {Sentence<RunEvent>} */ (sentenceOf[event.what])(event, state));
+  const lie = step.events.find((event) => event.contradicts);
+  const sentences = [lie && `${lie.from} sends ${lie.label}, which conflicts with ${lie.contradicts}`, ...told]
     .concat(expirySentences(step), messageSentences(step), changeSentences(step), state ? contextOf(run, state) : [])
     .filter(Boolean);
   const otherwise = step.violation

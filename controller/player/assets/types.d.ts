@@ -73,6 +73,8 @@ interface RunEvent {
   label: string;
   json?: boolean;
   heartbeat?: boolean;
+  /** The label of an earlier message that the same signer cannot have sent honestly as well. */
+  contradicts?: string;
 
   // Of "invoked".
   client: string;

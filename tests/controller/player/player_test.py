@@ -258,6 +258,28 @@ class Simulated(Case):
                 texts = (press("ArrowLeft") and browser.text("#nodes") for _ in range(300))
                 self.assertTrue(any(re.search(pattern, text) for text in texts), browser.text("#nodes"))
 
+    def test_twins_show_their_sides_and_their_conflicts(self):
+        (folder / "plan.yaml").write_text(
+            "version: 1\nprotocol: tendermint\nnodes: 4\ntime_limit: 2s\nload: {rate: 30}\n"
+            "node: {twins: n4, twin-sides: 'n1,n2|n3'}\n")
+        Run("sim --plan plan.yaml", 0, 2).open()
+        stories = (press("k")["story"] for _ in range(20))
+        self.assertTrue(any(re.search(r"n4 sends proposal (\S+) .*conflicts with proposal \1", story)
+                            for story in stories))
+        self.assertEqual([browser.text(f"[data-twin='n4>{node}']") for node in ("n1", "n3")], ["1", "2"])
+        self.assertIn("hears twin 2 of n4", browser.text("[data-node=n3]"))
+
+    def test_five_nodes_fit_a_small_laptop(self):
+        size = {"deviceScaleFactor": 1, "mobile": False}
+        browser.call("Emulation.setDeviceMetricsOverride", width=1366, height=768, **size)
+        self.addCleanup(browser.call, "Emulation.setDeviceMetricsOverride", width=1440, height=900, **size)
+        for plan in "plants/R9", "plants/B1":
+            Run(f"sim --plan {plan} --stop-at-violation", 0, 1).open()
+            browser.click("#scrub", 0.75)
+            bottom = browser.evaluate(
+                "document.querySelector('[data-node=n5]').getBoundingClientRect().bottom")
+            self.assertLessEqual(bottom, 768, plan)
+
     def test_window_of_a_long_run(self):
         (folder / "plan.yaml").write_text(
             "version: 1\nname: long\nnodes: 5\ntime_limit: 20s\nload: {rate: 300}\nfaults:\n  events:\n"
