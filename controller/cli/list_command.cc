@@ -98,6 +98,12 @@ std::string node_events() {
                         is_held_call(kind.kind) ? "on real nodes"
                         : kind.on_real_nodes    ? "everywhere"
                                                 : "in the simulator");
+  std::map<std::string_view, std::vector<std::string_view>> protocols_of;
+  for (const ProtocolRow* protocol : protocol_rows()) {
+    for (const CoveragePoint& point : protocol->coverage) protocols_of[point.event].push_back(protocol->name);
+  }
+  for (const auto& [event, protocols] : protocols_of)
+    text += fmt::format("{:<20} in the simulator, with {}\n", event, fmt::join(protocols, " or "));
   return text;
 }
 

@@ -42,25 +42,37 @@ campaign::HuntResult search_and_show(const SimCommandOptions& options, const Pla
 
 /// A hunt none of whose seeds could have shown anything proves nothing, nor does one that was cut short. A
 /// plan says itself what it expects.
-int exit_of_good(const SimCommandOptions& options, const campaign::HuntResult& hunt) {
+int exit_of_good(const SimCommandOptions& options, const campaign::HuntResult& hunt, SimEnding& ending) {
   // One seed is judged as it is without --seeds.
   const bool given = !options.plan.plan_file.empty() || hunt.tally.seeds() == 1;
   if (given && hunt.tally.vacuous() > 0)
     fmt::print("{} of {} seeds are vacuous, such as {}\n", hunt.tally.vacuous(), hunt.tally.seeds(),
                hunt.tally.first_vacuous());
-  const bool shown = given ? hunt.tally.vacuous() < hunt.tally.seeds() : hunt.tally.counted() > 0;
-  if (!shown && !given)
+  const bool is_long = options.plan.time_limit.has_value();
+  const bool shown = given ? hunt.tally.vacuous() < hunt.tally.seeds()
+                           : (is_long ? hunt.tally.counted() : hunt.tally.troubled()) > 0;
+  if (!shown && !given && is_long)
     fmt::print(
         "inconclusive: no seed reached 60 s, 500 successful operations and 3 faults. Use more seeds or a "
         "longer --time-limit\n");
-  return shown && hunt.tally.unknown() == 0 && !campaign::interrupted() ? kExitValid : kExitUnknown;
+  if (!shown && !given && !is_long)
+    fmt::print("inconclusive: no seed reached {} successful operations and {} faults. Use more seeds\n",
+               sim::kTroubledOperations, sim::kTroubledFaults);
+  // Some random plans leave the cluster no time to serve. Nobody asked for those.
+  const std::uint64_t excused = given ? 0 : hunt.tally.starved();
+  if (excused > 0)
+    fmt::print("{} of the unknown seeds do not count, because their faults let too few operations succeed\n",
+               excused);
+  if (hunt.tally.unknown() > excused || campaign::interrupted()) return kExitUnknown;
+  if (!shown) ending.verdict = "vacuous";
+  return shown ? kExitValid : kExitUnknown;
 }
 
 int conclude(const SimCommandOptions& options, const Plan& given, const campaign::HuntResult& hunt,
              SimEnding& ending) {
   if (!hunt.first_bad) {
     nothing_to_shrink(options);
-    return exit_of_good(options, hunt);
+    return exit_of_good(options, hunt, ending);
   }
   const std::uint64_t seed = *hunt.first_bad;
   const Plan plan = plan_of_seed(options, given, seed);
@@ -157,7 +169,8 @@ int conclude_search(const SimCommandOptions& options, const Plan& given, campaig
   CommandResult result = result_of_hunt(seeds, hunt);
   result.exit_code =
       worst_exit(conclude(options, given, hunt, ending), cut_short ? kExitUnknown : kExitValid);
-  result.verdict = ending.verdict = report::verdict_of_exit(result.exit_code);
+  if (ending.verdict.empty() || cut_short) ending.verdict = report::verdict_of_exit(result.exit_code);
+  result.verdict = ending.verdict;
   result.report = ending.report;
   ending.unchecked = unchecked_of_hunt(hunt);
   print_sim_ending(ending);

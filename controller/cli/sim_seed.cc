@@ -13,8 +13,8 @@
 #include "controller/report/encode.h"
 #include "controller/results/verdict_text.h"
 #include "controller/shards/shards.h"
+#include "controller/sim/search/explore.h"
 #include "controller/sim/search/shrink.h"
-#include "controller/sim/search/swarm.h"
 #include "controller/store/store.h"
 #include "os/clocks.h"
 
@@ -131,15 +131,10 @@ int sim_failed(const Error& error) {
 
 Plan plan_of_seed(const SimCommandOptions& options, const Plan& given, std::uint64_t seed) {
   if (!options.plan.plan_file.empty()) return given;
-  sim::SwarmOptions swarm;
-  swarm.protocol = given.protocol;
-  swarm.plants = given.plants;
-  swarm.workload = given.workload.name;
-  if (options.plan.time_limit) swarm.time_limit = given.time_limit;
-  Plan plan = sim::draw_plan(swarm, seed);
-  plan.stop_at_violation = given.stop_at_violation;
-  plan.lock.fencing = given.lock.fencing;
-  return plan;
+  sim::RandomPlanOptions random{.given = given, .judged_by = sim::judged_by(options.for_real_nodes)};
+  random.keeps_workload = options.plan.workload.has_value();
+  random.keeps_time_limit = options.plan.time_limit.has_value();
+  return sim::random_plan(random, seed);
 }
 
 Result<campaign::RunResult> simulate_seed(const SimCommandOptions& options, const Plan& plan,

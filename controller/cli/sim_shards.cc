@@ -24,17 +24,21 @@ shards::ShardRecord sim_shard_record(const SimCommandOptions& options, const Pla
                                      campaign::SeedRange seeds) {
   const auto flag = [](bool on) { return on ? "yes" : "no"; };
   const bool random_plans = options.plan.plan_file.empty();
-  return {.command = "sim",
-          .shard = *options.shard,
-          .work = {{"the plan", shards::work_digest(print_plan(given))},
-                   {"--plan", flag(!random_plans)},
-                   {"--time-limit", flag(random_plans && options.plan.time_limit)},
-                   {"--seeds", fmt::format("{}..{}", seeds.first, seeds.last)},
-                   {"--budget", fmt::format("{}", options.budget_seconds.value_or(0))},
-                   {"--keep-going", flag(options.keep_going)},
-                   {"--for-real-nodes", flag(options.for_real_nodes)}},
-          .details = {{"plan", print_plan(given)},
-                      {"argv", JsonFields::value_of(shards::unsharded_words(options.argv))}}};
+  shards::ShardRecord record{
+      .command = "sim",
+      .shard = *options.shard,
+      .work = {{"the plan", shards::work_digest(print_plan(given))},
+               {"--plan", flag(!random_plans)},
+               {"--time-limit", flag(random_plans && options.plan.time_limit)},
+               {"--seeds", fmt::format("{}..{}", seeds.first, seeds.last)},
+               {"--budget", fmt::format("{}", options.budget_seconds.value_or(0))},
+               {"--keep-going", flag(options.keep_going)},
+               {"--for-real-nodes", flag(options.for_real_nodes)}},
+      .details = {{"plan", print_plan(given)},
+                  {"argv", JsonFields::value_of(shards::unsharded_words(options.argv))}}};
+  // Older shards lack this, and ran the workload of their plan.
+  if (random_plans && !options.plan.workload) record.work["--workload"] = "none";
+  return record;
 }
 
 /// The inverse, as far as plan_of_seed and the conclusion of a search look at it.
@@ -43,6 +47,7 @@ SimCommandOptions merged_sim_options(const shards::ShardRecord& record, const Me
   SimCommandOptions options;
   if (work["--plan"] == "yes") options.plan.plan_file = "the shards' plan";
   if (work["--time-limit"] == "yes") options.plan.time_limit = "that of the shards' plan";
+  if (work["--workload"] != "none") options.plan.workload = "that of the shards' plan";
   options.seeds = work["--seeds"];
   options.keep_going = work["--keep-going"] == "yes";
   options.for_real_nodes = work["--for-real-nodes"] == "yes";

@@ -68,6 +68,9 @@ struct SimPlan {
   friend bool operator==(const SimPlan&, const SimPlan&) = default;
 };
 
+/// Of a scheduled fault.
+inline constexpr Duration kFaultLengthMin = milliseconds(1);
+
 /// The member of a plan's `system` that says its level. No option can be called so.
 inline constexpr const char* kSystemPromise = "promises";
 

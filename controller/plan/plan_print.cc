@@ -40,6 +40,7 @@ std::string fault_and_target(const FaultRequest& request) {
   std::vector<std::string> hosts(keys.names.size());
   std::ranges::transform(keys.names, hosts.begin(), quoted_yaml);
   if (!hosts.empty()) text += ", names: " + list(hosts);
+  if (!keys.kinds.empty()) text += ", messages: " + list(keys.kinds);
   if (keys.silent) text += ", silent: true";
   if (keys.reply) text += ", reply: true";
   return text;
@@ -60,7 +61,7 @@ std::string event_line(const FaultEvent& event) {
       fmt::format("    - {{{}at: {}", event.round > 0 ? fmt::format("round: {}, ", event.round) : "",
                   print_duration(event.at));
   if (event.trigger) {
-    line += fmt::format(", when: {}", traits(event.trigger->kind).name);
+    line += fmt::format(", when: {}", event.trigger->name());
     const FilePoint& point = event.trigger->point;
     if (!point.call.empty()) line += ", call: " + point.call;
     if (!point.file.empty()) line += ", file: " + quoted_yaml(point.file);

@@ -36,7 +36,7 @@ constexpr Duration kTimeLimitMax = seconds(24 * 3600);
 constexpr Duration kClientTimeoutMin = milliseconds(10);
 constexpr Duration kClientTimeoutMax = seconds(600);
 constexpr Duration kRecoveryMin = milliseconds(100);
-constexpr Duration kFaultLengthMin = milliseconds(100);
+constexpr Duration kRandomFaultLengthMin = milliseconds(100);
 constexpr std::size_t kNameSizeMax = 64;
 constexpr std::size_t kEventsMax = 1000;
 constexpr std::size_t kStandingMax = 100;
@@ -199,8 +199,8 @@ Problem check_random(const RandomFaults& random, const Plan& plan) {
         return check_span("faults.random.gap", random.gap_min, random.gap_max, Duration(), plan.time_limit);
       },
       [&] {
-        return check_span("faults.random.duration", random.duration_min, random.duration_max, kFaultLengthMin,
-                          plan.time_limit);
+        return check_span("faults.random.duration", random.duration_min, random.duration_max,
+                          kRandomFaultLengthMin, plan.time_limit);
       },
   });
 }
@@ -396,6 +396,10 @@ std::optional<PlanProblem> find_problem_of_place(const Plan& plan, const WhyNot&
     return targets_clients(request.target) ? std::nullopt : why_not(request.fault, request.shape);
   };
   for (const ListedFault& listed : listed_faults(plan)) {
+    if (!listed.request.messages.kinds.empty())
+      return PlanProblem{
+          listed.path + ".messages",
+          "needs the simulator, which alone tells the kinds of messages apart. Use `ordeal sim`"};
     if (const auto why = obstacle(listed.request))
       return PlanProblem{listed.path + ".fault",
                          fmt::format("is {}, which cannot be done here: {}", listed.request.fault, *why)};
@@ -406,7 +410,7 @@ std::optional<PlanProblem> find_problem_of_place(const Plan& plan, const WhyNot&
     if (!event.trigger || traits(event.trigger->kind).on_real_nodes) continue;
     return PlanProblem{path + ".when",
                        fmt::format("is {}, an event that only the simulator can observe. Use `ordeal sim`",
-                                   traits(event.trigger->kind).name)};
+                                   event.trigger->name())};
   }
   if (!plan.random_faults) return std::nullopt;
   for (const std::string& kind : plan.random_faults->kinds) {

@@ -160,10 +160,16 @@ void read_random(const YamlNode& node, const std::string& path, RandomFaults& ra
        boolean_field("dependencies", random.follows_dependencies)});
 }
 
-void read_when(const YamlNode& node, const std::string& path, NodeEventKind& into) {
+void read_when(const YamlNode& node, const std::string& path, FaultTrigger& into) {
+  for (const ProtocolRow* protocol : protocol_rows()) {
+    if (!node.is_scalar() || !names_event(*protocol, node.text)) continue;
+    into.kind = NodeEventKind::kOwn;
+    into.own_name = node.text;
+    return;
+  }
   std::vector<std::string_view> names;
   for (const NodeEventTraits& kind : node_event_kinds()) names.push_back(kind.name);
-  into = node_event_kinds()[read_choice(node, path, names)].kind;
+  into.kind = node_event_kinds()[read_choice(node, path, names)].kind;
 }
 
 /// An empty text, as from an unset variable in a template, must not cut the nodes off from each other
@@ -187,6 +193,12 @@ std::vector<std::string> read_host_names(const YamlNode& node, const std::string
   return names;
 }
 
+std::vector<std::string> read_message_kinds(const YamlNode& node, const std::string& path) {
+  std::vector<std::string> kinds = node.is_scalar() ? std::vector{node.text} : read_texts(node, path);
+  if (kinds.empty()) fail(node, fmt::format("{} is empty. Name kinds of messages, or remove it", path));
+  return kinds;
+}
+
 std::vector<Field> request_fields(FaultRequest& request) {
   std::vector<Field> fields = {text_field("fault", request.fault),
                                text_field("shape", request.shape),
@@ -199,6 +211,7 @@ std::vector<Field> request_fields(FaultRequest& request) {
                                text_field("method", request.messages.method),
                                text_field("path", request.messages.path),
                                value_field("names", request.messages.names, read_host_names),
+                               value_field("messages", request.messages.kinds, read_message_kinds),
                                boolean_field("silent", request.messages.silent),
                                boolean_field("reply", request.messages.reply)};
   for (const Figure& figure : all_figures()) fields.push_back(figure_field(figure, request.figures));
@@ -209,7 +222,7 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
   FaultEvent event;
   FaultTrigger trigger;
   std::vector<Field> fields = {duration_field("at", event.at),
-                               part_field("when", trigger.kind, read_when),
+                               part_field("when", trigger, read_when),
                                value_field("node", trigger.node, read_target),
                                integer_field("count", trigger.count),
                                duration_field("after", trigger.after),

@@ -40,16 +40,29 @@ bool only_answers_are_wrong(const Plan& plan, const std::vector<Finding>& findin
   return invalid;
 }
 
+bool has_clock_fault(const Plan& plan) {
+  const auto is_clock = [](const std::string& fault) {
+    return fault_traits(fault).kind == FaultKind::kClock;
+  };
+  return (plan.random_faults && std::ranges::any_of(plan.random_faults->kinds, is_clock)) ||
+         std::ranges::any_of(listed_faults(plan),
+                             [&](const ListedFault& each) { return is_clock(each.request.fault); });
+}
+
 std::optional<std::string> why_wrong_answers_are_allowed(const Plan& plan,
                                                          const std::vector<Finding>& findings) {
   if (plan.client.policy.retries() && !plan.client.policy.sessions)
     return "with client.sessions set to false, a repeated write can take effect twice";
   const ProtocolRow* protocol = find_protocol(plan.protocol);
   if (protocol == nullptr) return std::nullopt;
+  const CoreConfig cluster = cluster_config(plan.nodes, plan.node_flags);
+  if (const auto bound = protocol->endurance(cluster).clock_offset_max; bound && has_clock_fault(plan))
+    return fmt::format("the plan has a clock fault, and {} needs clocks that differ by at most {}",
+                       protocol->name, to_text(*bound));
   std::optional<std::string> why;
   for (const Finding& finding : findings) {
     if (finding.verdict != Verdict::kInvalid) continue;
-    why = why_settings_waive_promise(*protocol, cluster_config(plan.nodes, plan.node_flags), finding.checker);
+    why = why_settings_waive_promise(*protocol, cluster, finding.checker);
     if (!why) break;
   }
   return why;

@@ -107,11 +107,23 @@ Status check_powers(const ProtocolRow& protocol, const FaultRequest& request) {
       break;
   }
   if (is_of_leaders(request.target) && !protocol.powers.leader) return missing(protocol, kNoLeader);
+  const std::span<const std::string_view> known = protocol.message_kinds;
+  for (const std::string& kind : request.messages.kinds) {
+    if (std::ranges::find(known, kind) != known.end()) continue;
+    if (known.empty()) return missing(protocol, "has no kinds of messages. Remove `messages`");
+    return missing(protocol, fmt::format("has no message '{}'; allowed: {}{}", terminal_text(kind),
+                                         fmt::join(known, ", "),
+                                         did_you_mean(kind, std::vector(known.begin(), known.end()))));
+  }
   return {};
 }
 
+bool names_event(const ProtocolRow& protocol, std::string_view name) {
+  return std::ranges::count(protocol.coverage, name, &CoveragePoint::event) > 0;
+}
+
 Status check_powers(const ProtocolRow& protocol, const FaultTrigger& trigger) {
-  const std::string_view name = traits(trigger.kind).name;
+  const std::string_view name = trigger.name();
   const auto never = [&](std::string_view has_no) {
     return missing(protocol, fmt::format("has no {}, so the event {} never happens", has_no, name));
   };
@@ -139,6 +151,10 @@ Status check_powers(const ProtocolRow& protocol, const FaultTrigger& trigger) {
       break;
     case NodeEventKind::kTransferStarted:
       if (!protocol.powers.transfer) return never("hand-over");
+      break;
+    case NodeEventKind::kOwn:
+      if (!names_event(protocol, name))
+        return missing(protocol, fmt::format("has no event {}. See `ordeal list events`", name));
       break;
     case NodeEventKind::kNodeStarted:
     case NodeEventKind::kBeforeSync:

@@ -21,6 +21,8 @@ namespace ordeal {
 /// kInvalidArgument: what the protocol does not have, and what there is instead.
 [[nodiscard]] Status check_powers(const ProtocolRow& protocol, const FaultRequest& request);
 [[nodiscard]] Status check_powers(const ProtocolRow& protocol, const FaultTrigger& trigger);
+/// Whether it is one of the protocol's own events.
+[[nodiscard]] bool names_event(const ProtocolRow& protocol, std::string_view name);
 
 /// Of the plan's protocol. Of a system that is not ours nobody knows who may answer, so none.
 [[nodiscard]] ProtocolPowers powers_of(const Plan& plan);

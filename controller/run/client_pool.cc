@@ -1,6 +1,7 @@
 #include "controller/run/client_pool.h"
 
 #include "controller/plan/expectations.h"
+#include "controller/plan/protocol_rules.h"
 #include "controller/run/holder_link.h"
 #include "controller/run/parts.h"
 
@@ -170,6 +171,7 @@ std::optional<ClientPool::Ended> ClientPool::feed(Slot slot, Now now, const Clie
   if (!said.outcome) return std::nullopt;
   ORDEAL_CHECK(state.open.has_value());
   ORDEAL_CHECK(said.outcome->type != OpType::kInvoke);
+  if (!powers_of(plan_).versions) said.outcome->version.reset();  // Checkers would order the writes by it.
   return Ended{slot, abandon(slot, output), std::move(*said.outcome)};
 }
 

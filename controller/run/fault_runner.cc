@@ -42,7 +42,7 @@ Value::Map request_value(const DueFault& due) {
   if (!due.request.target.empty()) value.emplace("target", due.request.target);
   if (!due.request.role.empty()) value.emplace("role", due.request.role);
   if (!due.request.to.empty()) value.emplace("to", due.request.to);
-  if (due.trigger) value.emplace("when", std::string(traits(*due.trigger).name));
+  if (due.trigger) value.emplace("when", due.when);
   if (!due.call.is_nil()) value.emplace("file_call", due.call);
   if (due.event != 0) value.emplace("event", static_cast<std::int64_t>(due.event - 1));
   return value;

@@ -119,6 +119,7 @@ void World::put_in_force(const FaultSpec& spec) {
         }
       },
       [&](const PacketFault& fault) {
+        if (!fault.message_kinds.empty()) return void(++message_faults_);
         refresh_links(fault.links);
         if (!fault.clogged) return;
         for (const Cut& link : fault.links) network_.clog(link);
@@ -160,6 +161,10 @@ void World::take_away(const FaultSpec& spec) {
         }
       },
       [&](const PacketFault& fault) {
+        if (!fault.message_kinds.empty()) {
+          --message_faults_;
+          return release_held();
+        }
         refresh_links(fault.links);
         if (!fault.clogged) return;
         for (const Cut& link : fault.links) unclog(link);
@@ -191,6 +196,7 @@ bool World::in_force(const FaultSpec& spec) const {
       },
       [&](const ClockFault& fault) { return all(fault.nodes, [&](NodeId id) { return shows(id, fault); }); },
       [&](const PacketFault& fault) {
+        if (!fault.message_kinds.empty()) return message_faults_ > 0;
         return all(fault.links, [&](const Cut& link) {
           if (fault.clogged) return !network_.open(link);
           return network_.weather(link) != network_.usual_weather();
@@ -216,7 +222,8 @@ void World::refresh_links(const std::vector<Cut>& links) {
     Weather weather = network_.usual_weather();
     for (const auto& [id, spec] : faults_) {
       const auto* fault = std::get_if<PacketFault>(&spec);
-      if (fault != nullptr && std::ranges::count(fault->links, link) > 0) weather = worsened(weather, *fault);
+      if (fault != nullptr && fault->message_kinds.empty() && std::ranges::count(fault->links, link) > 0)
+        weather = worsened(weather, *fault);
     }
     network_.set_weather(link, weather);
   }
@@ -309,6 +316,37 @@ void World::release(Cut link) {
     if (fate.first)
       queue_.push(*fate.first, PeerArrival{link, kept.life, kept.message, std::move(kept.payload)});
     if (!fate.first && !fate.second) tell_lost(link, kept.message, "dropped by the network");
+  }
+}
+
+World::MessageFate World::fate_by_kind(Cut link, std::string_view payload) {
+  if (settings_.is_twin(link.from) && settings_.is_twin(link.to)) payload.remove_prefix(1);
+  const auto happens = [&](double percent) {
+    return percent > 0 && rng_.chance(static_cast<std::uint64_t>(std::lround(percent * 10)), 1000);
+  };
+  std::optional<MessageWords> words;
+  MessageFate fate = MessageFate::kPasses;
+  for (const auto& [id, spec] : faults_) {
+    const auto* fault = std::get_if<PacketFault>(&spec);
+    if (fault == nullptr || fault->message_kinds.empty() || std::ranges::count(fault->links, link) == 0)
+      continue;
+    if (!words) words = settings_.protocol().read_message(payload);
+    if (!words || std::ranges::count(fault->message_kinds, words->kind) == 0) continue;
+    if (happens(fault->loss)) return MessageFate::kLost;
+    if (fault->clogged) fate = MessageFate::kHeld;
+    if (fate == MessageFate::kPasses && happens(fault->duplicates)) fate = MessageFate::kRepeated;
+  }
+  return fate;
+}
+
+/// They also reach a receiver that has restarted since, as from the queue of a sender that reconnects.
+void World::release_held() {
+  for (Kept& held : std::exchange(held_, {})) {
+    if (fate_by_kind(held.link, held.payload) == MessageFate::kPasses) {
+      transmit(held.link, node(held.link.to).life(), held.message, std::move(held.payload));
+    } else {
+      held_.push_back(std::move(held));
+    }
   }
 }
 

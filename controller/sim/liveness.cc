@@ -231,6 +231,17 @@ std::optional<std::string> World::check_liveness() {
   await_backlog(core);
   const std::map<std::uint64_t, NodeId> asked = ask_each(core);
   if (broken_) return std::nullopt;
+  // A change that an earlier leader had begun can still take effect, and a node that is far behind can take
+  // an old membership for the restored one. The healed nodes then need not be a quorum.
+  const auto lacks_voters = [&](const Place& at) {
+    return at.node->running() && at.node->protocol().status().voters.size() < plan_.nodes;
+  };
+  if (settings_.protocol().powers.members && core.size() < plan_.nodes &&
+      std::ranges::any_of(places_, lacks_voters)) {
+    notes_.push_back(
+        fmt::format("{}the last check of liveness, because the members changed again", kNoteSkipped));
+    return std::nullopt;
+  }
   std::size_t answered = 0;
   for (const auto& [call, status] : checks_) {
     if (status == 200) ++answered;

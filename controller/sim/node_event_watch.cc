@@ -6,7 +6,9 @@ namespace ordeal::sim {
 
 NodeEventWatch::NodeEventWatch(const Plan& plan) : seen_(plan.nodes) {
   for (const FaultEvent& event : plan.fault_events) {
-    if (event.trigger) awaited_ |= std::uint32_t{1} << static_cast<unsigned>(event.trigger->kind);
+    if (!event.trigger) continue;
+    awaited_ |= std::uint32_t{1} << static_cast<unsigned>(event.trigger->kind);
+    if (!event.trigger->own_name.empty()) own_names_.insert(event.trigger->own_name);
   }
 }
 
@@ -26,6 +28,8 @@ void NodeEventWatch::stepped(NodeId node, const Protocol& protocol, const Standi
 void NodeEventWatch::happened(NodeId node, const Protocol& protocol, std::string_view core_event) {
   if (awaited_ == 0) return;
   if (const auto kind = find_core_event(core_event)) occurred(node, protocol, *kind);
+  if (own_names_.contains(core_event))
+    untold_.push_back({node, NodeEventKind::kOwn, protocol.status().role, 0, {}, std::string(core_event)});
 }
 
 void NodeEventWatch::occurred(NodeId node, const Protocol& protocol, NodeEventKind kind) {

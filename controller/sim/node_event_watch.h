@@ -9,6 +9,8 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -35,6 +37,7 @@ class NodeEventWatch {
   }
 
   std::uint32_t awaited_ = 0;  ///< a bit for each kind
+  std::set<std::string, std::less<>> own_names_;
   std::vector<std::optional<Standing>> seen_;
   std::deque<NodeEvent> untold_;
 };

@@ -41,6 +41,7 @@ World::World(const Plan& plan, const Settings& settings, std::uint64_t seed, con
   beyond_promise_ = settings.too_many_twins();
   Rng clocks = rng_.split("clocks");
   NodeOutlet& outlet = *this;
+  std::vector<Duration> offsets;
   for (std::uint32_t n = 1; n <= plan.nodes; ++n) {
     const Duration ahead(clocks.between(0, settings.clock_offset_max().ns()));
     Place place;
@@ -48,7 +49,12 @@ World::World(const Plan& plan, const Settings& settings, std::uint64_t seed, con
                                         Rng(seed).split("node", n), outlet);
     place.scheduled = kNever;
     places_.push_back(std::move(place));
+    offsets.push_back(ahead);
   }
+  const Duration spread = std::ranges::max(offsets) - std::ranges::min(offsets);
+  if (const auto bound = settings.endurance().clock_offset_max; bound && spread > *bound)
+    go_beyond(fmt::format("the clocks differ by {}, and {} needs at most {}. Lower sim.clock_offset",
+                          to_text(spread), plan.protocol, to_text(*bound)));
 }
 
 World::~World() = default;
@@ -284,6 +290,13 @@ void World::send(NodeId from, NodeId to, Bytes payload) {
     const bool names_copy = settings_.is_twin(from) && settings_.is_twin(to);
     options_.spectator->sent(now_, link, message, names_copy ? payload.substr(1) : payload);
   }
+  const MessageFate by_kind = message_faults_ == 0 ? MessageFate::kPasses : fate_by_kind(link, payload);
+  if (by_kind == MessageFate::kLost) return tell_lost(link, message, "dropped by the network");
+  if (by_kind != MessageFate::kPasses) held_.push_back({link, life, message, payload});
+  if (by_kind != MessageFate::kHeld) transmit(link, life, message, std::move(payload));
+}
+
+void World::transmit(Cut link, std::uint64_t life, std::uint64_t message, Bytes payload) {
   const Network::Fate fate = network_.send(now_, link, payload.size());
   if (fate.second) queue_.push(*fate.second, PeerArrival{link, life, message, payload});
   if (fate.first) {
@@ -375,6 +388,7 @@ void World::happened(NodeId node, const Event& event) {
     watch_.happened(node, here.node->protocol(), event.name);
   }
   marks_.happened(node, event.name, standing.term, standing.joint);
+  if (event.text.empty()) return;
   // Nothing damages a message here: one that makes no sense to a core was wrong when another core sent it.
   const bool senseless = event.name == "message-dropped" || event.name == "chain-mismatch";
   if (senseless && options_.sound_messages)

@@ -179,6 +179,8 @@ class World : private NodeOutlet {
     Bytes payload;
   };
 
+  enum class MessageFate : std::uint8_t { kPasses, kLost, kHeld, kRepeated };
+
   // --- Events
   void happen_next();
   void tell_settled() {
@@ -213,6 +215,7 @@ class World : private NodeOutlet {
 
   // --- What nodes do
   void send(NodeId from, NodeId to, Bytes payload) override;
+  void transmit(Cut link, std::uint64_t life, std::uint64_t message, Bytes payload);
   void answer(NodeId node, std::uint64_t token, int status, std::string body) override;
   void disk_busy(NodeId node, Duration length) override;
   void wake_at(NodeId node, MonotonicTime at) override;
@@ -241,6 +244,9 @@ class World : private NodeOutlet {
   void unclog(Cut link);
   /// What waited for the link goes on its way.
   void release(Cut link);
+  /// What the faults for messages of some kinds do to this one.
+  [[nodiscard]] MessageFate fate_by_kind(Cut link, std::string_view payload);
+  void release_held();
   [[nodiscard]] bool is_unreadable(NodeId node) const;
   void refresh_links(const std::vector<Cut>& links);
   void refresh_clock(NodeId node);
@@ -289,6 +295,8 @@ class World : private NodeOutlet {
   EventQueue<Happening> queue_;
   std::vector<Place> places_;
   std::deque<Kept> kept_;
+  std::vector<Kept> held_;            ///< by a fault for their kind
+  std::uint32_t message_faults_ = 0;  ///< how many such faults are active
   std::map<FaultId, FaultSpec> faults_;
   std::map<FaultId, Waiting> waiting_;
   std::unique_ptr<Invariants> invariants_;            ///< null: the protocol has none, or nobody asks

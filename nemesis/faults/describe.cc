@@ -66,6 +66,7 @@ std::string impairments(const PacketFault& fault) {
   if (fault.bytes_per_second > 0) what += fmt::format(" at {} bytes/s", fault.bytes_per_second);
   if (fault.size_max > 0) what += fmt::format(" above {} bytes lost", fault.size_max);
   if (fault.clogged) what += " clogged";
+  if (!fault.message_kinds.empty()) what += fmt::format(" (only {})", fmt::join(fault.message_kinds, ", "));
   return what;
 }
 

@@ -76,6 +76,11 @@ Status check_message_keys(const FaultRequest& request) {
   if (!is_request && (!keys.method.empty() || !keys.path.empty()))
     return invalid_argument("only the fault request takes `method` and `path`");
   if (kind != FaultKind::kDns && !keys.names.empty()) return invalid_argument("only dns takes `names`");
+  const bool takes_kinds =
+      kind == FaultKind::kPackets && request.to.empty() &&
+      (request.shape == "loss" || request.shape == "clog" || request.shape == "duplicate");
+  if (!keys.kinds.empty() && !takes_kinds)
+    return invalid_argument("only packets loss, clog and duplicate between nodes take `messages`");
   if (keys.silent && !(is_request && request.shape == "lose-reply"))
     return invalid_argument("only request lose-reply takes `silent`");
   if (keys.reply && !(is_request && request.shape == "delay"))

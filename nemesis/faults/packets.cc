@@ -56,8 +56,10 @@ PacketFault weather(const FaultRequest& request) {
     fault.delay = figure_or(figures, "delay", milliseconds(50));
     fault.jitter = figure_or(figures, "jitter", given ? Duration() : milliseconds(200));
   }
-  if (request.shape == "loss") fault.loss = percent_or(figures, 30);
-  if (request.shape == "duplicate") fault.duplicates = percent_or(figures, 30);
+  fault.message_kinds = request.messages.kinds;
+  const int usual_percent = fault.message_kinds.empty() ? 30 : 100;
+  if (request.shape == "loss") fault.loss = percent_or(figures, usual_percent);
+  if (request.shape == "duplicate") fault.duplicates = percent_or(figures, usual_percent);
   if (request.shape == "corrupt") fault.corrupt = percent_or(figures, 10);
   if (request.shape == "reorder") {
     fault.jitter = figure_or(figures, "jitter", milliseconds(100));

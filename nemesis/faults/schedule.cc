@@ -89,10 +89,9 @@ FaultTrigger FaultSchedule::with_that_node(FaultTrigger trigger) const {
 
 bool FaultSchedule::happened(const NodeEvent& event, Duration elapsed) {
   elapsed = elapsed + skipped_;
-  const std::size_t fired_before = fired_.size();
   Duration skips;
   bool is_race_won = false;
-  std::vector<Armed> still;
+  std::vector<std::size_t> done;
   for (Armed& armed : armed_) {
     const FaultTrigger& trigger = *armed.event.trigger;
     // File calls are counted where they can be held.
@@ -100,20 +99,20 @@ bool FaultSchedule::happened(const NodeEvent& event, Duration elapsed) {
     if (event.hold == 0 && event.kind == trigger.kind && trigger.is_armed(armed.event.at, elapsed) &&
         with_that_node(trigger).matches(event))
       ++armed.seen;
-    if (armed.seen < trigger.count || (armed.event.races && is_race_won)) {
-      still.push_back(std::move(armed));
-      continue;
-    }
+    if (armed.seen < trigger.count || (armed.event.races && is_race_won)) continue;
+    done.push_back(armed.number);
     is_race_won = is_race_won || armed.event.races;
     skips = std::max(skips, trigger.time_skipped(armed.event.at, elapsed));
     const Duration due = elapsed + skips + trigger.after;
     const std::size_t number = armed.event.round == 0 ? 0 : armed.number;
     fired_.push_back({std::move(armed.event), due, event, number});
   }
-  if (is_race_won) std::erase_if(still, [](const Armed& armed) { return armed.event.races; });
-  armed_ = std::move(still);
+  if (done.empty()) return false;
+  std::erase_if(armed_, [&](const Armed& armed) {
+    return std::ranges::binary_search(done, armed.number) || (is_race_won && armed.event.races);
+  });
   skipped_ = skipped_ + skips;
-  return fired_.size() > fired_before;
+  return true;
 }
 
 std::vector<ArmedCall> FaultSchedule::armed_calls(Duration elapsed) const {
@@ -156,7 +155,7 @@ std::vector<DueFault> FaultSchedule::take(Duration elapsed) {
     }
     due.push_back({at_node(std::move(fired.event.request), fired.cause.node), fired.event.length, false,
                    fired.event.trigger->kind, std::nullopt, fired.cause.hold, std::move(fired.cause.call),
-                   fired.number});
+                   fired.number, std::string(fired.event.trigger->name())});
   }
   fired_ = std::move(later);
   for (const FaultEvent& drawn : drawn_) {

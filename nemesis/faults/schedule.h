@@ -73,6 +73,7 @@ struct DueFault {
   std::size_t hold = 0;  ///< as in NodeEvent; the environment is to be told when the fault is active
   Value call = {};
   std::size_t event = 0;  ///< of a round: its number among the plan's events, from 1
+  std::string when = {};  ///< the name of `trigger`
 
   friend bool operator==(const DueFault&, const DueFault&) = default;
 };

@@ -31,7 +31,7 @@ bool names_node(std::string_view list, NodeId node) {
 }  // namespace
 
 bool FaultTrigger::matches(const NodeEvent& event) const {
-  if (event.kind != kind) return false;
+  if (event.kind != kind || event.own_name != own_name) return false;
   if (node.empty()) return true;
   return is_role(node) ? event.role == node : names_node(node, event.node);
 }
@@ -45,13 +45,14 @@ Status check_trigger_node(const FaultTrigger& trigger, std::uint32_t nodes) {
   const NodeEventTraits& kind = traits(trigger.kind);
   if (trigger.node.empty() || (is_role(trigger.node) && kind.any_role)) return {};
   if (!is_role(trigger.node) && names_nodes(trigger.node) && target_size(trigger.node, nodes).ok()) return {};
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("is '{}'; {} allows: {}nodes of n1 to n{} such as n1,n3", trigger.node, kind.name,
-                           kind.any_role ? fmt::format("{}, or ", fmt::join(kRoles, ", ")) : "", nodes)};
+  return Error{
+      ErrorCode::kInvalidArgument,
+      fmt::format("is '{}'; {} allows: {}nodes of n1 to n{} such as n1,n3", trigger.node, trigger.name(),
+                  kind.any_role ? fmt::format("{}, or ", fmt::join(kRoles, ", ")) : "", nodes)};
 }
 
 std::string describe(const FaultTrigger& trigger) {
-  std::string text(traits(trigger.kind).name);
+  std::string text(trigger.name());
   for (const std::string& part : {trigger.point.call, trigger.point.file})
     text += part.empty() ? "" : " " + part;
   if (!trigger.point.follows.empty()) text += " after " + trigger.point.follows;

@@ -31,10 +31,13 @@ struct FaultTrigger {
   std::uint32_t count = 1;              ///< which of these, counted from 1
   Duration after = {};                  ///< from that event to the fault
   std::optional<Duration> within = {};  ///< events later than this after the fault's `at` do not count
-  bool skips = false;    ///< once the event has come, the plan's clock jumps to the end of `within`
-  FilePoint point = {};  ///< of a file call
-  NetPoint send = {};    ///< of a net call
+  bool skips = false;         ///< once the event has come, the plan's clock jumps to the end of `within`
+  FilePoint point = {};       ///< of a file call
+  NetPoint send = {};         ///< of a net call
+  std::string own_name = {};  ///< of an event that the protocol names
 
+  /// The plan's `when`.
+  [[nodiscard]] std::string_view name() const { return own_name.empty() ? traits(kind).name : own_name; }
   [[nodiscard]] bool matches(const NodeEvent& event) const;
   /// Whether an event counts at this time, if the fault's `at` is `from`.
   [[nodiscard]] bool is_armed(Duration from, Duration elapsed) const {

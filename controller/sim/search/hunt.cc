@@ -34,8 +34,12 @@ std::string seeds_text(std::uint64_t count) {
 void HuntTally::add(const SimResult& result) {
   ++seeds_;
   if (result.counts()) ++counted_;
+  if (result.completed() >= kTroubledOperations && result.summary.progress.faults_verified >= kTroubledFaults)
+    ++troubled_;
   if (result.bad()) ++bad_;
   if (result.outcome == Outcome::kUnknown) ++unknown_;
+  if (result.outcome == Outcome::kUnknown && !result.summary.vacuous.empty() && result.liveness_checked)
+    ++starved_;
   if (result.liveness_checked) ++live_;
   if (!result.bad() && !result.summary.vacuous.empty()) {
     ++vacuous_;

@@ -16,7 +16,6 @@
 namespace ordeal::sim {
 namespace {
 
-constexpr Duration kFaultLengthMin = milliseconds(100);  ///< of check_plan
 constexpr Duration kTimeLimitMin = seconds(1);
 
 /// When the fault ends at the latest, if it is not held up.
@@ -261,10 +260,11 @@ Plan without_simulator(Plan plan, const FaultFilter& possible) {
   plan.sim = SimPlan();
   std::erase_if(plan.fault_events, [&](const FaultEvent& event) {
     return (event.trigger && !traits(event.trigger->kind).on_real_nodes) ||
-           !possible(event.request.fault, event.request.shape);
+           !event.request.messages.kinds.empty() || !possible(event.request.fault, event.request.shape);
   });
-  std::erase_if(plan.standing_faults,
-                [&](const FaultRequest& request) { return !possible(request.fault, request.shape); });
+  std::erase_if(plan.standing_faults, [&](const FaultRequest& request) {
+    return !request.messages.kinds.empty() || !possible(request.fault, request.shape);
+  });
   if (!plan.random_faults) return plan;
   std::erase_if(plan.random_faults->kinds, [&](const std::string& kind) { return !possible(kind, ""); });
   if (plan.random_faults->kinds.empty()) plan.random_faults.reset();

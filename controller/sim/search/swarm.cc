@@ -2,15 +2,13 @@
 
 #include "common/prng.h"
 #include "controller/plan/lock_rules.h"
-#include "controller/plan/model_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/sim/search/lock_swarm.h"
+#include "controller/sim/search/setup.h"
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/traits.h"
-#include "node/protocols/setting_rules.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -149,16 +147,6 @@ void draw_load(Rng& rng, Mood mood, Plan& plan) {
   plan.client.sticky = rng.chance(1, 2);
 }
 
-/// Where nodes merge, each data type has rules of its own to get wrong.
-void draw_data_type(Rng& rng, Plan& plan) {
-  static const std::vector<std::string> kWorkloads{"causal-register", "causal-register", "causal-session",
-                                                   "crdt-register",   "crdt-register",   "crdt-counter",
-                                                   "crdt-set",        "crdt-map"};
-  plan.workload.name = pick(rng, kWorkloads);
-  if (!plan.workload.name.starts_with("causal") && rng.chance(1, 2))
-    plan.node_flags["registers"] = "siblings";
-}
-
 void draw_machines(Rng& rng, Mood mood, Plan& plan) {
   SimPlan& sim = plan.sim;
   // Elections that are in trouble by their faults shall not also be by the machines: nothing would be
@@ -194,30 +182,8 @@ void draw_machines(Rng& rng, Mood mood, Plan& plan) {
     plan.node_flags["snapshot-chunk-bytes"] = fmt::format("{}", rng.between(200, 4000));
 }
 
-bool is_set(const Plan& plan, const std::string& flag, std::string_view value) {
-  const auto set = plan.node_flags.find(flag);
-  return set != plan.node_flags.end() && set->second == value;
-}
-
 bool has(const std::vector<const Kind*>& on, FaultKind fault) {
   return std::any_of(on.begin(), on.end(), [&](const Kind* kind) { return kind->fault == fault; });
-}
-
-/// The budget: a fault that a protocol does not promise to survive, or has nothing for, is never asked for.
-bool allowed(const Plan& plan, const FaultRequest& request, bool power) {
-  const ProtocolRow* protocol = find_protocol(plan.protocol);
-  if (protocol != nullptr && !check_powers(*protocol, request).ok()) return false;
-  // What a lying disk has called durable, a power loss takes, and Raft counts on it (thesis 3.8).
-  if (request.shape == "lie" && power) return false;
-  const FaultKind fault = fault_traits(request.fault).kind;
-  // Without pre-vote a removed node stands for election for ever (thesis 4.2.3).
-  if (fault == FaultKind::kMembers && is_set(plan, "pre-vote", "false")) return false;
-  if (fault != FaultKind::kClock || !is_set(plan, "read-mode", "lease")) return true;
-  // A lease trusts that clocks drift little (thesis 6.4.1): standing still is no drift, and several faults in
-  // force at once add up.
-  if (request.shape == "freeze") return false;
-  const bool trusts = is_set(plan, "clock-drift-max", "10ms");
-  return !trusts || (request.shape != "fast" && request.shape != "slow");
 }
 
 FaultRequest draw_request(Rng& rng, const Plan& plan, const std::vector<const Kind*>& on) {
@@ -229,7 +195,7 @@ FaultRequest draw_request(Rng& rng, const Plan& plan, const std::vector<const Ki
     const std::vector<std::string_view> shapes = shapes_drawn(kind.fault);
     request.shape = pick(rng, shapes);
     request.target = pick(rng, kind.targets);
-    if (allowed(plan, request, power) && check_fault(request, plan.nodes).ok()) return request;
+    if (is_within_guarantees(plan, request, power) && check_fault(request, plan.nodes).ok()) return request;
   }
 }
 
@@ -377,35 +343,6 @@ void draw_faults(Rng& rng, Mood mood, Plan& plan) {
   }
 }
 
-/// As many as the protocol tolerates, or fewer.
-void draw_twins(Rng rng, const ProtocolRow& protocol, Plan& plan) {
-  const std::uint32_t most = protocol.endurance(cluster_config(plan.nodes, {})).twins_max;
-  if (most == 0 || rng.chance(1, 3)) return;
-  std::vector<std::string> names;
-  for (std::uint32_t n = 1; n <= plan.nodes; ++n) names.push_back(node_name(NodeId(n)));
-  rng.shuffle(names);
-  const auto honest = names.begin() + rng.between(1, most);
-  plan.node_flags["twins"] = fmt::format("{}", fmt::join(names.begin(), honest, ","));
-  if (rng.chance(1, 2)) {
-    plan.node_flags["twin-period"] = flag(milliseconds(rng.between(20, 2'000)));
-    return;
-  }
-  const auto second = honest + (names.end() - honest) / 2;
-  plan.node_flags["twin-sides"] =
-      fmt::format("{}|{}", fmt::join(honest, second, ","), fmt::join(second, names.end(), ","));
-}
-
-void draw_setup(Rng rng, const ProtocolRow& protocol, const SwarmOptions& options, Plan& plan) {
-  fit_mix_to_protocol(plan);
-  draw_twins(rng.split("twins"), protocol, plan);
-  if (protocol.random_setup == nullptr) return;
-  const RandomSetup setup = protocol.random_setup(rng, plan.nodes, options.workload);
-  for (const auto& [name, value] : setup.settings) plan.node_flags[name] = value;
-  if (options.workload.empty() && !setup.workload.empty()) plan.workload.name = setup.workload;
-  plan.model = setup.model;
-  apply_model(plan);
-}
-
 }  // namespace
 
 Plan draw_plan(const SwarmOptions& options, std::uint64_t seed) {
@@ -425,26 +362,16 @@ Plan draw_plan(const SwarmOptions& options, std::uint64_t seed) {
   if (window.chance(7, 8)) plan.node_flags["window"] = fmt::format("{}", window.between(1, 40));
   Rng load = rng.split("load");
   draw_load(load, mood, plan);
-  const ProtocolRow* protocol = find_protocol(plan.protocol);
-  if (!options.workload.empty()) {
-    plan.workload.name = options.workload;
-  } else if (protocol != nullptr && protocol->powers.merges) {
-    draw_data_type(load, plan);
-  } else if (protocol != nullptr) {
-    plan.workload.name = protocol->workload;
-  }
-  if (protocol != nullptr) draw_setup(rng.split("setup"), *protocol, options, plan);
+  draw_setup(rng.split("setup"), options.workload, plan);
   Rng machines = rng.split("machines");
   draw_machines(machines, mood, plan);
-  // Convergence is judged by final reads, and an attempt shorter than the round trip gets no answer.
-  if (protocol != nullptr && protocol->powers.merges)
-    plan.client.attempt_timeout = std::max(plan.client.attempt_timeout, plan.sim.client_delay_max * 2);
+  fit_to_protocol(plan);
   Rng faults = rng.split("faults");
   draw_faults(faults, mood, plan);
   if (uses_locks(plan)) draw_locking(rng.split("locks"), plan);
   plan.expect_operations = 0;
   plan.expect_faults = 0;
-  if (protocol != nullptr) drop_foreign_settings(*protocol, plan);
+  drop_foreign_settings(*find_protocol(plan.protocol), plan);
   return plan;
 }
 

@@ -18,7 +18,7 @@ struct SwarmOptions {
   std::string workload = {};  ///< empty: the protocol's; all but register have their usual options
 };
 
-/// The same options and seed give the same plan for ever.
+/// The same options and seed give the same plan on every machine. Requires: the protocol exists.
 [[nodiscard]] Plan draw_plan(const SwarmOptions& options, std::uint64_t seed);
 
 }  // namespace ordeal::sim

@@ -136,9 +136,9 @@ class Sim(Case):
             self.assertEqual(info["seed"], seed)
 
     def test_a_failure_counts_although_a_shard_is_missing(self) -> None:
-        self.ordeal(*PLANTED, "--shard", "3/9", code=1)
+        self.ordeal(*PLANTED, "--shard", "2/9", code=1)
         merged = self.ordeal("merge", "store", "--store", "merged", "--shrink", "small.yaml", code=1)
-        self.assertIn("8 of 9 shards are missing: 1, 2, 4, 5", merged.stderr)
+        self.assertIn("8 of 9 shards are missing: 1, 3, 4, 5", merged.stderr)
         self.ordeal("sim", "--plan", "small.yaml", "--no-store", code=1)
 
     def test_each_shard_has_the_budget(self) -> None:

@@ -55,6 +55,23 @@ std::string sound_plan(int operations) {
          std::to_string(operations) + ", faults: 0}\n";
 }
 
+TEST(SimProgram, DrawsTheWorkloadsAndSettingsOfAProtocol) {
+  const std::vector<std::pair<std::string, Words>> wanted = {
+      {"crdt",
+       {"causal-register", "causal-session", "crdt-register", "crdt-set", "crdt-counter", "crdt-map",
+        "siblings"}},
+      {"sharded", {"bank", "list-append", "saga", "shards"}}};
+  for (auto [protocol, missing] : wanted) {
+    for (int seed = 1; seed <= 200 && !missing.empty(); ++seed) {
+      const Finished run =
+          run_sim({"--protocol", protocol, "--seed", std::to_string(seed), "--no-store", "--verbose"});
+      std::erase_if(missing,
+                    [&](const std::string& word) { return run.out.find(word) != std::string::npos; });
+    }
+    EXPECT_EQ(missing, Words()) << protocol;
+  }
+}
+
 // --- Usage -------------------------------------------------------------------------------------------------
 
 struct Refused {
@@ -142,7 +159,7 @@ TEST(SimProgram, EndsWithTheCodeOfWhatItFound) {
   EXPECT_EQ(short_hunt.exit_code, kUnknown) << "none of its seeds counts: " << short_hunt.out;
   EXPECT_THAT(short_hunt.out,
               HasSubstr("ran 2 seeds: 0 failed, 0 unknown\ninconclusive: no seed reached 60 s"));
-  EXPECT_THAT(short_hunt.out, EndsWith("verdict: unknown\n"));
+  EXPECT_THAT(short_hunt.out, EndsWith("verdict: vacuous\n"));
 
   const Finished failing = run_sim({"--plant", "R5", "--seeds", "1..100", "--no-store"});
   EXPECT_EQ(failing.exit_code, kInvalid) << failing.out << failing.err;

@@ -218,7 +218,8 @@ INSTANTIATE_TEST_SUITE_P(
                 "call, file, follows, peer, begins, unsynced, for, every, rolling, round, race, "
                 "fault, shape, target, "
                 "role, to, reject, files, "
-                "lasting, method, path, names, silent, reply, by, ppm, period, delay, jitter, share, rate, "
+                "lasting, method, path, names, messages, silent, reply, by, ppm, period, delay, jitter, "
+                "share, rate, "
                 "sample, calls, bits, bytes, headroom, status. Did "
                 "you mean 'shape'?"},
         Refused{"version: 1\nnodes: 3\nload: {}\nnodes: 5",
@@ -286,7 +287,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"version: 1\nclient:\n  operation_timeout: 1ms",
                 "plan.yaml:3: client.operation_timeout is 1ms; allowed: 10ms to 10m"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, for: 0s, fault: kill}]}",
-                "plan.yaml:2: faults.events[0].for is 0s; allowed: at least 100ms"},
+                "plan.yaml:2: faults.events[0].for is 0s; allowed: at least 1ms"},
         Refused{"version: 1\nfaults:\n  random:\n    gap: [3s, 1s]",
                 "plan.yaml:4: faults.random.gap is [3s, 1s], but the minimum must come first"},
         Refused{"version: 1\ntime_limit: 1s\nfaults:\n  random: {gap: [1s, 3s]}",

@@ -108,7 +108,7 @@ TEST(Quorums, AreLinearizableIfTheyOverlap) {
 
 TEST(Quorums, WithClockStampsMustWaitOutTheClockError) {
   const std::string quorum = "protocol: quorum\nnodes: 5\nworkload: {name: register, keys: 2}\n";
-  expect_excused(run_briefly(quorum + "node: {stamps: clock}"), "less than commit-wait");
+  expect_excused(run_briefly(quorum + "node: {stamps: clock}"), "the clocks differ by");
   expect_valid(run_briefly(quorum + "node: {stamps: clock, commit-wait: 50ms}"));
 }
 

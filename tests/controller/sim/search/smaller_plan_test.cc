@@ -35,7 +35,7 @@ std::vector<std::uint32_t> clients_in(const Plan& plan) {
 TEST(SmallerPlan, EndsWithItsFaultsCutShort) {
   Plan plan = script({write_at(seconds(1), 0), write_at(seconds(5), 0)});
   plan.fault_events = {{seconds(1), seconds(8), {"kill", "", "leader"}},
-                       {milliseconds(3950), seconds(1), {"kill", "", "one"}}};
+                       {seconds(4), seconds(1), {"kill", "", "one"}}};
   plan.fault_events.push_back({seconds(1), seconds(2), {"pause", "", "one"}, FaultTrigger{}});
   plan.fault_events[2].trigger->after = seconds(2);
   const Plan ended = ended_at(plan, seconds(4));
