@@ -58,12 +58,7 @@ int exit_of_good(const SimCommandOptions& options, const campaign::HuntResult& h
   if (!shown && !given && !is_long)
     fmt::print("inconclusive: no seed reached {} successful operations and {} faults. Use more seeds\n",
                sim::kTroubledOperations, sim::kTroubledFaults);
-  // Some random plans leave the cluster no time to serve. Nobody asked for those.
-  const std::uint64_t excused = given ? 0 : hunt.tally.starved();
-  if (excused > 0)
-    fmt::print("{} of the unknown seeds do not count, because their faults let too few operations succeed\n",
-               excused);
-  if (hunt.tally.unknown() > excused || campaign::interrupted()) return kExitUnknown;
+  if (hunt.tally.unknown() > 0 || campaign::interrupted()) return kExitUnknown;
   if (!shown) ending.verdict = "vacuous";
   return shown ? kExitValid : kExitUnknown;
 }

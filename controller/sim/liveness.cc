@@ -222,38 +222,47 @@ std::optional<std::string> World::check_liveness() {
   ORDEAL_CHECK(!broken_);
   heal_everything();
   network_.calm();
-  if (!everybody_votes() && !broken_)
-    return "all faults are healed, but no leader restored all nodes as voters";
+  constexpr const char* kNotRestored = "all faults are healed, but no leader restored all nodes as voters";
+  if (!everybody_votes() && !broken_) return kNotRestored;
   const std::vector<Cut> cuts = storm();
   if (broken_) return std::nullopt;
-  const std::vector<NodeId> core = heal_enough(cuts);
-  await_leader(core);
-  await_backlog(core);
-  const std::map<std::uint64_t, NodeId> asked = ask_each(core);
-  if (broken_) return std::nullopt;
-  // A change that an earlier leader had begun can still take effect, and a node that is far behind can take
-  // an old membership for the restored one. The healed nodes then need not be a quorum.
+  const auto ask = [this](const std::vector<NodeId>& healed) -> std::optional<std::string> {
+    await_leader(healed);
+    await_backlog(healed);
+    checks_.clear();
+    const std::map<std::uint64_t, NodeId> asked = ask_each(healed);
+    if (broken_) return std::nullopt;
+    std::size_t answered = 0;
+    for (const auto& [call, status] : checks_) {
+      if (status == 200) ++answered;
+      // Without forwarding a follower names the leader, and one answer to each is all there can be.
+      if (status == 200 || (!settings_.forwards() && status == 503)) continue;
+      return fmt::format("{} of {} nodes are healed, and {} {}", healed.size(), plan_.nodes,
+                         node_name(asked.at(call)),
+                         status ? fmt::format("refuses with {}", *status) : "does not answer");
+    }
+    if (answered >= 2) return std::nullopt;
+    return fmt::format("{} of {} nodes are healed, but none of them became the leader", healed.size(),
+                       plan_.nodes);
+  };
+  std::optional<std::string> stuck = ask(heal_enough(cuts));
   const auto lacks_voters = [&](const Place& at) {
     return at.node->running() && at.node->protocol().status().voters.size() < plan_.nodes;
   };
-  if (settings_.protocol().powers.members && core.size() < plan_.nodes &&
-      std::ranges::any_of(places_, lacks_voters)) {
-    notes_.push_back(
-        fmt::format("{}the last check of liveness, because the members changed again", kNoteSkipped));
-    return std::nullopt;
+  if (!stuck || !settings_.protocol().powers.members || std::ranges::none_of(places_, lacks_voters))
+    return stuck;
+  // A change that an earlier leader had begun can still take effect, and a node that is far behind can take
+  // an old membership for the restored one. The healed nodes then need not be a quorum, but all nodes are.
+  std::vector<NodeId> honest;
+  for (std::uint32_t from = 1; from <= plan_.nodes; ++from) {
+    if (!settings_.is_twin(NodeId(from))) honest.emplace_back(from);
+    for (std::uint32_t to = 1; to <= plan_.nodes; ++to) {
+      while (!network_.open({NodeId(from), NodeId(to)})) uncut({NodeId(from), NodeId(to)});
+    }
   }
-  std::size_t answered = 0;
-  for (const auto& [call, status] : checks_) {
-    if (status == 200) ++answered;
-    // Without forwarding a follower names the leader, and one answer to each is all there can be.
-    if (status == 200 || (!settings_.forwards() && status == 503)) continue;
-    return fmt::format("{} of {} nodes are healed, and {} {}", core.size(), plan_.nodes,
-                       node_name(asked.at(call)),
-                       status ? fmt::format("refuses with {}", *status) : "does not answer");
-  }
-  if (answered >= 2) return std::nullopt;
-  return fmt::format("{} of {} nodes are healed, but none of them became the leader", core.size(),
-                     plan_.nodes);
+  rescue(honest, {});
+  if (!everybody_votes() && !broken_) return kNotRestored;
+  return ask(honest);
 }
 
 }  // namespace ordeal::sim

@@ -38,8 +38,6 @@ void HuntTally::add(const SimResult& result) {
     ++troubled_;
   if (result.bad()) ++bad_;
   if (result.outcome == Outcome::kUnknown) ++unknown_;
-  if (result.outcome == Outcome::kUnknown && !result.summary.vacuous.empty() && result.liveness_checked)
-    ++starved_;
   if (result.liveness_checked) ++live_;
   if (!result.bad() && !result.summary.vacuous.empty()) {
     ++vacuous_;

@@ -28,8 +28,6 @@ class HuntTally {
   [[nodiscard]] std::uint64_t troubled() const { return troubled_; }
   [[nodiscard]] std::uint64_t bad() const { return bad_; }
   [[nodiscard]] std::uint64_t unknown() const { return unknown_; }
-  /// Of those, the ones in which so few operations succeeded that a checker had nothing to judge.
-  [[nodiscard]] std::uint64_t starved() const { return starved_; }
   /// Those that show too little by what their plan expects.
   [[nodiscard]] std::uint64_t vacuous() const { return vacuous_; }
   [[nodiscard]] const std::string& first_vacuous() const { return first_vacuous_; }
@@ -47,7 +45,6 @@ class HuntTally {
   std::uint64_t troubled_ = 0;
   std::uint64_t bad_ = 0;
   std::uint64_t unknown_ = 0;
-  std::uint64_t starved_ = 0;
   std::uint64_t live_ = 0;  ///< whose liveness was checked
   std::uint64_t repeated_ = 0;
   std::uint64_t vacuous_ = 0;
