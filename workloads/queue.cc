@@ -52,7 +52,10 @@ void QueueWorkload::completed(const Op& invoke, const Op& completion) {
   follow_values(invoke, completion);
   const bool in = invoke.f == "enqueue" && completion.type != OpType::kFail;
   const bool out = invoke.f == "dequeue" && completion.type == OpType::kOk && !completion.value.is_nil();
-  find(invoke).length += static_cast<int>(in) - static_cast<int>(out);
+  Queue& queue = find(invoke);
+  queue.length += static_cast<int>(in) - static_cast<int>(out);
+  // An enqueue of the load can end after the final dequeues have begun.
+  if (in) queue.seen_empty = 0;
 }
 
 std::uint64_t QueueWorkload::read_back_all(std::size_t /*keys_max*/) {

@@ -44,6 +44,16 @@ TEST(QueueWorkload, KeepsQueuesShortAndEmptiesThemAtTheEnd) {
   for (const auto& [key, queue] : queues) EXPECT_TRUE(queue.empty()) << to_text(key);
 }
 
+TEST(QueueWorkload, DrainsAgainAfterALateEnqueue) {
+  QueueWorkload workload({.keys = 1, .length_max = 10});
+  Rng rng(1);
+  std::map<Value, std::deque<Value>> queues;
+  while (const auto op = workload.next_final(rng, ProcessId(1))) carry_out(workload, queues, *op, true);
+  carry_out(workload, queues, make_op(ProcessId(2), "enqueue", "q1", 5), false);
+  while (const auto op = workload.next_final(rng, ProcessId(1))) carry_out(workload, queues, *op, true);
+  EXPECT_TRUE(queues[Value("q1")].empty());
+}
+
 TEST(QueueWorkload, FindsALostValue) {
   const QueueWorkload workload({});
   EXPECT_EQ(judge(workload, {kIn, kOut, kEmpty}).verdict, Verdict::kValid);
