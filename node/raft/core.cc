@@ -280,6 +280,8 @@ void Core::inspect(LogIndex marks_from, Inspection& seen) const {
   seen.commit = commit_;
   seen.applied = executed_;
   seen.durable = std::min(stable_.index(), log_.last_index());
+  seen.issued = issued_;
+  seen.reported = durable_;
   seen.installing = installing_.has_value();
   seen.start = {log_.start().index, log_.start().term, log_.start().chain};
   seen.last = {log_.last_index(), log_.last_term(), log_.last_chain()};

@@ -27,6 +27,8 @@ struct Inspection {
   LogIndex commit;
   LogIndex applied;
   LogIndex durable;         ///< the log is on disk up to here
+  Ticket issued;            ///< the last write that was given to the host
+  Ticket reported;          ///< the last that the host has called durable
   bool installing = false;  ///< a snapshot: the log in memory is not on disk yet
   Mark start;               ///< what stands before the first entry
   Mark last;

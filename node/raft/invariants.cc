@@ -64,13 +64,14 @@ std::optional<Violation> ClusterInvariants::observe(const Protocol& core) {
   const LogIndex durable = known.seen.installing ? LogIndex() : known.seen.durable;
   const Mark promised{durable, {}, chain_at(known, durable).value_or(0)};
   follow_log(known, now);
+  follow_writes(known, now, marks_from);
   std::swap(known.seen, now);
   const Inspection& before = now;
   // A leader decides that an entry is committed before it appends the next configuration, in the same step.
   const bool led = known.running && before.leader && before.term == known.seen.term;
   const Configuration& deciding = led ? before.configuration : known.seen.configuration;
   const bool back = !std::exchange(known.running, true);
-  auto broken = back ? check_return(known, promised) : std::nullopt;
+  auto broken = back ? check_return(known, promised) : check_durable(known);
   if (!broken) broken = check_state(known, marks_from, commit_before, deciding);
   known.seen.marks.clear();  // They are in known.log.
   return broken;
@@ -85,6 +86,24 @@ std::optional<Violation> ClusterInvariants::check_return(const Known& known, con
       fmt::format("{} restarted without entry {}, which it had reported as durable. It has entries {} to {}",
                   node_name(known.seen.node), promised.index, known.seen.start.index + 1,
                   known.seen.last.index));
+}
+
+void ClusterInvariants::follow_writes(Known& known, const Inspection& now, LogIndex changed_from) {
+  std::deque<Unsynced>& unsynced = known.unsynced;
+  if (!known.running) return unsynced.clear();
+  while (!unsynced.empty() && unsynced.back().from >= changed_from) unsynced.pop_back();
+  if (changed_from <= now.last.index) unsynced.push_back({changed_from, known.seen.issued});
+  while (!unsynced.empty() && unsynced.front().after < now.reported) unsynced.pop_front();
+}
+
+/// The other invariants believe the core, and a false claim would show only if the power failed just then.
+std::optional<Violation> ClusterInvariants::check_durable(const Known& known) {
+  const Inspection& node = known.seen;
+  if (known.unsynced.empty() || node.durable < std::max(known.unsynced.front().from, node.start.index + 1))
+    return std::nullopt;
+  return violation("durability",
+                   fmt::format("{} takes entry {} for durable, but its write is still under way",
+                               node_name(node.node), node.durable));
 }
 
 void ClusterInvariants::stopped(NodeId node) {

@@ -10,7 +10,8 @@
 //   quorum durability      what a leader commits is on the disks of a majority (of each half, when joint);
 //                          asks of the host that a core is told StorageDone before the sends that waited
 //                          for it leave
-//   durability             what a node called durable is there when it comes back
+//   durability             a node calls an entry durable only after the host has reported its write, and
+//                          the entry is there when the node comes back
 //   monotonicity           terms and commit indexes do not fall; a vote stays
 //
 // check_transition looks at one node before and after; ClusterInvariants remembers what it needs of all.
@@ -18,6 +19,7 @@
 #include "node/protocol.h"
 #include "node/raft/inspection.h"
 
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -47,10 +49,16 @@ class ClusterInvariants {
   }
 
  private:
+  /// The entries from `from` on were put into the log after ticket `after` was issued.
+  struct Unsynced {
+    LogIndex from;
+    Ticket after;
+  };
   struct Known {
     Inspection seen;
-    Term led;               ///< the last term in which it was seen as leader
-    std::vector<Mark> log;  ///< entry i is at i - log.front().index; without gaps
+    Term led;                       ///< the last term in which it was seen as leader
+    std::vector<Mark> log;          ///< entry i is at i - log.front().index; without gaps
+    std::deque<Unsynced> unsynced;  ///< ascending in both members
     bool running = false;
   };
   struct Committed {
@@ -70,6 +78,8 @@ class ClusterInvariants {
                                         const Configuration& deciding);
   std::optional<Violation> check_completeness(const Known& leader) const;
   std::optional<Violation> check_quorum(const Known& leader, const Configuration& deciding) const;
+  static void follow_writes(Known& known, const Inspection& now, LogIndex changed_from);
+  static std::optional<Violation> check_durable(const Known& known);
   static void follow_log(Known& known, const Inspection& now);
   /// What is remembered of the log at `index`.
   static std::optional<Mark> mark_at(const Known& known, LogIndex index);
