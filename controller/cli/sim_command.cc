@@ -30,7 +30,15 @@ int refuse(const Error& error) {
   return exit_with("sim", error, Stage::kNoRun);
 }
 
-void print_result(const campaign::RunResult& run, double seconds) {
+/// A random plan offers many more faults than can strike, so its notes about the others are noise.
+void print_notes(const std::vector<std::string>& notes, bool is_random_plan) {
+  if (is_random_plan && !is_verbose()) return;
+  const std::size_t shown = is_verbose() ? notes.size() : std::min(notes.size(), kNotesShownMax);
+  for (std::size_t i = 0; i < shown; ++i) fmt::print("{}", fit_output(fmt::format("  {}\n", notes[i]), 4));
+  if (shown < notes.size()) fmt::print("  and {} more notes, which --verbose lists\n", notes.size() - shown);
+}
+
+void print_result(const campaign::RunResult& run, double seconds, bool is_random_plan) {
   const sim::SimResult& result = run.simulation.value();
   const RunProgress& progress = result.summary.progress;
   fmt::print("\n{}\n", result.outcome == sim::Outcome::kGood
@@ -50,12 +58,7 @@ void print_result(const campaign::RunResult& run, double seconds) {
                  result.summary.stopped_at_violation ? "; the load stopped there" : "");
     for (const sim::Mark mark : result.marks) fmt::print("  reached: {}\n", to_text(mark));
   }
-  const std::size_t shown =
-      is_verbose() ? result.notes.size() : std::min(result.notes.size(), kNotesShownMax);
-  for (std::size_t i = 0; i < shown; ++i)
-    fmt::print("{}", fit_output(fmt::format("  {}\n", result.notes[i]), 4));
-  if (shown < result.notes.size())
-    fmt::print("  and {} more notes, which --verbose lists\n", result.notes.size() - shown);
+  print_notes(result.notes, is_random_plan);
   // The sentence of a failure ends with it.
   if (result.beyond_promise && !(result.bad() && says_why))
     fmt::print("{}", fit_output(fmt::format("note: the plan exceeds the system's guarantees: {}\n",
@@ -79,7 +82,7 @@ int run_one(const SimCommandOptions& options, const Plan& given, std::uint64_t s
   SimEnding ending;
   ending.verdict = report::to_text(seen->verdict.verdict);
   ending.unchecked = seen->verdict.unchecked;
-  print_result(*seen, wall_seconds_since(begin));
+  print_result(*seen, wall_seconds_since(begin), options.plan.plan_file.empty());
   const int stored = store_seed(options, plan, seed, /*explain=*/false, ending.report);
   for (const std::string& reason : texts_of(seen->verdict.vacuous))
     fmt::print("{}", fit_output(fmt::format("vacuous: {}\n", reason)));

@@ -21,7 +21,6 @@ constexpr std::size_t kDenseEventsMax = 400;
 // Lengths of the load, in election timeouts.
 constexpr std::int64_t kDenseTimeouts = 40;
 constexpr std::int64_t kEndingTimeouts = 12;
-constexpr std::int64_t kCalmTimeouts = 10;
 
 template <class Item>
 Item one_of(Rng& rng, std::initializer_list<Item> items) {
@@ -298,13 +297,7 @@ Plan draw_dense_plan(const SwarmOptions& options, std::uint64_t seed) {
   draw_machines_for(rng.split("machines"), unit, plan);
   fit_to_protocol(plan);
   Rng faults = rng.split("faults");
-  // A checker of any other workload says unknown unless some writes and reads have succeeded.
-  const bool needs_successes = plan.workload.name != "register" && !powers_of(plan).merges;
-  if (needs_successes) {
-    plan.client.operation_timeout = std::max(plan.client.operation_timeout, unit * 3);
-    plan.client.attempt_timeout = plan.client.operation_timeout / 2;
-  }
-  draw_rules(faults, needs_successes ? unit * kCalmTimeouts : Duration(), plan);
+  draw_rules(faults, leave_room_for_successes(plan), plan);
   return plan;
 }
 

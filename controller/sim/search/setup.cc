@@ -100,6 +100,23 @@ void fit_to_protocol(Plan& plan) {
   plan.client.operation_timeout = std::max(plan.client.operation_timeout, plan.client.attempt_timeout * 2);
 }
 
+Duration leave_room_for_successes(Plan& plan) {
+  constexpr std::int64_t kCalmTimeouts = 10;
+  constexpr std::uint32_t kSlowMax = 50;  // of 1,000 messages
+  if (plan.workload.name == "register" || powers_of(plan).merges || powers_of(plan).locks) return {};
+  const Endurance endurance = endurance_of(plan);
+  const Duration slowest = endurance.patience / (endurance.request_messages + endurance.request_syncs + 1);
+  SimPlan& sim = plan.sim;
+  for (Duration* time : {&sim.delay_min, &sim.delay_max, &sim.sync_min, &sim.sync_max, &sim.client_delay_min,
+                         &sim.client_delay_max})
+    *time = std::min(*time, slowest);
+  sim.slow = std::min(sim.slow, kSlowMax);
+  sim.bandwidth = 0;
+  plan.client.operation_timeout = std::max(plan.client.operation_timeout, endurance.patience * 3);
+  plan.client.attempt_timeout = std::max(plan.client.attempt_timeout, plan.client.operation_timeout / 2);
+  return std::min(endurance.patience * kCalmTimeouts, plan.time_limit / 3);
+}
+
 Endurance endurance_of(const Plan& plan) {
   return find_protocol(plan.protocol)->endurance(cluster_config(plan.nodes, plan.node_flags));
 }

@@ -22,6 +22,10 @@ void draw_setup(Rng rng, const std::string& workload, Plan& plan);
 /// Adjusts the machines and clients that were drawn to what the protocol and the workload assume.
 void fit_to_protocol(Plan& plan);
 
+/// The checkers of most workloads say unknown unless some writes and reads have succeeded. For those, this
+/// makes the machines fast enough and the clients patient enough. Returns the earliest time for a fault.
+[[nodiscard]] Duration leave_room_for_successes(Plan& plan);
+
 [[nodiscard]] Endurance endurance_of(const Plan& plan);
 /// Whether the protocol has what the fault needs, and guarantees to survive it. `power`: the plan may have
 /// power losses.

@@ -322,12 +322,12 @@ void draw_swizzle(Rng& rng, Duration at, Duration step, Plan& plan) {
   }
 }
 
-void draw_faults(Rng& rng, Mood mood, Plan& plan) {
+void draw_faults(Rng& rng, Mood mood, Duration from, Plan& plan) {
   const std::vector<const Kind*> on = draw_kinds(rng, mood);
   const Moments moments = draw_moments(rng, mood);
   const Duration timeout = *parse_duration(plan.node_flags.at("election-timeout"));
   const auto [gap, length] = draw_pace(rng, mood, timeout);
-  Duration at = milliseconds(rng.between(100, 2'000));
+  Duration at = from + milliseconds(rng.between(100, 2'000));
   const bool swizzles = has(on, FaultKind::kPackets) && rng.chance(1, 3);
   while (at < plan.time_limit - seconds(1)) {
     if (swizzles && rng.chance(1, 10)) draw_swizzle(rng, at, between(rng, length / 10, length / 2), plan);
@@ -367,7 +367,7 @@ Plan draw_plan(const SwarmOptions& options, std::uint64_t seed) {
   draw_machines(machines, mood, plan);
   fit_to_protocol(plan);
   Rng faults = rng.split("faults");
-  draw_faults(faults, mood, plan);
+  draw_faults(faults, mood, leave_room_for_successes(plan), plan);
   if (uses_locks(plan)) draw_locking(rng.split("locks"), plan);
   plan.expect_operations = 0;
   plan.expect_faults = 0;
