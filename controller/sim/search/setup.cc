@@ -112,6 +112,7 @@ Duration leave_room_for_successes(Plan& plan) {
     *time = std::min(*time, slowest);
   sim.slow = std::min(sim.slow, kSlowMax);
   sim.bandwidth = 0;
+  if (!plan.client.retry) plan.node_flags.erase("on-follower");  // Nobody would follow a redirect.
   plan.client.operation_timeout = std::max(plan.client.operation_timeout, endurance.patience * 3);
   plan.client.attempt_timeout = std::max(plan.client.attempt_timeout, plan.client.operation_timeout / 2);
   return std::min(endurance.patience * kCalmTimeouts, plan.time_limit / 3);
