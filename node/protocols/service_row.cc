@@ -152,7 +152,7 @@ std::optional<std::string> waives_promise(const CoreConfig& core, std::string_vi
 }
 
 /// A cache and shared reads would give up the guarantee.
-RandomSetup random_service_setup(Rng& rng, std::uint32_t nodes, std::string_view /*workload*/) {
+RandomSetup random_service_setup(Rng& rng, std::uint32_t nodes, std::string_view workload) {
   RandomSetup setup;
   if (rng.chance(1, 2)) return setup;
   SettingValues& settings = setup.settings;
@@ -161,7 +161,9 @@ RandomSetup random_service_setup(Rng& rng, std::uint32_t nodes, std::string_view
   settings["service-law"] = rng.chance(1, 2) ? "fixed" : "exponential";
   settings["drop-expired"] = rng.chance(1, 2) ? "true" : "false";
   settings["call-timeout"] = fmt::format("{}ms", rng.between(500, 1500));
-  settings["rate-limit"] = fmt::format("{}", rng.between(20, 200));
+  const std::int64_t rate_limit = rng.between(20, 200);
+  // The final dequeues come as fast as they can, and would starve each other.
+  if (workload != "queue") settings["rate-limit"] = fmt::format("{}", rate_limit);
   if (nodes == 3) settings["calls"] = "n3>n2,n2>n1";
   if (rng.chance(1, 2)) return setup;
   settings["scale-every"] = fmt::format("{}ms", rng.between(100, 1000));
