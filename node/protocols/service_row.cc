@@ -164,7 +164,12 @@ RandomSetup random_service_setup(Rng& rng, std::uint32_t nodes, std::string_view
   const std::int64_t rate_limit = rng.between(20, 200);
   // The final dequeues come as fast as they can, and would starve each other.
   if (workload != "queue") settings["rate-limit"] = fmt::format("{}", rate_limit);
-  if (nodes == 3) settings["calls"] = "n3>n2,n2>n1";
+  if (nodes == 3) {
+    settings["calls"] = "n3>n2,n2>n1";
+    // Each lost call holds a worker until its timeout. With few, the queue outlasts the liveness phase.
+    settings["workers"] = "16";
+    return setup;
+  }
   if (rng.chance(1, 2)) return setup;
   settings["scale-every"] = fmt::format("{}ms", rng.between(100, 1000));
   settings["scale-target"] = fmt::format("{}", rng.between(20, 80));
