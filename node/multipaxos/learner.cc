@@ -85,10 +85,13 @@ void Core::learn(const Accepted& slot) {
 
 void Core::handle(NodeId from, const Ballot& /*ballot*/, Lesson& m) {
   if (installing_ || m.slots.empty()) return;
+  const LogIndex before = chosen();
   for (const Accepted& slot : m.slots) {
     if (slot.index == chosen() + 1) learn(slot);
   }
-  if (!studies_) return;
+  // If a repeated lesson were answered too, each duplicate would double the traffic from then on. That is
+  // TFTP's Sorcerer's Apprentice (RFC 1123, 4.2.3.1).
+  if (!studies_ || chosen() == before) return;
   studies_->wanted = std::max(studies_->wanted, m.chosen);
   studies_->teacher = from;
   ask_teacher();

@@ -336,5 +336,17 @@ TEST(MultiPaxosPaper, ReadsWaitForOpenSlots) {
   EXPECT_EQ(node.host().outcome(read)->index, LogIndex{1});
 }
 
+TEST(MultiPaxosLearner, ARepeatedLessonCausesNoRequest) {
+  Solo node;
+  const Ballot ballot{1, NodeId{2}};
+  node.accept(2, ballot, 9, {"ninth"}, 8);
+  ASSERT_EQ(node.sent_of<LearnRequest>().size(), 1U);
+  const Lesson lesson{LogIndex{8}, {Solo::slot(1, ballot, "first")}};
+  node.receive(2, ballot, lesson);
+  EXPECT_EQ(node.sent_of<LearnRequest>().size(), 1U);
+  node.receive(2, ballot, lesson);
+  EXPECT_EQ(node.sent_of<LearnRequest>().size(), 0U);
+}
+
 }  // namespace
 }  // namespace ordeal::multipaxos::testing
