@@ -169,6 +169,14 @@ void read_when(const YamlNode& node, const std::string& path, FaultTrigger& into
   }
   std::vector<std::string_view> names;
   for (const NodeEventTraits& kind : node_event_kinds()) names.push_back(kind.name);
+  std::vector<std::string_view> all = names;
+  for (const ProtocolRow* protocol : protocol_rows()) {
+    for (const CoveragePoint& point : protocol->coverage) all.push_back(point.event);
+  }
+  const std::optional<std::string_view> nearest = nearest_name(node.text, all);
+  if (nearest && std::ranges::count(names, *nearest) == 0)
+    fail(node, fmt::format("{} is '{}', which is not an event{}", path, terminal_text(node.text),
+                           did_you_mean(node.text, all)));
   into.kind = node_event_kinds()[read_choice(node, path, names)].kind;
 }
 

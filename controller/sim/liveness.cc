@@ -253,6 +253,7 @@ std::optional<std::string> World::check_liveness() {
     return stuck;
   // A change that an earlier leader had begun can still take effect, and a node that is far behind can take
   // an old membership for the restored one. The healed nodes then need not be a quorum, but all nodes are.
+  needed_all_nodes_ = true;
   std::vector<NodeId> honest;
   for (std::uint32_t from = 1; from <= plan_.nodes; ++from) {
     if (!settings_.is_twin(NodeId(from))) honest.emplace_back(from);

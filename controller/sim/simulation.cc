@@ -193,6 +193,10 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
   if (world.overrun()) note_overrun(*world.overrun(), result);
   excuse(plan, result);
   note_unchecked(plan, *settings, options, result);
+  if (world.needed_all_nodes())
+    result.summary.unchecked.push_back(
+        {"majority-liveness",
+         "whether a majority alone serves, because some nodes still knew of fewer voters"});
   result.events = world.events();
   result.trace_hash = world.trace_hash();
   if (plan.workload.name == "register" && plan.workload.unique_values) marks.recorded(result.history);

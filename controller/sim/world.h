@@ -103,6 +103,8 @@ class World : private NodeOutlet {
   [[nodiscard]] const std::optional<std::string>& beyond_promise() const { return beyond_promise_; }
   /// Of faults that did not strike, and why.
   [[nodiscard]] const std::vector<std::string>& notes() const { return notes_; }
+  /// The liveness phase could not tell whether the nodes that it had healed were a quorum.
+  [[nodiscard]] bool needed_all_nodes() const { return needed_all_nodes_; }
   [[nodiscard]] History take_history() { return std::move(history_); }
   [[nodiscard]] MonotonicTime now() const { return now_; }
   [[nodiscard]] std::uint64_t events() const { return events_; }
@@ -322,6 +324,7 @@ class World : private NodeOutlet {
   MonotonicTime paced_at_;  ///< when watch_pace last looked
   std::optional<std::string> beyond_promise_;
   std::vector<std::string> notes_;
+  bool needed_all_nodes_ = false;
   bool clients_lose_ = true;  ///< requests and answers; until all is healed
   Marks marks_;
   NodeEventWatch watch_;

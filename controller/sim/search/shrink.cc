@@ -353,7 +353,7 @@ class Shrinker {
     candidate.load.open = false;
     candidate.load.concurrency = clients_max(best_.plan);
     if (const Status status = check_plan(candidate); !status.ok()) {
-      best_.no_script = status.error().message;
+      best_.no_script = fmt::format("they do not fit a script ({})", status.error().message);
     } else if (!accept(rounded(candidate, milliseconds(1))) && !accept(std::move(candidate))) {
       best_.no_script = refusal("one by one");
     }
