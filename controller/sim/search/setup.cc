@@ -48,6 +48,18 @@ bool compares_nodes(std::string_view workload) {
   return std::ranges::count(models_of(workload), "convergence") > 0;
 }
 
+/// A leader that sends a few small messages at a time can be slower than its clients. Once they time out and
+/// ask again, it never catches up, and no protocol is to blame.
+void avoid_overload(Plan& plan) {
+  const auto limit = plan.node_flags.find("inflight-messages-max");
+  if (limit == plan.node_flags.end() || !plan.node_flags.contains("append-bytes-max")) return;
+  const Duration patience = plan.client.retry ? plan.client.attempt_timeout : plan.client.operation_timeout;
+  const std::int64_t demand = std::max<std::int64_t>(plan.load.open ? 2 * plan.load.rate : plan.load.rate,
+                                                     seconds(plan.load.concurrency).ns() / patience.ns());
+  const Duration round_trip = plan.sim.sync_max + plan.sim.delay_max * 2;
+  if (round_trip * demand * 2 > seconds(std::stoi(limit->second))) plan.node_flags.erase(limit);
+}
+
 }  // namespace
 
 std::vector<std::string_view> promised_workloads(const ProtocolRow& protocol) {
@@ -88,6 +100,7 @@ void draw_setup(Rng rng, const std::string& workload, Plan& plan) {
 }
 
 void fit_to_protocol(Plan& plan) {
+  avoid_overload(plan);
   if (const auto bound = endurance_of(plan).clock_offset_max) plan.sim.clock_offset_max = *bound;
   if (!powers_of(plan).merges && !compares_nodes(plan.workload.name)) return;
   // Convergence is judged by the final reads of each node. An attempt shorter than the round trip gets no

@@ -182,14 +182,6 @@ void draw_machines(Rng& rng, Mood mood, Plan& plan) {
     plan.node_flags["snapshot-chunk-bytes"] = fmt::format("{}", rng.between(200, 4000));
 }
 
-/// A leader that sends one small message at a time can be slower than its load. Once clients retry, it never
-/// catches up, and no protocol is to blame.
-void avoid_overload(Plan& plan) {
-  constexpr std::int64_t kHeadroom = 4;
-  const Duration round_trip = plan.sim.sync_max + plan.sim.delay_max * 2;
-  if (round_trip * plan.load.rate * kHeadroom > seconds(1)) plan.node_flags.erase("inflight-messages-max");
-}
-
 bool has(const std::vector<const Kind*>& on, FaultKind fault) {
   return std::any_of(on.begin(), on.end(), [&](const Kind* kind) { return kind->fault == fault; });
 }
@@ -373,7 +365,6 @@ Plan draw_plan(const SwarmOptions& options, std::uint64_t seed) {
   draw_setup(rng.split("setup"), options.workload, plan);
   Rng machines = rng.split("machines");
   draw_machines(machines, mood, plan);
-  avoid_overload(plan);
   fit_to_protocol(plan);
   Rng faults = rng.split("faults");
   draw_faults(faults, mood, leave_room_for_successes(plan), plan);
