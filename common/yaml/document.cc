@@ -20,6 +20,9 @@
 namespace ordeal {
 namespace {
 
+/// No UTF-8 has this byte.
+constexpr char kHiddenQuestionMark = '\xf8';
+
 using Kind = YamlNode::Kind;
 
 struct YamlRefusal {
@@ -82,6 +85,7 @@ class Builder final : public YAML::EventHandler {
     last_line_ = node.line;
     charge({0, value.size(), 0}, node.line);
     node.text = value;
+    std::ranges::replace(node.text, kHiddenQuestionMark, '?');
     node.plain = tag == "?";
     if (!limits_.is_foreign && !open_.empty() && open_.back().node.is_list())
       check_comma(open_.back(), node, mark.pos);
@@ -292,8 +296,16 @@ std::string for_parser(std::string_view text) {
   // rest of the file silently becomes one value.
   const std::string_view trimmed = text.substr(0, text.find_last_not_of(" \t") + 1);
   // The byte order mark keeps it from guessing an encoding.
-  return fmt::format("\xef\xbb\xbf{}{}", trimmed.ends_with('\n') ? trimmed : text,
-                     trimmed.ends_with('\n') ? "#" : "");
+  std::string out = fmt::format("\xef\xbb\xbf{}{}", trimmed.ends_with('\n') ? trimmed : text,
+                                trimmed.ends_with('\n') ? "#" : "");
+  // Inside brackets, it ends a text at any question mark. Only one that stands alone begins a key.
+  for (std::size_t at = out.find('?'); at != std::string::npos; at = out.find('?', at + 1)) {
+    const std::size_t before = out.find_last_not_of(" \t", at - 1);
+    const bool begins = before < 3 || std::string_view("\n[{,-:").find(out[before]) != std::string_view::npos;
+    if (!begins || (at + 1 < out.size() && out.find_first_of(" \t\n", at) != at + 1))
+      out[at] = kHiddenQuestionMark;
+  }
+  return out;
 }
 
 std::vector<std::string_view> yaml_lines(std::string_view text) {
