@@ -46,7 +46,7 @@ Status write_player(const std::filesystem::path& run, const PlayerSource& source
   if (!recording.ok()) return recording.error();
   player::Caption caption{plan.name, verdict.headline.text, {}, std::string(to_text(verdict.verdict))};
   for (const std::string& plant : plan.plants)
-    caption.notes.push_back(fmt::format("Planted bug {}: {}", plant, env::plant_text(plant)));
+    caption.folded.emplace_back("Planted bug " + plant, env::plant_text(plant));
   return os::replace_file(run / player::kPlayerFile, player::render_player(*std::move(recording), caption),
                           os::Durable::kNo);
 }
@@ -55,6 +55,11 @@ Status play_stored_run(const std::filesystem::path& run, std::optional<Duration>
   const Result<report::RunInfo> info = read_run_info(run);
   const Result<report::VerdictRecord> verdict = read_verdict(run);
   const std::optional<Plan> plan = executed_plan(run);
+  if (std::error_code ignored; !plan && exists(run / report::file_names::kSchedule, ignored)) {
+    return invalid_argument(
+        "only the node's program can replay this run. Give its schedule.yaml to `ordeal sim --bin PROGRAM "
+        "--plan`");
+  }
   if (!info.ok() || !verdict.ok() || !plan) {
     return invalid_argument(fmt::format(
         "{} lacks a readable {}. Give the folder of a finished run, such as store/latest", run.string(),

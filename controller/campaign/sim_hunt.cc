@@ -92,21 +92,26 @@ class Hunt {
     return options_.processor_time ? processor_seconds() - cpu_begin_ : elapsed();
   }
 
+  [[nodiscard]] Result<sim::SimResult> simulate(std::uint64_t seed) const {
+    const Plan plan = options_.plan_of(seed);
+    const sim::SimOptions how = sim::judged_by(options_.for_real_nodes);
+    auto result = sim::simulate(plan, seed, how);
+    if (!result.ok()) return result;
+    if (is_repeated(*result)) compare(sim::simulate(plan, seed, how), *result);
+    const Status agreed = check_agreement(result->summary, result->findings);
+    if (agreed.ok()) return result;
+    return Error{agreed.error().code, fmt::format("seed {}: {}", seed, agreed.error().message)};
+  }
+
   void work() {
+    const SeedRunner runner = options_.make_runner ? options_.make_runner() : nullptr;
     while (!stop_ && !interrupted()) {
       if (budget_ > 0 && spent() > budget_) return;
       const std::uint64_t number = next_++;
       const std::uint64_t offset = options_.offset_of ? options_.offset_of(number) : number;
       if (offset > seeds_.last - seeds_.first) return;
       const std::uint64_t seed = seeds_.first + offset;
-      const Plan plan = options_.plan_of(seed);
-      const sim::SimOptions how = sim::judged_by(options_.for_real_nodes);
-      auto result = sim::simulate(plan, seed, how);
-      if (result.ok() && is_repeated(*result)) compare(sim::simulate(plan, seed, how), *result);
-      if (result.ok()) {
-        if (const Status agreed = check_agreement(result->summary, result->findings); !agreed.ok())
-          result = Error{agreed.error().code, fmt::format("seed {}: {}", seed, agreed.error().message)};
-      }
+      const Result<sim::SimResult> result = runner ? runner(seed) : simulate(seed);
       const std::lock_guard lock(mutex_);
       if (result.ok()) {
         take(*result);

@@ -18,6 +18,8 @@ struct SeedRange {
   std::uint64_t last = 1;
 };
 
+using SeedRunner = std::function<Result<sim::SimResult>(std::uint64_t seed)>;
+
 struct HuntOptions {
   std::function<Plan(std::uint64_t seed)> plan_of;  ///< called from several threads at once
   std::uint32_t jobs = 0;                           ///< threads; 0: one for each core
@@ -30,6 +32,8 @@ struct HuntOptions {
   /// Picks a part of the range: the distance from the first seed of the one with this number, from 0. It must
   /// grow with the number. Null: every seed.
   std::function<std::uint64_t(std::uint64_t number)> offset_of = nullptr;
+  /// Called once by each thread. Its runner replaces `plan_of`, and repeats some seeds itself. May be null.
+  std::function<SeedRunner()> make_runner = nullptr;
 };
 
 /// By which two builds, or two machines, can be seen to have run the same.

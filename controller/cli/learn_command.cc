@@ -1,10 +1,12 @@
 #include "controller/cli/learn_command.h"
 
+#include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/cli/numbers.h"
 #include "controller/learn/grade_formats.h"
 #include "controller/learn/handout.h"
+#include "controller/learn/trials.h"
 #include "controller/learn/unpack.h"
 #include "controller/results/output_file.h"
 
@@ -13,9 +15,14 @@
 #include <CLI/CLI.hpp>
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 namespace ordeal::cli {
 namespace {
+
+/// That of the folder `start`.
+constexpr const char* kFirstLanguage = "python";
 
 CLI::App* add_learn_action(CLI::App& command, LearnCommandOptions& options, const std::string& name,
                            const std::string& text) {
@@ -40,6 +47,24 @@ CLI::App* add_student_action(CLI::App& command, LearnCommandOptions& options, co
   return action;
 }
 
+void add_salt_option(CLI::App& action, LearnCommandOptions& options) {
+  action.add_option(
+      "--salt", options.salt,
+      "Run plans and programs with other seeds, derived from this text. Default: the student's own seeds.");
+}
+
+void add_test_action(CLI::App& command, LearnCommandOptions& options) {
+  CLI::App* test = add_learn_action(command, options, "test",
+                                    "Test lessons against their starters, solutions and wrong answers.");
+  add_text(*test, "--only", "LESSONS", options.only, "Test only these lessons, such as 1-3,7. Default: all.")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  add_text(*test, "--language", "NAME", options.language,
+           "Test only this language of the labs, such as python or go. Default: all.");
+  add_salt_option(*test, options);
+  add_number(*test, "--jobs", {1, 256}, options.jobs, "Test N answers at once. Default: 1.");
+}
+
 void add_grade_action(CLI::App& command, LearnCommandOptions& options) {
   CLI::App* grade =
       add_learn_action(command, options, "grade", "Run a student's or a class's work again and give points.");
@@ -57,9 +82,8 @@ void add_grade_action(CLI::App& command, LearnCommandOptions& options) {
            "Grade only these lessons, such as 1-3,7. Default: all, except labs that nobody has started.")
       ->delimiter(',')
       ->allow_extra_args(false);
-  grade->add_option(
-      "--salt", options.salt,
-      "Run plans and programs with other seeds, derived from this text. Default: the students' own seeds.");
+  add_salt_option(*grade, options);
+  add_number(*grade, "--jobs", {1, 256}, options.jobs, "Grade N students at once. Default: 1.");
   add_text(*grade, "--name", "NAME", options.name,
            "Grade a single submission under this name. Default: the name in its student.yaml.");
 }
@@ -165,22 +189,22 @@ Result<int> learn_grade(const LearnCommandOptions& options) {
   if (!submissions.ok()) return submissions.error();
   if (options.only.empty()) drop_unstarted_optional_lessons(*syllabus, *submissions);
 
-  std::vector<learn::Grade> grades;
   int code = kExitValid;
-  for (const learn::Submission& submission : *submissions) {
-    const learn::Grade& grade = grades.emplace_back(
-        learn::grade_student(*syllabus, submission, {*only, options.salt, options.name, options.version}));
+  std::size_t count = 0;
+  const auto graded = [&](const learn::Grade& grade) {
     const auto skipped = [](const learn::StepGrade& step) {
       return step.result.outcome == learn::Outcome::kCannotRun;
     };
     if (std::any_of(grade.steps.begin(), grade.steps.end(), skipped)) code = kExitUnknown;
-    if (submissions->size() > 1) {
-      fmt::print(stderr, "Graded {} of {}: {}\n", grades.size(), submissions->size(),
-                 learn::printable_line(submission.label));
-    }
-  }
-  learn::note_copies(grades);
-  const std::string text = learn::print_grades(grades, options.format);
+    if (submissions->size() > 1)
+      fmt::print(stderr, "Graded {} of {}: {}\n", ++count, submissions->size(),
+                 learn::printable_line(grade.submission));
+  };
+  Result<std::vector<learn::Grade>> grades = learn::grade_class(
+      *syllabus, *submissions, {*only, options.salt, options.name, options.version}, options.jobs, graded);
+  if (!grades.ok()) return grades.error();
+  learn::note_copies(*grades);
+  const std::string text = learn::print_grades(*grades, options.format);
   if (options.output.empty()) {
     fmt::print("{}", text);
   } else if (Status written = report::write_output_file(options.output, text); !written.ok()) {
@@ -191,27 +215,100 @@ Result<int> learn_grade(const LearnCommandOptions& options) {
   return code;
 }
 
+Result<std::vector<learn::Trial>> trials_to_run(const LearnCommandOptions& options,
+                                                const learn::Syllabus& syllabus) {
+  const Result<std::vector<std::uint32_t>> only = lessons_to_grade(options.only, syllabus);
+  if (!only.ok()) return only.error();
+  const Result<std::string> language = choose_language(syllabus, options.language);
+  if (!language.ok()) return language.error();
+  std::vector<learn::Trial> trials;
+  for (const learn::Lesson& lesson : syllabus.lessons) {
+    if (!only->empty() && std::ranges::count(*only, lesson.number) == 0) continue;
+    const Result<std::vector<learn::Trial>> own = learn::trials_of(lesson);
+    if (!own.ok()) return own.error();
+    for (const learn::Trial& trial : *own) {
+      if (options.language.empty() || trial.language == *language) trials.push_back(trial);
+    }
+  }
+  if (trials.empty())
+    return invalid_argument("These lessons have no starter in that language. Remove --language.");
+  return trials;
+}
+
+Result<int> learn_test(const LearnCommandOptions& options) {
+  const Result<learn::Syllabus> syllabus =
+      learn::load_syllabus(options.lessons.empty() ? campaign::shipped_lessons() : options.lessons);
+  if (!syllabus.ok()) return syllabus.error();
+  const Result<std::vector<learn::Trial>> trials = trials_to_run(options, *syllabus);
+  if (!trials.ok()) return trials.error();
+  learn::ScratchFolders scratch;
+  const Result<std::filesystem::path> folder = scratch.make();
+  if (!folder.ok()) return folder.error();
+  std::map<int, std::size_t> counts;  // by exit code
+  const auto run = [&](std::size_t i) {
+    const learn::TrialResult result =
+        learn::run_trial(*syllabus, (*trials)[i], *folder / std::to_string(i), options.salt);
+    return static_cast<char>(result.is_expected ? kExitValid
+                             : result.could_run ? kExitInvalid
+                                                : kExitUnknown) +
+           result.text;
+  };
+  const auto print = [&](std::size_t i, const std::string& text) {
+    ++counts[text.front()];
+    const char* word = text.front() == kExitValid     ? "ok"
+                       : text.front() == kExitInvalid ? "UNEXPECTED"
+                                                      : "CANNOT RUN";
+    fmt::print("{:<10}  {} {}", word, learn::printable_line((*trials)[i].title()),
+               learn::explain(learn::passed(text.substr(1)), 14).substr(14));
+    std::fflush(stdout);
+  };
+  if (const Status status = learn::run_side_by_side(trials->size(), options.jobs, run, print); !status.ok())
+    return status.error();
+  fmt::print("{} of {} are as expected.\n", counts[kExitValid], trials->size());
+  return counts[kExitInvalid] > 0 ? kExitInvalid : counts[kExitUnknown] > 0 ? kExitUnknown : kExitValid;
+}
+
 }  // namespace
+
+Result<std::string> choose_language(const learn::Syllabus& syllabus, const std::string& name) {
+  std::set<std::string> known = {kFirstLanguage};
+  for (const learn::Lesson& lesson : syllabus.lessons) {
+    for (std::string& language : learn::languages_of(lesson)) known.insert(std::move(language));
+  }
+  const std::string lower = ascii_lower(name);
+  if (name.empty() || known.contains(lower)) return lower == kFirstLanguage ? "" : lower;
+  return invalid_argument(
+      fmt::format("No lab has a starter in '{}'. Choose {}. For any other language, start with "
+                  "one of these and replace its files.",
+                  name, fmt::join(known, " or ")));
+}
 
 void add_learn_options(CLI::App& command, LearnCommandOptions& options) {
   command.require_subcommand(0, 1);
   command.footer(
       "Without a subcommand, `ordeal learn` lists the lessons and your progress.\n"
-      "Exit codes: 0 done, 1 a step is unfinished, 2 a step cannot run on this machine, 254 bad arguments.");
+      "Exit codes: 0 done, 1 a step is unfinished or a test fails, 2 a step cannot run here, 254 bad "
+      "arguments.");
   add_course_option(command, options);
   add_text(command, "--lessons", "FOLDER", options.lessons,
            "Use the lessons in this folder. Default: the included lessons.");
-  add_student_action(command, options, "start",
-                     "Show a lesson and copy its files. Never overwrites your work.",
-                     "the first that you have not passed.")
+  CLI::App* start = add_student_action(command, options, "start",
+                                       "Show a lesson and copy its files. Never overwrites your work.",
+                                       "the first that you have not passed.");
+  add_text(*start, "--language", "NAME", options.language,
+           "Get the starters of the labs in python or go. Default: your last choice, or python.");
+  start
       ->add_option("--name", options.name,
                    "Set your name, which determines your seeds. Default: your login name.")
       ->type_name("NAME")
       ->check(not_empty());
   const std::string current = "the one whose folder you are in, or the one that you started last.";
-  add_student_action(command, options, "check", "Check your work and say what is missing.", current);
+  add_salt_option(
+      *add_student_action(command, options, "check", "Check your work and say what is missing.", current),
+      options);
   add_student_action(command, options, "hint", "Show the next hint. The last one is the solution.", current);
   add_grade_action(command, options);
+  add_test_action(command, options);
   add_learn_action(command, options, "handout", "Copy the lessons without their solutions.")
       ->add_option("folder", options.handout, "Create this folder.")
       ->required()
@@ -220,6 +317,7 @@ void add_learn_options(CLI::App& command, LearnCommandOptions& options) {
 
 int learn_command(const LearnCommandOptions& options) {
   const Result<int> code = options.action == "grade"     ? learn_grade(options)
+                           : options.action == "test"    ? learn_test(options)
                            : options.action == "handout" ? learn_handout(options)
                                                          : learn_as_student(options);
   if (code.ok()) return *code;

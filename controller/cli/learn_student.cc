@@ -24,9 +24,12 @@ struct OpenCourse {
   learn::Syllabus syllabus;
   learn::Student student;
   learn::Progress progress;
+  std::string salt;
 
   [[nodiscard]] learn::Work work(const learn::Lesson& lesson) const {
-    return learn::work_of(syllabus, lesson, folder, student.name);
+    learn::Work work = learn::work_of(syllabus, lesson, folder, student.name, salt);
+    work.language = progress.language;
+    return work;
   }
   [[nodiscard]] bool has_passed(const learn::Lesson& lesson) const {
     const auto state = progress.by_lesson.find(lesson.number);
@@ -68,6 +71,10 @@ Result<OpenCourse> open_course(const LearnCommandOptions& options) {
       learn::load_syllabus(lessons.empty() ? campaign::shipped_lessons() : lessons);
   if (!syllabus.ok()) return syllabus.error();
   course.syllabus = *std::move(syllabus);
+  course.salt = options.salt;
+  const Result<std::string> language = choose_language(course.syllabus, options.language);
+  if (!language.ok()) return language.error();
+  if (!options.language.empty()) course.progress.language = *language;
   course.student = {options.name.empty() ? login_name() : options.name, options.version};
   if (!learn::is_course(course.folder)) return course;
   Result<learn::Student> student = learn::read_student(course.folder);
@@ -242,6 +249,7 @@ Result<int> learn_as_student(const LearnCommandOptions& options) {
   // A check can take a minute. Keep what commands in other terminals have saved meanwhile.
   learn::Progress progress = learn::read_progress(course->folder);
   progress.lessons = course->progress.lessons;
+  progress.language = course->progress.language;
   if (options.action == "start") progress.current = work.lesson->number;
   progress.by_lesson[work.lesson->number] = course->progress.by_lesson[work.lesson->number];
   if (Status saved = learn::write_progress(course->folder, progress); !saved.ok()) return saved.error();

@@ -17,7 +17,6 @@
 #include "controller/cli/ssh_options.h"
 #include "controller/env/docker/own_container.h"
 #include "controller/env/k8s/manifests.h"
-#include "controller/serve/serve.h"
 #include "controller/shards/shard_pod.h"
 #include "controller/systems/holder_process.h"
 #include "controller/systems/http/http_command.h"
@@ -36,20 +35,6 @@
 namespace ordeal::cli {
 namespace {
 
-int serve_command(const report::ServeOptions& options, const report::ServeLimits& limits) {
-  const Status status = report::serve(
-      options,
-      [&](const std::string& url) {
-        fmt::print("serving the store at {} (stop with Ctrl-C)\n", url);
-        if (std::error_code ignored; !std::filesystem::exists(options.store, ignored))
-          fmt::print("{} does not exist yet. `ordeal run --store {}` creates it.\n", options.store.string(),
-                     options.store.string());
-        std::fflush(stdout);
-      },
-      limits);
-  return exit_with("serve", status, Stage::kRun);
-}
-
 /// Adds every command; the chosen one leaves what is to be done in `chosen`.
 struct Commands {
   RunCommandOptions run;
@@ -58,8 +43,6 @@ struct Commands {
   SimCommandOptions sim;
   ImageCommandOptions image;
   LearnCommandOptions learn;
-  report::ServeOptions serve;
-  report::ServeLimits serve_limits;
   std::string store = "store";
   bool clean = false;
   env::k8s::Settings to_clean;
@@ -176,28 +159,6 @@ struct Commands {
     learn.version = os::version();
     command->callback([this] { chosen = [this] { return learn_command(learn); }; });
   }
-
-  void add_serve(CLI::App& app) {
-    CLI::App* command = app.add_subcommand("serve", "Browse stored runs and their reports in a web browser.");
-    command->footer("Exit codes: 0 stopped, 254 bad arguments, 255 cannot listen.");
-    serve.store = "store";
-    add_text(*command, "--store", "FOLDER", serve.store, "Serve the runs in this folder. Default: store.");
-    add_value(*command, "--address", "ADDRESS", serve.address,
-              "Listen on this IP address. Default: 127.0.0.1.");
-    add_number(*command, "--port", {0, 65'535}, serve.port,
-               "Listen on port N, or on any free port if N is 0. Default: 8080.");
-    command->add_flag(
-        "--allow-remote", serve.allow_remote,
-        "Allow an address other than loopback. Anyone who reaches it can read the whole store.");
-    command->add_flag("--private-store", serve_limits.store_only_on_loopback,
-                      "Serve only /metrics to other machines. The store stays available on loopback.");
-    command
-        ->add_option("--metrics-wait", serve.metrics_wait_seconds,
-                     "After SIGTERM, wait at most this long for a scrape of the last verdict, if /metrics "
-                     "was scraped before. Default: 0.")
-        ->transform(seconds_from(0));
-    command->callback([this] { chosen = [this] { return serve_command(serve, serve_limits); }; });
-  }
 };
 
 int run_program(int argc, char** argv) {
@@ -236,7 +197,7 @@ int run_program(int argc, char** argv) {
   commands.add_init(app);
   commands.add_list(app);
   commands.add_doctor(app);
-  commands.add_serve(app);
+  add_serve_command(app, commands.chosen);
   commands.add_image(app);
   commands.add_learn(app);
   // The commands have inherited the exit codes by now. The rest is only for `ordeal --help`.

@@ -6,16 +6,19 @@
 #include "controller/cli/brief_text.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
+#include "controller/cli/sim_program.h"
 #include "controller/cli/sim_search.h"
 #include "controller/cli/sim_seed.h"
 #include "controller/cli/terminal.h"
 #include "controller/results/verdict_text.h"
 #include "controller/shards/parallel_commands.h"
+#include "controller/sim/search/setup.h"
 #include "controller/sim/simulation.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
 #include <cstdio>
 
@@ -108,6 +111,15 @@ int run_one(const SimCommandOptions& options, const Plan& given, std::uint64_t s
   return code;
 }
 
+void note_unusual_workload(const Plan& plan) {
+  const std::vector<std::string_view> usual = sim::promised_workloads(*find_protocol(plan.protocol));
+  if (std::ranges::count(usual, plan.workload.name) > 0) return;
+  fmt::print("{}", fit_output(fmt::format(
+                       "note: {} may not guarantee what {} checks, so a failure need not be a bug. Its own "
+                       "workloads are {}\n",
+                       plan.protocol, plan.workload.name, fmt::join(usual, ", "))));
+}
+
 int sim_in_pods(const SimCommandOptions& options, const MadePlan& made, campaign::SeedRange seeds) {
   const CLI::App& command = *options.parallel.command;
   const MergeOptions merge{{},
@@ -134,6 +146,13 @@ int sim_in_pods(const SimCommandOptions& options, const MadePlan& made, campaign
 void add_sim_options(CLI::App& command, SimCommandOptions& options) {
   add_plan_options(command, options.plan);
   command.get_option("--seed")->description("Run this seed. Default: 1.");
+  add_text(command, "--bin", "PROGRAM", options.bin,
+           "Run your own node: a program, or a folder with a program.yaml. It changes the meaning of --plan, "
+           "--workload, "
+           "--nodes and --nemesis. See docs/guides/your-own-node.md.");
+  add_value(command, "--invariants", "NAME", options.invariants,
+            "With --bin, also check the nodes' messages against these rules. The only choice is raft, for "
+            "the messages of the labs.");
   add_value(command, "--seeds", "FIRST..LAST", options.seeds,
             "Run these seeds until one fails, such as 1..1000.");
   add_number(command, "--jobs", {0, kJobsMax}, options.jobs,
@@ -170,16 +189,20 @@ int sim_command(const SimCommandOptions& options) {
   if (const Status status = check_parallel_flags(options.parallel); !status.ok())
     return refuse(status.error());
   if (const Status status = check_sim_flags(options); !status.ok()) return refuse(status.error());
+  if (options.bin) return sim_program_command(options);
   PlanOptions plan = options.plan;
   // The swarm draws the faults: those of the default plan must not be held against a short --time-limit.
   if (plan.plan_file.empty()) plan.nemesis = "none";
   plan.simulated = true;
   const auto made = campaign::make_plan(plan);
+  if (!made.ok() && !plan.plan_file.empty() && ticks::load_schedule(plan.plan_file).ok())
+    return refuse(invalid_argument(plan.plan_file + " is a schedule for your own node. Add --bin PROGRAM"));
   if (!made.ok()) return refuse(made.error());
   const Plan typical = plan_of_seed(options, made->plan, made->plan.seed.value_or(1));
   const bool with_report = !options.no_store && !options.seeds && !options.campaigns;
   if (const Status fits = campaign::check_sim_memory(typical, with_report); !fits.ok())
     return refuse(fits.error());
+  if (plan.plan_file.empty() && plan.workload) note_unusual_workload(made->plan);
   if (options.campaigns) return run_campaigns(options, made->plan);
   if (!options.seeds) return run_one(options, made->plan, made->plan.seed.value_or(1));
   const auto seeds = parse_seeds(*options.seeds);

@@ -9,11 +9,14 @@
 #include <CLI/CLI.hpp>
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 namespace ordeal::cli {
+
+struct UsersProgram;
 
 struct SimCommandOptions {
   PlanOptions plan;
@@ -32,7 +35,10 @@ struct SimCommandOptions {
   std::optional<std::string> hashes;  ///< of a hunt: where a line for each seed goes; none: nowhere
   std::optional<Shard> shard;         ///< of a hunt; none: all of its seeds
   ParallelOptions parallel;
-  env::PlaceSettings places;  ///< of the pods of --parallel
+  env::PlaceSettings places;       ///< of the pods of --parallel
+  std::optional<std::string> bin;  ///< a user's own node; none: a built-in protocol
+  std::optional<std::string> invariants;
+  std::shared_ptr<const UsersProgram> program;  ///< of `bin`, once it is ready to run; a merge has none
 };
 
 void add_sim_options(CLI::App& command, SimCommandOptions& options);

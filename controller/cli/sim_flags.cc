@@ -40,6 +40,30 @@ Status check_without_plan(const PlanOptions& plan) {
                     "--plan FILE, or remove the flag");
 }
 
+Status check_program_flags(const SimCommandOptions& options) {
+  const PlanOptions& plan = options.plan;
+  if (!options.bin)
+    return refuse_any({{"--invariants", options.invariants.has_value()}},
+                      "requires --bin. The built-in protocols always check their own");
+  return refuse_any(
+      {{"--name", plan.name.has_value()},
+       {"--protocol", plan.protocol.has_value()},
+       {"--system", !plan.system.empty()},
+       {"--set", !plan.settings.empty()},
+       {"--plant", !plan.plants.empty()},
+       {"--concurrency", plan.concurrency.has_value()},
+       {"--rate", plan.rate.has_value()},
+       {"--open-loop", plan.open_loop},
+       {"--time-limit", plan.time_limit.has_value()},
+       {"--stop-at-violation", plan.stop_at_violation},
+       {"--model", plan.model.has_value()},
+       {"--fencing", plan.fencing.has_value()},
+       {"--campaigns", options.campaigns.has_value()},
+       {"--for-real-nodes", options.for_real_nodes},
+       {"--parallel", options.parallel.pods > 0}},
+      "cannot be combined with --bin. Remove it. To search for longer, use --seeds and --budget");
+}
+
 Status check_campaigns(const SimCommandOptions& options) {
   if (Status status =
           refuse_any({{"--seed", options.plan.seed.has_value()}, {"--seeds", options.seeds.has_value()}},
@@ -99,7 +123,8 @@ std::string sim_command_without_seeds(const std::vector<std::string>& argv) {
 Status check_sim_flags(const SimCommandOptions& options) {
   if (Status status = check_writable("--hashes", options.hashes); !status.ok()) return status;
   if (Status status = check_writable("--shrink", options.shrink); !status.ok()) return status;
-  if (options.plan.plan_file.empty()) {
+  if (Status status = check_program_flags(options); !status.ok()) return status;
+  if (options.plan.plan_file.empty() && !options.bin) {
     if (Status status = check_without_plan(options.plan); !status.ok()) return status;
   }
   if (options.no_store) {

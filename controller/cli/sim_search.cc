@@ -7,6 +7,7 @@
 #include "controller/campaign/interrupt.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/results.h"
+#include "controller/cli/sim_program.h"
 #include "controller/cli/terminal.h"
 #include "controller/report/encode.h"
 #include "controller/results/verdict_text.h"
@@ -44,7 +45,7 @@ campaign::HuntResult search_and_show(const SimCommandOptions& options, const Pla
 /// plan says itself what it expects.
 int exit_of_good(const SimCommandOptions& options, const campaign::HuntResult& hunt, SimEnding& ending) {
   // One seed is judged as it is without --seeds.
-  const bool given = !options.plan.plan_file.empty() || hunt.tally.seeds() == 1;
+  const bool given = !options.plan.plan_file.empty() || options.bin || hunt.tally.seeds() == 1;
   if (given && hunt.tally.vacuous() > 0)
     fmt::print("{} of {} seeds are vacuous, such as {}\n", hunt.tally.vacuous(), hunt.tally.seeds(),
                hunt.tally.first_vacuous());
@@ -70,6 +71,12 @@ int conclude(const SimCommandOptions& options, const Plan& given, const campaign
     return exit_of_good(options, hunt, ending);
   }
   const std::uint64_t seed = *hunt.first_bad;
+  if (options.program) return worst_exit(kExitInvalid, follow_up_program_failure(options, seed, ending));
+  if (options.bin) {
+    ending.next = fmt::format("to shrink the failure, run: {} --seed {} --shrink small.yaml",
+                              sim_command_without_seeds(options.argv), seed);
+    return kExitInvalid;
+  }
   const Plan plan = plan_of_seed(options, given, seed);
   // With --shrink, the shrunk run gives the explanation.
   store_seed(options, plan, seed, /*explain=*/!options.shrink, ending.report);
@@ -124,6 +131,7 @@ Result<campaign::SeedRange> parse_seeds(const std::string& text) {
 campaign::HuntOptions search_options(const SimCommandOptions& options, const Plan& given) {
   campaign::HuntOptions hunt;
   hunt.plan_of = [&](std::uint64_t seed) { return plan_of_seed(options, given, seed); };
+  if (options.program) hunt.make_runner = [&] { return make_seed_runner(options); };
   hunt.jobs = options.jobs.value_or(0);
   hunt.budget_seconds = options.budget_seconds.value_or(0);
   hunt.processor_time = options.campaigns.has_value();
@@ -137,7 +145,8 @@ void list_seed(const sim::SimResult& result, const sim::HuntTally& tally) {
   const std::string why = fmt::format("{}: {}", result.kind, result.why);
   // A checker's sentence is too long for a list, and the headline of a single seed replaces it.
   const bool says_why = is_verbose() || result.outcome != sim::Outcome::kHistory;
-  const std::string line = printable(failed_seed_words(result) + (says_why ? ": " + result.why : ""));
+  const std::string first_line = result.why.substr(0, result.why.find('\n'));
+  const std::string line = printable(failed_seed_words(result) + (says_why ? ": " + first_line : ""));
   std::puts((is_verbose() ? line : report::clip(line, kOutputColumnsMax - 1)).c_str());
   std::fflush(stdout);
   if (tally.bad() + tally.unknown() > kSeedResultsMax) return;

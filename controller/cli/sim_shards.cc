@@ -5,6 +5,7 @@
 #include "controller/campaign/stored_run.h"
 #include "controller/cli/results.h"
 #include "controller/cli/sim_command.h"
+#include "controller/cli/sim_program.h"
 #include "controller/cli/sim_search.h"
 #include "controller/cli/sim_seed.h"
 #include "controller/cli/terminal.h"
@@ -36,6 +37,8 @@ shards::ShardRecord sim_shard_record(const SimCommandOptions& options, const Pla
                {"--for-real-nodes", flag(options.for_real_nodes)}},
       .details = {{"plan", print_plan(given)},
                   {"argv", JsonFields::value_of(shards::unsharded_words(options.argv))}}};
+  if (options.program)
+    record.work["--bin"] = shards::work_digest(ticks::print_schedule(options.program->schedule));
   // Older shards lack this, and ran the workload of their plan.
   if (random_plans && !options.plan.workload) record.work["--workload"] = "none";
   return record;
@@ -48,6 +51,7 @@ SimCommandOptions merged_sim_options(const shards::ShardRecord& record, const Me
   if (work["--plan"] == "yes") options.plan.plan_file = "the shards' plan";
   if (work["--time-limit"] == "yes") options.plan.time_limit = "that of the shards' plan";
   if (work["--workload"] != "none") options.plan.workload = "that of the shards' plan";
+  if (work.contains("--bin")) options.bin = "the shards' program";
   options.seeds = work["--seeds"];
   options.keep_going = work["--keep-going"] == "yes";
   options.for_real_nodes = work["--for-real-nodes"] == "yes";
@@ -61,7 +65,12 @@ SimCommandOptions merged_sim_options(const shards::ShardRecord& record, const Me
   return options;
 }
 
-/// Imports the first failure of each shard. The merge itself stores the lowest, if it is of this build.
+/// A merge never starts a user's program.
+bool can_repeat_seeds(const shards::ShardSet& set) {
+  return !set.is_of_another_build() && !set.first().work.contains("--bin");
+}
+
+/// Imports the first failure of each shard. The merge itself stores the lowest, if it can repeat it.
 /// Otherwise this returns that one's report.
 std::string import_failures(const shards::ShardSet& set, const MergeOptions& options, std::uint64_t lowest) {
   std::string lowest_report;
@@ -69,7 +78,7 @@ std::string import_failures(const shards::ShardSet& set, const MergeOptions& opt
     const auto seed = JsonFields::member<std::string>(shard.record.details, "failed_seed");
     const auto run = JsonFields::member<std::string>(shard.record.details, "failed_run");
     const bool is_lowest = seed == std::to_string(lowest);
-    if (run.empty() || (is_lowest && !set.is_of_another_build())) continue;
+    if (run.empty() || (is_lowest && can_repeat_seeds(set))) continue;
     const Result<std::string> id = shards::import_run(shard.store, run, options.store);
     const std::string page =
         id.ok() ? std::filesystem::path(options.store) / *id / report::file_names::kReport : "";
@@ -108,7 +117,11 @@ int run_sim_shard(const SimCommandOptions& options, const Plan& given, campaign:
       worst_exit(write_hashes(options, hunt.traces), hunt.tally.unknown() > 0 ? kExitUnknown : kExitValid);
   if (const std::optional<std::uint64_t> seed = hunt.first_bad) {
     SimEnding ending;
-    store_seed(options, plan_of_seed(options, given, *seed), *seed, /*explain=*/true, ending.report);
+    if (options.program) {
+      (void)follow_up_program_failure(options, *seed, ending);  // Ignored: the failure outranks its errors.
+    } else {
+      store_seed(options, plan_of_seed(options, given, *seed), *seed, /*explain=*/true, ending.report);
+    }
     code = kExitInvalid;
     print_sim_ending(ending);
     writer->details()["failed_seed"] = std::to_string(*seed);
@@ -120,6 +133,9 @@ int run_sim_shard(const SimCommandOptions& options, const Plan& given, campaign:
 int merge_sim_shards(const shards::ShardSet& set, const MergeOptions& options) {
   SimCommandOptions sim = merged_sim_options(set.first(), options);
   if (const Status flags = check_sim_flags(sim); !flags.ok()) return sim_failed(flags.error());
+  if (sim.bin && sim.shrink)
+    return sim_failed(invalid_argument(
+        "a merge does not run your program. Remove --shrink, and it prints a command that shrinks"));
   const Result<Plan> given =
       parse_plan(JsonFields::member<std::string>(set.first().details, "plan"), "the shards' plan");
   if (!given.ok()) return sim_failed(given.error());
@@ -135,7 +151,7 @@ int merge_sim_shards(const shards::ShardSet& set, const MergeOptions& options) {
   if (const auto verdict = campaign::read_verdict(std::filesystem::path(ending.report).parent_path());
       !ending.report.empty() && verdict.ok())
     fmt::print("{}", fit_output(headline_text(verdict->headline), 0));
-  sim.no_store = set.is_of_another_build();
+  sim.no_store = !can_repeat_seeds(set);
   return conclude_search(sim, *given, *seeds, hunt, !set.gaps.empty() || !replayed.ok(), ending);
 }
 

@@ -13,13 +13,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t kMessageBytesMax = 4000;
+constexpr std::size_t kMessageBytesMax = 11'000;
+constexpr std::size_t kHintBytesMax = 4000;
 
 /// The evidence stays in the step's process. The message comes last, since it can contain any byte.
 std::string pack_result(const StepResult& result) {
   return fmt::format("{}{}\n{}{}{}", static_cast<char>(result.outcome), result.problem,
-                     result.hint.substr(0, kMessageBytesMax), '\0',
-                     result.message.substr(0, kMessageBytesMax));
+                     result.hint.substr(0, kHintBytesMax), '\0', result.message.substr(0, kMessageBytesMax));
 }
 
 StepResult unpack_result(const std::string& text) {
@@ -71,6 +71,7 @@ struct StepInputs {
   void operator()(const AgreesStep& step) { files = step.files; }
   void operator()(const ScriptStep& /*step*/) { whole_folder = true; }
   void operator()(const ClusterStep& /*step*/) { whole_folder = true; }
+  void operator()(const SearchStep& /*step*/) { whole_folder = true; }
   void operator()(const RunsStep& step) {
     files = step.files;
     if (!step.plan.may_change.empty()) files.push_back(step.plan.file);
@@ -110,7 +111,8 @@ StepResult check_step(const Work& work, const Step& step, const Variables& varia
     StepContext context{work, variables, scratch, {}};
     const bool has_feedback =
         std::holds_alternative<AgreesStep>(step.task) || std::holds_alternative<RunsStep>(step.task) ||
-        std::holds_alternative<ScriptStep>(step.task) || std::holds_alternative<ClusterStep>(step.task);
+        std::holds_alternative<ScriptStep>(step.task) || std::holds_alternative<ClusterStep>(step.task) ||
+        std::holds_alternative<SearchStep>(step.task);
     if (std::error_code error; leave == Leave::kFeedback && has_feedback) {
       fs::create_directory(work.folder / "feedback", error);
       if (!error) context.keep = fs::absolute(work.folder / "feedback");
@@ -139,7 +141,7 @@ std::string solution_of(const Work& work, const Step& step, const Variables& var
   StepInputs inputs;
   std::visit(inputs, step.task);
   Work solved = work;
-  solved.folder = work.lesson->folder / "solution";
+  solved.folder = work.part("solution");
   if (inputs.whole_folder) {
     for (const fs::path& file : os::list_folder(solved.folder)) inputs.files.push_back(file.filename());
   }

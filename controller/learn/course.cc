@@ -6,6 +6,7 @@
 #include "os/files.h"
 
 #include <fmt/format.h>
+#include <algorithm>
 
 namespace ordeal::learn {
 namespace {
@@ -58,11 +59,28 @@ Work work_of(const Syllabus& syllabus, const Lesson& lesson, const fs::path& cou
           seed_from(salt.empty() ? identity : identity + "\n" + salt)};
 }
 
+fs::path Work::part(const std::string& name) const {
+  const bool has_own = std::ranges::count(languages_of(*lesson), language) > 0;
+  return lesson->folder / (has_own ? name + "-" + language : name);
+}
+
+std::vector<std::string> languages_of(const Lesson& lesson) {
+  constexpr std::string_view kPrefix = "start-";
+  std::vector<std::string> languages;
+  for (const fs::path& path : os::list_folder(lesson.folder)) {
+    const std::string name = path.filename();
+    if (std::error_code ignored;
+        name.starts_with(kPrefix) && name != kPrefix && fs::is_directory(path, ignored))
+      languages.push_back(name.substr(kPrefix.size()));
+  }
+  return languages;
+}
+
 Progress read_progress(const fs::path& course) {
   const Result<YamlNode> root = load_yaml_file(course / kProgressFile);
   if (!root.ok()) return {};
   const auto number = [](const YamlNode& node) { return parse_small_number(node.text).value_or(0); };
-  Progress progress{root->at("lessons").text, number(root->at("current")), {}};
+  Progress progress{root->at("lessons").text, number(root->at("current")), {}, root->at("language").text};
   if (!root->at("started").is_list()) return progress;
   for (const YamlNode& row : root->at("started").items)
     progress.by_lesson[number(row.at("lesson"))] = {number(row.at("steps_passed")),
@@ -71,9 +89,9 @@ Progress read_progress(const fs::path& course) {
 }
 
 Status write_progress(const fs::path& course, const Progress& progress) {
-  std::string text =
-      fmt::format("# Written by `ordeal learn`. Grading ignores it.\nlessons: {}\ncurrent: {}\nstarted:\n",
-                  print_json(progress.lessons), progress.current);
+  std::string text = fmt::format(
+      "# Written by `ordeal learn`. Grading ignores it.\nlessons: {}\nlanguage: {}\ncurrent: {}\nstarted:\n",
+      print_json(progress.lessons), print_json(progress.language), progress.current);
   for (const auto& [number, state] : progress.by_lesson) {
     text += fmt::format("  - {{lesson: {}, steps_passed: {}, hints_shown: {}}}\n", number, state.steps_passed,
                         state.hints_shown);

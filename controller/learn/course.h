@@ -31,11 +31,18 @@ struct Work {
   std::filesystem::path folder;
   std::uint64_t seed = 0;        ///< of the samples
   std::uint64_t sweep_seed = 0;  ///< the first for plans and programs; equals `seed` unless there is a salt
+  std::string language = {};     ///< of the starter; empty: the lesson's first
+
+  /// The lesson's folder `start` or `solution`, or the one for the language, such as `start-go`.
+  [[nodiscard]] std::filesystem::path part(const std::string& name) const;
 };
 
 [[nodiscard]] Work work_of(const Syllabus& syllabus, const Lesson& lesson,
                            const std::filesystem::path& course, const std::string& student,
                            const std::string& salt = "");
+
+/// The further languages in which the lesson has a starter.
+[[nodiscard]] std::vector<std::string> languages_of(const Lesson& lesson);
 
 struct LessonProgress {
   std::uint64_t steps_passed = 0;  ///< in a row from the first, at the last check
@@ -47,6 +54,7 @@ struct Progress {
   std::string lessons;        ///< the folder that --lessons named; empty: the shipped lessons
   std::uint32_t current = 0;  ///< the lesson that was started last; 0: none
   std::map<std::uint32_t, LessonProgress> by_lesson;
+  std::string language = {};  ///< that --language named
 };
 
 /// A missing or damaged file reads as no progress. The next check restores it.

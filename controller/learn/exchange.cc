@@ -3,41 +3,13 @@
 #include "checkers/formats/json_text.h"
 #include "common/user_text.h"
 #include "controller/env/pipes/envelope.h"
-#include "os/clocks.h"
-#include "os/files.h"
 
 #include <fmt/format.h>
-#include <poll.h>
-
-#include <array>
-#include <csignal>
 
 namespace ordeal::learn::script {
 namespace {
 
 constexpr std::size_t kPrintedBytesMax = std::size_t{8} << 20;
-constexpr std::size_t kLoggedBytesMax = std::size_t{1} << 20;
-constexpr std::size_t kLogTailBytes = 800;
-
-/// One read, so that a node that floods cannot starve the others.
-std::string read_some(os::Fd& pipe) {
-  std::array<char, 65536> buffer;  // NOLINT: only the part that is read is used
-  const ssize_t size = pipe.open() ? ::read(pipe.get(), buffer.data(), buffer.size()) : -1;
-  if (size == 0) pipe.close();
-  return {buffer.data(), static_cast<std::size_t>(std::max<ssize_t>(size, 0))};
-}
-
-/// Removes the finished lines from the text, and returns those that are not blank.
-std::vector<std::string> take_lines(std::string& text) {
-  std::vector<std::string> lines;
-  std::size_t start = 0;
-  for (auto end = text.find('\n'); end != std::string::npos; start = end + 1, end = text.find('\n', start)) {
-    const std::size_t first = text.find_first_not_of(" \t\r", start);
-    if (first < end) lines.push_back(text.substr(first, text.find_last_not_of(" \t\r", end - 1) + 1 - first));
-  }
-  text.erase(0, start);
-  return lines;
-}
 
 /// `from` is the real sender. A node that forwards a request may leave the client in `src`.
 Value flatten(const std::string& from, const std::string& line) {
@@ -55,29 +27,15 @@ Value flatten(const std::string& from, const std::string& line) {
 
 }  // namespace
 
-Exchange::Exchange(const std::vector<std::string>& members, std::vector<std::string> command,
-                   std::filesystem::path data, std::uint64_t seed)
-    : recording(members),
-      members_(members.begin(), members.end()),
-      command_(std::move(command)),
-      data_(std::move(data)),
-      zero_(os::monotonic_now()),
-      rng_(seed) {
-  std::signal(SIGPIPE, SIG_IGN);  // A node may close its input. A step has a process of its own.
-}
+Exchange::Exchange(const std::vector<std::string>& members, std::uint64_t seed)
+    : recording(members), members_(members.begin(), members.end()), rng_(seed) {}
 
-Duration Exchange::now() const {
-  return os::monotonic_now() - zero_;
-}
-
-void Exchange::start(const std::string& name) {
-  const bool ran = nodes_.erase(name) > 0;
+Value::Map Exchange::start(const std::string& name) {
+  const bool ran = !admitted_.insert_or_assign(name, false).second;
   if (ran) recording.stopped(now(), name);
-  if (const Status made = os::make_folder(data_ / name); !made.ok()) throw Failure{"", made.error().message};
-  auto program = env::pipes::NodeProgram::start(command_, data_ / name);
-  if (!program.ok()) throw Failure{"", program.error().message};
-  nodes_[name].program = *std::move(program);
+  Value::Map members = restart(name);
   if (ran) recording.started(now(), name);
+  return members;
 }
 
 void Exchange::partition(std::set<std::string> side) {
@@ -95,6 +53,12 @@ void Exchange::send(const std::string& src, const std::string& dest, const Value
   launch({0, src, dest, print_json(Value::Map{{"src", src}, {"dest", dest}, {"body", body}})});
 }
 
+void Exchange::repeat(const std::function<bool(const Value& message)>& is_wanted) {
+  for (const Flight& flight : between_nodes_) {
+    if (is_wanted(flatten(flight.from, flight.line))) launch(flight);
+  }
+}
+
 void Exchange::launch(Flight flight) {
   flight.id = ++last_id_;
   recording.sent(now(), flight.id, flight.from, flight.to, player::json_message(flight.line));
@@ -108,65 +72,29 @@ void Exchange::deliver(const Flight& flight) {
   const bool between_nodes = members_.contains(flight.from) && members_.contains(flight.to);
   if (between_nodes && side_.contains(flight.from) != side_.contains(flight.to))
     return recording.lost(now(), flight.id, "partition");
-  const auto node = nodes_.find(flight.to);
-  if (node != nodes_.end() && between_nodes && !node->second.admitted)
+  const auto node = admitted_.find(flight.to);
+  if (node != admitted_.end() && between_nodes && !node->second)
     return recording.lost(now(), flight.id, "the node was starting");
+  if (node != admitted_.end()) return hand_over(flight);
   recording.arrived(now(), flight.id);
-  if (node != nodes_.end()) {
-    node->second.unsent += flight.line + "\n";
-  } else if (between_nodes) {
-    on_delivered(flatten(flight.from, flight.line));
-  }
+  if (between_nodes) on_delivered(flatten(flight.from, flight.line));
 }
 
-void Exchange::advance() {
-  const auto deliver_due = [this] {
-    while (!flights_.empty() && flights_.begin()->first <= now())
-      deliver(flights_.extract(flights_.begin()).mapped());
-  };
-  deliver_due();
-  std::vector<pollfd> pipes;
-  for (auto& [name, node] : nodes_) {
-    const ssize_t written = ::write(node.program->input.get(), node.unsent.data(), node.unsent.size());
-    if (written > 0) node.unsent.erase(0, static_cast<std::size_t>(written));
-    pipes.push_back({node.program->output.get(), POLLIN, 0});
-    pipes.push_back({node.program->errors.get(), POLLIN, 0});
-  }
-  ::poll(pipes.data(), pipes.size(), 5);
-  for (auto& [name, node] : nodes_) {
-    const std::optional<std::string> end = node.program->ended();  // first, so that its last words are read
-    read_log(name, node);
-    read_output(name, node);
-    if (!end) continue;
-    recording.stopped(now(), name);
-    throw Failure{"node-crash",
-                  node.log_tail.empty() ? "Its log is empty." : "Its log ends with:\n" + node.log_tail,
-                  fmt::format("{} {}.", name, *end)};
-  }
-  deliver_due();  // The peers answer by the rules that held when the node sent its request.
+void Exchange::deliver_due() {
+  while (!flights_.empty() && flights_.begin()->first <= now())
+    deliver(flights_.extract(flights_.begin()).mapped());
 }
 
-void Exchange::read_log(const std::string& name, Node& node) {
-  const std::string bytes = read_some(node.program->errors);
-  node.log_tail += bytes;
-  if (node.log_tail.size() > kLogTailBytes) node.log_tail.erase(0, node.log_tail.size() - kLogTailBytes);
-  if (logged_bytes_ > kLoggedBytesMax) return;
-  logged_bytes_ += bytes.size();
-  node.errors +=
-      logged_bytes_ > kLoggedBytesMax ? "\n(The logs have 1 MiB. Ordeal drops the rest.)\n" : bytes;
-  for (const std::string& line : take_lines(node.errors)) recording.logged(now(), name, line);
+std::optional<Duration> Exchange::next_arrival() const {
+  return flights_.empty() ? std::nullopt : std::optional(flights_.begin()->first);
 }
 
-void Exchange::read_output(const std::string& name, Node& node) {
-  const std::string bytes = read_some(node.program->output);
-  printed_bytes_ += bytes.size();
-  if (printed_bytes_ > kPrintedBytesMax) {
-    throw Failure{"flood",
-                  "Your nodes printed more than 8 MiB. Look for a loop that sends without waiting, or for a "
-                  "message that they pass back and forth."};
-  }
-  node.output += bytes;
-  for (const std::string& line : take_lines(node.output)) route(name, line);
+void Exchange::count_output(std::size_t bytes) {
+  printed_bytes_ += bytes;
+  if (printed_bytes_ <= kPrintedBytesMax) return;
+  throw Failure{"flood",
+                "Your nodes printed more than 8 MiB. Look for a loop that sends without waiting, or for a "
+                "message that they pass back and forth."};
 }
 
 void Exchange::route(const std::string& name, const std::string& line) {
@@ -181,7 +109,9 @@ void Exchange::route(const std::string& name, const std::string& line) {
       throw refuse("a message whose src or dest is neither a client nor one of the node_ids");
   }
   const Value message = flatten(name, envelope->json);
-  launch({0, name, envelope->dest, envelope->json});
+  const Flight flight{0, name, envelope->dest, envelope->json};
+  if (members_.contains(flight.to)) between_nodes_.push_back(flight);
+  launch(flight);
   on_printed(message);
 }
 

@@ -1,6 +1,9 @@
 #include "controller/learn/grade.h"
 
+#include "checkers/formats/json_text.h"
+#include "common/json_fields.h"
 #include "controller/learn/check.h"
+#include "controller/learn/isolate.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -64,20 +67,6 @@ void note_foreign_files(Grade& grade, const std::vector<Grade>& grades) {
   }
 }
 
-}  // namespace
-
-std::uint64_t Grade::points() const {
-  std::uint64_t sum = 0;
-  for (const StepGrade& step : steps) sum += step.points();
-  return sum;
-}
-
-std::uint64_t Grade::points_max() const {
-  std::uint64_t sum = 0;
-  for (const StepGrade& step : steps) sum += step.points_max;
-  return sum;
-}
-
 Grade grade_student(const Syllabus& syllabus, const Submission& submission, const GradeOptions& options) {
   const Result<Student> student = identify(submission, options);
   Grade grade{submission.label, student.ok() ? student->name : "", submission.notes, {}};
@@ -96,6 +85,66 @@ Grade grade_student(const Syllabus& syllabus, const Submission& submission, cons
       grade_lesson(work_of(syllabus, lesson, submission.course, grade.student, options.salt), refusal, grade);
   }
   return grade;
+}
+
+}  // namespace
+
+// A grade travels as JSON from the process that made it.
+
+static void json_fields(JsonFields& json, StepGrade& step) {
+  json.field("lesson", step.lesson);
+  json.field("step", step.step);
+  json.field("title", step.title);
+  json.field("points_max", step.points_max);
+  if (const auto outcome = json.converted("outcome", static_cast<std::int64_t>(step.result.outcome)))
+    step.result.outcome = static_cast<Outcome>(*outcome);
+  json.field("problem", step.result.problem);
+  json.field("message", step.result.message);
+  json.field("hint", step.result.hint);
+}
+
+static void json_fields(JsonFields& json, Origins::Foreign& foreign) {
+  json.field("file", foreign.file);
+  json.field("mark", foreign.mark);
+  json.field("generated", foreign.generated);
+}
+
+static void json_fields(JsonFields& json, Grade& grade) {
+  json.field("submission", grade.submission);
+  json.field("student", grade.student);
+  json.field("notes", grade.notes);
+  json.field("steps", grade.steps);
+  if (const auto own = json.converted("own", std::vector(grade.origins.own.begin(), grade.origins.own.end())))
+    grade.origins.own = {own->begin(), own->end()};
+  json.field("foreign", grade.origins.foreign);
+}
+
+std::uint64_t Grade::points() const {
+  std::uint64_t sum = 0;
+  for (const StepGrade& step : steps) sum += step.points();
+  return sum;
+}
+
+std::uint64_t Grade::points_max() const {
+  std::uint64_t sum = 0;
+  for (const StepGrade& step : steps) sum += step.points_max;
+  return sum;
+}
+
+Result<std::vector<Grade>> grade_class(const Syllabus& syllabus, const std::vector<Submission>& submissions,
+                                       const GradeOptions& options, std::size_t jobs,
+                                       const std::function<void(const Grade&)>& graded) {
+  std::vector<Grade> grades(submissions.size());
+  const Status status = run_side_by_side(
+      submissions.size(), jobs,
+      [&](std::size_t i) {
+        return print_json(JsonFields::write(grade_student(syllabus, submissions[i], options)));
+      },
+      [&](std::size_t i, const std::string& json) {
+        grades[i] = JsonFields::read<Grade>(*parse_json(json).value().as_map()).value();
+        graded(grades[i]);
+      });
+  return status.ok() ? Result(std::move(grades)) : status.error();
 }
 
 void note_copies(std::vector<Grade>& grades) {

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -41,9 +42,12 @@ struct Grade {
   [[nodiscard]] std::uint64_t points_max() const;
 };
 
-/// A submission that cannot be read gets no points and a note. Requires: no other thread.
-[[nodiscard]] Grade grade_student(const Syllabus& syllabus, const Submission& submission,
-                                  const GradeOptions& options);
+/// Grades `jobs` students at a time, and tells `graded` of each. A submission that cannot be read gets no
+/// points and a note. Requires: no other thread.
+[[nodiscard]] Result<std::vector<Grade>> grade_class(const Syllabus& syllabus,
+                                                     const std::vector<Submission>& submissions,
+                                                     const GradeOptions& options, std::size_t jobs,
+                                                     const std::function<void(const Grade&)>& graded);
 
 /// Adds a note to submissions with the same student name, and to those with files from other seeds.
 void note_copies(std::vector<Grade>& grades);

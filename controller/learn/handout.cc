@@ -1,6 +1,6 @@
 #include "controller/learn/handout.h"
 
-#include "controller/learn/lesson.h"
+#include "controller/learn/course.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -19,6 +19,8 @@ Status write_handout(const std::filesystem::path& lessons, const std::filesystem
   for (const Lesson& lesson : syllabus->lessons) {
     for (const char* name : {"lesson.md", "lesson.yaml", "start", "given"})
       parts.push_back(lesson.folder.filename() / name);
+    for (const std::string& language : languages_of(lesson))
+      parts.push_back(lesson.folder.filename() / ("start-" + language));
   }
   for (const fs::path& part : parts) {
     if (!fs::exists(lessons / part, ignored)) continue;

@@ -7,10 +7,12 @@
 #include "os/process.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
@@ -117,6 +119,27 @@ int be_keeper(const Job& job, Duration limit, int out) {
   return code;
 }
 
+struct Worker {
+  std::size_t number = 0;
+  pid_t pid = -1;
+  os::Fd output;
+};
+
+Result<Worker> start_worker(const std::function<std::string(std::size_t)>& job, std::size_t number) {
+  Result<os::Pipe> pipe = os::make_pipe();
+  if (!pipe.ok()) return pipe.error();
+  std::fflush(nullptr);
+  const pid_t pid = ::fork();
+  if (pid < 0) return no_room_to_work();
+  if (pid > 0) return Worker{number, pid, std::move(pipe->read)};
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  try {
+    ::_exit(os::write_all(pipe->write.get(), job(number)) == 0 ? kJobDone : kJobCrashed);
+  } catch (...) {
+    ::_exit(kJobCrashed);  // As in be_job.
+  }
+}
+
 }  // namespace
 
 Result<std::string> run_isolated(const Job& job, Duration limit) {
@@ -132,6 +155,34 @@ Result<std::string> run_isolated(const Job& job, Duration limit) {
   if (code == kJobLate) return Error{ErrorCode::kUnavailable, "The time limit passed."};
   if (code == kJobCrashed) return Error{ErrorCode::kIndeterminate, "The process crashed or was killed."};
   return no_room_to_work();
+}
+
+Status run_side_by_side(std::size_t count, std::size_t jobs,
+                        const std::function<std::string(std::size_t)>& job,
+                        const std::function<void(std::size_t, const std::string&)>& done) {
+  std::vector<Worker> workers;
+  Status status;
+  for (std::size_t next = 0; (next < count && status.ok()) || !workers.empty();) {
+    if (next < count && status.ok() && workers.size() < jobs) {
+      Result<Worker> worker = start_worker(job, next++);
+      if (worker.ok()) workers.push_back(*std::move(worker));
+      if (!worker.ok()) status = worker.error();
+      continue;
+    }
+    std::vector<pollfd> pipes;
+    pipes.reserve(workers.size());
+    for (const Worker& worker : workers) pipes.push_back({worker.output.get(), POLLIN, 0});
+    if (::poll(pipes.data(), pipes.size(), -1) <= 0) continue;
+    const auto ready = workers.begin() + (std::ranges::find_if(pipes, &pollfd::revents) - pipes.begin());
+    const std::string text = os::read_to_end(ready->output.get());
+    if (os::wait_for_child(ready->pid) == 0) {
+      done(ready->number, text);
+    } else {
+      status = Error{ErrorCode::kInternal, "A process of Ordeal crashed or was killed. Try fewer --jobs."};
+    }
+    workers.erase(ready);
+  }
+  return status;
 }
 
 ScratchFolders::~ScratchFolders() {

@@ -23,6 +23,12 @@ inline constexpr std::size_t kIsolatedBytesMax = 16'000;
 [[nodiscard]] Result<std::string> run_isolated(
     const std::function<std::string(const std::filesystem::path&)>& job, Duration limit);
 
+/// Calls `job` with 0 to `count` - 1, in at most `jobs` processes at a time. `done` gets each text in this
+/// process, as it becomes ready. A job that crashes is an error. Requires: no other thread.
+[[nodiscard]] Status run_side_by_side(std::size_t count, std::size_t jobs,
+                                      const std::function<std::string(std::size_t)>& job,
+                                      const std::function<void(std::size_t, const std::string&)>& done);
+
 /// Temporary folders. A process of their own removes them, so they also go if the caller is killed.
 class ScratchFolders {
  public:

@@ -1,10 +1,13 @@
 #include "controller/learn/lab_program.h"
 
 #include "common/yaml/fields.h"
+#include "controller/learn/unpack.h"
+#include "controller/ticks/program_checks.h"
 #include "os/capture.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
+#include <algorithm>
 
 namespace ordeal::learn {
 namespace {
@@ -21,9 +24,15 @@ struct LabCommands {
   std::string run;
 };
 
-Result<LabCommands> read_lab_commands(const Work& work) {
-  const Result<std::string> text = read_work_file(work, kLabProgramFile);
+Result<LabCommands> read_lab_commands(const fs::path& folder) {
+  if (std::error_code ignored; !fs::exists(folder / kLabProgramFile, ignored))
+    return invalid_argument(
+        "The folder has no program.yaml. Write one with a line such as `run: python3 node.py`.");
+  Result<std::string> text = os::read_file(folder / kLabProgramFile, YamlLimits().bytes);
   if (!text.ok()) return text.error();
+  // Commands that were copied from a web page have no-break spaces, which no shell takes for spaces.
+  for (auto at = text->find("\u00a0"); at != std::string::npos; at = text->find("\u00a0", at))
+    text->replace(at, 2, " ");
   return yaml::read_document(load_yaml_map(*text, kLabProgramFile), [](const YamlNode& root) {
     LabCommands commands;
     const auto read = [](const YamlNode& node, const std::string& path) {
@@ -38,7 +47,8 @@ Result<LabCommands> read_lab_commands(const Work& work) {
 }
 
 /// Leaves out links, which could lead to the solution on the teacher's machine.
-Status copy_lab_folder(const fs::path& from, const fs::path& to, bool is_top, std::uintmax_t& bytes) {
+Status copy_lab_folder(const fs::path& from, const fs::path& to, bool is_top, ToolFolders tools,
+                       std::uintmax_t& bytes) {
   if (Status made = os::make_folder(to); !made.ok()) return made;
   for (const fs::path& path : os::list_folder(from)) {
     std::error_code error;
@@ -46,7 +56,8 @@ Status copy_lab_folder(const fs::path& from, const fs::path& to, bool is_top, st
     const fs::path name = path.filename();
     if (fs::is_directory(status)) {
       if (is_top && (name == "feedback" || name == "store" || name == "target")) continue;
-      if (Status copied = copy_lab_folder(path, to / name, false, bytes); !copied.ok()) return copied;
+      if (tools == ToolFolders::kLeaveOut && is_tool_folder(name)) continue;
+      if (Status copied = copy_lab_folder(path, to / name, false, tools, bytes); !copied.ok()) return copied;
     } else if (fs::is_regular_file(status)) {
       bytes += fs::file_size(path, error);
       if (bytes > kLabBytesMax)
@@ -80,13 +91,9 @@ std::string missing_tool(const std::string& line, const fs::path& folder) {
 
 }  // namespace
 
-Result<StepResult> build_lab_program(const StepContext& context, std::vector<std::string>& command) {
-  const Result<LabCommands> commands = read_lab_commands(context.work);
+Result<StepResult> build_in_place(const fs::path& folder, std::vector<std::string>& command) {
+  const Result<LabCommands> commands = read_lab_commands(folder);
   if (!commands.ok()) return commands.error();
-  const fs::path folder = context.scratch / "program";
-  std::uintmax_t bytes = 0;
-  if (Status copied = copy_lab_folder(context.work.folder, folder, true, bytes); !copied.ok())
-    return copied.error();
   for (const std::string& line : {commands->build, commands->run}) {
     if (const std::string tool = missing_tool(line, folder); !tool.empty())
       return cannot_run(
@@ -99,6 +106,37 @@ Result<StepResult> build_lab_program(const StepContext& context, std::vector<std
                   built->output);
   command = {kShell, "-c", R"(cd "$1" && eval "$2")", "sh", folder, commands->run};
   return passed();
+}
+
+Result<StepResult> build_lab_program(const StepContext& context, LabProgram& lab) {
+  if (const Result<std::string> text = read_work_file(context.work, kLabProgramFile); !text.ok())
+    return text.error();
+  const fs::path folder = context.scratch / "program";
+  std::uintmax_t bytes = 0;
+  Status copied = copy_lab_folder(context.work.folder, folder, true, ToolFolders::kKeep, bytes);
+  if (std::error_code ignored; bytes > kLabBytesMax) {
+    fs::remove_all(folder, ignored);  // Ignored: the second copy then says what is in its way.
+    copied = copy_lab_folder(context.work.folder, folder, true, ToolFolders::kLeaveOut, bytes = 0);
+  }
+  if (!copied.ok()) return copied.error();
+  Result<StepResult> built = build_in_place(folder, lab.program.command);
+  if (!built.ok() || built->outcome != Outcome::kPassed) return built;
+  lab.program.scratch = context.scratch;
+  // In a folder of its own, so that files which this start creates cannot change a later one.
+  ticks::Program trial = lab.program;
+  const fs::path other = context.scratch / "trial";
+  std::error_code error;
+  fs::copy(
+      folder, other,
+      fs::copy_options::recursive | fs::copy_options::copy_symlinks | fs::copy_options::create_hard_links,
+      error);
+  if (error) return cannot_run(os::path_error("copy", folder, error.value()).message);
+  std::ranges::replace(trial.command, folder.string(), other.string());
+  const Status speaks = ticks::check_virtual_time(trial);
+  if (!speaks.ok() && speaks.error().code != ErrorCode::kUnsupported)
+    return cannot_run(speaks.error().message);
+  if (!speaks.ok()) lab.why_real_time = speaks.error().message;
+  return built;
 }
 
 }  // namespace ordeal::learn

@@ -3,14 +3,23 @@
 // to build and start it.
 
 #include "controller/learn/step.h"
+#include "controller/ticks/node.h"
 
 #include <string>
 #include <vector>
 
 namespace ordeal::learn {
 
-/// Copies the program into `context.scratch` and builds it. If that is passed, `command` starts one node.
-[[nodiscard]] Result<StepResult> build_lab_program(const StepContext& context,
-                                                   std::vector<std::string>& command);
+/// Builds the program of a folder. If that is passed, `command` starts one node.
+[[nodiscard]] Result<StepResult> build_in_place(const std::filesystem::path& folder,
+                                                std::vector<std::string>& command);
+
+struct LabProgram {
+  ticks::Program program;
+  std::string why_real_time;  ///< empty: it can run in virtual time
+};
+
+/// Copies the student's program into `context.scratch` and builds it. `lab` is set if that is passed.
+[[nodiscard]] Result<StepResult> build_lab_program(const StepContext& context, LabProgram& lab);
 
 }  // namespace ordeal::learn

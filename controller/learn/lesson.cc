@@ -210,6 +210,20 @@ Task read_cluster(const YamlNode& node, const std::string& path, const Lesson& l
   return step;
 }
 
+Task read_search(const YamlNode& node, const std::string& path, const Lesson& lesson) {
+  SearchStep step{{}, 30'000, ""};
+  std::string plan;
+  read_keys(node, path, {"plan"},
+            {value_field("plan", plan, read_name, lesson.folder / "start"),
+             value_field("steps", step.steps, read_count),
+             value_field("real_time", step.real_time, read_name, lesson.folder / "start")});
+  const ticks::Schedule schedule =
+      yaml::value_or_fail(ticks::load_schedule(lesson.folder / "start" / plan), node, path + ".plan");
+  if (schedule.steps) refuse(node, path, "plan", "lists steps, but a search draws its own. Remove them");
+  step.setup = schedule.setup;
+  return step;
+}
+
 struct TaskReader {
   const char* key;
   Task (*read)(const YamlNode& node, const std::string& path, const Lesson& lesson);
@@ -220,7 +234,8 @@ constexpr std::array kTaskReaders = {
     TaskReader{"order", read_order},         TaskReader{"verdict", read_verdict_step},
     TaskReader{"separates", read_separates}, TaskReader{"holds", read_holds},
     TaskReader{"agrees", read_agrees},       TaskReader{"runs", read_runs},
-    TaskReader{"script", read_script},       TaskReader{"cluster", read_cluster}};
+    TaskReader{"script", read_script},       TaskReader{"cluster", read_cluster},
+    TaskReader{"search", read_search}};
 
 Advice read_advice(const YamlNode& node, const std::string& path) {
   Advice advice;
@@ -238,8 +253,7 @@ Step read_step(const YamlNode& node, const std::string& path, const Lesson& less
   const auto has = [&](std::string_view key) { return !node.at(key).is_null(); };
   Step step;
   step.points = has("predict") ? 0 : 1;
-  std::uint32_t limit = has("runs") || has("script") || has("cluster") ? 180 : 60;
-  std::string needs_previous;
+  std::uint32_t limit = has("runs") || has("script") || has("cluster") || has("search") ? 180 : 60;
   std::vector<Field> fields;
   std::vector<std::string_view> kinds;
   for (const TaskReader& reader : kTaskReaders) {
@@ -249,7 +263,7 @@ Step read_step(const YamlNode& node, const std::string& path, const Lesson& less
   fields.insert(
       fields.end(),
       {text_field("title", step.title), value_field("points", step.points, read_number),
-       value_field("seconds", limit, read_count), text_field("needs_previous", needs_previous),
+       value_field("seconds", limit, read_count), yaml::boolean_field("needs_previous", step.needs_previous),
        value_field("hints", step.hints, read_texts), list_field("advice", step.advice, read_advice)});
   read_keys(node, path, {"title"}, fields);
   if (std::count_if(kinds.begin(), kinds.end(), has) != 1)
@@ -257,9 +271,8 @@ Step read_step(const YamlNode& node, const std::string& path, const Lesson& less
            fmt::format("needs exactly one of these beside it: {}", fmt::join(kinds, ", ")));
   if (has("predict") && has("points")) refuse(node, path, "points", "cannot be given to a prediction");
   step.time_limit = seconds(limit);
-  step.needs_previous = has("needs_previous");
-  if (step.needs_previous && (needs_previous != "true" || lesson.steps.empty()))
-    refuse(node, path, "needs_previous", "must be true or left out, and cannot be on the first step");
+  if (step.needs_previous && lesson.steps.empty())
+    refuse(node, path, "needs_previous", "cannot be on the first step");
   return step;
 }
 

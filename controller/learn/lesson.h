@@ -6,6 +6,7 @@
 #include "common/yaml/document.h"
 #include "controller/learn/script.h"
 #include "controller/store/run_info.h"
+#include "controller/ticks/schedule.h"
 
 #include <cstdint>
 #include <filesystem>
@@ -105,6 +106,14 @@ struct ClusterStep {
   std::uint64_t runs = 1;
 };
 
+/// The student's nodes must survive random schedules in virtual time.
+struct SearchStep {
+  ticks::Setup setup;
+  std::uint64_t steps =
+      0;  ///< of all schedules together, so that a grade does not depend on the machine's speed
+  std::string real_time;  ///< in start/: the plan of a ClusterStep for other programs; empty: they pass
+};
+
 /// A hint for a known wrong answer. It applies when all of its nonempty conditions hold.
 struct Advice {
   std::string name;     ///< also the folder in wrong/ that has an example
@@ -118,7 +127,7 @@ struct Advice {
 struct Step {
   std::string title;
   std::variant<PredictStep, AnswersStep, OrderStep, VerdictStep, SweepStep, AgreesStep, RunsStep, ScriptStep,
-               ClusterStep>
+               ClusterStep, SearchStep>
       task;
   std::uint64_t points = 0;
   Duration time_limit;

@@ -54,6 +54,7 @@ class Play {
       if (!std::holds_alternative<Expect>(action.verb)) printed_.clear();
       rule_ = action.rule;
       std::visit([this](const auto& verb) { this->perform(verb); }, action.verb);
+      if (has_ended_) return;
     }
   }
 
@@ -69,10 +70,13 @@ class Play {
     const Value request = fill_pattern(send.message, known_);
     const Duration begin = exchange_.now();
     for (;; perform(Wait{kAskAgain})) {
-      const std::int64_t id = post(request);
+      const std::size_t earlier = printed_.size();
+      const Value id = post(request);
       if (send.reply.is_nil()) return;
-      const Value reply = await_reply(request, id, send.within);
+      const Value reply = await_reply(request, id, send.within, earlier);
       const Duration taken = exchange_.now() - begin;
+      has_ended_ = !send.end_if.is_nil() && match_pattern(send.end_if, reply, known_);
+      if (has_ended_) return;
       if (std::optional<Bindings> bound = match_pattern(send.reply, reply, known_)) {
         if (taken < send.lasting) continue;
         known_ = *std::move(bound);
@@ -80,10 +84,14 @@ class Play {
       }
       const bool early = !send.retry.is_nil() && match_pattern(send.retry, reply, known_);
       if (early && taken < send.within) continue;
+      // A stall can start an election, which changes what a peer is told. It never makes a client's answer
+      // wrong.
+      const bool timed = early || (exchange_.has_stalled() && !is_client_name(name_in(*request.find("src"))));
       miss("wrong-reply",
            fmt::format("Request:  {}\nReply:    {}\nExpected: {}{}", describe_message(request),
                        describe_message(reply), describe_pattern(fill_pattern(send.reply, known_)),
-                       early ? " within " + print_duration(send.within) : ""));
+                       early ? " within " + print_duration(send.within) : ""),
+           timed);
     }
   }
 
@@ -107,7 +115,8 @@ class Play {
     const std::set<std::string> names = nodes_in(restart.nodes);
     const std::vector<std::string> members = members_of(scenario_);
     rule_ = "A node must reply to init with init_ok and in_reply_to, end the line, and flush its output.";
-    for (const std::string& name : names) exchange_.start(name);
+    std::map<std::string, Value::Map> messages;
+    for (const std::string& name : names) messages[name] = exchange_.start(name);
     for (const std::string& name : names) {
       Send init;
       init.message = Value::Map{{"src", "c0"},
@@ -115,6 +124,7 @@ class Play {
                                 {"type", "init"},
                                 {"node_id", name},
                                 {"node_ids", Value::List(members.begin(), members.end())}};
+      init.message.as_map()->merge(messages[name]);
       init.reply = Value::Map{{"type", "init_ok"}};
       init.within = kInitTime;
       perform(init);
@@ -129,12 +139,16 @@ class Play {
   void perform(const Answer& rule) { answers_.emplace_front(rule, known_); }
   void perform(const Partition& partition) { exchange_.partition(nodes_in(partition.side)); }
   void perform(const Packets& packets) { exchange_.packets = packets; }
+  void perform(const Repeat& repeat) {
+    exchange_.repeat(
+        [&](const Value& message) { return match_pattern(repeat.pattern, message, known_).has_value(); });
+  }
   void perform(const Wait& wait) {
-    for (const Duration end = exchange_.now() + wait.time; exchange_.now() < end;) exchange_.advance();
+    for (const Duration end = exchange_.now() + wait.time; exchange_.now() < end;) exchange_.advance(end);
   }
 
-  [[noreturn]] void miss(const char* problem, std::string text) const {
-    throw Failure{problem, std::move(text), rule_, true};
+  [[noreturn]] void miss(const char* problem, std::string text, bool timed = true) const {
+    throw Failure{problem, std::move(text), rule_, timed};
   }
 
   [[nodiscard]] std::string node_in(const Value& value) const {
@@ -149,17 +163,19 @@ class Play {
     return names;
   }
 
-  std::int64_t post(const Value& message) {
+  /// Returns its msg_id.
+  Value post(const Value& message) {
     Value::Map body = body_of(message);
     ++last_id_;
-    if (!body.contains("in_reply_to")) body["msg_id"] = last_id_;
+    if (!body.contains("in_reply_to")) body.emplace("msg_id", last_id_);
     exchange_.send(name_in(*message.find("src")), node_in(*message.find("dest")), body);
-    return last_id_;
+    return body.emplace("msg_id", last_id_).first->second;
   }
 
-  std::optional<Value> await(Duration within, const std::function<bool(const Value&)>& is_wanted) {
+  std::optional<Value> await(Duration within, const std::function<bool(const Value&)>& is_wanted,
+                             std::size_t next = 0) {
     const Duration deadline = exchange_.now() + within;
-    for (std::size_t next = 0;; exchange_.advance()) {
+    for (;; exchange_.advance(deadline + milliseconds(1))) {
       for (; next < printed_.size(); ++next) {
         if (is_wanted(printed_[next])) return printed_[next];
       }
@@ -167,12 +183,12 @@ class Play {
     }
   }
 
-  Value await_reply(const Value& request, std::int64_t id, Duration within) {
+  Value await_reply(const Value& request, const Value& id, Duration within, std::size_t earlier) {
     const Value pattern = Value::Map{{"dest", *request.find("src")}, {"in_reply_to", id}};
     const auto is_reply = [&](const Value& message) {
       return match_pattern(pattern, message, {}).has_value();
     };
-    if (std::optional<Value> reply = await(within, is_reply)) return *std::move(reply);
+    if (std::optional<Value> reply = await(within, is_reply, earlier)) return *std::move(reply);
     miss("no-reply",
          fmt::format("No reply within {} to: {}", print_duration(within), describe_message(request)));
   }
@@ -206,6 +222,7 @@ class Play {
   std::string rule_;            ///< of the current action
   std::vector<Value> printed_;  ///< since the start of the last action that is not an Expect
   std::int64_t last_id_ = 0;
+  bool has_ended_ = false;
   // The latest comes first.
   std::deque<Ban> bans_;
   std::deque<std::pair<Answer, Bindings>> answers_;
@@ -213,19 +230,24 @@ class Play {
 
 }  // namespace
 
-Played play_scenario(const Scenario& scenario, const std::vector<std::string>& command,
-                     const std::filesystem::path& data, std::uint64_t seed) {
-  Exchange exchange(members_of(scenario), command, data, seed);
-  for (const std::string& peer : scenario.peers)
-    exchange.recording.logged({}, peer, "(played by the script)");
+Played play_scenario(const Scenario& scenario, const ticks::Program& program, Time time, std::uint64_t seed) {
+  const auto exchange =
+      (time == Time::kReal ? make_real_exchange : make_virtual_exchange)(members_of(scenario), program, seed);
+  player::Recording& recording = exchange->recording;
+  for (const std::string& peer : scenario.peers) recording.logged({}, peer, "(played by the script)");
   try {
-    Play(scenario, exchange, seed).run();
+    Play(scenario, *exchange, seed).run();
     return {};
-  } catch (const Failure& failure) {
-    exchange.recording.violated(exchange.now());
+  } catch (const Failure& caught) {
+    Failure failure = caught;
+    failure.timed = failure.timed && time == Time::kReal;
+    const bool can_repeat = !failure.problem.empty() && failure.problem != "hang";
+    if (const auto violation = can_repeat ? exchange->find_nondeterminism() : std::nullopt)
+      failure = {violation->kind, violation->text,
+                 "In virtual time, a node must depend on nothing but its inputs."};
+    recording.violated(exchange->now());
     const std::string& violation = failure.rule.empty() ? failure.text : failure.rule;
-    return {failure,
-            player::render_player(exchange.recording, {.name = scenario.name, .violation = violation})};
+    return {failure, player::render_player(recording, {.name = scenario.name, .violation = violation})};
   }
 }
 

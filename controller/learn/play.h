@@ -7,13 +7,15 @@
 
 namespace ordeal::learn::script {
 
+enum class Time : std::uint8_t { kReal, kVirtual };
+
 struct Played {
   std::optional<Failure> failure;
   std::string page;  ///< the player for a failure
 };
 
-/// `command` starts one node. Requires: the folder `data` is empty or absent.
-[[nodiscard]] Played play_scenario(const Scenario& scenario, const std::vector<std::string>& command,
-                                   const std::filesystem::path& data, std::uint64_t seed);
+/// Requires: the program's scratch folder is empty or absent.
+[[nodiscard]] Played play_scenario(const Scenario& scenario, const ticks::Program& program, Time time,
+                                   std::uint64_t seed);
 
 }  // namespace ordeal::learn::script

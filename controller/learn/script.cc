@@ -89,7 +89,7 @@ class ActionReader {
 
   void read_verb(const YamlNode& node, Action& action) {
     Names local = known_;
-    if (is(node, {"send", "reply", "retry"})) {
+    if (is(node, {"send", "reply", "retry", "end_if"})) {
       read_send(node, action.verb.emplace<Send>());
     } else if (is(node, {"expect"})) {
       auto& expect = action.verb.emplace<Expect>();
@@ -112,11 +112,14 @@ class ActionReader {
           {yaml::share_field("loss", packets.loss, 100),
            yaml::share_field("duplicate", packets.duplicate, 100),
            yaml::duration_field("delay", packets.delay), yaml::duration_field("jitter", packets.jitter)});
+    } else if (is(node, {"repeat"})) {
+      action.verb = Repeat{read_pattern(node, "repeat", local)};
     } else if (is(node, {"wait"})) {
       action.verb = Wait{yaml::read_duration(node.at("wait"), "wait")};
     } else {
-      yaml::fail(node,
-                 "an action needs one of send, expect, never, answer, restart, partition, packets, wait");
+      yaml::fail(
+          node,
+          "an action needs one of send, expect, never, answer, restart, partition, packets, repeat, wait");
     }
   }
 
@@ -130,8 +133,9 @@ class ActionReader {
       yaml::fail(message, "send.dest must be one of the scenario's nodes");
     Names local = known_;
     send.retry = read_pattern(node, "retry", local);
+    send.end_if = read_pattern(node, "end_if", local);
     send.reply = read_pattern(node, "reply", known_);
-    for (const char* key : {"retry", "for", "within"}) {
+    for (const char* key : {"retry", "end_if", "for", "within"}) {
       if (send.reply.is_nil() && node.find(key) != nullptr)
         yaml::fail(node, fmt::format("`{}` needs a `reply` beside it", key));
     }

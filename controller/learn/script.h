@@ -21,6 +21,7 @@ struct Send {
   Value message;
   Value reply;       ///< a pattern; nil: do not wait for one
   Value retry;       ///< a reply like this is not wrong yet, so ask again
+  Value end_if;      ///< a reply like this shows that the rest of the scenario does not apply
   Duration lasting;  ///< keep asking for this long
   Duration within = kPatience;
 };
@@ -59,12 +60,17 @@ struct Packets {
   Duration jitter;
 };
 
+/// Sends the matching messages between nodes once more, as a network may.
+struct Repeat {
+  Value pattern;
+};
+
 struct Wait {
   Duration time;
 };
 
 struct Action {
-  std::variant<Send, Expect, Never, Answer, Restart, Partition, Packets, Wait> verb;
+  std::variant<Send, Expect, Never, Answer, Restart, Partition, Packets, Repeat, Wait> verb;
   std::string rule;  ///< the sentence that a student sees if it fails
 };
 

@@ -63,7 +63,7 @@ Result<std::string> lesson_text(const Work& work, const Variables& variables) {
 Result<Copied> start_lesson(const Work& work, const Variables& variables) {
   const Result<std::string> text = lesson_text(work, variables);
   if (!text.ok()) return text.error();
-  Result<Copied> copied = copy_missing(work.lesson->folder / "start", work.folder, variables);
+  Result<Copied> copied = copy_missing(work.part("start"), work.folder, variables);
   if (!copied.ok()) return copied;
   if (Status made = create_missing(work.folder / "lesson.md", *text, *copied); !made.ok())
     return made.error();

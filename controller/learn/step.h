@@ -57,6 +57,7 @@ struct StepContext {
 [[nodiscard]] Result<StepResult> run_step(const RunsStep& step, const StepContext& context);
 [[nodiscard]] Result<StepResult> run_step(const ScriptStep& step, const StepContext& context);
 [[nodiscard]] Result<StepResult> run_step(const ClusterStep& step, const StepContext& context);
+[[nodiscard]] Result<StepResult> run_step(const SearchStep& step, const StepContext& context);
 
 /// The words of an answer in lower case. `N5`, `p5` and `5` are all "5".
 [[nodiscard]] std::vector<std::string> answer_words(const std::string& text);

@@ -1,4 +1,4 @@
-// The two kinds of step that run the student's nodes on Maelstrom's protocol.
+// The kinds of step that run the student's nodes on Maelstrom's protocol.
 
 #include "controller/campaign/campaign.h"
 #include "controller/campaign/make_plan.h"
@@ -6,6 +6,9 @@
 #include "controller/env/places.h"
 #include "controller/learn/lab_program.h"
 #include "controller/learn/play.h"
+#include "controller/store/store.h"
+#include "controller/ticks/explain.h"
+#include "controller/ticks/shrink.h"
 #include "os/files.h"
 #include "os/percent.h"
 
@@ -18,9 +21,19 @@ namespace {
 /// For a failure that a stall of the machine could explain.
 constexpr int kLabTries = 2;
 
+/// Of all tries together. A Python node takes about twenty seconds for them.
+constexpr std::uint64_t kLabShrinkSteps = 150'000;
+constexpr std::size_t kLabStoryStepsMax = 50;
+
 std::string player_link(const std::filesystem::path& folder) {
   return fmt::format("\nWatch it: file://{}#violation",
                      os::percent_encode((folder / player::kPlayerFile).string(), os::Slash::kKeep));
+}
+
+/// Returns what to tell the student.
+std::string keep_player(const std::string& page, const std::filesystem::path& keep) {
+  const Status written = os::replace_file(keep / player::kPlayerFile, page, os::Durable::kNo);
+  return written.ok() ? player_link(keep) : "\n" + written.error().message;
 }
 
 StepResult explain_scenario(const std::string& name, const script::Failure& failure, const std::string& page,
@@ -28,9 +41,7 @@ StepResult explain_scenario(const std::string& name, const script::Failure& fail
   if (failure.problem.empty()) return cannot_run(failure.text);
   StepResult result =
       failed(failure.problem, fmt::format("Scenario: {}\n{}\n{}", name, failure.rule, failure.text), name);
-  if (keep.empty()) return result;
-  const Status written = os::replace_file(keep / player::kPlayerFile, page, os::Durable::kNo);
-  result.message += written.ok() ? player_link(keep) : "\n" + written.error().message;
+  if (!keep.empty()) result.message += keep_player(page, keep);
   return result;
 }
 
@@ -47,37 +58,45 @@ StepResult explain_cluster_run(const campaign::RunResult& run, bool kept) {
   return failed(std::string(to_text(record.verdict)), text, record.headline.kind);
 }
 
-}  // namespace
-
-Result<StepResult> run_step(const ScriptStep& step, const StepContext& context) {
-  std::vector<std::string> command;
-  Result<StepResult> result = build_lab_program(context, command);
-  if (!result.ok() || result->outcome != Outcome::kPassed) return result;
-  int plays = 0;
-  for (const script::Scenario& scenario : step.scenarios) {
-    for (int tries = 1;; ++tries) {
-      const script::Played played = script::play_scenario(
-          scenario, command, context.scratch / fmt::format("data-{}", ++plays), context.work.sweep_seed);
-      if (!played.failure) break;
-      if (!played.failure->timed || tries == kLabTries)
-        return explain_scenario(scenario.name, *played.failure, played.page, context.keep);
-      result->message += fmt::format("'{}' passed only at the second try. The first ended so:\n{}\n",
-                                     scenario.name, played.failure->text);
-    }
+/// Shrinks the run if a student is going to read it.
+StepResult explain_search(ticks::Simulator& simulator, const ticks::Run& found,
+                          const std::filesystem::path& keep) {
+  Result<ticks::Run> run = found;
+  if (!keep.empty() && ticks::can_shrink(found)) {
+    const auto small =
+        ticks::shrink(simulator, found, [](std::uint64_t steps) { return steps > kLabShrinkSteps; });
+    run = small.ok() ? simulator.run(found.result.seed, small->steps, {.debug = true}) : small.error();
+    if (!run.ok()) return cannot_run(run.error().message);
+    if (run->result.kind != found.result.kind) run = found;
   }
+  const report::VerdictRecord verdict = report::make_verdict(ticks::report_input(*run));
+  const std::string violation = ticks::violation_of(*run, verdict);
+  const bool tells = !keep.empty() && run->schedule.steps.value().size() <= kLabStoryStepsMax;
+  StepResult result = failed("invalid",
+                             fmt::format("With seed {}, the run fails the check {}.\n{}{}", found.result.seed,
+                                         found.result.kind, tells ? ticks::print_story(*run) : "", violation),
+                             found.result.kind);
+  if (keep.empty() || !ticks::can_shrink(found)) return result;
+  result.message +=
+      keep_player(player::render_player(ticks::record_run(*run, verdict), {"search", violation}), keep);
+  const Status written =
+      os::replace_file(keep / report::file_names::kSchedule,
+                       ticks::print_schedule(run->schedule, ticks::describe_turns(*run)), os::Durable::kNo);
+  result.message += written.ok()
+                        ? "\nIn the lab's folder, replay it: ordeal sim --bin . --plan feedback/schedule.yaml"
+                          "\nOr branch from any step: ordeal serve --bin . --plan feedback/schedule.yaml"
+                        : "\n" + written.error().message;
   return result;
 }
 
-Result<StepResult> run_step(const ClusterStep& step, const StepContext& context) {
+StepResult run_cluster(const ClusterStep& step, const StepContext& context,
+                       const std::vector<std::string>& command) {
   const std::filesystem::path file = context.work.lesson->folder / "start" / step.plan;
   const Result<campaign::MadePlan> made = campaign::make_plan({.plan_file = file});
   if (!made.ok()) return cannot_run(made.error().message);
   campaign::CampaignOptions options;
   options.plan = made->plan;
   if (!options.plan.maelstrom) return cannot_run(file.string() + " needs the section `maelstrom`.");
-  std::vector<std::string> command;
-  Result<StepResult> built = build_lab_program(context, command);
-  if (!built.ok() || built->outcome != Outcome::kPassed) return built;
   options.plan.maelstrom->bin = command.front();
   options.plan.maelstrom->args.assign(command.begin() + 1, command.end());
   options.plan.seed = context.work.sweep_seed;
@@ -97,6 +116,65 @@ Result<StepResult> run_step(const ClusterStep& step, const StepContext& context)
     notes += fmt::format("With seed {}, the run is {}.\n", options.seed(), to_text(verdict));
   }
   return passed(notes);
+}
+
+std::string real_time_note(const LabProgram& lab) {
+  return fmt::format("Your program runs in real time, because {}. See virtual-time.md.\n", lab.why_real_time);
+}
+
+}  // namespace
+
+Result<StepResult> run_step(const ScriptStep& step, const StepContext& context) {
+  LabProgram lab;
+  Result<StepResult> result = build_lab_program(context, lab);
+  if (!result.ok() || result->outcome != Outcome::kPassed) return result;
+  const script::Time time = lab.why_real_time.empty() ? script::Time::kVirtual : script::Time::kReal;
+  int plays = 0;
+  for (const script::Scenario& scenario : step.scenarios) {
+    for (int tries = 1;; ++tries) {
+      lab.program.scratch = context.scratch / fmt::format("data-{}", ++plays);
+      const script::Played played =
+          script::play_scenario(scenario, lab.program, time, context.work.sweep_seed);
+      if (!played.failure) break;
+      if (!played.failure->timed || tries == kLabTries)
+        return explain_scenario(scenario.name, *played.failure, played.page, context.keep);
+      result->message += fmt::format("'{}' passed only at the second try. The first ended so:\n{}\n",
+                                     scenario.name, played.failure->text);
+    }
+  }
+  return result;
+}
+
+Result<StepResult> run_step(const ClusterStep& step, const StepContext& context) {
+  LabProgram lab;
+  Result<StepResult> built = build_lab_program(context, lab);
+  if (!built.ok() || built->outcome != Outcome::kPassed) return built;
+  return run_cluster(step, context, lab.program.command);
+}
+
+Result<StepResult> run_step(const SearchStep& step, const StepContext& context) {
+  LabProgram lab;
+  Result<StepResult> built = build_lab_program(context, lab);
+  if (!built.ok() || built->outcome != Outcome::kPassed) return built;
+  if (!lab.why_real_time.empty()) {
+    StepResult result =
+        step.real_time.empty() ? passed() : run_cluster({step.real_time}, context, lab.program.command);
+    result.message.insert(0, "The search was skipped. " + real_time_note(lab));
+    return result;
+  }
+  ticks::Simulator simulator(lab.program, step.setup);
+  std::uint64_t seed = context.work.sweep_seed;
+  std::uint64_t steps = 0;
+  for (; steps < step.steps; ++seed) {
+    const Result<ticks::Run> run = simulator.run_checked(seed);
+    if (!run.ok()) return cannot_run(run.error().message);
+    if (run->result.bad()) return explain_search(simulator, *run, context.keep);
+    if (run->result.outcome != sim::Outcome::kGood)
+      return failed("unknown", fmt::format("With seed {}, the run is unknown: {}.", seed, run->result.why),
+                    run->result.kind);
+    steps += run->turns.size();
+  }
+  return passed(fmt::format("{} schedules with {} steps are valid.", seed - context.work.sweep_seed, steps));
 }
 
 }  // namespace ordeal::learn

@@ -37,7 +37,17 @@ Result<fs::path> open_archive(const fs::path& file, UnpackBudget& budget, Scratc
                               std::vector<std::string>& notes) {
   Result<fs::path> folder = scratch.make();
   if (!folder.ok()) return folder;
-  const Result<std::vector<fs::path>> left_out = unpack(file, *folder, budget);
+  const UnpackBudget before = budget;
+  Result<std::vector<fs::path>> left_out = unpack(file, *folder, budget, ToolFolders::kKeep);
+  if (budget.is_spent()) {
+    for (std::error_code ignored; const fs::path& part : os::list_folder(*folder))
+      fs::remove_all(part, ignored);
+    left_out = unpack(file, *folder, budget = before, ToolFolders::kLeaveOut);
+    if (left_out.ok()) {
+      notes.push_back(fmt::format("{} is large, so folders such as target and node_modules were left out.",
+                                  file.filename().string()));
+    }
+  }
   if (!left_out.ok()) {
     if (left_out.error().code != ErrorCode::kInvalidArgument) return left_out.error();
     notes.push_back(
@@ -69,7 +79,7 @@ Result<std::vector<FoundFolder>> courses_in(const fs::path& path, ScratchFolders
   for (std::deque<FoundFolder> open = {{path, path.filename()}}; !open.empty(); open.pop_front()) {
     FoundFolder next = open.front();
     if (is_archive(next.path)) {
-      if (budget.bytes < 0 || budget.entries < 0) continue;  // The archive that used it up has a note.
+      if (budget.is_spent()) continue;  // The archive that used it up has a note.
       const Result<fs::path> folder = open_archive(next.path, budget, scratch, notes);
       if (!folder.ok()) return folder.error();
       if (folder->empty()) continue;

@@ -21,6 +21,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t kUnpackBlockBytes = std::size_t{64} << 10;
+/// To skip an entry of a compressed tar file takes time.
+constexpr UnpackBudget kSkippedBudget{std::int64_t{16} << 30, 2'000'000};
 constexpr std::size_t kEntryNameBytesMax = 1024;
 constexpr std::ptrdiff_t kEntryDepthMax = 32;
 
@@ -42,20 +44,22 @@ class Utf8Locale {
 
 Error unreadable_archive(archive* reader) {
   const char* why = archive_error_string(reader);
-  return invalid_argument(fmt::format("It must be a complete .zip, .tar or .tar.gz without a password ({}).",
-                                      terminal_text(why != nullptr ? why : "it ends early")));
+  return invalid_argument(
+      fmt::format("It must be a complete .zip, .tar, .tar.gz or .tar.xz without a password ({}).",
+                  terminal_text(why != nullptr ? why : "it ends early")));
 }
 
 Error oversized_archive() {
-  return invalid_argument("It has too many files or bytes. Leave out the folders `store` and `feedback`.");
+  return invalid_argument(
+      "It has too many files or bytes. Leave out what your programs have built or written.");
 }
 
 Result<fs::path> entry_path(archive_entry* entry) {
   const char* raw = archive_entry_pathname(entry);
   if (raw == nullptr) return invalid_argument("It has a file whose name cannot be read.");
   std::string name = raw;
-  std::ranges::replace(name, '\\', '/');  // PowerShell separates folders with backslashes.
-  const fs::path path = name;
+  std::ranges::replace(name, '\\', '/');            // PowerShell separates folders with backslashes.
+  const fs::path path = name == "/" ? "./" : name;  // Dropbox lists the archive's own top so.
   if (path.is_absolute() || std::find(path.begin(), path.end(), "..") != path.end())
     return invalid_argument(fmt::format("The path {} leads out of the archive.", terminal_text(name)));
   if (name.size() > kEntryNameBytesMax || std::distance(path.begin(), path.end()) > kEntryDepthMax)
@@ -99,7 +103,8 @@ Status copy_entry(archive* reader, int file, const fs::path& target, UnpackBudge
 
 Status unpack_entry(archive* reader, archive_entry* entry, const fs::path& folder, UnpackBudget& budget,
                     std::vector<fs::path>& left_out) {
-  if (--budget.entries < 0 || archive_entry_size(entry) > budget.bytes) return oversized_archive();
+  if (archive_entry_size(entry) > budget.bytes) budget.bytes = -1;
+  if (--budget.entries < 0 || budget.bytes < 0) return oversized_archive();
   const Result<fs::path> name = entry_path(entry);
   if (!name.ok()) return name.error();
   const bool is_folder = archive_entry_filetype(entry) == AE_IFDIR || !name->has_filename();
@@ -114,29 +119,50 @@ Status unpack_entry(archive* reader, archive_entry* entry, const fs::path& folde
 
 }  // namespace
 
+bool is_tool_folder(const fs::path& name) {
+  constexpr std::array kNames = {"target", "node_modules", "venv", "__pycache__", "store", "feedback"};
+  return std::count(kNames.begin(), kNames.end(), name) != 0 ||
+         (name.string().starts_with('.') && name != ".");
+}
+
 bool is_archive(const fs::path& file) {
-  constexpr std::array kExtensions = {".zip", ".tar", ".gz", ".tgz", ".xz", ".bz2", ".zst", ".7z", ".rar"};
+  constexpr std::array kExtensions = {".zip", ".tar", ".gz",  ".tgz", ".xz",
+                                      ".txz", ".bz2", ".zst", ".7z",  ".rar"};
   std::error_code ignored;
   return std::count(kExtensions.begin(), kExtensions.end(), ascii_lower(file.extension().string())) != 0 &&
          fs::is_regular_file(file, ignored);
 }
 
-Result<std::vector<fs::path>> unpack(const fs::path& file, const fs::path& folder, UnpackBudget& budget) {
+Result<std::vector<fs::path>> unpack(const fs::path& file, const fs::path& folder, UnpackBudget& budget,
+                                     ToolFolders tools) {
   const Utf8Locale locale;
   const std::unique_ptr<archive, int (*)(archive*)> reader(archive_read_new(), archive_read_free);
   ORDEAL_CHECK(reader != nullptr);
   archive_read_support_filter_gzip(reader.get());
+  archive_read_support_filter_xz(reader.get());
+  archive_read_support_filter_bzip2(reader.get());
+  archive_read_support_filter_zstd(reader.get());
   archive_read_support_format_tar(reader.get());
   // Only the directory at the end of a zip file says which entries are links, and that none is missing.
   archive_read_support_format_zip_seekable(reader.get());
   if (archive_read_open_filename(reader.get(), file.c_str(), kUnpackBlockBytes) != ARCHIVE_OK)
     return unreadable_archive(reader.get());
   std::vector<fs::path> left_out;
-  for (;;) {
+  for (UnpackBudget skippable = kSkippedBudget;;) {
     archive_entry* entry = nullptr;
     const int state = archive_read_next_header(reader.get(), &entry);
     if (state == ARCHIVE_EOF) return left_out;
     if (state != ARCHIVE_OK && state != ARCHIVE_WARN) return unreadable_archive(reader.get());
+    if (const Result<fs::path> name = entry_path(entry); tools == ToolFolders::kLeaveOut && name.ok()) {
+      if (const fs::path above = name->parent_path();
+          std::any_of(above.begin(), above.end(), is_tool_folder)) {
+        skippable = {skippable.bytes -
+                         std::clamp<std::int64_t>(archive_entry_size(entry), 0, kSkippedBudget.bytes + 1),
+                     skippable.entries - 1};
+        if (skippable.is_spent()) return oversized_archive();
+        continue;
+      }
+    }
     if (Status done = unpack_entry(reader.get(), entry, folder, budget, left_out); !done.ok())
       return done.error();
   }

@@ -1,6 +1,6 @@
 #pragma once
-// Unpacks an archive that a student made: zip, tar, or tar with gzip. It creates only regular files and their
-// folders, and only below the folder that it is given.
+// Unpacks an archive that a student made: zip, or tar with gzip, xz, bzip2, zstd or nothing. It creates only
+// regular files and their folders, and only below the folder that it is given.
 
 #include "common/result.h"
 
@@ -14,7 +14,14 @@ namespace ordeal::learn {
 struct UnpackBudget {
   std::int64_t bytes = 0;
   std::int64_t entries = 0;
+
+  [[nodiscard]] bool is_spent() const { return bytes < 0 || entries < 0; }
 };
+
+/// What builds, package managers and Ordeal itself put into a student's folder. It is left out when the whole
+/// is too large, since a program may need it otherwise.
+enum class ToolFolders : std::uint8_t { kKeep, kLeaveOut };
+[[nodiscard]] bool is_tool_folder(const std::filesystem::path& name);
 
 /// By its name. Also true for formats that `unpack` refuses, so that such a submission is not overlooked.
 [[nodiscard]] bool is_archive(const std::filesystem::path& file);
@@ -24,6 +31,6 @@ struct UnpackBudget {
 /// `folder` has no links.
 [[nodiscard]] Result<std::vector<std::filesystem::path>> unpack(const std::filesystem::path& file,
                                                                 const std::filesystem::path& folder,
-                                                                UnpackBudget& budget);
+                                                                UnpackBudget& budget, ToolFolders tools);
 
 }  // namespace ordeal::learn

@@ -13,10 +13,14 @@ std::string render_player(Recording recording, const Caption& caption) {
   constexpr int kShrinksMax = 10;
   std::string notes;
   for (const std::string& note : caption.notes) notes += (notes.empty() ? "" : ",") + json_text(note);
+  std::string folded;
+  for (const auto& [title, text] : caption.folded)
+    folded += fmt::format("{}[{},{}]", folded.empty() ? "" : ",", json_text(title), json_text(text));
   const auto pack = [&] {
-    return report::pack(fmt::format(R"({{"violation":{},"verdict":{},"notes":[{}],{}}})",
-                                    json_text(caption.violation, kViolationBytesMax),
-                                    json_text(caption.verdict), notes, recording.print()));
+    return report::pack(
+        fmt::format(R"({{"violation":{},"verdict":{},"notes":[{}],"folded":[{}],"branching":{},{}}})",
+                    json_text(caption.violation, kViolationBytesMax), json_text(caption.verdict), notes,
+                    folded, caption.branching.empty() ? "null" : caption.branching, recording.print()));
   };
   std::string packed = pack();
   for (int i = 0; i < kShrinksMax && packed.size() > kPackedBytesMax; ++i) {
@@ -29,8 +33,9 @@ std::string render_player(Recording recording, const Caption& caption) {
        .summary = std::string(assets::player_html.text),
        .extra_styles = {&assets::player_css},
        .scripts = {&assets::page_js, &assets::player_model_js, &assets::player_words_js,
-                   &assets::player_scene_js, &assets::player_js},
-       .data = fmt::format(R"("{}")", packed)});
+                   &assets::player_scene_js, &assets::player_branches_js, &assets::player_js},
+       .data = fmt::format(R"("{}")", packed),
+       .has_server = !caption.branching.empty()});
 }
 
 }  // namespace ordeal::player

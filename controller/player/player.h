@@ -5,18 +5,22 @@
 #include "controller/report/page.h"
 
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace ordeal::player {
 
 using report::kPlayerFile;
 
-/// All of it is plain text.
+/// All of it but `branching` is plain text.
 struct Caption {
   std::string name;
-  std::string violation = {};           ///< empty: none was found
-  std::vector<std::string> notes = {};  ///< such as the planted bugs
-  std::string verdict = {};             ///< of a stored run, which has a report beside the page; else empty
+  std::string violation = {};  ///< empty: none was found
+  std::vector<std::string> notes = {};
+  std::string verdict = {};  ///< of a stored run, which has a report beside the page; else empty
+  /// A title, and a text that shows only after a click, because it may be the answer to an exercise.
+  std::vector<std::pair<std::string, std::string>> folded = {};
+  std::string branching = {};  ///< JSON for assets/player_branches.js; empty: the page has no server
 };
 
 /// The page is smaller than 5 MB. The window shrinks if that is necessary.

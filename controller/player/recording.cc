@@ -139,6 +139,7 @@ std::string Recording::print() const {
                   print_json(Value::List(nodes_.begin(), nodes_.end())),
                   print_json(violation_ ? Value(violation_->ns()) : Value()),
                   print_json(dropped_until_ ? Value(dropped_until_->ns()) : Value()), full_, overflowed_);
+  if (steps_by_instants_) out += R"(,"stepsByInstants":true)";
   const auto append = [&](const std::string& json) { out.append(out.back() == '[' ? "" : ",").append(json); };
   out += R"(,"earlier":[)";
   for (const auto& [slot, json] : earlier_) append(json);

@@ -68,6 +68,8 @@ class Recording {
   void open(Duration at, std::string_view what, const std::string& slot, std::string_view members);
   void close(Duration at, std::string_view what, const std::string& slot, std::string_view members);
 
+  /// All events of one instant are one step, whatever they are.
+  void step_by_instants() { steps_by_instants_ = true; }
   /// May be called ahead of that time.
   void violated(Duration at);
   /// The source has no later events, although the run went on.
@@ -107,6 +109,7 @@ class Recording {
   Duration now_;
   std::optional<Duration> dropped_until_;
   bool full_ = false;
+  bool steps_by_instants_ = false;
 };
 
 }  // namespace ordeal::player

@@ -1,7 +1,8 @@
 # The files of the pages are compiled in, so that a report needs nothing beside it.
 set(assets assets/report.css assets/data.js assets/plot.js assets/operations.js assets/timeline.js assets/latency.js assets/violation.js assets/serve.css assets/experiment.css
            assets/page.js ../player/assets/player.html ../player/assets/player.css ../player/assets/player_model.js
-           ../player/assets/player_words.js ../player/assets/player_scene.js ../player/assets/player.js)
+           ../player/assets/player_words.js ../player/assets/player_scene.js ../player/assets/player_branches.js
+           ../player/assets/player.js)
 list(TRANSFORM assets PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ OUTPUT_VARIABLE asset_paths)
 string(REPLACE ";" "|" asset_list "${asset_paths}")
 add_custom_command(

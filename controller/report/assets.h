@@ -27,6 +27,7 @@ extern const Asset player_css;
 extern const Asset player_model_js;
 extern const Asset player_words_js;
 extern const Asset player_scene_js;
+extern const Asset player_branches_js;
 extern const Asset player_js;
 }  // namespace assets
 // NOLINTEND(readability-identifier-naming)

@@ -29,9 +29,9 @@ std::string policy_sources(const std::vector<const Asset*>& allowed) {
 std::string page_head(const Page& page) {
   std::vector<const Asset*> styles{&assets::report_css};
   styles.insert(styles.end(), page.extra_styles.begin(), page.extra_styles.end());
-  const std::string policy =
-      fmt::format("default-src 'none'; style-src{}; script-src{}; base-uri 'none'; form-action 'none'",
-                  policy_sources(styles), policy_sources(page.scripts));
+  const std::string policy = fmt::format(
+      "default-src 'none'; style-src{}; script-src{};{} base-uri 'none'; form-action 'none'",
+      policy_sources(styles), policy_sources(page.scripts), page.has_server ? " connect-src 'self';" : "");
   std::string html = fmt::format(
       R"(<head><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="{}">
 <meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark">
@@ -71,7 +71,8 @@ std::string render_page(const Page& page) {
   html += page.summary;
   html += navigation(page.sections);
   for (const PageSection& section : page.sections) html += section_html(section) + '\n';
-  html += "</main>\n<footer><p>Made by Ordeal. This file works offline.</p></footer>\n";
+  html += fmt::format("</main>\n<footer><p>Made by Ordeal.{}</p></footer>\n",
+                      page.has_server ? "" : " This file works offline.");
   if (!page.data.empty())
     html +=
         fmt::format("<script type=\"application/json\" id=\"data\">{}</script>\n", escape_script(page.data));

@@ -35,7 +35,8 @@ struct Page {
   /// other scripts have no effect. To add one, list its file in CMakeLists.txt and declare it in assets.h.
   std::vector<const Asset*> extra_styles = {};
   std::vector<const Asset*> scripts = {};
-  std::string data = {};  ///< JSON for the scripts, in the element with the id "data"; empty: none
+  std::string data = {};    ///< JSON for the scripts, in the element with the id "data"; empty: none
+  bool has_server = false;  ///< its scripts may send requests to where it came from
 };
 
 [[nodiscard]] std::string render_page(const Page& page);

@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <fmt/format.h>
 #include <algorithm>
 
 namespace ordeal::report {
@@ -125,7 +126,8 @@ std::unique_ptr<OpenFile> open_below(const std::filesystem::path& root,
 }
 
 BrowseResponse Browser::handle(const BrowseRequest& request, WallTime now) const {
-  if (request.method != "GET" && request.method != "HEAD") {
+  const bool debugs = debugger_ && request.target.starts_with(fmt::format("/{}/", kDebugRoute));
+  if (!debugs && request.method != "GET" && request.method != "HEAD") {
     BrowseResponse result = text_response(405, "only GET and HEAD are served\n");
     result.headers.emplace_back("Allow", "GET, HEAD");
     return result;
@@ -133,7 +135,7 @@ BrowseResponse Browser::handle(const BrowseRequest& request, WallTime now) const
   const bool known =
       hosts_.empty() || std::find(hosts_.begin(), hosts_.end(), host_name(request.host)) != hosts_.end();
   if (!known) return text_response(421, "unknown host name. Use 127.0.0.1 in the URL\n");
-  return route(request, now);
+  return debugs ? debugger_(request) : route(request, now);
 }
 
 BrowseResponse Browser::route(const BrowseRequest& request, WallTime now) const {

@@ -7,6 +7,7 @@
 #include "controller/store/store.h"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,9 +18,11 @@
 namespace ordeal::report {
 
 struct BrowseRequest {
-  std::string method;  ///< GET or HEAD; everything else is 405
-  std::string target;  ///< path and query as sent
-  std::string host;    ///< the Host header as sent
+  std::string method;       ///< outside of the debugger, all but GET and HEAD is 405
+  std::string target;       ///< path and query as sent
+  std::string host;         ///< the Host header as sent
+  std::string origin = {};  ///< the same
+  std::string body = {};
 };
 
 /// An open regular file. Closed with its owner.
@@ -48,14 +51,20 @@ struct BrowseResponse {
   [[nodiscard]] std::string_view header(std::string_view name) const;
 };
 
+/// The first part of the paths that belong to the debugger.
+inline constexpr const char* kDebugRoute = "debug";
+using DebugHandler = std::function<BrowseResponse(const BrowseRequest&)>;
+
 class Browser {
  public:
   /// `hosts` are the names under which the server may be asked; empty: any. A page of another site that makes
   /// its own name point to this machine would otherwise read the store (DNS rebinding). With
   /// `only_metrics_of`, it serves the metrics of those runs and nothing else.
-  Browser(Store store, std::vector<std::string> hosts, const RunChoice& only_metrics_of = {})
+  Browser(Store store, std::vector<std::string> hosts, const RunChoice& only_metrics_of = {},
+          DebugHandler debugger = nullptr)
       : store_(std::move(store)),
         hosts_(std::move(hosts)),
+        debugger_(std::move(debugger)),
         only_metrics_(only_metrics_of != nullptr),
         run_metrics_(std::make_unique<RunMetrics>(store_, only_metrics_of)) {}
 
@@ -78,6 +87,7 @@ class Browser {
 
   Store store_;
   std::vector<std::string> hosts_;
+  DebugHandler debugger_;
   bool only_metrics_;
   std::unique_ptr<RunMetrics> run_metrics_;  ///< changes with each scrape
 };

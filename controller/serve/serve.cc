@@ -1,5 +1,6 @@
 #include "controller/serve/serve.h"
 
+#include "common/check.h"
 #include "controller/serve/browse.h"
 #include "controller/serve/request_rules.h"
 #include "os/clocks.h"
@@ -187,10 +188,12 @@ asio::awaitable<void> converse(tcp::socket socket, const Browser& browser, const
     }
     RequestTarget target = target_of(request);
     const bool refused = only_metrics && target.path.substr(0, target.path.find('?')) != "/metrics";
-    BrowseResponse answer = refused ? text_response(403, "only /metrics is served to other machines\n")
-                                    : browser.handle({std::string(request.method_string()),
-                                                      std::move(target.path), std::move(target.host)},
-                                                     os::now().wall);
+    BrowseResponse answer = refused
+                                ? text_response(403, "only /metrics is served to other machines\n")
+                                : browser.handle({std::string(request.method_string()),
+                                                  std::move(target.path), std::move(target.host),
+                                                  std::string(request[http::field::origin]), request.body()},
+                                                 os::now().wall);
     again = co_await session.answer(std::move(answer), request.version(), request.keep_alive(), head);
   }
   co_await session.close_gently();
@@ -229,7 +232,7 @@ Error bind_error(const ServeOptions& options, const boost::system::error_code& e
 struct Server::State {
   State(const ServeOptions& options, const ServeLimits& wanted, std::vector<std::string> hosts)
       : limits(wanted),
-        browser(Store(options.store), std::move(hosts), options.only_metrics_of),
+        browser(Store(options.store), std::move(hosts), options.only_metrics_of, options.debugger),
         metrics_wait_seconds(options.metrics_wait_seconds),
         connections(wanted.connections_max),
         leaving(wanted.connections_max) {}
@@ -316,6 +319,7 @@ Result<std::unique_ptr<Server>> Server::listen(const ServeOptions& options, cons
                              "whole store. To allow that, add --allow-remote",
                              options.address)};
   }
+  ORDEAL_CHECK(!options.debugger || address.is_loopback());
   std::vector<std::string> hosts;
   if (address.is_loopback()) hosts = {"localhost", "127.0.0.1", "[::1]", address.to_string()};
   auto state = std::make_unique<State>(options, limits, std::move(hosts));
@@ -361,6 +365,11 @@ void Server::run() {
 
 void Server::stop() {
   state_->context.stop();
+}
+
+bool is_loopback(const std::string& address) {
+  boost::system::error_code ignored;  // Ignored: the address is then 0.0.0.0.
+  return address == "localhost" || asio::ip::make_address(address, ignored).is_loopback();
 }
 
 Status serve(const ServeOptions& options, const std::function<void(const std::string& url)>& started,

@@ -1,9 +1,10 @@
 #pragma once
 // `ordeal serve`: the browser of the store over HTTP. One thread, loopback unless told otherwise; GET and
-// HEAD alone.
+// HEAD alone, except for the debugger.
 
 #include "common/result.h"
 #include "common/time.h"
+#include "controller/serve/browse.h"
 
 #include <cstdint>
 #include <filesystem>
@@ -23,11 +24,12 @@ struct ServeOptions {
   double metrics_wait_seconds = 0;
   /// If set, only /metrics is served, for the runs with these ids, newest first.
   std::function<std::vector<std::string>()> only_metrics_of = {};
+  DebugHandler debugger = nullptr;  ///< needs a loopback address
 };
 
 struct ServeLimits {
   std::uint32_t header_bytes_max = 8 * 1024;
-  std::uint32_t body_bytes_max = 1024;  ///< of a request, which has no use for one
+  std::uint32_t body_bytes_max = 1024;  ///< of a request; only the debugger reads one
   std::uint32_t connections_max = 64;   ///< more are answered 503
   Duration idle_max = seconds(15);      ///< to send a request or take an answer
   /// A connection to another address than loopback gets /metrics and nothing else.
@@ -61,6 +63,9 @@ class Server {
 
   std::unique_ptr<State> state_;
 };
+
+/// For ServeOptions::address.
+[[nodiscard]] bool is_loopback(const std::string& address);
 
 /// Listens, tells `started` the server's URL, and serves until SIGINT or SIGTERM.
 [[nodiscard]] Status serve(const ServeOptions& options,

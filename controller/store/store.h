@@ -18,6 +18,7 @@ namespace ordeal::report {
 namespace file_names {
 inline constexpr const char* kPlanGiven = "plan.yaml";
 inline constexpr const char* kPlanExecuted = "plan.executed.yaml";
+inline constexpr const char* kSchedule = "schedule.yaml";
 inline constexpr const char* kRunInfo = "run.json";
 inline constexpr const char* kHistory = "history.jsonl";
 inline constexpr const char* kMessages = "messages.jsonl";

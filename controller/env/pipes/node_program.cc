@@ -50,11 +50,15 @@ std::string why_not_executable(const std::string& path) {
   return fmt::format("needs the interpreter {}, which is not installed", terminal_text(interpreter));
 }
 
-std::vector<std::string> environment_with(const std::string& data_folder) {
+std::vector<std::string> environment_with(const std::string& data_folder, std::vector<std::string> defaults) {
   std::vector<std::string> environment = {"ORDEAL_DATA=" + data_folder};
   for (char** entry = environ; *entry != nullptr; ++entry) {
     if (!std::string_view(*entry).starts_with("ORDEAL_DATA=")) environment.emplace_back(*entry);
+    const std::string_view name(*entry, std::strcspn(*entry, "="));
+    std::erase_if(defaults,
+                  [&](const std::string& other) { return other.substr(0, other.find('=')) == name; });
   }
+  environment.insert(environment.end(), defaults.begin(), defaults.end());
   return environment;
 }
 
@@ -90,7 +94,8 @@ Result<std::string> find_node_program(const std::string& bin) {
 }
 
 Result<std::unique_ptr<NodeProgram>> NodeProgram::start(const std::vector<std::string>& command,
-                                                        const std::string& data_folder) {
+                                                        const std::string& data_folder,
+                                                        std::vector<std::string> defaults) {
   std::array<os::Pipe, 4> pipes;
   for (os::Pipe& pipe : pipes) {
     Result<os::Pipe> made = os::make_pipe();
@@ -105,7 +110,7 @@ Result<std::unique_ptr<NodeProgram>> NodeProgram::start(const std::vector<std::s
   options.command = command;
   if (needs_shell(command.front())) options.command.insert(options.command.begin(), "/bin/sh");
   options.name = options.program = options.command.front();
-  options.environment = environment_with(data_folder);
+  options.environment = environment_with(data_folder, std::move(defaults));
   options.input = in.read.get();
   options.output = out.write.get();
   options.errors = err.write.get();

@@ -23,9 +23,11 @@ namespace ordeal::env::pipes {
 
 class NodeProgram {
  public:
-  /// It works in the temporary folder, and finds `data_folder` in the variable ORDEAL_DATA.
+  /// It works in the temporary folder, and finds `data_folder` in the variable ORDEAL_DATA. Each of
+  /// `defaults` is NAME=VALUE, and counts unless this process has that variable.
   [[nodiscard]] static Result<std::unique_ptr<NodeProgram>> start(const std::vector<std::string>& command,
-                                                                  const std::string& data_folder);
+                                                                  const std::string& data_folder,
+                                                                  std::vector<std::string> defaults = {});
   NodeProgram() = default;
   NodeProgram(const NodeProgram&) = delete;
   NodeProgram& operator=(const NodeProgram&) = delete;

@@ -1,6 +1,6 @@
 "use strict";
 // The player's controls: buttons, keys, links and playing.
-/* global inflate, element, Run, Ring, nodeCards, timelineLanes, span, narrate, clip, momentText, lengthText, operationText */
+/* global Branches, inflate, element, Run, Ring, nodeCards, timelineLanes, span, narrate, clip, momentText, lengthText, operationText */
 
 /** @type {<Id extends keyof Elements>(id: Id) => Elements[Id]} */
 const byId = (id) => document.getElementById(id);
@@ -15,6 +15,7 @@ class Player {
     this.state = run.stateAt(0);
     this.frame = null; // of the animation, while it plays
     this.moments = run.steps.filter((step) => step.moment);
+    this.branches = run.branching && new Branches(run, run.branching);
     this.drawFrame();
     this.bind();
     this.followLink();
@@ -32,6 +33,8 @@ class Player {
     const header = document.querySelector("header");
     if (verdict) header.append(span(`tag ${verdict}`, verdict));
     header.append(...notes.map((note) => span("note", note)));
+    for (const [title, text] of run.folded)
+      header.append(element("details", { class: "note" }, element("summary", {}, title), text));
     if (run.verdict) header.append(element("a", { href: "./report.html" }, "Report"));
     byId("caption").textContent = run.violation;
     byId("extent").textContent =
@@ -83,6 +86,7 @@ class Player {
   /** @param {KeyboardEvent} event */
   press(event) {
     if (event.ctrlKey || event.metaKey || event.altKey || byId("message").open) return;
+    if (/** @type {HTMLElement} */ (event.target).matches("#branches :is(input, select)")) return;
     const key = event.key.toLowerCase();
     if (key === " " && /** @type {HTMLElement} */ (event.target).matches("button, select, #hide")) return;
     /** @type {Record<string, ButtonId | "hide">} */
@@ -191,6 +195,7 @@ class Player {
     const { run, step, state } = this;
     const { title, details, warnings } = narrate(run, step, state);
     const message = this.ownMessage();
+    if (this.branches) this.branches.show(state);
     const opener = message
       ? element("button", { class: "link", onclick: () => this.open(message) }, "open the message")
       : "";

@@ -79,7 +79,7 @@ class Run {
   beginsStep(event) {
     const number = this.steps.length - 1;
     const step = this.steps[number];
-    if (event.time !== step.time) return true;
+    if (event.time !== step.time || this.stepsByInstants) return event.time !== step.time;
     const ofFault = step.events.some(Run.isFault);
     if (Run.isFault(event) || event.what === "invoked") return !ofFault;
     if (event.what === "lost") return number === 0 || (event.of.step !== number && !ofFault);
@@ -110,11 +110,14 @@ class Run {
     const body = bodyOf(message.text);
     if (!body || typeof body.type !== "string") return;
     const members = Object.entries(body).filter(([name]) => !["type", "msg_id", "in_reply_to"].includes(name));
+    members.sort(([a], [b]) => Number(b === "term") - Number(a === "term")); // A label is cut short.
     const words = members.map(([name, value]) => `${name}=${JSON.stringify(value).replace(/"/g, "")}`);
     message.label = [body.type, ...words].join(" ");
     const link = JSON.stringify([message.from, message.to, body.type]);
     message.heartbeat = strangers.length === 0 && this.lastBodies.get(link) === message.label;
     this.lastBodies.set(link, message.label);
+    const role = this.slots.get(`role ${message.from}`); // A node that shows its role needs no guess.
+    if (role && String(role.value)) return;
     if (!/^append[_-]?entries$/i.test(body.type) || typeof body.term !== "string") return;
     if (this.ledTerms.get(message.from) !== body.term) message.claim = body.term;
     this.ledTerms.set(message.from, body.term);

@@ -10,7 +10,7 @@ const momentText = (time, digits = 3) => (time / 1e9).toFixed(digits) + " s";
 /** @param {number} length */
 const lengthText = (length) => timeText(length / 1e9);
 /** @param {number} end @param {number} time */
-const leftText = (end, time) => (end > time ? lengthText(end - time) + " left" : "not running");
+const leftText = (end, time) => (end > time ? lengthText(end - time) + " left" : end > 0 ? "run out" : "not running");
 
 /** @param {RunEvent} invoked */
 function operationText(invoked) {

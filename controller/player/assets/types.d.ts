@@ -8,6 +8,7 @@ interface Recording {
   violation: string;
   verdict: string;
   notes: string[];
+  folded: [title: string, text: string][];
   nodes: string[];
   violationTime: number | null;
   /** The time of the last event before the window. It is null if the window begins with the run. */
@@ -15,9 +16,22 @@ interface Recording {
   endsEarly: boolean;
   /** Whether `earlier` lacks some messages. */
   overflowed: boolean;
+  /** Whether all events of one instant are one step. */
+  stepsByInstants?: boolean;
+  branching: Branching | null;
   /** The events whose slots are open when the window begins. */
   earlier: RunEvent[];
   events: RunEvent[];
+}
+
+/** What controller/ticks/debugger.cc adds. */
+interface Branching {
+  /** By the number in a message's slot. */
+  messages: [type: string, number: number][];
+  /** The key and the value are JSON, or "". */
+  examples: [f: string, key: string, value: string][];
+  /** By slot: the operation's number in a schedule. */
+  operations: Record<string, number>;
 }
 
 /** The class `Run` copies the members of its recording. */

@@ -91,6 +91,9 @@ std::string HuntTally::brief_text(double wall_seconds) const {
     if (marks_[i] > 0) ++reached;
   }
   for (const auto& [what, seeds] : own_marks_) reached += seeds > 0 ? 1 : 0;
+  if (possible == 0)
+    return fmt::format("\n{} steps and {:.0f} s virtual in {:.1f} s\n{}", events_, virtual_seconds_,
+                       wall_seconds, result_text());
   return fmt::format(
       "\n{:.0f} s virtual in {:.1f} s. The seeds reached {} of {} situations, which --verbose lists.\n{}",
       virtual_seconds_, wall_seconds, reached, possible, result_text());

@@ -1,0 +1,229 @@
+#include "controller/cli/sim_program.h"
+
+#include "common/byte_text.h"
+#include "common/user_text.h"
+#include "controller/campaign/exit_code.h"
+#include "controller/campaign/interrupt.h"
+#include "controller/cli/brief_text.h"
+#include "controller/cli/results.h"
+#include "controller/cli/sim_search.h"
+#include "controller/cli/terminal.h"
+#include "controller/learn/lab_program.h"
+#include "controller/report/encode.h"
+#include "controller/store/store.h"
+#include "controller/ticks/explain.h"
+#include "controller/ticks/program_checks.h"
+#include "controller/ticks/shrink.h"
+#include "os/clocks.h"
+#include "os/files.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <sstream>
+
+namespace ordeal::cli {
+namespace {
+
+constexpr double kProgramShrinkSeconds = 60;
+constexpr std::size_t kStoryStepsMax = 60;
+
+Result<ticks::Schedule> schedule_of(const SimCommandOptions& options) {
+  const PlanOptions& flags = options.plan;
+  Result<ticks::Schedule> schedule =
+      flags.plan_file.empty() ? ticks::Schedule() : ticks::load_schedule(flags.plan_file);
+  if (!schedule.ok()) return schedule;
+  if (schedule->steps && (options.seeds || flags.nodes || flags.workload))
+    return invalid_argument(
+        "this schedule lists its steps, so --seeds, --nodes and --workload cannot change it. Remove the "
+        "flag");
+  ticks::Setup& setup = schedule->setup;
+  setup.workload = flags.workload.value_or(setup.workload);
+  setup.nodes = flags.nodes.value_or(setup.nodes);
+  setup.invariants = options.invariants.value_or(setup.invariants);
+  if (flags.seed) schedule->seed = flags.seed;
+  if (flags.nemesis) {
+    setup.nemesis.clear();
+    std::istringstream names(*flags.nemesis);
+    for (std::string name; std::getline(names >> std::ws, name, ',');) setup.nemesis.push_back(name);
+  }
+  if (const Status checked = ticks::check_setup(setup); !checked.ok()) return checked.error();
+  return schedule;
+}
+
+/// Replays the schedule with the nodes' states, prints what happened, and stores it.
+Result<ticks::Run> show_run(const SimCommandOptions& options, ticks::Simulator& simulator,
+                            const ticks::Run& known, std::string& report_path) {
+  Result<ticks::Run> run = simulator.run(known.result.seed, known.schedule.steps, {.debug = true});
+  if (!run.ok()) return run;
+  if (known.result.kind == "determinism" || run->result.trace_hash != known.result.trace_hash) run = known;
+  const report::ReportInput input = ticks::report_input(*run);
+  const report::VerdictRecord verdict = report::make_verdict(input);
+  if (is_verbose() || (run->result.bad() && run->schedule.steps.value().size() <= kStoryStepsMax))
+    fmt::print("\n{}", fit_output(ticks::print_story(*run), 9));
+  if (run->result.outcome == sim::Outcome::kHistory) {
+    fmt::print("{}", violation_text(verdict, input.history, input.info));
+  } else if (!run->result.why.empty()) {
+    fmt::print("\n{}\n", fit_output(printable(run->result.why) + "\n", 4));
+  }
+  if (options.no_store) return run;
+  const auto folder = ticks::store_run(*run, options.store.value_or("store"), options.argv,
+                                       {"ordeal", "sim", "--bin", options.bin.value(), "--plan"});
+  if (!folder.ok()) return folder.error();
+  report_path = *folder / report::file_names::kReport;
+  return run;
+}
+
+std::string debug_advice(const SimCommandOptions& options, const std::string& file) {
+  return fmt::format("to debug it, run: ordeal serve --bin {} --plan {}",
+                     report::shell_word(options.bin.value()), report::shell_word(file));
+}
+
+int shrink_program_run(const SimCommandOptions& options, ticks::Simulator& simulator,
+                       const ticks::Run& failed, SimEnding& ending) {
+  const std::string& file = options.shrink.value();
+  const MonotonicTime begin = os::monotonic_now();
+  campaign::end_at_next_chance();
+  fmt::print("shrinking {} steps, for at most {:.0f}s\n", failed.result.events, kProgramShrinkSeconds);
+  std::fflush(stdout);
+  const Result<ticks::Schedule> small = ticks::shrink(simulator, failed, [&](std::uint64_t /*steps*/) {
+    return campaign::interrupted() || wall_seconds_since(begin) > kProgramShrinkSeconds;
+  });
+  Result<ticks::Run> run = small.ok() ? simulator.run(failed.result.seed, small->steps) : small.error();
+  if (!run.ok()) return sim_failed(run.error());
+  if (run->result.kind != failed.result.kind) run = failed;
+  fmt::print("shrunk to {} in {:.1f}s: {}\n", plural(run->schedule.steps.value().size(), "step"),
+             wall_seconds_since(begin), printable(file));
+  run = show_run(options, simulator, *run, ending.report);
+  if (!run.ok()) return sim_failed(run.error());
+  const Status written =
+      os::replace_file(file, ticks::print_schedule(run->schedule, ticks::describe_turns(*run)));
+  if (!written.ok()) return sim_failed(written.error());
+  ending.next = debug_advice(options, file);
+  return kExitInvalid;
+}
+
+int follow_up_run(const SimCommandOptions& options, ticks::Simulator& simulator, const ticks::Run& run,
+                  SimEnding& ending) {
+  const bool can_shrink = run.result.bad() && ticks::can_shrink(run);
+  if (can_shrink && options.shrink) return shrink_program_run(options, simulator, run, ending);
+  if (const Result<ticks::Run> shown = show_run(options, simulator, run, ending.report); !shown.ok())
+    return sim_failed(shown.error());
+  if (!run.result.bad()) nothing_to_shrink(options);
+  if (run.result.bad() && options.shrink)
+    fmt::print("this failure cannot be shrunk. {} was not written\n", printable(*options.shrink));
+  if (can_shrink) {
+    ending.next = options.program->schedule.steps
+                      ? debug_advice(options, options.plan.plan_file)
+                      : fmt::format("to shrink the failure, run: {} --seed {} --shrink small.yaml",
+                                    sim_command_without_seeds(options.argv), run.result.seed);
+  }
+  return run.result.bad()                            ? kExitInvalid
+         : run.result.outcome == sim::Outcome::kGood ? kExitValid
+                                                     : kExitUnknown;
+}
+
+int run_one_schedule(const SimCommandOptions& options) {
+  const ticks::Schedule& schedule = options.program->schedule;
+  ticks::Simulator simulator(options.program->program, schedule.setup);
+  Result<ticks::Run> run = simulator.run_checked(schedule.seed.value_or(1), schedule.steps);
+  if (!run.ok()) return sim_failed(run.error());
+  sim::SimResult& result = run->result;
+  if (run->skipped > 0) {
+    result.summary.unchecked.push_back(
+        {"steps",
+         fmt::format(
+             "{} of the schedule's {} steps, because the nodes no longer send that message or set that timer",
+             run->skipped, schedule.steps.value().size())});
+  }
+  const report::ReportInput input = ticks::report_input(*run);
+  const report::VerdictRecord verdict = report::make_verdict(input);
+  fmt::print("\n{}\n  {} steps in {} of virtual time, trace {:016x}\n  {}\n",
+             result.outcome == sim::Outcome::kGood ? fmt::format("seed {}: valid", result.seed)
+                                                   : failed_seed_words(result),
+             result.events, to_text(result.length), result.trace_hash, operations_text(verdict.operations));
+  SimEnding ending{verdict.unchecked, std::string(to_text(verdict.verdict)), "", "", ""};
+  const int code = follow_up_run(options, simulator, *run, ending);
+  if (code == kExitValid && !schedule.steps)
+    ending.next =
+        fmt::format("to try more seeds, run: {} --seeds 1..1000", sim_command_without_seeds(options.argv));
+  CommandResult outcome = result_of(input.info, verdict, "");
+  outcome.report = ending.report;
+  record_result(std::move(outcome));
+  print_sim_ending(ending);
+  return code;
+}
+
+}  // namespace
+
+Result<std::shared_ptr<UsersProgram>> open_program(const std::string& bin, ticks::Schedule schedule) {
+  auto opened = std::make_shared<UsersProgram>();
+  opened->schedule = std::move(schedule);
+  if (std::error_code ignored; std::filesystem::is_directory(bin, ignored)) {
+    const Result<learn::StepResult> built =
+        learn::build_in_place(std::filesystem::absolute(bin), opened->program.command);
+    if (!built.ok()) return invalid_argument(built.error().message);
+    if (built->outcome != learn::Outcome::kPassed) return invalid_argument(built->message);
+  } else {
+    const Result<std::string> path = env::pipes::find_node_program(bin);
+    if (!path.ok()) return path.error();
+    opened->program.command = {*path};
+  }
+  const Result<std::filesystem::path> scratch = opened->scratch.make();
+  if (!scratch.ok()) return scratch.error();
+  opened->program.scratch = *scratch;
+  const Status speaks = ticks::check_virtual_time(opened->program);
+  if (speaks.ok()) return opened;
+  if (speaks.error().code != ErrorCode::kUnsupported) return speaks.error();
+  return invalid_argument(
+      fmt::format("{} cannot run in virtual time: {}\nUse a library of docs/guides/your-own-node.md, or test "
+                  "the node in real time "
+                  "with `ordeal maelstrom test`",
+                  bin, speaks.error().message));
+}
+
+campaign::SeedRunner make_seed_runner(const SimCommandOptions& options) {
+  const auto simulator =
+      std::make_shared<ticks::Simulator>(options.program->program, options.program->schedule.setup);
+  return [simulator](std::uint64_t seed) -> Result<sim::SimResult> {
+    Result<ticks::Run> run = simulator->run_checked(seed);
+    if (!run.ok()) return run.error();
+    return std::move(run->result);
+  };
+}
+
+int follow_up_program_failure(const SimCommandOptions& options, std::uint64_t seed, SimEnding& ending) {
+  ticks::Simulator simulator(options.program->program, options.program->schedule.setup);
+  const Result<ticks::Run> run = simulator.run_checked(seed);
+  if (!run.ok()) return sim_failed(run.error());
+  if (run->result.bad()) return follow_up_run(options, simulator, *run, ending);
+  fmt::print(
+      "{}",
+      fit_output(fmt::format(
+          "Seed {} does not fail by itself. The node may keep state that `init` does not reset, such as a "
+          "global variable.\n",
+          seed)));
+  return kExitInvalid;
+}
+
+int sim_program_command(SimCommandOptions options) {
+  const auto refuse = [](const Error& error) { return exit_with("sim", error, Stage::kNoRun); };
+  const Result<campaign::SeedRange> seeds = parse_seeds(options.seeds.value_or("1..1"));
+  if (!seeds.ok()) return refuse(seeds.error());
+  const Result<ticks::Schedule> schedule = schedule_of(options);
+  if (!schedule.ok()) return refuse(schedule.error());
+  const Result<std::shared_ptr<UsersProgram>> program = open_program(options.bin.value(), *schedule);
+  if (!program.ok()) return refuse(program.error());
+  options.program = *program;
+  const ticks::Setup& setup = schedule->setup;
+  print_line(fmt::format("{} on {} of {}, with {}", setup.workload, plural(setup.nodes, "node"), *options.bin,
+                         schedule->steps
+                             ? plural(schedule->steps->size(), "given step")
+                             : fmt::format("delays and the nemesis {}", fmt::join(setup.nemesis, ","))));
+  if (!options.seeds) return run_one_schedule(options);
+  Plan unused;  // A shard records one, and the merge reads it.
+  unused.expect_faults = 0;
+  return (options.shard ? run_sim_shard : run_search)(options, unused, *seeds);
+}
+
+}  // namespace ordeal::cli

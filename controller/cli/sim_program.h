@@ -1,0 +1,36 @@
+#pragma once
+// `ordeal sim --bin` and `ordeal serve --bin`: a user's own node in virtual time. Functions that return an
+// int return an exit code, and have printed their errors.
+
+#include "controller/campaign/sim_hunt.h"
+#include "controller/cli/sim_seed.h"
+#include "controller/learn/isolate.h"
+#include "controller/ticks/node.h"
+#include "controller/ticks/schedule.h"
+
+#include <memory>
+
+namespace ordeal::cli {
+
+struct UsersProgram {
+  learn::ScratchFolders scratch;
+  ticks::Program program;
+  ticks::Schedule schedule;
+};
+
+/// `bin` is a program, or a folder with a program.yaml, which this builds. Requires: no other thread.
+[[nodiscard]] Result<std::shared_ptr<UsersProgram>> open_program(const std::string& bin,
+                                                                 ticks::Schedule schedule);
+
+/// Requires: options.bin.
+[[nodiscard]] int sim_program_command(SimCommandOptions options);
+
+// These require: options.program.
+
+/// For one thread of a search.
+[[nodiscard]] campaign::SeedRunner make_seed_runner(const SimCommandOptions& options);
+/// Explains and stores a seed that failed, and shrinks it if that was asked for.
+[[nodiscard]] int follow_up_program_failure(const SimCommandOptions& options, std::uint64_t seed,
+                                            SimEnding& ending);
+
+}  // namespace ordeal::cli

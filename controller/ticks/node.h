@@ -1,0 +1,141 @@
+#pragma once
+// A user's node in virtual time (lessons/virtual-time.md). It is an ordinary process that takes its clock,
+// its seed and its disk from its input. One process serves any number of lives and runs, since `init` resets
+// it.
+
+#include "common/result.h"
+#include "common/time.h"
+#include "common/value.h"
+#include "controller/env/pipes/node_program.h"
+
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace ordeal::ticks {
+
+// What a node may take for one input.
+inline constexpr Duration kTurnTimeMax = seconds(10);  ///< of real time
+inline constexpr std::size_t kTurnBytesMax = std::size_t{8} << 20;
+
+struct Program {
+  std::vector<std::string> command;
+  std::filesystem::path scratch;  ///< a temporary folder, in which each node gets its ORDEAL_DATA
+};
+
+/// What ends a run on the spot.
+struct Violation {
+  std::string kind;  ///< such as node-crash, protocol or election-safety; empty: this machine is at fault
+  std::string text;
+};
+
+struct Printed {
+  std::string dest;
+  std::string line;
+  Value body;  ///< a map
+};
+
+/// What the player shows of a node.
+struct View {
+  Value state;
+  std::optional<Duration> timer;
+  Duration timer_length;  ///< from when it was first announced
+  std::string timer_name;
+  std::vector<std::string> unsynced;  ///< keys
+  std::vector<std::string> log;       ///< the new lines of standard error
+};
+
+/// The node's reaction to one input.
+struct Output {
+  std::vector<Printed> messages;
+  std::string text;  ///< all of it that must repeat: the messages, the writes and the timer
+  std::optional<Violation> violation;
+};
+
+/// The inputs and outputs of some nodes, in order.
+struct Tape {
+  struct Turn {
+    std::string node;
+    std::string input;
+    std::string output;
+  };
+  std::vector<Turn> turns;
+};
+
+class Node {
+ public:
+  /// The program must outlive this. Each turn is added to `tape`, unless that is null.
+  Node(std::string name, const Program& program, Tape* tape)
+      : name_(std::move(name)), program_(program), tape_(tape) {}
+  Node(const Node&) = delete;
+  Node& operator=(const Node&) = delete;
+  ~Node();
+
+  /// Begins a run, with an empty disk. With `debug`, `view` has the state and the log.
+  void reset(std::uint64_t seed, bool debug);
+  /// Loses the writes that are not synced, but for the first `kept`. Returns the keys of those that are lost.
+  std::vector<std::string> crash(std::size_t kept);
+  /// Begins a life. Returns the members that `init` has in virtual time.
+  [[nodiscard]] Value::Map begin_life();
+
+  /// Of its reaction to the next input, only this many lines count. The caller then owes a `crash`.
+  void cut_short(std::size_t lines) { lines_left_ = lines; }
+  /// Requires: `message` is a JSON object with at least one member.
+  [[nodiscard]] Output receive(Duration now, std::string_view message);
+  /// Requires: `timer` is due.
+  [[nodiscard]] Output fire(Duration now);
+  /// For an input that has its time already.
+  [[nodiscard]] Output replay(const std::string& input);
+
+  [[nodiscard]] const std::string& name() const { return name_; }
+  [[nodiscard]] std::optional<Duration> timer() const { return view_.timer; }
+  [[nodiscard]] std::size_t unsynced() const { return writes_.size(); }
+  [[nodiscard]] bool has_written() const { return !disk_.empty() || !writes_.empty(); }
+  /// After the last input.
+  [[nodiscard]] View view() const;
+
+ private:
+  [[nodiscard]] Status start();
+  [[nodiscard]] std::optional<Violation> converse(std::string_view unsent, Output& output);
+  [[nodiscard]] std::optional<Violation> take_line(std::string_view line, Output& output, bool& done);
+  [[nodiscard]] std::optional<Violation> take_message(std::string_view line, Value::Map& members,
+                                                      Output& output);
+  [[nodiscard]] std::optional<Violation> take_done(std::string_view line, Value::Map& members,
+                                                   Output& output);
+  [[nodiscard]] Violation refuse(std::string_view what, std::string_view line) const;
+  [[nodiscard]] Violation explain_silence();
+  void read_log();
+  void make_durable(std::size_t count);
+
+  const std::string name_;
+  const Program& program_;
+  Tape* const tape_;
+  std::unique_ptr<env::pipes::NodeProgram> process_;
+  std::filesystem::path data_;
+  std::string partial_;  ///< of standard output
+  std::string log_;      ///< since the last input began, up to a limit
+  std::uint64_t seed_ = 0;
+  std::uint64_t lives_ = 0;
+  Duration now_;
+  bool debug_ = false;
+  View view_;
+  Value::Map disk_;
+  std::vector<std::pair<std::string, Value>> writes_;  ///< not durable, oldest first
+  /// How many of them a sync has covered. They become durable with the node's next message or input, because
+  /// until then a crash can come between a message and that sync.
+  std::size_t syncing_ = 0;
+  std::size_t lines_left_ = SIZE_MAX;
+  bool has_sent_ = false;  ///< in reaction to this input
+};
+
+/// Appends what one read gives. False at the end of the stream.
+bool read_pipe(const os::Fd& pipe, std::string& text);
+/// The end of a log, to follow a sentence. Empty if the log is.
+[[nodiscard]] std::string quote_log(std::string_view log);
+
+}  // namespace ordeal::ticks
