@@ -57,6 +57,6 @@ steps:
   - title: Survive random faults
     points: 4
     needs_previous: true
-    cluster: {plan: faults.yaml}
+    search: {plan: search.yaml, real_time: faults.yaml}
     hints:
       - What happens if a message arrives twice? Which numbers does a late acknowledgement confirm?

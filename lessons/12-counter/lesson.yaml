@@ -65,6 +65,6 @@ steps:
   - title: Survive random faults
     points: 4
     needs_previous: true
-    cluster: {plan: faults.yaml}
+    search: {plan: search.yaml, real_time: faults.yaml}
     hints:
       - If the last message after an addition is lost, does another follow?

@@ -97,7 +97,7 @@ steps:
       - Keep the voters of this term in a set. Apply rule 2 to replies too.
 
   - title: Replace a leader that is cut off
-    points: 3
+    points: 2
     needs_previous: true
     script:
       - name: Five of your nodes
@@ -123,3 +123,9 @@ steps:
             else: The first leader must learn the new term after the partition.
     hints:
       - If two candidates split the votes, what keeps them from doing so again?
+
+  - title: Elect one leader in each term under random faults
+    needs_previous: true
+    search: {plan: search.yaml}
+    hints:
+      - Read the steps from the last one back. Which message is older than its receiver believes?

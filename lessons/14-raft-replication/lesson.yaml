@@ -60,7 +60,7 @@ steps:
         do:
           - &acknowledge {answer: {type: append_entries, term: $t}, with: &stored {type: append_entries_ok, term: $t, success: true}}
           - &elect
-            - {answer: {type: request_vote, term: $t}, with: {type: request_vote_ok, term: $t, vote_granted: true}}
+            - &votes {answer: {type: request_vote, term: $t}, with: {type: request_vote_ok, term: $t, vote_granted: true}}
             - {expect: {type: append_entries}, else: A node that gets every vote must lead.}
           - &write
             send: {src: c1, dest: n1, type: write, key: 1, value: $seed}
@@ -170,6 +170,74 @@ steps:
             else: A leader must not commit entries of an earlier term until a majority has one of its own term.
           - *elect
           - wait: 600ms
+      - name: A leader is elected again
+        peers: [n2, n3, n4, n5]
+        do:
+          - *votes
+          - {answer: {dest: n2, type: append_entries, term: $t}, with: *stored}
+          - &doomed
+            - expect: {type: append_entries, term: $first}
+            - never: {type: write_ok}
+              else: No majority has this write. What a follower had in an earlier term of the leader says nothing about it.
+            - send: {src: c1, dest: n1, type: write, key: 1, value: 1}
+            - send: {src: c2, dest: n1, type: write, key: 1, value: 2}
+            - send: {src: c4, dest: n1, type: write, key: 1, value: 4}
+          - wait: 800ms
+          - &overrule
+            - answer: {dest: n2, type: append_entries}
+            - send: {<<: *append, src: n3, entries: [{term: 100, op: null}]}
+              reply: {success: true}
+          - &again
+            - {answer: {dest: n3, type: append_entries, term: $t}, with: *stored}
+            - {expect: {type: append_entries, term: {$above: 100}}, else: A node that gets every vote must lead.}
+            - send: {src: c3, dest: n1, type: write, key: 1, value: 3}
+          - wait: 800ms
+      - name: A reply arrives two terms late
+        peers: [n2, n3, n4, n5]
+        do:
+          - *votes
+          - {answer: {dest: n2, type: append_entries, term: $t}, with: *stored}
+          - answer: &last {dest: n2, type: append_entries, entries: {$has: {op: {value: 5}}}}
+          - *doomed
+          - send: {src: c5, dest: n1, type: write, key: 1, value: 5}
+          - {expect: {<<: *last, msg_id: $old}, else: A leader must send a follower all entries that it lacks.}
+          - *overrule
+          - *again
+          - wait: 100ms
+          - send: {<<: *stored, src: n2, dest: n1, term: $first, in_reply_to: $old}
+          - wait: 300ms
+      - name: The network repeats a forwarded request
+        nodes: [n1, n2, n3]
+        do:
+          - {expect: {type: append_entries, src: $first, dest: $follower, term: $first_term}, count: 4, within: 15s}
+          - send: {src: c1, dest: $follower, type: write, key: 1, value: 1}
+          - wait: 500ms
+          - {send: {<<: *read, dest: $first}, reply: {value: 1}, retry: {code: 11}, end_if: {code: 20}}
+          - {<<: *write, send: {src: c3, dest: $first, type: write, key: 1, value: 2}}
+          - repeat: {src: $follower}
+          - wait: 400ms
+          - send: {<<: *read, dest: $first}
+            reply: {value: 2}
+            retry: {code: 11}
+            else: A forwarded request must take effect only once if the network duplicates it.
+      - name: A request is repeated to the next leader
+        nodes: [n1, n2, n3]
+        do:
+          - {expect: {type: append_entries, src: $first, term: $first_term}, count: 4, within: 15s}
+          - {<<: *write, send: &repeated {src: c1, dest: $first, type: write, key: 1, value: 1, msg_id: 1000}}
+          - {<<: *write, send: {src: c2, dest: $first, type: write, key: 1, value: 2}}
+          - send: *repeated
+          - wait: 400ms
+          # A program that applies it again does not recognise requests at all, which is for lab 16.
+          - {send: {<<: *read, src: c3, dest: $first}, reply: {value: 2}, retry: {code: 11}, end_if: {value: 1}}
+          - partition: [$first]
+          - {expect: {type: append_entries, src: $second, term: {$above: $first_term}}, count: 4, within: 15s}
+          - send: {<<: *repeated, dest: $second}
+          - wait: 400ms
+          - send: {<<: *read, src: c3, dest: $second}
+            reply: {value: 2}
+            retry: {code: 11}
+            else: The first leader ignored a repeated request, and the next one applied it again. Remove duplicates when you apply the log.
     hints:
       - What does a leader know for certain when a reply arrives? What may have changed since it sent the request?
       - Compute matchIndex from the request. Treat a read like a write. Remember each waiting client by index and term.
@@ -177,7 +245,7 @@ steps:
   - title: Stay linearizable under faults
     points: 6
     needs_previous: true
-    cluster: {plan: faults.yaml}
+    search: {plan: search.yaml, steps: 60000, real_time: faults.yaml}
     hints:
       - Does a leader ignore replies to requests of its earlier terms? Does it reset matchIndex when it is elected again?
       - If few requests succeed, send new entries at once, and go back by many entries after a refusal.

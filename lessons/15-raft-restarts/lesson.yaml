@@ -83,7 +83,7 @@ steps:
   - title: Stay linearizable while nodes are killed
     points: 4
     needs_previous: true
-    cluster: {plan: faults.yaml}
+    search: {plan: search.yaml, real_time: faults.yaml}
     hints:
-      - What does your file hold if the kill comes just after you opened it for writing?
-      - Write a new file, and rename it over the old one.
+      - A crash can come just after any message. Has the sync returned by then?
+      - A reply can outlive a restart. Does it fit a request of the next life? Check the term of the reply too.

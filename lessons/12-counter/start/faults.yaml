@@ -1,10 +1,17 @@
-# The last step runs the lab's own copy of this plan, with your program as `bin`.
+# If your program runs in real time, the last step runs the lab's own copy of this plan, with your program as `bin`.
 version: 1
 name: counter
 nodes: 5
 time_limit: 5s
 load: {concurrency: 5, rate: 40}
-maelstrom: {bin: ./node, workload: pn-counter, latency: 5ms, final_wait: 3s, availability: total, strict: true}
+maelstrom:
+  bin: ./node
+  workload: pn-counter
+  latency: 5ms
+  final_wait: 3s
+  availability: total
+  strict: true
+  node_names: [n1, n2, n3, n4, n5]
 faults:
   events:
     - {at: 0s, for: 5s, fault: packets, shape: duplicate, target: all}

@@ -8,8 +8,10 @@ class Election(Node):
         self.role = "follower"
         self.term = 0
         self.voted_for = ""
-        self.every(0.01, self.check_timeout)
-        self.every(0.1, self.send_heartbeats)
+        self.reset_timeout()
+
+    def reset_timeout(self) -> None:
+        """Rule 4. Use `set_timer`, `random` and `campaign`."""
 
     def observe(self, term: int) -> None:
         """Rule 2. Call it for every request and every reply."""
@@ -22,14 +24,14 @@ class Election(Node):
         """Rules 2, 4 and 6. If the sender is the current leader, `accept_entries` gives the answer."""
         self.reply(request, term=self.term, success=False)
 
-    def check_timeout(self) -> None:
-        """Rules 4 to 6. Use time.monotonic(), `last_log` and `call`."""
+    def campaign(self) -> None:
+        """Rules 5 and 6. Use `last_log` and `call`."""
 
     def become_leader(self) -> None:
         """Call it once for each election that this node wins."""
 
     def send_heartbeats(self) -> None:
-        """Rule 7. Use `send_append`."""
+        """Rule 7. Use `send_append` and `set_timer`. Cancel that timer when the node steps down."""
 
     def send_append(self, peer: str) -> None:
         """Sends one append_entries, and handles its reply."""

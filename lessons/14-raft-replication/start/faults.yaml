@@ -1,11 +1,16 @@
-# The last step runs the lab's own copy of this plan, with your program as `bin`.
+# If your program runs in real time, the last step runs the lab's own copy of this plan, with your program as `bin`.
 version: 1
 name: replication
 nodes: 3
 time_limit: 10s
 load: {concurrency: 12, rate: 100}
 client: {operation_timeout: 1s}
-maelstrom: {bin: ./node, workload: lin-kv, latency: 2ms, strict: true}
+maelstrom:
+  bin: ./node
+  workload: lin-kv
+  latency: 2ms
+  strict: true
+  node_names: [n1, n2, n3]
 expect: {operations: 10}
 faults:
   events:

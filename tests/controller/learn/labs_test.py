@@ -12,11 +12,11 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from urllib.parse import unquote
 
-from lab_variants import RIGHT, WRONG
+from lab_variants import RIGHT
 
 LESSONS = Path(__file__).resolve().parents[3] / "lessons"
-LABS = range(11, 16)
-NAMES = ["Ada", "Bo Li", "Zoë", "Cy", "Di"]
+RELEASED = LESSONS.parent / "tests/compatibility/0.4/lessons"
+LABS = range(11, 18)
 
 
 class LabTest(unittest.TestCase):
@@ -35,30 +35,23 @@ class LabTest(unittest.TestCase):
         self.learn(home, "start", lab, "--name", name, *flags)
         return home / "course" / f"{lab:02}"
 
-    def solve(self, lab, name, edits):
+    def solve(self, lab, name, edits, lessons=LESSONS):
         folder = self.start(lab, name=name)
-        files = [Path(shutil.copy(file, folder)) for file in LESSONS.glob(f"{lab}-*/solution/*.py")]
+        files = [Path(shutil.copy(file, folder)) for file in lessons.glob(f"{lab}-*/solution/*.py")]
         for old, new in edits:
             self.assertEqual(sum(file.read_text().count(old) for file in files), 1, old)
             for file in files:
                 file.write_text(file.read_text().replace(old, new))
         return folder
 
-    def passes(self, lab, name, variant=None):
-        folder = self.solve(lab, name, RIGHT[variant][1:] if variant else [])
+    def passes(self, lab, name, variant=None, lessons=LESSONS):
+        folder = self.solve(lab, name, RIGHT[variant][1:] if variant else [], lessons)
         before = sorted(folder.iterdir())
         out = self.learn(folder, "grade", "..", "--only", lab)
         self.assertRegex(out, r"\): (\d0) of \1 points")
         self.assertEqual(sorted(folder.iterdir()), before)
-        if "second try" in out or "vacuous" in out:
-            print(variant, out)
-
-    def fails(self, lab, name, variant):
-        told, *edits = WRONG[lab, variant]
-        out = self.learn(self.solve(lab, name, edits), "check", code=1)
-        self.assertIn(told, out)
-        self.assertNotIn("Traceback", out)
-        self.assert_player(out)
+        self.assertEqual("The search was skipped" in out, lessons == RELEASED, out)
+        return out
 
     def assert_player(self, out):
         self.assertTrue(Path(unquote(re.search(r"file://(\S+)#violation", out)[1])).is_file(), out)
@@ -71,11 +64,24 @@ class LabTest(unittest.TestCase):
 
 
 class Sample(LabTest):
-    def test_solutions_pass_and_classic_mistakes_fail(self):
-        wrong = [(14, "commits without a majority"), (14, "reads locally"), (15, "does not save the vote"),
-                 (13, "votes twice")]
-        self.side_by_side(6, [(self.passes, lab, "Ada") for lab in LABS] +
-                          [(self.fails, lab, "Ada", variant) for lab, variant in wrong])
+    def test_solutions_pass(self):
+        self.side_by_side(2, [(self.passes, lab, "Ada") for lab in (11, 13, 17)])
+
+    def test_a_released_solution_runs_in_real_time_and_with_the_new_library_in_virtual_time(self):
+        self.passes(12, "Ada", None, RELEASED)
+        folder = self.solve(15, "Ada", [], RELEASED)
+        shutil.copy(LESSONS / "node.py", folder)
+        self.assertIn("steps are valid", self.learn(folder, "check"))
+
+    def test_a_bug_that_only_the_search_finds_comes_back_as_a_few_steps(self):
+        folder = self.solve(13, "Ada", [("if granted:", 'assert request["term"] != 7\n        if granted:')])
+        out = self.learn(folder, "check", code=1)
+        self.assertRegex(out, r"(?s)3\. .* passed.*  1\. n\d's election timer fires.*AssertionError")
+        self.assert_player(out)
+        self.assertNotEqual(self.learn(folder, "check", "--salt", "other", code=1), out)
+        replay = re.search(r"replay it: ordeal (.*)", out)[1].split()
+        replayed = subprocess.run([os.environ["ORDEAL"], *replay], cwd=folder, capture_output=True)
+        self.assertEqual(replayed.returncode, 1)
 
 
 class Matrix(LabTest):
@@ -86,15 +92,22 @@ class Matrix(LabTest):
             self.addCleanup(process.wait)
             self.addCleanup(process.kill)
 
-    def test_solutions_pass_five_times_beside_two_busy_processes(self):
+    def test_a_grade_is_the_same_beside_two_busy_processes(self):
+        alone = [self.passes(lab, "Ada") for lab in LABS]
         self.keep_busy()
-        self.side_by_side(3, [(self.passes, lab, name) for name in NAMES for lab in LABS])
+        self.assertEqual([self.passes(lab, "Ada") for lab in LABS], alone)
 
-    def test_other_correct_programs_pass(self):
-        self.side_by_side(3, [(self.passes, lab, how, how) for how in RIGHT for lab in RIGHT[how][0]])
+    def test_other_correct_programs_pass_in_virtual_time(self):
+        self.side_by_side(2, [(self.passes, lab, how, how) for how in RIGHT for lab in RIGHT[how][0]])
 
-    def test_wrong_programs_fail_three_times(self):
-        self.side_by_side(3, [(self.fails, lab, name, how) for name in NAMES[:3] for lab, how in WRONG])
+    def test_other_correct_programs_pass_in_real_time(self):
+        jobs = [(self.passes, lab, how, how, RELEASED) for how in RIGHT for lab in RIGHT[how][0]]
+        self.side_by_side(3, jobs)
+
+    def test_solutions_pass_and_wrong_answers_fail_three_times(self):
+        language = [] if shutil.which("go") else ["--language", "python"]
+        for salt in "abc":
+            self.learn(self.root, "test", "--only", "11-17", "--jobs", 2, "--salt", salt, *language)
 
     def test_starters_earn_nothing(self):
         def grade(lab):
@@ -112,6 +125,7 @@ class Echo(Node):
         self.reply(request, echo=request["echo"])
 Echo().run()
 """
+REAL_TIME = "node = Echo()\nnode._take_virtual_input = lambda *_: sys.exit()\nnode.run()"
 ASK = "send: {src: c1, dest: n1, type: echo, echo: [1, {a: '2'}]}"
 
 
@@ -151,12 +165,50 @@ class OwnLab(LabTest):
         self.check(self.script(actions), 0)
         self.assertIn("Only once.", self.check(self.script(actions + ", *a"), 1))
 
-    def test_a_missed_reply_gets_a_second_try_and_a_forbidden_message_does_not(self):
-        program = "run: python3 echo.py $(mkdir once && echo bad)"
-        source = "import sys\n" + ECHO.replace('request["echo"]', "len(sys.argv)")
-        ask = f"{{{ASK}, reply: {{echo: 1}}}}"
-        self.assertIn("second try", self.check(self.script(ask), 0, program, source))
-        self.check(self.script("{never: {echo: 2}}, " + ask), 1, program, source)
+    def test_only_a_late_reply_in_real_time_gets_a_second_try(self):
+        program = "run: python3 echo.py $(mkdir once 2>&- && echo bad)"
+        lessons = self.script(f"{{{ASK}, reply: {{echo: 1}}, within: 1s}}")
+        real = "import sys\n" + ECHO.replace("Echo().run()", REAL_TIME)
+        silent = real.replace("self.reply(request, echo", "sys.argv[1:] or self.reply(request, echo")
+        self.assertIn("second try", self.check(lessons, 0, program, silent.replace('request["echo"]', "1")))
+        self.check(lessons, 1, program, real.replace('request["echo"]', "len(sys.argv)"))
+
+    def test_a_scenario_can_end_early(self):
+        actions = f"{{{ASK}, reply: {{echo: 1}}, end_if: {{echo: %s}}}}, {{expect: {{}}}}"
+        self.check(self.script(actions % "$any"), 0)
+        self.check(self.script(actions % 2), 1)
+
+    def test_a_lesson_is_tested_against_its_answers(self):
+        lessons = self.script(f"{{{ASK}, reply: {{echo: {{$has: 1}}}}, else: Say it again.}}")
+        lab = lessons / "1-echo"
+        self.assertIn("solution is missing", self.learn(self.root, "test", "--lessons", lessons, code=254))
+        for name, text in {"start/program.yaml": "run: python3 echo.py", "solution/echo.py": ECHO}.items():
+            (lab / name).parent.mkdir(exist_ok=True)
+            (lab / name).write_text(text)
+        (lab / "wrong").mkdir()
+        for edit, code, told in [("{says: again, replace: {'request[\"echo\"]': '2'}}", 0, "3 of 3"),
+                                 ("{says: other, replace: {'request[\"echo\"]': '2'}}", 1, "not told"),
+                                 ("{replace: {'import Node': 'import  Node'}}", 1, "'bad' passes"),
+                                 ("{replace: {absent: x}}", 1, "0 times")]:
+            (lab / "wrong/edits.yaml").write_text(f"bad: {edit}")
+            self.assertIn(told, self.learn(self.root, "test", "--lessons", lessons, "--jobs", 2, code=code))
+
+    def test_a_large_folder_of_packages_and_a_no_break_space_cost_nothing(self):
+        folder = self.start(1, "--lessons", self.script())
+        (folder / "node_modules").mkdir()
+        with open(folder / "node_modules/large", "wb") as file:
+            file.truncate(65 << 20)
+        (folder / "program.yaml").write_text("run:\u00a0python3\u00a0echo.py", encoding="utf-8")
+        (folder / "echo.py").write_text(ECHO)
+        self.learn(folder, "check")
+
+    def test_a_question_mark_in_a_list_and_a_capital_true(self):
+        lessons = self.write_lab("{}")
+        (lessons / "1-echo/lesson.yaml").write_text(
+            "version: 1\ntitle: Quiz\nsteps:\n"
+            "- {title: A, answers: {expect: {a: 1}}, hints: [Why? And ? why?]}\n"
+            "- {title: B, needs_previous: True, answers: {expect: {b: 1}}}\n")
+        self.assertIn("Hint 1: Why? And ? why?", self.learn(self.start(1, "--lessons", lessons), "hint"))
 
     def test_mistakes_in_a_script_name_their_line(self):
         for actions, told in [("{sned: {}}", "needs one of"), ("{wait: 1s}", "does nothing"),
@@ -196,7 +248,8 @@ class Course(LabTest):
     def test_a_handout_has_no_solutions_and_replaces_nothing(self):
         out = self.root / "out"
         self.learn(self.root, "handout", out)
-        self.assertEqual([p for p in out.rglob("*") if p.is_symlink() or p.name in ("solution", "wrong")], [])
+        secrets = "solution", "wrong"
+        self.assertEqual([p for p in out.rglob("*") if p.is_symlink() or p.name.startswith(secrets)], [])
         self.assertIn("exists already", self.learn(self.root, "handout", out, code=254))
         folder = self.start(13, "--lessons", out)
         self.assertIn("no more hints", self.hints(folder))
@@ -206,6 +259,14 @@ class Course(LabTest):
         folder = self.start(14)
         self.assertEqual(sorted(file.name for file in folder.glob("*.py")), ["node.py", "replication.py"])
         self.assertEqual(re.findall(r"^--- (.*)", self.hints(folder), re.M), ["replication.py"])
+
+    def test_the_language_is_remembered(self):
+        folder = self.start(11, "--language", "go")
+        self.learn(folder, "start", 13)
+        self.assertEqual(sorted(file.name for file in (folder / "../13").glob("*.[gp][oy]")),
+                         ["election.go", "main.go", "messages.go", "node.go"])
+        self.assertEqual(re.findall(r"^--- (.*)", self.hints(folder), re.M), ["broadcast.go"])
+        self.assertIn("go or python", self.learn(folder, "start", 12, "--language", "rust", code=254))
 
     def test_a_lab_counts_once_it_is_started_or_named(self):
         course = self.start(1).parent

@@ -84,12 +84,27 @@ class Grading(CourseTest):
             "dot.tar.gz": tarred({**self.work("e", "./"), "./02/store/latest": (tarfile.SYMTYPE, "run")}),
             "deep.tgz": tarred(self.work("f", "home/李/uni/2/systems/course/")),
             "misnamed.tar.gz": tarred(self.work("g"), "w"),
+            "dropbox.zip": zipped({"/": b"", **self.work("i")}),
+            "small.tar.xz": tarred(self.work("j"), "w:xz"),
             "twice.zip": zipped({"course.tar.gz": tarred(self.work("h"))})}
         self.hand_in({**files, "essay.pdf": b""})
         self.assertEqual(self.grade(), {name: (4, "") for name in files})
         self.assertIn("not graded: essay.pdf", self.graded.stderr)
         for name in files:
             self.assertEqual(self.grade(name), {name: (4, "")})
+
+    def test_what_a_build_has_made_costs_no_points(self):
+        built = {"course/11/target/large": bytes(257 << 20), "course/11/.venv/a": b""}
+        self.hand_in({"a.zip": zipped({**built, **self.work("a")})})
+        points, notes = self.grade()["a.zip"]
+        self.assertEqual(points, 4)
+        self.assertIn("left out", notes)
+
+    def test_several_students_at_once_get_the_same_grades(self):
+        self.hand_in({f"{i}.zip": zipped(self.work(f"Student {i // 2}")) for i in range(5)})
+        outputs = [ordeal("learn", "grade", self.inbox, "--only", 2, "--jobs", n).stdout for n in (1, 3)]
+        self.assertEqual(outputs[0], outputs[1])
+        self.assertIn("3.zip has the same student name", outputs[1])
 
     def test_a_class_in_one_archive(self):
         for wrapper in "", "export/":

@@ -1,0 +1,1 @@
+../../16-raft-retries/solution/retries.py
