@@ -101,6 +101,8 @@ void draw_setup(Rng rng, const std::string& workload, Plan& plan) {
 
 void fit_to_protocol(Plan& plan) {
   avoid_overload(plan);
+  // An open loop has ten times the clients. Their final dequeues of one key would abort each other.
+  if (endurance_of(plan).aborts_conflicts && plan.workload.name == "queue") plan.load.open = false;
   if (const auto bound = endurance_of(plan).clock_offset_max) plan.sim.clock_offset_max = *bound;
   if (!powers_of(plan).merges && !compares_nodes(plan.workload.name)) return;
   // Convergence is judged by the final reads of each node. An attempt shorter than the round trip gets no
