@@ -14,6 +14,7 @@
 #include "controller/shards/parallel_commands.h"
 #include "controller/sim/search/setup.h"
 #include "controller/sim/simulation.h"
+#include "controller/ticks/message_rules.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>
@@ -151,8 +152,10 @@ void add_sim_options(CLI::App& command, SimCommandOptions& options) {
            "--workload, "
            "--nodes and --nemesis. See docs/guides/your-own-node.md.");
   add_value(command, "--invariants", "NAME", options.invariants,
-            "With --bin, also check the nodes' messages against these rules. The only choice is raft, for "
-            "the messages of the labs.");
+            fmt::format(
+                "With --bin, also check the nodes' messages against these rules. The only choice is {}, for "
+                "the messages of the labs.",
+                ticks::kRulesName));
   add_value(command, "--seeds", "FIRST..LAST", options.seeds,
             "Run these seeds until one fails, such as 1..1000.");
   add_number(command, "--jobs", {0, kJobsMax}, options.jobs,

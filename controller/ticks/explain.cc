@@ -34,7 +34,7 @@ std::int64_t integer_in(const Value& map, std::string_view name) {
              : 0;
 }
 
-bool is_raft_log(const Value* log) {
+bool is_log_of_terms(const Value* log) {
   return log != nullptr && log->as_list() != nullptr &&
          std::ranges::all_of(*log->as_list(),
                              [](const Value& entry) { return entry.find("term") != nullptr; });
@@ -45,7 +45,7 @@ std::string message_words(const Message& message) {
   if (const Value* term = message.body.find("term")) text += " term=" + words_of(*term);
   for (const auto& [name, value] : *message.body.as_map()) {
     if (name == "type" || name == "term" || name == "msg_id" || name == "in_reply_to") continue;
-    if (name != "entries" || !is_raft_log(&value)) {
+    if (name != "entries" || !is_log_of_terms(&value)) {
       text += fmt::format(" {}={}", name, words_of(value));
       continue;
     }
@@ -190,7 +190,7 @@ void record_view(player::Recording& recording, Duration at, const std::string& n
   std::string role;
   if (const auto member = state.extract("role")) role = words_of(member.mapped());
   recording.set(at, "role", node, fmt::format("[{}]", json_text(role, 40)));
-  if (is_raft_log(view.state.find("log"))) {
+  if (is_log_of_terms(view.state.find("log"))) {
     recording.set(at, "entries", node, entries_json(view.state), "[[]]");
     state.erase("log");
   }

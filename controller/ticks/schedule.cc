@@ -5,6 +5,7 @@
 #include "common/user_text.h"
 #include "common/yaml/fields.h"
 #include "controller/env/pipes/network.h"
+#include "controller/ticks/message_rules.h"
 #include "os/files.h"
 #include "workloads/maelstrom.h"
 
@@ -189,9 +190,9 @@ Status check_setup(const Setup& setup) {
       return invalid_argument(fmt::format("the nemesis has '{}'. For a program, choose among {}, or none",
                                           terminal_text(fault), fmt::join(kFaultNames, ", ")));
   }
-  if (!setup.invariants.empty() && setup.invariants != "raft")
-    return invalid_argument(
-        fmt::format("invariants is '{}'. The only choice is raft", terminal_text(setup.invariants)));
+  if (!setup.invariants.empty() && setup.invariants != kRulesName)
+    return invalid_argument(fmt::format("invariants is '{}'. The only choice is {}",
+                                        terminal_text(setup.invariants), kRulesName));
   if (setup.workload == kNoWorkload && (setup.invariants.empty() || setup.nodes == 1))
     return invalid_argument(
         "the workload none checks nothing without invariants and several nodes. Add them");

@@ -267,7 +267,7 @@ void World::note_unchecked() {
     unchecked.push_back(
         {"durability", "what the nodes wrote to their disks, because the nemesis lacks kill"});
   if (rules_ && rules_->acknowledgements() == 0)
-    unchecked.push_back({"invariants", "Raft's rules for logs, because no node accepted an append_entries"});
+    unchecked.push_back({"invariants", "the rules for logs, because no node accepted an append_entries"});
 }
 
 Result<Run> World::finish() && {

@@ -6,8 +6,8 @@
 #include "controller/env/pipes/services.h"
 #include "controller/sim/simulation.h"
 #include "controller/ticks/clients.h"
+#include "controller/ticks/message_rules.h"
 #include "controller/ticks/node.h"
-#include "controller/ticks/raft_rules.h"
 #include "controller/ticks/schedule.h"
 
 #include <deque>
@@ -100,7 +100,7 @@ class World {
   [[nodiscard]] const std::vector<std::size_t>& messages_like(const Step& step);
   [[nodiscard]] const std::deque<Node>& nodes() const { return cluster_.nodes; }
   [[nodiscard]] Clients& clients() { return clients_; }
-  [[nodiscard]] const std::optional<RaftRules>& rules() const { return rules_; }
+  [[nodiscard]] const std::optional<MessageRules>& rules() const { return rules_; }
   /// The cluster did not finish, through no fault of its own. Nothing is known then.
   void give_up(std::string why) { gave_up_ = std::move(why); }
   void count_fault() { ++run_.result.summary.progress.faults_verified; }
@@ -124,7 +124,7 @@ class World {
   Run run_;
   Clients clients_;
   env::pipes::Services services_;
-  std::optional<RaftRules> rules_;
+  std::optional<MessageRules> rules_;
   std::map<std::tuple<std::string, std::string, std::string>, std::vector<std::size_t>> links_;
   Duration now_;
   std::size_t bytes_ = 0;

@@ -27,6 +27,7 @@ constexpr std::array kMembers = {
     Member{"controller/report/experiments", Group::kApplication},
     Member{"controller/search", Group::kApplication},
     Member{"controller/shards", Group::kApplication},
+    Member{"controller/ticks", Group::kApplication},
     Member{"controller/campaign", Group::kEngine},
     Member{"controller/clients", Group::kEngine},
     Member{"controller/plan", Group::kEngine},

@@ -164,6 +164,8 @@ bool names_core(std::string_view code, std::string_view core) {
 
 /// Where a core may be named: its folder, its row, and the list of the rows; tests and benchmarks.
 bool may_name(std::string_view path, std::string_view core) {
+  // It names the protocol that students write, which is not our core.
+  if (path == "controller/ticks/message_rules.h") return true;
   return in_folder(path, fmt::format("node/{}", core)) ||
          has_prefix(path, fmt::format("node/protocols/{}", core)) || path == "node/protocols/rows.h" ||
          path == "node/protocols/catalog.cc" || in_folder(path, "tests") || in_folder(path, "bench");

@@ -76,7 +76,7 @@ class Search(NodeTest):
                 (13, "election-safety", ("// 2 + 1", "// 2")),
                 (13, "liveness", ("self.reset_timeout()\n        term, index", "term, index")),
                 (14, "commit-rule", FIGURE_8),
-                (14, "durability", ("for entry in", "del self.log[index + 1:]\n        for entry in")),
+                (15, "durability", ('state["log"]', 'state["log"][:1]')),
                 (14, "up-to-date-vote", ("and self.is_up_to_date(request)", "")),
                 (16, "linearizable", ('"client" not in op', "True"))]:
             with self.subTest(check):

@@ -222,7 +222,7 @@ TEST(RaftPlants, R21CountsALateAcknowledgement) {
 }
 
 TEST(RaftPlants, R21CountsALateReportOfTheDisk) {
-  expect_caught("R21", "durability", {.nodes = 3}, [](Cluster& cluster) -> std::string {
+  expect_caught("R21", "lost: acknowledged", {.nodes = 3}, [](Cluster& cluster) -> std::string {
     cluster.elect(2);
     // Term 1: n1 is writing entries up to 4 when n2 loses them with its power.
     cluster.isolate({3});

@@ -15,9 +15,12 @@
 
 namespace ordeal::ticks {
 
-class RaftRules {
+/// The value of `invariants` that chooses them.
+inline constexpr const char* kRulesName = "raft";
+
+class MessageRules {
  public:
-  explicit RaftRules(std::uint32_t nodes) : majority_(nodes / 2 + 1) {}
+  explicit MessageRules(std::uint32_t nodes) : majority_(nodes / 2 + 1) {}
 
   // For messages between two nodes.
   [[nodiscard]] std::optional<Violation> sent(const std::string& from, const std::string& to,

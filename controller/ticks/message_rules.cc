@@ -1,4 +1,4 @@
-#include "controller/ticks/raft_rules.h"
+#include "controller/ticks/message_rules.h"
 
 #include <fmt/format.h>
 
@@ -31,8 +31,8 @@ bool is_of_leader(const std::string& type) {
 
 }  // namespace
 
-std::optional<Violation> RaftRules::sent(const std::string& from, const std::string& to,
-                                         const std::string& type, const Value& body) {
+std::optional<Violation> MessageRules::sent(const std::string& from, const std::string& to,
+                                            const std::string& type, const Value& body) {
   const std::optional<Number> term = number_in(body, "term");
   if (!term) return std::nullopt;
   if (is_of_leader(type)) return lead(from, *term, body);
@@ -42,7 +42,7 @@ std::optional<Violation> RaftRules::sent(const std::string& from, const std::str
   return std::nullopt;
 }
 
-std::optional<Violation> RaftRules::recorded(const Op& op) {
+std::optional<Violation> MessageRules::recorded(const Op& op) {
   if (op.type == OpType::kInvoke) invoked_[op.process] = commits_.empty() ? 0 : commits_.rbegin()->first;
   const bool has_changed = op.type == OpType::kOk && (op.f == "write" || op.f == "cas");
   if (!has_changed || majority_ == 1 || reigns_.empty() || committable_ > invoked_[op.process])
@@ -53,8 +53,8 @@ std::optional<Violation> RaftRules::recorded(const Op& op) {
                                node_name(op.node), op.f)};
 }
 
-void RaftRules::delivered(const std::string& from, const std::string& to, const std::string& type,
-                          const Value& body) {
+void MessageRules::delivered(const std::string& from, const std::string& to, const std::string& type,
+                             const Value& body) {
   const std::optional<Number> term = number_in(body, "term");
   if (!term) return;
   const auto reign = reigns_.find(*term);
@@ -67,7 +67,8 @@ void RaftRules::delivered(const std::string& from, const std::string& to, const 
     requests_[{*term, to, *id}] = *previous + static_cast<Number>(entries_in(body).size());
 }
 
-std::optional<Violation> RaftRules::campaign(const std::string& candidate, Number term, const Value& body) {
+std::optional<Violation> MessageRules::campaign(const std::string& candidate, Number term,
+                                                const Value& body) {
   const std::optional<Number> last_term = number_in(body, "last_log_term");
   const std::optional<Number> last_index = number_in(body, "last_log_index");
   if (!last_term || !last_index) return std::nullopt;
@@ -81,8 +82,8 @@ std::optional<Violation> RaftRules::campaign(const std::string& candidate, Numbe
                   candidate, promise.entry.second, promise.term, *last_index)};
 }
 
-std::optional<Violation> RaftRules::vote(const std::string& voter, const std::string& candidate,
-                                         Number term) {
+std::optional<Violation> MessageRules::vote(const std::string& voter, const std::string& candidate,
+                                            Number term) {
   const std::string& first = votes_.try_emplace({term, voter}, candidate).first->second;
   if (first != candidate)
     return Violation{"one-vote-a-term",
@@ -99,7 +100,7 @@ std::optional<Violation> RaftRules::vote(const std::string& voter, const std::st
                   promise.entry.second, promise.entry.first)};
 }
 
-std::optional<Violation> RaftRules::lead(const std::string& leader, Number term, const Value& body) {
+std::optional<Violation> MessageRules::lead(const std::string& leader, Number term, const Value& body) {
   Reign& reign = reigns_.try_emplace(term, Reign{leader, {}, {}}).first->second;
   if (reign.leader != leader)
     return Violation{"election-safety",
@@ -123,7 +124,7 @@ std::optional<Violation> RaftRules::lead(const std::string& leader, Number term,
   return check_completeness(term);
 }
 
-std::optional<Violation> RaftRules::commit(Number term, Number index) {
+std::optional<Violation> MessageRules::commit(Number term, Number index) {
   const Reign& reign = reigns_[term];
   if (index > committable_) {
     const auto has_it = [&](const auto& follower) { return follower.second >= index; };
@@ -146,7 +147,7 @@ std::optional<Violation> RaftRules::commit(Number term, Number index) {
   return std::nullopt;
 }
 
-std::optional<Violation> RaftRules::check_completeness(Number term) const {
+std::optional<Violation> MessageRules::check_completeness(Number term) const {
   const Reign& reign = reigns_.at(term);
   const auto last = last_.find({term, reign.leader});
   for (const auto& [index, commit] : commits_) {
@@ -163,8 +164,8 @@ std::optional<Violation> RaftRules::check_completeness(Number term) const {
   return std::nullopt;
 }
 
-void RaftRules::answer(const std::string& follower, const std::string& leader, Number term,
-                       const Value& body) {
+void MessageRules::answer(const std::string& follower, const std::string& leader, Number term,
+                          const Value& body) {
   const Value* id = body.find("in_reply_to");
   if (id == nullptr) return;
   // A request of an earlier term is refused with the current one.
@@ -182,7 +183,7 @@ void RaftRules::answer(const std::string& follower, const std::string& leader, N
 
 /// A follower may add members to its replies. So any of its messages can tell the leader of all that it has
 /// accepted.
-void RaftRules::count_copies(const std::string& follower, Number term) {
+void MessageRules::count_copies(const std::string& follower, Number term) {
   Reign& reign = reigns_.at(term);
   Number& index = reign.stored[follower];
   index = std::max(index, reign.accepted[follower]);
