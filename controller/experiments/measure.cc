@@ -13,6 +13,7 @@
 #include <charconv>
 #include <cmath>
 #include <limits>
+#include <map>
 #include <set>
 
 namespace ordeal::experiments {
@@ -47,31 +48,57 @@ Result<double> of_due(const RunMeter& run, const Measure& measure, Summarize sum
   return summarize(due);
 }
 
-/// How often a client of a closed loop sends while it is served.
-Duration pace_of(const RunMeter& run) {
-  const LoadPlan& load = run.plan().load;
-  if (load.rate > 0) return seconds(load.concurrency) / load.rate;
-  std::vector<Duration> lengths = {microseconds(1)};
-  for (const Request& request : run.requests()) lengths.push_back(request.ended - request.due);
-  std::ranges::sort(lengths);
-  return std::max(lengths[lengths.size() / 2], microseconds(1));
+/// The share of the load that is meant for each node. Clients count equally, however often they get to send.
+std::map<NodeId, double> load_by_node(const RunMeter& run, const Measure& measure) {
+  std::map<std::int64_t, double> sent;
+  for (const Request& request : run.requests()) sent[request.client] += passes(measure.f, request.f) ? 1 : 0;
+  std::map<NodeId, double> load;
+  for (const Request& request : run.requests()) {
+    if (selected(request, measure)) load[request.node] += 1 / sent[request.client];
+  }
+  return load;
 }
 
-/// A client of a closed loop sends nothing while it waits. So an operation also stands for those that its
-/// client would have sent in the meantime.
+/// Of one node's operations in order, the share of the window in which it served them. None: it had none.
+std::optional<double> served_share_of_time(const std::vector<Request>& sent, Duration from, Duration end) {
+  if (std::ranges::none_of(sent, [&](const Request& request) { return request.ended >= from; }))
+    return std::nullopt;
+  Duration served;
+  for (std::size_t i = 0; i < sent.size(); ++i) {
+    const bool is_last = i + 1 == sent.size();
+    // A failure makes the gap after it long, so the operation before it is the fair sample for that gap.
+    if (sent[is_last || i == 0 ? i : i - 1].served)
+      served += std::max(is_last ? end : sent[i + 1].due, from) - std::max(sent[i].due, from);
+  }
+  return served.seconds() / (end - std::max(sent.front().due, from)).seconds();
+}
+
+/// A client of a closed loop sends nothing while it waits, and others take over its rate. Counting operations
+/// would favour the clients and the times that are served. So they count as samples of their node's state.
+Result<double> closed_loop_share(const RunMeter& run, const Measure& measure, bool served) {
+  const Duration end = run.window_end(measure);
+  double part = 0;
+  double all = 0;
+  for (const auto& [node, load] : load_by_node(run, measure)) {
+    std::vector<Request> sent;
+    for (const Request& request : run.requests()) {
+      if (request.node == node && selected(request, measure) && request.due < end) sent.push_back(request);
+    }
+    const std::optional<double> share = served_share_of_time(sent, measure.from, end);
+    if (!share) continue;
+    part += load * (served ? *share : 1 - *share);
+    all += load;
+  }
+  if (all == 0) return invalid_argument("no such operation was due in the window");
+  return part / all;
+}
+
 template <bool Served>
 Result<double> take_share(const RunMeter& run, const Measure& measure) {
-  return of_due(run, measure, [&](const std::vector<Request>& due) {
-    const double pace = pace_of(run).seconds();
-    double part = 0;
-    double all = 0;
-    for (const Request& request : due) {
-      const Duration waited = std::min(request.ended, run.window_end(measure)) - request.due;
-      const double weight = run.plan().load.open ? 1 : std::max(1.0, waited.seconds() / pace);
-      all += weight;
-      if (request.served == Served) part += weight;
-    }
-    return part / all;
+  if (!run.plan().load.open) return closed_loop_share(run, measure, Served);
+  return of_due(run, measure, [](const std::vector<Request>& due) {
+    return static_cast<double>(std::ranges::count(due, Served, &Request::served)) /
+           static_cast<double>(due.size());
   });
 }
 
@@ -318,7 +345,8 @@ RunMeter::RunMeter(const Plan& plan, const report::RunInfo& info, const report::
                     history.f_text(row.invoke),
                     invoke.node,
                     false,
-                    1};
+                    1,
+                    invoke.process.value() % clients_max(plan)};
     if (row.completed()) {
       const Op complete = history.op(row.complete);
       request.ended = complete.time - start_;

@@ -71,6 +71,7 @@ class RunMeter {
     NodeId node;
     bool served = false;
     std::optional<std::uint64_t> attempts;  ///< none: it never started
+    std::int64_t client = 0;
   };
 
   RunMeter(const Plan& plan, const report::RunInfo& info, const report::VerdictRecord& verdict,

@@ -56,7 +56,7 @@ TEST_F(MeasuredRun, CountsOnlyTheLoadAndTheChosenOperations) {
   history.back().attempt = 3;
   add(4100, 9000, OpType::kOk);  // a final read
 
-  EXPECT_DOUBLE_EQ(*take("served"), 0.75);
+  EXPECT_DOUBLE_EQ(*take("served", {.nodes = {NodeId(1)}}), 0.75);
   EXPECT_DOUBLE_EQ(*take("unserved", {.f = {"write"}}), 0.5);
   EXPECT_DOUBLE_EQ(*take("mean"), 0.2);
   EXPECT_DOUBLE_EQ(*take("p50"), 0.2);
@@ -122,6 +122,33 @@ TEST_F(MeasuredRun, WeighsTheWaitOfAClosedLoopByTime) {
   for (int at = 0; at < 1000; at += 100) add(at, at + 1, OpType::kOk);
   add(1000, 4500, OpType::kInfo);
   EXPECT_NEAR(*take("served"), 0.25, 1e-9);
+}
+
+TEST_F(MeasuredRun, GivesAStuckClientTheWeightOfABusyOne) {
+  plan.load = {.open = false, .concurrency = 3, .rate = 30};
+  const auto by = [&](std::int64_t client) {
+    history.back().process = history[history.size() - 2].process = ProcessId(client);
+  };
+  for (int at = 0; at < 4000; at += 10) {
+    add(at, at + 1, OpType::kOk);
+    by(at / 10 % 2);
+  }
+  add(0, 4500, OpType::kInfo, "read", 2);
+  by(2);
+  EXPECT_NEAR(*take("served"), 2.0 / 3, 1e-9);
+  EXPECT_NEAR(*take("unserved", {.from = seconds(2)}), 1.0 / 3, 1e-9) << "it has waited since before";
+}
+
+TEST_F(MeasuredRun, DoesNotLetScatteredTimeoutsOutweighTheAnswersBetweenThem) {
+  plan.load = {.open = false, .concurrency = 1, .rate = 0};
+  // Each pair of outcomes follows equally often, as with independent ones.
+  for (int at = 0; at < 4000; at += 200) {
+    add(at, at + 1, OpType::kOk);
+    add(at + 1, at + 2, OpType::kOk);
+    add(at + 2, at + 101, OpType::kInfo);
+    add(at + 101, at + 200, OpType::kInfo);
+  }
+  EXPECT_NEAR(*take("served"), 0.5, 0.01);
 }
 
 TEST_F(MeasuredRun, LeavesOutTheExaminerAndNeedsEveryNameOfAFilter) {
