@@ -1,6 +1,7 @@
 #include "controller/cli/experiment_command.h"
 
 #include "common/byte_text.h"
+#include "common/user_text.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/cli/progress_line.h"
 #include "controller/cli/terminal.h"
@@ -46,12 +47,50 @@ std::string claim_lines(const MeasuredClaim& claim) {
         is_published ? "" : fmt::format("Published, {}: ", status_words(experiment, claim.published)),
         finding_of(experiment, *published));
   }
+  if (!claim.rival.empty()) text += fmt::format("        {}\n", rival_sentences(claim));
   return text;
 }
 
 std::string claim_command(const ClaimsOptions& options, const MeasuredClaim& claim) {
-  return fmt::format("ordeal claims run {}{}", claim.experiment.name,
+  return fmt::format("ordeal claims run {}{}",
+                     claim.rival_of.empty() ? claim.experiment.name : claim.rival_of + " --rival",
                      options.folder.empty() ? "" : " --folder " + report::shell_word(options.folder));
+}
+
+std::string episode_lines(const experiments::Episode& episode, const std::vector<MeasuredClaim>& claims) {
+  std::string text = fmt::format("{}  {}\n", episode.id, episode.topic);
+  for (const std::string& erratum : episode.errata)
+    text += fmt::format("    corrected without an experiment: {}\n", erratum);
+  for (const MeasuredClaim* claim : claims_of(episode, claims)) {
+    text += is_related(episode, *claim) ? fmt::format("    related: {}\n", claim->experiment.name)
+                                        : claim_lines(*claim);
+  }
+  const std::string untested = untested_words(episode, claims);
+  return untested.empty() ? text : text + fmt::format("    not tested: {}\n", untested);
+}
+
+/// The episodes that have an outcome, in two columns.
+std::string overview_lines(const ClaimFolder& folder) {
+  std::vector<std::string> cells;
+  for (const experiments::Episode& episode : folder.series.episodes) {
+    if (tally_words(episode, folder.claims).empty()) continue;
+    const char mark = std::string_view("+!  ")[static_cast<std::size_t>(outcome_of(episode, folder.claims))];
+    cells.push_back(fmt::format("{} {:7} {}", mark, episode.id, episode.topic));
+  }
+  const std::size_t rows = (cells.size() + 1) / 2;
+  std::string text;
+  for (std::size_t row = 0; row < rows; ++row) {
+    text += row + rows < cells.size() ? fmt::format("{:39} {}\n", cells[row], cells[row + rows])
+                                      : cells[row] + "\n";
+  }
+  return text + "+ confirmed, ! corrected in part. No mark: the episode only names the topic.\n";
+}
+
+Error no_such_episode(const ClaimFolder& folder, const std::string& id) {
+  std::vector<std::string_view> names = {"list", "run", "report"};
+  for (const experiments::Episode& episode : folder.series.episodes) names.emplace_back(episode.id);
+  return invalid_argument(
+      fmt::format("'{}' is not an episode that `ordeal claims` lists{}", id, did_you_mean(id, names)));
 }
 
 Result<std::vector<ChosenExperiment>> choose_claims(const ClaimFolder& folder, const ClaimsOptions& options) {
@@ -61,17 +100,16 @@ Result<std::vector<ChosenExperiment>> choose_claims(const ClaimFolder& folder, c
         std::find_if(folder.claims.begin(), folder.claims.end(),
                      [&](const MeasuredClaim& claim) { return claim.experiment.name == name; });
     if (found == folder.claims.end()) {
-      return invalid_argument(fmt::format(
-          "There is no claim '{}'. `ordeal claims` lists them. For a file, use `ordeal experiment FILE`.",
-          name));
+      return invalid_argument(
+          fmt::format("There is no claim '{}'. `ordeal claims list` lists them. For a file, use `ordeal "
+                      "experiment FILE`.",
+                      name));
     }
     wanted.insert(&*found);
   }
   if (!options.episode.empty()) {
     const experiments::Episode* episode = folder.find_episode(options.episode);
-    if (episode == nullptr)
-      return invalid_argument(
-          fmt::format("There is no episode '{}'. `ordeal claims` lists them.", options.episode));
+    if (episode == nullptr) return no_such_episode(folder, options.episode);
     const std::vector<const MeasuredClaim*> claims = claims_of(*episode, folder.claims);
     if (claims.empty())
       return invalid_argument(fmt::format("{} has no claim. Not tested: {}", episode->id,
@@ -80,11 +118,15 @@ Result<std::vector<ChosenExperiment>> choose_claims(const ClaimFolder& folder, c
   }
   std::vector<ChosenExperiment> chosen;
   for (const MeasuredClaim& claim : folder.claims) {
-    if (options.all || wanted.contains(&claim))
-      chosen.push_back({&claim.experiment, claim_command(options, claim), folder.file_of(claim)});
+    if (!options.all && !wanted.contains(&claim)) continue;
+    if (options.rival && claim.rival.empty())
+      return invalid_argument(
+          fmt::format("The claim {} has no rival. Name the claims that have one.", claim.experiment.name));
+    const MeasuredClaim& one = options.rival ? claim.rival.front() : claim;
+    chosen.push_back({&one.experiment, claim_command(options, one), folder.file_of(one)});
   }
   if (chosen.empty())
-    return invalid_argument("Name a claim, or give --episode or --all. `ordeal claims` lists the claims.");
+    return invalid_argument("Name a claim, or give --episode or --all. `ordeal claims list` lists them.");
   return chosen;
 }
 
@@ -93,24 +135,29 @@ Result<std::vector<ChosenExperiment>> choose_claims(const ClaimFolder& folder, c
 int list_claims_command(const ClaimsOptions& claims, const ExperimentOptions& options) {
   const Result<ClaimFolder> folder = read_measured_claims(claims, options.store);
   if (!folder.ok()) return experiment_failed(folder.error());
-  std::string about = folder->series.about + "\n\n";
-  if (const std::string tally = tally_words(folder->claims); !tally.empty())
-    about += fmt::format("{}. {}\n\n", tally, experiments::kOutcomesExplained);
-  std::string text;
-  for (const experiments::Episode& episode : folder->series.episodes) {
-    text += fmt::format("{}  {}\n", episode.id, episode.topic);
-    for (const MeasuredClaim* claim : claims_of(episode, folder->claims)) {
-      text += is_related(episode, *claim) ? fmt::format("    related: {}\n", claim->experiment.name)
-                                          : claim_lines(*claim);
-    }
-    const std::string untested = untested_words(episode, folder->claims);
-    if (!untested.empty()) text += fmt::format("    not tested: {}\n", untested);
-  }
   // A pipe gets one line for each sentence, so that it can be searched.
   const auto fit = [](const std::string& lines, std::size_t indent) {
     return rewrites_lines(stdout) ? fit_output(printable(lines), indent) : printable(lines);
   };
-  fmt::print("{}{}\nTo test one, run `ordeal claims run NAME`.\n", fit(about, 0), fit(text, 8));
+  const experiments::Series& series = folder->series;
+  const char* const how_to_test = "To test one, run `ordeal claims run NAME`.";
+  if (!claims.episode.empty()) {
+    const experiments::Episode* episode = folder->find_episode(claims.episode);
+    if (episode == nullptr) return experiment_failed(no_such_episode(*folder, claims.episode));
+    fmt::print("{}\n{}\n", fit(episode_lines(*episode, folder->claims), 8), how_to_test);
+    return kExitValid;
+  }
+  std::string about = fmt::format("{}\n{} {}\n\n", series.title, series.about, series.numbering);
+  if (!claims.details) {
+    fmt::print("{}{}For the details, run `ordeal claims EPISODE` or `ordeal claims list`.\n", fit(about, 0),
+               printable(overview_lines(*folder)));
+    return kExitValid;
+  }
+  if (const std::string tally = tally_words(folder->claims); !tally.empty())
+    about += fmt::format("{}. {}\n\n", tally, experiments::kOutcomesExplained);
+  std::string text;
+  for (const experiments::Episode& episode : series.episodes) text += episode_lines(episode, folder->claims);
+  fmt::print("{}{}\n{}\n", fit(about, 0), fit(text, 8), how_to_test);
   return kExitValid;
 }
 
@@ -126,18 +173,20 @@ int report_claims_command(const ClaimsOptions& claims, const ExperimentOptions& 
     return experiment_failed(invalid_argument("--markdown needs a file name that ends in .md"));
   Result<ClaimFolder> folder = read_measured_claims(claims, options.store);
   if (!folder.ok()) return experiment_failed(folder.error());
-  for (MeasuredClaim& claim : folder->claims) {
+  const std::vector<MeasuredClaim*> all = folder->claims_and_rivals();
+  for (MeasuredClaim* each : all) {
+    MeasuredClaim& claim = *each;
     if (!options.other_builds || claim.results.leading() != nullptr) continue;
     if (auto results = adopt_other_build(folder->file_of(claim), claim.experiment, options.store)) {
       claim.results = *std::move(results);
       print_other_build(claim.experiment);
     }
   }
-  const auto measured = [&](const MeasuredClaim& claim) {
-    return (claims.published ? claim.published : claim.results).leading() != nullptr;
+  const auto measured = [&](const MeasuredClaim* claim) {
+    return (claims.published ? claim->published : claim->results).leading() != nullptr;
   };
   // A mistyped --store must not replace a page of results with an empty one.
-  if (std::none_of(folder->claims.begin(), folder->claims.end(), measured)) {
+  if (std::ranges::none_of(all, measured)) {
     if (claims.published)
       return experiment_failed(
           invalid_argument("These claims have no published results. Leave out --published."));
@@ -149,7 +198,7 @@ int report_claims_command(const ClaimsOptions& claims, const ExperimentOptions& 
   if (claims.publish) {
     const Result<std::size_t> count = publish_results(*folder);
     if (!count.ok()) return experiment_failed(count.error());
-    fmt::print("published: {} of {} claims\n", *count, folder->claims.size());
+    fmt::print("published: {} of {} claims and rivals\n", *count, all.size());
   }
   const auto index =
       write_claim_pages(*folder, options.store, claims.published ? "published.html" : "index.html",

@@ -80,17 +80,17 @@ std::string complete_flag(CLI::App& command, const std::string& typed) {
 
 std::string complete_operand(const CompletionPlace& place, const std::string& typed) {
   std::size_t given = place.positionals;
+  const auto commands = place.command->get_subcommands(
+      [&](const CLI::App* command) { return given == 0 && command->get_name().starts_with(typed); });
   for (CLI::Option* option : place.command->get_options()) {
-    if (!option->get_positional()) continue;
+    if (!option->get_positional() || !commands.empty()) continue;
     const auto room = static_cast<std::size_t>(option->get_items_expected_max());
     if (given < room) return complete_value(*place.command, *option, "", typed);
     given -= room;
   }
   std::string out = "words\n";
-  for (const CLI::App* command : place.command->get_subcommands(nullptr)) {
-    if (given == 0 && command->get_name().starts_with(typed))
-      out += fmt::format("{}\t{}\n", command->get_name(), first_sentence(command->get_description()));
-  }
+  for (const CLI::App* command : commands)
+    out += fmt::format("{}\t{}\n", command->get_name(), first_sentence(command->get_description()));
   return out;
 }
 

@@ -90,7 +90,7 @@ ValueChoices named_choices(std::string_view command, std::string_view option) {
   if (option == "--format" && command == "learn grade") return {learn::grade_formats()};
   if (option == "--format") return choices_of(list_formats(), &FormatInfo::name);
   if (option == "--to") return choices_of(list_output_formats(), &OutputFormatInfo::name);
-  if (option == "--episode") return episode_choices();
+  if (option == "--episode" || option == "episode") return episode_choices();
   if (option == "name" && command == "claims run") return claim_choices();
   if (option == "topic") return {list_topics()};
   return {};

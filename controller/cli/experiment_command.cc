@@ -72,8 +72,10 @@ void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& 
       app.add_subcommand("claims", "List, test and report the included claims about distributed systems");
   claims->require_subcommand(0, 1);
   claims->footer("See docs/guides/experiments.md.");
-  CLI::App* list = claims->add_subcommand(
-      "list", "List the claims by episode, with the published results and yours (the default)");
+  CLI::App* list =
+      claims->add_subcommand("list", "List the claims by episode, with the published results and yours");
+  for (CLI::App* command : {claims, list})
+    command->add_option("episode", flags->claims.episode, "Show the claims of this episode, such as S1.E12");
   CLI::App* run = claims->add_subcommand("run", "Test claims, and write a page for each");
   CLI::App* report = claims->add_subcommand("report", "Write an index page of the results in the store");
   for (CLI::App* command : {claims, list, run, report}) {
@@ -87,6 +89,8 @@ void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& 
                                    "Test the claims of this episode, such as S1.E12");
   episode->check(not_empty());
   run->add_flag("--all", flags->claims.all, "Test all claims")->excludes(names, episode);
+  run->add_flag("--rival", flags->claims.rival,
+                "Test each claim's rival in its place: the setting in which its result could turn");
   add_running_flags(*run, flags->run);
   report->add_flag(
       "--other-builds", flags->run.other_builds,
@@ -102,7 +106,8 @@ void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& 
       ->add_flag("--publish", flags->claims.publish,
                  "Also copy the store's complete results to published/ in the folder of the claims")
       ->excludes(published);
-  claims->callback([flags, run, report, &chosen] {
+  claims->callback([flags, list, run, report, &chosen] {
+    flags->claims.details = list->parsed();
     const auto command = run->parsed()      ? run_claims_command
                          : report->parsed() ? report_claims_command
                                             : list_claims_command;

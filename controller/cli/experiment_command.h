@@ -35,6 +35,8 @@ struct ClaimsOptions {
   std::vector<std::string> names;
   std::string episode;
   bool all = false;
+  bool rival = false;
+  bool details = false;    ///< of every episode
   std::string markdown;    ///< empty: none is written
   bool published = false;  ///< report those results, and not the store's
   bool publish = false;

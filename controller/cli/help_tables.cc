@@ -40,7 +40,7 @@ ExampleTable examples_of_testing() {
        {{"ordeal experiment experiment.yaml --dry-run", "List the runs, and estimate their time."},
         {"ordeal experiment experiment.yaml --env sim", "Decide the question in the simulator."}}},
       {"claims",
-       {{"ordeal claims", "List the claims and their verdicts."},
+       {{"ordeal claims S1.E05", "Show what was measured for one episode."},
         {"ordeal claims run lock-survives-pause --env sim", "Test one claim in the simulator."},
         {"ordeal claims report --published", "Write a page of the published results."}}},
       {"claims run",

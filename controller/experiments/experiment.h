@@ -42,6 +42,12 @@ enum class Form : std::uint8_t {
 /// What the episodes hold of the statement.
 enum class Stance : std::uint8_t { kAsserts, kWarnsAgainst, kNotInEpisode };
 
+/// The place in the outline of its first episode that a claim comes from.
+struct ClaimSource {
+  std::string place;
+  bool is_heading = false;  ///< it only names the topic
+};
+
 struct Claim {
   std::vector<std::string> episodes;
   std::string context;  ///< what the episodes themselves hold
@@ -54,6 +60,8 @@ struct Claim {
   std::string finding = {};  ///< the sentence for the expected verdict, with blanks for the figures
   bool piloted = false;
   std::string changed = {};  ///< what was changed after a result had been seen
+  std::optional<ClaimSource> source = {};
+  bool has_rival = false;
 };
 
 /// Which runs must be within the bounds.
@@ -155,6 +163,7 @@ struct Surroundings {
       make_plan = nullptr;
   std::vector<Tree> changes = {};  ///< from the command line, applied before the factors
   std::string version = {};        ///< Ordeal's
+  bool rival = false;              ///< read the claim's rival in its place
 };
 
 /// Checks the file and every plan in it. kInvalidArgument: "FILE:7: ...".

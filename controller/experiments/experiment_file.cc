@@ -7,6 +7,7 @@
 #include "common/yaml/fields.h"
 #include "controller/experiments/experiment.h"
 #include "controller/experiments/finding.h"
+#include "controller/experiments/rival.h"
 #include "controller/experiments/schedule.h"
 #include "controller/plan/system_kind.h"
 #include "controller/statistics/intervals.h"
@@ -261,6 +262,15 @@ bool applies_to(const Tree& check, const Levels& cell) {
 
 // --- The whole file ---------------------------------------------------------------------------------------
 
+ClaimSource read_source(const Tree& tree, std::optional<Stance> stance) {
+  allow_keys(tree, "source", {"statement", "heading"});
+  if (tree.items.size() != 1) fail(tree, "write {statement: PLACE} or {heading: PLACE}");
+  const bool is_heading = tree.find("heading") != nullptr;
+  if (is_heading && stance.value_or(Stance::kNotInEpisode) != Stance::kNotInEpisode)
+    fail(tree, "a heading cannot be confirmed or corrected. Write 'stance: not-in-episode'");
+  return {text_of(tree.items.front()), is_heading};
+}
+
 Claim read_claim(const Tree& tree) {
   Claim claim{names_of(required(tree, "episodes", "claim")), optional_text(tree, "context"),
               text_of(required(tree, "theory", "claim")), std::nullopt};
@@ -272,6 +282,7 @@ Claim read_claim(const Tree& tree) {
     claim.stance = static_cast<Stance>(choice_of(*stance, {"asserts", "warns-against", "not-in-episode"}));
   if (const Tree* related = tree.find("related")) claim.related = names_of(*related);
   if (const Tree* piloted = tree.find("piloted")) claim.piloted = choice_of(*piloted, {"false", "true"}) == 1;
+  if (const Tree* source = tree.find("source")) claim.source = read_source(*source, claim.stance);
   claim.topic = optional_text(tree, "topic");
   claim.finding = optional_text(tree, "finding");
   claim.changed = optional_text(tree, "changed");
@@ -285,7 +296,7 @@ Claim read_claim(const Tree& tree) {
 void read_heading(const Tree& root, Experiment& experiment) {
   allow_keys(root, "an experiment",
              {"version", "name", "question", "claim", "setup", "plan", "factors", "checks", "controls",
-              "runs", "environments"});
+              "runs", "environments", "rival"});
   choice_of(required(root, "version", "the experiment"), {"1"});
   const Tree& name = required(root, "name", "the experiment");
   experiment.name = text_of(name);
@@ -302,9 +313,10 @@ void read_heading(const Tree& root, Experiment& experiment) {
   if (claim == nullptr) return;
   allow_keys(*claim, "claim",
              {"episodes", "related", "topic", "says", "form", "stance", "context", "theory", "expect",
-              "finding", "piloted", "changed"});
+              "finding", "piloted", "changed", "source"});
   experiment.statement = text_of(required(*claim, "says", "claim"));
   experiment.claim = read_claim(*claim);
+  experiment.claim->has_rival = root.find("rival") != nullptr;
 }
 
 void read_rounds(const Tree& root, Experiment& experiment) {
@@ -338,6 +350,7 @@ class Expander {
       Cell& cell = experiment_.cells.emplace_back();
       for (const Level& level : levels) cell.levels.push_back(level.words);
     }
+    if (surroundings_.rival) check_changes_run();
     const Tree& checks = required(root_, "checks", "the experiment");
     for (const Tree& check : items_of(checks, "checks")) add_rule(check, false);
     for (std::size_t cell = 0; cell < cells_.size(); ++cell) {
@@ -469,6 +482,18 @@ class Expander {
       fail(*tree.find("where"), "'where' matches no cell. Write the name of a factor and one of its levels");
   }
 
+  void check_changes_run() const {
+    for (const Levels& levels : cells_) {
+      for (const Level& level : levels) {
+        for (const Tree& one : surroundings_.changes) {
+          if (overwriter_of(one, level.changes) != nullptr)
+            fail(one, fmt::format("the factor {} overwrites {}. Give the rival its own factors", level.factor,
+                                  one.key));
+        }
+      }
+    }
+  }
+
   /// A cell's label must not name a level that none of its runs has. Requires: no control was added yet.
   void check_levels_run(std::size_t cell) const {
     const Levels& levels = cells_[cell];
@@ -548,12 +573,19 @@ std::string Cell::label() const {
 
 Result<Experiment> parse_experiment(std::string_view text, const std::string& file,
                                     const Surroundings& surroundings) {
-  return yaml::read_document(read_tree(text, file), [&](const Tree& root) {
+  return yaml::read_document(read_tree(text, file), [&](const Tree& written) {
+    const Tree& rival = written.at("rival");
+    allow_keys(rival, "rival",
+               {"with", "factors", "checks", "controls", "runs", "environments", "expect", "finding"});
+    const Tree root = surroundings.rival ? rival_of(written) : written;
+    Surroundings changed = surroundings;
+    for (const Tree& change : changes_of(surroundings.rival ? rival : Tree(), "with"))
+      changed.changes.push_back(change);
     Experiment experiment;
     experiment.text = text;
     read_heading(root, experiment);
     read_rounds(root, experiment);
-    Expander(root, surroundings, experiment).expand();
+    Expander(root, changed, experiment).expand();
     return experiment;
   });
 }

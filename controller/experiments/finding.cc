@@ -113,6 +113,13 @@ std::string_view stance_words(const Experiment& experiment) {
                                          : "The episode does not say whether this is true";
 }
 
+std::string source_sentence(const Claim& claim) {
+  if (!claim.source) return {};
+  return fmt::format("Source: {} in the outline of {}, {}.",
+                     claim.source->is_heading ? "only a heading" : "a statement", claim.episodes.front(),
+                     claim.source->place);
+}
+
 Status check_finding(const Experiment& experiment) {
   if (!experiment.claim || experiment.claim->finding.empty()) return {};
   const Result<std::string> filled = fill_blanks(experiment, [](const Blank&) { return std::string(); });

@@ -22,6 +22,9 @@ enum class Outcome : std::uint8_t { kConfirmed, kCorrected, kBeyond, kUndecided 
 /// "The episode says", which goes before the statement. Requires: has_stance.
 [[nodiscard]] std::string_view stance_words(const Experiment& experiment);
 
+/// Where the claim comes from, and whether the episode states it there. Empty: the file does not say.
+[[nodiscard]] std::string source_sentence(const Claim& claim);
+
 /// kInvalidArgument: a blank of the claim's finding names no check, control or level, or there is no blank.
 [[nodiscard]] Status check_finding(const Experiment& experiment);
 /// The claim's finding with the figures of the judgement. It was written for the expected verdict, so any

@@ -2,6 +2,8 @@
 
 #include "controller/experiments/tree.h"
 
+#include <algorithm>
+
 namespace ordeal::experiments {
 
 Result<Series> parse_series(std::string_view text, const std::string& file) {
@@ -12,12 +14,18 @@ Result<Series> parse_series(std::string_view text, const std::string& file) {
   if (about == nullptr || episodes == nullptr || episodes->kind != Tree::Kind::kMap)
     return invalid_argument(root->place() + ": the file needs the text 'about' and the map 'episodes'");
   Series series{about->text, {}};
+  if (const Tree* title = root->find("title")) series.title = title->text;
+  series.numbering = root->at("numbering").text;
   for (const Tree& episode : episodes->items) {
-    const Tree* topic = episode.find("topic");
-    const Tree* untested = episode.find("untested");
-    if (topic == nullptr || episode.items.size() != (untested == nullptr ? 1U : 2U))
-      return invalid_argument(episode.place() + ": an episode has a 'topic', and may have 'untested'");
-    series.episodes.push_back({episode.key, topic->text, untested == nullptr ? "" : untested->text});
+    const auto is_known = [](const Tree& item) {
+      return item.key == "topic" || item.key == "untested" || (item.key == "errata" && item.is_list());
+    };
+    if (episode.find("topic") == nullptr || !std::ranges::all_of(episode.items, is_known))
+      return invalid_argument(episode.place() +
+                              ": an episode has a 'topic', and may have 'untested' and a list of 'errata'");
+    series.episodes.push_back({episode.key, episode.at("topic").text, episode.at("untested").text});
+    for (const Tree& erratum : episode.at("errata").items)
+      series.episodes.back().errata.push_back(erratum.text);
   }
   return series;
 }

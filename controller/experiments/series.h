@@ -12,12 +12,15 @@ namespace ordeal::experiments {
 struct Episode {
   std::string id;  ///< "S1.E12", or a range of episodes that share a reason
   std::string topic;
-  std::string untested;  ///< what no experiment can test, and why; empty: nothing to say
+  std::string untested;                  ///< what no experiment can test, and why; empty: nothing to say
+  std::vector<std::string> errata = {};  ///< corrections that need no experiment
 };
 
 struct Series {
   std::string about;
   std::vector<Episode> episodes;
+  std::string title = "The series' claims, tested";
+  std::string numbering = {};  ///< how a listener finds the id of an episode
 };
 
 /// kInvalidArgument: "FILE:7: ...".

@@ -107,6 +107,7 @@ Status add_claims_to_pod(ParallelWork& work, const std::vector<ChosenExperiment>
   if (!episodes.ok()) return episodes.error();
   work.pod.orders.files[mirrored(folder / "series/episodes.yaml")] = *std::move(episodes);
   work.pod.orders.command = {"claims", "run", "--all", "--folder=" + mirrored(folder).string()};
+  if (chosen.front().file.rival) work.pod.orders.command.emplace_back("--rival");
   return {};
 }
 

@@ -177,6 +177,9 @@ class ExperimentWork {
     if (complete && has_stance(experiment_))
       observer_.say(fmt::format("{}: {}", to_text(outcome_of(experiment_, counting->answer)),
                                 finding_of(experiment_, *counting)));
+    if (complete && !has_stance(experiment_) && experiment_.claim && !experiment_.claim->finding.empty() &&
+        experiment_.claim->expect == counting->answer)
+      observer_.say(finding_of(experiment_, *counting));
     observer_.say("verdict: " + outcome_);
     if (results->leading() != nullptr)
       observer_.say("report: " + (folder_.path() / report::file_names::kReport).string());

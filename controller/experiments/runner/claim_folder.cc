@@ -29,7 +29,13 @@ Status add_claim(const std::filesystem::path& file, ClaimFolder& folder) {
                                           tree->find("claim")->find(key)->place(), id));
     }
   }
-  folder.claims.push_back({*std::move(experiment), {}});
+  MeasuredClaim claim{*std::move(experiment), {}};
+  if (claim.experiment.claim->has_rival) {
+    Result<Experiment> rival = load_experiment({.path = file, .rival = true});
+    if (!rival.ok()) return rival.error();
+    claim.rival.push_back({*std::move(rival), {}, {}, claim.experiment.name});
+  }
+  folder.claims.push_back(std::move(claim));
   return {};
 }
 
@@ -44,6 +50,15 @@ Status write_in_new_folder(const std::filesystem::path& file, const std::string&
 }
 
 }  // namespace
+
+std::vector<MeasuredClaim*> ClaimFolder::claims_and_rivals() {
+  std::vector<MeasuredClaim*> all;
+  for (MeasuredClaim& claim : claims) {
+    all.push_back(&claim);
+    for (MeasuredClaim& rival : claim.rival) all.push_back(&rival);
+  }
+  return all;
+}
 
 Result<ClaimFolder> read_claims(const std::filesystem::path& path) {
   const std::string episodes = path / "series" / "episodes.yaml";
@@ -60,12 +75,13 @@ Result<ClaimFolder> read_claims(const std::filesystem::path& path) {
 }
 
 void read_all_results(ClaimFolder& folder, const std::string& store) {
-  for (MeasuredClaim& claim : folder.claims)
-    claim.results = ResultFolder(store, claim.experiment).read_results();
+  for (MeasuredClaim* claim : folder.claims_and_rivals())
+    claim->results = ResultFolder(store, claim->experiment).read_results();
 }
 
 Status read_published(ClaimFolder& folder) {
-  for (MeasuredClaim& claim : folder.claims) {
+  for (MeasuredClaim* each : folder.claims_and_rivals()) {
+    MeasuredClaim& claim = *each;
     const std::filesystem::path file = published_file(folder, claim);
     if (std::error_code error; !std::filesystem::exists(file, error)) continue;
     const Result<std::string> text = os::read_file(file);
@@ -81,7 +97,8 @@ Status read_published(ClaimFolder& folder) {
 
 Result<std::size_t> publish_results(ClaimFolder& folder) {
   std::size_t count = 0;
-  for (MeasuredClaim& claim : folder.claims) {
+  for (MeasuredClaim* each : folder.claims_and_rivals()) {
+    MeasuredClaim& claim = *each;
     std::vector<Judgement>& published = claim.published.environments;
     bool changed = false;
     for (const Judgement& own : claim.results.environments) {
@@ -107,6 +124,12 @@ Status write_markdown(const ClaimFolder& folder, const std::filesystem::path& fi
     Status written = write_in_new_folder(pages / (name + ".md"), render_claim_markdown(claim, index));
     const std::string svg = checks_plot(claim.experiment, claim.shown());
     if (written.ok() && !svg.empty()) written = write_in_new_folder(pages / (name + ".svg"), svg + "\n");
+    if (!written.ok()) return written;
+  }
+  for (const Episode& episode : folder.series.episodes) {
+    if (!has_page(episode, folder.claims)) continue;
+    Status written = write_in_new_folder(pages / (slug_of(episode) + ".md"),
+                                         render_episode_markdown(episode, folder.claims, index));
     if (!written.ok()) return written;
   }
   return write_in_new_folder(file, render_claims_markdown(folder.series, folder.claims,

@@ -21,8 +21,11 @@ struct ClaimFolder {
     return found == series.episodes.end() ? nullptr : &*found;
   }
   [[nodiscard]] ExperimentFile file_of(const MeasuredClaim& claim) const {
-    return {path / (claim.experiment.name + ".yaml")};
+    const bool is_rival = !claim.rival_of.empty();
+    return {.path = path / ((is_rival ? claim.rival_of : claim.experiment.name) + ".yaml"),
+            .rival = is_rival};
   }
+  [[nodiscard]] std::vector<MeasuredClaim*> claims_and_rivals();
 };
 
 [[nodiscard]] Result<ClaimFolder> read_claims(const std::filesystem::path& path);
@@ -38,7 +41,7 @@ void read_all_results(ClaimFolder& folder, const std::string& store);
 [[nodiscard]] Result<std::filesystem::path> write_claim_pages(
     const ClaimFolder& folder, const std::string& store, const std::string& index_name,
     const std::function<std::string(const MeasuredClaim&)>& command_of);
-/// Writes the index to `file`, and each claim's page and plot to a folder of the same name.
+/// Writes the index to `file`, and the pages of the episodes and the claims to a folder of the same name.
 [[nodiscard]] Status write_markdown(const ClaimFolder& folder, const std::filesystem::path& file);
 
 }  // namespace ordeal::experiments

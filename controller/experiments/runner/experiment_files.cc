@@ -63,6 +63,7 @@ Result<Surroundings> surroundings_of(const ExperimentFile& file) {
   Surroundings surroundings{read_named_plan, PlanMaker(file.path)};
   // With the commit, because results of another build may no longer be true.
   surroundings.version = report::build_name();
+  surroundings.rival = file.rival;
   if (!file.system.empty())
     surroundings.changes.push_back({Tree::Kind::kScalar, "system", file.system, {}, "--system"});
   for (const std::string& setting : file.settings) {
@@ -102,6 +103,7 @@ Value::Map pack_experiment(const ExperimentFile& file, const Experiment& experim
   return Value::Map{{"path", file.path},
                     {"system", file.system},
                     {"settings", JsonFields::value_of(file.settings)},
+                    {"rival", file.rival},
                     {"text", experiment.text},
                     {"hash", experiment.hash},
                     {"named_plan", experiment.named_plan},
@@ -111,7 +113,8 @@ Value::Map pack_experiment(const ExperimentFile& file, const Experiment& experim
 Result<Experiment> unpack_experiment(const Value::Map& packed) {
   const ExperimentFile file{JsonFields::member<std::string>(packed, "path"),
                             JsonFields::member<std::string>(packed, "system"),
-                            JsonFields::member<std::vector<std::string>>(packed, "settings")};
+                            JsonFields::member<std::vector<std::string>>(packed, "settings"),
+                            packed.contains("rival") && JsonFields::member<bool>(packed, "rival")};
   Result<Surroundings> surroundings = surroundings_of(file);
   if (!surroundings.ok()) return surroundings.error();
   surroundings->read_plan = [&](const std::string& name, const std::string& /*beside*/) {

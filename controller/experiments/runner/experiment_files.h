@@ -15,6 +15,7 @@ struct ExperimentFile {
   std::string path;
   std::string system = {};                 ///< --system
   std::vector<std::string> settings = {};  ///< --set
+  bool rival = false;                      ///< --rival
 };
 
 struct ChosenExperiment {

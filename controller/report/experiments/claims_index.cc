@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 
 namespace ordeal::experiments {
@@ -27,13 +28,8 @@ ClaimList in_order_of_episodes(const Series& series, const std::vector<MeasuredC
 
 std::string statement_link(const MeasuredClaim& claim) {
   const std::string statement = escape_html(claim.experiment.statement);
-  const Judgement* leading = claim.shown().leading();
-  if (leading == nullptr) return statement;
-  // An episode is often confirmed by a statement that is false, so the statement gets its own mark.
-  const char* truth = leading->answer == Answer::kSupported ? " <strong>True.</strong>"
-                      : leading->answer == Answer::kRefuted ? " <strong>Not true in general.</strong>"
-                                                            : "";
-  return fmt::format(R"(<a href="{}">{}</a>{})", page_of(claim), statement, truth);
+  if (claim.shown().leading() == nullptr) return statement;
+  return fmt::format(R"(<a href="{}">{}</a>)", page_of(claim), statement);
 }
 
 std::string where_measured(const Results& results) {
@@ -43,17 +39,23 @@ std::string where_measured(const Results& results) {
   return results.simulated() != nullptr ? where + " and simulator" : where;
 }
 
-/// What the claims that take the episode's stance add up to. Empty: there are none.
-std::string episode_verdict(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
-  bool confirmed = false;
-  bool corrected = false;
-  for (const MeasuredClaim* claim : claims_of(episode, claims)) {
-    if (is_related(episode, *claim)) continue;
-    confirmed = confirmed || claim->outcome() == Outcome::kConfirmed;
-    corrected = corrected || claim->outcome() == Outcome::kCorrected;
+std::string tally_of(const ClaimList& claims, std::size_t errata) {
+  std::map<std::pair<Outcome, std::string>, std::size_t> tally;
+  if (errata > 0) tally[{Outcome::kCorrected, "corrected without an experiment"}] = errata;
+  for (const MeasuredClaim* claim : claims) {
+    if (claim->shown().leading() != nullptr)
+      ++tally[{claim->outcome(), result_words(claim->experiment, claim->shown())}];
   }
-  if (!corrected) return confirmed ? "Right in what was tested." : "";
-  return confirmed ? "Partly right." : "Wrong in what was tested.";
+  std::vector<std::string> parts;
+  parts.reserve(tally.size());
+  for (const auto& [result, count] : tally) parts.push_back(fmt::format("{} {}", count, result.second));
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
+
+ClaimList own_claims_of(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
+  ClaimList own = claims_of(episode, claims);
+  std::erase_if(own, [&](const MeasuredClaim* claim) { return is_related(episode, *claim); });
+  return own;
 }
 
 std::string claim_html(const MeasuredClaim& claim) {
@@ -68,10 +70,10 @@ std::string claim_html(const MeasuredClaim& claim) {
                            : fmt::format("Published runs: {}.", where_measured(claim.shown()));
   if (claim.is_own() && claim.published.leading() != nullptr)
     source += fmt::format(" Published: {}.", status_words(experiment, claim.published));
-  return fmt::format("<p>{} {}{}<br>{}<br><small>{}</small></p>", result_tag(experiment, leading->answer),
+  return fmt::format("<p>{} {}{}<br>{} {}<br><small>{}</small></p>", result_tag(experiment, leading->answer),
                      has_stance(experiment) ? fmt::format("{}: ", stance_words(experiment)) : "",
                      statement_link(claim), escape_html(finding_of(experiment, *leading)),
-                     escape_html(source));
+                     escape_html(rival_sentences(claim)), escape_html(source));
 }
 
 std::string episode_row(const std::string& heading, const std::string& html) {
@@ -98,18 +100,31 @@ std::string claims_table(const Series& series, const ClaimList& claims) {
 std::string episodes_table(const Series& series, const std::vector<MeasuredClaim>& claims) {
   std::string rows;
   for (const Episode& episode : series.episodes) {
-    const std::string verdict = episode_verdict(episode, claims);
-    std::string html = verdict.empty() ? "" : "<p><strong>" + verdict + "</strong></p>";
+    std::string html;
+    for (const std::string& erratum : episode.errata)
+      html += "<p><strong>Corrected without an experiment.</strong> " + escape_html(erratum) + "</p>";
     for (const MeasuredClaim* claim : claims_of(episode, claims)) {
       html +=
           is_related(episode, *claim) ? "<p>Related: " + statement_link(*claim) + "</p>" : claim_html(*claim);
     }
     if (const std::string untested = untested_words(episode, claims); !untested.empty())
       html += fmt::format(R"(<p class="lead">Not tested: {}</p>)", escape_html(untested));
-    rows += episode_row(
-        fmt::format("{}<br><small>{}</small>", escape_html(episode.id), escape_html(episode.topic)), html);
+    rows += episode_row(fmt::format(R"(<span id="{}">{}</span><br><small>{}</small>)", slug_of(episode),
+                                    escape_html(episode.id), escape_html(episode.topic)),
+                        html);
   }
   return episode_table(rows);
+}
+
+std::string episode_links(const Series& series, const std::vector<MeasuredClaim>& claims) {
+  std::string items;
+  for (const Episode& episode : series.episodes) {
+    if (!has_page(episode, claims)) continue;
+    items += fmt::format(R"(<li><a href="#{}">{} {}</a>{}</li>)", slug_of(episode), escape_html(episode.id),
+                         escape_html(episode.topic),
+                         outcome_of(episode, claims) == Outcome::kCorrected ? " <em>corrected</em>" : "");
+  }
+  return R"(<ul class="episode-links">)" + items + "</ul>";
 }
 
 }  // namespace
@@ -155,6 +170,45 @@ ClaimList corrections_of(const Series& series, const std::vector<MeasuredClaim>&
   return corrections;
 }
 
+bool has_page(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
+  return !episode.errata.empty() || !claims_of(episode, claims).empty();
+}
+
+std::string slug_of(const Episode& episode) {
+  std::string slug = "episode." + episode.id;  // No claim's name has a dot.
+  std::ranges::replace_if(
+      slug, [](unsigned char c) { return std::isalnum(c) == 0 && c != '.'; }, '-');
+  return slug;
+}
+
+Outcome outcome_of(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
+  if (!episode.errata.empty()) return Outcome::kCorrected;
+  Outcome outcome = Outcome::kUndecided;
+  for (const MeasuredClaim* claim : own_claims_of(episode, claims)) {
+    if (claim->outcome() == Outcome::kCorrected) return Outcome::kCorrected;
+    outcome = std::min(outcome, claim->outcome());
+  }
+  return outcome;
+}
+
+std::string tally_words(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
+  return tally_of(own_claims_of(episode, claims), episode.errata.size());
+}
+
+std::string rival_sentences(const MeasuredClaim& claim) {
+  const Judgement* own = claim.shown().leading();
+  if (claim.rival.empty() || own == nullptr) return {};
+  const MeasuredClaim& rival = claim.rival.front();
+  const Judgement* other = rival.shown().leading();
+  if (other == nullptr) return "Its rival setting is not measured yet.";
+  const bool is_decided = own->answer < Answer::kInconclusive && other->answer < Answer::kInconclusive;
+  const char* lead = !is_decided                    ? "In another setting"
+                     : own->answer == other->answer ? "The same in another setting"
+                                                    : "Different in another setting";
+  return fmt::format("{} ({}): {}", lead, environment_words(other->environment),
+                     finding_of(rival.experiment, *other));
+}
+
 std::string untested_words(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
   const bool bare = episode.untested.empty() && claims_of(episode, claims).empty();
   return bare ? "All of it. No experiment has been written for it yet." : episode.untested;
@@ -174,15 +228,9 @@ std::string status_words(const Experiment& experiment, const Results& results) {
 }
 
 std::string tally_words(const std::vector<MeasuredClaim>& claims) {
-  std::map<std::pair<Outcome, std::string>, std::size_t> tally;
-  for (const MeasuredClaim& claim : claims) {
-    if (claim.shown().leading() != nullptr)
-      ++tally[{claim.outcome(), result_words(claim.experiment, claim.shown())}];
-  }
-  std::vector<std::string> parts;
-  parts.reserve(tally.size());
-  for (const auto& [result, count] : tally) parts.push_back(fmt::format("{} {}", count, result.second));
-  return fmt::format("{}", fmt::join(parts, ", "));
+  ClaimList all;
+  for (const MeasuredClaim& claim : claims) all.push_back(&claim);
+  return tally_of(all, 0);
 }
 
 std::string coverage_sentences(const std::vector<MeasuredClaim>& claims) {
@@ -220,19 +268,20 @@ std::string page_of(const MeasuredClaim& claim) {
 }
 
 std::string render_claims_index(const Series& series, const std::vector<MeasuredClaim>& claims) {
-  report::Page page{"Claims", "The series' claims, tested"};
+  report::Page page{"Claims", series.title};
   page.extra_styles = {&report::assets::experiment_css};
   page.summary = fmt::format(
-      R"(<section aria-label="Tally"><p>{}</p><p><strong>{}.</strong> {}</p><p class="lead">{}</p></section>)",
-      escape_html(series.about), tally_words(claims), kOutcomesExplained, coverage_sentences(claims));
+      R"(<section aria-label="Tally"><p>{} {}</p>{}<p><strong>{}.</strong> {}</p><p class="lead">{}</p></section>)",
+      escape_html(series.about), escape_html(series.numbering), episode_links(series, claims),
+      tally_words(claims), kOutcomesExplained, coverage_sentences(claims));
   if (const ClaimList corrections = corrections_of(series, claims); !corrections.empty())
     page.sections.push_back(
         {"corrections", "Corrections", {"Corrections", claims_table(series, corrections)}});
+  page.sections.push_back({"episodes", "Episodes", {"By episode", episodes_table(series, claims)}});
   std::string topics;
   for (const auto& [topic, list] : claims_by_topic(series, claims))
     topics += "<h3>" + escape_html(topic) + "</h3>" + claims_table(series, list);
   page.sections.push_back({"topics", "Topics", {"By topic", topics}});
-  page.sections.push_back({"episodes", "Episodes", {"By episode", episodes_table(series, claims)}});
   return report::render_page(page);
 }
 

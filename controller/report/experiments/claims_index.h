@@ -16,6 +16,8 @@ struct MeasuredClaim {
   Experiment experiment;  ///< has a claim
   Results results;        ///< in the user's store
   Results published = {};
+  std::string rival_of = {};              ///< the name of a claim; empty: this is a claim itself
+  std::vector<MeasuredClaim> rival = {};  ///< at most one
 
   [[nodiscard]] bool is_own() const { return results.leading() != nullptr; }
   [[nodiscard]] const Results& shown() const { return is_own() ? results : published; }
@@ -26,7 +28,8 @@ using ClaimList = std::vector<const MeasuredClaim*>;
 
 inline constexpr const char* kOutcomesExplained =
     "Confirmed means that the measurements agree with the episode, and corrected that they contradict it. "
-    "Beyond the episode means that the episode raises the topic, but does not say what was tested.";
+    "Beyond the episode means that the episode raises the topic, but does not say what was tested. "
+    "A result is different in another setting if it crosses the bound that decided it.";
 
 /// Those that name the episode, also as a related one.
 [[nodiscard]] ClaimList claims_of(const Episode& episode, const std::vector<MeasuredClaim>& claims);
@@ -37,6 +40,17 @@ inline constexpr const char* kOutcomesExplained =
     const Series& series, const std::vector<MeasuredClaim>& claims);
 /// In the order of the episodes.
 [[nodiscard]] ClaimList corrections_of(const Series& series, const std::vector<MeasuredClaim>& claims);
+
+/// Whether there is more to say of the episode than what is untested.
+[[nodiscard]] bool has_page(const Episode& episode, const std::vector<MeasuredClaim>& claims);
+/// For a file name or an anchor.
+[[nodiscard]] std::string slug_of(const Episode& episode);
+/// Corrected if one of its own claims is, or if it has errata. Undecided: it has no claim of its own.
+[[nodiscard]] Outcome outcome_of(const Episode& episode, const std::vector<MeasuredClaim>& claims);
+/// "1 confirmed, 1 corrected", of its own claims and errata.
+[[nodiscard]] std::string tally_words(const Episode& episode, const std::vector<MeasuredClaim>& claims);
+/// Whether the result turns in the rival's setting, and what was measured there. Empty: it has no rival.
+[[nodiscard]] std::string rival_sentences(const MeasuredClaim& claim);
 
 /// Why an episode has no claim, or which part of it has none. Empty: nothing is to be said.
 [[nodiscard]] std::string untested_words(const Episode& episode, const std::vector<MeasuredClaim>& claims);

@@ -33,55 +33,44 @@ std::string episode_ids(const Claim& claim) {
   return markdown(fmt::format("{}", fmt::join(claim.episodes, ", ")));
 }
 
-std::string finding_or_statement(const MeasuredClaim& claim) {
+/// The statement, what the episode holds of it, and what was measured.
+std::string claim_paragraph(const MeasuredClaim& claim, const std::string& pages) {
+  const Experiment& experiment = claim.experiment;
   const Judgement* leading = claim.shown().leading();
-  const bool has_own = leading != nullptr && !claim.experiment.claim->finding.empty() &&
-                       claim.experiment.claim->expect == leading->answer;
-  return markdown(has_own ? finding_of(claim.experiment, *leading) : "Tested: " + claim.experiment.statement);
+  const std::string rival = rival_sentences(claim);
+  return fmt::format("**{}.** {}: {}{}{}\n\n", markdown(as_title(status_words(experiment, claim.shown()))),
+                     has_stance(experiment) ? stance_words(experiment) : "Tested",
+                     page_link(experiment.statement, claim, pages),
+                     leading == nullptr ? "" : " " + markdown(finding_of(experiment, *leading)),
+                     rival.empty() ? "" : " " + markdown(rival));
 }
 
-std::string corrections_markdown(const ClaimList& corrections, const std::string& pages) {
-  std::string text = corrections.empty() ? "" : "## Corrections\n\n";
-  for (const MeasuredClaim* claim : corrections) {
-    const Experiment& experiment = claim->experiment;
-    text += fmt::format("- **{}.** {}: {} Measured: {}\n", episode_ids(*experiment.claim),
-                        stance_words(experiment), page_link(experiment.statement, *claim, pages),
-                        markdown(finding_of(experiment, *claim->shown().leading())));
-  }
+std::string errata_markdown(const Episode& episode, const std::string& lead) {
+  std::string text;
+  for (const std::string& erratum : episode.errata)
+    text += fmt::format("{}**Corrected without an experiment.** {}\n\n", lead, markdown(erratum));
   return text;
 }
 
-std::string topic_line(const MeasuredClaim& claim, const std::string& pages) {
-  const std::string result = claim.shown().leading() != claim.shown().real()
-                                 ? status_words(claim.experiment, claim.shown())
-                                 : result_words(claim.experiment, claim.shown());
-  const Experiment& experiment = claim.experiment;
-  std::string text = claim.outcome() == Outcome::kCorrected ? "See above." : finding_or_statement(claim);
-  if (claim.outcome() == Outcome::kConfirmed) {
-    text = fmt::format("It {} *{}* {}",
-                       experiment.claim->stance == Stance::kAsserts ? "says:" : "warns against:",
-                       markdown(experiment.statement), text);
-  }
-  return fmt::format("- {}, {}. {}\n", episode_ids(*experiment.claim), page_link(result, claim, pages), text);
+std::string corrections_markdown(const Series& series, const std::vector<MeasuredClaim>& claims,
+                                 const std::string& pages) {
+  std::string text;
+  for (const MeasuredClaim* claim : corrections_of(series, claims))
+    text += episode_ids(*claim->experiment.claim) + ": " + claim_paragraph(*claim, pages);
+  for (const Episode& episode : series.episodes)
+    text += errata_markdown(episode, markdown(episode.id) + ": ");
+  return text.empty() ? text : "## Corrections\n\n" + text;
 }
 
 std::string episodes_markdown(const Series& series, const std::vector<MeasuredClaim>& claims,
                               const std::string& pages) {
-  std::string text = "|Episode|Claims, and their outcome for the episode|Not tested|\n|---|---|---|\n";
+  std::string text = "|Episode|Outcome|Not tested|\n|---|---|---|\n";
   for (const Episode& episode : series.episodes) {
-    std::vector<std::string> links;
-    for (const MeasuredClaim* claim : claims_of(episode, claims)) {
-      const std::string link = page_link(claim->experiment.name, *claim, pages);
-      const std::string result = result_words(claim->experiment, claim->shown());
-      // The index is long, and the page has just explained the whole phrase.
-      const bool is_beyond = claim->outcome() == Outcome::kBeyond;
-      links.push_back(fmt::format("{}: {}", link,
-                                  is_related(episode, *claim) ? "related"
-                                  : is_beyond                 ? "beyond"
-                                                              : result));
-    }
-    text += fmt::format("|{} {}|{}|{}|\n", markdown(episode.id), markdown(episode.topic),
-                        fmt::join(links, "<br>"), markdown(untested_words(episode, claims)));
+    std::string name = markdown(episode.id + " " + episode.topic);
+    std::string tally = tally_words(episode, claims);
+    if (has_page(episode, claims)) name = fmt::format("[{}]({}/{}.md)", name, pages, slug_of(episode));
+    if (tally.empty() && !claims_of(episode, claims).empty()) tally = "see its page";
+    text += fmt::format("|{}|{}|{}|\n", name, tally, markdown(untested_words(episode, claims)));
   }
   return text;
 }
@@ -146,17 +135,33 @@ std::string evidence_markdown(const Experiment& experiment, const Results& resul
 std::string render_claims_markdown(const Series& series, const std::vector<MeasuredClaim>& claims,
                                    const std::string& pages) {
   std::string text =
-      fmt::format("# The series' claims, tested\n\n{}\n\n{}\n\n", kGenerated, markdown(series.about));
+      fmt::format("# {}\n\n{}\n\n{}{}## By episode\n\n{}\n", markdown(series.title), kGenerated,
+                  paragraphs_markdown(series.about), paragraphs_markdown(series.numbering),
+                  episodes_markdown(series, claims, pages));
   if (const std::string tally = tally_words(claims); !tally.empty()) text += fmt::format("**{}.** ", tally);
-  text +=
-      fmt::format("{}\n\n{} [Experiments](guides/experiments.md) explains the method.\n\n{}\n## By topic\n",
-                  kOutcomesExplained, coverage_sentences(claims),
-                  corrections_markdown(corrections_of(series, claims), pages));
+  text += fmt::format("{}\n\n{} [Experiments](guides/experiments.md) explains the method.\n\n{}## By topic\n",
+                      kOutcomesExplained, coverage_sentences(claims),
+                      corrections_markdown(series, claims, pages));
   for (const auto& [topic, list] : claims_by_topic(series, claims)) {
-    text += fmt::format("\n### {}\n\n", markdown(topic));
-    for (const MeasuredClaim* claim : list) text += topic_line(*claim, pages);
+    std::vector<std::string> links;
+    for (const MeasuredClaim* claim : list) links.push_back(page_link(claim->experiment.name, *claim, pages));
+    text += fmt::format("\n### {}\n\n{}\n", markdown(topic), fmt::join(links, ", "));
   }
-  return text + "\n## By episode\n\n" + episodes_markdown(series, claims, pages);
+  return text;
+}
+
+std::string render_episode_markdown(const Episode& episode, const std::vector<MeasuredClaim>& claims,
+                                    const std::string& index) {
+  std::string text = fmt::format("# {}\n\n{}\n\n{}", markdown(episode.id + " " + episode.topic), kGenerated,
+                                 errata_markdown(episode, ""));
+  for (const MeasuredClaim* claim : claims_of(episode, claims)) {
+    text += is_related(episode, *claim)
+                ? fmt::format("Related, from {}: {}\n\n", episode_ids(*claim->experiment.claim),
+                              page_link(claim->experiment.name, *claim, "."))
+                : claim_paragraph(*claim, ".");
+  }
+  if (!episode.untested.empty()) text += fmt::format("Not tested: {}\n\n", markdown(episode.untested));
+  return text + fmt::format("See also [all episodes]({}).\n", index);
 }
 
 std::string render_claim_markdown(const MeasuredClaim& measured, const std::string& index) {
@@ -171,7 +176,8 @@ std::string render_claim_markdown(const MeasuredClaim& measured, const std::stri
       has_stance(experiment) && measured.outcome() <= Outcome::kCorrected ? "The episode is " : "Result: ",
       status_words(experiment, results));
   text += (leading == nullptr ? "" : " " + markdown(finding_of(experiment, *leading))) + "\n\n";
-  text += paragraphs_markdown(claim.context);
+  text += paragraphs_markdown(rival_sentences(measured)) + paragraphs_markdown(claim.context) +
+          paragraphs_markdown(source_sentence(claim));
   if (!experiment.setup.empty()) text += "## Setup\n\n" + paragraphs_markdown(experiment.setup);
   text += "## Theory\n\n" + paragraphs_markdown(claim.theory);
   if (leading != nullptr) {
@@ -183,6 +189,12 @@ std::string render_claim_markdown(const MeasuredClaim& measured, const std::stri
     if (!checks_plot(experiment, results).empty())
       text += fmt::format("![The result of each run]({}.svg)\n\n", experiment.name);
     text += trials_markdown(experiment, results, false) + trials_markdown(experiment, results, true);
+  }
+  for (const MeasuredClaim& rival : measured.rival) {
+    if (rival.shown().leading() == nullptr) continue;
+    text += fmt::format("## The rival setting\n\n{}{}To repeat it, run `ordeal claims run {} --rival`.\n\n",
+                        trials_markdown(rival.experiment, rival.shown(), false),
+                        trials_markdown(rival.experiment, rival.shown(), true), experiment.name);
   }
   return text + fmt::format(
                     "## Evidence and limits\n\n{}\nTo repeat it, run `ordeal claims run {}`. See also [all "

@@ -15,5 +15,9 @@ namespace ordeal::experiments {
 
 /// It expects the claim's checks_plot beside it as NAME.svg. `index` is a relative URL.
 [[nodiscard]] std::string render_claim_markdown(const MeasuredClaim& measured, const std::string& index);
+/// It lies beside the pages of the claims.
+[[nodiscard]] std::string render_episode_markdown(const Episode& episode,
+                                                  const std::vector<MeasuredClaim>& claims,
+                                                  const std::string& index);
 
 }  // namespace ordeal::experiments

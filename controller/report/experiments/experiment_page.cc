@@ -164,6 +164,7 @@ SectionContent background_section(const Experiment& experiment, const Results& r
   std::string html = fmt::format("<h3>What the series says ({})</h3>",
                                  escape_html(fmt::format("{}", fmt::join(claim.episodes, ", "))));
   html += paragraph(claim.context.empty() ? experiment.statement : claim.context);
+  html += paragraph(source_sentence(claim), "lead");
   html += "<h3>What theory predicts</h3>" + paragraph(claim.theory);
   if (claim.expect) {
     const bool met = *claim.expect == results.leading()->answer;

@@ -116,10 +116,19 @@ class Terminal(unittest.TestCase):
         self.assertLessEqual(max(map(len, told)), 62, lines)
 
     def test_the_claims_are_wrapped_only_on_a_terminal(self):
-        shown, piped = self.on_terminal("claims"), self.piped("claims")
+        shown, piped = self.on_terminal("claims", "list"), self.piped("claims", "list")
         self.assertLessEqual(max(map(len, shown.splitlines())), 80)
         self.assertGreater(max(map(len, piped.splitlines())), 110)
         self.assertEqual(shown.split(), piped.split())
+
+    def test_the_episodes_fit_one_screen_and_one_can_be_chosen(self):
+        lines = self.on_terminal("claims").splitlines()
+        self.assertLessEqual(len(lines), 30)
+        self.assertLessEqual(max(map(len, lines)), 80)
+        self.assertIn("! S1.E05  Collapse under load", "\n".join(lines))
+        details = self.piped("claims", "S1.E05")
+        self.assertIn("cliff-at-71: corrected", details)
+        self.assertNotIn("pick-two", details)
 
     def test_verbose_adds_the_reasoning_and_wraps_nothing(self):
         self.assertNotIn("cannot come next", self.piped(*STALE_READ))

@@ -244,9 +244,10 @@ TEST_F(Decision, IsListedWithItsEnvironmentAmongAllEpisodes) {
   const Series series{"",
                       {{"E1", "Speed", ""}, {"E2", "Teams", "It is about people."}, {"E3", "Caches", ""}}};
   const std::vector<MeasuredClaim> claims = {{experiment, {{decide({20, 5, 1})}, {}}}};
-  for (const std::string& index :
-       {render_claims_index(series, claims), render_claims_markdown(series, claims, "plots")}) {
-    EXPECT_THAT(index, HasSubstr("depends (simulator only)"));
+  const std::string pages = render_claims_markdown(series, claims, "plots") +
+                            render_episode_markdown(series.episodes[0], claims, "");
+  for (const std::string& index : {render_claims_index(series, claims), pages}) {
+    EXPECT_THAT(index, HasSubstr("epends (simulator only)"));
     EXPECT_THAT(index, HasSubstr("Measured in a real environment: 0."));
     EXPECT_THAT(index, HasSubstr("It is about people."));
     EXPECT_THAT(index, HasSubstr("No experiment has been written"));

@@ -219,17 +219,35 @@ TEST_F(ExperimentProgram, GivesEachClaimItsExpectedVerdictInTheSimulator) {
   EXPECT_THAT(read_file(path("all/pick-two.md")), HasSubstr("](pick-two.svg)"));
   EXPECT_THAT(read_file(path("all/pick-two.svg")), HasSubstr("of 10 runs"));
   EXPECT_THAT(read_file(path("store/experiments/index.html")), HasSubstr("S1b.E09"));
-  EXPECT_THAT(run_program({"ordeal", "claims", "--store", path("store")}).out,
-              AllOf(HasSubstr("pick-two: confirmed (simulator only)\n"), HasSubstr("Yours: In a partition"),
+  EXPECT_THAT(run_program({"ordeal", "claims", "S1.E09", "--store", path("store")}).out,
+              AllOf(HasSubstr("pick-two: confirmed (simulator only)\n"), HasSubstr("Yours: With two of five"),
                     HasSubstr("Published, confirmed")));
 }
 
 TEST_F(ExperimentProgram, ShowsAPublishedResultOfEveryClaimOnANewInstall) {
-  const std::string listed = run_program({"ordeal", "claims", "--store", path("empty")}).out;
+  const std::string listed = run_program({"ordeal", "claims", "list", "--store", path("empty")}).out;
   EXPECT_THAT(listed, HasSubstr("), published\n"));
   EXPECT_THAT(listed, Not(HasSubstr("not measured")))
       << "Measure it, and run `ordeal claims report --publish`";
   EXPECT_THAT(listed, Not(HasSubstr("Yours:")));
+}
+
+TEST_F(ExperimentProgram, GivesEveryClaimASourceAndARivalThatWasMeasuredAsItsFindingSays) {
+  for (const auto& page : fs::directory_iterator(fs::path(ORDEAL_SOURCE_DIR) / "docs/claims")) {
+    if (page.path().extension() != ".md" || page.path().stem().has_extension()) continue;
+    EXPECT_THAT(read_file(page.path()), AllOf(HasSubstr("Source: "), HasSubstr("## The rival setting"),
+                                              Not(HasSubstr("): True")), Not(HasSubstr("): False"))))
+        << page.path();
+  }
+}
+
+TEST_F(ExperimentProgram, MeasuresARivalApartFromItsClaim) {
+  const Finished finished = run_program(
+      {"ordeal", "claims", "run", "long-timeouts-stall", "--rival", "--runs", "6", "--store", path("store")});
+  EXPECT_THAT(finished.out, HasSubstr("verdict: refuted, as predicted")) << finished.err;
+  EXPECT_TRUE(fs::exists(path("store/experiments/long-timeouts-stall-rival")));
+  EXPECT_THAT(run_program({"ordeal", "claims", "S2.E20", "--store", path("store")}).out,
+              AllOf(HasSubstr("Different in another setting"), Not(HasSubstr("Yours:"))));
 }
 
 TEST_F(ExperimentProgram, KeepsTheManualEqualToThePublishedResults) {

@@ -125,11 +125,19 @@ TEST(Finding, PagesDiscloseHowItWasFoundAndKeepTextAsText) {
 TEST(Finding, AnEpisodeThatIsOnlyRelatedGetsNoOutcome) {
   const Experiment claim = claim_with(kBelief).value();
   const Series series{"", {{"E1", "Safety", ""}, {"E2", "Outline", ""}}};
-  const std::string index =
-      render_claims_markdown(series, {{claim, {{with_violations(claim, {})}, {}}}}, "all");
-  EXPECT_THAT(index,
-              AllOf(HasSubstr("## Corrections"), HasSubstr("|E1 Safety|[safe](all/safe.md): corrected|"),
-                    HasSubstr("|E2 Outline|[safe](all/safe.md): related|")));
+  const std::vector<MeasuredClaim> claims = {{claim, {{with_violations(claim, {})}, {}}}};
+  EXPECT_THAT(render_claims_markdown(series, claims, "all"),
+              AllOf(HasSubstr("## Corrections"), HasSubstr("|[E1 Safety](all/episode.E1.md)|1 corrected|"),
+                    HasSubstr("|[E2 Outline](all/episode.E2.md)|see its page|")));
+  EXPECT_THAT(render_episode_markdown(series.episodes[1], claims, "../all.md"),
+              AllOf(HasSubstr("Related, from E1"), Not(HasSubstr("orrected"))));
+}
+
+TEST(Finding, AHeadingIsNeitherConfirmedNorCorrected) {
+  EXPECT_THAT(claim_with("stance: asserts, source: {heading: part 2}").error().message,
+              HasSubstr("e.yaml:4: a heading cannot be confirmed"));
+  EXPECT_EQ(source_sentence(*claim_with("stance: asserts, source: {statement: part 2}").value().claim),
+            "Source: a statement in the outline of E1, part 2.");
 }
 
 TEST(Published, ResultsAreJudgedAgainAndOnlyForTheSameRules) {
