@@ -6,6 +6,7 @@ claim:
   says: A Raft cluster serves the clients of its followers, whatever the shape of the partition.
   form: always
   stance: warns-against
+  source: {statement: the opening}
   context: >-
     The episode holds that many systems handle partitions less well than they claim, and that partial and one-way
     partitions need tests of their own. The claim is the belief that it warns against.
@@ -15,8 +16,8 @@ claim:
     clients stay unserved.
   expect: refuted
   finding: >-
-    Clients that keep to one Raft follower got {served:a clean cut} of their answers when the leader was cut off
-    entirely, but {served:one cut link} when only one of its links was cut.
+    Clients that keep to one of two Raft followers got {served:a clean cut} of their answers when the leader was cut
+    off entirely, but {served:one cut link} when only one of its links was cut.
   piloted: true
   changed: The first version lacked the partial partition, which the episode names.
 setup: >-
@@ -45,3 +46,8 @@ checks:
      label: the share of requests served by the two followers}
 controls:
   - {measure: served, to: 800ms, least: 99%, label: the share of requests served before the cut}
+rival:
+  with: {client: {attempts: 3, attempt_timeout: 200ms, operation_timeout: 1s, balance: in-turn}}
+  expect: supported
+  finding: >-
+    Clients that try the next node after 200 ms got {served} of their answers.

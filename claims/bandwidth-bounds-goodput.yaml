@@ -3,16 +3,19 @@ name: bandwidth-bounds-goodput
 claim:
   episodes: [S1.E07]
   topic: Load and queues
-  says: Once the links are full, their bandwidth sets the rate of writes.
+  says: The bandwidth of slow links sets the rate of writes.
   form: when
-  stance: asserts
-  context: The episode holds that the capacity of a channel limits a distributed system, whatever its protocol.
+  stance: not-in-episode
+  source: {heading: part 3}
+  context: >-
+    The episode names Shannon's limit, and lists bandwidth against latency as a trade-off. It says nothing about the
+    rate of writes.
   theory: >-
     Each write must cross a link to a follower, so twice the bandwidth gives twice the writes. The rates themselves
     differ between environments, because a real link also carries packet headers.
   expect: supported
   finding: >-
-    On full links, twice the bandwidth gave {rate} the writes.
+    With twelve clients writing to three Raft nodes, links of 40 kB/s gave {rate} the writes of links of 20 kB/s.
   piloted: true
 setup: >-
   Twelve clients write to three Raft nodes as fast as they are answered. Each link between nodes is limited to 40 kB/s
@@ -35,3 +38,8 @@ controls:
     label: the write rate without a limit relative to 40 kB/s
     with: {faults: ~}
     against: {faults.standing: [{fault: packets, shape: throttle, target: all, rate: 40000}]}
+rival:
+  with: {faults.standing.1: {fault: packets, shape: delay, target: all, delay: 100ms}}
+  expect: refuted
+  finding: >-
+    On links with a delay of 100 ms, the round trips set the rate, and twice the bandwidth gave {rate} the writes.

@@ -4,20 +4,21 @@ claim:
   episodes: [S2.E17]
   related: [S1b.E21]
   topic: Retries, breakers and timeouts
-  says: A circuit breaker can let an overloaded service recover.
+  says: A circuit breaker can prevent a lasting outage.
   form: can
   stance: asserts
+  source: {statement: the opening}
   context: >-
-    The episode presents the circuit breaker as a protection against cascading failures. It gives no figure for
-    recovery.
+    The episode opens with an outage that a circuit breaker prevented. The kind of outage, an overload after a stall,
+    is our choice.
   theory: >-
     Without a breaker, 120 x 3 attempts a second exceed the capacity of 200, and nothing is served. The breaker stops
     the traffic for 2 s, and the backlog drains. At 90 % load, chance queues soon cause timeouts again, so the breaker
     keeps opening.
   expect: supported
   finding: >-
-    After a stall at 60 % load, a service served {served:60 % load} of its requests with a breaker and {none} without.
-    At 90 % load the breaker was enough in only {served.within:90 % load}.
+    After a stall at 60 % load, one server served {served:60 % load} of its requests behind a breaker that opens for 2
+    s, and {none} without. At 90 % load the breaker was enough in only {served.within:90 % load}.
   piloted: true
   changed: The load of 90 % was added.
 setup: >-
@@ -51,3 +52,10 @@ controls:
   - {measure: served, to: 700ms, least: 90%, label: the share of requests served before the pause}
   - {id: none, measure: served, from: 7s, to: 9s, most: 20%, with: {client.breaker: ~},
      label: the share of requests served 5 s after the pause without a breaker}
+rival:
+  with: {client.breaker.open: 60s}
+  factors: {}
+  expect: refuted
+  finding: >-
+    A breaker that opens for the 60 s of the episode's listing still refused requests 5 s after the stall, so {served}
+    was served.

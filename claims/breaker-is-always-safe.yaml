@@ -6,18 +6,19 @@ claim:
   topic: Retries, breakers and timeouts
   says: A circuit breaker never makes things worse.
   form: always
-  stance: warns-against
+  stance: not-in-episode
+  source: {heading: part 5}
   context: >-
-    The episode presents the breaker as a fail-safe, but warns of badly chosen failure criteria and of breakers that
-    flap.
+    The episode presents the breaker as a fail-safe. It lists badly chosen failure criteria among its pitfalls, and
+    does not say what they cost.
   theory: >-
     Without a breaker, the two live shards serve 67 % of the requests. A breaker for each shard keeps that. One breaker
     for the whole service sees a third of its attempts fail, so it opens again about 0.1 s after each time it closes. It
     then serves about 3 %.
   expect: refuted
   finding: >-
-    With one dead shard of three, a breaker for the whole service cut the served share from {none} to {served}. A
-    breaker for each shard kept {each}.
+    With one dead shard of three, one breaker that opens at 5 failures in 20 cut the served share from {none} to
+    {served}. A breaker for each shard kept {each}.
   piloted: true
 setup: >-
   A service has three shards, and one of them is dead. A circuit breaker in the client opens when 5 of the last 20
@@ -45,3 +46,8 @@ controls:
      label: the share of requests served without a breaker}
   - {id: each, measure: served, from: 2s, to: 6s, least: 55%, with: {client.breaker.per: node},
      label: the share of requests served with a breaker for each shard}
+rival:
+  with: {client.breaker.failures: 50, client.breaker.of: 100}
+  expect: supported
+  finding: >-
+    One breaker that opens at 50 failures in 100 served {served}.

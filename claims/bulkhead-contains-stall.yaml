@@ -7,6 +7,7 @@ claim:
   says: A limit for each dependency keeps one stalled dependency from stopping everything.
   form: when
   stance: asserts
+  source: {statement: the opening}
   context: >-
     The episode holds that services fail as a whole when their resources are not partitioned, and recommends separate
     thread and connection pools.
@@ -16,7 +17,8 @@ claim:
     or 150 answers a second. The ratio is 5.
   expect: supported
   finding: >-
-    While one dependency of four was stalled, a limit for each gave {gain} the throughput.
+    While one of four servers was stalled, twenty clients with a 2 s timeout had {gain} the throughput with a limit of
+    five open requests for each.
   piloted: true
 setup: >-
   Twenty clients, like the threads of a pool, send up to 200 requests a second to four servers chosen at random. One
@@ -39,3 +41,8 @@ checks:
      label: the throughput with a bulkhead relative to none}
 controls:
   - {measure: served, to: 700ms, least: 95%, label: the share of requests served before the stall}
+rival:
+  with: {client.operation_timeout: 100ms}
+  expect: refuted
+  finding: >-
+    With a timeout of 100 ms, the limit gave only {gain} the throughput.

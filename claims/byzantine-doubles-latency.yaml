@@ -7,6 +7,7 @@ claim:
   says: Byzantine agreement doubles the latency of a write.
   form: when
   stance: not-in-episode
+  source: {heading: part 1}
   context: >-
     The episode holds that Byzantine fault tolerance is costly, and gives no figure for this cost.
   theory: >-
@@ -14,7 +15,8 @@ claim:
     one height of four, the client's node proposes, and three are enough. A write at Raft's leader waits for two.
   expect: supported
   finding: >-
-    A Tendermint write took {slow} as long as one at Raft's leader, on links of 10 and 25 ms.
+    With one client and four nodes on links of 10 and 25 ms, a Tendermint write took {slow} as long as one at Raft's
+    leader.
   piloted: true
 setup: >-
   One client writes at n1, one of four nodes. Every message takes 10 or 25 ms. In the runs with Raft, n1 is the
@@ -39,3 +41,11 @@ checks:
      label: the median write latency relative to Raft}
 controls:
   - {measure: p50, least: 40ms, most: 60ms, label: the median write latency on links of 10 ms}
+rival:
+  factors: {}
+  checks:
+    - {id: slow, measure: p50, against: {protocol: raft, faults.standing.1: {fault: transfer, target: n2}}, least: 1.7,
+       label: the latency of a write relative to one at a Raft follower}
+  expect: refuted
+  finding: >-
+    Against a write at a Raft follower, it took {slow} as long.

@@ -4,9 +4,10 @@ claim:
   episodes: [S1.E11]
   related: [S1b.E14]
   topic: Byzantine faults
-  says: Byzantine agreement needs messages in proportion to the square of the nodes.
+  says: Tendermint needs messages in proportion to the square of the nodes.
   form: when
   stance: not-in-episode
+  source: {heading: part 1}
   context: >-
     The episode holds that Byzantine fault tolerance is costly, and gives no figure for this cost.
   theory: >-
@@ -15,7 +16,8 @@ claim:
     so the ratio is 9 / 3.
   expect: supported
   finding: >-
-    Ten Tendermint nodes sent {all} the messages of four, and ten Raft nodes {star}.
+    With one write in each block, ten Tendermint nodes sent {all} the messages of four, and ten Raft nodes {star}.
+    HotStuff, which the episode also names, is designed to need only linear growth, and was not tested.
   piloted: true
 setup: >-
   One client writes ten times a second, so each write has a block of its own. The messages between nodes are counted
@@ -32,3 +34,8 @@ checks:
   - {id: all, measure: messages, against: {nodes: 4}, least: 5, label: the traffic of ten nodes relative to four}
 controls:
   - {id: star, measure: messages, with: {protocol: raft}, against: {nodes: 4}, most: 4, label: the traffic of ten Raft nodes relative to four}
+rival:
+  with: {load: {concurrency: 20, rate: 200}}
+  expect: supported
+  finding: >-
+    With 200 writes a second, which share blocks, ten Tendermint nodes sent {all} the messages of four.

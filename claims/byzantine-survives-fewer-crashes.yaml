@@ -4,9 +4,10 @@ claim:
   episodes: [S1.E11]
   related: [S1b.E14]
   topic: Byzantine faults
-  says: With the same nodes, Byzantine consensus survives fewer crashes.
+  says: Byzantine consensus needs 3f + 1 replicas for f failures.
   form: when
   stance: asserts
+  source: {statement: part 2}
   context: >-
     The episode counts the need for 3f + 1 replicas among the costs of Byzantine fault tolerance.
   theory: >-
@@ -38,3 +39,12 @@ controls:
      label: the rate of successful operations with two nodes dead}
   - {id: raft, measure: goodput, from: 4500ms, to: 6500ms, least: 10, with: {protocol: raft},
      label: the rate of successful operations of Raft}
+rival:
+  with: {nodes: 4, client.nodes: "n1,n2", faults.events.0.target: n4}
+  controls:
+    - {id: raft, measure: goodput, from: 4500ms, to: 6500ms, most: 0, with: {protocol: raft, faults.events.0.target: "n3,n4"},
+       label: the rate of Raft with two of four nodes dead}
+  expect: refuted
+  finding: >-
+    With four nodes and crashes alone, that costs nothing against Raft: Tendermint served {stopped} with one dead, and
+    Raft {raft} with two.

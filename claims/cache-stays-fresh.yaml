@@ -7,6 +7,7 @@ claim:
   says: Writing through a cache keeps it correct.
   form: always
   stance: not-in-episode
+  source: {heading: part 1}
   context: >-
     The episode describes write-through as one of several caching patterns, and warns that invalidation and coherence
     between caches are hard. It does not say whether write-through is enough.
@@ -15,7 +16,8 @@ claim:
     other unchanged. That one serves the old value until its entry expires, for up to 1 s.
   expect: refuted
   finding: >-
-    Two write-through caches gave a stale read in {stale}, and a single cache in {one}.
+    Two write-through caches that keep values for 1 s and do not invalidate each other gave a stale read in {stale}. A
+    single cache did in {one}.
   piloted: true
 setup: >-
   Clients read and write through caches in front of one database. A cache keeps a value for 1 s. It passes each write on
@@ -34,3 +36,8 @@ checks:
 controls:
   - {id: one, measure: invalid, most: 0, in: all, with: {client.nodes: n2}, label: a stale read with one cache}
   - {measure: invalid, most: 0, with: {node.cache-ttl: ~}, label: a stale read without caching}
+rival:
+  with: {client.balance: key}
+  expect: supported
+  finding: >-
+    When each key always goes through the same cache, a read was stale in {stale}.

@@ -7,6 +7,7 @@ claim:
   says: A server is stable at 70 % load, and collapses at 71 %.
   form: always
   stance: asserts
+  source: {statement: the opening}
   context: >-
     The episode opens by placing the onset of collapse between 70 and 71 % processor load, and calls it a phase
     transition.
@@ -16,8 +17,8 @@ claim:
     the load, and depends on the timeout.
   expect: refuted
   finding: >-
-    The collapse is real, but has no threshold at 71 %. With retries, a server collapsed within a minute in
-    {stable.outside} at 70 % load and in {falls.within} at 71 %.
+    The collapse is real, but has no threshold at 71 %. With a timeout of 100 ms and three attempts, one server that
+    needs 5 ms a request collapsed within a minute in {stable.outside} at 70 % load and in {falls.within} at 71 %.
   piloted: true
   changed: The first version had no timeouts, so it could not collapse at any load.
 setup: >-
@@ -43,3 +44,8 @@ checks:
   - {id: falls, measure: served, from: 55s, to: 58s, most: 20%, where: {load: 71 % load}, label: the share of requests served after 55 s}
 controls:
   - {measure: served, to: 1s, least: 90%, label: the share of requests served in the first second}
+rival:
+  with: {client.attempt_timeout: 300ms}
+  expect: refuted
+  finding: >-
+    With a timeout of 300 ms, it collapsed in {stable.outside} at 70 % load and in {falls.within} at 71 %.

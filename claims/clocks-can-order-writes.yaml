@@ -5,18 +5,19 @@ claim:
   topic: Clocks and locks
   says: Wall-clock timestamps are good enough to decide which write came last.
   form: always
-  stance: warns-against
+  stance: not-in-episode
+  source: {heading: part 3}
   context: >-
-    The episode holds that clocks cannot be synchronized exactly, and offers logical and hybrid clocks as the way out.
-    The claim is the belief that it warns against.
+    The episode says that clocks cannot be synchronized exactly, and lists logical and hybrid clocks as alternatives.
+    It does not discuss the order of writes.
   theory: >-
     A write from a node whose clock is ahead outranks later writes from the other nodes. A hybrid logical clock moves
     past every timestamp that it has seen, so a write never loses to one that it had seen. It cannot order writes that
     have not seen each other, so an earlier write may still win.
   expect: refuted
   finding: >-
-    With wall clocks, a value beat the write that replaced it in {lost}, and with hybrid clocks in {hybrid}. Across a
-    partition, even hybrid clocks let the earlier write win in {apart}.
+    On CRDT nodes whose wall clocks jump by 30 s, a value beat the write that replaced it in {lost}, and with hybrid
+    clocks in {hybrid}. Across a partition, even hybrid clocks let the earlier write win in {apart}.
   piloted: true
   changed: >-
     One control became a cluster of one node, the check was narrowed to one checker, and the control with a partition
@@ -59,3 +60,8 @@ controls:
   # Leaving out the jumps is not enough, because simulated clocks never agree.
   - {measure: invalid, checker: causal-convergence, most: 0, with: {nodes: 1, faults: ~, expect: ~},
      label: a write that lost to an earlier one while there was only one clock}
+rival:
+  with: {faults: ~, expect: ~, time_limit: 3s, sim.clock_offset: 0ms}
+  expect: supported
+  finding: >-
+    With clocks that start together and never jump, a value beat the write that replaced it in {lost}.

@@ -7,6 +7,7 @@ claim:
   says: A server can collapse below its capacity, without any fault.
   form: can
   stance: asserts
+  source: {statement: the opening}
   context: >-
     The episode holds that a system under load passes through a phase transition, from stable to collapsed, well before
     it is fully used.
@@ -16,8 +17,8 @@ claim:
     no collapse lasts.
   expect: supported
   finding: >-
-    With timeouts and retries, a server at 80 % load collapsed without any fault in {falls.within}. At 30 % load it
-    served {calm}.
+    With a timeout of 100 ms and three attempts, one server that needs 5 ms a request collapsed at 80 % load without
+    any fault in {falls.within}. At 30 % load it served {calm}.
   piloted: true
 setup: >-
   One server handles one request at a time, in 5 ms on average, so it can answer 200 a second. It gets 160 a second at
@@ -37,3 +38,8 @@ checks:
   - {id: falls, measure: served, from: 55s, to: 58s, most: 20%, label: the share of requests served after 55 s at 80 % load}
 controls:
   - {id: calm, measure: served, from: 55s, to: 58s, least: 90%, with: {load.rate: 60}, label: the share of requests served after 55 s at 30 % load}
+rival:
+  with: {client.attempt_timeout: 300ms, client.operation_timeout: 3s}
+  expect: refuted
+  finding: >-
+    With a timeout of 300 ms, it collapsed within a minute in {falls.within}.

@@ -6,6 +6,7 @@ claim:
   says: Waiting out the clock error makes timestamps safe.
   form: always
   stance: not-in-episode
+  source: {heading: part 2}
   context: >-
     The episode names Google's TrueTime as a way to live with clock error. It does not explain commit wait.
   theory: >-
@@ -14,7 +15,8 @@ claim:
     behind loses its writes.
   expect: supported
   finding: >-
-    With a clock 50 ms ahead, timestamps lost a write in {none}. With a wait of at least 50 ms they did in {safe}.
+    On three quorum nodes with one clock 50 ms ahead, timestamps lost a write in {none}. With a wait of at least 50 ms
+    they did in {safe}.
   piloted: true
 setup: >-
   Three nodes order writes by the time of day. The clock of n1 is 50 ms ahead of the others. Each write waits 50 or
@@ -39,3 +41,9 @@ checks:
 controls:
   - {id: none, measure: invalid, least: 1, in: median, with: {node.commit-wait: 0ms}, label: a consistency violation without a wait}
   - {measure: p50, f: write, least: 50ms, most: 70ms, label: the median write latency with a wait of 50 ms}
+rival:
+  with: {faults.standing.1: {fault: clock, shape: jump-back, by: 50ms, target: n2}}
+  expect: refuted
+  finding: >-
+    With another clock 50 ms behind, a wait of 50 ms lost a write in {safe:50 ms}, and one of 100 ms in {safe:100 ms}.
+    The wait must cover the distance between any two clocks.

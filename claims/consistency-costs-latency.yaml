@@ -1,18 +1,20 @@
 version: 1
 name: consistency-costs-latency
 claim:
-  episodes: [S1.E09, S1b.E16]
+  episodes: [S1.E09]
+  related: [S1b.E16]
   topic: Consistency
   says: Strong consistency costs latency even without a partition.
   form: when
   stance: asserts
+  source: {statement: part 2}
   context: >-
     S1.E09 extends CAP to PACELC: without a partition, a system still trades latency against consistency. S1b.E16 counts
     latency among the costs of strong consistency.
   theory: A Raft write needs at least one round trip of 20 ms. A CRDT write needs one local disk sync.
   expect: supported
   finding: >-
-    Between healthy nodes 10 ms apart, a Raft write took {cost} as long as a CRDT write.
+    Between three healthy nodes with fast disks, 10 ms apart, a Raft write took {cost} as long as a CRDT write.
   piloted: true
 setup: >-
   Three healthy nodes are 10 ms apart. The same load runs on Raft, which is linearizable, and on a CRDT, which is
@@ -29,3 +31,8 @@ checks:
   - {id: cost, measure: p50, f: write, against: {protocol: crdt}, least: 3, label: the median write latency of Raft relative to the CRDT}
 controls:
   - {measure: p50, f: write, with: {protocol: crdt}, most: 10ms, label: the median write latency of the CRDT}
+rival:
+  with: {faults: ~}
+  expect: refuted
+  finding: >-
+    Between nodes in one rack, it took {cost} as long.

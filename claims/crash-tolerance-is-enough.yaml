@@ -6,6 +6,7 @@ claim:
   says: Without an adversary, tolerating crashes is enough to keep data safe.
   form: always
   stance: not-in-episode
+  source: {heading: part 1}
   context: >-
     The episode holds that few systems need Byzantine fault tolerance, mainly those with adversaries or several owners.
     It also notes that Byzantine failures occur in practice.
@@ -14,8 +15,9 @@ claim:
     node lie without any adversary. The write then exists on one node only, and a majority without that node forgets it.
   expect: refuted
   finding: >-
-    Without any adversary, Raft lost a write in {lost:a disk that lies} with a disk that fakes its syncs, and in
-    {lost:corrupt packets} with corrupt packets.
+    Raft lost a write in {lost:a disk that lies} when a follower's disk faked its syncs, that follower lost power, the
+    other was cut off and the leader was killed. With corrupt packets in place of the disk, it did in {lost:corrupt
+    packets}.
   piloted: true
 setup: >-
   Three Raft nodes, led by n1. While n3 is cut off, n1 and n2 acknowledge writes, and n2 has either corrupt packets or a
@@ -44,3 +46,8 @@ checks:
   - {id: lost, measure: invalid, checker: linearizable, most: 0, label: a lost write}
 controls:
   - {measure: invalid, checker: linearizable, most: 0, with: {faults.events.0: ~}, label: a lost write while n2 had no defect}
+rival:
+  with: {faults.events.1: ~}
+  expect: supported
+  finding: >-
+    Without the partition, it lost a write in {lost}.

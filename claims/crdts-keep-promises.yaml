@@ -6,6 +6,7 @@ claim:
   says: With CRDTs, an application stays correct through a partition.
   form: always
   stance: warns-against
+  source: {statement: the opening}
   context: >-
     The episode holds that CRDTs merge concurrent updates without conflict, and warns that they do not solve every
     problem.
@@ -14,7 +15,8 @@ claim:
     same value and hand out the same id.
   expect: refuted
   finding: >-
-    In a partition, CRDTs handed out an id twice in {wrong:unique ids}. A counter went wrong in {wrong:a counter}.
+    With one of three CRDT nodes cut off, a counter went wrong in {wrong:a counter}, but ids drawn from a counter
+    repeated in {wrong:unique ids}. Any delay between the nodes can repeat them.
   piloted: true
 setup: >-
   One of three CRDT nodes is cut off for 2 s, and clients go on writing on both sides. The application is a counter, a
@@ -36,3 +38,8 @@ checks:
   - {id: wrong, measure: invalid, most: 0, label: a wrong result}
 controls:
   - {measure: invalid, most: 0, with: {protocol: raft, workload.name: unique-ids}, label: a repeated id on Raft}
+rival:
+  with: {faults: ~}
+  expect: refuted
+  finding: >-
+    Without any partition, ids repeated in {wrong:unique ids}.

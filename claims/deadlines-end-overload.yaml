@@ -7,6 +7,7 @@ claim:
   says: At 60 % load, passing the client's deadline on to the server ends a retry storm.
   form: when
   stance: not-in-episode
+  source: {heading: part 2}
   context: The episode lists deadline propagation as one technique. It does not promise recovery from an overload.
   theory: >-
     A server that works off its whole queue answers every request too late, so nothing is served. A server that drops
@@ -14,8 +15,8 @@ claim:
     and all requests are served again.
   expect: supported
   finding: >-
-    After a stall at 60 % load, a server that drops expired requests served {served} of the new ones. Without deadlines
-    it served {none}.
+    After a stall at 60 % load, with a timeout of 100 ms and three attempts, one worker that needs 5 ms on average
+    served {served} of new requests if it dropped expired ones. Without deadlines it served {none}.
   piloted: true
 setup: >-
   One server can answer 200 requests a second and gets 120. A client waits 100 ms for an answer and tries up to three
@@ -40,3 +41,9 @@ controls:
   - {measure: served, to: 700ms, least: 90%, label: the share of requests served before the pause}
   - {id: none, measure: served, from: 7s, to: 9s, most: 20%, with: {node.drop-expired: false},
      label: the share of requests served 5 s after the pause without deadlines}
+rival:
+  with: {node.workers: 4, node.service-time: 20ms, node.service-law: fixed, client.attempts: 5}
+  expect: refuted
+  finding: >-
+    With four workers that always need 20 ms, and five attempts, it served {served}: requests expire while they are
+    served.

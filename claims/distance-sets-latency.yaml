@@ -3,9 +3,10 @@ name: distance-sets-latency
 claim:
   episodes: [S1.E02]
   topic: Consensus
-  says: A replicated write takes at least one round trip to a majority.
+  says: A write by consensus takes at least one round trip to a majority.
   form: when
   stance: not-in-episode
+  source: {heading: part 1}
   context: >-
     The episode holds that distance sets latency, and that moving data closer to users is paid for with consistency. It
     does not discuss majorities.
@@ -14,7 +15,8 @@ claim:
     plus a disk sync. The distant third node does not matter.
   expect: supported
   finding: >-
-    A Raft write took {near} with the nearest peer 20 ms away by round trip, and {far} with 50 ms.
+    A write at the leader of three Raft nodes took {near} with the nearest peer 20 ms away by round trip, and {far}
+    with 50 ms.
   piloted: true
 setup: >-
   Three Raft nodes, led by n1. The round trip to n3 takes 100 ms, and that to n2 takes 20 or 50 ms. Only writes that are
@@ -39,3 +41,8 @@ checks:
 controls:
   - {measure: p50, f: write, node: n1, most: 10ms, with: {protocol: crdt, faults.standing.0: ~},
      label: "the median write latency of a CRDT, which waits for no peer"}
+rival:
+  with: {protocol: multipaxos}
+  expect: supported
+  finding: >-
+    With Multi-Paxos it took {near} and {far}.

@@ -6,6 +6,7 @@ claim:
   says: A rate limit that is divided among nodes refuses traffic below the total.
   form: when
   stance: not-in-episode
+  source: {heading: part 2}
   context: >-
     The episode is an outline, which names distributed rate limiting without a statement.
   theory: >-
@@ -13,8 +14,8 @@ claim:
     each, and serve all.
   expect: supported
   finding: >-
-    Four nodes that share a limit of 200/s served {limited:one node} of 160/s sent to one, and {spread} if spread
-    evenly.
+    Four servers that each allow 50 requests a second served {limited:one node} of 160/s sent to one of them, and
+    {spread} if spread evenly.
   piloted: true
 setup: >-
   Four servers each have a token bucket for 50 requests a second. Clients send 160 a second at random times, to one
@@ -36,3 +37,9 @@ checks:
   - {id: limited, measure: served, from: 2s, most: 75%, label: the share of requests served}
 controls:
   - {id: spread, measure: served, from: 2s, least: 99%, with: {client.nodes: ~}, label: the share served when all four nodes are asked}
+rival:
+  with: {client: {balance: in-turn, attempts: 4}}
+  factors: {}
+  expect: refuted
+  finding: >-
+    With clients that ask all four in turn and retry, they served {limited}.

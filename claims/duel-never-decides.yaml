@@ -5,17 +5,18 @@ claim:
   topic: Consensus
   says: Proposers that keep competing can stall consensus, with no crash and no lost message.
   form: can
-  stance: asserts
+  stance: not-in-episode
+  source: {heading: part 1}
   context: >-
-    The episodes hold that consensus cannot be guaranteed to finish, and that randomness is what makes it finish in
-    practice.
+    The episodes present the FLP theorem, and one lists randomization as a help. Neither speaks of competing
+    proposers.
   theory: >-
     Two proposers that outbid each other at once never get a value chosen, so nothing is served. If the loser waits for
     a random time, the other one finishes and the full rate is served. Neither case gives a wrong answer.
   expect: supported
   finding: >-
-    Paxos proposers that outbid each other at once completed operations at {rate}. The usual ones, which defer to a
-    leader and back off at random, reached {random}.
+    Multi-Paxos proposers that were made to outbid each other at once completed operations at {rate}, as they must.
+    The usual ones, which defer to a leader and back off at random, reached {random}.
   piloted: true
 setup: >-
   Three Multi-Paxos nodes run without any fault. The option duel changes the protocol: two nodes ignore the leader, and
@@ -35,3 +36,8 @@ checks:
 controls:
   - {id: random, measure: goodput, from: 1s, least: 50, with: {node.duel: ~}, label: the rate of successful operations with the usual proposers}
   - {measure: invalid, checker: linearizable, most: 0, label: a wrong answer during the duel}
+rival:
+  with: {sim.delay: [100us, 50ms]}
+  expect: supported
+  finding: >-
+    With random message delays of up to 50 ms, the duelling proposers completed operations at {rate}.

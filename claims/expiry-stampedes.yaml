@@ -5,7 +5,8 @@ claim:
   topic: Caches and shards
   says: When a popular cache entry expires, the requests for it flood the database.
   form: when
-  stance: asserts
+  stance: not-in-episode
+  source: {heading: part 4}
   context: >-
     S2.E27 lists the prevention of stampedes among the tasks of a distributed cache. S1b.E17 names cache stampedes as an
     example of emergent behaviour. Neither gives a size.
@@ -15,7 +16,8 @@ claim:
     is slightly below 21.
   expect: supported
   finding: >-
-    When a hot key expired, the database got {calls} as many calls as when misses share one fetch.
+    With 200 reads a second of one key and a database that needs 100 ms, the database got {calls} as many calls as
+    when misses share one fetch.
   piloted: true
 setup: >-
   A cache gets 200 reads a second for one key and keeps the value for 1 s. The database behind it needs 100 ms for a
@@ -37,3 +39,8 @@ controls:
   # One call every 1.1 s makes 6.
   - {measure: count, counter: calls, with: {node.single-flight: true}, least: 5, most: 7,
      label: the number of database calls with single-flight}
+rival:
+  with: {node.service-time: "0ms,n1=5ms"}
+  expect: refuted
+  finding: >-
+    A database that needs 5 ms got {calls} as many.

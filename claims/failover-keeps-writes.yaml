@@ -6,8 +6,11 @@ claim:
   topic: Partitions and failures
   says: A store with automatic failover keeps the writes that it has acknowledged.
   form: always
-  stance: warns-against
-  context: The episode holds that claims of partition tolerance have to be tested, and names split brain as the danger.
+  stance: not-in-episode
+  source: {heading: part 2}
+  context: >-
+    The episode doubts claims of partition tolerance in general, and lists the prevention of split brain among its
+    topics. It does not discuss acknowledged writes.
   theory: >-
     etcd acknowledges a write once a majority has it. A Redis primary acknowledges alone, so it goes on accepting writes
     while it is cut off, and drops them when it learns of its successor.
@@ -42,3 +45,10 @@ controls:
      label: a lost write on etcd}
   - {measure: elections, from: 2s, least: 1, in: all, with: {system: etcd, workload.name: register}, label: the number of failovers of etcd}
   - {measure: invalid, checker: set-full-linearizable, most: 0, with: {faults: ~}, label: a lost write on Redis without a partition}
+rival:
+  with: {system.wait: 1}
+  environments: [real]
+  expect: refuted
+  finding: >-
+    When Redis's clients wait for one replica with WAIT, writes that had been read or acknowledged were still lost in
+    {lost}.

@@ -1,11 +1,13 @@
 version: 1
 name: greedy-balancing-herds
 claim:
-  episodes: [S1.E08, S1b.E17]
+  episodes: [S1.E08]
+  related: [S1b.E17]
   topic: Load balancing
   says: Always picking the emptiest server can be worse than picking at random.
   form: can
   stance: asserts
+  source: {statement: part 2}
   context: >-
     S1.E08 holds that choosing the server with the fewest connections can oscillate. S1b.E17 lists herding by load
     balancers as an example of emergent behaviour.
@@ -15,8 +17,8 @@ claim:
     few servers that looked idle. A model of that balancer gives a ratio of 2.6.
   expect: supported
   finding: >-
-    Picking the emptiest server by counts 200 ms old gave {stale} the latency of a random choice. With current counts it
-    gave {fresh}.
+    With nine servers at 80 % load, picking the emptiest by counts that are ten service times old gave {stale} the
+    latency of a random choice. With current counts it gave {fresh}.
   piloted: true
   changed: >-
     The first theory predicted a ratio of 6. It assumed that ties always go to the same server, but this balancer breaks
@@ -43,3 +45,8 @@ controls:
   # The theory is 5 service times. One short run at 80 % load has a standard deviation of about 0.7.
   - {measure: mean, from: 2s, with: {client.balance: random, client.view: ~}, least: 60ms, most: 160ms,
      label: the mean latency with random choice}
+rival:
+  with: {client.view.age: 20ms}
+  expect: refuted
+  finding: >-
+    With counts one service time old it gave {stale}.

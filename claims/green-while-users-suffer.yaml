@@ -6,13 +6,15 @@ claim:
   says: Every health check can pass while clients suffer.
   form: can
   stance: asserts
+  source: {statement: the opening}
   context: The episode describes gray failures, in which monitoring and customers see different things.
   theory: >-
     A health check needs neither a peer nor a disk sync, and a write needs both. So the checks pass while the 99th
     percentile of latency rises more than tenfold.
   expect: supported
   finding: >-
-    With slow links or disks, every health check passed while clients suffered in {gray.within}.
+    With slow links or disks under three Raft nodes, every health check passed while clients suffered in
+    {gray.within}.
   piloted: true
 setup: >-
   Three Raft nodes. For 3 s, either the leader's messages to its peers are 200 ms late, or disk syncs take up to 300 ms.
@@ -35,3 +37,10 @@ checks:
 controls:
   - {measure: gray, most: 0, with: {faults.events.0.fault: kill, faults.events.0.shape: ~},
      label: "the number of gray failures when the leader is killed, which a health check sees"}
+rival:
+  with: {faults.events.0.target: follower}
+  factors: {}
+  environments: [real]
+  expect: supported
+  finding: >-
+    With only a follower's links slow, that happened in {gray.within}.

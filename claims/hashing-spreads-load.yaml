@@ -7,6 +7,7 @@ claim:
   says: With a good hash function, more shards give more throughput.
   form: always
   stance: not-in-episode
+  source: {heading: part 1}
   context: >-
     The episode credits a large growth in scale to a better hash function. It does not discuss keys of unequal
     popularity.
@@ -16,7 +17,8 @@ claim:
     key, so its shard sets the rate and the ratio is about 1.3.
   expect: refuted
   finding: >-
-    Four times the shards gave {even} the throughput with equally popular keys, but {hot} with one hot key.
+    With 64 clients, eight shards gave {even} the throughput of two with equally popular keys, but {hot} when one key
+    got about 40 % of the requests.
   piloted: true
   changed: The number of keys rose from 256 to 640 after a control had failed.
 setup: >-
@@ -39,3 +41,8 @@ controls:
   - {id: even, measure: goodput, from: 1s, with: {workload.skew: ~}, against: {nodes: 2}, least: 2.5,
      label: the throughput of 8 shards relative to 2 with equally popular keys}
   - {measure: goodput, from: 1s, with: {nodes: 2, workload.skew: ~}, least: 170, most: 230, label: the throughput of 2 shards with equally popular keys}
+rival:
+  with: {workload.skew: 0.7}
+  expect: supported
+  finding: >-
+    With a milder skew, a Zipf exponent of 0.7 in place of 1.5, they gave {hot}.

@@ -3,9 +3,10 @@ name: hot-keys-cap-commits
 claim:
   episodes: [S1b.E35]
   topic: Transactions
-  says: More clients cannot push a hot key past one commit for each round trip.
+  says: With two-phase commit, more clients cannot push a hot key past one commit for each round trip.
   form: when
   stance: not-in-episode
+  source: {heading: its list of topics}
   context: >-
     The episode is an outline, which names the Universal Scalability Law. Contention is one of its two terms.
   theory: >-
@@ -13,8 +14,8 @@ claim:
     a second commit. Locks never wait here, so more clients abort each other, and the rate even falls.
   expect: supported
   finding: >-
-    With round trips of 20 ms, transfers between two hot accounts reached {rate:4 clients} from 4 clients, and {rate:64 clients}
-    from 64.
+    With two-phase commit and round trips of 20 ms, transfers between two hot accounts reached {rate:4 clients} from 4
+    clients, and {rate:64 clients} from 64.
   piloted: true
 setup: >-
   Two accounts live on n1 and n2, and n3 coordinates all transactions with two-phase commit. Half of the operations
@@ -41,3 +42,9 @@ checks:
   - {id: rate, measure: goodput, f: transfer, most: 50, label: the rate of transfers}
 controls:
   - {measure: goodput, f: transfer, least: 60, with: {faults: ~, load.concurrency: 1}, label: the rate of transfers of one client without delays}
+rival:
+  with: {node.commit: saga, model: bank-transfers, load.concurrency: 16}
+  factors: {}
+  expect: refuted
+  finding: >-
+    Sagas hold no lock across a round trip, and reached {rate} from 16 clients.

@@ -6,6 +6,7 @@ claim:
   says: The episode's back-off listing spreads retries as well as full jitter does.
   form: when
   stance: not-in-episode
+  source: {heading: the listing of part 2}
   context: >-
     The episode recommends exponential back-off with jitter and labels its listing as full jitter. The listing waits
     half of the delay plus a random part of the other half, which is known as equal jitter. Full jitter picks from the
@@ -16,8 +17,8 @@ claim:
     full jitter. So the label is wrong, but it costs little.
   expect: supported
   finding: >-
-    The listing's jitter is milder than labelled, but works: it took {listing} the attempts of full jitter. Without
-    any jitter, it took {none}.
+    For 50 clients that fail together at one server, the listing's jitter took {listing} the attempts of full jitter.
+    No jitter took {none}.
   piloted: true
 setup: >-
   Fifty clients send a request at the same moment. The server needs 10 ms for each, and clients wait only 100 ms, so
@@ -73,3 +74,8 @@ controls:
      label: the number of attempts per request without jitter relative to full jitter}
   - {measure: attempts, with: {node.workers: 50}, most: 1,
      label: the number of attempts per request when the server has room for all}
+rival:
+  with: {client.backoff.first: 1s, client.backoff.most: 60s, time_limit: 20s}
+  expect: supported
+  finding: >-
+    With the listing's first delay of 1 s in place of 200 ms, it took {listing}.

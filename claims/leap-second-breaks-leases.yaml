@@ -5,16 +5,17 @@ claim:
   topic: Clocks and locks
   says: Setting a clock back by one second can cause stale reads.
   form: can
-  stance: asserts
-  context: The episode counts leap seconds among the ways in which clocks have caused outages.
+  stance: not-in-episode
+  source: {heading: part 1}
+  context: The episode lists the disasters of leap seconds among its topics. It does not mention leases or reads.
   theory: >-
     The lease lasts less than 0.5 s, and the other nodes elect a new leader after 0.5 to 1 s. One more second on the old
     leader's clock makes the two overlap. Either of two things prevents it: a lease on the monotonic clock, or
     check-quorum, by which a leader without a majority steps down.
   expect: supported
   finding: >-
-    It takes two missing safeguards. With a lease on the wall clock and a leader that never steps down, one second set
-    back caused a stale read in {stale}. With Raft's usual stepping down, it did in {default}.
+    It takes two missing safeguards. With a lease on the wall clock and a cut-off Raft leader that never steps down,
+    one second set back caused a stale read in {stale}. With Raft's usual stepping down, it did in {default}.
   piloted: true
   changed: The control with check-quorum was added.
 setup: >-
@@ -41,3 +42,8 @@ controls:
   - {measure: invalid, checker: linearizable, most: 0, in: all, with: {plants: ~}, label: a stale read with a lease on the monotonic clock}
   - {id: default, measure: invalid, checker: linearizable, most: 0, in: all, with: {node.check-quorum: ~}, label: a stale read with check-quorum}
   - {measure: invalid, checker: linearizable, most: 0, with: {faults.events.1: ~}, label: a stale read while no clock was set back}
+rival:
+  with: {node.election-timeout: 2s, time_limit: 7s, faults.events.0.for: 6s, faults.events.1.for: 6s}
+  expect: supported
+  finding: >-
+    Without both safeguards, and with an election timeout of 2 s in place of 0.5 s, a read was stale in {stale}.

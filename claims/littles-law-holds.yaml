@@ -4,9 +4,10 @@ claim:
   episodes: [S1.E05]
   related: [S1b.E33, S1b.E34]
   topic: Load and queues
-  says: The number of open requests is the arrival rate times the mean latency that queueing theory predicts.
+  says: The number of open requests is the arrival rate times the mean latency.
   form: when
   stance: asserts
+  source: {statement: part 1}
   context: The episode states Little's law, L = λW, as a foundation of capacity planning.
   theory: >-
     At 50 % load the mean latency is 20 ms with exponential service times, and 15 ms with fixed ones. At 50 requests a
@@ -14,8 +15,8 @@ claim:
     identity. Only their agreement with the theory can fail.
   expect: supported
   finding: >-
-    At 50 requests a second, mean latencies of {mean} and {fixed-mean} kept {open} and {fixed-open} requests open: the
-    rate times the latency.
+    At one server with 50 requests a second, mean latencies of {mean} and {fixed-mean} kept {open} and {fixed-open}
+    requests open. That product is an identity, so only the latencies put the theory to a test.
   piloted: true
 setup: >-
   One server handles one request at a time, in 10 ms on average, and gets 50 a second at random times. A request is open
@@ -39,3 +40,13 @@ checks:
   - {id: fixed-open, measure: open, from: 1s, least: 0.525, most: 0.975, where: {service: fixed service times}, label: the number of open requests}
 controls:
   - {measure: goodput, from: 1s, least: 45, most: 55, label: the arrival rate}
+rival:
+  with: {load.mode: closed, load.concurrency: 2}
+  factors: {}
+  checks:
+    - {id: mean, measure: mean, from: 1s, least: 12ms, most: 16ms, label: the mean latency}
+    - {id: open, measure: open, from: 1s, least: 0.6, most: 0.8, label: the mean number of open requests}
+  expect: supported
+  finding: >-
+    With two clients that wait for each answer, 50 requests a second and a latency of {mean} kept {open} requests
+    open.

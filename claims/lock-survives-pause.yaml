@@ -5,18 +5,20 @@ claim:
   topic: Clocks and locks
   says: A distributed lock protects the data that it guards, even if its holder is paused.
   form: always
-  stance: warns-against
+  stance: not-in-episode
+  source: {heading: part 1}
   context: >-
-    The episode warns that pauses, delays and clock skew make distributed locks unsafe, and presents both sides of the
-    dispute about whether Redlock is safe.
+    The episode lists pauses, delays and clock skew among the difficulties of distributed locks, and names the dispute
+    about Redlock. It does not say what they do.
   theory: >-
     No lock service can stop a holder that does not know that its lock has expired. Without fencing, the late write
     destroys the other client's update, with Redlock and with Raft alike. With fencing, the storage refuses the late
     write.
   expect: refuted
   finding: >-
-    A paused lock holder destroyed an update in {lost}. With fencing tokens it did in {redlock} on Redlock and {raft} on
-    Raft.
+    A lock holder that was paused beyond its lock's expiry destroyed an update in {lost}, with Redlock and Raft. With
+    fencing tokens it did in {raft} on Raft. Redlock has no tokens, but with those that Ordeal adds it did in
+    {redlock}.
   piloted: true
 setup: >-
   Two clients take turns: get the lock, read a value, write it back changed, release the lock. The lock expires after
@@ -47,3 +49,8 @@ controls:
      label: a lost update on the Raft lock with fencing tokens}
   - {measure: invalid, checker: lock-harm, most: 0, with: {lock.ttl: 10s},
      label: a lost update when the lock outlasts the pause}
+rival:
+  with: {faults.events.0.for: 400ms}
+  expect: supported
+  finding: >-
+    A pause of half the lock's 0.8 s destroyed an update in {lost}.

@@ -6,6 +6,7 @@ claim:
   says: With a long timeout, one stuck node out of five brings every client to a halt.
   form: when
   stance: not-in-episode
+  source: {heading: part 1}
   context: >-
     The episode holds that default timeouts are far too long for distributed systems, and that each call needs its own
     limit.
@@ -14,7 +15,8 @@ claim:
     100 ms, they lose only that fifth, and 160 of 200 requests a second succeed.
   expect: supported
   finding: >-
-    One stuck node of five brought all clients down to {long} with a 10 s timeout. With 100 ms they kept {short}.
+    With a 10 s timeout, one stuck CRDT node of five brought ten clients that pick nodes at random down to {long}.
+    With 100 ms they kept {short}.
   piloted: true
 setup: >-
   Ten clients each send one request at a time to a random one of five independent nodes, 200 a second in all. One node
@@ -35,3 +37,8 @@ controls:
   - {id: short, measure: goodput, from: 3s, to: 4800ms, least: 120, with: {client.operation_timeout: 100ms},
      label: the rate of successful operations with a 100 ms timeout}
   - {measure: goodput, to: 900ms, least: 150, label: the rate of successful operations before the freeze}
+rival:
+  with: {client.sticky: true}
+  expect: refuted
+  finding: >-
+    Clients that each keep to one node still reached {long} together.

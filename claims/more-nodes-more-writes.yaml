@@ -7,6 +7,7 @@ claim:
   says: More replicas give more write throughput.
   form: always
   stance: not-in-episode
+  source: {heading: its list of topics}
   context: >-
     The episode is only an outline, which names the Universal Scalability Law. Nothing is saturated here, so this does
     not test that law.
@@ -14,7 +15,8 @@ claim:
     Every write goes through the leader and takes one round trip to a majority, whatever its size. The ratio is 1.
   expect: refuted
   finding: >-
-    Every write passes one leader, so seven Raft nodes were no faster than three: {rate}.
+    With 21 clients that wait for each answer, seven Raft nodes had {rate} the writes of three. The round trips set
+    that rate, and no node was saturated.
   piloted: true
   changed: >-
     The clients now go straight to the leader. Spread over all nodes, they gave a ratio of 0.86 that came only from
@@ -37,3 +39,8 @@ checks:
 controls:
   - {measure: goodput, from: 500ms, with: {nodes: 3, load.concurrency: 42}, against: {load.concurrency: 21}, least: 1.5,
      label: the write rate of 42 clients relative to 21}
+rival:
+  with: {protocol: quorum, client: ~, faults.standing.0: ~}
+  expect: refuted
+  finding: >-
+    Seven quorum nodes, which have no leader, had {rate} the writes of three.

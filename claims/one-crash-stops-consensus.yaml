@@ -1,11 +1,13 @@
 version: 1
 name: one-crash-stops-consensus
 claim:
-  episodes: [S1.E09, S1b.E14]
+  episodes: [S1.E09]
+  related: [S1b.E14]
   topic: Consensus
   says: With timeouts, consensus carries on after one crash, in spite of the FLP theorem.
   form: when
   stance: asserts
+  source: {statement: part 1}
   context: >-
     Both episodes present the FLP theorem: without bounds on delays, no deterministic protocol is sure to reach
     agreement if one process may fail. They also explain that timeouts and randomness get around it in practice.
@@ -14,8 +16,8 @@ claim:
     a leader within about two election timeouts and serve again.
   expect: supported
   finding: >-
-    Four seconds after their leader crashed, two nodes of three completed operations at {rate:Raft}. One node alone
-    reached {alone}.
+    Four seconds after their leader crashed, two Raft nodes of three completed operations at {rate:Raft}, and two of
+    Multi-Paxos at {rate:Multi-Paxos}. One node alone reached {alone}.
   piloted: true
   changed: The first version tested the theorem read too literally, which neither episode does. Its name remains.
 setup: >-
@@ -38,3 +40,8 @@ checks:
 controls:
   - {id: alone, measure: goodput, from: 5s, to: 6500ms, most: 0, with: {faults.events.0.target: majority},
      label: the rate of successful operations after two of three nodes crashed}
+rival:
+  with: {faults.standing: [{fault: packets, shape: delay, target: all, delay: 1500ms}], expect: {operations: 0, recovery: 60s}}
+  expect: refuted
+  finding: >-
+    When messages take 1.5 s, which is longer than the timeouts allow for, they reached {rate}.

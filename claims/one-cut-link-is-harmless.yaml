@@ -5,18 +5,17 @@ claim:
   topic: Partitions and failures
   says: Raft serves everybody when only one of the leader's links is cut.
   form: always
-  stance: warns-against
-  context: >-
-    The episode holds that systems handle partitions less well than they claim, and names partial partitions as one
-    kind.
+  stance: not-in-episode
+  source: {heading: part 1}
+  context: The episode lists partial partitions as one kind, and says nothing more about them.
   theory: >-
     The leader keeps a majority, so the cluster looks healthy. Pre-vote stops the cut follower from starting an
     election, and it cannot reach the leader. Without pre-vote, elections go on until the node that reaches both others
     leads, which can take long.
   expect: refuted
   finding: >-
-    The follower behind one cut link cannot replace the leader, so {unserved} of the followers' requests went
-    unserved. If it may force an election (no pre-vote), they recovered in {plain.within}.
+    With pre-vote, the Raft follower behind one cut link cannot replace the leader, so {unserved} of the two
+    followers' requests went unserved. Without pre-vote, they recovered within 3 s in {plain.within}.
   piloted: true
 setup: >-
   Three Raft nodes are led by n1. The link between n1 and n3 is cut, and n2 reaches both. Pre-vote lets a node start an
@@ -39,3 +38,8 @@ checks:
 controls:
   - {id: plain, measure: unserved, node: "n2,n3", from: 4s, to: 7500ms, most: 10%, in: some, with: {node.pre-vote: false},
      label: the share of the followers' requests that got no answer without pre-vote}
+rival:
+  with: {faults.events.0: {at: 1s, for: 7s, fault: packets, shape: loss, share: 30, target: "n1>n3,n3>n1"}}
+  expect: refuted
+  finding: >-
+    When the link only loses 30 % of its packets, {unserved} went unserved.

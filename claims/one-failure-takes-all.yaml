@@ -6,6 +6,7 @@ claim:
   says: One failure reaches every service that has a path of required calls to it.
   form: when
   stance: not-in-episode
+  source: {heading: part 1}
   context: >-
     The episode holds that above a critical density of dependencies a single failure spreads to the whole mesh. This
     experiment does not look for that threshold. It uses fixed graphs, and shows only that running services fail as
@@ -16,8 +17,8 @@ claim:
     the dense mesh serves everything. Density alone does not decide.
   expect: supported
   finding: >-
-    One dead service left a dense mesh serving {dense} of its requests, a sparse one {sparse}, and the dense one with
-    fallbacks {fallback}.
+    One dead service left a fixed dense mesh serving {dense} of its requests, a sparse one {sparse}, and the dense one
+    with fallbacks {fallback}. These shares follow from the graphs.
   piloted: true
 setup: >-
   Nine services call each other, and the last one is killed. Clients ask the other eight in turn. In the dense mesh
@@ -53,3 +54,9 @@ controls:
       node.calls: "n1>n4,n1>n5,n1>n6,n2>n4,n2>n5,n2>n6,n3>n4,n3>n5,n3>n6,n4>n7,n4>n8,n5>n7,n5>n8,n6>n7,n6>n8,n7>n9?,n8>n9?"
     label: the share of requests served in the dense mesh with fallbacks
   - {measure: served, from: 1s, to: 2s, least: 99%, label: the share of requests served before the failure}
+rival:
+  with: {faults.events.0: {at: 3500ms, for: 500ms, fault: kill, target: n9}, time_limit: 9s, client.attempts: 5,
+         client.backoff: {first: 500ms}, client.operation_timeout: 8s}
+  expect: refuted
+  finding: >-
+    When the service is back after 0.5 s and clients retry, the dense mesh served {dense}.

@@ -7,6 +7,7 @@ claim:
   says: With 3f + 1 nodes, Byzantine consensus stays correct although f of them lie.
   form: always
   stance: asserts
+  source: {statement: part 2}
   context: >-
     The episode sets Byzantine failures apart from crashes, names Tendermint, and gives the need for 3f + 1 replicas.
   theory: >-
@@ -14,8 +15,8 @@ claim:
     may share only the liar. So may two quorums of Tendermint if more than f nodes lie.
   expect: supported
   finding: >-
-    Within its bound, liars broke Tendermint in {safe}. One liar broke Raft in {raft}, and two of four broke
-    Tendermint in {two}.
+    Nodes that tell two sides different things broke Tendermint within its bound in {safe}. One broke Raft in {raft},
+    and two of four broke Tendermint in {two}. This one attack can miss a subtle bug.
   piloted: true
 setup: >-
   A liar is two copies of a node under one name. The honest nodes are cut into two groups, and each group talks with
@@ -47,3 +48,9 @@ controls:
      with: {protocol: raft, nodes: 3, node: {twins: n3, twin-sides: "n1|n2"}, faults.events.0.target: "n1>n2,n2>n1"}}
   - {id: two, measure: invalid, checker: linearizable, least: 1, in: median, label: a consistency violation with two liars of four,
      with: {node: {twins: "n3,n4", twin-sides: "n1|n2"}, faults.events.0.target: "n1>n2,n2>n1"}}
+rival:
+  with: {faults.events.0.every: 1500ms, faults.events.0.for: 700ms, sim.delay: [1ms, 40ms]}
+  factors: {}
+  expect: supported
+  finding: >-
+    When the two sides are cut and joined again and again on uneven links, one liar of four broke it in {safe}.

@@ -6,6 +6,7 @@ claim:
   says: Servers that share a queue answer sooner and hold fewer requests.
   form: when
   stance: not-in-episode
+  source: {heading: its list of topics}
   context: >-
     Both episodes are only outlines. They name the M/M/1 and M/M/c queues and Little's law, without a statement. We test
     the textbook result that connects them.
@@ -14,7 +15,8 @@ claim:
     number of open requests is the arrival rate times the latency, so it has the same ratio.
   expect: supported
   finding: >-
-    At 80 % load, four workers with one shared queue had {mean} the latency of four with their own.
+    At 80 % load, four workers with one shared queue had {mean} the latency of four whose own queues are picked at
+    random.
   piloted: true
 setup: >-
   Four workers each need 5 ms on average for a request, and 640 requests arrive each second, which is 80 % load. Either
@@ -38,3 +40,8 @@ controls:
   # The theory is 5 service times. One short run at 80 % load has a standard deviation of about 0.6.
   - {measure: mean, from: 1s, with: {nodes: 4, node.workers: 1}, least: 15ms, most: 40ms,
      label: the mean latency with four queues}
+rival:
+  with: {client.balance: fewest}
+  expect: refuted
+  finding: >-
+    Against a balancer that picks the emptiest queue, they had {mean}.

@@ -7,6 +7,7 @@ claim:
   says: During a partition, a store can be linearizable and still answer every client.
   form: can
   stance: warns-against
+  source: {statement: part 2}
   context: >-
     The episode presents the CAP theorem, and holds that the choice between consistency and availability arises during a
     partition.
@@ -15,8 +16,8 @@ claim:
     The CRDT is not linearizable even then, although its stale reads are rare.
   expect: refuted
   finding: >-
-    In a partition, Raft served {served:Raft} of the minority's requests. The CRDT served {served:CRDT}, with a stale
-    read in {stale:CRDT}.
+    With two of five nodes cut off, Raft served {served:Raft} of their requests. The CRDT served {served:CRDT}, with a
+    stale read in {stale:CRDT}.
   piloted: true
   changed: >-
     The whole network became a control for Raft. As a case for both stores, it had made the CRDT look linearizable in
@@ -45,3 +46,9 @@ controls:
   - {measure: served, node: "n3,n4,n5", from: 3500ms, to: 4500ms, least: 90%, label: the share of the majority's requests that Raft served}
   - {measure: served, node: "n1,n2", from: 3500ms, to: 4500ms, least: 99%, with: {faults: ~},
      label: the share of requests that Raft served on a whole network}
+rival:
+  with: {protocol: raft, node.read-mode: local, workload.mix: {read: 4, write: 1}}
+  factors: {}
+  expect: refuted
+  finding: >-
+    Raft nodes that answer reads from their own state served {served}, with a stale read in {stale}.

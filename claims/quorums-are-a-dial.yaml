@@ -4,9 +4,10 @@ claim:
   episodes: [S1b.E13]
   related: [S1b.E30]
   topic: Consensus
-  says: The size of the write quorum is a dial for latency, and every setting of it stays consistent in a partition.
+  says: In Multi-Paxos, the size of the write quorum is a dial for latency that keeps consistency in a partition.
   form: always
   stance: not-in-episode
+  source: {heading: part 2}
   context: >-
     The episode holds that the trade-offs of CAP form a range of settings. Its examples trade consistency, which this
     dial does not.
@@ -15,8 +16,8 @@ claim:
     quorum needs a larger one for elections, so the price is fault tolerance and not consistency.
   expect: supported
   finding: >-
-    A write quorum of 4 in 5 had {slow:a quorum of 4} the latency of a quorum of 2. A partition broke consistency in
-    {wrong}.
+    In Multi-Paxos, a write quorum of 4 in 5 had {slow:a quorum of 4} the latency of a quorum of 2. A partition broke
+    consistency in {wrong}, because the quorum for elections grows to match.
   piloted: true
   changed: The partition was added. Without it, the check passed even with quorums that do not intersect.
 setup: >-
@@ -48,3 +49,12 @@ checks:
   - {id: wrong, measure: invalid, most: 0, label: a consistency violation}
 controls:
   - {measure: invalid, most: 0, in: all, with: {node.accept-quorum: 2}, label: a consistency violation with a quorum of 2}
+rival:
+  with: {protocol: quorum, node.write-quorum: 1, faults.standing: ~, sim.delay: [1ms, 40ms], time_limit: 7s,
+         workload: {name: register, keys: 3, mix: {read: 3, write: 1}}}
+  factors: {}
+  checks:
+    - {id: wrong, measure: invalid, most: 0, label: a consistency violation}
+  expect: refuted
+  finding: >-
+    The quorum store does not adjust its other quorum. With a write quorum of 1, it broke consistency in {wrong}.

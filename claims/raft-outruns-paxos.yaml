@@ -6,13 +6,15 @@ claim:
   says: Either Raft or Multi-Paxos is clearly faster than the other.
   form: can
   stance: not-in-episode
+  source: {heading: part 4}
   context: >-
     The episode holds that Raft is easier to understand and to implement, and lists performance among the grounds for
     choosing. It does not name a faster protocol.
   theory: With a stable leader, both need one round trip to a majority and one sync for a write. The ratio is 1.
   expect: refuted
   finding: >-
-    Under a stable leader, Raft had {raft} the latency of Multi-Paxos, because both need one round trip.
+    With three nodes 5 ms apart and a stable leader, Raft had {raft} the latency of Multi-Paxos, because both need one
+    round trip.
   piloted: true
 setup: >-
   Three nodes that are 5 ms apart take 200 writes a second. Clearly faster means at least 20 % less latency. Both
@@ -37,3 +39,8 @@ checks:
 controls:
   - {measure: p50, with: {faults.standing.0.delay: 10ms}, against: {faults.standing.0.delay: 5ms}, least: 1.3,
      label: the median latency on 10 ms links relative to 5 ms links}
+rival:
+  with: {faults.standing.0: {fault: packets, shape: loss, target: all, share: 5}}
+  expect: refuted
+  finding: >-
+    On links that lose 5 % of their packets, Raft had {raft} the median latency.

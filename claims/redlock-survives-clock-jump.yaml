@@ -5,17 +5,18 @@ claim:
   topic: Clocks and locks
   says: Redlock keeps a lock exclusive even if one server's clock jumps.
   form: always
-  stance: warns-against
+  stance: not-in-episode
+  source: {heading: part 1}
   context: >-
-    The episode names clock skew among the dangers of distributed locks. It presents the dispute between Martin
-    Kleppmann and Salvatore Sanfilippo, in which Redlock's reliance on clocks is a main point.
+    The episode lists clock skew among the dangers of distributed locks, and names the dispute about Redlock. It says
+    that both sides are right.
   theory: >-
     The first holder has a bare majority, so one server that expires its lock early frees a majority for a second
     client. A monotonic clock does not jump, so expiry by it is not affected.
   expect: refuted
   finding: >-
-    One server's clock jump gave Redlock two holders in {wall} with expiry by the wall clock, and in {monotonic} by the
-    monotonic clock.
+    When the clock of one of the three servers of five that held a lock jumped 30 s ahead, Redlock had two holders in
+    {wall} with expiry by the wall clock, and in {monotonic} by the monotonic clock.
   piloted: true
 setup: >-
   A client gets a 10 s lock from three of five servers. While it still holds the lock, the wall clock of one of the
@@ -27,3 +28,8 @@ controls:
   - {id: monotonic, measure: invalid, checker: lock-overlap, most: 0, in: all, with: {node.expiry-clock: monotonic},
      label: a second holder with expiry by the monotonic clock}
   - {measure: invalid, checker: lock-overlap, most: 0, with: {faults.events.2: ~}, label: a second holder while no clock jumped}
+rival:
+  with: {faults.events.0: ~}
+  expect: supported
+  finding: >-
+    When all five servers held the lock, it had two holders in {wall}.

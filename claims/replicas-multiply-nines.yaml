@@ -6,6 +6,7 @@ claim:
   says: Three replicas are down far less often than one.
   form: always
   stance: warns-against
+  source: {statement: the opening}
   context: >-
     The episode holds that multiplying the availabilities of replicas misleads, because real failures are correlated.
     The claim is the calculation that it warns against.
@@ -15,7 +16,8 @@ claim:
     overlap is 0 to 4 %, depending on their phases.
   expect: refuted
   finding: >-
-    Three replicas that fail together left {shared} of the requests unanswered, and a single node {single}.
+    Three CRDT replicas that were always killed together left {shared} of the requests unanswered, and a single node
+    {single}. Such full correlation leaves no other result.
   piloted: true
 setup: >-
   Three CRDT nodes each take requests on their own, and a client tries another node when one does not answer. All three
@@ -46,3 +48,12 @@ controls:
     least: 15%
     label: the share of requests that got no answer from a single node
     with: {nodes: 1, faults.events: [{at: 2900ms, every: 5s, for: 1s, fault: kill, target: n1}]}
+rival:
+  with:
+    faults.events:
+      - {at: 2900ms, every: 5s, for: 1s, fault: kill, target: n1}
+      - {at: 2900ms, every: 5s, for: 1s, fault: kill, target: n2}
+      - {at: 900ms, every: 5s, for: 1s, fault: kill, target: n3}
+  expect: supported
+  finding: >-
+    When only two of the three fail together and clients try another node, {shared} went unanswered.

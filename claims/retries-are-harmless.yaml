@@ -6,15 +6,19 @@ claim:
   topic: Retries, breakers and timeouts
   says: A write that is sent again takes effect only once.
   form: always
-  stance: warns-against
-  context: The episode says that retried operations must be idempotent, and covers idempotency keys.
+  stance: not-in-episode
+  source: {heading: part 3}
+  context: >-
+    The episode lists the design of idempotent operations and idempotency keys among its topics. It does not say what
+    happens without them.
   theory: >-
     A request that timed out is not lost. It waits at the frozen leader, which later executes it and each of its
     retries. Without sessions the counter ends up too high. With sessions the store recognises the repeats and applies
     each addition once.
   expect: refuted
   finding: >-
-    A retried addition counted twice in {twice} without idempotency keys, and in {keys} with them.
+    When Raft's leader was frozen for longer than the clients' timeout, a retried addition counted twice in {twice}
+    without idempotency keys, and in {keys} with them.
   piloted: true
 setup: >-
   Ten clients add to counters in a Raft cluster and read them. A client waits 200 ms for an answer and tries up to three
@@ -36,3 +40,8 @@ checks:
 controls:
   - {id: keys, measure: invalid, most: 0, in: all, with: {client.sessions: true}, label: an addition counted twice with sessions}
   - {measure: invalid, most: 0, with: {client.attempts: 1}, label: an addition counted twice without retries}
+rival:
+  with: {client.attempt_timeout: 1500ms, client.operation_timeout: 5s}
+  expect: supported
+  finding: >-
+    With a timeout longer than the freeze, it counted twice in {twice}.

@@ -6,6 +6,7 @@ claim:
   says: The chance of a cascade follows from the retry rate and the timeout alone.
   form: always
   stance: asserts
+  source: {statement: part 1}
   context: >-
     The episode gives P(cascade) = 1 - 1 / (retry rate x timeout), and blames retries that come sooner than the timeout.
     Ordeal retries only after a timeout. With the rate read as one over the interval, the formula then gives 0. The
@@ -17,8 +18,9 @@ claim:
     capacity.
   expect: refuted
   finding: >-
-    The formula lacks the load. With one retry for each timeout it predicts no cascade, yet a stalled server later
-    served {heavy} at 60 % load and {light} at 20 %.
+    The formula lacks the load. For three attempts that each follow a timeout of 100 ms, it predicts no cascade. Yet
+    after a stall of 1 s, a server that needs 5 ms a request served {heavy} at 60 % load and {light} at 20 %. Retries
+    before the timeout were not tested.
   piloted: true
   changed: >-
     The first version tested whether a collapse is certain at any load, which is not what the formula says for these
@@ -49,3 +51,8 @@ controls:
   - {measure: served, to: 700ms, least: 90%, label: the share of requests served before the pause}
   - {measure: served, from: 7s, to: 9s, least: 90%, with: {client.attempts: 1},
      label: the share of requests served 5 s after the pause without retries}
+rival:
+  with: {client.attempts: 2}
+  expect: refuted
+  finding: >-
+    With two attempts in place of three, it served {heavy} at 60 % load.

@@ -3,9 +3,10 @@ name: scaling-lags-load
 claim:
   episodes: [S1.E05, S1b.E18]
   topic: Load and queues
-  says: Scaling on utilisation needs one start delay for each doubling.
+  says: An autoscaler that aims at half use needs one start delay for each doubling.
   form: when
   stance: not-in-episode
+  source: {heading: part 4}
   context: >-
     S1.E05 recommends choosing the triggers of an autoscaler with care, and S1b.E18 treats feedback loops. Neither
     says how fast one reacts.
@@ -14,8 +15,8 @@ claim:
     They pass the demand of ten after three start delays, and until then serve at most 80 % of it.
   expect: supported
   finding: >-
-    With a fifth of the workers that 200/s need, an autoscaler served only {before} after two start delays. It caught up
-    after three.
+    With a fifth of the workers that 200/s need, an autoscaler that aims at 50 % use served only {before} after two
+    start delays. It caught up after three.
   piloted: true
 setup: >-
   Clients ask for 200 requests a second, which is work for ten workers. The server starts with two, and wants them 50
@@ -40,3 +41,11 @@ checks:
   - {measure: goodput, from: 6600ms, least: 180, where: {delay: 2 s to start}, label: the rate served after three delays}
 controls:
   - {measure: goodput, from: 200ms, to: 3s, least: 180, with: {node.workers: 20}, label: the rate served by 20 workers from the start}
+rival:
+  with: {node.scale-target: 20}
+  factors: {}
+  checks:
+    - {id: before, measure: goodput, from: 2500ms, to: 3s, most: 170, label: the rate after two start delays}
+  expect: refuted
+  finding: >-
+    One that aims at 20 % use grows fivefold in each step, and served {before} by then.

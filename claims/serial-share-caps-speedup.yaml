@@ -6,13 +6,15 @@ claim:
   says: A shared tenth of the work caps the speed-up at about ten.
   form: when
   stance: not-in-episode
+  source: {heading: its list of topics}
   context: The episode is only an outline, which names Amdahl's law without a statement.
   theory: >-
     A request takes 45 ms at its own server and 5 ms at the shared one. One server answers 20 a second. The shared
     server can answer 200, so no number of servers gives more than ten times that.
   expect: supported
   finding: >-
-    With a tenth of the work on one shared server, 24 servers were {gain} as fast as one. Without it they were {free}.
+    With a tenth of each request's work on one shared server, 24 servers had {gain} the throughput of one. Without it
+    they had {free}. This is a bottleneck, and not Amdahl's law.
   piloted: true
 setup: >-
   48 clients send requests as fast as they are answered, to 24 servers or to one. Each server works for 45 ms, and then
@@ -32,3 +34,8 @@ checks:
 controls:
   - {id: free, measure: goodput, from: 1s, with: {node.service-time: "50ms,n1=0ms"}, against: {nodes: 2, client.nodes: n2, load.concurrency: 2},
      least: 15, label: the throughput of 24 servers relative to one without shared work}
+rival:
+  with: {node.service-law: exponential}
+  expect: supported
+  finding: >-
+    With random service times, they had {gain}.

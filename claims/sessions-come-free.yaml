@@ -5,16 +5,16 @@ claim:
   topic: Consistency
   says: An eventually consistent store lets clients read their own writes.
   form: always
-  stance: warns-against
-  context: >-
-    S1.E13 ranks session consistency as a model of its own, above eventual consistency. S1b.E16 offers it as a middle
-    way. The claim is the assumption that the two are the same.
+  stance: not-in-episode
+  source: {heading: part 1}
+  context: Both episodes list session consistency beside eventual consistency. Neither says how they differ.
   theory: >-
     A client that moves to another node may get there before its own write does. With a session token, the node waits
     for what the client has seen, or refuses the request.
   expect: refuted
   finding: >-
-    Clients that move between CRDT nodes lost a session guarantee in {broken}, and with session tokens in {tokens}.
+    In a partition, clients that move between CRDT nodes lost a session guarantee in {broken}. With session tokens
+    they did in {tokens}, because a node then refuses what it cannot answer.
   piloted: true
 setup: >-
   Clients send each request to a random one of five CRDT nodes, and the network is split for 2 s. A session token tells
@@ -34,3 +34,12 @@ checks:
 controls:
   - {id: tokens, measure: invalid, most: 0, in: all, with: {client.tokens: true}, label: a broken session guarantee with session tokens}
   - {measure: invalid, most: 0, with: {client.sticky: true}, label: a broken session guarantee while each client kept to one node}
+rival:
+  with: {client.sticky: true}
+  controls:
+    - {id: refused, measure: served, from: 1500ms, to: 2900ms, most: 90%, with: {client.sticky: false, client.tokens: true},
+       label: the share served in the partition to clients that move with tokens}
+  expect: supported
+  finding: >-
+    Clients that keep to one node lost a guarantee in {broken}. Those that move with tokens were served {refused} in
+    the partition.

@@ -6,6 +6,7 @@ claim:
   says: When one pair of servers dies, shuffle sharding cuts the loss at least fourfold.
   form: when
   stance: not-in-episode
+  source: {heading: part 3}
   context: >-
     The episode weighs shuffle sharding against plain redundancy by cost and blast radius, and gives no figure.
   theory: >-
@@ -13,8 +14,8 @@ claim:
     servers, one in 28 has it. The ratio is 1 / 7.
   expect: supported
   finding: >-
-    When two of eight servers died, shuffle sharding left {loss} as many requests unserved as fixed pairs, which lost
-    {pairs}.
+    When both servers of one fixed pair died, of eight, shuffle sharding left {loss} as many requests unserved as
+    fixed pairs, which lost {pairs}. Only 4 of the 28 choices of two servers are such a pair.
   piloted: true
 setup: >-
   Each key has two of eight servers, and a client that gets no answer tries the other one. The servers n1 and n2 are
@@ -37,3 +38,13 @@ checks:
 controls:
   - {id: pairs, measure: unserved, from: 1s, to: 4500ms, with: {client.balance: pairs}, least: 18%, most: 32%,
      label: the unserved share with fixed pairs}
+rival:
+  with: {faults.events.0.target: "n1,n3"}
+  checks:
+    - {id: loss, measure: unserved, from: 1s, to: 4500ms, most: 0.5%, label: the share unserved with shuffle sharding}
+  controls:
+    - {id: pairs, measure: unserved, from: 1s, to: 4500ms, with: {client.balance: pairs}, most: 0.5%,
+       label: the share unserved with fixed pairs}
+  expect: refuted
+  finding: >-
+    When servers of two different pairs died, fixed pairs lost {pairs} and shuffle sharding {loss}.

@@ -6,6 +6,7 @@ claim:
   says: Skipping a dead server restores service without retries.
   form: when
   stance: not-in-episode
+  source: {heading: part 3}
   context: >-
     The episode compares active and passive health checks, and ties them to circuit breakers. It gives no figure.
   theory: >-
@@ -13,8 +14,8 @@ claim:
     so about one request in 400 is lost.
   expect: supported
   finding: >-
-    With one of four servers dead, passive health checks served {skipped} of the requests, and a plain balancer
-    {plain}.
+    With 200 requests a second and one of four nearly idle servers dead, passive health checks served {skipped} of the
+    requests, and a plain balancer {plain}.
   piloted: true
 setup: >-
   A balancer sends 200 requests a second to four servers in turn, and never retries. One server is killed. After five
@@ -36,3 +37,8 @@ checks:
 controls:
   - {id: plain, measure: served, from: 1500ms, to: 5500ms, with: {client.breaker: ~}, least: 70%, most: 80%,
      label: the share served without health checks}
+rival:
+  with: {node.workers: 1, node.service-time: 18ms, load.concurrency: 20}
+  expect: refuted
+  finding: >-
+    When the four ran at 90 % load, the other three were overloaded, and served {skipped}.

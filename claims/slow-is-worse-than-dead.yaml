@@ -6,6 +6,7 @@ claim:
   says: A slow node can delay clients more than a dead one.
   form: can
   stance: not-in-episode
+  source: {heading: part 1}
   context: >-
     The episode holds that partial degradation is harder to detect than a plain failure. It does not compare their harm.
   theory: >-
@@ -14,8 +15,8 @@ claim:
     by the share of requests served.
   expect: supported
   finding: >-
-    Answered requests took {mean:the leader} as long with a slow leader as with a dead one, and {mean:a follower} for a
-    follower. But a slow follower's cluster served {served} as many requests.
+    On one machine, requests to Raft took {mean:the leader} as long with a leader 200 ms slow as with a dead one, and
+    {mean:a follower} for a follower. But a slow follower's cluster served {served} as many requests.
   piloted: true
   changed: The check was the median latency, which hides the clients of a slow follower.
 setup: >-
@@ -41,3 +42,8 @@ controls:
   - {id: served, measure: served, from: 3500ms, to: 5500ms, with: {faults.events.0.target: follower},
      against: {faults.events.0.fault: kill, faults.events.0.shape: ~}, least: 1, label: the share served with a slow follower relative to a dead one}
   - {measure: elections, from: 500ms, most: 0, label: the number of elections while the leader was slow}
+rival:
+  with: {sim.delay: [50ms, 50ms]}
+  expect: refuted
+  finding: >-
+    Between nodes 50 ms apart, they took {mean:the leader} as long with a slow leader.

@@ -4,19 +4,20 @@ claim:
   episodes: [S1b.E13]
   related: [S1b.E30]
   topic: Consistency
-  says: Quorums that do not overlap buy fast reads with stale ones.
+  says: Reading and writing at one node of three buys fast reads with stale ones.
   form: when
-  stance: asserts
+  stance: not-in-episode
+  source: {heading: part 2}
   context: >-
-    The episode holds that consistency is a range of settings, and gives Cassandra's tunable consistency as an
-    example.
+    The episode holds that consistency is a range of settings, and names Cassandra's tunable consistency. It does not
+    speak of quorums.
   theory: >-
     With quorums of one, a node answers from its own copy and waits for nobody. A write reaches the others 10 ms after
     it is acknowledged, and a read in between is stale. Quorums of two overlap, and cost a round trip of 20 ms.
   expect: supported
   finding: >-
-    With quorums of one in three, reads took {fast} and were stale in {stale}. With two, they took {slow} and were
-    stale in {fresh}.
+    On three quorum nodes, reads and writes at one node each made reads take {fast}, and they were stale in {stale}.
+    With two nodes each, reads took {slow} and were stale in {fresh}.
   piloted: true
 setup: >-
   Three nodes each have a copy of every key, and messages take 10 ms. Each read and each write waits for one node,
@@ -38,3 +39,9 @@ controls:
   - {id: slow, measure: p50, f: read, least: 20ms, in: median, with: {node: {read-quorum: 2, write-quorum: 2}},
      label: the median read latency with quorums of two}
   - {id: fresh, measure: invalid, most: 0, in: all, with: {node: {read-quorum: 2, write-quorum: 2}}, label: a stale read with quorums of two}
+rival:
+  with: {node.write-quorum: 2}
+  expect: refuted
+  finding: >-
+    With writes at two nodes and reads at one, reads took {fast} and were stale in {stale}. That is still unsafe, but
+    these even links reach both peers at once.

@@ -7,6 +7,7 @@ claim:
   says: If the state is small, catching up from a log of events takes much longer than loading a snapshot.
   form: when
   stance: not-in-episode
+  source: {heading: part 1}
   context: >-
     The episode explains how state is rebuilt from events, and lists snapshots without a figure. This measures Raft's
     catch-up, which replays a log in the same way.
@@ -16,8 +17,8 @@ claim:
     that is about half a second.
   expect: supported
   finding: >-
-    After missing 25 s of writes to four keys, a Raft node on a slow link took {outage} as long to catch up from the log
-    as from a snapshot.
+    After missing 25 s of writes to four keys, a Raft node on a link of 60 kB/s took {outage} as long to catch up from
+    the log as from a snapshot.
   piloted: true
   changed: >-
     The load was halved after a control had failed. The absence then grew from 5 s to 25 s, because the fixed time of
@@ -48,3 +49,9 @@ checks:
      label: the outage with the log relative to a snapshot}
 controls:
   - {measure: outage, with: {faults.events.0: ~}, most: 200ms, label: the outage when no node had to catch up}
+rival:
+  with: {workload.keys: 1000, workload.operations_per_key: 1}
+  runs: 6
+  expect: refuted
+  finding: >-
+    When each write went to a new key, it took {outage} as long.

@@ -7,6 +7,7 @@ claim:
   says: A saga ends with the right balances, but shows wrong totals on the way.
   form: when
   stance: not-in-episode
+  source: {heading: its list of topics}
   context: >-
     The episodes are outlines, which name sagas among the patterns for transactions without a statement.
   theory: >-
@@ -15,8 +16,8 @@ claim:
     behind locks.
   expect: supported
   finding: >-
-    Sagas showed a wrong total in {totals}, and a wrong final balance in {balances}. Two-phase commit showed either in
-    {atomic}.
+    Without faults, sagas showed a wrong total in {totals}, and a final balance that differs from the successful
+    transfers in {balances}. Two-phase commit showed either in {atomic}.
   piloted: true
   changed: >-
     The first version had no sagas. It used a planted bug that left out the rollback.
@@ -43,3 +44,9 @@ checks:
   - {id: balances, measure: invalid, with: {model: bank-transfers}, most: 0, in: all, label: a wrong final balance}
 controls:
   - {id: atomic, measure: invalid, most: 0, in: all, with: {node.commit: two-phase}, label: a wrong total or balance with two-phase commit}
+rival:
+  with: {workload.accounts: 3, load: {concurrency: 12, rate: 200}}
+  factors: {}
+  expect: supported
+  finding: >-
+    With twelve clients on three accounts, a total was wrong in {totals}, and a final balance in {balances}.

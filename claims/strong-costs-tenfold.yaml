@@ -6,6 +6,7 @@ claim:
   says: Strong consistency needs ten times the network traffic of eventual consistency.
   form: always
   stance: not-in-episode
+  source: {heading: part 1}
   context: >-
     The episode compares monthly bills, which are ten times higher for strong consistency. Money is not tested here, and
     traffic is only one part of it.
@@ -14,8 +15,8 @@ claim:
     So the ratio is near 2 with half reads, and grows with the share and the rate of reads.
   expect: refuted
   finding: >-
-    Raft sent {bytes:half reads} the bytes of a CRDT when half the operations were reads, and {bytes:99 % reads} with
-    99 % reads at 1,000 a second.
+    Three Raft nodes that confirm each read with a majority sent {bytes:half reads} the bytes of a CRDT when half the
+    operations were reads, and {bytes:99 % reads} with 99 % reads at 1,000 a second.
   piloted: true
   changed: The load with 99 % reads was added.
 setup: >-
@@ -35,3 +36,11 @@ checks:
 controls:
   - {measure: goodput, against: {protocol: crdt}, least: 0.9, most: 1.1, label: the work done by Raft relative to the CRDT}
   - {measure: syncs, against: {protocol: crdt}, least: 0.5, most: 2, label: the number of syncs of Raft relative to the CRDT}
+rival:
+  with: {node.read-mode: lease, client.nodes: n1, faults.standing: [{fault: transfer, target: n1}]}
+  checks:
+    - {id: bytes, measure: bytes, against: {protocol: crdt, node: ~, faults: ~}, least: 10, in: median,
+       label: the bytes relative to a CRDT}
+  expect: refuted
+  finding: >-
+    With reads under the leader's lease, Raft sent {bytes:99 % reads} the bytes at 99 % reads.

@@ -7,6 +7,7 @@ claim:
   says: For a single balancer, the better of two random servers is almost as good as the best of all.
   form: when
   stance: asserts
+  source: {statement: part 1}
   context: >-
     The episode recommends comparing two random servers as cheap and close to optimal. Its listing is a single balancer
     that counts its own connections.
@@ -16,7 +17,7 @@ claim:
     about 2.6.
   expect: supported
   finding: >-
-    With one balancer, the better of two servers stayed within twice the latency of the best of nine: {one}. With 32
+    With one balancer at 80 % load, the better of two servers had {one} the latency of the best of nine. With 32
     independent balancers it had {many}.
   piloted: true
 setup: >-
@@ -39,3 +40,11 @@ controls:
   - {id: many, measure: mean, from: 1s, with: {client.view.groups: 32}, against: {client.balance: fewest, client.view.groups: 1}, least: 1.8,
      label: the mean latency with 32 balancers relative to the best of all}
   - {measure: mean, from: 1s, with: {client.balance: fewest}, most: 20ms, label: the mean latency with the best of all}
+rival:
+  with: {client.view.age: 100ms}
+  checks:
+    - {id: one, measure: mean, from: 1s, against: {client.balance: fewest, client.view.age: 0s}, most: 2,
+       label: the mean latency with old counts relative to the best of all}
+  expect: refuted
+  finding: >-
+    With counts 100 ms old, it had {one} the latency of the best of all by current counts.

@@ -6,6 +6,7 @@ claim:
   says: Two-phase commit can block for as long as its coordinator is dead.
   form: can
   stance: not-in-episode
+  source: {heading: part 3}
   context: >-
     Both episodes name two-phase commit and sagas as ways to change several shards. Neither says what a failure does
     to them.
@@ -15,8 +16,8 @@ claim:
     returns. That should be so in about half of the runs. A saga holds no locks.
   expect: supported
   finding: >-
-    A coordinator that was dead for 3 s stopped all transfers for that long in {long.within}. With sagas, the longest
-    outage was {saga}.
+    While reads lock all 40 accounts, a coordinator that was dead for 3 s stopped all transfers for that long in
+    {long.within}. With sagas, the longest outage was {saga}.
   piloted: true
 setup: >-
   The accounts are on n1 and n2, and messages take 10 ms. n3 and n4 only coordinate. Under load, n3 is killed for 1 or
@@ -48,3 +49,11 @@ controls:
      label: the longest outage of transfers without a crash}
   - {id: saga, measure: outage, f: transfer, node: n4, from: 1s, most: 500ms, with: {node.commit: saga, faults.events.0.for: 3s},
      label: the longest outage of transfers with sagas}
+rival:
+  with: {model: ~, workload: {name: rw-register, keys: 40, steps_max: 2}, faults.events.0.for: 3s}
+  factors: {}
+  checks:
+    - {id: long, measure: outage, node: n4, from: 1s, least: 3s, label: the longest outage at the other coordinator}
+  expect: refuted
+  finding: >-
+    With transactions of at most two keys, the other coordinator's longest outage was {long}.

@@ -6,6 +6,7 @@ claim:
   says: A client that reads from a lagging view misses its own writes.
   form: can
   stance: not-in-episode
+  source: {heading: part 2}
   context: >-
     Both episodes present read models (CQRS), which follow an event log. Neither says what a reader may miss.
   theory: >-
@@ -13,8 +14,8 @@ claim:
     client that reads there in between gets the old value.
   expect: supported
   finding: >-
-    With a view 50 ms behind, clients lost a session guarantee in {missed:50 ms}. With reads that ask the leader, they
-    did in {asked}.
+    With one Raft follower's view 50 ms behind, clients that move between nodes lost a session guarantee in {missed:50
+    ms}. With reads that ask the leader, they did in {asked}.
   piloted: true
 setup: >-
   Raft's log is the event log, and each node's state is a view of it. With read-mode local, any node answers reads
@@ -40,3 +41,8 @@ checks:
 controls:
   - {id: asked, measure: invalid, most: 0, in: all, with: {node.read-mode: read-index},
      label: a broken session guarantee with reads that ask the leader}
+rival:
+  with: {client.sticky: true}
+  expect: refuted
+  finding: >-
+    Clients that keep to one node lost one in {missed}.

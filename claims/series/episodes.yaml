@@ -1,37 +1,57 @@
 # Every episode of the series, in the order of the index. A claim names its episodes by these ids.
 # `untested` says which of its parts no claim tests.
+# `errata` are corrections that need no experiment.
+title: Distributed Systems Physics and Battle-Tested Patterns
 about: >-
-  The series is a course of episodes on distributed systems, from clocks and consensus to retries and caches. Ordeal tests its statements
-  by experiment. Its first version has the episodes S1 and S2. Its second version, S1b, gives the same numbers to different episodes.
-  Statements about money and about the history of companies are not tested.
+  Ordeal tests statements of this series on distributed systems by experiment.
+numbering: >-
+  S1.E05 is series 1, episode 5. Series 1 has a second outline, S1b, with other topics under the same numbers, so go by your
+  episode's topic.
 episodes:
-  S1.E01: {topic: Correlated failures, untested: "Cells, canary releases."}
+  S1.E01:
+    topic: Correlated failures
+    untested: "A correlation of 0.9, cells, canary releases."
+    errata:
+      - Three independent servers at 99.9 % give nine nines, not five. They are all down for 0.001 x 0.001 x 0.001 of the time.
   S1.E02: {topic: Distance and edge computing, untested: "CDNs and edge placement."}
   S1.E03: {topic: Clock synchronization, untested: "GPS and atomic clocks."}
   S1.E04: {topic: Quantum computing, untested: "Everything that needs quantum hardware."}
   S1.E05: {topic: Collapse under load, untested: "The scalability law."}
   S1.E06: {topic: Metcalfe's and Conway's laws, untested: "Markets and teams."}
-  S1.E07: {topic: Limits from information theory, untested: "Compression, batching, error correction."}
+  S1.E07: {topic: Information theory, untested: "Compression, batching, error correction."}
   S1.E08: {topic: Load balancing as a game, untested: "Selfish routing, pricing."}
-  S1.E09: {topic: FLP and CAP}
-  S1.E10: {topic: Raft and Paxos}
+  S1.E09: {topic: FLP and CAP, untested: "Spanner and CockroachDB themselves."}
+  S1.E10: {topic: Raft and Paxos, untested: "Their differences in partitions, ease of implementation."}
   S1.E11: {topic: Byzantine faults, untested: "PBFT, HotStuff, trusted hardware."}
-  S1.E12: {topic: Distributed locks, untested: "ZooKeeper's and etcd's locks."}
-  S1.E13: {topic: Consistency models}
-  S1.E14: {topic: Vector clocks and causality, untested: "Lamport against vector clocks."}
+  S1.E12:
+    topic: Distributed locks
+    untested: "ZooKeeper's and etcd's locks."
+    errata:
+      - The advice against Redlock came from Martin Kleppmann. Salvatore Sanfilippo, who created Redis, designed it and defended it.
+  S1.E13: {topic: Consistency models, untested: "Isolation levels, memory models."}
+  S1.E14: {topic: Vector clocks and causality, untested: "Lamport against vector clocks: no measure counts the concurrent writes that a store keeps."}
   S1.E15: {topic: CRDTs, untested: "Text and graph CRDTs."}
   S1.E16: {topic: Event sourcing}
   S2.E17: {topic: Circuit breakers, untested: "Breakers for each tenant, flapping."}
   S2.E18: {topic: Bulkheads}
-  S2.E19: {topic: Retries}
-  S2.E20: {topic: Timeouts, untested: "Adaptive timeouts, budgets along a chain."}
+  S2.E19:
+    topic: Retries
+    errata:
+      - The listing that is labelled full jitter always waits at least half of the delay. That is known as equal jitter.
+  S2.E20:
+    topic: Timeouts
+    untested: "Adaptive timeouts."
+    errata:
+      - >-
+        Two hours is not TCP's default timeout. It is the idle time before the first keep-alive probe, and a socket sends none
+        unless it is asked to. Linux gives up on unacknowledged data after about 15 minutes. See tcp(7).
   S2.E21 to S2.E24: {topic: More resilience patterns, untested: "The outline has no text for these."}
-  S2.E25: {topic: Load balancing, untested: "Request costs, weights, active health checks, hash rings, anycast."}
-  S2.E26: {topic: Sharding, untested: "Range shards, resharding."}
+  S2.E25: {topic: Load balancing, untested: "Weights, active health checks, hash rings, anycast."}
+  S2.E26: {topic: Sharding, untested: "Consistent hashing and range shards: no protocol here moves keys between shards."}
   S2.E27: {topic: Caching, untested: "Write-behind, refresh-ahead, tags, cache levels."}
   S2.E28 to S2.E32: {topic: More scaling patterns, untested: "The outline has no text for these."}
   S1b.E01 to S1b.E04: {topic: Opening episodes, untested: "The outline has no text for these."}
-  S1b.E05: {topic: Collapse under load}
+  S1b.E05: {topic: Collapse under load, untested: "Indicators of a collapse."}
   S1b.E06: {topic: Cascades and retry storms, untested: "Retries before the timeout."}
   S1b.E07: {topic: Percolation in service meshes, untested: "The percolation threshold."}
   S1b.E08: {topic: Gray failures}
@@ -45,7 +65,7 @@ episodes:
   S1b.E16: {topic: The cost of consistency}
   S1b.E17: {topic: Emergent behaviour}
   S1b.E18: {topic: Feedback loops, untested: "PID control."}
-  S1b.E19: {topic: Local decisions, untested: "Limits that nodes share."}
+  S1b.E19: {topic: Local decisions, untested: "Nodes that agree on one limit."}
   S1b.E20: {topic: Failures of machine learning systems, untested: "Models and training data."}
   S1b.E21: {topic: Circuit breakers}
   S1b.E22: {topic: Bulkheads}
