@@ -6,6 +6,8 @@
 
 #include <deque>
 
+#include <fmt/format.h>
+
 namespace ordeal::learn::script {
 namespace {
 
@@ -55,7 +57,7 @@ class VirtualExchange final : public Exchange {
     ticks::Node& node = entry->second;
     if (is_new) node.reset(seed_, /*debug=*/true);
     for (const std::string& key : node.crash(0))
-      recording.noted(now_, name, name + " loses its unsynced write of " + key);
+      recording.noted(now_, name, fmt::format("{} loses its unsynced write of {}", name, key));
     for (const Flight& flight : inbox_) {
       if (flight.to == name) recording.lost(now_, flight.id, "the node crashed");
     }

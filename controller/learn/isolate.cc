@@ -165,8 +165,8 @@ Status run_side_by_side(std::size_t count, std::size_t jobs,
   for (std::size_t next = 0; (next < count && status.ok()) || !workers.empty();) {
     if (next < count && status.ok() && workers.size() < jobs) {
       Result<Worker> worker = start_worker(job, next++);
-      if (worker.ok()) workers.push_back(*std::move(worker));
       if (!worker.ok()) status = worker.error();
+      if (worker.ok()) workers.push_back(*std::move(worker));
       continue;
     }
     std::vector<pollfd> pipes;

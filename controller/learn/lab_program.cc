@@ -116,7 +116,8 @@ Result<StepResult> build_lab_program(const StepContext& context, LabProgram& lab
   Status copied = copy_lab_folder(context.work.folder, folder, true, ToolFolders::kKeep, bytes);
   if (std::error_code ignored; bytes > kLabBytesMax) {
     fs::remove_all(folder, ignored);  // Ignored: the second copy then says what is in its way.
-    copied = copy_lab_folder(context.work.folder, folder, true, ToolFolders::kLeaveOut, bytes = 0);
+    bytes = 0;
+    copied = copy_lab_folder(context.work.folder, folder, true, ToolFolders::kLeaveOut, bytes);
   }
   if (!copied.ok()) return copied.error();
   Result<StepResult> built = build_in_place(folder, lab.program.command);

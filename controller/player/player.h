@@ -10,7 +10,7 @@
 
 namespace ordeal::player {
 
-using report::kPlayerFile;
+inline constexpr const char* kPlayerFile = report::kPlayerFile;
 
 /// All of it but `branching` is plain text.
 struct Caption {

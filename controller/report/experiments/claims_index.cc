@@ -27,7 +27,7 @@ ClaimList in_order_of_episodes(const Series& series, const std::vector<MeasuredC
 }
 
 std::string statement_link(const MeasuredClaim& claim) {
-  const std::string statement = escape_html(claim.experiment.statement);
+  std::string statement = escape_html(claim.experiment.statement);
   if (claim.shown().leading() == nullptr) return statement;
   return fmt::format(R"(<a href="{}">{}</a>)", page_of(claim), statement);
 }
