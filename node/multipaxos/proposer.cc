@@ -96,7 +96,12 @@ void Core::count_willing() {
   const std::vector<NodeId>& voters = members().voters;
   const auto agree =
       std::count_if(voters.begin(), voters.end(), [this](NodeId node) { return willing_.contains(node); });
-  if (static_cast<std::size_t>(agree) >= promise_quorum(voters.size(), quorum_)) prepare(false);
+  // With a large accept quorum, few promises make a leader. One that the others do not follow decides
+  // nothing, and the leases that it gets from some hold off the next. PLANT P11, continued: it stands all the
+  // same.
+  const std::size_t needed = std::max(promise_quorum(voters.size(), quorum_),
+                                      quorum_.apart ? 0 : accept_quorum(voters.size(), quorum_));
+  if (static_cast<std::size_t>(agree) >= needed) prepare(false);
 }
 
 void Core::prepare(bool transfer) {
@@ -201,7 +206,11 @@ void Core::become_leader() {
         fmt::format("{} leads ballot {} from slot {}; {} slots to settle first", node_name(config_.self),
                     to_text(lead.ballot), chosen() + 1, lead.settled - chosen()));
   tell_phase_1();
-  lead.checks_due = clock() + config_.heartbeat;
+  // Where promise quorums need not meet, several win at once. The highest must outlast the others' leases.
+  const std::size_t voters = members().voters.size();
+  const bool has_rivals =
+      config_.read_mode == ReadMode::kLease && promise_quorum(voters, quorum_) * 2 <= voters;
+  lead.checks_due = clock() + (has_rivals ? config_.election_timeout * 2 : config_.heartbeat);
   start_round();
 }
 

@@ -305,6 +305,38 @@ TEST(MultiPaxosPaper, FlexibleQuorums) {
   EXPECT_EQ(node.status().commit, LogIndex{1});
 }
 
+TEST(MultiPaxosPaper, NobodyStandsUntilAnAcceptQuorumWouldFollow) {
+  Solo node(3, [](MultiPaxosConfig& config) { config.accept_quorum = 3; });
+  node.elapse(node.host().config.election_timeout * 2);
+  node.step();
+  const std::vector<Survey> surveys = node.sent_of<Survey>();
+  ASSERT_FALSE(surveys.empty());
+  for (const std::uint32_t from : {2U, 3U}) {
+    EXPECT_EQ(node.inspect().ballot, Ballot{}) << "before the answer of n" << from;
+    node.receive(from, Ballot{}, SurveyReply{surveys.front().number, true, LogIndex{}});
+  }
+  EXPECT_EQ(node.inspect().ballot, (Ballot{1, NodeId{1}}));
+}
+
+TEST(MultiPaxosPaper, ALeaderByItsOwnPromiseOutlastsTheLeaseOfARival) {
+  Solo node(3, [](MultiPaxosConfig& config) {
+    config.accept_quorum = 3;
+    config.read_mode = ReadMode::kLease;
+  });
+  const Duration timeout = node.host().config.election_timeout;
+  node.elapse(timeout * 2);
+  node.step();
+  const auto number = node.sent_of<Survey>().at(0).number;
+  for (const std::uint32_t from : {2U, 3U}) node.receive(from, Ballot{}, SurveyReply{number, true, {}});
+  node.sync();
+  node.elapse(timeout + timeout / 2);
+  node.step();
+  EXPECT_EQ(node.status().role, "leader");
+  node.elapse(timeout);
+  node.step();
+  EXPECT_NE(node.status().role, "leader") << "nobody has followed";
+}
+
 TEST(MultiPaxosPaper, ALeaderStaysWhileLateAnswersComeIn) {
   Solo node;
   node.lead();
