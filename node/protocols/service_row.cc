@@ -159,15 +159,16 @@ RandomSetup random_service_setup(Rng& rng, std::uint32_t nodes, std::string_view
   settings["workers"] = fmt::format("{}", rng.between(2, 16));
   settings["service-time"] = fmt::format("{}ms", rng.between(1, 5));
   settings["service-law"] = rng.chance(1, 2) ? "fixed" : "exponential";
-  settings["drop-expired"] = rng.chance(1, 2) ? "true" : "false";
+  const bool drops = rng.chance(1, 2);
+  settings["drop-expired"] = drops ? "true" : "false";
+  // A slow or lost call holds its worker. With few, a queue of expired requests outlasts the liveness phase.
+  if (!drops) settings["workers"] = "16";
   settings["call-timeout"] = fmt::format("{}ms", rng.between(500, 1500));
   const std::int64_t rate_limit = rng.between(20, 200);
   // The final dequeues come as fast as they can, and would starve each other.
   if (workload != "queue") settings["rate-limit"] = fmt::format("{}", rate_limit);
   if (nodes == 3) {
     settings["calls"] = "n3>n2,n2>n1";
-    // Each lost call holds a worker until its timeout. With few, the queue outlasts the liveness phase.
-    settings["workers"] = "16";
     return setup;
   }
   if (rng.chance(1, 2)) return setup;

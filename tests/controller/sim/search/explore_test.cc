@@ -47,6 +47,14 @@ TEST(RandomPlans, AnotherEndingLeavesTheEarlierFaults) {
   }
 }
 
+// With three workers that kept expired requests, this seed's slow links left a queue that never drained.
+TEST(RandomPlans, DoNotOverloadAServiceForGood) {
+  constexpr std::uint64_t kSeed = 33808;
+  const Plan plan = random_plan({.given = default_plan_of(*find_protocol("service"))}, kSeed);
+  const SimResult result = simulate(plan, kSeed, {}).value();
+  EXPECT_EQ(result.outcome, Outcome::kGood) << result.why;
+}
+
 TEST(MessageFaults, StrikeOnlyTheirKinds) {
   const auto commits_without = [](const std::string& kind) {
     const SimResult result = run_text(
