@@ -182,7 +182,7 @@ std::string trouble_name(const ::testing::TestParamInfo<Trouble>& info) {
   }
   return name;
 }
-// Writes that the disk loses or puts elsewhere are not among them: docs/limits.md, "Open problems".
+// Writes that the disk loses or puts elsewhere are not among them: docs/internals/testing.md, "Storage".
 INSTANTIATE_TEST_SUITE_P(Troubles, Troubled,
                          ::testing::Values(Trouble::kSyncError, Trouble::kSyncLie, Trouble::kRot,
                                            Trouble::kNoSpace, Trouble::kReadError),
