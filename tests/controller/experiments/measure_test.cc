@@ -1,4 +1,5 @@
 #include "controller/experiments/measure.h"
+#include "common/prng.h"
 
 #include <gtest/gtest.h>
 
@@ -149,6 +150,31 @@ TEST_F(MeasuredRun, DoesNotLetScatteredTimeoutsOutweighTheAnswersBetweenThem) {
     add(at + 101, at + 200, OpType::kInfo);
   }
   EXPECT_NEAR(*take("served"), 0.5, 0.01);
+}
+
+TEST_F(MeasuredRun, EstimatesIndependentTimeoutsOfSeveralClientsWithoutBias) {
+  plan.load = {.open = false, .concurrency = 4, .rate = 0};
+  Rng rng(1);
+  std::array<int, 4> free_at = {0, 1, 2, 3};
+  for (auto* next = free_at.begin(); *next < 4000; next = std::ranges::min_element(free_at)) {
+    const bool fails = rng.chance(2, 5);
+    const int end = *next + (fails ? 8 : 1);
+    add(*next, end, fails ? OpType::kInfo : OpType::kOk);
+    history.back().process = history[history.size() - 2].process = ProcessId(next - free_at.begin());
+    *next = end;
+  }
+  EXPECT_NEAR(*take("served"), 0.6, 0.03);
+}
+
+TEST_F(MeasuredRun, TellsShortOutagesFromChance) {
+  plan.load = {.open = false, .concurrency = 1, .rate = 0};
+  for (int from = 0; from < 4000; from += 1000) {
+    for (int at = from; at < from + 600; at += 5) add(at, at + 1, OpType::kOk);
+    add(from + 600, from + 800, OpType::kInfo);
+    add(from + 800, from + 1000, OpType::kInfo);
+  }
+  // Three of them ended, on average halfway through their last operation.
+  EXPECT_NEAR(*take("served"), 0.6 + 3 * 0.025, 0.01);
 }
 
 TEST_F(MeasuredRun, LeavesOutTheExaminerAndNeedsEveryNameOfAFilter) {
