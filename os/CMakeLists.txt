@@ -1,12 +1,12 @@
 ordeal_library(os
-  HEADERS capture.h clocks.h copy_files.h end_signals.h fd.h files.h loop_disk.h own_addresses.h
+  HEADERS capture.h certificates.h clocks.h close_from.h copy_files.h end_signals.h fd.h files.h loop_disk.h own_addresses.h
           percent.h pipe.h process.h spawn.h
-  SOURCES capture.cc clocks.cc copy_files.cc files.cc loop_disk.cc own_addresses.cc
+  SOURCES capture.cc certificates.cc clocks.cc close_from.cc copy_files.cc files.cc loop_disk.cc own_addresses.cc
           percent.cc pipe.cc process.cc spawn.cc
   DEPS ordeal::common)
 
 # A library of its own, for the static supervisor.
-ordeal_library(os_file_calls HEADERS file_call_filter.h SOURCES file_call_filter.cc)
+ordeal_library(os_file_calls HEADERS file_call_filter.h linux_abi.h SOURCES file_call_filter.cc)
 
 # A library of its own, so that the others need no Boost.
 ordeal_library(os_json

@@ -1,9 +1,9 @@
 #include "os/file_call_filter.h"
+#include "os/linux_abi.h"
 
 #include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
-#include <linux/seccomp.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>

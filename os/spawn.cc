@@ -1,5 +1,6 @@
 #include "os/spawn.h"
 
+#include "os/close_from.h"
 #include "os/pipe.h"
 
 #include <fmt/format.h>
@@ -111,7 +112,7 @@ bool enter(const SpawnOptions& options) {
   if (!enter(options)) give_up(report, kCannotEnter);
   if (options.close_others) {
     if (report > kReport) report = ::dup3(report, kReport, O_CLOEXEC);
-    ::closefrom(report == kReport ? kReport + 1 : kReport);
+    close_from(report == kReport ? kReport + 1 : kReport);
   }
   ::execve(options.program.c_str(), argv, envp);
   give_up(report, kCannotExec);

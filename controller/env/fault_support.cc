@@ -186,7 +186,8 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
       fitted, [&](const std::string& fault, const std::string& shape) -> std::optional<std::string> {
         if (find_fault(fault, shape) == nullptr) {
           if (runs_commands) return std::nullopt;
-          return "faults that system.yaml declares work only with --env local, and without --attach";
+          return "faults that system.yaml declares work only with --env local or in the copy of an "
+                 "application, and not with --attach";
         }
         const Status possible = check(fault, shape);
         return possible.ok() ? std::nullopt : std::optional(possible.error().message);

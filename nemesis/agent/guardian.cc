@@ -2,11 +2,11 @@
 
 #include "nemesis/agent/wait.h"
 #include "os/clocks.h"
+#include "os/close_from.h"
 #include "os/fd.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <linux/close_range.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -105,7 +105,7 @@ void guard(const Mechanisms& mechanisms, int socket) {
   dup2(null, STDOUT_FILENO);
   constexpr int kSocket = 3;
   if (socket.get() != kSocket) dup3(socket.get(), kSocket, O_CLOEXEC);
-  close_range(kSocket + 1, ~0U, 0);
+  os::close_from(kSocket + 1);
   guard(mechanisms, kSocket);
   std::_Exit(0);
 }

@@ -3,6 +3,7 @@
 #include "nemesis/agent/json.h"
 #include "os/fd.h"
 #include "os/files.h"
+#include "os/linux_abi.h"
 
 #include <dirent.h>
 #include <fmt/format.h>

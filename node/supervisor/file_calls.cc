@@ -1,8 +1,8 @@
 #include "node/supervisor/file_calls.h"
 
 #include "os/file_call_filter.h"
+#include "os/linux_abi.h"
 
-#include <linux/seccomp.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/ioctl.h>

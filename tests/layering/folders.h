@@ -49,7 +49,7 @@ inline const std::vector<Folder> kFolders = {
      {"fmt"},
      true},
     {"node/crdt", {"common", "node/protocol.h", "node/store.h", "node/kv"}, {"fmt"}, true},
-    {"node/supervisor", {"os/file_call_filter.h", "os/version.h"}, {"Boost.JSON"}, false},
+    {"node/supervisor", {"os/file_call_filter.h", "os/linux_abi.h", "os/version.h"}, {"Boost.JSON"}, false},
     {"node/redlock", {"common", "node/protocol.h", "node/store.h", "node/kv"}, {"fmt"}, true},
     {"node/single_copy", {"common", "node/protocol.h", "node/store.h", "node/kv"}, {"fmt"}, true},
     {"node/service", {"common", "node/protocol.h", "node/store.h", "node/kv"}, {"fmt"}, true},

@@ -1,6 +1,7 @@
 #include "os/spawn.h"
 
 #include "os/capture.h"
+#include "os/close_from.h"
 #include "os/files.h"
 #include "os/pipe.h"
 #include "os/process.h"
@@ -13,6 +14,7 @@
 #include <signal.h>
 #include <sys/wait.h>
 
+#include <unistd.h>
 #include <string>
 
 namespace ordeal::os {
@@ -171,6 +173,19 @@ TEST(RunCommand, GivesTheExitCodeOrTheSignal) {
   EXPECT_EQ(run_command({"sh", "-c", "kill $$"})->exit_code, 128 + SIGTERM);
   EXPECT_EQ(run_command({"/no/such/program"})->exit_code, kCannotExec);
   EXPECT_EQ(run_command({"ordeal-no-such-program"}).error().code, ErrorCode::kNotFound);
+}
+
+TEST(CloseFrom, ClosesOnlyTheHigherDescriptorsWithEitherKernel) {
+  constexpr int kFirst = 200;
+  constexpr int kLast = 400;  // More than one read of the list returns.
+  for (const auto close_all : {close_from, close_listed_from}) {
+    for (int descriptor = kFirst - 1; descriptor <= kLast; ++descriptor)
+      ASSERT_EQ(::dup2(STDERR_FILENO, descriptor), descriptor);
+    close_all(kFirst);
+    for (int descriptor = kFirst; descriptor <= kLast; ++descriptor)
+      EXPECT_EQ(::fcntl(descriptor, F_GETFD), -1);
+    EXPECT_EQ(::close(kFirst - 1), 0);
+  }
 }
 
 }  // namespace

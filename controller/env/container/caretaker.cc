@@ -1,9 +1,9 @@
 #include "controller/env/container/caretaker.h"
 
+#include "os/close_from.h"
 #include "os/pipe.h"
 
 #include <fcntl.h>
-#include <linux/close_range.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -29,7 +29,7 @@ Caretaker::Caretaker(const std::function<void()>& duty) {
   for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::dup2(null, standard);
   constexpr int kWatched = 3;
   if (watched.get() != kWatched) ::dup3(watched.get(), kWatched, O_CLOEXEC);
-  ::close_range(kWatched + 1, ~0U, 0);
+  os::close_from(kWatched + 1);
   char dismissed = 0;
   ssize_t got = 0;
   while ((got = ::read(kWatched, &dismissed, 1)) < 0 && errno == EINTR) {

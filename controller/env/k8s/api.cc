@@ -3,6 +3,7 @@
 #include "common/byte_text.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/proxy.h"
+#include "os/certificates.h"
 #include "os/clocks.h"
 
 #include <curl/curl.h>
@@ -35,6 +36,10 @@ void set_credentials(CURL* easy, Access& access) {
     if (!pem->empty()) curl_easy_setopt(easy, option, &blob);
   }
   if (!access.authority.empty()) curl_easy_setopt(easy, CURLOPT_CAPATH, nullptr);  // that one alone
+  if (const char* trusted = access.authority.empty() ? os::system_certificates() : nullptr) {
+    curl_easy_setopt(easy, CURLOPT_CAINFO, trusted);
+    curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, trusted);
+  }
   curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, access.insecure ? 0L : 1L);
   curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, access.insecure ? 0L : 2L);
 }

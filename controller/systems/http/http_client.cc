@@ -2,6 +2,7 @@
 
 #include "checkers/detail_members.h"
 #include "common/check.h"
+#include "os/certificates.h"
 #include "os/clocks.h"
 
 #include <curl/curl.h>
@@ -108,7 +109,9 @@ std::optional<Failure> get(const Settings& settings, const Destination& to, Dura
   curl_easy_setopt(easy, CURLOPT_WRITEDATA, &body);
   curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, settings.verifies ? 1L : 0L);
   curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, settings.verifies ? 2L : 0L);
-  if (!settings.ca.empty()) curl_easy_setopt(easy, CURLOPT_CAINFO, settings.ca.c_str());
+  static const char* const kTrusted = os::system_certificates();
+  if (const char* ca = settings.ca.empty() ? kTrusted : settings.ca.c_str())
+    curl_easy_setopt(easy, CURLOPT_CAINFO, ca);
   if (const CURLcode code = curl_easy_perform(easy); code != CURLE_OK) return failure_of_transfer(easy, code);
   long status = 0;
   curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);

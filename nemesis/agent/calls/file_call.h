@@ -3,8 +3,8 @@
 
 #include "nemesis/agent/calls/data_root.h"
 #include "os/file_call_filter.h"
+#include "os/linux_abi.h"
 
-#include <linux/seccomp.h>
 #include <sys/uio.h>
 
 #include <cstdint>

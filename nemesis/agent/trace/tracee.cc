@@ -1,6 +1,7 @@
 #include "nemesis/agent/trace/tracee.h"
 
 #include "os/clocks.h"
+#include "os/linux_abi.h"
 
 #include <fmt/format.h>
 #include <signal.h>

@@ -4,6 +4,7 @@
 #include "nemesis/agent/wait.h"
 #include "os/clocks.h"
 #include "os/fd.h"
+#include "os/linux_abi.h"
 #include "tests/nemesis/agent/cluster.h"
 
 #include <fmt/format.h>

@@ -10,6 +10,7 @@
 #include <sys/mman.h>
 #include <sys/uio.h>
 
+#include <sys/syscall.h>
 #include <filesystem>
 #include <fstream>
 #include <memory>
@@ -355,7 +356,7 @@ TEST_F(UnsyncedChangesTest, ADurableWriteOfAThreadThatHasEndedSparesNoLaterOne) 
   const auto calls = [&] {
     pid_t writer = 0;
     std::thread([&] {
-      writer = gettid();
+      writer = static_cast<pid_t>(syscall(SYS_gettid));
       EXPECT_EQ(write(os::Fd(open((data_ + "/log").c_str(), O_WRONLY | O_DSYNC)).get(), "a", 1), 1);
     }).join();
     while (fs::exists(fmt::format("/proc/{}", writer))) std::this_thread::yield();
