@@ -72,6 +72,17 @@ int status_of(const Error& error) {
   return error.code == ErrorCode::kNotFound ? 404 : 500;
 }
 
+/// `is_page`: Ordeal wrote it for a browser.
+BrowseResponse file(const std::filesystem::path& folder, const std::vector<std::string>& parts,
+                    bool is_page) {
+  std::unique_ptr<OpenFile> opened = open_below(folder, parts);
+  if (opened == nullptr) return failure(404, "file not found in this run");
+  BrowseResponse result = is_page ? response(200, "text/html; charset=utf-8", kReportPolicy, "")
+                                  : response(200, content_type(parts.back()), kFilePolicy, "");
+  result.file = std::move(opened);
+  return result;
+}
+
 }  // namespace
 
 OpenFile::~OpenFile() {
@@ -165,7 +176,8 @@ BrowseResponse Browser::list(std::string_view query, WallTime now) const {
   if (!runs.ok()) return failure(500, runs.error().message);
   const std::size_t total = runs->size();
   const RunQuery wanted = parse_run_query(query);
-  return html(200, list_page(select_runs(std::move(runs).value(), wanted), total, wanted));
+  return html(200, list_page(select_runs(std::move(runs).value(), wanted), total, wanted,
+                             list_result_pages(store_.root())));
 }
 
 BrowseResponse Browser::latest(WallTime now) const {
@@ -175,12 +187,25 @@ BrowseResponse Browser::latest(WallTime now) const {
 }
 
 BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at_end, WallTime now) const {
-  const Result<RunEntry> entry = store_.find(parts[1] + "/" + parts[2], now);
+  const std::vector<std::string> below(parts.begin() + 1, parts.end());
+  if (is_result_page(below)) return file(store_.root(), below, /*is_page=*/true);
+  const std::size_t kept = kept_store_length(store_.root(), below);
+  std::string prefix;
+  for (std::size_t i = 0; i < kept; ++i) prefix += below[i] + "/";
+  const Store store = kept == 0 ? store_ : Store(store_.root() / prefix);
+  Result<RunEntry> entry = store.find(below[kept] + "/" + below[kept + 1], now);
   if (!entry.ok()) return failure(status_of(entry.error()), "run not found");
-  const std::filesystem::path path = store_.path_of(*entry);
-  if (parts.size() > 3) return file(path, {parts.begin() + 3, parts.end()});
+  const std::filesystem::path path = store.path_of(*entry);
+  entry->id.insert(0, prefix);
+  const std::vector<std::string> inner(below.begin() + static_cast<std::ptrdiff_t>(kept + 2), below.end());
+  // A search's page links to folders of a run. The run's page lists their files.
+  const bool is_folder = inner.size() == 1 && is_plain_directory(path / inner[0]);
+  if (!inner.empty() && !(kept > 0 && is_folder))
+    return file(path, inner,
+                inner.size() == 1 && (inner[0] == file_names::kReport || inner[0] == kPlayerFile));
   // Links on the page and in the report are relative to the run's directory.
-  if (!slash_at_end) return redirect("/runs/" + os::percent_encode(entry->id, os::Slash::kKeep) + "/");
+  if (!slash_at_end || is_folder)
+    return redirect("/runs/" + os::percent_encode(entry->id, os::Slash::kKeep) + "/");
   std::optional<LiveRecord> live;
   if (entry->state == RunState::kRunning) {
     const Result<std::string> text = os::read_file(path / file_names::kLive);
@@ -188,17 +213,6 @@ BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at
     if (record.ok()) live = *std::move(record);
   }
   return html(200, run_page(*entry, list_files(path), live));
-}
-
-BrowseResponse Browser::file(const std::filesystem::path& run, const std::vector<std::string>& parts) const {
-  std::unique_ptr<OpenFile> opened = open_below(run, parts);
-  if (opened == nullptr) return failure(404, "file not found in this run");
-  const bool is_report =
-      parts.size() == 1 && (parts[0] == file_names::kReport || parts[0] == report::kPlayerFile);
-  BrowseResponse result = is_report ? response(200, "text/html; charset=utf-8", kReportPolicy, "")
-                                    : response(200, content_type(parts.back()), kFilePolicy, "");
-  result.file = std::move(opened);
-  return result;
 }
 
 /// For programs that copy the store: /files lists every file, oldest run first, and gives each below it as

@@ -80,8 +80,6 @@ class Browser {
   [[nodiscard]] BrowseResponse latest(WallTime now) const;
   [[nodiscard]] BrowseResponse run(const std::vector<std::string>& parts, bool slash_at_end,
                                    WallTime now) const;
-  [[nodiscard]] BrowseResponse file(const std::filesystem::path& run,
-                                    const std::vector<std::string>& parts) const;
   [[nodiscard]] BrowseResponse download(const std::vector<std::string>& parts, WallTime now) const;
   [[nodiscard]] BrowseResponse metrics(bool head, WallTime now) const;
 

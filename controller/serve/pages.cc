@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <map>
 
 namespace ordeal::report {
@@ -103,6 +104,23 @@ std::string page_links(const RunQuery& query, std::size_t pages) {
   html += fmt::format("page {} of {} ", query.page, pages);
   if (query.page < pages) html += link(query.page + 1, "next page →");
   return html + "</nav>";
+}
+
+/// A long list starts closed, so that the runs stay on the first screen.
+std::string results_html(const std::vector<ResultPage>& results) {
+  constexpr std::size_t kOpenMax = 8;
+  if (results.empty()) return "";
+  std::string items;
+  for (const ResultPage& result : results) {
+    const auto written = std::chrono::file_clock::to_sys(result.written).time_since_epoch();
+    items +=
+        fmt::format(R"(<li>{}: <a href="/runs/{}">{}</a> <small>{}</small></li>)", result.kind,
+                    escape_html(os::percent_encode(result.path, os::Slash::kKeep)), escape_html(result.name),
+                    to_iso_text(WallTime(std::chrono::nanoseconds(written).count())));
+  }
+  return fmt::format(
+      "<section><details{}><summary>Experiments and searches ({})</summary><ul>{}</ul></details></section>",
+      results.size() <= kOpenMax ? " open" : "", results.size(), items);
 }
 
 std::string fact(std::string_view term, std::string_view html) {
@@ -222,7 +240,8 @@ std::string last_run_metrics(const RunEntry& entry) {
 
 }  // namespace
 
-std::string list_page(const std::vector<RunEntry>& runs, std::size_t total, const RunQuery& query) {
+std::string list_page(const std::vector<RunEntry>& runs, std::size_t total, const RunQuery& query,
+                      const std::vector<ResultPage>& results) {
   const std::size_t pages = std::max<std::size_t>(1, (runs.size() + kRunsPerPage - 1) / kRunsPerPage);
   RunQuery shown = query;
   shown.page = std::min(query.page, pages);
@@ -234,12 +253,13 @@ std::string list_page(const std::vector<RunEntry>& runs, std::size_t total, cons
   const std::string count = query.text.empty() ? count_words(total, "run", "runs")
                                                : fmt::format("{} of {}", count_words(runs.size()),
                                                              count_words(total, "run", "runs"));
-  std::string body =
-      "<section>" + search_form(shown) + fmt::format(R"(<p data-testid="count">{}</p>)", count);
+  std::string body = results_html(results) + "<section>" + search_form(shown) +
+                     fmt::format(R"(<p data-testid="count">{}</p>)", count);
   if (rows.empty()) {
-    body += total == 0 ? "<p>The store is empty. Start a test with <code>ordeal run</code> or <code>ordeal "
-                         "sim</code>.</p>"
-                       : "<p>No run has all these words.</p>";
+    body += total == 0
+                ? "<p>The store has no runs. Start a test with <code>ordeal run</code> or <code>ordeal "
+                  "sim</code>.</p>"
+                : "<p>No run has all these words.</p>";
     return page("Runs", 0, body + "</section>");
   }
   body += R"(<table class="cards"><thead><tr>)" + head(shown, RunOrder::kVerdict, "Verdict") +

@@ -2,6 +2,7 @@
 // The pages of `ordeal serve` and its metrics, as pure text from what the store says. No scripts.
 
 #include "controller/run/run_loop.h"
+#include "controller/serve/result_pages.h"
 #include "controller/serve/run_query.h"
 #include "controller/store/live.h"
 
@@ -12,7 +13,7 @@ namespace ordeal::report {
 
 /// `runs` is what select_runs gave; `total` counts the runs of the store.
 [[nodiscard]] std::string list_page(const std::vector<RunEntry>& runs, std::size_t total,
-                                    const RunQuery& query);
+                                    const RunQuery& query, const std::vector<ResultPage>& results);
 
 /// `live` is what the run says of itself while it goes on.
 [[nodiscard]] std::string run_page(const RunEntry& entry, const std::vector<RunFile>& files,

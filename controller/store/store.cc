@@ -304,8 +304,9 @@ Result<std::vector<RunEntry>> Store::list(WallTime now) const {
   std::vector<RunEntry> entries;
   for (const std::string& name : subdirectories(root_)) {
     for (const std::string& time : subdirectories(root_ / name)) {
-      // Experiments keep their results there, beside the runs of a plan that has the same name.
-      if (name == "experiments" && !fs::exists(root_ / name / time / file_names::kRunInfo, error)) continue;
+      // Experiments and searches keep their results there, beside the runs of a plan that has the same name.
+      const bool is_shared = name == "experiments" || name == "search";
+      if (is_shared && !fs::exists(root_ / name / time / file_names::kRunInfo, error)) continue;
       entries.push_back(read_entry(root_, name + "/" + time, now));
     }
   }

@@ -78,6 +78,35 @@ TEST_F(Browse, ListsRunsWithTheirVerdicts) {
   EXPECT_THAT(response.body, HasSubstr("tag valid"));
 }
 
+TEST_F(Browse, LinksToExperimentsAndSearches) {
+  const std::string kept = "search/db/0a1b/kept/search/20260101T000000Z/";
+  const std::vector<std::string> pages = {"experiments/far/2c3d/report.html", "experiments/index.html",
+                                          "search/db/0a1b/report.html"};
+  const auto write = [&](const std::string& path) {
+    fs::create_directories((store_.root() / path).parent_path());
+    EXPECT_TRUE(os::replace_file(store_.root() / path, "<p>" + path).ok());
+  };
+  for (const std::string& path : pages) write(path);
+  write(kept + "report.html");
+  write(kept + "nodes/report.html");
+
+  const std::string list = get("/").body;
+  EXPECT_THAT(list, HasSubstr("2 runs")) << "the folder of a search is not a run";
+  for (const std::string& path : pages) {
+    EXPECT_THAT(list, HasSubstr("href=\"/runs/" + path + "\""));
+    EXPECT_EQ(get("/runs/" + path).header("Content-Type"), "text/html; charset=utf-8");
+    EXPECT_EQ(content(get("/runs/" + path)), "<p>" + path);
+  }
+  EXPECT_EQ(get("/runs/" + kept + "report.html").header("Content-Type"), "text/html; charset=utf-8");
+  EXPECT_EQ(get("/runs/" + kept + "nodes/report.html").header("Content-Type"), "text/plain; charset=utf-8");
+  EXPECT_EQ(get("/runs/" + kept + "nodes").header("Location"), "/runs/" + kept);
+  EXPECT_THAT(get("/runs/" + kept).body, HasSubstr("href=\"/runs/" + kept + "nodes/report.html\""));
+
+  fs::create_directory_symlink(store_.root() / "search/db/0a1b", store_.root() / "search/db/link");
+  EXPECT_EQ(get("/runs/search/db/link/report.html").status, 404);
+  EXPECT_EQ(get("/runs/search/db/link/kept/search/20260101T000000Z/").status, 404);
+}
+
 TEST_F(Browse, TellsSimulatedRunsFromRealOnes) {
   ReportInput input = make_sample({.seed = 4, .length = seconds(1)});
   input.info.name = "one";
@@ -266,7 +295,7 @@ TEST_F(Browse, MetricsCountRunsAndDescribeTheLast) {
 
 TEST_F(Browse, AnEmptyStoreSaysHowToFillIt) {
   const Browser browser(Store(temporary_.path() / "none"), {});
-  EXPECT_THAT(browser.handle({"GET", "/", ""}, wall_now()).body, HasSubstr("The store is empty"));
+  EXPECT_THAT(browser.handle({"GET", "/", ""}, wall_now()).body, HasSubstr("The store has no runs"));
   EXPECT_EQ(browser.handle({"GET", "/latest", ""}, wall_now()).status, 404);
 }
 
