@@ -167,10 +167,19 @@ std::string experiment_command_line(const experiments::ExperimentFile& file, con
 int experiment_command(const experiments::ExperimentFile& file, const ExperimentOptions& options) {
   Result<Experiment> experiment = load_experiment(file);
   if (!experiment.ok()) return experiment_failed(experiment.error());
-  if (options.other_builds &&
+  const std::string own_hash = experiment->hash;
+  if (options.judge &&
       experiments::ResultFolder(options.store, *experiment).read_results().leading() == nullptr &&
-      adopt_other_build(file, *experiment, options.store))
-    print_other_build(*experiment);
+      adopt_other_build(file, *experiment, options.store)) {
+    if (options.other_builds) {
+      print_other_build(*experiment);
+    } else {
+      experiment->hash = own_hash;
+      print_line(
+          "The store has results of this experiment only from another build of Ordeal. To use them, add "
+          "--other-builds.");
+    }
+  }
   return run_experiments({{&*experiment, experiment_command_line(file, options.command.environment), file}},
                          options);
 }

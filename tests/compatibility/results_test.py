@@ -177,7 +177,7 @@ class Experiments(Compared):
     def test_an_experiment_of_another_build_is_judged_on_request(self):
         folder = self.stored_folder("far-node")
         judge = "experiment", "inputs/far-node.yaml", "--env", "sim", "--judge", "--json"
-        self.ordeal(*judge, exit_code=2)
+        self.assertIn("add --other-builds", self.ordeal(*judge[:-1], exit_code=2).stdout)
         result = json.loads(self.ordeal(*judge, "--other-builds").stdout)["results"][0]
         self.assertEqual((result["verdict"], result["report"]), ("supported", f"{folder}/report.html"))
 
