@@ -1,5 +1,6 @@
 # Sourced by ./run, ./test and ./package: installs the Debian packages that are missing, by name, and says so. Works as root and as
-# an ordinary user with sudo; installs nothing, and needs no right, when everything is there. Without apt it only lists them.
+# an ordinary user with sudo; installs nothing, and needs no right, when everything is there. Where apt cannot supply the compiler
+# and the libraries, they come from conda-forge. With neither, it only lists them.
 #
 # A name that ends in `?` is installed only if the system offers it. `boost-json` stands for a version of at least 1.81.
 
@@ -13,6 +14,7 @@ ORDEAL_RUN_PACKAGES=(iproute2 iptables e2fsprogs)
 ORDEAL_PACKAGE_PACKAGES=(dpkg-dev file git help2man patchelf python3)
 ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy clang-tools git python3 shellcheck flake8 mypy eslint node-typescript)
 ORDEAL_TEST_PACKAGES=('mold?' 'zsh?' 'fish?' procps python3 pkgconf git)
+ORDEAL_SITE_PACKAGES=(mkdocs mkdocs-material)
 ORDEAL_BENCH_PACKAGES=(libgrpc++-dev protobuf-compiler protobuf-compiler-grpc libprotobuf-dev)
 ORDEAL_SANITIZER_PACKAGES=(clang libclang-rt-dev)
 # The systems of other makers in systems/. Installed without starting what they would run by themselves.
@@ -77,6 +79,7 @@ ordeal_list_needs() {
   if grep -qsxF "$names" build/needs.txt; then return 0; fi
   mkdir -p build && echo "$names" >>build/needs.txt
   ordeal_say "this system has no apt, so nothing is installed for you. You need the equivalents of these Debian packages: $names"
+  ordeal_conda_program >/dev/null || ordeal_say "if you install micromamba, it supplies the compiler and the libraries. See docs/install.md"
 }
 
 # ordeal_apt_install PACKAGE...: installs those that are missing. Their names can change with the package lists.
@@ -132,11 +135,59 @@ ordeal_check_boost() {
   return 1
 }
 
+# ordeal_conda_program: the first program that can install environment.yml. An activated shell has only functions of these names.
+ordeal_conda_program() {
+  local name
+  for name in "${MAMBA_EXE:-micromamba}" mamba "${CONDA_EXE:-conda}"; do
+    if type -P "$name"; then return 0; fi
+  done
+  return 1
+}
+
+# ordeal_use_conda: installs environment.yml into build/conda unless it is there, and selects it for the builds of this shell.
+ordeal_use_conda() {
+  local prefix=$PWD/build/conda wanted program
+  wanted=$(sed "s/sysroot_linux-64/sysroot_linux-$(uname -m | sed s/x86_64/64/)/" environment.yml)
+  if [ "$wanted" != "$(cat "$prefix/environment.yml" 2>/dev/null)" ]; then
+    program=$(ordeal_conda_program) || { ordeal_say "this build needs micromamba, mamba or conda. See docs/install.md" && return 1; }
+    ordeal_say "installing the compiler and the libraries from conda-forge into $prefix (1.5 GB)"
+    mkdir -p build && rm -rf "$prefix" && echo "$wanted" >build/environment.yml
+    if ! "$program" env create --yes --prefix "$prefix" --file build/environment.yml >build/conda.log 2>&1; then
+      tail -n 20 build/conda.log >&2
+      ordeal_say "${program##*/} could not install environment.yml. The full log is build/conda.log"
+      return 1
+    fi
+    mv build/environment.yml "$prefix" # last, so that an interrupted installation is repeated
+  fi
+  export PATH=$prefix/bin:$PATH CC=$prefix/bin/gcc CXX=$prefix/bin/g++ CMAKE_PREFIX_PATH=$prefix
+}
+
+ordeal_can_use_apt() { ordeal_has_apt && { [ "$(id -u)" -eq 0 ] || command -v sudo >/dev/null || [ -z "$(ordeal_missing "$@")" ]; }; }
+
+# ordeal_install_for_build [PACKAGE...]: the compiler and the libraries of build/dev, and these further packages.
+# A build keeps the compiler that it began with.
+ordeal_install_for_build() {
+  if [ -e build/dev/build.ninja ] && grep -qs '^CMAKE_CXX_COMPILER:.*/build/conda/bin/' build/dev/CMakeCache.txt; then
+    ordeal_use_conda || return 1
+  elif [ -e build/dev/build.ninja ] || ! ordeal_conda_program >/dev/null; then
+    ordeal_install "${ORDEAL_BUILD_PACKAGES[@]}" "$@" && ordeal_check_boost && return 0
+    ordeal_say "to build without root or on another Linux, install micromamba and delete build/dev. See docs/install.md"
+    return 1
+  elif ordeal_can_use_apt "${ORDEAL_BUILD_PACKAGES[@]}" && ordeal_install "${ORDEAL_BUILD_PACKAGES[@]}" && ordeal_check_boost; then
+    :
+  else
+    rm -f build/dev/CMakeCache.txt # of an attempt that failed to configure
+    ordeal_use_conda || return 1
+  fi
+  # The simulator and the checkers need none of these, and a command that does need one says so.
+  if ordeal_can_use_apt "$@"; then ordeal_install "$@" || true; fi
+}
+
 # ordeal_configure PRESET
 ordeal_configure() {
   local options=()
   # Fifty test programs are linked in a part of the time.
-  if [ "$1" != release ] && command -v mold >/dev/null; then options+=(-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold); fi
+  if [[ $1 != release && ${CXX:-} != */build/conda/* ]] && command -v mold >/dev/null; then options+=(-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold); fi
   # CI uses g++ 12. A new warning of another compiler must not stop a user's build.
   if [[ $("${CXX:-c++}" -dumpversion) != 12* ]]; then options+=(-DORDEAL_WERROR=OFF); fi
   cmake --preset "$1" "${options[@]}"

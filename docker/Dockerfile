@@ -6,7 +6,7 @@
 FROM debian:12 AS build
 WORKDIR /source
 COPY . .
-RUN ./package
+RUN ./package debian
 
 FROM debian:12-slim
 # For an application's compose file. Debian 12 has only Compose 1, which cannot print JSON.

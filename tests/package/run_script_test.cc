@@ -20,8 +20,8 @@ TEST(RunScript, LeavesThePathsToTheCaller) {
   fs::create_directories(tree.path() + "/cmake");
   fs::create_directories(tree.path() + "/build/dev/bin");
   fs::copy(ORDEAL_SOURCE_DIR "/run", tree.path());
-  const std::string packages = tree.write(
-      "cmake/packages.sh", "ordeal_install() { :; }\nordeal_check_boost() { :; }\nordeal_build() { pwd; }\n");
+  const std::string packages =
+      tree.write("cmake/packages.sh", "ordeal_install_for_build() { :; }\nordeal_build() { pwd; }\n");
   ASSERT_FALSE(packages.empty());
   const std::string program = tree.write("build/dev/bin/ordeal", "#!/bin/sh\npwd\necho \"$@\"\n");
   fs::permissions(program, fs::perms::owner_all);

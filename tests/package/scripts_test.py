@@ -41,7 +41,8 @@ class Checkout(unittest.TestCase):
     def setUp(self):
         self.root = Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.root)
-        for name in ["test", ".ci/run", "cmake/packages.sh", "tests/support/skipped.awk"]:
+        for name in ["test", ".ci/run", "cmake/packages.sh", "environment.yml", ".ci/release",
+                     "tests/support/skipped.awk"]:
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(SOURCE / name, self.root / name)
         for name in ["tools/cmake", "tools/ninja", "tools/apt-get", "tools/renice",
@@ -49,7 +50,7 @@ class Checkout(unittest.TestCase):
                      "tests/style", "tests/style_test.py", "tests/package/use_archive",
                      "tests/docker/engine", "tests/k8s/campaigns",
                      "tests/controller/sim/same_everywhere", "tests/controller/systems/all",
-                     "tests/controller/systems/findings.py", "tests/mutants/run"]:
+                     "tests/controller/systems/findings.py", "tests/mutants/run", "tests/arm64/run"]:
             self.stand_in(name)
         self.stand_in("tools/ctest", CTEST)
         self.stand_in("tools/c++", "echo 12")
@@ -184,6 +185,79 @@ class Packages(Checkout):
         install = "source cmake/packages.sh; ordeal_has_apt() { false; }; ordeal_install g++ boost-json"
         self.assertIn("g++ libboost-json-dev (1.81 or later)", self.shell(install))
         self.assertEqual(self.shell(install), "")
+
+
+class Toolchain(Checkout):
+    def setUp(self):
+        super().setUp()
+        self.stand_in("tools/micromamba", "mkdir -p build/conda")
+        self.stand_in("tools/id", 'echo "${USER_ID:-0}"')
+        self.stand_in("tools/apt-cache")
+
+    def compiler(self, before="", code=0, **variables):
+        return self.shell(f'source cmake/packages.sh; {before}\nordeal_install_for_build iptables && '
+                          'echo "compiler ${CXX:-system}"', code, **variables)
+
+    def test_apt_comes_first(self):
+        self.stand_in("tools/dpkg-query")
+        self.assertIn("compiler system", self.compiler())
+        self.assertRegex(self.calls, r"(?s)apt-get install.*librocksdb-dev.*apt-get install.*iptables")
+        self.assertNotIn("micromamba", self.calls)
+
+    def test_conda_supplies_what_apt_cannot(self):
+        self.stand_in("tools/dpkg-query")
+        self.stand_in("tools/sudo", "exit 1")
+        for before, variables in [("ordeal_has_apt() { false; }", {}), ("", {"USER_ID": "1000"}),
+                                  ("", {"FAIL": "librocksdb-dev"}), ("", {"BOOST": "74"})]:
+            with self.subTest((before, variables)):
+                shutil.rmtree(self.root / "build/conda", ignore_errors=True)
+                self.assertIn("/build/conda/bin/g++", self.compiler(before, **variables))
+                self.assertIn("micromamba env create", self.calls)
+
+    def test_a_build_keeps_its_compiler_and_the_environment_follows_its_file(self):
+        (self.root / "build/dev/build.ninja").touch()
+        self.assertIn("compiler system", self.compiler("ordeal_has_apt() { false; }"))
+        (self.root / "build/dev/CMakeCache.txt").write_text("CMAKE_CXX_COMPILER:FILEPATH=/a/build/conda/bin/g++")
+        self.assertIn("could not install environment.yml", self.compiler(code=1, FAIL="micromamba"))
+        for before, installs in [("", True), ("", False), ("echo '  - lz4' >>environment.yml", True)]:
+            self.assertIn("/build/conda/bin/g++", self.compiler(before))
+            self.assertEqual("micromamba" in self.calls, installs)
+
+    def test_with_neither_it_says_what_to_install(self):
+        self.stand_in("tools/dpkg-query")
+        self.assertIn("install micromamba", self.compiler("ordeal_conda_program() { false; }", 1, FAIL="apt-get"))
+
+
+class Release(Checkout):
+    FILES = ["ordeal-1.2.3+a-linux-x86_64.tar.gz", "ordeal-1.2.3+a-linux-aarch64.tar.gz",
+             "ordeal_1.2.3+a_amd64.deb", "ordeal_1.2.3+a_arm64.deb",
+             "ordeal-image-1.2.3-amd64.tar.gz", "ordeal-image-1.2.3-arm64.tar.gz"]
+
+    def setUp(self):
+        super().setUp()
+        (self.root / "CMakeLists.txt").write_text("project(ordeal VERSION 1.2.3 LANGUAGES C)")
+        (self.root / "build/dist").mkdir()
+        for name in self.FILES:
+            (self.root / "build/dist" / name).touch()
+        self.stand_in("tools/docker")
+        self.stand_in("tools/gh")
+
+    def test_a_tag_must_be_the_version(self):
+        self.assertIn("has the version 1.2.3", self.shell(".ci/release publish v1.2", 254))
+        self.assertEqual(self.calls, "")
+
+    def test_nothing_is_published_unless_every_file_is_there(self):
+        (self.root / "build/dist" / self.FILES[3]).unlink()
+        self.assertIn("lacks ordeal_*_arm64.deb", self.shell(".ci/release publish v1.2.3", 1))
+        self.assertEqual(self.calls, "")
+
+    def test_images_are_pushed_only_to_a_repository_that_is_named(self):
+        self.assertIn("skipped: pushing", self.shell(".ci/release publish v1.2.3"))
+        self.assertRegex(self.calls, r"\Agh release create v1.2.3 .*SHA256SUMS")
+        self.shell(".ci/release publish v1.2.3", ORDEAL_IMAGE="example.org/o", REGISTRY_USER="u",
+                   REGISTRY_TOKEN="hidden")
+        self.assertIn("example.org/o:latest example.org/o:1.2.3-amd64 example.org/o:1.2.3-arm64", self.calls)
+        self.assertNotIn("hidden", self.calls)
 
 
 if __name__ == "__main__":
