@@ -16,8 +16,9 @@ claim:
     clients stay unserved.
   expect: refuted
   finding: >-
-    Clients that keep to one of two Raft followers got {served:a clean cut} of their answers when the leader was cut
-    off entirely, but {served:one cut link} when only one of its links was cut.
+    With clients that keep to one node, two Raft followers served {served:a clean cut} of their requests when the leader
+    was cut off entirely. When only one of its links was cut, the two together served {served:one cut link}. The loss
+    fell on the follower behind that link.
   piloted: true
   changed: The first version lacked the partial partition, which the episode names.
 setup: >-

@@ -46,5 +46,5 @@ rival:
        label: the rate of Raft with two of four nodes dead}
   expect: refuted
   finding: >-
-    With four nodes and crashes alone, that costs nothing against Raft: Tendermint served {stopped} with one dead, and
-    Raft {raft} with two.
+    With four nodes, Tendermint survives as many crashes as Raft. Tendermint served {stopped} with one dead, and Raft
+    {raft} with two.

@@ -15,7 +15,8 @@ claim:
   expect: supported
   finding: >-
     With two-phase commit and round trips of 20 ms, transfers between two hot accounts reached {rate:4 clients} from 4
-    clients, and {rate:64 clients} from 64.
+    clients, and {rate:64 clients} from 64. In the published runs, more clients lowered the rate only on real processes
+    with two cores. The simulator kept its rate.
   piloted: true
 setup: >-
   Two accounts live on n1 and n2, and n3 coordinates all transactions with two-phase commit. Half of the operations

@@ -56,4 +56,4 @@ rival:
     - {id: long, measure: outage, node: n4, from: 1s, least: 3s, label: the longest outage at the other coordinator}
   expect: refuted
   finding: >-
-    With transactions of at most two keys, the other coordinator's longest outage was {long}.
+    With transactions on at most two of 40 keys, the other coordinator's longest outage was {long}.
