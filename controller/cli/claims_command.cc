@@ -140,7 +140,7 @@ int list_claims_command(const ClaimsOptions& claims, const ExperimentOptions& op
     return rewrites_lines(stdout) ? fit_output(printable(lines), indent) : printable(lines);
   };
   const experiments::Series& series = folder->series;
-  const char* const how_to_test = "To test one, run `ordeal claims run NAME`.";
+  const char* const how_to_test = "To test one, run `ordeal claims run NAME --env sim`.";
   if (!claims.episode.empty()) {
     const experiments::Episode* episode = folder->find_episode(claims.episode);
     if (episode == nullptr) return experiment_failed(no_such_episode(*folder, claims.episode));

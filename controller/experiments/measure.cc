@@ -25,7 +25,6 @@ constexpr double kNeverServed = std::numeric_limits<double>::infinity();
 /// Poisson arrivals leave a gap of 12 mean gaps once in 160,000 times. A longer one is a backlog.
 constexpr std::int64_t kBacklogGaps = 12;
 constexpr std::int64_t kBacklogMax = 2'000'000;
-constexpr double kOutageChanceMax = 0.02;
 
 template <class Item, class Wanted>
 bool passes(const std::vector<Item>& filter, const Wanted& item) {
@@ -60,32 +59,37 @@ std::map<NodeId, double> load_by_node(const RunMeter& run, const Measure& measur
   return load;
 }
 
-/// The chance that a node fails an operation just after it has served one.
-double chance_of_lone_failure(const std::vector<Request>& sent) {
+/// Whether the failures up to `last` are too many in a row to be chance. The operations around them tell how
+/// often a failure follows a success, because that changes when a fault begins.
+bool is_outage(const std::vector<Request>& sent, std::size_t last) {
+  constexpr std::size_t kNeighbours = 30;
+  constexpr double kChanceMax = 0.02;
+  std::size_t first = last;
+  while (first > 0 && !sent[first - 1].served) --first;
   double after_served = 1;
   double failed = 0;
-  for (std::size_t i = 1; i < sent.size(); ++i) {
-    if (!sent[i - 1].served) continue;
+  for (std::size_t i = first - std::min(first, kNeighbours) + 1;
+       i < std::min(sent.size(), last + kNeighbours); ++i) {
+    if (!sent[i - 1].served || i == first) continue;
     ++after_served;
     failed += sent[i].served ? 0 : 1;
   }
-  return failed / after_served;
+  double chance = 1;
+  for (std::size_t i = first; i < last; ++i) chance *= failed / after_served;
+  return chance < kChanceMax;
 }
 
 /// Of one node's operations in order, the share of the window in which it served them. None: it had none.
 std::optional<double> served_share_of_time(const std::vector<Request>& sent, Duration from, Duration end) {
   if (std::ranges::none_of(sent, [&](const Request& request) { return request.ended >= from; }))
     return std::nullopt;
-  const double lone = chance_of_lone_failure(sent);
-  double by_chance = 1;  // that a failure is followed by as many as the latest one was
   Duration served;
   for (std::size_t i = 0; i < sent.size(); ++i) {
     const bool is_last = i + 1 == sent.size();
-    by_chance = i > 0 && !sent[i].served && !sent[i - 1].served ? by_chance * lone : 1;
     // Failures make the gap after them long, so only the operation after a gap is a fair sample for it.
     if (!sent[is_last ? i : i + 1].served) continue;
-    // Too many failures to be chance are an outage, which ended at an unknown time in this gap.
-    const bool ends_outage = by_chance < kOutageChanceMax;
+    // An outage ended at an unknown time in this gap.
+    const bool ends_outage = !sent[i].served && is_outage(sent, i);
     const Duration until = is_last ? end : sent[i + 1].due;
     const Duration since = ends_outage ? sent[i].due + (until - sent[i].due) / 2 : sent[i].due;
     served += std::max(until, from) - std::max(since, from);

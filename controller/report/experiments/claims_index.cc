@@ -36,7 +36,7 @@ std::string where_measured(const Results& results) {
   std::string where = environment_words(results.leading()->environment);
   if (results.environments.size() == 1) return where + " only";
   if (!disagreement_sentence(results).empty()) return where + ", but the environments disagree";
-  return results.simulated() != nullptr ? where + " and simulator" : where;
+  return results.simulated() != nullptr ? where + ", and the same verdict in the simulator" : where;
 }
 
 std::string tally_of(const ClaimList& claims, std::size_t errata) {
@@ -203,8 +203,8 @@ std::string rival_sentences(const MeasuredClaim& claim) {
   if (other == nullptr) return "Its rival setting is not measured yet.";
   const bool is_decided = own->answer < Answer::kInconclusive && other->answer < Answer::kInconclusive;
   const char* lead = !is_decided                    ? "In another setting"
-                     : own->answer == other->answer ? "The same in another setting"
-                                                    : "Different in another setting";
+                     : own->answer == other->answer ? "The same verdict in another setting"
+                                                    : "A different verdict in another setting";
   return fmt::format("{} ({}): {}", lead, environment_words(other->environment),
                      finding_of(rival.experiment, *other));
 }

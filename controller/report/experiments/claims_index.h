@@ -56,7 +56,7 @@ inline constexpr const char* kOutcomesExplained =
 [[nodiscard]] std::string untested_words(const Episode& episode, const std::vector<MeasuredClaim>& claims);
 /// The outcome, or the verdict of a claim without a stance, or "not measured".
 [[nodiscard]] std::string result_words(const Experiment& experiment, const Results& results);
-/// "confirmed (real processes and simulator)", "supported (simulator only)", "not measured".
+/// "confirmed (real processes only)", "supported (simulator only)", "not measured".
 [[nodiscard]] std::string status_words(const Experiment& experiment, const Results& results);
 /// "24 confirmed, 4 corrected". Empty: nothing has been measured.
 [[nodiscard]] std::string tally_words(const std::vector<MeasuredClaim>& claims);

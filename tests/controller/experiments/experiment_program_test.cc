@@ -247,7 +247,7 @@ TEST_F(ExperimentProgram, MeasuresARivalApartFromItsClaim) {
   EXPECT_THAT(finished.out, HasSubstr("verdict: refuted, as predicted")) << finished.err;
   EXPECT_TRUE(fs::exists(path("store/experiments/long-timeouts-stall-rival")));
   EXPECT_THAT(run_program({"ordeal", "claims", "S2.E20", "--store", path("store")}).out,
-              AllOf(HasSubstr("Different in another setting"), Not(HasSubstr("Yours:"))));
+              AllOf(HasSubstr("A different verdict in another setting"), Not(HasSubstr("Yours:"))));
 }
 
 TEST_F(ExperimentProgram, KeepsTheManualEqualToThePublishedResults) {

@@ -157,13 +157,13 @@ TEST_F(MeasuredRun, EstimatesIndependentTimeoutsOfSeveralClientsWithoutBias) {
   Rng rng(1);
   std::array<int, 4> free_at = {0, 1, 2, 3};
   for (auto* next = free_at.begin(); *next < 4000; next = std::ranges::min_element(free_at)) {
-    const bool fails = rng.chance(2, 5);
+    const bool fails = *next >= 1000 && rng.chance(2, 5);
     const int end = *next + (fails ? 8 : 1);
     add(*next, end, fails ? OpType::kInfo : OpType::kOk);
     history.back().process = history[history.size() - 2].process = ProcessId(next - free_at.begin());
     *next = end;
   }
-  EXPECT_NEAR(*take("served"), 0.6, 0.03);
+  EXPECT_NEAR(*take("served"), 0.25 + 0.75 * 0.6, 0.03) << "the healthy start makes them no outages";
 }
 
 TEST_F(MeasuredRun, TellsShortOutagesFromChance) {
