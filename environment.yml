@@ -5,6 +5,7 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
+  - binutils
   - gcc=14
   - gxx=14
   - sysroot_linux-64=2.28

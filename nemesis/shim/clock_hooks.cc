@@ -119,7 +119,13 @@ ORDEAL_HOOK int clock_gettime(clockid_t clock, timespec* time) noexcept {
   return 0;
 }
 
-ORDEAL_HOOK int gettimeofday(timeval* __restrict time, void* __restrict zone) noexcept {
+#if __GLIBC_PREREQ(2, 31)
+using TimeZone = void;
+#else
+using TimeZone = struct timezone;
+#endif
+
+ORDEAL_HOOK int gettimeofday(timeval* __restrict time, TimeZone* __restrict zone) noexcept {
   if (zone != nullptr) *static_cast<struct timezone*>(zone) = {0, 0};
   const timespec now = to_timespec(wall_now());
   *time = {now.tv_sec, now.tv_nsec / 1000};
