@@ -1,6 +1,9 @@
 # The level that compiles fastest. With g++ that is -Og, which drops the unused template code that -O0 would emit.
 set(ORDEAL_LEAST_OPTIMISATION $<IF:$<CXX_COMPILER_ID:GNU>,-Og,-O0>)
 
+# Parts of the C library that are separate before glibc 2.34.
+set(ORDEAL_C_LIBRARIES Threads::Threads ${CMAKE_DL_LIBS})
+
 # The one library function of the project, and its twin for tests.
 #
 # ordeal_library(raft
@@ -60,7 +63,7 @@ endfunction()
 function(ordeal_program name)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE ${ARG_DEPS})
+  target_link_libraries(${name} PRIVATE ${ARG_DEPS} ${ORDEAL_C_LIBRARIES})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   ordeal_compile_options(${name})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
@@ -87,7 +90,7 @@ endfunction()
 # ordeal_test_program(program PLAIN MAIN): a GoogleTest program, still without sources. MAIN is the library with its main function.
 function(ordeal_test_program program plain main)
   add_executable(${program})
-  target_link_libraries(${program} PRIVATE ${main} GTest::gmock GTest::gtest)
+  target_link_libraries(${program} PRIVATE ${main} GTest::gmock GTest::gtest ${ORDEAL_C_LIBRARIES})
   target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_BINARY_DIR}/generated)
   ordeal_compile_options(${program})
   if(NOT plain)
