@@ -74,11 +74,6 @@ void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& 
   claims->footer("See docs/guides/experiments.md.");
   CLI::App* list =
       claims->add_subcommand("list", "List the claims by episode, with the published results and yours");
-  for (CLI::App* command : {claims, list}) {
-    // Otherwise CLI11 2.4 refuses the --episode of a subcommand, as ambiguous in a configuration file.
-    command->add_option("episode", flags->claims.episode, "Show the claims of this episode, such as S1.E12")
-        ->configurable(false);
-  }
   CLI::App* run = claims->add_subcommand("run", "Test claims, and write a page for each");
   CLI::App* report = claims->add_subcommand("report", "Write an index page of the results in the store");
   for (CLI::App* command : {claims, list, run, report}) {
@@ -109,6 +104,9 @@ void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& 
       ->add_flag("--publish", flags->claims.publish,
                  "Also copy the store's complete results to published/ in the folder of the claims")
       ->excludes(published);
+  // Last, because CLI11 2.4 refuses to add --episode below a command that has an argument of that name.
+  for (CLI::App* command : {claims, list})
+    command->add_option("episode", flags->claims.episode, "Show the claims of this episode, such as S1.E12");
   claims->callback([flags, list, run, report, &chosen] {
     flags->claims.details = list->parsed();
     const auto command = run->parsed()      ? run_claims_command
