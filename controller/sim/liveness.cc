@@ -226,26 +226,31 @@ std::optional<std::string> World::check_liveness() {
   if (!everybody_votes() && !broken_) return kNotRestored;
   const std::vector<Cut> cuts = storm();
   if (broken_) return std::nullopt;
-  const auto ask = [this](const std::vector<NodeId>& healed) -> std::optional<std::string> {
-    await_leader(healed);
-    await_backlog(healed);
+  const auto ask = [this](const std::vector<NodeId>& core) -> std::optional<std::string> {
+    await_leader(core);
+    await_backlog(core);
     checks_.clear();
-    const std::map<std::uint64_t, NodeId> asked = ask_each(healed);
+    const std::map<std::uint64_t, NodeId> asked = ask_each(core);
     if (broken_) return std::nullopt;
     std::size_t answered = 0;
     for (const auto& [call, status] : checks_) {
       if (status == 200) ++answered;
       // Without forwarding a follower names the leader, and one answer to each is all there can be.
       if (status == 200 || (!settings_.forwards() && status == 503)) continue;
-      return fmt::format("{} of {} nodes are healed, and {} {}", healed.size(), plan_.nodes,
+      return fmt::format("{} of {} nodes are healed, and {} {}", core.size(), plan_.nodes,
                          node_name(asked.at(call)),
                          status ? fmt::format("refuses with {}", *status) : "does not answer");
     }
     if (answered >= 2) return std::nullopt;
-    return fmt::format("{} of {} nodes are healed, but none of them became the leader", healed.size(),
+    return fmt::format("{} of {} nodes are healed, but none of them became the leader", core.size(),
                        plan_.nodes);
   };
-  std::optional<std::string> stuck = ask(heal_enough(cuts));
+  const std::vector<NodeId> healed = heal_enough(cuts);
+  std::optional<std::string> stuck = ask(healed);
+  if (const Duration all_turns = settings_.endurance().all_turns; stuck && all_turns > Duration()) {
+    pass(all_turns);
+    stuck = ask(healed);
+  }
   const auto lacks_voters = [&](const Place& at) {
     return at.node->running() && at.node->protocol().status().voters.size() < plan_.nodes;
   };

@@ -75,6 +75,8 @@ struct Endurance {
   std::int64_t request_syncs = 2;
   /// Requests that overlap may abort each other, so a slow cluster under load may serve none.
   bool aborts_conflicts = false;
+  /// Where nodes propose in turn, what the faults left open may need this long for the turn of one of them.
+  Duration all_turns = {};
 
   // Of lock servers.
   bool keeps_locks = true;      ///< through a kill and a power loss

@@ -58,12 +58,18 @@ Result<std::unique_ptr<Protocol>> make_core(const CoreConfig& core, const StoreV
 
 Endurance endurance_of(const CoreConfig& core) {
   const auto nodes = static_cast<std::uint32_t>(std::max<std::size_t>(core.voters.size(), 1));
+  // If a quorum needs a locked node, only that node may be able to propose its block. A round has three
+  // timeouts, and they grow. The faults may have used up one turn of each node.
+  Duration all_turns;
+  for (std::uint32_t round = nodes; round < 2 * nodes; ++round)
+    all_turns += round_timeout(core) * (3 * (2 + round)) / 2;
   // A request waits for the open height, and then for its own.
   return {.patience = round_timeout(core) * 5,
           .nodes_needed = 2 * nodes / 3 + 1,
           .twins_max = (nodes - 1) / 3,
           .request_messages = 7,
-          .request_syncs = 10};
+          .request_syncs = 10,
+          .all_turns = all_turns};
 }
 
 class TendermintInvariants : public Invariants {

@@ -55,6 +55,14 @@ TEST(RandomPlans, DoNotOverloadAServiceForGood) {
   EXPECT_EQ(result.outcome, Outcome::kGood) << result.why;
 }
 
+// One node is locked and another is dead, so the open height needs six rounds.
+TEST(RandomPlans, LeaveTendermintTheTimeForALockedNodesTurn) {
+  constexpr std::uint64_t kSeed = 14288;
+  const Plan plan = random_plan({.given = default_plan_of(*find_protocol("tendermint"))}, kSeed);
+  const SimResult result = simulate(plan, kSeed, {}).value();
+  EXPECT_EQ(result.outcome, Outcome::kGood) << result.why;
+}
+
 TEST(MessageFaults, StrikeOnlyTheirKinds) {
   const auto commits_without = [](const std::string& kind) {
     const SimResult result = run_text(
