@@ -105,6 +105,8 @@ class Play {
       return most == expect.count;
     };
     if (await(expect.within, completes)) return;
+    has_ended_ = expect.or_end;
+    if (has_ended_) return;
     miss("no-message", fmt::format("Expected within {}: {}\n{}", print_duration(expect.within),
                                    describe_pattern(fill_pattern(expect.pattern, known_)),
                                    most == 0 ? "No such message was sent."

@@ -96,6 +96,7 @@ class ActionReader {
       expect.pattern = read_pattern(node, "expect", known_);
       fields_.push_back(yaml::integer_field("count", expect.count));
       fields_.push_back(yaml::duration_field("within", expect.within));
+      fields_.push_back(yaml::boolean_field("or_end", expect.or_end));
     } else if (is(node, {"never", "after"})) {
       Value after = read_pattern(node, "after", local);
       action.verb = Never{read_pattern(node, "never", local), std::move(after)};

@@ -30,6 +30,7 @@ struct Expect {
   Value pattern;
   std::uint32_t count = 1;
   Duration within = kPatience;
+  bool or_end = false;  ///< without these messages, the rest of the scenario does not apply
 };
 
 /// Holds to the end of the scenario.

@@ -200,7 +200,8 @@ steps:
           - answer: &last {dest: n2, type: append_entries, entries: {$has: {op: {value: 5}}}}
           - *doomed
           - send: {src: c5, dest: n1, type: write, key: 1, value: 5}
-          - {expect: {<<: *last, msg_id: $old}, else: A leader must send a follower all entries that it lacks.}
+          # A leader may refuse or hold requests until it has committed an entry of its term.
+          - {expect: {<<: *last, msg_id: $old}, within: 2s, or_end: true}
           - *overrule
           - *again
           - wait: 100ms

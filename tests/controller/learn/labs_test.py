@@ -177,6 +177,9 @@ class OwnLab(LabTest):
         actions = f"{{{ASK}, reply: {{echo: 1}}, end_if: {{echo: %s}}}}, {{expect: {{}}}}"
         self.check(self.script(actions % "$any"), 0)
         self.check(self.script(actions % 2), 1)
+        actions = f"{{{ASK}}}, {{expect: {{type: %s}}, or_end: true}}, {{expect: {{type: other}}}}"
+        self.check(self.script(actions % "absent"), 0)
+        self.check(self.script(actions % "echo_ok"), 1)
 
     def test_a_lesson_is_tested_against_its_answers(self):
         lessons = self.script(f"{{{ASK}, reply: {{echo: {{$has: 1}}}}, else: Say it again.}}")
