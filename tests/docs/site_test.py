@@ -48,6 +48,8 @@ class Site(unittest.TestCase):
 
     def test_the_search_finds_a_guide(self):
         self.browser.open(self.url)
+        # The theme drops what is typed before it has read its index.
+        self.browser.wait("document.querySelector('.md-search-result__meta').textContent.includes('Type to')")
         self.browser.click(".md-search__input")
         self.browser.call("Input.insertText", text="fencing token")
         self.browser.call("Input.dispatchKeyEvent", type="keyUp", key="n")
@@ -58,7 +60,7 @@ class Site(unittest.TestCase):
 
     def test_the_player_opens_at_the_violation_and_steps(self):
         self.browser.open(self.url + "examples.html")
-        self.follow('a[href*="player.html"]')
+        self.follow('a[href^="examples/"][href*="player.html"]')
         self.browser.wait("document.querySelector('#link').textContent")
         self.assertIn("Violation", self.browser.text("#story"))
         steps = []
