@@ -57,7 +57,8 @@ TEST_F(MeasuredRun, CountsOnlyTheLoadAndTheChosenOperations) {
   history.back().attempt = 3;
   add(4100, 9000, OpType::kOk);  // a final read
 
-  EXPECT_DOUBLE_EQ(*take("served", {.nodes = {NodeId(1)}}), 0.75);
+  EXPECT_DOUBLE_EQ(*take("served", {.nodes = {NodeId(1)}}), 0.25)
+      << "each stands for the time since the last";
   EXPECT_DOUBLE_EQ(*take("unserved", {.f = {"write"}}), 0.5);
   EXPECT_DOUBLE_EQ(*take("mean"), 0.2);
   EXPECT_DOUBLE_EQ(*take("p50"), 0.2);
@@ -122,7 +123,7 @@ TEST_F(MeasuredRun, WeighsTheWaitOfAClosedLoopByTime) {
   plan.load = {.open = false, .concurrency = 1, .rate = 10};
   for (int at = 0; at < 1000; at += 100) add(at, at + 1, OpType::kOk);
   add(1000, 4500, OpType::kInfo);
-  EXPECT_NEAR(*take("served"), 0.25, 1e-9);
+  EXPECT_NEAR(*take("served"), 0.225, 1e-9) << "until the last one that was served";
 }
 
 TEST_F(MeasuredRun, GivesAStuckClientTheWeightOfABusyOne) {
@@ -149,7 +150,8 @@ TEST_F(MeasuredRun, DoesNotLetScatteredTimeoutsOutweighTheAnswersBetweenThem) {
     add(at + 2, at + 101, OpType::kInfo);
     add(at + 101, at + 200, OpType::kInfo);
   }
-  EXPECT_NEAR(*take("served"), 0.5, 0.01);
+  // The last failure has no operation after it, so it stands for its own 99 ms too.
+  EXPECT_NEAR(*take("served"), 0.5 - 0.099 / 4, 1e-9);
 }
 
 TEST_F(MeasuredRun, EstimatesIndependentTimeoutsOfSeveralClientsWithoutBias) {
