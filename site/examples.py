@@ -22,7 +22,7 @@ class Example:
 
 def examples(search_seconds: int) -> list[Example]:
     return [
-        Example("A stale read", "A Raft leader measures its lease on the wall clock, and the clock jumps back.",
+        Example("A stale read", "A Raft leader measures its lease on the wall clock, which jumps back.",
                 "sim --plan plants/R9 --seed 1", (1,),
                 {"Watch it in the player": "R9/2*/player.html", "Read the report": "R9/2*/report.html"}),
         Example("A valid run", "A Raft cluster stays linearizable under random faults.",
@@ -42,8 +42,8 @@ def list_folders(store: Path) -> None:
     for folder in [*store.rglob("nodes"), *store.rglob("saved-data")]:
         files = sorted(str(file.relative_to(folder)) for file in folder.rglob("*") if file.is_file())
         items = "".join(f'<li><a href="{quote(file)}">{html.escape(file)}</a>' for file in files)
-        (folder / "index.html").write_text(f'<!DOCTYPE html><meta charset="utf-8"><title>{folder.name}</title>'
-                                           f"<ul>{items}</ul>", encoding="utf-8")
+        page = f'<!DOCTYPE html><meta charset="utf-8"><title>{folder.name}</title><ul>{items}</ul>'
+        (folder / "index.html").write_text(page, encoding="utf-8")
 
 
 def run_all(ordeal: Path, store: Path, search_seconds: int) -> str:

@@ -1,4 +1,4 @@
-"""The arm64 programs under qemu-user give the same results as the native ones. tests/arm64/run starts this."""
+"""Under qemu-user, arm64 gives the same results as this processor. tests/arm64/run starts this."""
 import json
 import os
 import re
@@ -29,7 +29,7 @@ def findings(program, *words):
     done = run(program, "check", "--json", "--seconds", 0, *words)
     answer = json.loads(done.stdout)
     assert answer["results"] and not answer["errors"], done
-    return [(result["name"], result["verdict"], result["details"]["findings"]) for result in answer["results"]]
+    return [(one["name"], one["verdict"], one["details"]["findings"]) for one in answer["results"]]
 
 
 class SameResults(unittest.TestCase):
@@ -53,7 +53,8 @@ class SameResults(unittest.TestCase):
         store = self.enterContext(tempfile.TemporaryDirectory())
         for workload in re.findall(r"(?m)^([a-z-]+)  ", run(NATIVE, "list", "workloads").stdout):
             for protocol in "raft", "crdt":  # Each refuses the workloads that it cannot run.
-                run(NATIVE, "sim", "--protocol", protocol, "--workload", workload, "--seed", 1, "--store", store)
+                run(NATIVE, "sim", "--protocol", protocol, "--workload", workload, "--seed", 1,
+                    "--store", store)
         simulated = [file.parent for file in Path(store).glob("*/2*/history.jsonl")]
         self.assertGreater(len(simulated), 10)
         isolation = sorted(HISTORIES.glob("awdit/**/*.txt"))

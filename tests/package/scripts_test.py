@@ -217,7 +217,8 @@ class Toolchain(Checkout):
     def test_a_build_keeps_its_compiler_and_the_environment_follows_its_file(self):
         (self.root / "build/dev/build.ninja").touch()
         self.assertIn("compiler system", self.compiler("ordeal_has_apt() { false; }"))
-        (self.root / "build/dev/CMakeCache.txt").write_text("CMAKE_CXX_COMPILER:FILEPATH=/a/build/conda/bin/g++")
+        cache = self.root / "build/dev/CMakeCache.txt"
+        cache.write_text("CMAKE_CXX_COMPILER:FILEPATH=/a/build/conda/bin/g++")
         self.assertIn("could not install environment.yml", self.compiler(code=1, FAIL="micromamba"))
         for before, installs in [("", True), ("", False), ("echo '  - lz4' >>environment.yml", True)]:
             self.assertIn("/build/conda/bin/g++", self.compiler(before))
@@ -225,7 +226,8 @@ class Toolchain(Checkout):
 
     def test_with_neither_it_says_what_to_install(self):
         self.stand_in("tools/dpkg-query")
-        self.assertIn("install micromamba", self.compiler("ordeal_conda_program() { false; }", 1, FAIL="apt-get"))
+        shown = self.compiler("ordeal_conda_program() { false; }", 1, FAIL="apt-get")
+        self.assertIn("install micromamba", shown)
 
 
 class Release(Checkout):
