@@ -21,7 +21,7 @@ dependencies:
   - cli11=2.4
   - zlib
   - libsodium
-  - libarchive
+  - libarchive=*=lgpl_* # the other build links to LZO, which is under the GPL
   - gtest=1.14
   - gmock=1.14
   # For ./package
