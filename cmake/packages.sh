@@ -146,11 +146,15 @@ ordeal_conda_program() {
 
 # ordeal_use_conda: installs environment.yml into build/conda unless it is there, and selects it for the builds of this shell.
 ordeal_use_conda() {
-  local prefix=$PWD/build/conda wanted program
+  local prefix=$PWD/build/conda wanted program folder
   wanted=$(sed "s/sysroot_linux-64/sysroot_linux-$(uname -m | sed s/x86_64/64/)/" environment.yml)
   if [ "$wanted" != "$(cat "$prefix/environment.yml" 2>/dev/null)" ]; then
     program=$(ordeal_conda_program) || { ordeal_say "this build needs micromamba, mamba or conda. See docs/install.md" && return 1; }
     ordeal_say "installing the compiler and the libraries from conda-forge into $prefix (1.5 GB)"
+    # The new headers have the dates of their packages, so Ninja would keep what it compiled with the old ones.
+    for folder in build/*/; do
+      if ordeal_is_conda_build "$folder"; then find "$folder" \( -name '*.o' -o -name '*.gch' \) -delete; fi
+    done
     mkdir -p build && rm -rf "$prefix" && echo "$wanted" >build/environment.yml
     if ! "$program" env create --yes --prefix "$prefix" --file build/environment.yml >build/conda.log 2>&1; then
       tail -n 20 build/conda.log >&2
@@ -164,23 +168,32 @@ ordeal_use_conda() {
 
 ordeal_can_use_apt() { ordeal_has_apt && { [ "$(id -u)" -eq 0 ] || command -v sudo >/dev/null || [ -z "$(ordeal_missing "$@")" ]; }; }
 
-# ordeal_install_for_build [PACKAGE...]: the compiler and the libraries of build/dev, and these further packages.
-# A build keeps the compiler that it began with.
+ordeal_is_conda_build() { grep -qs '^CMAKE_CXX_COMPILER:.*/build/conda/bin/' "$1/CMakeCache.txt"; }
+
+ordeal_install_build_packages() { ordeal_install "${ORDEAL_BUILD_PACKAGES[@]}" && ordeal_check_boost; }
+
+# ordeal_install_for_build [PACKAGE...]: the compiler and the libraries of build/dev. A build keeps the compiler that it began with.
+# The further packages are installed if this user may: the simulator needs none, and a command that needs one says so.
 ordeal_install_for_build() {
-  if [ -e build/dev/build.ninja ] && grep -qs '^CMAKE_CXX_COMPILER:.*/build/conda/bin/' build/dev/CMakeCache.txt; then
-    ordeal_use_conda || return 1
+  local source=system
+  if [ -e build/dev/build.ninja ] && ordeal_is_conda_build build/dev; then
+    source=conda
   elif [ -e build/dev/build.ninja ] || ! ordeal_conda_program >/dev/null; then
-    ordeal_install "${ORDEAL_BUILD_PACKAGES[@]}" "$@" && ordeal_check_boost && return 0
-    ordeal_say "to build without root or on another Linux, install micromamba and delete build/dev. See docs/install.md"
-    return 1
-  elif ordeal_can_use_apt "${ORDEAL_BUILD_PACKAGES[@]}" && ordeal_install "${ORDEAL_BUILD_PACKAGES[@]}" && ordeal_check_boost; then
-    :
-  else
+    if ! ordeal_install_build_packages; then
+      ordeal_say "to build without root or on another Linux, install micromamba and delete build/dev. See docs/install.md"
+      return 1
+    fi
+  elif ! { ordeal_can_use_apt "${ORDEAL_BUILD_PACKAGES[@]}" && ordeal_install_build_packages; }; then
     rm -f build/dev/CMakeCache.txt # of an attempt that failed to configure
-    ordeal_use_conda || return 1
+    source=conda
   fi
-  # The simulator and the checkers need none of these, and a command that does need one says so.
-  if ordeal_can_use_apt "$@"; then ordeal_install "$@" || true; fi
+  if [ $source = conda ]; then
+    ordeal_use_conda || return 1
+    # On a shared machine, sudo would ask for a password at every start, and then refuse.
+    if ordeal_has_apt && { [ "$(id -u)" -eq 0 ] || sudo -n true 2>/dev/null; }; then ordeal_install "$@" || true; fi
+  elif ! ordeal_has_apt || ordeal_can_use_apt "$@"; then
+    ordeal_install "$@"
+  fi
 }
 
 # ordeal_configure PRESET

@@ -224,6 +224,21 @@ class Toolchain(Checkout):
             self.assertIn("/build/conda/bin/g++", self.compiler(before))
             self.assertEqual("micromamba" in self.calls, installs)
 
+    def test_a_user_without_root_is_not_stopped_by_a_further_package(self):
+        self.stand_in("tools/dpkg-query", "case $* in *iptables) ;; *) echo installed ;; esac")
+        no_sudo = 'command() { [ "$2" != sudo ] && builtin command "$@"; }'
+        for _ in "first", "later":
+            self.assertIn("compiler system", self.compiler(no_sudo, USER_ID="1000"))
+            (self.root / "build/dev/build.ninja").touch()
+
+    def test_a_conda_build_asks_for_no_password(self):
+        self.stand_in("tools/dpkg-query")
+        self.stand_in("tools/sudo", "exit 1")
+        (self.root / "build/dev/build.ninja").touch()
+        (self.root / "build/dev/CMakeCache.txt").write_text("CMAKE_CXX_COMPILER:PATH=/a/build/conda/bin/g++")
+        self.compiler(USER_ID="1000")
+        self.assertEqual(re.findall("sudo.*", self.calls), ["sudo -n true"])
+
     def test_with_neither_it_says_what_to_install(self):
         self.stand_in("tools/dpkg-query")
         shown = self.compiler("ordeal_conda_program() { false; }", 1, FAIL="apt-get")
