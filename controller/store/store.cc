@@ -90,6 +90,13 @@ bool is_safe_part(std::string_view part) {
          part.find('\0') == std::string_view::npos;
 }
 
+/// Experiments and searches keep their results beside the runs of a plan that has the same name.
+bool holds_results(const fs::path& root, const std::string& name, const std::string& time) {
+  std::error_code error;
+  return (name == "experiments" || name == "search") &&
+         !fs::exists(root / name / time / file_names::kRunInfo, error);
+}
+
 }  // namespace
 
 std::string directory_name(std::string_view name) {
@@ -304,9 +311,7 @@ Result<std::vector<RunEntry>> Store::list(WallTime now) const {
   std::vector<RunEntry> entries;
   for (const std::string& name : subdirectories(root_)) {
     for (const std::string& time : subdirectories(root_ / name)) {
-      // Experiments and searches keep their results there, beside the runs of a plan that has the same name.
-      const bool is_shared = name == "experiments" || name == "search";
-      if (is_shared && !fs::exists(root_ / name / time / file_names::kRunInfo, error)) continue;
+      if (holds_results(root_, name, time)) continue;
       entries.push_back(read_entry(root_, name + "/" + time, now));
     }
   }
@@ -326,7 +331,7 @@ Result<RunEntry> Store::find(std::string_view id, WallTime now) const {
   if (safe && time == file_names::kLatest)
     time = fs::read_symlink(root_ / name / time, error).generic_string();
   const bool there = safe && is_safe_part(time) && is_plain_directory(root_ / name) &&
-                     is_plain_directory(root_ / name / time);
+                     is_plain_directory(root_ / name / time) && !holds_results(root_, name, time);
   if (!there) {
     return Error{ErrorCode::kNotFound,
                  fmt::format("no run '{}' in the store {}. Use `ordeal serve` to browse the stored runs", id,

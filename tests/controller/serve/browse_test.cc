@@ -87,11 +87,13 @@ TEST_F(Browse, LinksToExperimentsAndSearches) {
     EXPECT_TRUE(os::replace_file(store_.root() / path, "<p>" + path).ok());
   };
   for (const std::string& path : pages) write(path);
+  write(kept + "run.json");
   write(kept + "report.html");
   write(kept + "nodes/report.html");
 
   const std::string list = get("/").body;
   EXPECT_THAT(list, HasSubstr("2 runs")) << "the folder of a search is not a run";
+  EXPECT_EQ(get("/runs/search/db/").status, 404);
   for (const std::string& path : pages) {
     EXPECT_THAT(list, HasSubstr("href=\"/runs/" + path + "\""));
     EXPECT_EQ(get("/runs/" + path).header("Content-Type"), "text/html; charset=utf-8");
