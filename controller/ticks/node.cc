@@ -17,6 +17,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <sstream>
+#include <utility>
 
 namespace ordeal::ticks {
 namespace {
@@ -159,7 +160,10 @@ void Node::read_log() {
 }
 
 std::optional<Violation> Node::converse(std::string_view unsent, Output& output) {
-  const MonotonicTime deadline = os::monotonic_now() + kTurnTimeMax;
+  // The time is counted in slices, so that a suspension of Ordeal and its nodes is not a hang.
+  constexpr Duration kSlice = milliseconds(500);
+  Duration waited;
+  MonotonicTime last_look = os::monotonic_now();
   std::size_t bytes = 0;
   for (bool done = false; !done;) {
     const ssize_t written = unsent.empty() ? 0 : ::write(process_->input.get(), unsent.data(), unsent.size());
@@ -169,9 +173,10 @@ std::optional<Violation> Node::converse(std::string_view unsent, Output& output)
     std::array<pollfd, 3> pipes = {{{process_->output.get(), POLLIN, 0},
                                     {process_->errors.get(), POLLIN, 0},
                                     {process_->input.get(), POLLOUT, 0}}};
-    const std::int64_t left_ms = (deadline - os::monotonic_now()).ms();
-    if (left_ms <= 0 || ::poll(pipes.data(), unsent.empty() ? 2 : 3, static_cast<int>(left_ms)) == 0)
-      return explain_silence();
+    if (waited >= kTurnTimeMax) return explain_silence();
+    ::poll(pipes.data(), unsent.empty() ? 2 : 3, static_cast<int>(kSlice.ms()));
+    const MonotonicTime now = os::monotonic_now();
+    waited += std::min(now - std::exchange(last_look, now), kSlice);
     if (pipes[1].revents != 0) read_log();
     if (pipes[0].revents == 0) continue;
     const std::size_t known = partial_.size();
