@@ -52,7 +52,7 @@ int player_command(const PlayerOptions& options) {
 
 int init_application(const std::string& folder, const std::string& from) {
   const Result<campaign::NewApplication> made = campaign::write_application(folder, from);
-  if (!made.ok()) return exit_with("init", made.error(), Stage::kNoRun);
+  if (!made.ok()) return exit_with("init", made.error(), Stage::kBeforeRun);
   const std::string word = report::shell_word(terminal_text(folder, PATH_MAX));
   fmt::print(
       "Wrote {}/system.yaml. Ordeal will send GET {} to {}. If that guess is wrong, change the file.\n", word,
