@@ -155,9 +155,10 @@ Result<std::string> find_plan(const std::string& given) {
   if (fs::is_regular_file(shipped, error)) return shipped.string();
   const std::vector<std::string> names = shipped_plans();
   if (type == fs::file_type::directory || names.empty()) return given;
-  return invalid_argument(fmt::format("'{}' is neither a file nor an included plan. Included plans: {}{}",
-                                      given, fmt::join(names, ", "),
-                                      did_you_mean(given, {names.begin(), names.end()})));
+  // The list fills a screen, and would hide a suggestion.
+  std::string help = did_you_mean(given, {names.begin(), names.end()});
+  if (help.empty()) help = fmt::format(". Included plans: {}", fmt::join(names, ", "));
+  return invalid_argument(fmt::format("'{}' is neither a file nor an included plan{}", given, help));
 }
 
 }  // namespace ordeal::campaign
