@@ -3,7 +3,7 @@ services:
   db:
     image: shop.local/postgres:15
     volumes: ["db:/var/lib/postgresql/data"]
-    healthcheck: {test: [CMD, pg_isready, -h, 127.0.0.1], interval: 3s, retries: 40}
+    healthcheck: {test: [CMD, pg_isready, -h, 127.0.0.1, -U, postgres], interval: 3s, retries: 40}
     restart: unless-stopped
   queue:
     image: shop.local/redis:7
