@@ -161,8 +161,6 @@ class Flags(Case):
                              (["check", "h", "--model", "regster"], "register"),
                              (["check", "h", "--format", "jsnol"], "jsonl")):
             self.ordeal(*words, code=REFUSED, says=f"Did you mean '{meant}'?")
-        self.assertNotIn("locks/pause", self.ordeal("run", "partiton", code=REFUSED).stderr)
-        self.ordeal("run", "nothing-like-a-plan", code=REFUSED, says="locks/pause")
 
     def test_escapes_do_not_reach_the_terminal(self):
         self.write("key.yaml", 'version: 1\n"\\e[2J": 1')

@@ -49,7 +49,8 @@ TEST(ShippedPlan, ThatIsNotThereIsRefusedWithThoseThatAre) {
   const Finished finished = simulate("partitoin");
   EXPECT_EQ(finished.exit_code, 254);
   EXPECT_THAT(finished.err, HasSubstr("'partitoin'"));
-  EXPECT_THAT(finished.err, HasSubstr("partition, pause, plants/"));
+  EXPECT_THAT(finished.err, HasSubstr("plan. Did you mean 'partition'?"));
+  EXPECT_THAT(simulate("nothing-like-a-plan").err, HasSubstr("partition, pause, plants/"));
   EXPECT_THAT(simulate("partitoin.yaml").err, HasSubstr("cannot read plan partitoin.yaml"));
 }
 
