@@ -67,7 +67,17 @@ void Agents::request(EnvironmentRequest request) {
 Async<Nothing> Agents::serve(EnvironmentRequest request) {
   EnvironmentResult result;
   if (auto* apply_verb = std::get_if<ApplyFault>(&request.verb)) {
+    const MonotonicTime asked = os::monotonic_now();
+    std::vector<NodeId> nodes = nodes_concerned(apply_verb->spec);
     result = co_await apply(std::move(*apply_verb));
+    if (result.outcome == EnvironmentOutcome::kFailed || result.outcome == EnvironmentOutcome::kUnverified) {
+      // A container that exits by itself takes its agent along. No fault can be injected there meanwhile.
+      const std::optional<NodeId> gone = co_await find_lost(std::move(nodes), asked);
+      if (gone) {
+        result.outcome = EnvironmentOutcome::kDeclined;
+        result.reason = fmt::format("{} went away meanwhile: {}", node_name(*gone), result.reason);
+      }
+    }
   } else if (const auto* remove_verb = std::get_if<RemoveFault>(&request.verb)) {
     Value totals = co_await read_totals(remove_verb->fault);
     const auto known = faults_.find(remove_verb->fault);

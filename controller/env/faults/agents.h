@@ -71,6 +71,7 @@ class Agents final : public FaultInjector {
     bool settling = false;  ///< the runtime is at work on it
     MonotonicTime left;
     MonotonicTime returned;
+    MonotonicTime lost_until;                ///< its last return from an absence that no fault asked for
     std::string address;                     ///< when it was last present
     std::uint64_t moves_told = 0;            ///< `moves_` of the addresses that its agent has
     std::set<std::string> missed_removals;   ///< paths; an agent that was only silent still has those faults
@@ -151,6 +152,9 @@ class Agents final : public FaultInjector {
   [[nodiscard]] bool was_away(NodeId node, MonotonicTime since) const;
   [[nodiscard]] std::vector<Endpoint> present_endpoints() const;
   void lose(NodeId node, MonotonicTime last_seen);
+  /// One of `nodes` that was lost at some moment from `since` on. A loss shows only after some seconds, so
+  /// this waits while one of their agents does not answer.
+  Async<std::optional<NodeId>> find_lost(std::vector<NodeId> nodes, MonotonicTime since);
   Async<Nothing> watch_runtime();
   Async<Nothing> look_after(NodeId node);
   Async<Status> tell_agent(NodeId node, std::string method, std::string path, std::string body);

@@ -42,6 +42,27 @@ void Agents::lose(NodeId node, MonotonicTime last_seen) {
         fmt::format("{} and its agent are unreachable. Waiting for them to return", node_name(node)));
 }
 
+Async<std::optional<NodeId>> Agents::find_lost(std::vector<NodeId> nodes, MonotonicTime since) {
+  const MonotonicTime deadline = os::monotonic_now() + kCatchUpLimit;
+  const auto concerns = [&](NodeId node) { return std::ranges::count(nodes, node) > 0; };
+  while (runtime_ != nullptr) {
+    for (const auto& [node, presence] : presence_) {
+      if (concerns(node) && (presence.lost || presence.lost_until > since)) co_return node;
+    }
+    if (!has_agents() || os::monotonic_now() >= deadline) break;
+    std::vector<HttpRequest> requests;
+    for (const Endpoint& present : present_endpoints()) {
+      if (!concerns(present.node)) continue;
+      requests.push_back(to_agent(present.node, "GET", "/node", ""));
+      requests.back().timeout = kGreetingTimeout;
+    }
+    const std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+    if (std::ranges::all_of(answers, &HttpAnswer::answered)) break;
+    co_await alarms_.at(os::monotonic_now() + kProbeAgain);
+  }
+  co_return std::nullopt;
+}
+
 Async<Nothing> Agents::watch_runtime() {
   for (;;) {
     const MonotonicTime last_look = os::monotonic_now();
@@ -113,6 +134,7 @@ Async<Status> Agents::bring_back(NodeId node) {
     co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
   presence.returned = os::monotonic_now();
+  if (presence.lost) presence.lost_until = presence.returned;
   const bool held = !presence.lost && runtime_->starts_paused();
   note_return(node, held ? until_started : presence.returned - earliest);
   presence.absent = false;

@@ -88,14 +88,20 @@ class NodesThatReturn : public testing::Test {
     EXPECT_TRUE(done());
   }
 
-  /// What was measured.
-  Value verified(decltype(EnvironmentRequest::verb) verb) {
+  EnvironmentOutcome outcome_of(decltype(EnvironmentRequest::verb) verb) {
     result.reset();
     agents.request({EnvironmentRequestId(1), std::move(verb)});
     run_until([this] { return result.has_value(); });
-    EXPECT_EQ(result.value().outcome, EnvironmentOutcome::kVerified) << result->reason;
+    return result.value().outcome;
+  }
+
+  /// What was measured.
+  Value verified(decltype(EnvironmentRequest::verb) verb) {
+    EXPECT_EQ(outcome_of(std::move(verb)), EnvironmentOutcome::kVerified) << result->reason;
     return result->measured;
   }
+
+  void end_newest_agent() { servers_.pop_back(); }
 
   void cut() { verified(ApplyFault{FaultId(1), PartitionFault{{{kStays, kLeaves}, {kLeaves, kStays}}}}); }
 
@@ -159,6 +165,22 @@ TEST_F(NodesThatReturn, OneThatNobodyAskedToLeaveIsCutOffAgain) {
   verified(ProbeFault{FaultId(1)});
   EXPECT_THAT(to_full_text(verified(RemoveFault{FaultId(1)})), HasSubstr(R"("planned": false)"));
   EXPECT_THAT(troubles, IsEmpty());
+}
+
+TEST_F(NodesThatReturn, AFaultIsDeclinedIfItsNodeHasJustLeftUnasked) {
+  end_newest_agent();
+  runtime.places = {add_agent(kLeaves, 3)};
+  EXPECT_EQ(outcome_of(ApplyFault{FaultId(1), PartitionFault{{{kStays, kLeaves}, {kLeaves, kStays}}}}),
+            EnvironmentOutcome::kDeclined);
+  EXPECT_THAT(result->reason, StartsWith("n2 went away"));
+  verified(RemoveFault{FaultId(1)});
+}
+
+TEST_F(NodesThatReturn, AFaultThatFailsOnANodeThatStaysIsNotDeclined) {
+  runtime.lost = {kLeaves};
+  run_until([this] { return notes.size() == 2; });
+  runtime.refusal = Error{ErrorCode::kUnavailable, "it cannot be frozen"};
+  EXPECT_EQ(outcome_of(ApplyFault{FaultId(1), PauseFault{{kLeaves}}}), EnvironmentOutcome::kFailed);
 }
 
 TEST_F(NodesThatReturn, TheOthersLearnANewAddressBeforeAnAgentAnswersThere) {
