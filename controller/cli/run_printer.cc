@@ -44,8 +44,7 @@ void print_lateness(const env::RunReport& driven) {
 
 void print_counts(const report::VerdictRecord& verdict) {
   const report::FaultCounts& faults = verdict.faults;
-  const std::string declined =
-      faults.declined == 0 ? "" : fmt::format(" {} declined by the cluster,", faults.declined);
+  const std::string declined = faults.declined == 0 ? "" : fmt::format(" {} declined,", faults.declined);
   const std::string idle = faults.idle == 0 ? "" : fmt::format(" {} changed nothing,", faults.idle);
   fmt::print("{}", operations_text(verdict.operations));
   fmt::print("faults: {} requested, {} took effect,{}{} {} healed; final heal {}\n", faults.asked,

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
 namespace ordeal::report {
@@ -95,6 +96,21 @@ void add_unchecked(std::string code, const std::vector<std::string>& texts,
   for (std::size_t i = 0; i < std::min(texts.size(), kNamedMax); ++i) text += (i == 0 ? "" : "; ") + texts[i];
   if (texts.size() > kNamedMax) text += fmt::format("; and {} more", texts.size() - kNamedMax);
   unchecked.push_back({std::move(code), std::move(text)});
+}
+
+std::vector<std::string> always_declined(const std::vector<FaultRecord>& faults) {
+  std::map<std::string, std::string> last_error;
+  for (const FaultRecord& fault : faults) {
+    if (fault.declined) last_error[fault.kind] = fault.apply_error;
+  }
+  for (const FaultRecord& fault : faults) {
+    if (fault.began) last_error.erase(fault.kind);
+  }
+  std::vector<std::string> texts;
+  texts.reserve(last_error.size());
+  for (const auto& [kind, error] : last_error)
+    texts.push_back(fmt::format("the fault {}, which was declined each time ({})", kind, error));
+  return texts;
 }
 
 std::optional<std::string> missing_traffic(const std::vector<FaultRecord>& faults) {
@@ -282,6 +298,7 @@ EffectsJudged judge_effects(const std::vector<FaultRecord>& faults, std::uint32_
   }
   EffectsJudged judged;
   add_unchecked("fault-without-effect", without_effect, judged.unchecked);
+  add_unchecked("fault-declined", always_declined(faults), judged.unchecked);
   add_unchecked("fault-came-back", came_back, judged.unchecked);
   if (discounted.empty()) return judged;
   if (counted < expected.count) {

@@ -40,6 +40,17 @@ bool met_no_packet(const Value& totals) {
          });
 }
 
+/// Nothing is left of the fault without `nodes`. Otherwise its failure may be that of another node.
+bool acts_only_on(const FaultSpec& spec, const std::set<NodeId>& nodes) {
+  const auto touches = [&](const Cut& link) { return nodes.contains(link.from) || nodes.contains(link.to); };
+  if (nodes.empty()) return false;
+  if (const auto* partition = std::get_if<PartitionFault>(&spec))
+    return std::ranges::all_of(partition->cuts, touches);
+  if (const auto* packets = std::get_if<PacketFault>(&spec))
+    return std::ranges::all_of(packets->links, touches);
+  return std::ranges::all_of(nodes_concerned(spec), [&](NodeId node) { return nodes.contains(node); });
+}
+
 }  // namespace
 
 Agents::Agents(std::vector<Endpoint> endpoints, std::string token, NodeApi nodes, Transport& transport,
@@ -68,14 +79,13 @@ Async<Nothing> Agents::serve(EnvironmentRequest request) {
   EnvironmentResult result;
   if (auto* apply_verb = std::get_if<ApplyFault>(&request.verb)) {
     const MonotonicTime asked = os::monotonic_now();
-    std::vector<NodeId> nodes = nodes_concerned(apply_verb->spec);
-    result = co_await apply(std::move(*apply_verb));
+    result = co_await apply(*apply_verb);
     if (result.outcome == EnvironmentOutcome::kFailed || result.outcome == EnvironmentOutcome::kUnverified) {
       // A container that exits by itself takes its agent along. No fault can be injected there meanwhile.
-      const std::optional<NodeId> gone = co_await find_lost(std::move(nodes), asked);
-      if (gone) {
+      const std::set<NodeId> lost = co_await find_lost(nodes_concerned(apply_verb->spec), asked);
+      if (acts_only_on(apply_verb->spec, lost)) {
         result.outcome = EnvironmentOutcome::kDeclined;
-        result.reason = fmt::format("{} went away meanwhile: {}", node_name(*gone), result.reason);
+        result.reason = fmt::format("{} or its agent went away: {}", node_name(*lost.begin()), result.reason);
       }
     }
   } else if (const auto* remove_verb = std::get_if<RemoveFault>(&request.verb)) {

@@ -152,9 +152,9 @@ class Agents final : public FaultInjector {
   [[nodiscard]] bool was_away(NodeId node, MonotonicTime since) const;
   [[nodiscard]] std::vector<Endpoint> present_endpoints() const;
   void lose(NodeId node, MonotonicTime last_seen);
-  /// One of `nodes` that was lost at some moment from `since` on. A loss shows only after some seconds, so
+  /// Those of `nodes` that were lost at some moment after `since`. A loss shows only after some seconds, so
   /// this waits while one of their agents does not answer.
-  Async<std::optional<NodeId>> find_lost(std::vector<NodeId> nodes, MonotonicTime since);
+  Async<std::set<NodeId>> find_lost(std::vector<NodeId> nodes, MonotonicTime since);
   Async<Nothing> watch_runtime();
   Async<Nothing> look_after(NodeId node);
   Async<Status> tell_agent(NodeId node, std::string method, std::string path, std::string body);

@@ -42,14 +42,10 @@ void Agents::lose(NodeId node, MonotonicTime last_seen) {
         fmt::format("{} and its agent are unreachable. Waiting for them to return", node_name(node)));
 }
 
-Async<std::optional<NodeId>> Agents::find_lost(std::vector<NodeId> nodes, MonotonicTime since) {
+Async<std::set<NodeId>> Agents::find_lost(std::vector<NodeId> nodes, MonotonicTime since) {
   const MonotonicTime deadline = os::monotonic_now() + kCatchUpLimit;
   const auto concerns = [&](NodeId node) { return std::ranges::count(nodes, node) > 0; };
-  while (runtime_ != nullptr) {
-    for (const auto& [node, presence] : presence_) {
-      if (concerns(node) && (presence.lost || presence.lost_until > since)) co_return node;
-    }
-    if (!has_agents() || os::monotonic_now() >= deadline) break;
+  while (runtime_ != nullptr && has_agents() && os::monotonic_now() < deadline) {
     std::vector<HttpRequest> requests;
     for (const Endpoint& present : present_endpoints()) {
       if (!concerns(present.node)) continue;
@@ -60,7 +56,11 @@ Async<std::optional<NodeId>> Agents::find_lost(std::vector<NodeId> nodes, Monoto
     if (std::ranges::all_of(answers, &HttpAnswer::answered)) break;
     co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
-  co_return std::nullopt;
+  std::set<NodeId> lost;
+  for (const auto& [node, presence] : presence_) {
+    if (concerns(node) && (presence.lost || presence.lost_until > since)) lost.insert(node);
+  }
+  co_return lost;
 }
 
 Async<Nothing> Agents::watch_runtime() {

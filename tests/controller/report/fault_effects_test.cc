@@ -57,6 +57,16 @@ TEST(FaultEffects, AFaultWithoutEffectIsListedAndDoesNotCount) {
   }
 }
 
+TEST(FaultEffects, AKindThatWasDeclinedEachTimeIsListed) {
+  FaultRecord declined;
+  declined.kind = "partition";
+  declined.declined = true;
+  const auto hit = [](const char* kind) { return fault_with_totals(kind, {{"system_packets", 9}}); };
+  EXPECT_THAT(judge({declined, hit("packets")}, 1).unchecked,
+              ElementsAre(FieldsAre("fault-declined", HasSubstr("partition"))));
+  EXPECT_THAT(judge({declined, hit("partition")}, 1).unchecked, IsEmpty());
+}
+
 TEST(FaultEffects, NodesThatNeedNotTalkMayMissEveryNetworkFault) {
   const EffectsJudged judged = judge({fault_with_totals("partition", {{"system_packets", 0}}, 0)}, 1, false);
   EXPECT_THAT(judged.vacuous, IsEmpty());

@@ -172,7 +172,7 @@ TEST_F(NodesThatReturn, AFaultIsDeclinedIfItsNodeHasJustLeftUnasked) {
   runtime.places = {add_agent(kLeaves, 3)};
   EXPECT_EQ(outcome_of(ApplyFault{FaultId(1), PartitionFault{{{kStays, kLeaves}, {kLeaves, kStays}}}}),
             EnvironmentOutcome::kDeclined);
-  EXPECT_THAT(result->reason, StartsWith("n2 went away"));
+  EXPECT_THAT(result->reason, StartsWith("n2 or its agent went away"));
   verified(RemoveFault{FaultId(1)});
 }
 
@@ -181,6 +181,14 @@ TEST_F(NodesThatReturn, AFaultThatFailsOnANodeThatStaysIsNotDeclined) {
   run_until([this] { return notes.size() == 2; });
   runtime.refusal = Error{ErrorCode::kUnavailable, "it cannot be frozen"};
   EXPECT_EQ(outcome_of(ApplyFault{FaultId(1), PauseFault{{kLeaves}}}), EnvironmentOutcome::kFailed);
+}
+
+TEST_F(NodesThatReturn, AFaultThatAlsoActsOnAnotherNodeIsNotDeclined) {
+  runtime.refusal = Error{ErrorCode::kUnavailable, "it cannot be frozen"};
+  runtime.lost = {kLeaves};
+  run_until([this] { return !troubles.empty(); });
+  EXPECT_EQ(outcome_of(ApplyFault{FaultId(1), PauseFault{{kStays, kLeaves}}}), EnvironmentOutcome::kFailed);
+  EXPECT_EQ(outcome_of(ApplyFault{FaultId(2), PauseFault{{kLeaves}}}), EnvironmentOutcome::kDeclined);
 }
 
 TEST_F(NodesThatReturn, TheOthersLearnANewAddressBeforeAnAgentAnswersThere) {
