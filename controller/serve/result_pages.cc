@@ -40,6 +40,8 @@ std::vector<ResultPage> list_result_pages(const fs::path& root) {
 bool is_result_page(std::span<const std::string> path) {
   if (path.size() == 2)
     return path[0] == kExperiments && (path[1] == kClaimsIndex || path[1] == kPublishedIndex);
+  if (path.size() == 3)
+    return path[0] == kExperiments && path[1] == "published" && path[2].ends_with(".html");
   return path.size() == 4 && (path[0] == kExperiments || path[0] == kSearches) &&
          path[3] == file_names::kReport;
 }

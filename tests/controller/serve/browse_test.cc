@@ -99,6 +99,8 @@ TEST_F(Browse, LinksToExperimentsAndSearches) {
     EXPECT_EQ(get("/runs/" + path).header("Content-Type"), "text/html; charset=utf-8");
     EXPECT_EQ(content(get("/runs/" + path)), "<p>" + path);
   }
+  write("experiments/published/far.html");
+  EXPECT_EQ(content(get("/runs/experiments/published/far.html")), "<p>experiments/published/far.html");
   EXPECT_EQ(get("/runs/" + kept + "report.html").header("Content-Type"), "text/html; charset=utf-8");
   EXPECT_EQ(get("/runs/" + kept + "nodes/report.html").header("Content-Type"), "text/plain; charset=utf-8");
   EXPECT_EQ(get("/runs/" + kept + "nodes").header("Location"), "/runs/" + kept);
