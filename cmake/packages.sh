@@ -192,7 +192,7 @@ ordeal_install_for_build() {
     # On a shared machine, sudo would ask for a password at every start, and then refuse.
     if ordeal_has_apt && { [ "$(id -u)" -eq 0 ] || sudo -n true 2>/dev/null; }; then ordeal_install "$@" || true; fi
   elif ! ordeal_has_apt || ordeal_can_use_apt "$@"; then
-    ordeal_install "$@"
+    ordeal_install "$@" || [ "$(id -u)" -ne 0 ] # sudo may refuse this user
   fi
 }
 

@@ -230,6 +230,8 @@ class Toolchain(Checkout):
         for _ in "first", "later":
             self.assertIn("compiler system", self.compiler(no_sudo, USER_ID="1000"))
             (self.root / "build/dev/build.ninja").touch()
+        self.stand_in("tools/sudo", "exit 1")
+        self.assertIn("compiler system", self.compiler(USER_ID="1000"))
 
     def test_a_conda_build_asks_for_no_password(self):
         self.stand_in("tools/dpkg-query")
