@@ -190,6 +190,13 @@ int report_claims_command(const ClaimsOptions& claims, const ExperimentOptions& 
     if (claims.published)
       return experiment_failed(
           invalid_argument("These claims have no published results. Leave out --published."));
+    const auto has_other_build = [&](MeasuredClaim* claim) {
+      return adopt_other_build(folder->file_of(*claim), claim->experiment, options.store).has_value();
+    };
+    if (std::ranges::any_of(all, has_other_build))
+      return experiment_failed(invalid_argument(
+          "The store has results of these claims only from another build of Ordeal. To use them, add "
+          "--other-builds."));
     return experiment_failed(
         invalid_argument(fmt::format("The store {} has no results of these claims. Run `ordeal claims run "
                                      "--all --env sim` first, or add --published.",

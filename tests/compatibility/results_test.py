@@ -163,7 +163,9 @@ class Experiments(Compared):
         for folder in folders:
             (self.folder / folder / "result.json").unlink()
             (self.folder / folder / "report.html").unlink()
-        self.ordeal("claims", "report", "--folder", "own-claims", "--other-builds")
+        report = "claims", "report", "--folder", "own-claims"
+        self.assertIn("add --other-builds", self.ordeal(*report, exit_code=254).stderr)
+        self.ordeal(*report, "--other-builds")
         index = (self.folder / "store/experiments/index.html").read_text()
         for folder in folders:
             with self.subTest(folder):
