@@ -138,10 +138,13 @@ Duration Composer::draw_length(const FaultRequest& request) {
     case Part::kCrash:
       if (request.target == "all" || rng_.chance(2, 3)) return kBrief;
       return rounded(pace + std::max(3.0, pace) * rng_.unit());
-    case Part::kSilence:
+    case Part::kSilence: {
       // Bugs need short faults too, and a node that is away for long has much to catch up on.
       if (rng_.chance(1, 6)) return rounded(0.1 + pace * rng_.unit());
-      return timing_.draw_absence(rng_) + (rng_.chance(1, 6) ? seconds(3) : Duration());
+      // One draw for each statement, because compilers evaluate operands in different orders.
+      const Duration longer = rng_.chance(1, 6) ? seconds(3) : Duration();
+      return timing_.draw_absence(rng_) + longer;
+    }
     case Part::kCondition:
       break;
   }
