@@ -112,10 +112,10 @@ std::optional<Value> parse_exact_decimal(std::string_view text) {
   const std::optional<Decimal> decimal = parse_decimal(text);
   if (!decimal) return std::nullopt;
   if (const std::optional<std::int64_t> integer = as_integer(*decimal)) return Value(*integer);
-  if (decimal->exponent >= 0) return Value(to_text(*decimal));
   const std::optional<double> real = as_double(text);
-  if (real && parse_decimal(fmt::format("{}", *real)) == decimal) return Value(*real);
-  return Value(to_text(*decimal));
+  if (!real) return Value(to_text(*decimal));  // JSON's reader would refuse it as a number
+  if (decimal->exponent < 0 && parse_decimal(fmt::format("{}", *real)) == decimal) return Value(*real);
+  return long_number(to_text(*decimal));
 }
 
 }  // namespace ordeal

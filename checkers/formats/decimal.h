@@ -13,8 +13,8 @@ namespace ordeal {
 /// long number (common/long_number.h). Nothing when the text is no number, or one too large or too small.
 [[nodiscard]] std::optional<Value> parse_real(std::string_view text);
 
-/// A number of any precision: the same where floating point prints the same digits, else its only text, such
-/// as "0.12345678901234567891". Nothing when the text is no number.
+/// A number of any precision: the same where floating point prints the same digits, else a long number. One
+/// that is too large or too small stays text. Nothing when the text is no number.
 [[nodiscard]] std::optional<Value> parse_exact_decimal(std::string_view text);
 
 }  // namespace ordeal

@@ -10,6 +10,7 @@
 
 #include "checkers/formats/decimal.h"
 #include "common/byte_text.h"
+#include "common/long_number.h"
 
 namespace ordeal {
 namespace {
@@ -353,7 +354,7 @@ class Reader {
     std::int64_t integer = 0;
     const char* end = word.data() + word.size();
     const auto [stop, failure] = std::from_chars(word.data(), end, integer);
-    if (failure == std::errc::result_out_of_range && stop == end) return std::string(word);
+    if (failure == std::errc::result_out_of_range && stop == end) return long_number(std::string(word));
     if (failure != std::errc() || stop != end) return fail(fmt::format("{} is not a number", whole));
     return integer;
   }

@@ -1,9 +1,8 @@
 #pragma once
 // EDN text (github.com/edn-format/edn) to Values. What a Value cannot say is kept in words: a keyword is the
 // string ":word", a symbol its name, a character the string of it, a set {"#set": [...]}, a tagged literal
-// {"#tag": value}, a ratio its text, and so is an integer beyond 64 bits or a decimal that floating point has
-// not; metadata says nothing. decimal.h says which numbers are equal. The key of a map is the keyword's or
-// string's text, or else its printed form.
+// {"#tag": value}, a ratio its text; metadata says nothing. decimal.h says which numbers are equal. The key
+// of a map is the keyword's or string's text, or else its printed form.
 
 #include "common/result.h"
 #include "common/value.h"

@@ -8,6 +8,7 @@
 
 #include "checkers/formats/edn_print.h"
 #include "checkers/formats/edn_text.h"
+#include "common/long_number.h"
 #include "common/prng.h"
 
 namespace ordeal {
@@ -63,9 +64,10 @@ TEST(EdnText, MetadataSaysNothing) {
   EXPECT_EQ(edn_error("^{:line 3}"), "line 1: unexpected end of input, expected a form after the metadata");
 }
 
-TEST(EdnText, IntegersBeyond64BitsStayAsText) {
-  EXPECT_EQ(one("9223372036854775808"), Value("9223372036854775808"));
-  EXPECT_EQ(one("-9223372036854775809N"), Value("-9223372036854775809"));
+TEST(EdnText, IntegersBeyond64BitsKeepEveryDigit) {
+  EXPECT_NE(one("9223372036854775808"), one(R"("9223372036854775808")"));
+  EXPECT_EQ(one("9223372036854775808"), long_number("9223372036854775808"));
+  EXPECT_EQ(one("-9223372036854775809N"), long_number("-9223372036854775809"));
   EXPECT_EQ(one("0x10000000000000000"), Value("0x10000000000000000"));
 }
 
@@ -94,10 +96,10 @@ TEST(EdnText, DecimalsAreExact) {
   EXPECT_EQ(one("9007199254740993M"), Value(std::int64_t{9007199254740993}));
   EXPECT_EQ(one("9007199254740993.00M"), Value(std::int64_t{9007199254740993}));
   EXPECT_EQ(one("0.10M"), Value(0.1)) << "what floating point has";
-  EXPECT_EQ(one("0.1000000000000000055M"), Value("0.1000000000000000055"));
-  EXPECT_EQ(one("-12.345678901234567890M"), Value("-12.34567890123456789"));
+  EXPECT_EQ(one("0.1000000000000000055M"), long_number("0.1000000000000000055"));
+  EXPECT_EQ(one("-12.345678901234567890M"), long_number("-12.34567890123456789"));
   EXPECT_EQ(one("123456789012345678901M"), one("123456789012345678901N"));
-  EXPECT_EQ(one("1E+20M"), Value("100000000000000000000"));
+  EXPECT_EQ(one("1E+20M"), long_number("100000000000000000000"));
   EXPECT_EQ(one("1e-400M"), Value("1e-400"));
   EXPECT_NE(one("1e-400M"), one("1e-401M"));
   EXPECT_EQ(edn_error("1.2.3M"), "line 1: 1.2.3M is not a number");
