@@ -119,6 +119,12 @@ bool EntryNodes::serves_as_follower(NodeId node) const {
   return at(node).served_before_faults && std::ranges::count_if(nodes_, served) > 1;
 }
 
+bool EntryNodes::leader_may_have_left() const {
+  if (has_roles_) return entry_has_led_ && !at(leader_).is_entry;
+  // Each of them may be a standby, which tells nobody who leads.
+  return std::ranges::all_of(entries_, [this](NodeId node) { return is_passive(node); });
+}
+
 std::optional<MonotonicTime> EntryNodes::starting_until(MonotonicTime now) const {
   std::optional<MonotonicTime> latest;
   for (const auto& [id, node] : nodes_) {

@@ -84,8 +84,8 @@ class EntryNodes {
   [[nodiscard]] bool can_ask_one_node() const { return can_ask_one_node_; }
   /// Until when a restarted node may still be starting. None: no node is.
   [[nodiscard]] std::optional<MonotonicTime> starting_until(MonotonicTime now) const;
-  /// Whether leadership has moved from an entry node to another one.
-  [[nodiscard]] bool leader_has_left() const { return entry_has_led_ && !at(leader_).is_entry; }
+  /// Whether leadership has moved from an entry node to another one, or may have done so unseen.
+  [[nodiscard]] bool leader_may_have_left() const;
 
  private:
   void add_entry(NodeId node);

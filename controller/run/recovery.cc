@@ -381,7 +381,7 @@ std::optional<VacuousReason> Recovery::other_cause(const Goal& goal, const Doubt
   if (std::ranges::any_of(nodes_.all(), [](const auto& each) { return each.second.has_stopped(); }))
     return reason("probes-failed", "A node that stopped with damaged files has not been seen to serve again");
   const bool has_other_nodes = nodes_.entries().size() < nodes_.all().size();
-  if (has_other_nodes && goal.node == kNoNode && (doubt.was_redirected || nodes_.leader_has_left()))
+  if (has_other_nodes && goal.node == kNoNode && (doubt.was_redirected || nodes_.leader_may_have_left()))
     return reason("probes-failed", "The leader may be a passive node, or one that client.nodes leaves out");
   if (stage_ == Stage::kLastRound && services_[goal.kind].latency > step_ && !doubt.server_refused)
     return reason("probes-failed", "The system was slow before, so earlier requests may still be queued");

@@ -126,7 +126,8 @@ class Recovery : private ExaminerPart {
   // The examiner's requests: recovery_requests.cc.
   [[nodiscard]] std::vector<Goal> goals_at(NodeId node) const;
   void send_due(Now now, RunOutput& output);
-  [[nodiscard]] std::optional<ExaminerClients::Request> request_for(const Goal& goal, NodeId node);
+  [[nodiscard]] std::optional<ExaminerClients::Request> request_for(const Goal& goal, NodeId node,
+                                                                    MonotonicTime now);
   [[nodiscard]] std::optional<Op> draw(const std::string& kind, ProcessId process);
   void drop_unasked(MonotonicTime now, RunOutput& output);
 

@@ -38,7 +38,7 @@ void Recovery::send_due(Now now, RunOutput& output) {
     Doubt& doubt = doubts_.at(goal);
     if (!doubt.is_asked && clients_.count_open(node) > 0) continue;
     ++turn.count;
-    std::optional<ExaminerClients::Request> request = request_for(goal, node);
+    std::optional<ExaminerClients::Request> request = request_for(goal, node, now.monotonic);
     turn.next = now.monotonic + (request ? doubt.step : std::min(milliseconds(100), step_));
     if (request) {
       // One request waits for a slow node. The others make room for fresh ones, because requests get lost.
@@ -51,7 +51,8 @@ void Recovery::send_due(Now now, RunOutput& output) {
   }
 }
 
-std::optional<ExaminerClients::Request> Recovery::request_for(const Goal& goal, NodeId node) {
+std::optional<ExaminerClients::Request> Recovery::request_for(const Goal& goal, NodeId node,
+                                                              MonotonicTime now) {
   ExaminerClients::Request request{workload_.probe(), node, Purpose::kProbe, examiner_timeout(plan_)};
   if (!goal.key.is_nil()) request.op = *workload_.change_of(goal.key);
   // The probe's key may be served while those of the load are not, so it only stands in where nothing points
@@ -61,8 +62,9 @@ std::optional<ExaminerClients::Request> Recovery::request_for(const Goal& goal, 
   if (!goal.key.is_nil() || (goal.kind.empty() && !suspects_outage) || workload_.follows_clients())
     return request;
   const EntryNodes::Node& shown = nodes_.at(node);
-  const bool is_untried =
-      !shown.served && !shown.takes_changes && nodes_.can_ask_one_node() && !own_workload_;
+  // No outage is timed while a node may be starting, so requests that hang must not hide that it is up.
+  const bool is_new = (!shown.served && !shown.takes_changes) || shown.starts_until > now;
+  const bool is_untried = is_new && nodes_.can_ask_one_node() && !own_workload_;
   if (stage_ != Stage::kLastRound && (is_untried || nodes_.stands_apart(node))) return request;
   std::optional<Op> op = draw(own_workload_ ? "" : goal.kind, clients_.next_process(node));
   for (auto& [each, doubt] : doubts_) {

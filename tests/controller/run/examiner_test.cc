@@ -38,8 +38,7 @@ Plan plan_with_a_pause(Duration recovery) {
   return plan;
 }
 
-Plan external_plan() {
-  Plan plan = short_plan();
+Plan external_plan(Plan plan = short_plan()) {
   plan.nodes = 3;
   plan.system.folder = "/store";
   plan.workload.write_weight = plan.workload.cas_weight = 0;
@@ -131,6 +130,34 @@ TEST(Examiner, ANodeThatNeverAnswersMakesTheRunVacuousUnlessItIsPassive) {
   const Ran passive = examine(plan, third, false);
   EXPECT_THAT(passive.summary.vacuous, IsEmpty());
   EXPECT_THAT(passive.summary.unchecked, names_third);
+}
+
+TEST(Examiner, StandbysAreNotBlamedIfANodeThatNobodyAsksMayLead) {
+  Plan plan = external_plan(plan_with_a_pause(seconds(2)));
+  plan.client.policy.nodes = {NodeId(1), NodeId(2)};
+  const Swallows after_the_fault = [](const Call&, Duration at) { return at > seconds(2); };
+  EXPECT_GT(count(examine(plan, after_the_fault, false).history, "recovery-probe", OpType::kInvoke), 0U);
+  plan.system.passive_nodes = {NodeId(1), NodeId(2), NodeId(3)};
+  const Ran ran = examine(plan, after_the_fault, false);
+  EXPECT_EQ(count(ran.history, "recovery-probe", OpType::kInvoke), 0U);
+  EXPECT_THAT(ran.summary.vacuous,
+              Contains(FieldsAre("probes-failed", HasSubstr("client.nodes leaves out"))));
+}
+
+TEST(Examiner, RequestsThatHangDoNotProlongTheStartOfANode) {
+  Plan plan = external_plan(plan_with(event(seconds(1), seconds(1), {"kill", "", "n1"})));
+  plan.system.declares_start_timeout = true;
+  plan.system.start_timeout = seconds(30);
+  plan.time_limit = seconds(20);
+  plan.expect_recovery = seconds(4);
+  plan.client.operation_timeout = seconds(20);
+  const Swallows keys_of_the_load = [](const Call& call, Duration at) {
+    return at > seconds(1) && at < seconds(10) && call.body.find("ordeal-probe") == Bytes::npos;
+  };
+  const Ran ran = examine(plan, keys_of_the_load, false);
+  const auto timed = std::ranges::find(ran.history, "recovery-probe", &Op::f);
+  ASSERT_NE(timed, ran.history.end());
+  EXPECT_LT(timed->time, seconds(5));
 }
 
 TEST(Examiner, LeavesOutIndependentNodesThatTheLoadNeverAsked) {
