@@ -158,6 +158,9 @@ class Notes:
             copies[note["copy"]] = {**({} if note["whole"] else copies[note["copy"]]), **note["values"]}
         if self.combination.architecture != "gossip":
             copies = {"the store": {key: value for copy in copies.values() for key, value in copy.items()}}
+        elif entries := self.combination.plan["client"].get("nodes"):
+            # The plan keeps Ordeal from the other replicas, and the verdict lists them as not checked.
+            copies = {node: copy for node, copy in copies.items() if f"n{node}" in entries.split(",")}
         # Nobody can read a replica that does not serve. lost_nodes covers it.
         for note in self.notes["stuck"]:
             copies.pop(note["node"], None)
