@@ -5,9 +5,10 @@ import shutil
 import subprocess
 import unittest
 
-from shop import FAULTS_ON_DB, NO_FAULTS, ORDEAL, LongShop, Shop, shell, wait_for
+from shop import FAULTS_ON_DB, NO_FAULTS, ORDEAL, ROOT, LongShop, Shop, shell, wait_for
 
 RUN_LABEL = "--filter=label=ordeal.run"
+RELEASED = ROOT / "tests/compatibility/0.4/f5a45a16"
 
 
 class Compose(Shop):
@@ -35,6 +36,10 @@ class Short(Compose):
         shutil.rmtree(self.system.parent)
         self.assertIn("leaves out tool", self.ordeal(0, "init", "shop", "--from", "."))
         self.assertIn("web: 2 replicas", self.ordeal(0, "run", "--system", "shop", "--dry-run"))
+
+    def test_released_folder_is_read(self):
+        said = self.ordeal(0, "run", "--system", RELEASED / "kiosk", "--dry-run")
+        self.assertIn("web: 1 replica of shop.local/shop:1, entry", said)
 
 
 class LongSearch(Compose):
@@ -98,6 +103,13 @@ class Long(LongShop, Compose):
         self.run_shop(0, NO_FAULTS)
         for file in (self.folder / "store").rglob("*"):
             self.assertFalse(file.is_file() and b"quince-0815" in file.read_bytes(), file)
+
+    def test_released_plans_keep_their_verdicts(self):
+        for name, anomalies in ("healthy", []), ("unhealthy", ["unhealthy"]), ("looping", ["unhealthy"]):
+            with self.subTest(name):
+                plan = RELEASED / "store" / name / "latest/plan.executed.yaml"
+                self.ordeal(1 if anomalies else 0, "run", "--plan", plan)
+                self.assertEqual(self.anomalies(), anomalies)
 
     def test_a_kill_empties_a_tmpfs(self):
         self.add_service("locker: {image: 'shop.local/shop:1', tmpfs: [/tmp], restart: always,\n"

@@ -39,7 +39,8 @@ struct Release {
 
 inline auto releases() {
   return ::testing::Values(Release{"0.1", 9, 128, 27, 146}, Release{"0.2", 18, 196, 106, 156},
-                           Release{"0.3", 44, 302, 4, 161}, Release{"0.4", 57, 382, 57, 173});
+                           Release{"0.3", 44, 302, 4, 161}, Release{"0.4", 57, 382, 57, 173},
+                           Release{"0.4/f5a45a16", 17, 46, 8, 4});
 }
 
 }  // namespace ordeal::test

@@ -4,22 +4,20 @@ import signal
 import subprocess
 import unittest
 
-from release import ENVIRONMENT, ORDEAL, RELEASE_0_4
+from release import ENVIRONMENT, ORDEAL, RELEASE_0_4, RELEASE_F5A45A16
 from results_test import Compared
 
 COMMAND = "search", "--system", "notebook", "--rate", "20", "--seed", "1", "--store", "searched"
 
 
-class Search(Compared):
-    release = RELEASE_0_4
-
+class Searched(Compared):
     def setUp(self):
         super().setUp()
         (self.search,) = self.folder.glob("searched/search/notebook/*")
         self.kept = self.search / "kept"
         self.failed = (self.kept / "latest").readlink()
 
-    def test_the_same_command_continues_with_the_same_findings(self):
+    def assert_continues(self, reworded=()):
         (self.search / "report.html").unlink()
         process = self.enterContext(subprocess.Popen(
             [ORDEAL, *COMMAND, "--json", "--junit", "search.xml"], cwd=self.folder, env=ENVIRONMENT,
@@ -34,11 +32,35 @@ class Search(Compared):
         out, rest = process.communicate(timeout=200)
         self.assertIn("continuing: ", said)
         finished = subprocess.CompletedProcess(COMMAND, process.returncode, out, said + rest)
-        # "Leads to" now needs a control run, and the summary counts trials.
-        self.assert_output("search", finished, reworded=(".results.0.summary", ".results.1.summary"))
-        self.assertRegex(out, r"Killing a node just before it writes log .* to a lost write")
+        self.assert_output("search", finished, reworded=reworded)
         self.assertTrue(f"kept/{self.failed}/report.html" in (self.search / "report.html").read_text())
         self.assertTrue((self.kept / self.failed / "saved-data/n1/log").exists())
+        return out
+
+
+class SearchWithTrials(Searched):
+    release = RELEASE_F5A45A16
+
+    def test_the_same_command_continues_with_the_same_findings(self):
+        self.assert_continues()
+
+    def test_the_plans_of_its_problems_are_accepted(self):
+        plans = list(self.search.glob("problems/*.yaml"))
+        self.assertEqual(len(plans), 4)
+        for plan in plans:
+            finished = self.ordeal("run", "--plan", plan, "--dry-run", exit_code=None)
+            if finished.returncode != 0 and "cannot be done here" in finished.stderr:
+                self.skipTest(finished.stderr)
+            self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
+
+
+class Search(Searched):
+    release = RELEASE_0_4
+
+    def test_the_same_command_continues_with_the_same_findings(self):
+        # "Leads to" now needs a control run, and the summary counts trials.
+        out = self.assert_continues(reworded=(".results.0.summary", ".results.1.summary"))
+        self.assertRegex(out, r"Killing a node just before it writes log .* to a lost write")
 
     def test_the_plan_of_its_problem_still_fails(self):
         finished = self.ordeal("run", "--plan", self.search / "problems/1.yaml", exit_code=None)

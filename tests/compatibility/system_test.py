@@ -116,7 +116,7 @@ class SystemTest(unittest.TestCase):
 
 class ShippedSystems(SystemTest):
     def test_old_files_and_shipped_names_take_the_old_options(self):
-        for release in RELEASE, RELEASE.with_name("0.3"), DEPOT.parent:
+        for release in RELEASE, RELEASE.with_name("0.3"), DEPOT.parent, DEPOT.with_name("f5a45a16"):
             self.check_systems(release)
 
     def check_systems(self, release):

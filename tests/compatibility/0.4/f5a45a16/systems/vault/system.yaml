@@ -1,0 +1,43 @@
+# Vault with integrated Raft storage. A register is a secret in a KV version 2 engine.
+# Standby nodes forward requests to the active one. A long pause of that one can fail a run: see findings/vault-paused-leader.
+version: 1
+name: vault
+options:
+  snapshot_threshold: 8192
+  trailing_logs: 10000
+  unseal_pause: 4  # Seconds until a joining node that is still sealed gets the key again. See findings/vault-two-active-nodes.
+lists:
+  joins: {each: 'retry_join { leader_api_addr = "http://{{host}}:8200" }', between: "\n"}
+needs: {vault: micromamba install -c conda-forge vault, python3: apt-get install python3}
+start_timeout: 120s
+node:
+  files:
+    "{{data}}/vault.hcl": |
+      disable_mlock = true
+      api_addr = "http://{{host}}:8200"
+      cluster_addr = "http://{{host}}:8201"
+      listener "tcp" {
+        address = "{{ip}}:8200"
+        tls_disable = true
+      }
+      storage "raft" {
+        path = "{{data}}"
+        node_id = "{{name}}"
+        performance_multiplier = 1
+        snapshot_threshold = {{snapshot_threshold}}
+        snapshot_interval = "5s"
+        trailing_logs = {{trailing_logs}}
+        {{joins}}
+      }
+  # No check for a newer version, and no D-Bus daemon for a key ring.
+  environment: {CHECKPOINT_DISABLE: "1", DBUS_SESSION_BUS_ADDRESS: /dev/null}
+  processes:
+    vault: [vault, server, "-config={{data}}/vault.hcl"]
+    unseal: [python3, "{{folder}}/unseal.py", keep, "{{ip}}", "{{shared}}/keys.json", "{{unseal_pause}}"]
+  after_first_start:
+    - {run: [python3, "{{folder}}/unseal.py", init, "{{ip}}", "{{shared}}/keys.json"], nodes: first}
+  version: [vault, version]
+client: [python3, client.py, "{{shared}}/keys.json"]
+ready_check: true
+workloads: {register: linearizable}
+search: {options: {snapshot_threshold: [50], trailing_logs: [20]}}
