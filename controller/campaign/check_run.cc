@@ -19,52 +19,6 @@
 namespace ordeal::campaign {
 namespace {
 
-/// A run that was copied in part may have lost exactly the operations that made it invalid.
-std::optional<std::string> find_missing_operations(const report::VerdictRecord& record,
-                                                   const HistoryTable& history) {
-  const report::OutcomeCounts& counted = record.operations;
-  const report::OutcomeCounts found = report::count_outcomes(history);
-  if (found.invoked >= counted.invoked && found.ok >= counted.ok) return std::nullopt;
-  return fmt::format(
-      "the history is incomplete. It has {} operations ({} ok), but the run's verdict, which was {}, counted "
-      "{} "
-      "({} ok). Copy the whole run again",
-      found.invoked, found.ok, report::to_text(record.verdict), counted.invoked, counted.ok);
-}
-
-/// What the run itself left out, and what cannot be checked again. Its checkers speak for themselves.
-std::vector<Unchecked> unchecked_of_stored(const report::VerdictRecord& record, const report::RunInfo& info,
-                                           bool as_planned) {
-  std::vector<Unchecked> unchecked = record.unchecked;
-  for (const Unchecked& entry : report::gather_unchecked({}, record.findings)) std::erase(unchecked, entry);
-  if (!as_planned)
-    unchecked.push_back(
-        {"checker-left-out", "the run's own checks, such as its recovery, because --model replaces them"});
-  if (info.environment == "sim" && std::ranges::count(unchecked, "invariants", &Unchecked::code) == 0)
-    unchecked.push_back({"invariants", "the simulator's invariants, which a stored history does not show"});
-  return unchecked;
-}
-
-/// Masks can hide a violation and can fake one. So a finding stands only if the run, which saw the originals,
-/// had the same, or if it is valid and the run did not make this check.
-void doubt_masked(const std::vector<Finding>& stored, report::ReportInput& input) {
-  input.summary.unchecked.push_back(
-      {"masked-history",
-       "the original keys and values, because the stored history has masks in place of secrets"});
-  for (Finding& finding : input.findings) {
-    const auto same = std::ranges::find(stored, finding.checker, &Finding::checker);
-    const Verdict original = same == stored.end() ? Verdict::kValid : same->verdict;
-    if (finding.verdict == original || finding.verdict == Verdict::kUnknown) continue;
-    finding.why = fmt::format(
-        "the stored history is {}, but its masks may be the cause. Repeat the run with a secret that does "
-        "not occur in its data",
-        to_text(finding.verdict));
-    finding.verdict = Verdict::kUnknown;
-    finding.witnesses.clear();
-    finding.details = {};
-  }
-}
-
 bool has_stored_program_finding(const std::filesystem::path& run) {
   const Result<report::VerdictRecord> record = read_verdict(run);
   return record.ok() && std::ranges::any_of(record->findings, [](const Finding& finding) {
@@ -153,31 +107,22 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   if (Status fit = minimise ? check_minimisable(options.model) : Status(); !fit.ok()) return fit.error();
   report::ReportInput input;
   // Before the history is read: a run that ends meanwhile must not lend its verdict to a part of its history.
-  if (run) input.summary.vacuous = vacuous_reasons(*run);
-  const Result<report::VerdictRecord> record = run ? read_verdict(*run) : Error();
+  if (run) input.stored = stored_evidence(*run, plan);
   Result<CheckReport> file = check_file(history, options);
   if (!file.ok()) return file.error();
   if (as_planned && plan && has_own_workload(*plan) && plan->system.level.empty() &&
       options.model != kOwnModel)
     file->model = env::kProgramCheckerName;
-  if (record.ok()) {
-    // Another checker may clear a run whose reasons for being vacuous were dropped when it was found invalid.
-    if (!system.empty() && record->verdict == report::RunVerdict::kInvalid)
-      input.summary.vacuous.emplace_back(
-          "expectations-unrecorded",
-          "the run was invalid, so it did not record whether it met the plan's expectations. Repeat the run");
-    if (auto missing = find_missing_operations(*record, file->history))
-      input.summary.vacuous.emplace_back("history-incomplete", *std::move(missing));
-  }
-  if (as_planned && !file->transactions) {
-    for (Finding& finding : judge_cluster(*run, file->history)) file->findings.push_back(std::move(finding));
+  if (input.stored) {
+    input.stored->as_planned = as_planned && !file->transactions;
+    input.stored->has_other_checker = !system.empty();
   }
   input.info = describe_checked(*file, history);
-  if (record.ok()) input.summary.unchecked = unchecked_of_stored(*record, input.info, as_planned);
   input.findings = file->findings;
-  if (input.info.history_masked) doubt_masked(record.ok() ? record->findings : std::vector<Finding>(), input);
   input.history = std::exchange(file->history, {});
-  Result<RunResult> result = finish_run(std::move(input), {.plan = plan ? &*plan : nullptr});
+  const FinishOptions finish{.plan = plan ? &*plan : nullptr};
+  verdict::Decision decision = verdict::decide(finish.plan, input.history, input);
+  Result<RunResult> result = finish_run(std::move(input), std::move(decision), finish);
   if (!result.ok()) return result.error();
   if (run && read_run_info(*run).ok()) result->directory = run->empty() ? "." : *run;
   if (Status made = minimise ? minimise_headline(*result, options, *file) : Status(); !made.ok())

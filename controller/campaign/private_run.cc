@@ -78,11 +78,13 @@ RunProgress masked(RunProgress progress, const env::Secrets& secrets) {
   return progress;
 }
 
-RunSummary masked(RunSummary summary, const env::Secrets& secrets) {
-  summary.progress = masked(std::move(summary.progress), secrets);
-  for (VacuousReason& reason : summary.vacuous) reason.text = masked(reason.text, secrets);
-  for (Unchecked& entry : summary.unchecked) entry.text = masked(entry.text, secrets);
-  return summary;
+verdict::Decision masked(verdict::Decision decision, const env::Secrets& secrets) {
+  for (Finding& finding : decision.findings) finding = masked(std::move(finding), secrets);
+  for (VacuousReason& reason : decision.vacuous) reason.text = masked(reason.text, secrets);
+  for (Unchecked& entry : decision.unchecked) entry.text = masked(entry.text, secrets);
+  if (!decision.agreement.ok())
+    decision.agreement = Error{ErrorCode::kInternal, masked(decision.agreement.error().message, secrets)};
+  return decision;
 }
 
 struct WorkFolderGuard::Watch {

@@ -3,6 +3,7 @@
 
 #include "controller/campaign/observer.h"
 #include "controller/systems/system_under_test.h"
+#include "controller/verdict/decide.h"
 
 #include <map>
 #include <memory>
@@ -16,7 +17,7 @@ namespace ordeal::campaign {
 [[nodiscard]] std::string masked(const std::string& message, const env::Secrets& secrets);
 [[nodiscard]] Finding masked(Finding finding, const env::Secrets& secrets);
 [[nodiscard]] RunProgress masked(RunProgress progress, const env::Secrets& secrets);
-[[nodiscard]] RunSummary masked(RunSummary summary, const env::Secrets& secrets);
+[[nodiscard]] verdict::Decision masked(verdict::Decision decision, const env::Secrets& secrets);
 
 /// Masks a history for the store, and keeps the originals in memory. Checkers must judge what happened.
 class HistoryMasks {

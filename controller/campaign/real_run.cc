@@ -1,32 +1,30 @@
 #include "controller/campaign/real_run.h"
 
 #include "checkers/driver/driver.h"
-#include "controller/campaign/application_run.h"
 #include "controller/campaign/file_calls.h"
 #include "controller/campaign/finish.h"
 #include "controller/campaign/log_lines.h"
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/recorder.h"
-#include "controller/campaign/unchecked.h"
+#include "controller/env/application.h"
 #include "controller/env/beside.h"
 #include "controller/env/doctor.h"
 #include "controller/env/driver/driver.h"
 #include "controller/env/driver/file_call_watch.h"
 #include "controller/env/namespaces.h"
 #include "controller/maelstrom/conclusion.h"
-#include "controller/plan/expectations.h"
 #include "controller/plan/listed_faults.h"
-#include "controller/plan/lock_rules.h"
+#include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
-#include "controller/report/fault_effects.h"
 #include "controller/report/node_names.h"
 #include "controller/report/report.h"
+#include "controller/run/acknowledged_writes.h"
 #include "controller/run/parts.h"
-#include "controller/run/replica_log.h"
 #include "controller/store/dead_runs.h"
 #include "controller/store/live.h"
 #include "controller/store/machine.h"
 #include "controller/systems/holders.h"
+#include "controller/verdict/rules.h"
 #include "os/clocks.h"
 #include "os/files.h"
 
@@ -34,7 +32,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -90,40 +87,19 @@ report::RunInfo describe(const CampaignOptions& options, const std::filesystem::
   return info;
 }
 
-report::EffectsNeeded effects_needed(const Plan& plan, bool has_peer_traffic) {
-  // Lock servers answer their clients independently.
-  return {.peer_traffic = has_peer_traffic && plan.nodes > 1 && !uses_locks(plan),
-          .data_files = !system_kind(plan).takes_node_settings};
-}
-
-/// Only the faults that had an effect during the load count.
-void count_effects(const Plan& plan, bool needs_peer_traffic, const HistoryTable& history,
-                   RunSummary& summary) {
-  const auto load = std::ranges::find(summary.phases, RunPhase::kLoad, &PhaseTime::phase);
-  if (load == summary.phases.end()) return;
-  // A random fault may well pick an idle link, so one with an effect is enough, however many the plan
-  // expects.
-  const report::FaultsExpected expected{load->from, load->to,
-                                        std::min<std::uint64_t>(plan.expect_faults, faults_expected(plan)),
-                                        needs_peer_traffic};
-  const report::EffectsJudged judged =
-      report::judge_effects(report::faults_of(history), plan.nodes, expected);
-  summary.vacuous.insert(summary.vacuous.end(), judged.vacuous.begin(), judged.vacuous.end());
-  summary.unchecked.insert(summary.unchecked.end(), judged.unchecked.begin(), judged.unchecked.end());
-}
-
-/// A system's own fault may be declined each time, for example because its verify command always succeeds.
-void require_own_faults(const Plan& plan, const HistoryTable& history, std::vector<VacuousReason>& vacuous) {
-  std::map<std::string, std::string> last_error;
-  const std::vector<report::FaultRecord> faults = report::faults_of(history);
-  for (const report::FaultRecord& fault : faults) {
-    if (is_own_fault(plan, fault.kind)) last_error[fault.kind] = fault.apply_error;
+std::vector<report::ComponentInfo> components_of(const Plan& plan, const Checkup& seen) {
+  std::vector<report::ComponentInfo> components;
+  if (plan.system.node_names.empty()) return components;
+  const std::vector<NodeId> entries = entry_nodes(plan);
+  for (const auto& [role, nodes] : seen.running) {
+    components.push_back({role, nodes, std::ranges::find_first_of(nodes, entries) != nodes.end()});
+    for (const auto& [from, to] : seen.connections) {
+      if (from == role) components.back().connects_to.push_back(to);
+    }
+    for (const NodeId node : nodes)
+      components.back().restarts += seen.restarts.contains(node) ? seen.restarts.at(node) : 0;
   }
-  for (const report::FaultRecord& fault : faults) {
-    if (fault.began) last_error.erase(fault.kind);
-  }
-  for (const auto& [kind, error] : last_error)
-    vacuous.emplace_back("fault-unverified", fmt::format("the fault {} was never verified: {}", kind, error));
+  return components;
 }
 
 class Campaign {
@@ -244,7 +220,6 @@ class Campaign {
     }
     const Result<ClientHosting> hosting = prepare_load(plan, *connection, *cluster_);
     if (!hosting.ok()) return hosting.error();
-    application_.begin(*cluster_, plan, observer_);
     auto workload = connection->own_workload ? Result<std::unique_ptr<Workload>>(connection->own_workload())
                                              : make_workload(plan);
     if (!workload.ok()) return workload.error();
@@ -260,23 +235,16 @@ class Campaign {
     summary_ = loop.summary();
     if (std::ranges::count(summary_.phases, RunPhase::kLoad, &PhaseTime::phase) == 0)
       point_to_private_folders();
-    application_.end(*cluster_, plan, summary_);
-    if (connection->workload_shortfall) {
-      if (auto reason = connection->workload_shortfall())
-        summary_.vacuous.emplace(summary_.vacuous.begin(), "final-operations-unsent", *std::move(reason));
-    }
-    for (Unchecked& entry : unchecked_by_fitting(options_.plan, plan))
-      summary_.unchecked.push_back(std::move(entry));
-    for (std::string& reason : options_.system->keep_logs(plan, folders_, *cluster_))
-      summary_.vacuous.emplace_back("logs-missing", std::move(reason));
+    real_ = {plan, options_.system->has_peer_traffic(), model_allows_loss(plan, loop.workload())};
+    real_.faults_left_out = env::left_out_text(plan);
+    if (connection->workload_shortfall) real_.unsent_final = connection->workload_shortfall();
+    real_.missing_logs = options_.system->keep_logs(plan, folders_, *cluster_);
     const Status calls_saved = save_file_calls();
     for (const std::string& left : cluster_->stop()) observer_.note(NoteKind::kCleanup, left);
     report::remove_live(run_.path());
     if (!calls_saved.ok()) return calls_saved;
     checkers_ = make_checkers(loop.workload(), plan);
-    add_replica_checker(summary_.replicas, checkers_);
-    for (auto& checker : make_examiner_checkers(loop.workload(), plan))
-      checkers_.push_back(std::move(checker));
+    workload_checkers_ = std::ssize(checkers_);
     // Last, so that a program that hangs does not use up the time of the other checkers.
     for (auto& own : options_.system->own_checkers(plan, folders_)) checkers_.push_back(std::move(own));
     if (recorder_->failure()) return *recorder_->failure();
@@ -291,7 +259,7 @@ class Campaign {
       if (!left_out.ok()) return left_out.error();
       if (!left_out->empty()) observer_.note(NoteKind::kSetup, "note: " + *left_out);
     }
-    if (effects_needed(plan, options_.system->has_peer_traffic()).peer_traffic) {
+    if (verdict::effects_needed(plan, options_.system->has_peer_traffic()).peer_traffic) {
       if (Status covered = env::cover_further_addresses(cluster); !covered.ok()) return covered.error();
     }
     // Once now, so that the sync at the start of the load has little left to do.
@@ -328,6 +296,7 @@ class Campaign {
     hooks.watches_calls = lists_file_calls();
     hooks.lists_sends = options_.lists_sends;
     hooks.mask_path = path_mask();
+    hooks.check_up = env::check_up;
     hooks.make_contact = connection.make_contact;
     hooks.make_injector = options_.place->injector(cluster, connection.node_api);
     if (connection.add_own_faults) hooks.make_injector = connection.add_own_faults(hooks.make_injector);
@@ -348,29 +317,29 @@ class Campaign {
     input.history = *std::move(original);
     input.findings = check_history(input.history, checkers_, limits);
     input.summary = summary_;
-    judge_faults(options_.plan, options_.system->has_peer_traffic(), input.history, input.summary);
+    real_.own_findings.assign(input.findings.begin() + workload_checkers_, input.findings.end());
+    input.findings.resize(workload_checkers_);
+    input.real = real_;
+    info_.components = components_of(options_.plan, summary_.application);
     info_.ended = os::now().wall;
     info_.leaders = recorder_->leaders(end_);
     info_.health = recorder_->health();
     info_.history_masked = masks_.hides_data();
     input.info = info_;
-    application_.conclude(options_.plan, input);
-    for (Unchecked& entry : unchecked_by_plan(options_.plan, input))
-      input.summary.unchecked.push_back(std::move(entry));
     if (options_.plan.maelstrom) {
       if (Status concluded = maelstrom::conclude(options_.plan, run_.path(), input); !concluded.ok())
         return concluded.error();
     }
+    verdict::Decision decision = verdict::decide(&options_.plan, input.history, input);
     if (masks_.any()) input.history = *std::move(history);
-    if (report::judge(input.findings, {}) == report::RunVerdict::kInvalid && !options_.plan.maelstrom)
+    if (decision.verdict == report::RunVerdict::kInvalid && !options_.plan.maelstrom)
       input.log_lines = quote_logs(run_.path(), input.history, input.info.node_names);
-    input.summary = masked(std::move(input.summary), secrets_);
-    for (Finding& finding : input.findings) finding = masked(std::move(finding), secrets_);
-    Result<RunResult> result =
-        finish_run(std::move(input), {.plan = &options_.plan,
-                                      .directory = &run_,
-                                      .player = {options_.plan.maelstrom ? &options_.plan : nullptr},
-                                      .reports_valid = !options_.is_brief});
+    input.summary.progress = masked(std::move(input.summary.progress), secrets_);
+    Result<RunResult> result = finish_run(std::move(input), masked(std::move(decision), secrets_),
+                                          {.plan = &options_.plan,
+                                           .directory = &run_,
+                                           .player = {options_.plan.maelstrom ? &options_.plan : nullptr},
+                                           .reports_valid = !options_.is_brief});
     if (result.ok()) result->driver = driven_;
     return result;
   }
@@ -383,23 +352,16 @@ class Campaign {
   env::RunFolders folders_;
   report::RunInfo info_;
   std::unique_ptr<env::Cluster> cluster_;
-  ApplicationRun application_;
+  verdict::RealEvidence real_;
   std::optional<Recorder> recorder_;
   env::RunReport driven_;
   RunSummary summary_;
   MonotonicTime end_;
   std::vector<std::unique_ptr<Checker>> checkers_;
+  std::ptrdiff_t workload_checkers_ = 0;  ///< the others are the system's own
 };
 
 }  // namespace
-
-void judge_faults(const Plan& plan, bool has_peer_traffic, const HistoryTable& history, RunSummary& summary) {
-  const report::EffectsNeeded needed = effects_needed(plan, has_peer_traffic);
-  for (VacuousReason& reason : report::missing_effects(report::faults_of(history), needed))
-    summary.vacuous.push_back(std::move(reason));
-  count_effects(plan, needed.peer_traffic, history, summary);
-  require_own_faults(plan, history, summary.vacuous);
-}
 
 Result<RunResult> run_here(const CampaignOptions& options, Observer& observer) {
   const std::vector<report::SweptRun> swept = report::sweep_dead_runs(options.store, os::now().wall);

@@ -9,7 +9,4 @@ namespace ordeal::campaign {
 /// and has no other thread.
 [[nodiscard]] Result<RunResult> run_here(const CampaignOptions& options, Observer& observer);
 
-/// Rule 7 of the verdict: tells the summary of a real run which faults did nothing, and so do not count.
-void judge_faults(const Plan& plan, bool has_peer_traffic, const HistoryTable& history, RunSummary& summary);
-
 }  // namespace ordeal::campaign

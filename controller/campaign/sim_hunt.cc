@@ -1,10 +1,10 @@
 #include "controller/campaign/sim_hunt.h"
 
 #include "controller/campaign/interrupt.h"
-#include "controller/campaign/live_finding.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/simulation.h"
 #include "controller/store/run_info.h"
+#include "controller/verdict/rules.h"
 
 #include <fmt/format.h>
 
@@ -98,7 +98,7 @@ class Hunt {
     auto result = sim::simulate(plan, seed, how);
     if (!result.ok()) return result;
     if (is_repeated(*result)) compare(sim::simulate(plan, seed, how), *result);
-    const Status agreed = check_agreement(result->summary, result->findings);
+    const Status agreed = verdict::check_agreement(result->summary, result->findings);
     if (agreed.ok()) return result;
     return Error{agreed.error().code, fmt::format("seed {}: {}", seed, agreed.error().message)};
   }

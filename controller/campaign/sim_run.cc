@@ -3,7 +3,6 @@
 #include "common/duration.h"
 #include "common/quantity.h"
 #include "controller/campaign/finish.h"
-#include "controller/campaign/unchecked.h"
 #include "controller/report/report.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/simulation.h"
@@ -96,21 +95,6 @@ report::RunInfo describe_simulated(const CampaignOptions& options) {
   return info;
 }
 
-/// What the simulator found beside the checkers, in a checker's words.
-std::optional<Finding> own_finding(const sim::SimResult& result) {
-  if (!result.bad() || result.outcome == sim::Outcome::kHistory) return std::nullopt;
-  Finding finding;
-  finding.checker = result.kind;
-  finding.verdict = Verdict::kInvalid;
-  finding.why = result.why;
-  finding.summary = result.broken_text;
-  finding.anomaly = result.kind;
-  // Invariants are looked at after every event, and the run ends with the one that broke them.
-  if (result.outcome == sim::Outcome::kInvariant)
-    finding.details = Value::Map{{"time_ns", result.length.ns()}};
-  return finding;
-}
-
 Status write_inputs(const report::RunDirectory& run, const std::string& plan_given,
                     const std::string& plan_text, const History& history) {
   auto writer = run.open_history();
@@ -168,13 +152,13 @@ Result<RunResult> finish_simulated(const CampaignOptions& options, report::Repor
   input.history = simulated.history;
   input.findings = simulated.findings;
   input.summary = simulated.summary;
-  for (Unchecked& entry : unchecked_by_plan(plan, input)) input.summary.unchecked.push_back(std::move(entry));
-  // The simulator knows more ways to exceed the guarantee than the plan shows, and has marked its findings.
+  input.is_simulated = true;
+  input.broken_invariant = sim::own_finding(simulated);
+  verdict::Decision decision = verdict::decide(&plan, input.history, input);
   input.beyond_promise = simulated.beyond_promise.has_value();
   Result<RunResult> result =
-      finish_run(std::move(input), {.own_finding = own_finding(simulated),
-                                    .directory = directory,
-                                    .player = {&plan, &simulated, options.for_real_nodes}});
+      finish_run(std::move(input), std::move(decision),
+                 {.directory = directory, .player = {&plan, &simulated, options.for_real_nodes}});
   if (result.ok()) result->simulation = std::move(simulated);
   return result;
 }

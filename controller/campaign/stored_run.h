@@ -4,7 +4,7 @@
 
 #include "checkers/checker.h"
 #include "controller/plan/plan.h"
-#include "controller/store/run_info.h"
+#include "controller/verdict/decide.h"
 
 #include <filesystem>
 #include <memory>
@@ -21,20 +21,14 @@ namespace ordeal::campaign {
 /// ours.
 [[nodiscard]] std::optional<Plan> executed_plan(const std::filesystem::path& run);
 
-/// Why the run proves nothing, in its own words; that it did not come to its verdict is a reason, too. Its
-/// verdict may be of other checkers than those asked for now, so only this is taken from it. Empty when no
-/// run is described there.
-[[nodiscard]] std::vector<VacuousReason> vacuous_reasons(const std::filesystem::path& run);
+/// None: no run is described there.
+[[nodiscard]] std::optional<verdict::StoredEvidence> stored_evidence(const std::filesystem::path& run,
+                                                                     const std::optional<Plan>& plan);
 
 /// With the options that the run's plan gave them; empty without a plan.
 [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers_of_workload(const std::filesystem::path& run);
 
 /// The model by which the run's workload was judged; empty when it is the usual one, or nobody says.
 [[nodiscard]] std::string model_of_workload(const std::filesystem::path& run);
-
-/// What the run was judged by beside its workload: whether its replicas converged, and whether the cluster
-/// served when it had to. Requires: history.check_well_formed().
-[[nodiscard]] std::vector<Finding> judge_cluster(const std::filesystem::path& run,
-                                                 const HistoryTable& history);
 
 }  // namespace ordeal::campaign

@@ -88,7 +88,7 @@ bool is_data_path(const std::string& path) {
          std::ranges::none_of(kOwnFolders, [&](std::string_view own) { return own.starts_with(folder); });
 }
 
-Dependencies find_dependencies(Cluster& cluster) {
+static Dependencies find_dependencies(const Cluster& cluster, const std::vector<HttpAnswer>& answers) {
   std::map<std::string, std::string> role_at;
   std::map<NodeId, std::string> role_of;
   for (const auto& [role, nodes] : cluster.roles()) {
@@ -99,8 +99,6 @@ Dependencies find_dependencies(Cluster& cluster) {
     for (const std::string& address : endpoint.addresses()) role_at[address] = role_of[endpoint.node];
   }
   Dependencies found;
-  if (cluster.runtime() != nullptr && !cluster.runtime()->has_agents()) return found;
-  const std::vector<HttpAnswer> answers = ask_each_agent(cluster, "GET", "/connections");
   for (std::size_t i = 0; i < answers.size(); ++i) {
     const boost::json::value root = os::read_json(answers[i].body);
     const Endpoint& self = cluster.endpoints()[i];
@@ -116,6 +114,23 @@ Dependencies find_dependencies(Cluster& cluster) {
     add("/callers", false);
   }
   return found;
+}
+
+Async<Checkup> check_up(Cluster& cluster, Transport& transport, CheckupRequest request) {
+  Checkup checkup;
+  const std::vector<NodeId> finished = cluster.take_finished();
+  for (const auto& [role, nodes] : cluster.roles()) {
+    if (std::ranges::find_first_of(nodes, finished) == nodes.end()) checkup.running.emplace(role, nodes);
+  }
+  if (request.connections && (cluster.runtime() == nullptr || cluster.runtime()->has_agents())) {
+    std::vector<HttpRequest> requests = to_each_agent(cluster, "GET", "/connections");
+    for (HttpRequest& each : requests) each.timeout = seconds(2);
+    const std::vector<HttpAnswer> answers = co_await fetch(transport, std::move(requests));
+    checkup.connections = find_dependencies(cluster, answers);
+  }
+  if (request.health) co_await cluster.check_health(transport, checkup);
+  checkup.restarts = cluster.restarts();
+  co_return checkup;
 }
 
 }  // namespace ordeal::env

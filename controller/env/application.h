@@ -83,7 +83,7 @@ struct Supervised {
 /// Whether the agent's container can have a volume at this path, without hiding its own files.
 [[nodiscard]] bool is_data_path(const std::string& path);
 
-/// Who connects to whom at the moment, by the agents. Ignores an agent that does not answer.
-[[nodiscard]] Dependencies find_dependencies(Cluster& cluster);
+/// Ignores an agent that does not answer.
+Async<Checkup> check_up(Cluster& cluster, Transport& transport, CheckupRequest request);
 
 }  // namespace ordeal::env

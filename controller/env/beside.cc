@@ -56,13 +56,13 @@ Status not_in_time(const HealthCheck& sick, Duration limit) {
 
 }  // namespace
 
-std::vector<HttpAnswer> ask_each_agent(const Cluster& cluster, const std::string& method,
+std::vector<HttpRequest> to_each_agent(const Cluster& cluster, const std::string& method,
                                        const std::string& path, const std::string& body) {
   std::vector<HttpRequest> requests;
   for (const Endpoint& node : cluster.endpoints())
     requests.push_back(
         {method, node.agent_url() + path, body, cluster.token(), node.agent_socket, kFirstLeaseLimit});
-  return fetch_now(std::move(requests));
+  return requests;
 }
 
 Result<std::string> make_token(const std::string& file) {
@@ -165,7 +165,7 @@ Status begin_tracking_writes(const Cluster& cluster) {
 }
 
 Status make_data_durable(const Cluster& cluster) {
-  const std::vector<HttpAnswer> answers = ask_each_agent(cluster, "POST", "/sync");
+  const std::vector<HttpAnswer> answers = fetch_now(to_each_agent(cluster, "POST", "/sync"));
   for (std::size_t i = 0; i < answers.size(); ++i) {
     // The agent in an older image lacks the route.
     if (!answers[i].answered || (answers[i].status != 200 && answers[i].status != 404))
@@ -187,7 +187,7 @@ Status fit_faults_to_node(FaultSupport support, NodeId node, Plan& plan) {
 }
 
 Result<std::string> fit_faults_to_nodes(const Cluster& cluster, Plan& plan) {
-  const std::vector<HttpAnswer> answers = ask_each_agent(cluster, "GET", "/capabilities");
+  const std::vector<HttpAnswer> answers = fetch_now(to_each_agent(cluster, "GET", "/capabilities"));
   for (std::size_t i = 0; i < answers.size(); ++i) {
     const NodeId node = cluster.endpoints()[i].node;
     auto support = parse_fault_support(answers[i].body);
@@ -200,7 +200,7 @@ Result<std::string> fit_faults_to_nodes(const Cluster& cluster, Plan& plan) {
 Status cover_further_addresses(Cluster& cluster) {
   if (cluster.runtime() != nullptr) return {};
   std::map<std::string, std::set<std::size_t>> owners;
-  std::vector<HttpAnswer> answers = ask_each_agent(cluster, "GET", "/connections");
+  std::vector<HttpAnswer> answers = fetch_now(to_each_agent(cluster, "GET", "/connections"));
   for (std::size_t i = 0; i < answers.size(); ++i) {
     const boost::json::value root = os::read_json(answers[i].body);
     for (const boost::json::value& address : os::list_at(root, "/addresses"))
@@ -214,7 +214,7 @@ Status cover_further_addresses(Cluster& cluster) {
   std::erase_if(owners, [](const auto& entry) { return entry.second.size() > 1; });
   if (owners.empty()) return {};
   for (const auto& [address, nodes] : owners) all[*nodes.begin()].more_addresses.push_back(address);
-  answers = ask_each_agent(cluster, "PUT", "/peers", peers_body(all));
+  answers = fetch_now(to_each_agent(cluster, "PUT", "/peers", peers_body(all)));
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (!answers[i].answered || answers[i].status != 200) return answer_error(answers[i], all[i].node);
   }

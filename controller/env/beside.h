@@ -37,8 +37,8 @@ struct AgentFiles {
 /// The command line of the agent at a node.
 [[nodiscard]] std::vector<std::string> agent_command(const NodeSite& site, const AgentFiles& files);
 
-/// The answers are in the order of the nodes.
-[[nodiscard]] std::vector<HttpAnswer> ask_each_agent(const Cluster& cluster, const std::string& method,
+/// The requests are in the order of the nodes.
+[[nodiscard]] std::vector<HttpRequest> to_each_agent(const Cluster& cluster, const std::string& method,
                                                      const std::string& path, const std::string& body = "");
 
 /// Everybody who has an agent: the nodes, then the clients at places of their own.

@@ -50,4 +50,8 @@ Families common_families(const Endpoint& one, const Endpoint& other) {
   return {!one.ipv4.empty() && !other.ipv4.empty(), !one.ipv6.empty() && !other.ipv6.empty()};
 }
 
+Async<Nothing> Cluster::check_health(Transport& /*transport*/, Checkup& /*checkup*/) {
+  co_return Nothing();
+}
+
 }  // namespace ordeal::env

@@ -5,6 +5,7 @@
 #include "common/ids.h"
 #include "common/result.h"
 #include "common/time.h"
+#include "controller/env/wire/async.h"
 #include "controller/run/run_loop.h"
 
 #include <cstdint>
@@ -168,14 +169,10 @@ class Cluster {
   }
   /// How often the platform's restart policy has started each node again.
   [[nodiscard]] virtual std::map<NodeId, std::int64_t> restarts() { return {}; }
-  /// The nodes that turned out to be one-off jobs, and have finished. Asked once, before the load.
+  /// The nodes that turned out to be one-off jobs, and have finished. Later exits are not such.
   [[nodiscard]] virtual std::vector<NodeId> take_finished() { return {}; }
-  struct Health {
-    std::size_t checked = 0;                ///< nodes that have a health check, and passed it at the start
-    std::map<NodeId, std::string> failing;  ///< with what the check says
-  };
-  /// Waits until the application's own health checks pass, at most for `limit`.
-  [[nodiscard]] virtual Health await_health(Duration /*limit*/) { return {}; }
+  /// Asks the application's own health checks once, and fills in what Checkup has about them.
+  virtual Async<Nothing> check_health(Transport& transport, Checkup& checkup);
   /// The words that run a command in the node's container. Empty: it has none.
   [[nodiscard]] virtual std::vector<std::string> exec_prefix(NodeId /*node*/) const { return {}; }
 

@@ -4,6 +4,7 @@
 #include "common/duration.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/parts.h"
+#include "controller/verdict/rules.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -298,7 +299,7 @@ std::string why_no_such_checker(const std::string& name, const Plan& plan) {
   if (!workload.ok()) return workload.error().message;
   std::vector<std::string> names;
   for (const auto& checker : make_checkers(**workload, plan)) names.emplace_back(checker->name());
-  names.emplace_back(make_recovery_checker(plan)->name());
+  names.emplace_back(verdict::make_recovery_checker(plan)->name());
   if (system_kind(plan).powers(plan).merges) names.emplace_back("replicas");
   if (passes(names, name)) return {};
   return fmt::format("the plan has no checker '{}'. Its checkers are: {}", name, fmt::join(names, ", "));

@@ -116,7 +116,7 @@ class Conclusion {
     if (available == Verdict::kInvalid && history_.find_name(kFinalReadsInterrupted))
       available = Verdict::kUnknown;
     results["availability"] = Value::Map{{"valid?", validity(available)}, {"ok-fraction", fraction}};
-    const report::RunVerdict verdict = report::judge(input_.findings, input_.summary.vacuous);
+    const report::RunVerdict verdict = verdict::decide(&plan_, history_, input_).verdict;
     results["valid?"] = validity(verdict == report::RunVerdict::kValid     ? Verdict::kValid
                                  : verdict == report::RunVerdict::kInvalid ? Verdict::kInvalid
                                                                            : Verdict::kUnknown);
@@ -133,6 +133,7 @@ class Conclusion {
     input_.findings.push_back(
         {std::string(name), verdict, std::move(why), {}, std::move(details), {}, std::move(anomaly)});
   }
+  [[nodiscard]] verdict::MaelstromEvidence& evidence() const { return input_.real.value().maelstrom; }
   [[nodiscard]] Finding* find(std::string_view name) const {
     const auto found = std::ranges::find(input_.findings, name, &Finding::checker);
     return found == input_.findings.end() ? nullptr : &*found;
@@ -276,7 +277,7 @@ class Conclusion {
   }
 
   /// A kill tests what a node knows after its restart, which only an answer can show.
-  void require_request_after_restart() {
+  [[nodiscard]] bool leaves_restart_untested() const {
     std::map<NodeId, Duration> killed;  // for the first time
     for (const report::FaultRecord& fault : report::faults_of(history_)) {
       if (fault.traits().kind != FaultKind::kKill || !fault.began) continue;
@@ -286,11 +287,7 @@ class Conclusion {
       const auto kill = killed.find(history_.node(operation.invoke));
       return kill != killed.end() && history_.time(operation.invoke) > kill->second && is_served(operation);
     };
-    if (killed.empty() || std::ranges::any_of(history_.operations(), is_after)) return;
-    input_.summary.vacuous.emplace_back(
-        "restart-untested",
-        "No request succeeded on a node after its restart, so the kills tested nothing. Raise --time-limit "
-        "or --rate, and give each node a client");
+    return !killed.empty() && std::ranges::none_of(history_.operations(), is_after);
   }
 
   /// A time-out is often caused by a message that the host had to drop.
@@ -317,7 +314,7 @@ class Conclusion {
     const Value& failure = part_of(network_, "failure");
     // The checkers saw a run that was broken off, and the run loop was interrupted for it.
     input_.findings.clear();
-    input_.summary.vacuous.clear();
+    evidence().broke_off = true;
     const bool of_node = !part_of(failure, "node").is_nil();
     std::string text = detail_text(failure, "text");
     if (detail_text(failure, "kind") == "crash") {
@@ -333,28 +330,17 @@ class Conclusion {
   }
 
   Story judge_load(const Value::Map& results) {
-    std::vector<VacuousReason>& vacuous = input_.summary.vacuous;
-    if (plan_.load.rate == 0)
-      vacuous = {{"no-requests", "--rate 0 sends no requests, so nothing was checked. See the nodes' logs"}};
-    std::vector<VacuousReason> never;
+    std::vector<std::string>& never = evidence().never_ok;
     for (const auto& [f, tally] : by_f_) {
       // A few compare-and-sets may all be refused by chance.
       const bool by_chance = tally.info == 0 && tally.count() < 10 && plan_.workload.name == "lin-kv" &&
                              error_of(history_, tally.first_miss.value_or(OperationRow())) != "timeout";
       if (tally.ok > 0 || f == "crash" || by_chance) continue;
-      never.emplace_back("request-never-ok",
-                         fmt::format("No {} succeeded. {}", f, explain(*tally.first_miss)));
+      never.push_back(fmt::format("No {} succeeded. {}", f, explain(*tally.first_miss)));
     }
     if (const auto poll = first_poll_if_no_commit_succeeded())
-      never.emplace_back("request-never-ok", "No commit_offsets succeeded. " + explain(*poll));
-    if (!never.empty()) {
-      // The run loop says the same, without the reason.
-      std::erase_if(vacuous, [](const VacuousReason& reason) {
-        return reason.code == VacuousReason::kNeverOk || reason.code == VacuousReason::kTooFewOperations;
-      });
-      vacuous.insert(vacuous.begin(), never.begin(), never.end());
-    }
-    require_request_after_restart();
+      never.push_back("No commit_offsets succeeded. " + explain(*poll));
+    evidence().restart_untested = leaves_restart_untested();
     explain_missing_final_reads();
     Story story = tell_violation();
     judge_marks(results, story);

@@ -1,6 +1,7 @@
 #include "controller/report/application_section.h"
 
 #include "controller/report/encode.h"
+#include "controller/report/fault_effects.h"
 #include "controller/report/wording.h"
 #include "controller/svg/svg.h"
 
@@ -20,28 +21,6 @@ constexpr double kColumnStep = 330;
 constexpr double kRowStep = 110;
 constexpr double kGraphMargin = 16;
 constexpr std::size_t kBoxCharacters = 26;
-
-bool has_any_of(const ComponentInfo& component, const std::vector<NodeId>& nodes) {
-  return std::ranges::find_first_of(component.nodes, nodes) != component.nodes.end();
-}
-
-/// `remote` is as in a plan: "db", "db:5432" or "n1".
-bool is_named_by(const ComponentInfo& component, const std::string& remote) {
-  const std::string host = remote.substr(0, remote.find(':'));
-  return component.name == host || has_any_of(component, {parse_node_name(host)});
-}
-
-bool has_met(const RunInfo& info, const ApplicationPart& part, const FaultRecord& fault) {
-  if (!fault.began || is_idle_on_links(fault) || !has_any_of(*part.component, fault.nodes)) return false;
-  const auto far_end = std::ranges::find_if(
-      info.components, [&](const ComponentInfo& other) { return is_named_by(other, fault.remote); });
-  return part.to == (far_end == info.components.end() ? "" : far_end->name);
-}
-
-std::string fault_word(const FaultRecord& fault) {
-  if (fault.remote.empty()) return fault.kind;
-  return fault.reject ? "reject" : fault.traits().cuts_links ? "cut" : fault.shape;
-}
 
 struct GraphPoint {
   double x = 0;
@@ -128,26 +107,6 @@ std::string draw_application(const RunInfo& info, const std::vector<ApplicationP
 }
 
 }  // namespace
-
-std::string ApplicationPart::name() const {
-  return to.empty() ? component->name : fmt::format("{}→{}", component->name, to);
-}
-
-std::vector<ApplicationPart> application_parts(const RunInfo& info, const std::vector<FaultRecord>& faults) {
-  std::vector<ApplicationPart> parts;
-  for (const ComponentInfo& component : info.components) {
-    parts.push_back({&component, "", {}});
-    for (const std::string& to : component.connects_to) parts.push_back({&component, to, {}});
-  }
-  for (ApplicationPart& part : parts) {
-    for (const FaultRecord& fault : faults) {
-      if (has_met(info, part, fault) && std::ranges::count(part.faults, fault_word(fault)) == 0)
-        part.faults.push_back(fault_word(fault));
-    }
-    std::ranges::sort(part.faults);
-  }
-  return parts;
-}
 
 SectionContent application_section(const ReportFacts& facts) {
   const RunInfo& info = facts.input.info;

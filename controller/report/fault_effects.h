@@ -3,9 +3,7 @@
 // mechanism works. Only these totals show that the system met it. A history without them, such as the
 // simulator's, has no effects to show and none that are missing.
 
-#include "checkers/checker.h"
 #include "controller/report/faults.h"
-#include "controller/run/vacuous_reason.h"
 
 #include <cstdint>
 #include <string>
@@ -20,33 +18,21 @@ namespace ordeal::report {
 /// A line for each fault that has such a description, for the terminal.
 [[nodiscard]] std::string effects_text(const std::vector<FaultRecord>& faults, std::uint32_t nodes);
 
-/// What has to be shown because Ordeal does not know it of the system.
-struct EffectsNeeded {
-  bool peer_traffic = false;  ///< the nodes talk by the addresses that link faults match
-  bool data_files = false;    ///< the nodes keep their data where a power loss reaches it
-};
-/// The reasons why the run is vacuous although its probes saw the faults.
-[[nodiscard]] std::vector<VacuousReason> missing_effects(const std::vector<FaultRecord>& faults,
-                                                         EffectsNeeded needed);
+/// Completes "the fault ...". None: it had an effect during the load, or nothing was counted.
+[[nodiscard]] std::optional<std::string> why_without_effect(const FaultRecord& fault, Duration load_end);
+[[nodiscard]] bool was_forced_to_stop(const FaultRecord& fault);
 
-/// Rule 4: a violation proves nothing if it follows a kill at the end of Ordeal's own grace period. Such a
-/// finding becomes a reason why the run is vacuous.
-void excuse_forced_stops(const HistoryTable& history, std::vector<Finding>& findings,
-                         std::vector<VacuousReason>& vacuous);
+/// A component, or the connection from one to another.
+struct ApplicationPart {
+  const ComponentInfo* component = nullptr;
+  std::string to;                   ///< empty: the component itself
+  std::vector<std::string> faults;  ///< that took effect, each once: "kill", "reject", "delay"
 
-struct FaultsExpected {
-  Duration load_start;  ///< on the history's clock
-  Duration load_end;
-  std::uint64_t count = 0;    ///< that must have an effect during the load, apart from standing faults
-  bool peer_traffic = false;  ///< as in EffectsNeeded; otherwise a network fault counts without an effect
+  /// "web", "web→db".
+  [[nodiscard]] std::string name() const;
 };
-struct EffectsJudged {
-  std::vector<VacuousReason> vacuous;
-  std::vector<Unchecked> unchecked;
-};
-/// Lists the verified faults that had no effect during the load, and those that came back after their heal.
-/// The run is vacuous if too few others are left.
-[[nodiscard]] EffectsJudged judge_effects(const std::vector<FaultRecord>& faults, std::uint32_t nodes,
-                                          const FaultsExpected& expected);
+/// Refers into `info`.
+[[nodiscard]] std::vector<ApplicationPart> application_parts(const RunInfo& info,
+                                                             const std::vector<FaultRecord>& faults);
 
 }  // namespace ordeal::report

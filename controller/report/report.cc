@@ -123,7 +123,7 @@ void use_node_names(const std::vector<std::string>& names, VerdictRecord& record
 
 VerdictRecord make_verdict(const ReportInput& input) {
   VerdictRecord record;
-  record.verdict = judge(input.findings, input.summary.vacuous);
+  record.verdict = verdict::judge(input.findings, input.summary.vacuous);
   record.exit_code = exit_code(record.verdict);
   record.vacuous = input.summary.vacuous;
   record.operations = count_outcomes(input.history);

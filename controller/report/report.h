@@ -3,9 +3,7 @@
 // without network, and every text that comes from the run is escaped; should an escape ever be missed, the
 // page's content security policy names the hashes of our own scripts and nothing else runs.
 
-#include "checkers/checker.h"
-#include "controller/run/run_loop.h"
-#include "controller/store/run_info.h"
+#include "controller/verdict/decide.h"
 
 #include <map>
 #include <optional>
@@ -14,12 +12,9 @@
 
 namespace ordeal::report {
 
-struct ReportInput {
+struct ReportInput : verdict::Evidence {
   std::string plan_text;  ///< the plan as executed (print_plan); empty: there is none
-  RunInfo info;           ///< also who led when; without environment: the history of another tool
   HistoryTable history;
-  std::vector<Finding> findings;
-  RunSummary summary;
   std::optional<Headline> headline;  ///< when it is known already; else it is made of the rest
   /// The plan asked for more than the system promises to survive; a finding says what.
   bool beyond_promise = false;

@@ -3,14 +3,12 @@
 // an empty key as a stale one, so it needs this check beside it. It knows registers and lists. The checkers
 // of sets, counters, queues and CRDTs judge the final reads themselves.
 
-#include "checkers/checker.h"
 #include "common/op.h"
 #include "controller/plan/plan.h"
 #include "workloads/workload.h"
 
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <optional>
 
 namespace ordeal {
@@ -55,10 +53,5 @@ class AcknowledgedWrites {
   std::map<Value, Key> keys_;
   std::map<ProcessId, Op> open_;
 };
-
-inline constexpr std::string_view kLostWritesChecker = "lost-writes";
-/// It judges the examiner's last read of each key at each node, if the nodes agree and
-/// have had `expect.recovery` to catch up.
-[[nodiscard]] std::unique_ptr<Checker> make_lost_writes_checker(const Plan& plan);
 
 }  // namespace ordeal

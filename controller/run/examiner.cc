@@ -32,7 +32,8 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       visits_(part_, rng.split("visits")),
       recovery_(part_, recorder, rng.split("probes")),
       read_back_(part_, rng.split("read-back")),
-      damage_reads_(part_) {}
+      damage_reads_(part_),
+      health_(plan, in_charge_, recorder, tally) {}
 
 void Examiner::enter(Stage next) {
   ORDEAL_CHECK(next > stage_);
@@ -128,6 +129,7 @@ bool Examiner::run_starting(Now now, bool may_serve, MonotonicTime limit, RunOut
 }
 
 void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
+  if (stage_ != Stage::kDone) health_.run_due(now.monotonic, no_fault, output);
   if (!in_charge_ || stage_ != Stage::kLoad) return;
   if (!no_fault) nodes_.fault_active();
   recovery_.follow_faults(!no_fault, now.monotonic, output);
@@ -181,6 +183,17 @@ bool Examiner::run_recovery(Now now, RunOutput& output) {
 }
 
 bool Examiner::run_final_reads(Now now, bool changes_open, RunOutput& output) {
+  if (stage_ != Stage::kHealth) {
+    if (!run_last_requests(now, changes_open, output)) return false;
+    enter(Stage::kHealth);
+    const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
+    if (thorough_ && tally_.blames().empty())
+      health_.begin_probe(std::ranges::any_of(nodes_.all(), is_excused), now.monotonic, output);
+  }
+  return !health_.is_probing();
+}
+
+bool Examiner::run_last_requests(Now now, bool changes_open, RunOutput& output) {
   if (stage_ == Stage::kRecovery) {
     enter(Stage::kFinalReads);
     thorough_ = thorough_ && recovery_.recovered() && tally_.blames().empty();
@@ -209,6 +222,7 @@ void Examiner::stop(MonotonicTime now, RunOutput& output) {
   enter(Stage::kDone);
   clients_.abandon(output);
   recovery_.stop(now, output);
+  health_.stop(now, output);
 }
 
 std::optional<MonotonicTime> Examiner::next_due(MonotonicTime now) const {

@@ -4,6 +4,7 @@
 // clients, their policies or their timeouts. In the simulator it only checks `expect.every_node`.
 
 #include "controller/run/damage_reads.h"
+#include "controller/run/health_watch.h"
 #include "controller/run/read_back.h"
 #include "controller/run/recovery.h"
 #include "controller/run/visits.h"
@@ -25,6 +26,7 @@ class Examiner {
   [[nodiscard]] bool is_in_charge() const { return in_charge_; }
   /// To be told of the nodes' roles, restarts and excuses.
   [[nodiscard]] EntryNodes& nodes() { return nodes_; }
+  [[nodiscard]] HealthWatch& health() { return health_; }
 
   // What happens in the run.
   void load_invoked(const Op& invoke, MonotonicTime now);
@@ -52,8 +54,8 @@ class Examiner {
   void begin_recovery(bool thorough, MonotonicTime now, RunOutput& output);
   [[nodiscard]] bool run_recovery(Now now, RunOutput& output);
 
-  /// The final reads, and then the last round of changes. `changes_open`: an operation that is not a final
-  /// read has not ended. True: both are over.
+  /// The final reads, the last round of changes, and the health checks. `changes_open`: an operation that is
+  /// not a final read has not ended. True: all are over.
   [[nodiscard]] bool run_final_reads(Now now, bool changes_open, RunOutput& output);
   /// What is still open has no known outcome.
   void stop(MonotonicTime now, RunOutput& output);
@@ -64,9 +66,10 @@ class Examiner {
 
  private:
   /// Only ever moves forward.
-  enum class Stage : std::uint8_t { kStarting, kLoad, kRecovery, kFinalReads, kLastRound, kDone };
+  enum class Stage : std::uint8_t { kStarting, kLoad, kRecovery, kFinalReads, kLastRound, kHealth, kDone };
 
   void enter(Stage next);
+  [[nodiscard]] bool run_last_requests(Now now, bool changes_open, RunOutput& output);
   void take_replies(MonotonicTime now, RunOutput& output);
   [[nodiscard]] bool is_ready(NodeId node, MonotonicTime now) const;
   [[nodiscard]] std::string waiting_note(const std::vector<NodeId>& awaited) const;
@@ -82,6 +85,7 @@ class Examiner {
   Recovery recovery_;
   ReadBack read_back_;
   DamageReads damage_reads_;
+  HealthWatch health_;
 
   Stage stage_ = Stage::kStarting;
   bool thorough_ = true;

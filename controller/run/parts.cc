@@ -1,7 +1,6 @@
 #include "controller/run/parts.h"
 
 #include "checkers/driver/models.h"
-#include "checkers/simple/availability.h"
 #include "controller/clients/lock/client.h"
 #include "controller/clients/ordeal_kv.h"
 #include "controller/clients/policy_client.h"
@@ -10,8 +9,6 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
-#include "controller/run/acknowledged_writes.h"
-#include "controller/run/drain.h"
 #include "node/protocols/catalog.h"
 #include "workloads/catalog.h"
 #include "workloads/models.h"
@@ -24,30 +21,6 @@ namespace ordeal {
 namespace {
 
 constexpr std::uint32_t kOpenLoopGrowth = 10;
-constexpr double kLongerThanAnyRunSeconds = 1e7;
-
-/// Where followers send clients to the leader, and these keep to their nodes, those of the leader alone are
-/// served; there must be some, whoever leads.
-bool leader_has_clients(const Plan& plan) {
-  if (system_kind(plan).has_client_programs && !uses_locks(plan))
-    return !plan.client.sticky || plan.load.concurrency >= plan.nodes;
-  const auto flag = plan.node_flags.find("on-follower");
-  const bool redirects = flag != plan.node_flags.end() && flag->second == "redirect";
-  if (!redirects || plan.client.retry || !plan.client.sticky) return true;
-  // Where each key has its own node, a client may never ask for a key of the node that it keeps to.
-  const ProtocolPowers powers = powers_of(plan);
-  return (powers.leader || powers.merges || powers.locks) && plan.load.concurrency >= plan.nodes;
-}
-
-/// Whether the clients' own policy can keep them from a system that serves.
-bool policy_may_starve_clients(const Plan& plan) {
-  const ClientPolicy& policy = plan.client.policy;
-  if (policy.breaker || policy.open_max || policy.attempts) return true;
-  if (!policy.nodes.empty() && policy.nodes.size() < plan.nodes) return true;
-  // A balancer may keep choosing a node that only redirects.
-  const auto flag = plan.node_flags.find("on-follower");
-  return policy.balance && flag != plan.node_flags.end() && flag->second == "redirect";
-}
 
 std::uint32_t client_of(ProcessId process, const Plan& plan) {
   ORDEAL_CHECK(process.value() >= 0);
@@ -120,29 +93,13 @@ std::vector<std::unique_ptr<Checker>> make_checkers(const Workload& workload, co
   return make_model_checkers(workload, plan.system.level);
 }
 
-std::unique_ptr<Checker> make_recovery_checker(const Plan& plan) {
-  AvailabilityLimits limits;
-  limits.nothing_is_valid = true;
-  // With a limit that no outage reaches, the checker still reports crashes.
-  limits.recovery_seconds = may_overload(plan) ? kLongerThanAnyRunSeconds : plan.expect_recovery.seconds();
-  limits.examiner_decides = examiner_watches_load(plan);
-  // Only the examiner knows whether a restarted node is still starting.
-  limits.load_proves_outages =
-      leader_has_clients(plan) && !policy_may_starve_clients(plan) && !plan.system.declares_start_timeout;
-  // Clients that miss a node may miss the only one that takes writes. Locks and scripts make some kinds wait.
-  const bool reach_all = !plan.client.sticky || plan.load.concurrency >= plan.nodes;
-  // An operation of a system's own workload may be refused for good, as a booking is when all is sold.
-  limits.each_kind =
-      reach_all && !has_own_workload(plan) && !uses_locks(plan) && plan.workload.name != "script";
-  return make_availability_checker(limits);
-}
-
-std::vector<std::unique_ptr<Checker>> make_examiner_checkers(const Workload& workload, const Plan& plan) {
-  std::vector<std::unique_ptr<Checker>> checkers;
-  if (model_allows_loss(plan, workload)) checkers.push_back(make_lost_writes_checker(plan));
-  if (system_kind(plan).takes_extra_requests) checkers.push_back(make_recovery_checker(plan));
-  if (plan.expect_drain) checkers.push_back(make_drain_checker());
-  return checkers;
+bool policy_may_starve_clients(const Plan& plan) {
+  const ClientPolicy& policy = plan.client.policy;
+  if (policy.breaker || policy.open_max || policy.attempts) return true;
+  if (!policy.nodes.empty() && policy.nodes.size() < plan.nodes) return true;
+  // A balancer may keep choosing a node that only redirects.
+  const auto flag = plan.node_flags.find("on-follower");
+  return policy.balance && flag != plan.node_flags.end() && flag->second == "redirect";
 }
 
 bool may_overload(const Plan& plan) {

@@ -31,14 +31,8 @@ namespace ordeal {
 /// Those of the workload, or of what the plan's system promises instead.
 [[nodiscard]] std::vector<std::unique_ptr<Checker>> make_checkers(const Workload& workload, const Plan& plan);
 
-/// Whether the cluster served again after each fault, as the plan expects it, and no node crashed; beside the
-/// workload's own checkers. It is named "availability".
-[[nodiscard]] std::unique_ptr<Checker> make_recovery_checker(const Plan& plan);
-
-/// Those that judge what the examiner has recorded in a real run, beside `make_checkers`.
-[[nodiscard]] std::vector<std::unique_ptr<Checker>> make_examiner_checkers(const Workload& workload,
-                                                                           const Plan& plan);
-
+/// Whether the clients' own policy can keep them from a system that serves.
+[[nodiscard]] bool policy_may_starve_clients(const Plan& plan);
 /// Whether the plan is meant to overload built-in nodes, as with a retry storm. Their outages then have no
 /// limit.
 [[nodiscard]] bool may_overload(const Plan& plan);

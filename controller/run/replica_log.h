@@ -46,8 +46,4 @@ struct ReplicaLog {
   [[nodiscard]] std::optional<std::size_t> dissenter() const;
 };
 
-/// Adds the checker "replicas", which judges the log in place of the history, if there is one to judge.
-void add_replica_checker(const std::shared_ptr<const ReplicaLog>& log,
-                         std::vector<std::unique_ptr<Checker>>& checkers);
-
 }  // namespace ordeal

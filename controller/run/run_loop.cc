@@ -162,6 +162,7 @@ bool RunLoop::State::is_ready() {
 
 bool RunLoop::State::run_starting() {
   if (is_ready()) {
+    if (!examiner.health().run_starting(now.monotonic, *output)) return false;
     if (!standing.run_due(now.monotonic, cluster.view(), *output)) return false;
     if (!standing.failure()) return begin_load(), true;
     tally.blame(
@@ -188,7 +189,10 @@ void RunLoop::State::begin_load() {
   enter(RunPhase::kLoad);
   load_start = now.monotonic;
   load_began = output->load_began = true;
-  FaultSchedule schedule(plan.random_faults, plan.fault_events, plan.time_limit, plan.nodes,
+  std::optional<RandomFaults> random = plan.random_faults;
+  if (const Checkup& seen = examiner.health().learned(); random && random->follows_dependencies)
+    random->deck = deck_of(plan, seen.running, seen.connections);
+  FaultSchedule schedule(std::move(random), plan.fault_events, plan.time_limit, plan.nodes,
                          rng.split("schedule"));
   faults.begin(std::move(schedule), load_start);
   arrivals = Arrivals(plan.load, load_start, rng.split("arrivals"));
@@ -435,19 +439,21 @@ RunSummary RunLoop::summary() const {
   summary.stopped_at_violation = state.stopped_at_violation;
   summary.unchecked = state.tally.unchecked();
   summary.rounds = state.rounds.spans();
+  summary.application = state_->examiner.health().learned();
   summary.phases = state.past_phases;
   summary.phases.push_back({state.phase, state.recorder.since_start(state.phase_start),
                             state.recorder.since_start(state.now.monotonic)});
   if (state.phase != RunPhase::kDone) {
     summary.vacuous.emplace_back("unfinished", "the run has not ended");
-  } else if (!state.load_began) {
-    summary.vacuous = state.tally.blames();
-  } else {
-    Plan expected = state.plan;
-    // What was found early needs no more operations, and no more faults.
-    if (state.stopped_at_violation) expected.expect_operations = expected.expect_faults = 0;
-    summary.vacuous = state.tally.vacuous(expected, state.faults, summary.healed);
+    return summary;
   }
+  summary.vacuous = state.tally.blames();
+  if (!state.load_began) return summary;
+  auto counts = std::make_shared<LoadCounts>(state.tally.counts());
+  counts->faults = state.faults.counts();
+  counts->missed = state.faults.missed();
+  counts->heal_problem = state.faults.heal_problem();
+  summary.counts = std::move(counts);
   return summary;
 }
 

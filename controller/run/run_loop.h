@@ -14,7 +14,7 @@
 #include "common/node_event.h"
 #include "common/prng.h"
 #include "common/time.h"
-#include "controller/plan/plan.h"
+#include "controller/plan/components.h"
 #include "controller/run/round_span.h"
 #include "controller/run/vacuous_reason.h"
 #include "workloads/workload.h"
@@ -60,10 +60,19 @@ struct NodeDeath {
   bool outside = false;     ///< it was told to end, by a signal that no program sends itself
   bool bad_access = false;  ///< SIGSEGV or SIGBUS, by which no program ends on purpose
 };
+/// What the platform and the agents say of an application. It answers a CheckupRequest.
+struct Checkup {
+  Roles running;                            ///< without the jobs that have finished
+  Dependencies connections;                 ///< if they were asked for
+  std::map<NodeId, std::int64_t> restarts;  ///< by the restart policy, so far
+  /// If asked for: what each health check says that passed at the start. Empty text: it passes.
+  std::map<NodeId, std::string> health;
+  Duration health_age;  ///< by how much those results may be out of date
+};
 /// Time has passed.
 struct Wake {};
 using RunInput = std::variant<Wake, CallReply, CallClosed, EnvironmentResult, NodeObservation, NodeEvent,
-                              Trouble, NodeDeath, Interrupt>;
+                              Trouble, NodeDeath, Checkup, Interrupt>;
 
 // --- What the driver does ---
 
@@ -73,6 +82,10 @@ struct Call {
   std::string method;
   std::string target;
   Bytes body;
+};
+struct CheckupRequest {
+  bool connections = false;
+  bool health = false;
 };
 /// How those notes begin that a driver picks out.
 inline constexpr const char* kNoteInjected = "injected: ";
@@ -87,6 +100,7 @@ struct RunOutput {
   std::vector<Call> calls;  ///< to be sent now: the invocation's time stamp is this step's `now`
   std::vector<CallId> cancels;
   std::vector<EnvironmentRequest> environment;
+  std::optional<CheckupRequest> checkup;  ///< never while another one is open
   std::vector<std::size_t> released;  ///< holds of file calls (NodeEvent) that no fault waits for any more
   std::optional<std::vector<ArmedCall>> armed;  ///< the calls to hold from now on, if they have changed
   std::vector<std::string> notes;               ///< for the log: leader changes, faults in force
@@ -129,6 +143,7 @@ struct PhaseTime {
   Duration to;
 };
 
+struct LoadCounts;
 struct ReplicaLog;
 
 /// What is judged about the run itself, beside the history.
@@ -142,6 +157,9 @@ struct RunSummary {
   std::vector<PhaseTime> phases = {};     ///< in order and without gaps; the last ends with the latest step
   std::vector<Unchecked> unchecked = {};  ///< what the run left out, although it may count
   std::vector<RoundSpan> rounds = {};     ///< those that began
+  /// Null: the load never began, the run has not ended, or `vacuous` has what these show.
+  std::shared_ptr<const LoadCounts> counts = {};
+  Checkup application = {};  ///< all that was learned of it. The restarts count from the start of the load
 };
 
 using ClientFactory = std::unique_ptr<Client> (*)(ProcessId process, const Plan& plan);

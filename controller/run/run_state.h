@@ -41,6 +41,7 @@ struct RunLoop::State {
   void on(const NodeEvent& event) { faults.happened(event, now.monotonic, *output); }
   void on(const Trouble& trouble);
   void on(const NodeDeath& death);
+  void on(const Checkup& checkup) { examiner.health().take(checkup, now.monotonic, *output); }
   void on(const Interrupt&);
 
   // Damaged files.

@@ -12,8 +12,8 @@
 
 namespace ordeal {
 
-class Tally {
- public:
+/// What the verdict compares with the expectations of the plan.
+struct LoadCounts {
   struct Count {
     std::uint64_t invoked = 0;
     std::uint64_t ok = 0;
@@ -21,6 +21,22 @@ class Tally {
     std::uint64_t info = 0;
     std::uint64_t mismatch = 0;  ///< a part of `fail`
   };
+
+  std::map<std::string, Count> load;  ///< by f
+  Count final;
+  bool owes_final_reads = true;
+  std::uint64_t client_failures = 0;  ///< operations whose client program ended instead of answering
+  std::string first_client_failure;
+  std::uint64_t disk_full = 0;  ///< so often a node refused for want of space
+  // As FaultRunner has them at the end of the run.
+  FaultRunner::Counts faults;
+  std::vector<std::string> missed;
+  std::string heal_problem;
+};
+
+class Tally {
+ public:
+  using Count = LoadCounts::Count;
 
   void invoked(const Op& op, bool final);
   void completed(const Op& op, bool final);
@@ -36,28 +52,20 @@ class Tally {
   [[nodiscard]] const std::vector<Unchecked>& unchecked() const { return unchecked_; }
   [[nodiscard]] const std::vector<VacuousReason>& blames() const { return blames_; }
   [[nodiscard]] Count total() const;
-  /// Empty: the run counts. Requires: the load began and the run is over.
-  [[nodiscard]] std::vector<VacuousReason> vacuous(const Plan& plan, const FaultRunner& faults,
-                                                   bool healed) const;
-  [[nodiscard]] const Count& final_reads() const { return final_; }
+  [[nodiscard]] const LoadCounts& counts() const { return counts_; }
+  [[nodiscard]] const Count& final_reads() const { return counts_.final; }
   /// The workload has none, and the cluster serves.
-  void waive_final_reads() { owes_final_reads_ = false; }
+  void waive_final_reads() { counts_.owes_final_reads = false; }
   /// A final read was answered.
-  [[nodiscard]] bool recovered() const { return final_.ok > 0; }
+  [[nodiscard]] bool recovered() const { return counts_.final.ok > 0; }
 
  private:
   [[nodiscard]] Count& count_of(const Op& op, bool final);
-  void judge_operations(const Plan& plan, std::vector<VacuousReason>& reasons) const;
 
-  std::map<std::string, Count> load_;  ///< by f
-  Count final_;
-  bool owes_final_reads_ = true;
+  LoadCounts counts_;
   Count examiner_;  ///< without its final reads
   std::vector<VacuousReason> blames_;
   std::vector<Unchecked> unchecked_;
-  std::uint64_t client_failures_ = 0;  ///< operations whose client program ended instead of answering
-  std::string first_client_failure_;
-  std::uint64_t disk_full_ = 0;  ///< so often a node refused for want of space
 };
 
 }  // namespace ordeal

@@ -9,6 +9,7 @@
 #include "controller/report/fault_effects.h"
 #include "controller/search/symptoms.h"
 #include "controller/store/document.h"
+#include "controller/verdict/decide.h"
 #include "os/clocks.h"
 
 #include <sys/stat.h>
@@ -67,15 +68,6 @@ std::string why_no_proof(const campaign::RunResult& result) {
   return result.verdict.findings.empty() ? "" : result.verdict.findings.front().why;
 }
 
-/// Whether a reason for a vacuous run voids only some of its faults, and says nothing against its answers.
-bool concerns_only_faults(const VacuousReason& reason) {
-  return std::ranges::count(
-             std::array<std::string_view, 7>{"fault-unverified", "fault-missed", "too-few-faults",
-                                             "fault-without-effect", "no-peer-traffic", "no-data-files",
-                                             "unsynced-writes-kept"},
-             reason.code) > 0;
-}
-
 std::uint64_t hash_of_shape(const std::string& shape) {
   return stable_hash(shape) >> 12U;  // JSON keeps it exactly.
 }
@@ -118,17 +110,14 @@ class ResultReader {
 
   void read(const RunWatcher& watcher) {
     const bool is_excused = result_.beyond_promise && result_.verdict.verdict == report::RunVerdict::kInvalid;
-    record_.verdict = is_excused ? report::RunVerdict::kVacuous : result_.verdict.verdict;
-    if (!record_.is_decided()) record_.says = why_no_proof(result_);
+    record_.verdict = verdict::judge_answers(result_.verdict, is_excused);
+    if (!record_.is_decided() || !result_.verdict.vacuous.empty()) record_.says = why_no_proof(result_);
     const report::PhaseSpan* load = report::load_phase(result_.info);
     if (load != nullptr) {
       start_ = load->from;
       record_.load = load->to - load->from;
       read_played();
     }
-    if (result_.verdict.verdict == report::RunVerdict::kVacuous && load != nullptr &&
-        std::ranges::all_of(result_.verdict.vacuous, concerns_only_faults))
-      record_.verdict = report::RunVerdict::kValid;
     record_.had_leader = !result_.info.leaders.empty();
     record_.was_starved = result_.driver && result_.driver->wake.p99 > kLatenessMax;
     record_.restarts = restarts_of(result_.history, record_.job.base.nodes);
@@ -146,7 +135,7 @@ class ResultReader {
     const auto is_stop = [](const Symptom& each) { return each.kind == Symptom::Kind::kStop; };
     if (record_.failed() && std::ranges::all_of(record_.symptoms, is_stop)) {
       // It ended at that exit, so its answers were not all read back.
-      record_.verdict = report::RunVerdict::kVacuous;
+      record_.verdict = verdict::judge_answers(result_.verdict, /*is_excused=*/true);
       record_.says = "a node stopped on purpose after a failed call, but only once the fault was over";
     }
     if (record_.job.explores) read_sightings(std::move(calls));

@@ -5,6 +5,6 @@ ordeal_library(sim
   SOURCES faults.cc liveness.cc marks.cc network.cc node.cc node_clock.cc node_event_watch.cc settings.cc simulation.cc storage.cc world.cc
           search/dense.cc search/explore.cc search/hunt.cc search/lock_swarm.cc search/setup.cc search/shrink.cc search/smaller_plan.cc search/swarm.cc search/write_out.cc
           trace/excerpt.cc trace/message_log.cc trace/storyboard.cc trace/storyboard_drawing.cc
-  DEPS ordeal::common ordeal::checker_base ordeal::workloads ordeal::faults ordeal::run ordeal::node_contract ordeal::kv
+  DEPS ordeal::common ordeal::checker_base ordeal::workloads ordeal::faults ordeal::verdict ordeal::node_contract ordeal::kv
        ordeal::protocols ordeal::duties
   PRIVATE_DEPS ordeal::formats ordeal::statistics ordeal::svg fmt::fmt)

@@ -6,6 +6,7 @@
 #include "controller/run/parts.h"
 #include "controller/run/replica_log.h"
 #include "controller/sim/settings.h"
+#include "controller/verdict/rules.h"
 
 #include <fmt/format.h>
 
@@ -135,6 +136,19 @@ bool judges_recovery(const Plan& plan, const Settings& settings) {
          request < patience;
 }
 
+std::optional<Finding> own_finding(const SimResult& result) {
+  if (!result.bad() || result.outcome == Outcome::kHistory) return std::nullopt;
+  Finding finding;
+  finding.checker = result.kind;
+  finding.verdict = Verdict::kInvalid;
+  finding.why = result.why;
+  finding.summary = result.broken_text;
+  finding.anomaly = result.kind;
+  // Invariants are looked at after every event, and the run ends with the one that broke them.
+  if (result.outcome == Outcome::kInvariant) finding.details = Value::Map{{"time_ns", result.length.ns()}};
+  return finding;
+}
+
 bool SimResult::counts() const {
   return length >= kLengthMin && completed() >= kCompletedMin &&
          summary.progress.faults_verified >= kFaultsMin;
@@ -158,6 +172,7 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
   world.run(loop, plan.time_limit + plan.expect_recovery + kBesideTheLoad);
   if (world.seen_enough()) return result;
   result.summary = loop.summary();
+  verdict::judge_expectations(plan, result.summary);
   result.counts_of_load = world.counts();
   result.length = world.now() - MonotonicTime();
   Marks marks = world.marks();  // What comes after, the liveness phase has made to happen.
@@ -181,8 +196,8 @@ Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOption
   }
   result.history = world.take_history();
   std::vector<std::unique_ptr<Checker>> checkers = make_checkers(loop.workload(), plan);
-  add_replica_checker(result.summary.replicas, checkers);
-  if (judges_recovery(plan, *settings)) checkers.push_back(make_recovery_checker(plan));
+  verdict::add_replica_checker(result.summary.replicas, checkers);
+  if (judges_recovery(plan, *settings)) checkers.push_back(verdict::make_recovery_checker(plan));
   judge_history(checkers, options, result);
   if (stuck && !result.bad()) {
     result.outcome = Outcome::kLiveness;

@@ -79,4 +79,7 @@ struct SimResult {
 /// kInvalidArgument: check_plan refuses the plan, or the node would.
 [[nodiscard]] Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOptions& options);
 
+/// What the simulator found beside the checkers, in a checker's words.
+[[nodiscard]] std::optional<Finding> own_finding(const SimResult& result);
+
 }  // namespace ordeal::sim

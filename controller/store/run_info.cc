@@ -12,11 +12,6 @@ namespace {
 
 constexpr std::array<std::string_view, 4> kVerdictWords = {"valid", "vacuous", "unknown", "invalid"};
 
-bool any_is(const std::vector<Finding>& findings, Verdict verdict) {
-  return std::any_of(findings.begin(), findings.end(),
-                     [&](const Finding& finding) { return finding.verdict == verdict; });
-}
-
 /// The digits text[at, at + size) as a number, or none.
 std::optional<int> digits(std::string_view text, std::size_t at, std::size_t size) {
   int number = 0;
@@ -57,12 +52,6 @@ int exit_code(RunVerdict verdict) {
       return 2;
   }
   return 2;
-}
-
-RunVerdict judge(const std::vector<Finding>& findings, const std::vector<VacuousReason>& vacuous) {
-  if (any_is(findings, Verdict::kInvalid)) return RunVerdict::kInvalid;
-  if (findings.empty() || any_is(findings, Verdict::kUnknown)) return RunVerdict::kUnknown;
-  return vacuous.empty() ? RunVerdict::kValid : RunVerdict::kVacuous;
 }
 
 Subject subject_of(const VerdictRecord& record) {

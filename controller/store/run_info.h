@@ -115,10 +115,6 @@ enum class RunVerdict : std::uint8_t { kValid, kVacuous, kUnknown, kInvalid };
 [[nodiscard]] std::string_view to_text(RunVerdict verdict);
 /// 0 valid, 1 invalid, 2 unknown or vacuous.
 [[nodiscard]] int exit_code(RunVerdict verdict);
-/// Invalid by any finding; else unknown by any finding or for lack of one; else vacuous by any reason; else
-/// valid.
-[[nodiscard]] RunVerdict judge(const std::vector<Finding>& findings,
-                               const std::vector<VacuousReason>& vacuous);
 
 /// Client operations by outcome. `open` never completed: nobody knows, as for info.
 struct OutcomeCounts {

@@ -16,6 +16,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 ORDEAL = os.environ["ORDEAL"]
+disagreements = runpy.run_path(ROOT / "tests/support/check_again.py")["disagreements"]
 
 FAULTS_ON_DB = """\
 version: 1
@@ -108,6 +109,8 @@ class Shop(unittest.TestCase):
         done = subprocess.run([ORDEAL, *arguments], cwd=self.folder, text=True, stdin=subprocess.DEVNULL,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.assertEqual(done.returncode, expected, done.stdout)
+        if arguments[0] == "run":
+            self.assertEqual(disagreements(self.folder / "store"), [], done.stdout)
         return done.stdout
 
     def run_arguments(self, plan):

@@ -33,6 +33,7 @@ constexpr std::array kMembers = {
     Member{"controller/plan", Group::kEngine},
     Member{"controller/run", Group::kEngine},
     Member{"controller/statistics", Group::kEngine},
+    Member{"controller/verdict", Group::kEngine},
     Member{"controller/env", Group::kEnvironment},
     Member{"controller/sim", Group::kEnvironment},
     Member{"controller/systems", Group::kEnvironment},

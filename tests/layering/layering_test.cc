@@ -70,6 +70,22 @@ TEST(Layering, OnePlaceAsksWhetherASystemIsExternal) {
   for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_system_kind(file), IsEmpty());
 }
 
+TEST(Layering, OnlyTheVerdictAndTheExaminerJudgeARun) {
+  for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_judges(file), IsEmpty());
+}
+
+TEST(Rules, RefusesASecondJudge) {
+  for (const std::string line :
+       {"finding.verdict = Verdict::kInvalid;", "return\n report::RunVerdict::kVacuous;",
+        "Finding f{name, Verdict::kInvalid, why};", "summary.vacuous.emplace_back(code, text);"}) {
+    EXPECT_THAT(check_judges({"controller/campaign/finish.cc", line}), ElementsAre(HasSubstr("decides")))
+        << line;
+    EXPECT_THAT(check_judges({"controller/verdict/decide.cc", line}), IsEmpty());
+  }
+  EXPECT_THAT(check_judges({"controller/cli/main.cc", "if (verdict == RunVerdict::kInvalid) return;"}),
+              IsEmpty());
+}
+
 TEST(Layering, SharedCodeDoesNotNameKubernetes) {
   for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_environments(file), IsEmpty());
 }

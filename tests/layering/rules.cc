@@ -263,6 +263,50 @@ Faults check_environments(const SourceFile& file) {
   return faults;
 }
 
+Faults check_judges(const SourceFile& file) {
+  if (!in_folder(file.path, "controller") || in_folder(file.path, "controller/verdict")) return {};
+  // These read a verdict or a reason that is written in a file.
+  const std::set<std::string> readers = {"controller/learn/lesson.cc", "controller/search/record.cc",
+                                         "controller/serve/run_meter.cc", "controller/shards/seed_line.cc",
+                                         "controller/store/run_json.cc"};
+  // These are checkers, whose findings are evidence for the verdict.
+  const std::set<std::string> checkers = {"controller/learn/own_history.cc",
+                                          "controller/maelstrom/conclusion.cc",
+                                          "controller/sim/simulation.cc",
+                                          "controller/systems/external/log_checker.cc",
+                                          "controller/systems/external/program_checker.cc",
+                                          "controller/ticks/explain.cc"};
+  if (readers.contains(file.path)) return {};
+  std::string code;
+  bool in_comment = false;
+  for (const std::string_view line : lines_of(file.text)) code += code_of(line, in_comment);
+  std::erase(code, ' ');
+  for (std::size_t at = 0; (at = code.find("report::", at)) != std::string::npos;) code.erase(at, 8);
+  std::vector<std::string> made;
+  for (const std::string_view use : {"=", "?", ":", "{", "return"}) {
+    for (const char* verdict : {"RunVerdict::kInvalid", "RunVerdict::kVacuous"})
+      made.push_back(fmt::format("{}{}", use, verdict));
+    if (!checkers.contains(file.path)) made.push_back(fmt::format("{}Verdict::kInvalid", use));
+  }
+  // In a Finding's initialiser, its sentence follows.
+  if (!checkers.contains(file.path))
+    made.insert(made.end(),
+                {",Verdict::kInvalid,std::", ",Verdict::kInvalid,fmt::", ",Verdict::kInvalid,why"});
+  // An experiment has a list of the same name, of its vacuous runs.
+  if (!in_folder(file.path, "controller/run") && !in_folder(file.path, "controller/experiments"))
+    made.insert(made.end(), {"vacuous.emplace", "vacuous.push_back", "vacuous.insert", "vacuous.clear",
+                             "vacuous={", "VacuousReason(", "VacuousReason{", ".blame("});
+  Faults faults;
+  for (const std::string& text : made) {
+    for (std::size_t at = code.find(text); at != std::string::npos; at = code.find(text, at + 1)) {
+      if (text[0] == '=' && at > 0 && (code[at - 1] == '=' || code[at - 1] == '!')) continue;
+      faults.push_back(fmt::format("{}: `{}` decides a verdict: give controller/verdict the evidence instead",
+                                   file.path, text));
+    }
+  }
+  return faults;
+}
+
 Faults check_text(const SourceFile& file) {
   Faults faults;
   const auto lines = lines_of(file.text);

@@ -39,6 +39,10 @@ using Faults = std::vector<std::string>;
 /// Code that all environments share, and that names Kubernetes. Comments are free.
 [[nodiscard]] Faults check_environments(const SourceFile& file);
 
+/// Code of the controller that makes a run invalid or vacuous, outside of controller/verdict and the
+/// examiner. Anybody may compare and copy verdicts.
+[[nodiscard]] Faults check_judges(const SourceFile& file);
+
 /// Words that main refuses, and lines above `kFileLinesMax`.
 [[nodiscard]] Faults check_text(const SourceFile& file);
 inline constexpr std::size_t kFileLinesMax = 600;

@@ -18,7 +18,7 @@ import time
 
 from combination import Combination
 from damage import Notes
-from tester_test import launch
+from tester_test import disagreements, launch
 
 
 @dataclasses.dataclass
@@ -69,7 +69,7 @@ def run(seed, top):
     store = ("correct" if not combination.bug else "dormant" if not notes.bug_acted() else
              "damaged" if damage else "harmless")
     verdict, codes = verdict_of(result.returncode, folder)
-    problem = problem_of(combination, store, verdict, damage)
+    problem = problem_of(combination, store, verdict, damage) or "; ".join(disagreements(folder / "store"))
     text = (f"seed {seed} ({combination}): {store}, {' '.join([verdict, *codes])} "
             f"({time.monotonic() - began:.0f} s)")
     if problem:

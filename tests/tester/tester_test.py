@@ -11,6 +11,7 @@ import dataclasses
 import os
 import pathlib
 import re
+import runpy
 import shlex
 import shutil
 import subprocess
@@ -19,6 +20,7 @@ import tempfile
 import time
 
 HERE = pathlib.Path(__file__).resolve().parent
+disagreements = runpy.run_path(HERE.parent / "support/check_again.py")["disagreements"]
 SECONDS_MAX = 180
 REFUSED = 254
 NEEDS = {
@@ -79,6 +81,7 @@ def run(case, folder):
     began = time.monotonic()
     result = launch(arguments, folder, shlex.split(" ".join(case.header["wrapper"])))
     problems = case.problems(result.returncode, result.stdout)
+    problems += disagreements(pathlib.Path(folder, "store", case.name))
     if problems:
         return False, f"FAILED {case.name}: {'; '.join(problems)}\n{result.stdout}"
     return True, f"ok {case.name} ({time.monotonic() - began:.0f} s)"

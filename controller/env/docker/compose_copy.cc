@@ -4,6 +4,7 @@
 #include "controller/env/addresses.h"
 #include "controller/env/beside.h"
 #include "controller/env/docker/agent_container.h"
+#include "controller/env/docker/container_runtime.h"
 #include "controller/env/docker/image.h"
 #include "controller/env/docker/leftovers.h"
 #include "controller/env/docker/own_container.h"
@@ -32,22 +33,29 @@ namespace json = boost::json;
 constexpr int kLookAgainMs = 250;
 
 /// Empty: it passed. Otherwise the last thing that it printed.
-std::string run_health_check(const Engine& engine, const std::string& container, const Service& service) {
-  const json::object wanted{
-      {"Cmd", json::value_from(service.health_command())}, {"AttachStdout", true}, {"AttachStderr", true}};
-  const auto made = engine.ask("POST", "/containers/" + container + "/exec", json::serialize(wanted));
-  if (!made.ok()) return made.error().message;
-  const std::string path = "/exec/" + os::text_at(os::read_json(*made), "/Id");
-  const auto said = engine.ask("POST", path + "/start", "{}", service.health_timeout());
-  if (!said.ok()) return "no answer within " + to_text(service.health_timeout());
-  const auto ended = engine.ask("GET", path + "/json");
-  if (!ended.ok()) return ended.error().message;
+Async<std::string> run_health_check(Transport& transport, const Engine& engine, const std::string& container,
+                                    const Service& service) {
+  json::object wanted;
+  wanted["Cmd"] = json::value_from(service.health_command());
+  wanted["AttachStdout"] = wanted["AttachStderr"] = true;
+  HttpRequest request{"POST", engine.url_of("/containers/" + container + "/exec"), json::serialize(wanted),
+                      "", engine.socket()};
+  const auto made = co_await ask_engine(transport, request);
+  if (!made.ok()) co_return made.error().message;
+  const std::string url = engine.url_of("/exec/" + os::text_at(os::read_json(*made), "/Id"));
+  request = {"POST", url + "/start", "{}", "", engine.socket(), service.health_timeout()};
+  const auto said = co_await ask_engine(transport, request);
+  if (!said.ok()) co_return "no answer within " + to_text(service.health_timeout());
+  request = {"GET", url + "/json", "", "", engine.socket()};
+  const auto ended = co_await ask_engine(transport, request);
+  if (!ended.ok()) co_return ended.error().message;
   const json::value end = os::read_json(*ended);
-  if (os::part_at(end, "/ExitCode") == json::value(0) && !os::flag_at(end, "/Running")) return {};
+  if (os::part_at(end, "/ExitCode") == json::value(0) && !os::flag_at(end, "/Running"))
+    co_return std::string();
   std::string text = unframe(*said);
   text.erase(text.find_last_not_of(" \r\n") + 1);
-  return text.empty() ? os::exit_code_text(static_cast<int>(os::number_at(end, "/ExitCode")))
-                      : text.substr(text.rfind('\n') + 1);
+  co_return text.empty() ? os::exit_code_text(static_cast<int>(os::number_at(end, "/ExitCode")))
+                         : text.substr(text.rfind('\n') + 1);
 }
 
 class ComposeCopy final : public Cluster {
@@ -114,27 +122,13 @@ class ComposeCopy final : public Cluster {
     return finished;
   }
 
-  [[nodiscard]] Health await_health(Duration limit) override {
-    Health health;
+  Async<Nothing> check_health(Transport& transport, Checkup& checkup) override {
     for (const Member& member : members_) {
       if (member.stage != Stage::kHealthy || member.service->health_command().empty()) continue;
-      ++health.checked;
-      health.failing[member.site.self.node];
+      std::string words = co_await run_health_check(transport, engine_, member.container, *member.service);
+      checkup.health[member.site.self.node] = std::move(words);
     }
-    const MonotonicTime end = os::monotonic_now() + limit;
-    // The last check of each begins after the limit.
-    for (bool is_last = false; !is_last && !health.failing.empty();
-         ::poll(nullptr, 0, health.failing.empty() ? 0 : kLookAgainMs)) {
-      if (interrupts() > 0) return {};
-      is_last = os::monotonic_now() >= end;
-      for (auto& [node, words] : health.failing) {
-        const Member& member = members_.at(node.value() - 1);
-        words = run_health_check(engine_, member.container, *member.service);
-      }
-      std::erase_if(health.failing, [](const auto& entry) { return entry.second.empty(); });
-      keep_agents_alive();
-    }
-    return health;
+    co_return Nothing();
   }
 
   [[nodiscard]] std::vector<std::string> exec_prefix(NodeId node) const override {
@@ -356,8 +350,12 @@ class ComposeCopy final : public Cluster {
       member.stage = Stage::kRunning;
     }
     if (member.stage != Stage::kRunning || member.component->is_job) return {};
-    if (!member.service->health_command().empty())
-      member.health = run_health_check(engine_, member.container, *member.service);
+    if (!member.service->health_command().empty()) {
+      Transport transport;
+      Async<std::string> check = run_health_check(transport, engine_, member.container, *member.service);
+      for (check.resume(); !check.done();) transport.wait(os::monotonic_now() + seconds(1));
+      member.health = check.await_resume();
+    }
     if (member.health.empty()) member.stage = Stage::kHealthy;
     return {};
   }

@@ -29,9 +29,12 @@ std::uint64_t incarnation_of(const std::string& started) {
 Status judge_reply(const HttpRequest& request, const HttpAnswer& answer) {
   if (!answer.answered)
     return Error{ErrorCode::kIndeterminate, "the Docker engine does not answer: " + answer.reason};
-  const std::string path = request.url.substr(request.url.find("/containers"));
+  const std::string path =
+      request.url.substr(std::min(request.url.find("/containers"), request.url.find("/exec")));
   return judge_engine_answer(request.method + " " + path, answer.status, answer.body);
 }
+
+}  // namespace
 
 Async<Result<std::string>> ask_engine(Transport& transport, HttpRequest request) {
   std::vector<HttpRequest> requests(1, request);
@@ -39,8 +42,6 @@ Async<Result<std::string>> ask_engine(Transport& transport, HttpRequest request)
   if (Status judged = judge_reply(request, answers[0]); !judged.ok()) co_return judged.error();
   co_return std::move(answers[0].body);
 }
-
-}  // namespace
 
 Endpoint with_addresses(Endpoint endpoint, const ContainerState& container) {
   endpoint.ipv4.clear();

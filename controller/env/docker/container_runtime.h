@@ -55,4 +55,7 @@ class ContainerRuntime : public NodeRuntime {
   std::vector<NodeId> lost_;
 };
 
+/// As Engine::ask, without blocking.
+Async<Result<std::string>> ask_engine(Transport& transport, HttpRequest request);
+
 }  // namespace ordeal::env::docker

@@ -27,6 +27,7 @@ class Driver {
  private:
   void step(const RunInput& input);
   void send(Call call);
+  Async<Nothing> check_up(CheckupRequest request);
   void end_calls(const std::vector<CallId>& calls);
   void tell_file_calls(const RunOutput& output);
   void note_lateness(const RunOutput& output);
@@ -58,6 +59,7 @@ class Driver {
   std::optional<FileCallWatch> file_calls_;
   std::unique_ptr<CounterReader> at_load_start_;
   std::unique_ptr<CounterReader> at_load_end_;
+  Flows checkups_;
 };
 
 Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
@@ -134,6 +136,7 @@ void Driver::step(const RunInput& input) {
   if (output.ends_idle_programs) contact_->end_idle_programs();
   for (Call& call : output.calls) send(std::move(call));
   for (EnvironmentRequest& request : output.environment) injector_->request(std::move(request));
+  if (output.checkup) checkups_.start(check_up(*output.checkup));
   for (const std::string& note : output.notes) hooks_.on_note(note);
   note_lateness(output);
   next_wake_ = output.next_wake;
@@ -154,6 +157,12 @@ void Driver::send(Call call) {
   if (const auto client = clients_.find(call.endpoint); client != clients_.end())
     return client->second.ask(std::move(call.body), done);
   calls_[id] = contact_->start(std::move(call), done);
+}
+
+Async<Nothing> Driver::check_up(CheckupRequest request) {
+  Checkup checkup = co_await hooks_.check_up(cluster_, transport_, request);
+  inbox_.emplace_back(std::move(checkup));
+  co_return Nothing();
 }
 
 void Driver::end_calls(const std::vector<CallId>& calls) {

@@ -35,6 +35,7 @@ struct DriverHooks {
   std::function<Status()> before_load = {};
   bool watches_calls = false;  ///< the agents count and hold file calls
   bool lists_sends = false;    ///< and count sends too
+  Async<Checkup> (*check_up)(Cluster&, Transport&, CheckupRequest) = nullptr;  ///< needed for applications
   PathMask mask_path = {};
 };
 

@@ -72,21 +72,12 @@ class ApplicationCopy final : public SupervisedPods {
     return found == service_addresses_.end() ? std::vector<std::string>() : found->second;
   }
 
-  [[nodiscard]] Health await_health(Duration limit) override {
-    Health health{ready_at_start_.size(), {}};
-    // The kubelet looks only once in each period.
-    static_cast<void>(watch_
-                          ->wait_until(limit + probe_time_,
-                                       [&]() -> Status {  // Ignored: `failing` has the result.
-                                         health.failing.clear();
-                                         for (const NodeId node : ready_at_start_) {
-                                           if (!pod_of(member_of(node)).ready)
-                                             health.failing[node] = "its pod is not ready";
-                                         }
-                                         return health.failing.empty() ? Status() : not_yet("");
-                                       })
-                          .ok());
-    return interrupts() > 0 ? Health() : health;
+  Async<Nothing> check_health(Transport& /*transport*/, Checkup& checkup) override {
+    poll();
+    checkup.health_age = probe_time_;  // The kubelet looks only once in each period.
+    for (const NodeId node : ready_at_start_)
+      checkup.health[node] = pod_of(member_of(node)).ready ? "" : "its pod is not ready";
+    co_return Nothing();
   }
 
   [[nodiscard]] std::vector<std::string> exec_prefix(NodeId node) const override {

@@ -1,9 +1,9 @@
-#include "controller/campaign/live_finding.h"
+#include "controller/verdict/rules.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace ordeal::campaign {
+namespace ordeal::verdict {
 namespace {
 
 using ::testing::HasSubstr;
@@ -72,4 +72,4 @@ TEST(LiveFinding, CheckersThatGaveUpOrSawNothingBeforeDoNotDisagree) {
 }
 
 }  // namespace
-}  // namespace ordeal::campaign
+}  // namespace ordeal::verdict

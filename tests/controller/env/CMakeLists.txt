@@ -9,7 +9,7 @@ ordeal_test(env_transport_test SOURCES wire/transport_test.cc DEPS ordeal::env L
 ordeal_test(env_namespaces_test SOURCES namespaces_test.cc DEPS ordeal::env ordeal::integration_support LABEL integration)
 ordeal_test(env_doctor_test SOURCES doctor_test.cc DEPS ordeal::env ordeal::test_support LABEL integration)
 if(TARGET ordeal-node AND TARGET ordeal-agent)
-  ordeal_test(env_cluster_test SOURCES local/cluster_test.cc DEPS ordeal::systems ordeal::test_support LABEL integration TIMEOUT 300)
+  ordeal_test(env_cluster_test SOURCES local/cluster_test.cc DEPS ordeal::systems ordeal::verdict ordeal::test_support LABEL integration TIMEOUT 300)
   add_dependencies(env_cluster_test ordeal-node ordeal-agent)
 endif()
 ordeal_test(env_k8s_test SOURCES k8s/access_test.cc k8s/api_test.cc k8s/services_test.cc k8s/target_test.cc DEPS ordeal::env ordeal::os_json Boost::json ordeal::test_support LABEL integration)

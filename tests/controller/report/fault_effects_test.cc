@@ -1,4 +1,5 @@
 #include "controller/report/fault_effects.h"
+#include "controller/verdict/rules.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -25,17 +26,18 @@ TEST(FaultEffects, CutsThatHitNothingCountOnlyIfTheNodesUseThoseAddresses) {
   const FaultRecord missed = fault_with_totals("partition", {{"system_packets", 0}}, 0);
   const FaultRecord idle = fault_with_totals("partition", {{"system_packets", 0}}, 4);
   const FaultRecord hit = fault_with_totals("packets", {{"system_packets", 1200}});
-  EXPECT_THAT(missing_effects({missed, missed}, {.peer_traffic = true}),
+  EXPECT_THAT(verdict::missing_effects({missed, missed}, {.peer_traffic = true}),
               ElementsAre(FieldsAre("no-peer-traffic", HasSubstr("2 network faults hit none"))));
-  EXPECT_THAT(missing_effects({missed}, {}), IsEmpty());
-  EXPECT_THAT(missing_effects({missed, idle}, {.peer_traffic = true}), IsEmpty());
-  EXPECT_THAT(missing_effects({missed, hit}, {.peer_traffic = true}), IsEmpty());
+  EXPECT_THAT(verdict::missing_effects({missed}, {}), IsEmpty());
+  EXPECT_THAT(verdict::missing_effects({missed, idle}, {.peer_traffic = true}), IsEmpty());
+  EXPECT_THAT(verdict::missing_effects({missed, hit}, {.peer_traffic = true}), IsEmpty());
   EXPECT_EQ(describe_effect(missed), "dropped 0 of the system's packets");
   EXPECT_EQ(describe_effect(hit), "affected 1,200 of the system's packets");
 }
 
-EffectsJudged judge(const std::vector<FaultRecord>& faults, std::uint64_t count, bool peer_traffic = true) {
-  return judge_effects(faults, 3, {Duration(), seconds(10), count, peer_traffic});
+verdict::EffectsJudged judge(const std::vector<FaultRecord>& faults, std::uint64_t count,
+                             bool peer_traffic = true) {
+  return verdict::judge_effects(faults, 3, {Duration(), seconds(10), count, peer_traffic});
 }
 
 TEST(FaultEffects, AFaultWithoutEffectIsListedAndDoesNotCount) {
@@ -51,7 +53,7 @@ TEST(FaultEffects, AFaultWithoutEffectIsListedAndDoesNotCount) {
     SCOPED_TRACE(idle.kind);
     EXPECT_THAT(judge({idle}, 1).vacuous,
                 ElementsAre(FieldsAre("fault-without-effect", HasSubstr("`expect: {faults: 0}`"))));
-    const EffectsJudged among_others = judge({idle, hit}, 1);
+    const verdict::EffectsJudged among_others = judge({idle, hit}, 1);
     EXPECT_THAT(among_others.vacuous, IsEmpty());
     EXPECT_THAT(among_others.unchecked, ElementsAre(FieldsAre("fault-without-effect", HasSubstr(idle.kind))));
   }
@@ -68,7 +70,8 @@ TEST(FaultEffects, AKindThatWasDeclinedEachTimeIsListed) {
 }
 
 TEST(FaultEffects, NodesThatNeedNotTalkMayMissEveryNetworkFault) {
-  const EffectsJudged judged = judge({fault_with_totals("partition", {{"system_packets", 0}}, 0)}, 1, false);
+  const verdict::EffectsJudged judged =
+      judge({fault_with_totals("partition", {{"system_packets", 0}}, 0)}, 1, false);
   EXPECT_THAT(judged.vacuous, IsEmpty());
   EXPECT_EQ(judged.unchecked.size(), 1U);
 }
@@ -86,7 +89,7 @@ TEST(FaultEffects, PacketsOfADependencyDoNotShowThatTheNodesTalk) {
   FaultRecord hit = fault_with_totals("partition", {{"system_packets", 7}});
   hit.remote = "redis";
   const FaultRecord missed = fault_with_totals("partition", {{"system_packets", 0}}, 0);
-  EXPECT_EQ(missing_effects({hit, missed}, {.peer_traffic = true}).size(), 1U);
+  EXPECT_EQ(verdict::missing_effects({hit, missed}, {.peer_traffic = true}).size(), 1U);
 }
 
 TEST(FaultEffects, OneStandingFaultMustHaveAnEffect) {
@@ -99,7 +102,7 @@ TEST(FaultEffects, OneStandingFaultMustHaveAnEffect) {
 
 TEST(FaultEffects, APowerLossMayTakeNothingButMustReachTheData) {
   const auto reasons = [](Value::Map counters) {
-    return missing_effects({fault_with_totals("power", std::move(counters))}, {.data_files = true});
+    return verdict::missing_effects({fault_with_totals("power", std::move(counters))}, {.data_files = true});
   };
   EXPECT_THAT(reasons({{"own_disk", 1}, {"written_files", 2}, {"lost_bytes", 0}}), IsEmpty());
   EXPECT_THAT(reasons({{"own_disk", 1}, {"written_files", 0}, {"lost_bytes", 0}}),
@@ -116,7 +119,7 @@ TEST(FaultEffects, APowerLossProvesNothingAboutWritesThatWereNeverFlushed) {
                                                        {"lost_bytes", 0},
                                                        {"unflushed_bytes", 8192},
                                                        {"silent", 1}});
-  EXPECT_THAT(missing_effects({loss}, {.data_files = true}),
+  EXPECT_THAT(verdict::missing_effects({loss}, {.data_files = true}),
               ElementsAre(FieldsAre("unsynced-writes-kept", HasSubstr("n2 wrote 8,192 bytes to its disk"))));
   EXPECT_EQ(describe_effect(loss),
             "shut down the data file system and lost 0 unsynced bytes. The load had written to 1 file of "
@@ -135,7 +138,7 @@ TEST(FaultEffects, AKillOnKubernetesSaysHowLongEachNodeWasDown) {
 TEST(FaultEffects, NoneAreMissingWhereNobodyCounts) {
   const std::vector<FaultRecord> faults = {fault_with_totals("partition", {}),
                                            fault_with_totals("power", {{"lost_bytes", 0}})};
-  EXPECT_THAT(missing_effects(faults, {.peer_traffic = true, .data_files = true}), IsEmpty());
+  EXPECT_THAT(verdict::missing_effects(faults, {.peer_traffic = true, .data_files = true}), IsEmpty());
   EXPECT_EQ(effects_text(faults, 3), "");
 }
 

@@ -2,6 +2,7 @@
 
 #include "controller/plan/system_kind.h"
 #include "controller/run/parts.h"
+#include "controller/verdict/rules.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -63,8 +64,9 @@ class FakeCluster {
       }
     }
     ran_.summary = loop.summary();
+    verdict::judge_expectations(plan_, ran_.summary);
     ran_.finding = loop.workload().checkers().at(0)->check(ran_.history, Budget{});
-    ran_.recovery = make_recovery_checker(plan_)->check(ran_.history, Budget{});
+    ran_.recovery = verdict::make_recovery_checker(plan_)->check(ran_.history, Budget{});
     ran_.took = now_ - start;
     return std::move(ran_);
   }

@@ -5,6 +5,7 @@
 #include "controller/report/sides.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/sim/simulation.h"
+#include "controller/verdict/rules.h"
 #include "tests/paths.h"
 
 #include <fmt/format.h>
@@ -143,7 +144,7 @@ TEST(ReplicaChecker, HoldsEveryLongCalmToTheLimit) {
   const auto verdict = [&](Duration allowed) {
     log->allowed = allowed;
     std::vector<std::unique_ptr<Checker>> checkers;
-    add_replica_checker(log, checkers);
+    verdict::add_replica_checker(log, checkers);
     return checkers.at(0)->check(History(), {}).verdict;
   };
   EXPECT_EQ(log->converged(log->heals[0]), seconds(7));

@@ -20,19 +20,21 @@ Finding finding_of(Verdict verdict) {
 }
 
 TEST(Judge, AnyInvalidFindingDecides) {
-  EXPECT_EQ(judge({finding_of(Verdict::kUnknown), finding_of(Verdict::kInvalid)}, {{"never-ok", "no load"}}),
+  EXPECT_EQ(verdict::judge({finding_of(Verdict::kUnknown), finding_of(Verdict::kInvalid)},
+                           {{"never-ok", "no load"}}),
             RunVerdict::kInvalid);
 }
 
 TEST(Judge, UnknownIsNeverValidNorHiddenByVacuity) {
-  EXPECT_EQ(judge({finding_of(Verdict::kValid), finding_of(Verdict::kUnknown)}, {}), RunVerdict::kUnknown);
-  EXPECT_EQ(judge({finding_of(Verdict::kUnknown)}, {{"never-ok", "no load"}}), RunVerdict::kUnknown);
-  EXPECT_EQ(judge({}, {}), RunVerdict::kUnknown);
+  EXPECT_EQ(verdict::judge({finding_of(Verdict::kValid), finding_of(Verdict::kUnknown)}, {}),
+            RunVerdict::kUnknown);
+  EXPECT_EQ(verdict::judge({finding_of(Verdict::kUnknown)}, {{"never-ok", "no load"}}), RunVerdict::kUnknown);
+  EXPECT_EQ(verdict::judge({}, {}), RunVerdict::kUnknown);
 }
 
 TEST(Judge, AVacuousRunIsNotValid) {
-  EXPECT_EQ(judge({finding_of(Verdict::kValid)}, {{"never-ok", "no load"}}), RunVerdict::kVacuous);
-  EXPECT_EQ(judge({finding_of(Verdict::kValid)}, {}), RunVerdict::kValid);
+  EXPECT_EQ(verdict::judge({finding_of(Verdict::kValid)}, {{"never-ok", "no load"}}), RunVerdict::kVacuous);
+  EXPECT_EQ(verdict::judge({finding_of(Verdict::kValid)}, {}), RunVerdict::kValid);
 }
 
 TEST(Judge, ExitCodesAreThoseOfTheArchitecture) {

@@ -10,6 +10,7 @@ namespace {
 constexpr Duration kElectionTimeout = seconds(1);
 constexpr int kAbortEvery = 6;
 constexpr NodeId kDatabase(3);
+constexpr NodeId kWorker(4);
 constexpr NodeId kLostNode(2);
 
 NodeId target_of(const FaultSpec& spec) {
@@ -52,7 +53,8 @@ bool ModelStore::can_serve(const ModelRequest& request, NodeId node, Duration no
              });
     case Design::kCache:
     case Design::kWeb:
-      return node != kDatabase && is_connected(node, now) && is_connected(kDatabase, now);
+    case Design::kApplication:
+      return node < kDatabase && is_connected(node, now) && is_connected(kDatabase, now);
   }
   return false;
 }
@@ -158,15 +160,16 @@ void ModelStore::let_bug_act(Duration now) {
   if (bug == Bug::kLosesData) data_.lose_all(now);
   // Rule 2 counts nodes, so one that was never asked for a kind of operation may take the place of the lost
   // one.
-  const bool has_database = scenario_.design == Design::kCache || scenario_.design == Design::kWeb;
+  const bool has_database = scenario_.design == Design::kCache || scenario_.design == Design::kWeb ||
+                            scenario_.design == Design::kApplication;
   const auto all_have_served = [&](const char* f) {
     return std::ranges::all_of(nodes_, [&](auto& each) {
-      return (has_database && each.first == kDatabase) || each.second.changes_before_faults[f] > 1;
+      return (has_database && each.first >= kDatabase) || each.second.changes_before_faults[f] > 1;
     });
   };
   const bool loses_node = bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly;
   is_broken_ =
-      is_broken_ || bug == Bug::kNeverRecovers || bug == Bug::kLongOutage ||
+      is_broken_ || bug == Bug::kNeverRecovers || bug == Bug::kLongOutage || bug >= Bug::kWorkerLoops ||
       ((bug == Bug::kStaysReadOnly || bug == Bug::kKeyStaysReadOnly) && has_changed_) ||
       (loses_node && std::ranges::any_of(std::array{"write", "add", "txn", "enqueue"}, all_have_served));
 }
@@ -181,6 +184,10 @@ std::vector<RunInput> ModelStore::poll(Duration now) {
     is_unseen_ = true;
     exit(last_target_, "signal 6", false);
   }
+  // A correct worker exits too, for as long as it has no database.
+  if (!is_connected(std::min(kDatabase, nodes_.rbegin()->first), now) ||
+      (bug_since_ && scenario_.bug == Bug::kWorkerLoops))
+    ++worker_restarts_;
   if (is_connected(primary_, now)) primary_seen_ = now;
   if (now > primary_seen_ + kElectionTimeout) {
     primary_ = NodeId(primary_.value() % scenario_.plan.nodes + 1);
@@ -200,6 +207,16 @@ std::vector<RunInput> ModelStore::poll(Duration now) {
       told.emplace_back(observation);
   }
   return told;
+}
+
+Checkup ModelStore::check_up(CheckupRequest request, Duration now) const {
+  Checkup checkup;
+  checkup.running = scenario_.plan.system.roles;
+  checkup.restarts[kWorker] = worker_restarts_;
+  if (request.connections) checkup.connections = {{"web", "db"}, {"worker", "db"}};
+  const bool is_stuck = bug_since_ && scenario_.bug == Bug::kWorkerStaysUnhealthy;
+  if (request.health) checkup.health[kWorker] = is_stuck || !runs(kWorker, now) ? "no heartbeat" : "";
+  return checkup;
 }
 
 Truth ModelStore::truth() const {

@@ -38,6 +38,7 @@ class ModelStore {
   [[nodiscard]] Value heal(const FaultSpec& spec, Duration now);
   /// The exits and the changes of status since the last call.
   [[nodiscard]] std::vector<RunInput> poll(Duration now);
+  [[nodiscard]] Checkup check_up(CheckupRequest request, Duration now) const;
 
   [[nodiscard]] Truth truth() const;
 
@@ -71,6 +72,7 @@ class ModelStore {
   std::size_t injected_ = 0;
   std::vector<RunInput> deaths_;
   NodeId last_target_;
+  std::int64_t worker_restarts_ = 0;
   std::optional<Duration> bug_since_;
   Value stuck_key_;
   bool has_changed_ = false;  ///< before the bug

@@ -11,8 +11,8 @@
 namespace ordeal::testing {
 namespace {
 
-constexpr std::array kDesignNames = {"single",       "primary", "quorum", "router",
-                                     "shard-client", "cache",   "web",    "slow"};
+constexpr std::array kDesignNames = {"single", "primary", "quorum", "router",     "shard-client",
+                                     "cache",  "web",     "slow",   "application"};
 constexpr std::array kBugNames = {"none",
                                   "never-recovers",
                                   "long-outage",
@@ -24,16 +24,20 @@ constexpr std::array kBugNames = {"none",
                                   "answers-rubbish",
                                   "segfaults-on-full-disk",
                                   "aborts-after-repair",
-                                  "bypasses-partitions"};
+                                  "bypasses-partitions",
+                                  "worker-loops",
+                                  "worker-stays-unhealthy"};
 
 bool has_twin_entries(Design design) {
   return design == Design::kQuorum || design == Design::kCache || design == Design::kWeb ||
-         design == Design::kSlow;
+         design == Design::kSlow || design == Design::kApplication;
 }
 
 Bug draw_bug(Design design, Rng& rng) {
   if (rng.chance(1, 2)) return Bug::kNone;
-  const auto bug = static_cast<Bug>(1 + rng.below(kBugNames.size() - 1));
+  if (design == Design::kApplication && rng.chance(1, 2))
+    return rng.chance(1, 2) ? Bug::kWorkerLoops : Bug::kWorkerStaysUnhealthy;
+  const auto bug = static_cast<Bug>(1 + rng.below(static_cast<std::size_t>(Bug::kWorkerLoops) - 1));
   if ((bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly) && !has_twin_entries(design))
     return Bug::kStaysReadOnly;
   const bool has_peers = design != Design::kSingle && design != Design::kShardClient;
@@ -53,6 +57,13 @@ void draw_system(Scenario& scenario, Rng& rng) {
   if (design == Design::kCache || design == Design::kWeb) {
     plan.system.passive_nodes = {NodeId(3)};
     if (rng.chance(1, 2)) plan.client.policy.nodes = {NodeId(1), NodeId(2)};
+  }
+  if (design == Design::kApplication) {
+    plan.nodes = 4;
+    plan.client.policy.nodes = {NodeId(1), NodeId(2)};
+    plan.system.passive_nodes = {NodeId(3), NodeId(4)};
+    plan.system.roles = {{"web", plan.client.policy.nodes}, {"db", {NodeId(3)}}, {"worker", {NodeId(4)}}};
+    plan.system.node_names = {"web-1", "web-2", "db-1", "worker-1"};
   }
   const std::vector<std::string> any = {"register", "register", "set", "list-append", "queue"};
   const std::vector<std::string> with_levels = {"register", "list-append"};
@@ -92,6 +103,7 @@ FaultRequest draw_fault(const Scenario& scenario, bool is_last, Rng& rng) {
   if (is_last && scenario.bug == Bug::kLosesData) return {"kill", "", node};
   std::vector<FaultRequest> all = {
       {"kill", "", node}, {"kill", "", node}, {"pause", "", node}, {"shutdown", "", node}, full, damage};
+  if (scenario.bug >= Bug::kWorkerLoops) all.pop_back();  // Damage would excuse it.
   if (scenario.plan.nodes > 1) all.insert(all.end(), 2, partition);
   return rng.pick(all);
 }

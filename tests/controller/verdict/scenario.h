@@ -17,6 +17,7 @@ enum class Design : std::uint8_t {
   kCache,        ///< n1 and n2 serve stale reads in front of the database n3
   kWeb,          ///< n1 and n2 serve in front of the database n3
   kSlow,         ///< a quorum that takes a third of a second or more
+  kApplication,  ///< as kWeb, with the worker n4, health checks and a restart policy
 };
 
 /// Each acts at the last fault of the plan.
@@ -33,6 +34,8 @@ enum class Bug : std::uint8_t {
   kSegfaultsOnFullDisk,
   kAbortsAfterRepair,
   kBypassesPartitions,  ///< its nodes talk over addresses that are not cut
+  kWorkerLoops,
+  kWorkerStaysUnhealthy,
 };
 
 struct Scenario {

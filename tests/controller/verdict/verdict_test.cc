@@ -51,7 +51,7 @@ void print_run(const Scenario& scenario, const VirtualRun& run) {
     fmt::print("{}: {}\n", finding.checker, finding.why);
 }
 
-TEST(Verdict, IsNeverWrongForAModelStoreAndMostCorrectOnesAreValid) {
+TEST(Verdict, IsNeverWrongForAModelStoreAndIsMostlyDecided) {
   const std::string given = os::variable("ORDEAL_SEEDS");
   const std::string seeds = given.empty() ? "1..3000" : given;
   const std::uint64_t first = std::stoull(seeds);
@@ -59,6 +59,8 @@ TEST(Verdict, IsNeverWrongForAModelStoreAndMostCorrectOnesAreValid) {
   std::map<std::string, std::vector<std::uint64_t>> outcomes;
   std::uint64_t correct = 0;
   std::uint64_t valid = 0;
+  std::uint64_t broken = 0;
+  std::uint64_t invalid = 0;
   for (std::uint64_t seed = first; seed <= last; ++seed) {
     const Scenario scenario = draw_scenario(seed);
     const Status allowed = check_plan(scenario.plan);
@@ -70,12 +72,15 @@ TEST(Verdict, IsNeverWrongForAModelStoreAndMostCorrectOnesAreValid) {
         << fmt::format("seed {}: {}; {}, {}; {}", seed, outcome_words(run), scenario.plan.workload.name,
                        describe_scenario(scenario), verdict.findings.front().why);
     outcomes[outcome_words(run)].push_back(seed);
+    broken += run.truth == Truth::kBroken ? 1 : 0;
+    invalid += run.truth == Truth::kBroken && verdict.verdict == RunVerdict::kInvalid ? 1 : 0;
     correct += run.truth == Truth::kCorrect ? 1 : 0;
     valid += run.truth == Truth::kCorrect && verdict.verdict == RunVerdict::kValid ? 1 : 0;
   }
   for (const auto& [outcome, all] : outcomes)
     fmt::print("{:6} {} (seeds {} to {})\n", all.size(), outcome, all.front(), all.back());
   EXPECT_GE(valid * 10, correct * 9);
+  EXPECT_GE(invalid * 10, broken * 9);
 }
 
 }  // namespace

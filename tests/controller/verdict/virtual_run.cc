@@ -3,7 +3,7 @@
 #include "checkers/formats/json_text.h"
 #include "common/op_errors.h"
 #include "controller/campaign/finish.h"
-#include "controller/campaign/real_run.h"
+#include "controller/run/acknowledged_writes.h"
 #include "controller/run/parts.h"
 
 #include <functional>
@@ -46,6 +46,8 @@ class VirtualDriver {
     finished_ = output.finished;
     wake_ = output.next_wake - MonotonicTime();
     for (const Op& event : output.history) ORDEAL_CHECK(history_.add(event).ok());
+    if (const auto request = output.checkup)
+      events_.emplace(now_ + kFaultLatency, [this, request] { step(store_.check_up(*request, now_)); });
     for (const Call& call : output.calls) send(call);
     for (const EnvironmentRequest& request : output.environment)
       events_.emplace(now_ + kFaultLatency, [this, request] { carry_out(request); });
@@ -92,15 +94,14 @@ class VirtualDriver {
   campaign::RunResult judge() {
     const Plan& plan = scenario_.plan;
     auto checkers = make_checkers(loop_.workload(), plan);
-    for (auto& checker : make_examiner_checkers(loop_.workload(), plan))
-      checkers.push_back(std::move(checker));
     report::ReportInput input;
     input.info.nodes = plan.nodes;
     input.history = std::move(history_);
     for (const auto& checker : checkers) input.findings.push_back(checker->check(input.history, Budget()));
     input.summary = loop_.summary();
-    campaign::judge_faults(plan, !plan.system.independent_nodes, input.history, input.summary);
-    return campaign::finish_run(std::move(input), {.plan = &plan}).value();
+    input.real = {plan, !plan.system.independent_nodes, model_allows_loss(plan, loop_.workload())};
+    verdict::Decision decision = verdict::decide(&plan, input.history, input);
+    return campaign::finish_run(std::move(input), std::move(decision), {.plan = &plan}).value();
   }
 
   const Scenario& scenario_;

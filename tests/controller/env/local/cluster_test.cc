@@ -10,6 +10,7 @@
 #include "controller/env/namespaces.h"
 #include "controller/run/parts.h"
 #include "controller/systems/builtin/ordeal_system.h"
+#include "controller/verdict/rules.h"
 #include "os/clocks.h"
 #include "tests/paths.h"
 #include "tests/support/program.h"
@@ -477,7 +478,8 @@ TEST_F(Cluster3, IsDrivenThroughAWholeRun) {
     };
     hooks.on_note = [&](const std::string& note) { notes += note + "\n"; };
     const RunReport report = drive(loop, cluster, hooks);
-    const RunSummary summary = loop.summary();
+    RunSummary summary = loop.summary();
+    verdict::judge_expectations(plan, summary);
     EXPECT_TRUE(report.finished);
     EXPECT_TRUE(summary.healed) << notes;
     EXPECT_THAT(summary.vacuous, IsEmpty()) << notes;

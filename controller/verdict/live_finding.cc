@@ -1,10 +1,12 @@
-#include "controller/campaign/live_finding.h"
+// What was seen while the load went on, beside what the checkers, who saw the whole history, say in the end.
+
+#include "controller/verdict/rules.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-namespace ordeal::campaign {
+namespace ordeal::verdict {
 namespace {
 
 /// What was seen during the load is an answer; that the cluster did not serve neither confirms nor denies it.
@@ -52,4 +54,4 @@ Status check_agreement(const RunSummary& summary, const std::vector<Finding>& fi
                   to_text(*violation), to_text(violation->answer), findings.front().checker)};
 }
 
-}  // namespace ordeal::campaign
+}  // namespace ordeal::verdict

@@ -1,18 +1,20 @@
-#include "controller/campaign/unchecked.h"
+// What a run leaves unchecked because of its plan, its client program, or the course that its faults took.
+// The run loop, the simulator and the checkers add what they leave out themselves.
 
-#include "controller/env/fault_support.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/events.h"
-#include "controller/report/faults.h"
+#include "controller/report/fault_effects.h"
 #include "controller/run/parts.h"
+#include "controller/verdict/rules.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
-namespace ordeal::campaign {
+namespace ordeal::verdict {
 namespace {
 
 void add_dropped_checkers(const Plan& plan, std::vector<Unchecked>& unchecked) {
@@ -49,12 +51,24 @@ void add_unchanged_leader(const Plan& plan, const std::vector<report::LeaderInte
   unchecked.push_back({"no-failover", std::move(text)});
 }
 
+void add_spared_parts(const report::RunInfo& info, const std::vector<FaultRecord>& faults,
+                      std::vector<Unchecked>& unchecked) {
+  std::vector<std::string> spared;
+  for (const report::ApplicationPart& part : report::application_parts(info, faults)) {
+    if (part.faults.empty()) spared.push_back(part.name());
+  }
+  if (!spared.empty())
+    unchecked.push_back({"parts-spared", fmt::format("{}, which met no fault", fmt::join(spared, ", "))});
+}
+
 }  // namespace
 
-std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const report::ReportInput& input) {
+std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& history,
+                                         const report::RunInfo& info) {
   std::vector<Unchecked> unchecked;
+  std::vector<report::FaultRecord> faults = report::faults_of(history);
+  add_spared_parts(info, faults, unchecked);
   add_dropped_checkers(plan, unchecked);
-  std::vector<report::FaultRecord> faults = report::faults_of(input.history);
   std::erase_if(faults, [](const report::FaultRecord& fault) { return !fault.began; });
   if (faults.empty()) {
     unchecked.push_back({"no-faults", "behaviour under faults, because no fault took effect"});
@@ -62,8 +76,8 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const report::ReportI
   }
   Duration longest;
   for (const report::FaultRecord& fault : faults)
-    longest = std::max(longest, fault.to(report::last_time(input.history)) - fault.from());
-  add_unchanged_leader(plan, input.info.leaders, longest, unchecked);
+    longest = std::max(longest, fault.to(report::last_time(history)) - fault.from());
+  add_unchanged_leader(plan, info.leaders, longest, unchecked);
   if (const auto damage = std::ranges::find(faults, true, &report::FaultRecord::lasting);
       damage != faults.end()) {
     unchecked.push_back(
@@ -100,7 +114,8 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const report::ReportI
   return unchecked;
 }
 
-std::vector<Unchecked> unchecked_by_fitting(const Plan& asked, const Plan& fitted) {
+std::vector<Unchecked> unchecked_by_fitting(const Plan& asked, const RealEvidence& real) {
+  const Plan& fitted = real.fitted;
   std::vector<Unchecked> unchecked;
   if (fitted.workload.cas_weight != asked.workload.cas_weight)
     unchecked.push_back({"no-cas", "compare-and-set, because the client program does not support 'cas'"});
@@ -108,9 +123,8 @@ std::vector<Unchecked> unchecked_by_fitting(const Plan& asked, const Plan& fitte
       fitted.random_faults->targets != asked.random_faults->targets)
     unchecked.push_back(
         {"no-status", "faults that target the leader, because the client program does not support 'status'"});
-  if (std::string text = env::left_out_text(fitted); !text.empty())
-    unchecked.push_back({"faults-left-out", std::move(text)});
+  if (!real.faults_left_out.empty()) unchecked.push_back({"faults-left-out", real.faults_left_out});
   return unchecked;
 }
 
-}  // namespace ordeal::campaign
+}  // namespace ordeal::verdict

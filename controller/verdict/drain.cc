@@ -1,9 +1,15 @@
-#include "controller/run/drain.h"
+// The checker of `expect.drain`: a clean stop must finish the requests that the node has accepted.
+//
+// A client cannot see when a node accepts a request. One counts as accepted if it had been open for a margin
+// when the stop was asked for. It is cut off if its outcome is unknown, as after a reset or a timeout. One
+// that failed may never have reached the node, so it leaves the verdict unknown. Requests that overlap
+// another fault say nothing.
 
 #include "checkers/detail_members.h"
 #include "checkers/simple/fault_times.h"
 #include "common/op_errors.h"
 #include "common/user_text.h"
+#include "controller/verdict/rules.h"
 #include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
@@ -11,7 +17,7 @@
 #include <fmt/ranges.h>
 #include <algorithm>
 
-namespace ordeal {
+namespace ordeal::verdict {
 namespace {
 
 /// For the client program to connect and to send, also on a busy machine.
@@ -106,4 +112,4 @@ std::unique_ptr<Checker> make_drain_checker() {
   return std::make_unique<DrainChecker>();
 }
 
-}  // namespace ordeal
+}  // namespace ordeal::verdict

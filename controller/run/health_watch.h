@@ -1,0 +1,58 @@
+#pragma once
+// The examiner's view of an application's components: who connects to whom, whom the restart policy starts
+// again, and what their own health checks say. It asks the driver for one checkup after the other.
+//
+// The history gets a line for each restart. A wait for all components to be well is a health probe, and
+// verdict/health.cc judges it.
+
+#include "controller/run/recorder.h"
+#include "controller/run/tally.h"
+
+namespace ordeal {
+
+inline constexpr std::string_view kNodeRestarted = "node-restarted";
+inline constexpr std::string_view kHealthProbe = "health-probe";
+
+class HealthWatch {
+ public:
+  /// All references must outlive this. It does nothing for a system without components.
+  HealthWatch(const Plan& plan, bool in_charge, Recorder& recorder, Tally& tally);
+
+  /// Once the system serves. True: it is known which components run steadily, so the load may begin.
+  [[nodiscard]] bool run_starting(MonotonicTime now, RunOutput& output);
+  /// To be told after each step. `no_fault`: none is active.
+  void run_due(MonotonicTime now, bool no_fault, RunOutput& output);
+  void take(const Checkup& checkup, MonotonicTime now, RunOutput& output);
+
+  /// Begins a health probe. `permanent`: a fault may have removed a component for good.
+  void begin_probe(bool permanent, MonotonicTime now, RunOutput& output);
+  [[nodiscard]] bool is_probing() const { return probe_began_.has_value(); }
+  /// An open probe ends with an unknown outcome.
+  void stop(MonotonicTime now, RunOutput& output) { record(OpType::kInfo, {}, "", now, output); }
+
+  [[nodiscard]] const Checkup& learned() const { return learned_; }
+
+ private:
+  [[nodiscard]] std::vector<NodeId> looping() const;
+  void follow_probe(const Checkup& checkup, MonotonicTime now, RunOutput& output);
+  void record(OpType type, Value::Map value, std::string error, MonotonicTime now, RunOutput& output);
+
+  const Plan& plan_;
+  const bool aims_;  ///< the random faults follow the connections
+  const bool is_active_;
+  Recorder& recorder_;
+  Tally& tally_;
+  Checkup learned_;
+  bool load_began_ = false;
+  bool had_faults_ = false;
+  std::optional<CheckupRequest> open_;
+  std::optional<MonotonicTime> first_asked_;
+  MonotonicTime asked_;                                                ///< for the latest checkup
+  std::map<NodeId, std::pair<std::int64_t, MonotonicTime>> restarts_;  ///< how many, and when that was news
+  std::vector<NodeId> looping_before_;
+  std::optional<MonotonicTime> probe_began_;
+  bool permanent_ = false;
+  std::set<NodeId> passed_;  ///< their health check, during this probe
+};
+
+}  // namespace ordeal

@@ -1,0 +1,120 @@
+#include "controller/verdict/decide.h"
+
+#include "controller/plan/lock_rules.h"
+#include "controller/plan/promise.h"
+#include "controller/plan/system_kind.h"
+#include "controller/verdict/rules.h"
+
+#include <algorithm>
+#include <array>
+
+namespace ordeal::verdict {
+namespace {
+
+bool any_is(const std::vector<Finding>& findings, Verdict verdict) {
+  return std::any_of(findings.begin(), findings.end(),
+                     [&](const Finding& finding) { return finding.verdict == verdict; });
+}
+
+/// So that the first line says what is wrong; else the order stays.
+void worst_first(std::vector<Finding>& findings) {
+  std::stable_sort(findings.begin(), findings.end(),
+                   [](const Finding& a, const Finding& b) { return a.verdict > b.verdict; });
+}
+
+/// Whether a reason for a vacuous run voids only some of its faults, and says nothing against its answers.
+bool concerns_only_faults(const VacuousReason& reason) {
+  return std::ranges::count(
+             std::array<std::string_view, 7>{"fault-unverified", "fault-missed", "too-few-faults",
+                                             "fault-without-effect", "no-peer-traffic", "no-data-files",
+                                             "unsynced-writes-kept"},
+             reason.code) > 0;
+}
+
+template <class Item>
+void append_all(std::vector<Item>& all, const std::vector<Item>& more) {
+  all.insert(all.end(), more.begin(), more.end());
+}
+
+/// The rules that need only the plan and the history. A stored run therefore meets them as the run did.
+void judge_history(const Plan& plan, const HistoryTable& history, const Evidence& evidence,
+                   Decision& decision) {
+  const std::optional<StoredEvidence>& stored = evidence.stored;
+  const bool had_lost_writes_check =
+      stored && stored->record.ok() &&
+      std::ranges::count(stored->record->findings, kLostWritesChecker, &Finding::checker) > 0;
+  std::vector<std::unique_ptr<Checker>> checkers;
+  add_replica_checker(evidence.summary.replicas, checkers);
+  if (evidence.real ? evidence.real->allows_loss : had_lost_writes_check)
+    checkers.push_back(make_lost_writes_checker(plan));
+  if (stored ? stored->is_held_to_recovery : system_kind(plan).takes_extra_requests)
+    checkers.push_back(make_recovery_checker(plan));
+  if (plan.expect_drain && evidence.info.environment != "sim") checkers.push_back(make_drain_checker());
+  for (const auto& checker : checkers) decision.findings.push_back(checker->check(history, Budget()));
+  if (evidence.real) append_all(decision.findings, evidence.real->own_findings);
+  judge_health(plan, history, report::faults_of(history), decision);
+}
+
+/// Whether a real run tested what its plan asks for.
+void judge_coverage(const Plan& plan, const HistoryTable& history, const RealEvidence& real,
+                    RunSummary& summary) {
+  judge_expectations(real.fitted, summary);
+  require_records(real, summary.vacuous);
+  append_all(summary.unchecked, unchecked_by_fitting(plan, real));
+  judge_faults(plan, real.has_peer_traffic, report::faults_of(history), summary);
+  if (plan.maelstrom) judge_maelstrom_load(plan, real.maelstrom, summary.vacuous);
+}
+
+void apply_excuses(const Plan& plan, const HistoryTable& history, Decision& decision) {
+  if (system_kind(plan).has_client_programs)
+    excuse_forced_stops(history, decision.findings, decision.vacuous);
+  blame_hung_clients(plan, decision.findings, decision.vacuous);
+  if (const auto reason = why_beyond_promise(plan, decision.findings)) {
+    decision.beyond_promise = true;
+    note_beyond_promise(*reason, decision.findings);
+  }
+}
+
+}  // namespace
+
+Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& evidence) {
+  RunSummary summary = evidence.summary;
+  if (evidence.real || evidence.is_simulated) {
+    ORDEAL_CHECK(plan != nullptr);
+    if (evidence.real) judge_coverage(*plan, history, *evidence.real, summary);
+    append_all(summary.unchecked, unchecked_by_plan(*plan, history, evidence.info));
+  }
+  Decision decision;
+  decision.findings = evidence.findings;
+  decision.vacuous = summary.vacuous;
+  decision.unchecked = summary.unchecked;
+  if (plan != nullptr && (evidence.real || (evidence.stored && evidence.stored->as_planned)))
+    judge_history(*plan, history, evidence, decision);
+  if (evidence.stored) keep_stored(*evidence.stored, evidence.info, history, decision);
+  decision.agreement = check_agreement(summary, decision.findings);
+  if (auto live = live_finding(summary, decision.findings)) decision.findings.push_back(*std::move(live));
+  if (evidence.broken_invariant)
+    decision.findings.insert(decision.findings.begin(), *evidence.broken_invariant);
+  worst_first(decision.findings);
+  // The simulator knows more ways to exceed the guarantee than the plan shows, and has marked its findings.
+  if (plan != nullptr && !evidence.is_simulated) apply_excuses(*plan, history, decision);
+  decision.verdict = judge(decision.findings, decision.vacuous);
+  // A run that shows what is wrong proves something, though it could not do all that its plan expects.
+  if (decision.verdict == RunVerdict::kInvalid) decision.vacuous.clear();
+  return decision;
+}
+
+RunVerdict judge(const std::vector<Finding>& findings, const std::vector<VacuousReason>& vacuous) {
+  if (any_is(findings, Verdict::kInvalid)) return RunVerdict::kInvalid;
+  if (findings.empty() || any_is(findings, Verdict::kUnknown)) return RunVerdict::kUnknown;
+  return vacuous.empty() ? RunVerdict::kValid : RunVerdict::kVacuous;
+}
+
+RunVerdict judge_answers(const report::VerdictRecord& record, bool is_excused) {
+  if (record.verdict == RunVerdict::kInvalid && is_excused) return RunVerdict::kVacuous;
+  const bool only_faults =
+      record.verdict == RunVerdict::kVacuous && std::ranges::all_of(record.vacuous, concerns_only_faults);
+  return only_faults ? RunVerdict::kValid : record.verdict;
+}
+
+}  // namespace ordeal::verdict

@@ -1,0 +1,41 @@
+// Rule 4 of the verdict: Ordeal's own limits accuse nobody.
+
+#include "checkers/shown_at.h"
+#include "controller/report/fault_effects.h"
+#include "controller/report/wording.h"
+#include "controller/verdict/rules.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ordeal::verdict {
+
+void excuse_forced_stops(const HistoryTable& history, std::vector<Finding>& findings,
+                         std::vector<VacuousReason>& vacuous) {
+  if (std::ranges::count(findings, Verdict::kInvalid, &Finding::verdict) == 0) return;
+  const std::vector<FaultRecord> faults = report::faults_of(history);
+  const auto forced = std::ranges::find_if(
+      faults, [](const FaultRecord& fault) { return was_forced_to_stop(fault) && !fault.declares_grace; });
+  if (forced == faults.end()) return;
+  const auto is_earlier = [&](const Witness& witness) {
+    // A loss shows in a read, which such a witness does not name.
+    if (witness.anomaly == "lost" && witness.stuck.size() < 2) return false;
+    return shown_at(witness) < history.size() && history.time(shown_at(witness)) < forced->asked;
+  };
+  // A stored run has these reasons already.
+  std::erase_if(vacuous, [](const VacuousReason& reason) { return reason.code == "killed-after-grace"; });
+  std::erase_if(findings, [&](const Finding& finding) {
+    if (finding.verdict != Verdict::kInvalid || std::ranges::any_of(finding.witnesses, is_earlier))
+      return false;
+    vacuous.emplace_back(
+        "killed-after-grace",
+        fmt::format(
+            "a node did not stop within {} at {}, so Ordeal killed it. That may be the cause of this "
+            "violation: {}. Set node.stop_timeout in system.yaml to the time that a clean stop may take",
+            to_text(KillFault::kDefaultGrace), report::moment_words(forced->asked), finding.why));
+    return true;
+  });
+}
+
+}  // namespace ordeal::verdict
