@@ -1,6 +1,6 @@
 # ordeal-agent, the program that injects faults. The library is apart so that tests reach its parts.
 ordeal_library(agent
-  HEADERS agent.h api.h capabilities.h chain.h command.h confinement.h cpu_limiter.h family.h guardian.h http_server.h json.h mechanism.h
+  HEADERS agent.h api.h capabilities.h chain.h command.h confinement.h cpu_limiter.h family.h guardian.h http_server.h iptables.h json.h mechanism.h
           mechanisms.h metrics.h options.h packet_filter.h partitions.h peers.h probe_port.h probe_table.h probe_timing.h proc.h program_faults.h reconciler.h
           replica.h replica_faults.h routes.h service.h shim_record.h undo_file.h unsynced_writes.h wait.h
           links/engine.h links/engine_process.h links/engine_wire.h links/lateness.h links/line.h links/links.h
@@ -13,7 +13,7 @@ ordeal_library(agent
           messages/conversations.h messages/message_engine.h messages/message_faults.h
           messages/message_rule.h messages/protocols.h messages/segment.h
           damage.h data_files.h memory_limit.h nft_filter.h power_loss.h request_resets.h silence.h sockets.h ssh_rules.h write_watch.h
-  SOURCES agent.cc api.cc capabilities.cc chain.cc command.cc confinement.cc cpu_limiter.cc family.cc guardian.cc http_server.cc json.cc
+  SOURCES agent.cc api.cc capabilities.cc chain.cc command.cc confinement.cc cpu_limiter.cc family.cc guardian.cc http_server.cc iptables.cc json.cc
           mechanisms.cc metrics.cc options.cc packet_filter.cc partitions.cc peers.cc probe_port.cc probe_table.cc probe_timing.cc proc.cc program_faults.cc
           reconciler.cc replica.cc replica_faults.cc routes.cc service.cc shim_record.cc undo_file.cc unsynced_writes.cc wait.cc
           links/engine.cc links/engine_process.cc links/engine_wire.cc links/line.cc links/links.cc

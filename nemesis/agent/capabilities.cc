@@ -4,7 +4,6 @@
 #include "nemesis/agent/chain.h"
 #include "nemesis/agent/command.h"
 #include "nemesis/agent/links/packet_queue.h"
-#include "nemesis/agent/packet_filter.h"
 #include "nemesis/agent/proc.h"
 #include "os/file_call_filter.h"
 
@@ -31,14 +30,6 @@ std::string kernel_option(std::string_view option) {
   return fmt::format("a kernel with {} (some distributions keep it in linux-modules-extra)", option);
 }
 
-/// Whether the kernel takes a rule, in a chain that nothing jumps to.
-Status try_rule(Family family, std::string_view rule) {
-  const Status written = restore_chain(
-      family, fmt::format("*filter\n:{0} - [0:0]\n-A {0} {1}\nCOMMIT\n", kTrialChainName, rule));
-  const Status removed = restore_chain(family, remove_trial_chain_text());
-  return written ? removed : written;
-}
-
 Capability of_status(std::string_view name, const Status& status, std::string detail, std::string install) {
   if (status) return {std::string(name), true, std::move(detail), ""};
   return {std::string(name), false, status.error().message, std::move(install)};
@@ -56,14 +47,14 @@ Capability try_filter(Family family) {
   const std::string source = family == Family::kIpv4 ? "192.0.2.1" : "2001:db8::1";
   return of_status(
       name,
-      try_rule(family, fmt::format("-s {} -m comment --comment {}trial -j DROP", source, kCommentPrefix)),
+      try_rules(family, {fmt::format("-s {} -m comment --comment {}trial -j DROP", source, kCommentPrefix)}),
       first_line(version->out), "root, or a user and network namespace of your own: unshare -Urnm");
 }
 
 /// Both families must take the rule, or none is trusted to expire.
 Capability try_match(std::string_view name, std::string_view rule, std::string_view option, bool ipv6) {
-  Status status = try_rule(Family::kIpv4, rule);
-  if (status && ipv6) status = try_rule(Family::kIpv6, rule);
+  Status status = try_rules(Family::kIpv4, {std::string(rule)});
+  if (status && ipv6) status = try_rules(Family::kIpv6, {std::string(rule)});
   return of_status(name, status, "the kernel accepts the rule", kernel_option(option));
 }
 
@@ -181,8 +172,8 @@ Status try_nft_filter(bool ipv6) {
   use_nft_filter(true);
   std::thread([&] {
     if (unshare(CLONE_NEWNET) != 0) return;
-    status = try_rule(Family::kIpv4, kRule);
-    if (status && ipv6) status = try_rule(Family::kIpv6, kRule);
+    status = try_rules(Family::kIpv4, {std::string(kRule)});
+    if (status && ipv6) status = try_rules(Family::kIpv6, {std::string(kRule)});
   }).join();
   use_nft_filter(status.ok());
   return status;

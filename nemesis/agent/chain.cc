@@ -1,7 +1,6 @@
 #include "nemesis/agent/chain.h"
 
-#include "nemesis/agent/ssh_rules.h"
-
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,44 +13,19 @@ namespace {
 
 constexpr std::string_view kTimeForm = "%Y-%m-%dT%H:%M:%S";
 
-std::string time_text(std::int64_t second) {
-  const std::time_t time = second;
-  std::tm parts{};
-  gmtime_r(&time, &parts);
-  char text[32];
-  const std::size_t size = std::strftime(text, sizeof text, kTimeForm.data(), &parts);
-  return {text, size};
-}
-
 std::string rule_text(const ChainRule& rule) {
-  const std::string expiry = rule.stop ? fmt::format(" -m time --datestop {}", time_text(*rule.stop)) : "";
   const std::string probes =
       rule.probe_port != 0 ? fmt::format(" -p udp -m udp --dport {}", rule.probe_port) : "";
-  return fmt::format("-A {} -s {}{}{} -m comment --comment {}{} -j DROP\n", kChainName, rule.source, probes,
-                     expiry, kCommentPrefix, rule.fault);
+  return fmt::format("-s {}{}{} -m comment --comment {}{} -j DROP", rule.source, probes,
+                     expiry_match(rule.stop), kCommentPrefix, rule.fault);
 }
 
 // Types 135 and 136, neighbour solicitation and advertisement (RFC 4861). No fault's id has a colon.
 constexpr std::array<std::string_view, 2> kNeighbourTypes = {"135", "136"};
 constexpr std::string_view kNeighbourComment = "ordeal::neighbours";
 
-std::string exemptions_text(Family family) {
-  if (family == Family::kIpv4) return "";
-  std::string text;
-  for (const std::string_view type : kNeighbourTypes)
-    text += fmt::format("-A {} -p ipv6-icmp -m icmp6 --icmpv6-type {} -m comment --comment {} -j RETURN\n",
-                        kChainName, type, kNeighbourComment);
-  return text;
-}
-
 std::size_t exemptions_of(Family family) {
   return family == Family::kIpv4 ? 0 : kNeighbourTypes.size();
-}
-
-std::string delete_jumps(const ChainState& before) {
-  std::string text;
-  for (std::size_t i = 0; i < before.jumps; ++i) text += fmt::format("-D INPUT -j {}\n", kChainName);
-  return text;
 }
 
 /// Splits at spaces; a word may be in double quotes, with backslash escapes.
@@ -89,11 +63,11 @@ std::string single_address(const std::string& source) {
 }
 
 /// The words after `-A ORDEAL_IN`. None: not a rule that this program writes.
-std::optional<ChainRule> parse_rule(const std::vector<std::string>& words, std::size_t from) {
+std::optional<ChainRule> parse_rule(const std::vector<std::string>& words) {
   ChainRule rule;
   bool drops = false;
   bool udp = false;
-  for (std::size_t i = from; i + 1 < words.size(); i += 2) {
+  for (std::size_t i = 0; i + 1 < words.size(); i += 2) {
     const std::string& option = words[i];
     const std::string& argument = words[i + 1];
     if (option == "-s") {
@@ -115,49 +89,17 @@ std::optional<ChainRule> parse_rule(const std::vector<std::string>& words, std::
     }
   }
   const bool complete = drops && udp == (rule.probe_port != 0) && !rule.source.empty() &&
-                        !rule.fault.empty() && (words.size() - from) % 2 == 0;
+                        !rule.fault.empty() && words.size() % 2 == 0;
   return complete ? std::optional(rule) : std::nullopt;
 }
 
-/// As iptables-save prints what exemptions_text() has written.
+/// As iptables-save prints what partition_rules() has written.
 bool is_exemption(const std::vector<std::string>& words) {
   const auto holds = [&](std::vector<std::string> expected) {
     return std::search(words.begin(), words.end(), expected.begin(), expected.end()) != words.end();
   };
-  return holds({"-A", std::string(kChainName), "-p", "ipv6-icmp"}) && words.back() == "RETURN" &&
+  return holds({"-p", "ipv6-icmp"}) && words.front() == "-p" && words.back() == "RETURN" &&
          holds({"--comment", std::string(kNeighbourComment)});
-}
-
-/// "[12:840]".
-std::optional<std::uint64_t> parse_packets(std::string_view word) {
-  std::uint64_t packets = 0;
-  if (word.size() < 5 || word.front() != '[' || word.back() != ']') return std::nullopt;
-  const auto [end, error] = std::from_chars(word.data() + 1, word.data() + word.size(), packets);
-  return error == std::errc() && *end == ':' ? std::optional(packets) : std::nullopt;
-}
-
-void read_rule_line(std::string_view line, bool& input_seen, ChainState& state) {
-  const std::vector<std::string> words = words_of(line);
-  if (words.size() < 3 || words[1] != "-A") return;
-  if (words.back() == "RETURN" && std::ranges::count(words, kSshComment) > 0) {
-    if (words[2] == kTrialChainName) ++state.trial_ssh_rules;
-  } else if (words[2] == "INPUT") {
-    const bool jump = words.size() == 5 && words[3] == "-j" && words[4] == kChainName;
-    if (jump && !input_seen) state.jump_first = true;
-    if (jump) ++state.jumps;
-    input_seen = true;
-  } else if (words[2] == kChainName) {
-    if (state.rules.empty() && is_exemption(words)) {
-      ++state.exemptions;
-      return;
-    }
-    const auto rule = parse_rule(words, 3);
-    const auto packets = parse_packets(words[0]);
-    if (rule && packets)
-      state.rules.push_back({*rule, *packets});
-    else
-      state.strange.emplace_back(line);
-  }
 }
 
 }  // namespace
@@ -167,6 +109,14 @@ std::int64_t stop_second(std::int64_t deadline_wall_ns) {
   return (deadline_wall_ns + 999'999'999) / 1'000'000'000 - 1;
 }
 
+std::int64_t stop_second(MonotonicTime deadline, Now now) {
+  return stop_second((now.wall + (deadline - now.monotonic)).ns());
+}
+
+std::string expiry_match(std::optional<std::int64_t> stop) {
+  return stop ? fmt::format(" -m time --datestop {:%Y-%m-%dT%H:%M:%S}", fmt::gmtime(*stop)) : "";
+}
+
 std::optional<std::int64_t> parse_stop(const std::string& text) {
   std::tm parts{};
   const char* end = strptime(text.c_str(), kTimeForm.data(), &parts);
@@ -174,55 +124,31 @@ std::optional<std::int64_t> parse_stop(const std::string& text) {
   return timegm(&parts);
 }
 
-std::string write_chain_text(Family family, const ChainState& before, const std::vector<ChainRule>& rules) {
-  std::string text = fmt::format("*filter\n:{} - [0:0]\n", kChainName);
-  if (before.jumps != 1 || !before.jump_first)
-    text += delete_jumps(before) + fmt::format("-I INPUT 1 -j {}\n", kChainName);
-  text += exemptions_text(family);
-  for (const ChainRule& rule : rules) text += rule_text(rule);
-  return text + "COMMIT\n";
+ChainSet partition_chains() {
+  return {"filter", {{kChainName, "INPUT", Chain::Jump::kKeptFirst}, {kTrialChainName, ""}}};
 }
 
-std::string remove_chain_text(const ChainState& before) {
-  if (!before.present && !before.trial_present) return "";
-  std::string text = "*filter\n" + delete_jumps(before);
-  if (before.present) text += fmt::format("-F {0}\n-X {0}\n", kChainName);
-  if (before.trial_present) text += fmt::format("-F {0}\n-X {0}\n", kTrialChainName);
-  return text + "COMMIT\n";
+ChainSet::Rules partition_rules(Family family, const std::vector<ChainRule>& rules) {
+  if (rules.empty()) return {};
+  std::vector<std::string> texts;
+  for (std::size_t i = 0; i < exemptions_of(family); ++i)
+    texts.push_back(fmt::format("-p ipv6-icmp -m icmp6 --icmpv6-type {} -m comment --comment {} -j RETURN",
+                                kNeighbourTypes[i], kNeighbourComment));
+  for (const ChainRule& rule : rules) texts.push_back(rule_text(rule));
+  return {{kChainName, texts}};
 }
 
-std::string remove_trial_chain_text() {
-  return fmt::format("*filter\n:{0} - [0:0]\n-X {0}\nCOMMIT\n", kTrialChainName);
-}
-
-Result<ChainState> parse_save(std::string_view text) {
-  ChainState state;
-  bool in_filter = false;
-  bool committed = false;
-  bool seen = false;
-  bool input_seen = false;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    if (line.starts_with('*')) {
-      in_filter = line == "*filter";
-      seen = seen || in_filter;
-    } else if (line == "COMMIT") {
-      committed = committed || in_filter;
-      in_filter = false;
-    } else if (in_filter && line.starts_with(fmt::format(":{} ", kChainName))) {
-      state.present = true;
-    } else if (in_filter && line.starts_with(fmt::format(":{} ", kTrialChainName))) {
-      state.trial_present = true;
-    } else if (in_filter && line.starts_with('[')) {
-      read_rule_line(line, input_seen, state);
-    }
+ChainState chain_state(const ChainSet::Listing& listing) {
+  ChainState state{listing.at(kChainName), 0, {}, {}};
+  for (const auto& [text, packets] : state.listed) {
+    const std::vector<std::string> words = words_of(text);
+    if (state.rules.empty() && is_exemption(words))
+      ++state.exemptions;
+    else if (const auto rule = parse_rule(words))
+      state.rules.push_back({*rule, packets});
+    else
+      state.strange.push_back(text);
   }
-  // A table that nobody has used yet is not printed at all.
-  if (seen && !committed)
-    return Error{ErrorCode::kInternal,
-                 "the state of the filter table is unknown, because its listing ends before COMMIT"};
   return state;
 }
 

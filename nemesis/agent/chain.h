@@ -3,8 +3,8 @@
 // says. The agent owns one chain per family, to which INPUT jumps first. DROP is on INPUT only: on OUTPUT it
 // would give the sender EPERM, which no real partition does.
 
-#include "common/result.h"
-#include "nemesis/agent/peers.h"
+#include "common/time.h"
+#include "nemesis/agent/iptables.h"
 
 #include <cstdint>
 #include <optional>
@@ -14,9 +14,7 @@
 
 namespace ordeal::agent {
 
-inline constexpr std::string_view kChainName = "ORDEAL_IN";
-/// Scratch chain for trying out whether the kernel takes a rule; never jumped to.
-inline constexpr std::string_view kTrialChainName = "ORDEAL_TRY";
+inline constexpr const char* kChainName = "ORDEAL_IN";
 /// Comment of a rule: this and the fault's id.
 inline constexpr std::string_view kCommentPrefix = "ordeal:";
 
@@ -37,35 +35,29 @@ struct CountedRule {
 };
 
 /// What one family's filter table says of our chain. Rules of others are not looked at.
-struct ChainState {
-  bool present = false;        ///< the chain exists
-  bool trial_present = false;  ///< so does the scratch chain
-  std::size_t jumps = 0;       ///< rules of INPUT that do nothing but jump to it
-  bool jump_first = false;     ///< the first rule of INPUT is such a jump
+struct ChainState : ListedChain {
   std::size_t exemptions = 0;  ///< IPv6 only: rules that let neighbour discovery pass, all before the drops
-  std::size_t trial_ssh_rules = 0;  ///< those of ssh_rules.h in the scratch chain
   std::vector<CountedRule> rules;
   std::vector<std::string> strange;  ///< rules of our chain that this program did not write, as printed
 };
 
 /// Last second of force of a rule for a deadline: the kernel's grain is a second, and it is never early.
 [[nodiscard]] std::int64_t stop_second(std::int64_t deadline_wall_ns);
+[[nodiscard]] std::int64_t stop_second(MonotonicTime deadline, Now now);
+/// The match that ends a rule after that second, with a space before it. Empty without one.
+[[nodiscard]] std::string expiry_match(std::optional<std::int64_t> stop);
 /// The second that an argument of --datestop names.
 [[nodiscard]] std::optional<std::int64_t> parse_stop(const std::string& text);
 
-/// One transaction that makes the chain hold exactly these rules, in this order, jumped to first. In IPv6
+/// With the scratch chain, so that one that a dead agent has left is removed too.
+[[nodiscard]] ChainSet partition_chains();
+/// What makes the chain hold exactly these rules, in this order, or removes it without any. In IPv6
 /// neighbour discovery passes: it is to IPv6 what ARP is to IPv4, which this table never sees. Without that,
 /// a node that drops a peer's packets cannot resolve its address, and the cut in one direction becomes one in
 /// both.
-[[nodiscard]] std::string write_chain_text(Family family, const ChainState& before,
-                                           const std::vector<ChainRule>& rules);
-/// One transaction that removes chain and jumps; empty when there is nothing of ours.
-[[nodiscard]] std::string remove_chain_text(const ChainState& before);
-/// One transaction that removes the scratch chain, whether it exists or not.
-[[nodiscard]] std::string remove_trial_chain_text();
-
-/// Reads `iptables-save -c -t filter`. kInternal: this is not such text, so nothing is known.
-[[nodiscard]] Result<ChainState> parse_save(std::string_view text);
+[[nodiscard]] ChainSet::Rules partition_rules(Family family, const std::vector<ChainRule>& rules);
+/// Interprets a listing of partition_chains().
+[[nodiscard]] ChainState chain_state(const ChainSet::Listing& listing);
 
 /// Whether the chain holds exactly these rules and is jumped to once, first. The error says what differs.
 [[nodiscard]] Status check_written(Family family, const ChainState& state,

@@ -1,7 +1,7 @@
 #include "nemesis/agent/confinement.h"
 
-#include "nemesis/agent/command.h"
-#include "nemesis/agent/packet_filter.h"
+#include "common/remote.h"
+#include "nemesis/agent/iptables.h"
 #include "nemesis/agent/remotes/look_up.h"
 #include "os/files.h"
 
@@ -41,23 +41,11 @@ bool has_ipv6_address() {
   return false;
 }
 
-Status write_confinement(const Peers& peers, const std::vector<Remote>& allowed) {
-  for (const Family family : kFamilies) {
-    if (family == Family::kIpv6 && !has_ipv6_address()) continue;
-    const char* tool = family == Family::kIpv4 ? "iptables" : "ip6tables";
-    const bool jumps = !run_command({tool, "-w", "3", "-C", "OUTPUT", "-j", kConfinementChain}).ok();
-    if (Status done = restore_chain(family, confinement_text(family, peers, allowed, jumps)); !done.ok())
-      return Error{done.error().code, "cannot confine the node: " + done.error().message};
-  }
-  return {};
-}
-
-}  // namespace
-
-std::string confinement_text(Family family, const Peers& peers, const std::vector<Remote>& allowed,
-                             bool jumps) {
-  std::string text = fmt::format("*filter\n:{} - [0:0]\n", kConfinementChain);
-  const auto add = [&](std::string_view rule) { text += fmt::format("-A {} {}\n", kConfinementChain, rule); };
+/// `allowed` are addresses.
+std::vector<std::string> confinement_rules(Family family, const Peers& peers,
+                                           const std::vector<Remote>& allowed) {
+  std::vector<std::string> rules;
+  const auto add = [&](std::string_view rule) { rules.emplace_back(rule); };
   add("-o lo -j RETURN");
   // Without its first packet no connection begins, so this needs no connection tracking.
   add("-p tcp ! --syn -j RETURN");
@@ -76,10 +64,21 @@ std::string confinement_text(Family family, const Peers& peers, const std::vecto
   }
   add("-p tcp -j REJECT --reject-with tcp-reset");
   add("-j REJECT");
-  // Last, because the chains of faults must stay first.
-  if (jumps) text += fmt::format("-A OUTPUT -j {}\n", kConfinementChain);
-  return text + "COMMIT\n";
+  return rules;
 }
+
+Status write_confinement(const Peers& peers, const std::vector<Remote>& allowed) {
+  // Last, because the chains of faults must stay first.
+  const ChainSet chains{"filter", {{kConfinementChain, "OUTPUT", Chain::Jump::kLast}}};
+  for (const Family family : kFamilies) {
+    if (family == Family::kIpv6 && !has_ipv6_address()) continue;
+    const auto done = chains.write(family, {{kConfinementChain, confinement_rules(family, peers, allowed)}});
+    if (!done.ok()) return Error{done.error().code, "cannot confine the node: " + done.error().message};
+  }
+  return {};
+}
+
+}  // namespace
 
 Status confine(const Options& options, const Peers& peers) {
   if (!options.confines) return {};

@@ -103,7 +103,7 @@ std::unique_ptr<Mechanism> make_links(const Options& options, const Capabilities
       options.peers, options.node,
       queue.available ? needed_families(options, capabilities) : std::vector<Family>(), std::move(possible),
       options.probe_port,
-      RemoteChains("mangle", {{"ORDEAL_REMOTE_LINKS", Direction::kIncoming}},
+      RemoteChains({"mangle", {{"ORDEAL_REMOTE_LINKS", "INPUT"}}},
                    queue.available ? filtered_families(capabilities) : std::vector<Family>(),
                    remote_rule_settings(options, capabilities)));
 }

@@ -1,24 +1,11 @@
 #include "nemesis/agent/packet_filter.h"
 
-#include "nemesis/agent/command.h"
-#include "nemesis/agent/nft_filter.h"
-#include "nemesis/agent/ssh_rules.h"
-
 #include <fmt/format.h>
 
 #include <algorithm>
 
 namespace ordeal::agent {
 namespace {
-
-std::string program(Family family, std::string_view what) {
-  return fmt::format("{}tables-{}", family == Family::kIpv4 ? "ip" : "ip6", what);
-}
-
-std::optional<NftFilter>& nft_filter_of_process() {
-  static std::optional<NftFilter> filter;
-  return filter;
-}
 
 bool has_source(const ChainState& state, const std::string& fault, const std::string& address) {
   return std::any_of(state.rules.begin(), state.rules.end(), [&](const CountedRule& counted) {
@@ -28,43 +15,10 @@ bool has_source(const ChainState& state, const std::string& fault, const std::st
 
 }  // namespace
 
-void use_nft_filter(bool is_used) {
-  nft_filter_of_process() = is_used ? std::optional(NftFilter()) : std::nullopt;
-}
-
-Result<std::string> save_table(Family family, const std::string& table) {
-  if (const auto& nft = nft_filter_of_process(); nft && table == "filter") return nft->save(family);
-  auto listing = run_command({program(family, "save"), "-c", "-t", table});
-  if (!listing) return listing.error();
-  return std::move(listing->out);
-}
-
 Result<ChainState> read_chain(Family family) {
-  const auto listing = save_table(family, "filter");
+  const auto listing = partition_chains().read(family);
   if (!listing) return listing.error();
-  return parse_save(*listing);
-}
-
-Status restore_chain(Family family, const std::string& text) {
-  const std::string transaction = with_ssh_rules(text, protected_ssh_ports());
-  if (auto& nft = nft_filter_of_process(); nft && text.starts_with("*filter\n"))
-    return nft->restore(family, transaction);
-  const auto restored = run_command({program(family, "restore"), "-w", "3", "--noflush"}, transaction);
-  return restored ? Status() : Status(restored.error());
-}
-
-Status remove_chain(Family family) {
-  auto before = read_chain(family);
-  if (!before) return before.error();
-  const std::string text = remove_chain_text(*before);
-  if (text.empty()) return {};
-  if (Status restored = restore_chain(family, text); !restored) return restored;
-  const auto after = read_chain(family);
-  if (!after) return after.error();
-  if (after->present || after->jumps > 0)
-    return Error{ErrorCode::kInternal,
-                 fmt::format("the chain {} still exists after it was removed", kChainName)};
-  return {};
+  return chain_state(*listing);
 }
 
 Status PacketFilter::write(const std::vector<DropRule>& drops, Now now) {
@@ -84,29 +38,21 @@ Status PacketFilter::write(const std::vector<DropRule>& drops, Now now) {
 }
 
 Status PacketFilter::write_family(Family family, const std::vector<ChainRule>& rules) {
-  const auto before = read_chain(family);
+  const auto before = partition_chains().write(family, partition_rules(family, rules));
   if (!before) return before.error();
-  const std::string text =
-      rules.empty() ? remove_chain_text(*before) : write_chain_text(family, *before, rules);
-  if (text.empty()) return {};
-  if (Status restored = restore_chain(family, text); !restored) return restored;
   // Packets between this reading and the transaction are not counted: a few microseconds of each renewal.
-  add_counts(counted_before_, family, *before);
+  add_counts(counted_before_, family, chain_state(*before));
+  if (rules.empty()) return {};
   const auto after = read_chain(family);
   if (!after) return after.error();
-  if (!rules.empty()) return check_written(family, *after, rules);
-  if (after->present || after->jumps > 0)
-    return Error{ErrorCode::kInternal,
-                 fmt::format("the chain {} still exists after it was removed", kChainName)};
-  return {};
+  return check_written(family, *after, rules);
 }
 
 std::vector<ChainRule> PacketFilter::rules_of(Family family, const std::vector<DropRule>& drops,
                                               Now now) const {
   std::vector<ChainRule> rules;
   for (const DropRule& drop : drops) {
-    const WallTime deadline = now.wall + (drop.deadline - now.monotonic);
-    const auto stop = kernel_expiry_ ? std::optional(stop_second(deadline.ns())) : std::nullopt;
+    const auto stop = kernel_expiry_ ? std::optional(stop_second(drop.deadline, now)) : std::nullopt;
     for (const std::string& address : peers_.at(drop.from).of(family)) {
       if (probe_port_ != 0) rules.push_back({address, drop.fault, stop, probe_port_});
       rules.push_back({address, drop.fault, stop});

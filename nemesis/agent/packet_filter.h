@@ -32,18 +32,8 @@ struct FilterObservation {
   DropCounts dropped_of_system = {};  ///< without the agents' probes
 };
 
-/// Makes an NftFilter stand in for the table `filter`, or ends that, in this process and in those that it
-/// forks. Requires: no other thread uses the packet filter.
-void use_nft_filter(bool is_used);
-/// The output of `iptables-save -c` for one table.
-[[nodiscard]] Result<std::string> save_table(Family family, const std::string& table);
 /// Reads one family's chain of the network namespace that the caller is in.
 [[nodiscard]] Result<ChainState> read_chain(Family family);
-/// Removes chain and jumps of ours in one family, and checks that they are gone. Nothing there: nothing is
-/// done.
-[[nodiscard]] Status remove_chain(Family family);
-/// Runs one transaction. Every rule of the agent is written here, behind those of ssh_rules.h.
-[[nodiscard]] Status restore_chain(Family family, const std::string& text);
 
 class PacketFilter {
  public:

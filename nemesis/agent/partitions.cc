@@ -89,10 +89,7 @@ Result<std::map<std::string, FaultSeen>> Partitions::observe() {
 }
 
 Status Partitions::undo(std::string_view) const {
-  for (const Family family : filter_.families()) {
-    if (Status removed = remove_chain(family); !removed) return removed;
-  }
-  return {};
+  return partition_chains().remove(filter_.families());
 }
 
 }  // namespace ordeal::agent

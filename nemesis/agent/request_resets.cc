@@ -1,63 +1,37 @@
 #include "nemesis/agent/request_resets.h"
 
-#include "nemesis/agent/command.h"
+#include "nemesis/agent/chain.h"
 #include "nemesis/agent/family.h"
-#include "nemesis/agent/packet_filter.h"
 #include "nemesis/agent/sockets.h"
 #include "os/clocks.h"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <boost/json/value.hpp>
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
-#include <sstream>
 
 namespace ordeal::agent {
 namespace {
 
-constexpr std::string_view kResetChain = "ORDEAL_REQUESTS";
+constexpr const char* kResetChain = "ORDEAL_REQUESTS";
 constexpr const char* kResetShare = "share_percent";
 constexpr const char* kFineResetShare = "share_ppm";
 constexpr std::string_view kCarriesData = "--tcp-flags PSH PSH";
 constexpr std::array kHealthRequests = {"GET /health", "GET /livez", "GET /readyz", "GET /v1/status"};
 
-struct ResetChain {
-  bool present = false;
-  bool jumped_to = false;
-  std::uint64_t passed = 0;
-  std::uint64_t reset = 0;
-};
-
-Result<ResetChain> read_reset_chain(Family family) {
-  const auto listing =
-      run_command({family == Family::kIpv4 ? "iptables-save" : "ip6tables-save", "-c", "-t", "filter"});
-  if (!listing) return listing.error();
-  ResetChain chain;
-  std::istringstream lines(listing->out);
-  for (std::string line; std::getline(lines, line);) {
-    const auto has = [&](std::string_view part) { return line.find(part) != std::string::npos; };
-    if (!has(kResetChain)) continue;
-    chain.present = true;
-    if (has("-A INPUT ")) chain.jumped_to = true;
-    // A rule begins with [packets:bytes].
-    if (has(kCarriesData))
-      (has("-j REJECT") ? chain.reset : chain.passed) += std::strtoull(line.c_str() + 1, nullptr, 10);
-  }
-  return chain;
-}
-
-Status remove_reset_chain(Family family) {
-  const auto chain = read_reset_chain(family);
-  if (!chain) return chain.error();
-  if (!chain->present) return {};
-  const std::string jump = chain->jumped_to ? fmt::format("-D INPUT -j {}\n", kResetChain) : "";
-  return restore_chain(family, fmt::format("*filter\n{0}-F {1}\n-X {1}\nCOMMIT\n", jump, kResetChain));
+ChainSet reset_chains() {
+  return {"filter", {{kResetChain, "INPUT"}}};
 }
 
 }  // namespace
+
+void RequestResets::Counts::add(const ListedChain& chain) {
+  for (const auto& [text, packets] : chain.listed) {
+    if (text.find(kCarriesData) != std::string::npos)
+      (text.ends_with("-j RETURN") ? passed : reset) += packets;
+  }
+}
 
 Result<boost::json::object> RequestResets::read(std::string_view, JsonObject& body) const {
   const bool is_fine = body.has(kFineResetShare);
@@ -78,11 +52,9 @@ std::vector<std::string> RequestResets::request_matches() const {
   return matches;
 }
 
-std::string RequestResets::rules(Family family, MonotonicTime deadline) const {
-  std::string text;
-  const auto spare = [&](std::string_view match) {
-    text += fmt::format("-A {} {} -j RETURN\n", kResetChain, match);
-  };
+std::vector<std::string> RequestResets::rules(Family family, MonotonicTime deadline) const {
+  std::vector<std::string> texts;
+  const auto spare = [&](const std::string& match) { texts.push_back(match + " -j RETURN"); };
   spare("-i lo");
   spare("-p tcp --dport " + agent_port_);
   for (const auto& [node, addresses] : peers_) {
@@ -91,21 +63,19 @@ std::string RequestResets::rules(Family family, MonotonicTime deadline) const {
   }
   for (const char* request : kHealthRequests)
     spare(fmt::format(R"(-m string --algo kmp --to 128 --string "{}")", request));
-  const Now now = os::now();
-  const std::time_t stop = stop_second((now.wall + (deadline - now.monotonic)).ns());
+  const std::string expiry = expiry_match(stop_second(deadline, os::now()));
   for (const std::string& match : request_matches()) {
     for (const WantedFault& fault : wanted_) {
       const auto& given = *fault.body.members.begin();
       const double share =
           static_cast<double>(given.value().get_int64()) / (given.key() == kResetShare ? 1e2 : 1e6);
-      text += fmt::format(
-          "-A {} {} -m time --datestop {:%Y-%m-%dT%H:%M:%S} -m statistic --mode random --probability {} -j "
-          "REJECT --reject-with tcp-reset\n",
-          kResetChain, match, fmt::gmtime(stop), share);
+      texts.push_back(
+          fmt::format("{}{} -m statistic --mode random --probability {} -j REJECT --reject-with tcp-reset",
+                      match, expiry, share));
     }
     spare(match);  // counts those that pass
   }
-  return text;
+  return texts;
 }
 
 Status RequestResets::set(const std::vector<WantedFault>& faults, const Guard& guard) {
@@ -114,25 +84,19 @@ Status RequestResets::set(const std::vector<WantedFault>& faults, const Guard& g
     if (wanted_.empty()) return {};
     if (Status undone = undo(note.what); !undone) return undone;
     wanted_.clear();
-    passed_ = reset_ = 0;
+    counted_before_ = {};
     return guard({});
   }
   wanted_ = faults;
   for (const WantedFault& fault : faults) note.deadline = std::max(note.deadline, fault.deadline);
   if (Status guarded = guard(note); !guarded) return guarded;
   for (const Family family : families_) {
-    const auto before = read_reset_chain(family);
-    if (!before) return before.error();
-    const std::string jump = before->jumped_to ? "" : fmt::format("-I INPUT 1 -j {}\n", kResetChain);
-    const Status written = restore_chain(
-        family,
-        fmt::format("*filter\n:{} - [0:0]\n{}{}COMMIT\n", kResetChain, jump, rules(family, note.deadline)));
-    if (!written)
+    const auto before = reset_chains().write(family, {{kResetChain, rules(family, note.deadline)}});
+    if (!before)
       return Error{ErrorCode::kUnsupported,
                    "resets need the kernel's string and statistic matches and its REJECT target: " +
-                       written.error().message};
-    passed_ += before->passed;
-    reset_ += before->reset;
+                       before.error().message};
+    counted_before_.add(before->at(kResetChain));
   }
   return {};
 }
@@ -140,31 +104,26 @@ Status RequestResets::set(const std::vector<WantedFault>& faults, const Guard& g
 Result<std::map<std::string, FaultSeen>> RequestResets::observe() {
   std::map<std::string, FaultSeen> seen;
   if (wanted_.empty()) return seen;
-  ResetChain all{true, true, passed_, reset_};
+  Counts all = counted_before_;
+  bool jumped_to = true;
   for (const Family family : families_) {
-    const auto chain = read_reset_chain(family);
-    if (!chain) return chain.error();
-    all.jumped_to = all.jumped_to && chain->jumped_to;
-    all.passed += chain->passed;
-    all.reset += chain->reset;
+    const auto listing = reset_chains().read(family);
+    if (!listing) return listing.error();
+    jumped_to = jumped_to && listing->at(kResetChain).jumps > 0;
+    all.add(listing->at(kResetChain));
   }
   Status in_force;
   if (all.reset == 0)
     in_force =
         Error{ErrorCode::kInternal, "no request has been reset yet. Check that a client uses this node"};
-  if (!all.jumped_to) in_force = Error{ErrorCode::kInternal, "the rule that resets requests is gone"};
+  if (!jumped_to) in_force = Error{ErrorCode::kInternal, "the rule that resets requests is gone"};
   for (const WantedFault& fault : wanted_)
     seen[fault.id] = {in_force, {{"requests", all.passed + all.reset}, {"reset", all.reset}}};
   return seen;
 }
 
 Status RequestResets::undo(std::string_view what) const {
-  Status all;  // One family that fails must not leave the other struck.
-  if (what.empty()) return all;
-  for (const Family family : families_) {
-    if (Status removed = remove_reset_chain(family); !removed && all) all = removed;
-  }
-  return all;
+  return what.empty() ? Status() : reset_chains().remove(families_);
 }
 
 }  // namespace ordeal::agent

@@ -3,6 +3,7 @@
 // with a reset, as by a proxy that has lost its state. The agent's own port and the usual paths of health
 // checks are spared. The rule has a chain of its own and expires in the kernel.
 
+#include "nemesis/agent/iptables.h"
 #include "nemesis/agent/mechanism.h"
 #include "nemesis/agent/peers.h"
 #include "nemesis/agent/replica.h"
@@ -38,7 +39,14 @@ class RequestResets : public Mechanism {
   [[nodiscard]] bool may_strike_late(std::string_view) const override { return true; }
 
  private:
-  [[nodiscard]] std::string rules(Family family, MonotonicTime deadline) const;
+  struct Counts {
+    void add(const ListedChain& chain);
+
+    std::uint64_t passed = 0;
+    std::uint64_t reset = 0;
+  };
+
+  [[nodiscard]] std::vector<std::string> rules(Family family, MonotonicTime deadline) const;
   /// One match for each port that is reset.
   [[nodiscard]] std::vector<std::string> request_matches() const;
 
@@ -49,9 +57,7 @@ class RequestResets : public Mechanism {
   std::vector<Family> families_;
   Status possible_;
   std::vector<WantedFault> wanted_;  ///< empty: there are no rules
-  // Counted by the rules that renewals have replaced.
-  std::uint64_t passed_ = 0;
-  std::uint64_t reset_ = 0;
+  Counts counted_before_;            ///< by the rules that renewals have replaced
 };
 
 }  // namespace ordeal::agent

@@ -1,11 +1,9 @@
 #include "nemesis/agent/silence.h"
 
-#include "nemesis/agent/command.h"
-#include "nemesis/agent/packet_filter.h"
+#include "nemesis/agent/chain.h"
 #include "os/clocks.h"
 #include "os/fd.h"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -20,28 +18,10 @@
 namespace ordeal::agent {
 namespace {
 
-constexpr std::string_view kSilenceChain = "ORDEAL_OUT";
+constexpr const char* kSilenceChain = "ORDEAL_OUT";
 
-struct SilenceChain {
-  bool present = false;
-  bool jumped_to = false;
-};
-
-Result<SilenceChain> read_silence_chain(Family family) {
-  const auto listing =
-      run_command({family == Family::kIpv4 ? "iptables-save" : "ip6tables-save", "-t", "filter"});
-  if (!listing) return listing.error();
-  const auto has = [&](const std::string& part) { return listing->out.find(part) != std::string::npos; };
-  return SilenceChain{has(fmt::format("\n:{} ", kSilenceChain)),
-                      has(fmt::format("\n-A OUTPUT -j {}\n", kSilenceChain))};
-}
-
-Status remove_silence_chain(Family family) {
-  const auto chain = read_silence_chain(family);
-  if (!chain) return chain.error();
-  if (!chain->present) return {};
-  const std::string jump = chain->jumped_to ? fmt::format("-D OUTPUT -j {}\n", kSilenceChain) : "";
-  return restore_chain(family, fmt::format("*filter\n{0}-F {1}\n-X {1}\nCOMMIT\n", jump, kSilenceChain));
+ChainSet silence_chains() {
+  return {"filter", {{kSilenceChain, "OUTPUT"}}};
 }
 
 /// See sock_diag(7).
@@ -72,12 +52,9 @@ std::vector<inet_diag_msg> list_tcp_sockets(const os::Fd& link, const inet_diag_
 }  // namespace
 
 Status Silence::write(Family family, MonotonicTime deadline, bool resets_own_end) const {
-  const auto before = read_silence_chain(family);
-  if (!before) return before.error();
-  std::string text = fmt::format("*filter\n:{} - [0:0]\n", kSilenceChain);
-  if (!before->jumped_to) text += fmt::format("-I OUTPUT 1 -j {}\n", kSilenceChain);
+  std::vector<std::string> rules;
   const auto add = [&](std::string_view match, std::string_view target) {
-    text += fmt::format("-A {} {} -j {}\n", kSilenceChain, match, target);
+    rules.push_back(fmt::format("{} -j {}", match, target));
   };
   add("-o lo", "RETURN");
   add("-p tcp --sport " + settings_.agent_port, "RETURN");
@@ -86,15 +63,12 @@ Status Silence::write(Family family, MonotonicTime deadline, bool resets_own_end
     // Neighbour discovery, without which nobody reaches the agent.
     for (const int type : {135, 136}) add(fmt::format("-p ipv6-icmp --icmpv6-type {}", type), "RETURN");
   }
-  const Now now = os::now();
-  const std::time_t stop = stop_second((now.wall + (deadline - now.monotonic)).ns());
-  const std::string expiry = settings_.kernel_expiry
-                                 ? fmt::format("-m time --datestop {:%Y-%m-%dT%H:%M:%S}", fmt::gmtime(stop))
-                                 : "";
+  const std::string expiry = settings_.kernel_expiry ? expiry_match(stop_second(deadline, os::now())) : "";
   // This reset goes to the sender, so a socket is gone as soon as it tries to send its FIN.
-  if (resets_own_end) add("-p tcp " + expiry, "REJECT --reject-with tcp-reset");
+  if (resets_own_end) add("-p tcp" + expiry, "REJECT --reject-with tcp-reset");
   add(expiry, "DROP");
-  return restore_chain(family, text + "COMMIT\n");
+  const auto written = silence_chains().write(family, {{kSilenceChain, rules}});
+  return written ? Status() : written.error();
 }
 
 Status Silence::hold(MonotonicTime deadline) const {
@@ -127,11 +101,7 @@ void Silence::forget_connections() const {
 }
 
 Status Silence::lift() const {
-  Status all;  // One family that fails must not leave the other silent.
-  for (const Family family : settings_.families) {
-    if (Status removed = remove_silence_chain(family); !removed && all) all = removed;
-  }
-  return all;
+  return silence_chains().remove(settings_.families);
 }
 
 }  // namespace ordeal::agent

@@ -1,6 +1,6 @@
 #include "nemesis/agent/ssh_rules.h"
 
-#include "nemesis/agent/packet_filter.h"
+#include "nemesis/agent/iptables.h"
 
 #include <fmt/format.h>
 
@@ -26,16 +26,11 @@ std::vector<std::string> ssh_matches(const std::vector<std::uint16_t>& ports) {
 }
 
 Status try_ssh_rules(Family family) {
-  Status written = restore_chain(family, fmt::format("*filter\n:{} - [0:0]\nCOMMIT\n", kTrialChainName));
-  if (!written) return written;
-  const Result<ChainState> state = read_chain(family);
-  // By its name, because a listing that fails or lacks the chain must not leave it behind.
-  if (Status removed = restore_chain(family, remove_trial_chain_text()); !removed) return removed;
-  if (!state) return state.error();
+  ListedChain trial;
+  if (Status tried = try_rules(family, {}, &trial); !tried) return tried;
   const std::size_t expected = ssh_matches(protected_ssh_ports()).size();
-  if (state->trial_ssh_rules == expected) return {};
-  return Error{ErrorCode::kInternal,
-               fmt::format("the kernel lists {} of {}", state->trial_ssh_rules, expected)};
+  if (trial.ssh_rules == expected) return {};
+  return Error{ErrorCode::kInternal, fmt::format("the kernel lists {} of {}", trial.ssh_rules, expected)};
 }
 
 }  // namespace

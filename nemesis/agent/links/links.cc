@@ -167,10 +167,10 @@ std::vector<std::string> Links::addresses(const std::set<NodeId>& peers, Family 
 
 Status Links::check_rules() const {
   for (const Family family : families_) {
-    const auto rules = read_queue_rules(family);
+    const auto rules = queue_chains().read(family);
     if (!rules) return rules.error();
     const std::vector<std::string> wanted = addresses(queued_, family);
-    if (!wanted.empty() && (rules->jumps == 0 || rules->addresses != wanted))
+    if (!wanted.empty() && queued_addresses(*rules) != wanted)
       return Error{ErrorCode::kInternal, "the rules that send packets to the packet engine are gone"};
   }
   const auto remotes = remotes_.observe();
@@ -212,9 +212,7 @@ Result<std::map<std::string, FaultSeen>> Links::observe() {
 
 Status Links::undo(std::string_view) const {
   Status all = remotes_.remove();  // One part that fails must not leave the others struck.
-  for (const Family family : families_) {
-    if (Status removed = write_queue_rules(family, {}); !removed && all) all = removed;
-  }
+  if (Status removed = queue_chains().remove(families_); all) all = removed;
   return all;
 }
 

@@ -3,36 +3,22 @@
 // table `mangle`, which is asked before `filter`: what a partition cuts is dropped after its delay, and
 // neither mechanism touches the other's rules. Without an engine they let everything pass (--queue-bypass).
 
-#include "common/result.h"
-#include "nemesis/agent/peers.h"
+#include "nemesis/agent/iptables.h"
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace ordeal::agent {
 
-inline constexpr std::string_view kQueueChain = "ORDEAL_LINKS";
+inline constexpr const char* kQueueChain = "ORDEAL_LINKS";
 
-/// What one family's table `mangle` says of our chain.
-struct QueueRules {
-  bool present = false;
-  std::size_t jumps = 0;               ///< of INPUT to it
-  std::vector<std::string> addresses;  ///< whose packets go to the queue, in order
-
-  friend bool operator==(const QueueRules&, const QueueRules&) = default;
-};
-
-/// Reads `iptables-save -t mangle`.
-[[nodiscard]] QueueRules parse_queue_rules(std::string_view text);
-/// One transaction that makes the packets of exactly these addresses go to the queue; without any it removes
-/// chain and jump. Empty: there is nothing to do.
-[[nodiscard]] std::string queue_rules_text(Family family, const QueueRules& before,
-                                           const std::vector<std::string>& addresses);
+[[nodiscard]] ChainSet queue_chains();
+/// What makes the packets of exactly these addresses go to the queue; without any it removes chain and jump.
+[[nodiscard]] ChainSet::Rules queue_rules(Family family, const std::vector<std::string>& addresses);
+/// Whose packets go to the queue, in order. Nobody's do without a jump to the chain.
+[[nodiscard]] std::vector<std::string> queued_addresses(const ChainSet::Listing& listing);
 
 /// Writes them into the network namespace that the caller is in, and reads them back.
 [[nodiscard]] Status write_queue_rules(Family family, const std::vector<std::string>& addresses);
-/// As the kernel has them now.
-[[nodiscard]] Result<QueueRules> read_queue_rules(Family family);
 
 }  // namespace ordeal::agent

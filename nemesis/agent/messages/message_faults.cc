@@ -7,8 +7,7 @@ namespace ordeal::agent {
 
 MessageFaults::MessageFaults(std::vector<Family> families, RemoteRuleSettings settings, Status possible,
                              bool whole_machine)
-    : chains_("mangle",
-              {{"ORDEAL_MESSAGES_IN", Direction::kIncoming}, {"ORDEAL_MESSAGES_OUT", Direction::kOutgoing}},
+    : chains_({"mangle", {{"ORDEAL_MESSAGES_IN", "INPUT"}, {"ORDEAL_MESSAGES_OUT", "OUTPUT"}}},
               std::move(families), std::move(settings)),
       possible_(std::move(possible)),
       lookups_possible_(whole_machine

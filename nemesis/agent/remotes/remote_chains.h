@@ -2,6 +2,7 @@
 // Puts the rules of remote_rules.h into chains of their own, reads them back, and keeps their counters across
 // rewrites. Each write is one transaction per family.
 
+#include "nemesis/agent/iptables.h"
 #include "nemesis/agent/remotes/remote_rules.h"
 
 #include <map>
@@ -12,24 +13,15 @@ namespace ordeal::agent {
 
 class RemoteChains {
  public:
-  struct Chain {
-    std::string name;
-    Direction direction;  ///< decides whether INPUT or OUTPUT jumps to it
-  };
-
-  RemoteChains(std::string table, std::vector<Chain> chains, std::vector<Family> families,
-               RemoteRuleSettings settings)
-      : table_(std::move(table)),
-        chains_(std::move(chains)),
-        families_(std::move(families)),
-        settings_(std::move(settings)) {}
+  RemoteChains(ChainSet chains, std::vector<Family> families, RemoteRuleSettings settings)
+      : chains_(std::move(chains)), families_(std::move(families)), settings_(std::move(settings)) {}
 
   /// Makes exactly these rules active. Without any, it removes the chains. After an error, call it again.
   [[nodiscard]] Status write(const std::vector<RemoteRule>& rules);
   /// The settings, with the ports at which the node has served up to now.
   [[nodiscard]] const RemoteRuleSettings& served_ports();
   /// Removes the chains, whoever wrote them.
-  [[nodiscard]] Status remove() const;
+  [[nodiscard]] Status remove() const { return chains_.remove(families_); }
 
   struct Seen {
     Status in_force;                               ///< an error if rules or jumps are missing
@@ -38,17 +30,11 @@ class RemoteChains {
   [[nodiscard]] Result<Seen> observe() const;
 
  private:
-  /// The rules of each chain, by its name. A chain without rules is left out.
-  using Rules = std::map<std::string, std::vector<std::string>>;
-  struct Listing;
+  using Rules = ChainSet::Rules;
 
-  [[nodiscard]] Result<Listing> read(Family family) const;
-  /// Returns what the kernel held before.
-  [[nodiscard]] Result<Listing> replace(Family family, const Rules& rules) const;
-  [[nodiscard]] Status check(Family family, const Listing& listing, const Rules& rules) const;
+  [[nodiscard]] Status check(Family family, const ChainSet::Listing& listing, const Rules& rules) const;
 
-  std::string table_;
-  std::vector<Chain> chains_;
+  ChainSet chains_;
   std::vector<Family> families_;
   RemoteRuleSettings settings_;
   std::map<Family, Rules> written_;  ///< no entry: no chain. An empty entry: a write failed

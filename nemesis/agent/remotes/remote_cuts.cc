@@ -12,8 +12,7 @@ namespace ordeal::agent {
 RemoteCuts::RemoteCuts(Peers peers, NodeId self, std::vector<Family> families, RemoteRuleSettings settings,
                        bool kernel_expiry, Status possible)
     : peers_(std::move(peers)),
-      chains_("filter",
-              {{"ORDEAL_REMOTE_IN", Direction::kIncoming}, {"ORDEAL_REMOTE_OUT", Direction::kOutgoing}},
+      chains_({"filter", {{"ORDEAL_REMOTE_IN", "INPUT"}, {"ORDEAL_REMOTE_OUT", "OUTPUT"}}},
               std::move(families), std::move(settings)),
       kernel_expiry_(kernel_expiry),
       possible_(std::move(possible)) {
@@ -64,7 +63,7 @@ Status RemoteCuts::set(const std::vector<WantedFault>& faults, const Guard& guar
   for (const WantedFault& fault : faults) {
     note.deadline = std::max(note.deadline, fault.deadline);
     rules.push_back(rule_of(fault));
-    if (kernel_expiry_) rules.back().stop = stop_second((now.wall + (fault.deadline - now.monotonic)).ns());
+    if (kernel_expiry_) rules.back().stop = stop_second(fault.deadline, now);
   }
   if (!faults.empty()) {
     guarded_ = true;

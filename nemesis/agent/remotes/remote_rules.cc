@@ -3,7 +3,6 @@
 #include "nemesis/agent/chain.h"
 #include "nemesis/agent/links/packet_queue.h"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <boost/json/value.hpp>
 
@@ -66,8 +65,7 @@ class RemoteRuleWriter {
     const std::string address = fmt::format("{} {}", incoming_ ? "-s" : "-d", remote.name);
     const std::string port =
         remote.port == 0 ? "" : fmt::format(" {} {}", incoming_ ? "--sport" : "--dport", remote.port);
-    const std::string expiry =
-        rule.stop ? fmt::format(" -m time --datestop {:%Y-%m-%dT%H:%M:%S}", fmt::gmtime(*rule.stop)) : "";
+    const std::string expiry = expiry_match(rule.stop);
     if (rule.scope == RemoteRule::Scope::kPeers)
       lines_.push_back(fmt::format("{} -p udp --dport {}{} -j DROP", address, settings_.probe_port, expiry));
     for (const bool tcp : {true, false}) {

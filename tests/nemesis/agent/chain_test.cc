@@ -31,9 +31,12 @@ COMMIT
 )";
 
 ChainState parse(std::string_view text) {
-  auto state = parse_save(text);
-  EXPECT_TRUE(state.ok());
-  return state.ok() ? *state : ChainState{};
+  return chain_state(partition_chains().parse(text).value());
+}
+
+std::string write_chain_text(Family family, const ListedChain& before, const std::vector<ChainRule>& rules) {
+  return partition_chains().transaction({{kChainName, before}, {kTrialChainName, {}}},
+                                        partition_rules(family, rules));
 }
 
 std::string changed(std::string_view from, std::string_view to) {
@@ -73,9 +76,20 @@ TEST(Chain, JumpThatIsNoLongerFirstIsMoved) {
   ChainState state;
   state.present = true;
   state.jumps = 2;
-  EXPECT_EQ(write_chain_text(Family::kIpv4, state, {}),
+  EXPECT_EQ(write_chain_text(Family::kIpv4, state, {{"10.0.0.2", "f1", std::nullopt}}),
             "*filter\n:ORDEAL_IN - [0:0]\n-D INPUT -j ORDEAL_IN\n-D INPUT -j ORDEAL_IN\n-I INPUT 1 -j "
-            "ORDEAL_IN\nCOMMIT\n");
+            "ORDEAL_IN\n-A ORDEAL_IN -s 10.0.0.2 -m comment --comment ordeal:f1 -j DROP\nCOMMIT\n");
+}
+
+TEST(ChainSet, PlacesEachJumpAsItsChainAsks) {
+  const ChainSet set{
+      "filter",
+      {{"A", "INPUT"}, {"B", "INPUT", Chain::Jump::kKeptFirst}, {"C", "OUTPUT", Chain::Jump::kLast}}};
+  const auto before = set.parse(
+      "*filter\n:A - [0:0]\n:B - [0:0]\n[0:0] -A INPUT\n[0:0] -A INPUT -j A\n[0:0] -A INPUT -j B\nCOMMIT\n");
+  EXPECT_EQ(set.transaction(before.value(), {{"A", {}}, {"B", {}}, {"C", {}}}),
+            "*filter\n:A - [0:0]\n:B - [0:0]\n:C - [0:0]\n-D INPUT -j B\n-I INPUT 1 -j B\n-A OUTPUT -j "
+            "C\nCOMMIT\n");
 }
 
 TEST(Chain, NeighbourDiscoveryPassesInIpv6) {
@@ -89,9 +103,9 @@ TEST(Chain, NeighbourDiscoveryPassesInIpv6) {
 TEST(Chain, RemovesEveryJumpAndTheChain) {
   ChainState state = parse(kListing);
   state.jumps = 2;
-  EXPECT_EQ(remove_chain_text(state),
+  EXPECT_EQ(write_chain_text(Family::kIpv4, state, {}),
             "*filter\n-D INPUT -j ORDEAL_IN\n-D INPUT -j ORDEAL_IN\n-F ORDEAL_IN\n-X ORDEAL_IN\nCOMMIT\n");
-  EXPECT_EQ(remove_chain_text({}), "");
+  EXPECT_EQ(write_chain_text(Family::kIpv4, {}, {}), "");
 }
 
 TEST(Chain, ReadsOurRulesAndNobodyElses) {
@@ -128,7 +142,7 @@ TEST(Chain, NoTableYetMeansNothingOfOurs) {
 }
 
 TEST(Chain, CutOffListingIsAnErrorNotAbsence) {
-  const auto state = parse_save("*filter\n:INPUT ACCEPT [0:0]\n");
+  const auto state = partition_chains().parse("*filter\n:INPUT ACCEPT [0:0]\n");
   ASSERT_FALSE(state.ok());
   EXPECT_THAT(state.error().message, HasSubstr("is unknown"));
 }

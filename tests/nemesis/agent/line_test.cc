@@ -193,19 +193,22 @@ TEST(Lateness, GivesBoundsOfItsPercentiles) {
 
 constexpr const char* kSaved =
     "*mangle\n:INPUT ACCEPT [0:0]\n:ORDEAL_LINKS - [0:0]\n"
-    "-A INPUT -j ORDEAL_LINKS\n-A INPUT -p tcp -j ACCEPT\n"
-    "-A ORDEAL_LINKS -m mark --mark 0x4f52 -j RETURN\n"
-    "-A ORDEAL_LINKS -s 10.0.0.2/32 -m comment --comment \"ordeal:links\" -j NFQUEUE --queue-num 7118 "
+    "[0:0] -A INPUT -j ORDEAL_LINKS\n[0:0] -A INPUT -p tcp -j ACCEPT\n"
+    "[0:0] -A ORDEAL_LINKS -m mark --mark 0x4f52 -j RETURN\n"
+    "[0:0] -A ORDEAL_LINKS -s 10.0.0.2/32 -m comment --comment \"ordeal:links\" -j NFQUEUE --queue-num 7118 "
     "--queue-bypass\nCOMMIT\n";
 
 TEST(QueueRules, AreReadAndWrittenWithoutTouchingOthers) {
-  const QueueRules rules = parse_queue_rules(kSaved);
-  EXPECT_EQ(rules, (QueueRules{true, 1, {"10.0.0.2"}}));
-  const std::string again = queue_rules_text(Family::kIpv4, rules, {"10.0.0.3"});
+  EXPECT_THAT(queued_addresses(queue_chains().parse(kSaved).value()), testing::ElementsAre("10.0.0.2"));
+  const auto queue_rules_text = [](Family family, std::string_view saved,
+                                   const std::vector<std::string>& addresses) {
+    return queue_chains().transaction(queue_chains().parse(saved).value(), queue_rules(family, addresses));
+  };
+  const std::string again = queue_rules_text(Family::kIpv4, kSaved, {"10.0.0.3"});
   EXPECT_THAT(again, HasSubstr("-s 10.0.0.3 "));
   EXPECT_THAT(again, HasSubstr("--queue-bypass"));
   EXPECT_THAT(again, Not(HasSubstr("INPUT"))) << "the jump is there already";
-  EXPECT_EQ(queue_rules_text(Family::kIpv4, rules, {}),
+  EXPECT_EQ(queue_rules_text(Family::kIpv4, kSaved, {}),
             "*mangle\n-D INPUT -j ORDEAL_LINKS\n-F ORDEAL_LINKS\n-X ORDEAL_LINKS\nCOMMIT\n");
   EXPECT_EQ(queue_rules_text(Family::kIpv4, {}, {}), "");
   EXPECT_THAT(queue_rules_text(Family::kIpv6, {}, {"fd00::2"}), HasSubstr("--icmpv6-type 135 -j RETURN"));

@@ -9,7 +9,9 @@ namespace ordeal::agent {
 namespace {
 
 std::string nft_partition_at(Duration since_1970) {
-  const std::string text = write_chain_text(Family::kIpv4, {}, {{"10.0.0.2", "f1", 109}});
+  const ChainSet chains = partition_chains();
+  const std::string text =
+      chains.transaction(chains.parse("").value(), partition_rules(Family::kIpv4, {{"10.0.0.2", "f1", 109}}));
   return translate_to_nft(Family::kIpv4, text, WallTime(since_1970.ns())).value().script;
 }
 

@@ -28,7 +28,7 @@ TEST(SshRules, AreNotAddedWithoutAPort) {
 }
 
 TEST(SshRules, AreReadBackAsOrdealsOwn) {
-  const auto state = parse_save(R"(*filter
+  const auto state = partition_chains().parse(R"(*filter
 :ORDEAL_IN - [0:0]
 :ORDEAL_TRY - [0:0]
 [3:180] -A ORDEAL_IN -p tcp -m tcp --dport 22 -m comment --comment "ordeal::ssh" -j RETURN
@@ -36,8 +36,8 @@ TEST(SshRules, AreReadBackAsOrdealsOwn) {
 COMMIT
 )");
   ASSERT_TRUE(state.ok());
-  EXPECT_THAT(state->strange, ::testing::IsEmpty());
-  EXPECT_EQ(state->trial_ssh_rules, 1U);
+  EXPECT_THAT(chain_state(*state).strange, ::testing::IsEmpty());
+  EXPECT_EQ(state->at(kTrialChainName).ssh_rules, 1U);
 }
 
 }  // namespace
