@@ -3,6 +3,8 @@
 #include "controller/plan/components.h"
 #include "controller/systems/application/compose_file.h"
 #include "controller/systems/application/kubernetes_objects.h"
+#include "controller/systems/external/system_plan.h"
+#include "tests/support/program.h"
 
 #include <gmock/gmock.h>
 
@@ -30,6 +32,24 @@ std::string deployment_with(const std::string& pod) {
   return "kind: Deployment\nmetadata: {name: web}\nspec:\n  template:\n    spec:\n"
          "      containers: [{name: web, image: web}]\n      " +
          pod + "\n";
+}
+
+TEST(AttachedApplication, LosesRepliesOnlyInAPlanOfTheUsersOwn) {
+  const test::TemporaryDirectory folder;
+  static_cast<void>(folder.write("system.yaml", "version: 1\nname: shop\nentry: web\n"));
+  Plan plan;
+  plan.system.folder = folder.path();
+  ASSERT_NE(apply_system_plan("", 1, plan).value(), "");
+  std::vector<std::string>& kinds = plan.random_faults.value().kinds;
+  std::vector<std::string> harmless = kinds;
+  ASSERT_EQ(std::erase(harmless, "request"), 1U);
+  const std::vector<Replica> attached = {{"web", "web-1"}};
+  ASSERT_TRUE(assign_components(attached, plan).ok());
+  EXPECT_EQ(kinds, harmless);
+
+  kinds = {"kill", "request"};
+  ASSERT_TRUE(assign_components(attached, plan).ok());
+  EXPECT_THAT(kinds, ElementsAre("kill", "request"));
 }
 
 TEST(ComposeFile, HonoursReplicasJobsPoliciesAndHealthChecks) {
