@@ -1,6 +1,5 @@
 #include "controller/env/replica_end.h"
 
-#include "node/supervisor/pid_note.h"
 #include "os/files.h"
 #include "os/json.h"
 
@@ -8,6 +7,7 @@
 
 #include <array>
 #include <csignal>
+#include <cstdio>
 #include <fstream>
 #include <string_view>
 
@@ -69,30 +69,38 @@ void kill_replica(const std::string& pid_file) {
   if (replica > 1) ::kill(replica, SIGKILL);
 }
 
-std::optional<NodeDeath> replica_end_in_line(NodeId node, const std::string& line, const std::string& log) {
-  constexpr std::string_view kEnded = supervisor::kEndedWith;
-  const std::size_t at = line.find(kEnded);
-  if (at == std::string::npos || at == 0) return std::nullopt;
-  const std::string before_pid = line.substr(0, line.find_last_not_of("0123456789", at - 1) + 1);
-  const std::string replica = supervisor::kReplica;
-  if (before_pid != supervisor::kLogPrefix + replica && !before_pid.ends_with("Z info " + replica))
-    return std::nullopt;
-  const std::string how = line.substr(at + kEnded.size());
-  if (how == supervisor::kSignal + std::to_string(SIGKILL))
-    return NodeDeath{node, "signal 9 (SIGKILL)", "", true};
-  return death_by(node, how, log);
+std::optional<supervisor::ProgramEnd> read_end_record(std::string_view line) {
+  const std::size_t at = line.rfind(supervisor::kEndRecord);
+  if (at == std::string_view::npos) return std::nullopt;
+  const json::value record = os::read_json(line.substr(at + supervisor::kEndRecord.size()));
+  if (!record.is_object()) return std::nullopt;
+  return supervisor::ProgramEnd{static_cast<int>(os::number_at(record, "/signal")),
+                                static_cast<int>(os::number_at(record, "/exit_code")),
+                                os::flag_at(record, "/finished"), os::flag_at(record, "/restarted")};
+}
+
+std::optional<supervisor::ProgramEnd> read_end_of_any_release(const std::string& line) {
+  if (const auto recorded = read_end_record(line)) return recorded;
+  const std::string_view prefix = is_supervisor_line(line) ? supervisor::kLogPrefix : "Z info ";
+  const std::size_t at = line.find(prefix);
+  if (at == std::string::npos) return std::nullopt;
+  const char* words = line.c_str() + at + prefix.size();
+  supervisor::ProgramEnd end{.finished = line.ends_with(supervisor::kUnasked)};
+  end.restarted = at == 0 && std::sscanf(words, "restarted after exit code %3d", &end.exit_code) == 1;
+  const bool ended = std::sscanf(words, "replica %*d ended with signal %3d", &end.signal) == 1 ||
+                     std::sscanf(words, "replica %*d ended with exit code %3d", &end.exit_code) == 1;
+  return ended || end.restarted ? std::optional(end) : std::nullopt;
+}
+
+std::optional<NodeDeath> replica_death(NodeId node, const std::optional<supervisor::ProgramEnd>& end,
+                                       const std::string& log) {
+  if (!end || end->restarted) return std::nullopt;
+  if (end->signal == SIGKILL) return NodeDeath{node, "signal 9 (SIGKILL)", "", true};
+  return death_by(node, end->how(), log);
 }
 
 bool is_supervisor_line(std::string_view line) {
   return line.starts_with(supervisor::kLogPrefix);
-}
-
-bool is_restart_line(const std::string& line) {
-  return line.starts_with(std::string(supervisor::kLogPrefix) + supervisor::kRestartedAfter);
-}
-
-bool has_finished(const NodeDeath& death) {
-  return death.how == fmt::format("{}0{}", supervisor::kExitCode, supervisor::kUnasked);
 }
 
 bool shows_crash(int exit_code) {

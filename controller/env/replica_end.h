@@ -3,6 +3,7 @@
 // kernel says of its memory.
 
 #include "controller/run/run_loop.h"
+#include "node/supervisor/pid_note.h"
 
 #include <cstdint>
 #include <optional>
@@ -25,15 +26,16 @@ struct ReplicaEnd {
 /// Kills the replica that the pid file names, if one runs. Its supervisor then ends what it has started.
 void kill_replica(const std::string& pid_file);
 
-/// As find_replica_end, from a line of the supervisor's log; nothing when it tells of no end.
-[[nodiscard]] std::optional<NodeDeath> replica_end_in_line(NodeId node, const std::string& line,
-                                                           const std::string& log);
+/// The record in a line of the supervisor's standard error, if it has one.
+[[nodiscard]] std::optional<supervisor::ProgramEnd> read_end_record(std::string_view line);
+/// The same for a pod, whose --image may be of a release that printed only a sentence.
+[[nodiscard]] std::optional<supervisor::ProgramEnd> read_end_of_any_release(const std::string& line);
+/// As find_replica_end, from such a record. Nothing without one, or if the program was restarted.
+[[nodiscard]] std::optional<NodeDeath> replica_death(NodeId node,
+                                                     const std::optional<supervisor::ProgramEnd>& end,
+                                                     const std::string& log);
 
 [[nodiscard]] bool is_supervisor_line(std::string_view line);
-/// Whether that line says that the container's restart policy has started its program again.
-[[nodiscard]] bool is_restart_line(const std::string& line);
-/// Whether the program exited with code 0, although nobody had asked it to stop.
-[[nodiscard]] bool has_finished(const NodeDeath& death);
 
 /// Whether a container's exit code says that its program aborted or had a fault such as SIGSEGV.
 [[nodiscard]] bool shows_crash(int exit_code);

@@ -12,6 +12,13 @@
 
 namespace ordeal::supervisor {
 
+std::string print_end_record(const ProgramEnd& end) {
+  std::ostringstream text;
+  text << std::boolalpha << kEndRecord << "{\"signal\":" << end.signal << ",\"exit_code\":" << end.exit_code
+       << ",\"finished\":" << end.finished << ",\"restarted\":" << end.restarted << '}';
+  return text.str();
+}
+
 std::string print_pid_note(const PidNote& note) {
   return "{\"supervisor\": " + std::to_string(note.supervisor) +
          ", \"replica\": " + std::to_string(note.replica) +

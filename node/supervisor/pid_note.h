@@ -5,17 +5,17 @@
 #include <csignal>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace ordeal::supervisor {
 
-/// The words of "replica 7 ended with signal 9". The controller reads that line and `how` by them.
+/// Begins each line that ordeal-supervisor logs.
 inline constexpr const char* kLogPrefix = "ordeal-supervisor: ";
-inline constexpr const char* kReplica = "replica ";
-inline constexpr const char* kEndedWith = " ended with ";
+/// In such a line, a ProgramEnd follows this as JSON. The words before it are only for people.
+inline constexpr std::string_view kEndRecord = " ordeal-end=";
+/// The words of `how`.
 inline constexpr const char* kSignal = "signal ";
 inline constexpr const char* kExitCode = "exit code ";
-/// After kLogPrefix, when a container's restart policy has started its program again. A number follows.
-inline constexpr const char* kRestartedAfter = "restarted after exit code ";
 /// Follows "exit code 0" when the replica ended although nobody had asked it to.
 inline constexpr const char* kUnasked = " without being asked to stop";
 
@@ -28,6 +28,22 @@ inline constexpr const char* kUnasked = " without being asked to stop";
 [[nodiscard]] constexpr bool is_crash_exit_code(int code) {
   return is_crash_signal(code - 128);
 }
+
+/// What a controller that cannot read the pid file learns from the supervisor's standard error.
+struct ProgramEnd {
+  int signal = 0;  ///< 0: it exited
+  int exit_code = 0;
+  bool finished = false;   ///< it exited with code 0, although nobody had asked it to stop
+  bool restarted = false;  ///< the container's restart policy starts it again, so the replica lives on
+
+  [[nodiscard]] std::string how() const {
+    if (signal != 0) return kSignal + std::to_string(signal);
+    return kExitCode + std::to_string(exit_code) + (finished ? kUnasked : "");
+  }
+};
+
+/// Begins with kEndRecord.
+[[nodiscard]] std::string print_end_record(const ProgramEnd& end);
 
 struct PidNote {
   std::int64_t supervisor = 0;

@@ -218,7 +218,8 @@ class Runner {
     if (task_.is_container) {
       end_children();
       std::ranges::for_each(task_.emptied, empty_file_system);
-      std::fprintf(stderr, "\n%s%s%d\n", kLogPrefix, kRestartedAfter, code);
+      std::fprintf(stderr, "\n%srestarted after exit code %d%s\n", kLogPrefix, code,
+                   print_end_record({.exit_code = code, .restarted = true}).c_str());
     } else {
       std::fprintf(stderr, "%s exited with exit code %d, and is started again\n", running.name.c_str(), code);
     }

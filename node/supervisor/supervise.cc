@@ -91,17 +91,17 @@ class Supervisor {
   void note_end(int status) {
     // What it had started is now ours, and must be gone before anybody believes that the node is down.
     end_children();
-    std::string how = WIFSIGNALED(status) ? kSignal + std::to_string(WTERMSIG(status))
-                                          : kExitCode + std::to_string(WEXITSTATUS(status));
-    if (status == 0 && !supervision_.exits_when_asked) how += kUnasked;
-    // A controller that cannot read the pid file reads this line.
-    supervision_.log(kReplica + std::to_string(note_.replica) + kEndedWith + how);
+    const ProgramEnd end{.signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0,
+                         .exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 0,
+                         .finished = status == 0 && !supervision_.exits_when_asked};
+    supervision_.log("replica " + std::to_string(note_.replica) + " ended with " + end.how() +
+                     print_end_record(end));
     note_.replica = 0;
-    if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) {
+    if (end.signal == SIGKILL) {
       note_.killed = note_.incarnation;
     } else {
       note_.ended = note_.incarnation;
-      note_.how = how;
+      note_.how = end.how();
     }
     write_note();
   }

@@ -420,17 +420,19 @@ class ComposeCopy final : public Cluster {
     }
   }
 
-  /// The supervisor's pid file is out of reach, but its log says the same.
+  /// The supervisor's pid file is out of reach, but its end records say the same.
   void on_line(Member& member, const std::string& line) {
     const NodeId node = member.site.self.node;
-    if (is_restart_line(line) && !member.component->is_job) ++restarts_[node];
-    std::optional<NodeDeath> death = replica_end_in_line(node, line, "");
+    const auto end = read_end_record(line);
+    if (!end) return;
+    if (end->restarted && !member.component->is_job) ++restarts_[node];
+    std::optional<NodeDeath> death = replica_death(node, end, "");
     if (!death) return;
-    if (has_finished(*death) && !member.is_entry && !load_began_) {
+    if (end->finished && !member.is_entry && !load_began_) {
       member.stage = Stage::kFinished;
       return;
     }
-    if (has_finished(*death) && !member.is_entry) {
+    if (end->finished && !member.is_entry) {
       // It may be a job that took longer than the start, or a worker that gave up.
       deaths_.push_back({node,
                          "it exited with code 0 during the load. If it is a one-off job, list it under "

@@ -324,9 +324,10 @@ std::vector<std::string> PodCluster::logs() const {
 }
 
 void SupervisedPods::on_node_line(Member& member, const std::string& line) {
-  if (is_restart_line(line)) ++restarts_[member.node];
+  const auto end = read_end_of_any_release(line);
+  if (end && end->restarted) ++restarts_[member.node];
   const std::string log = log_of(member, "node");
-  std::optional<NodeDeath> death = replica_end_in_line(member.node, line, log);
+  std::optional<NodeDeath> death = replica_death(member.node, end, log);
   if (!death) return;
   const Pod pod = pod_of(member);
   if (death->outside && (pod.deleted || pod.uid != member.pod_uid)) return;

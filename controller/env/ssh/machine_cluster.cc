@@ -308,7 +308,8 @@ class MachineCluster final : public Cluster {
 
   /// The supervisor's pid file is out of reach, but its log says the same.
   void note_replica_end(const Member& member, const std::string& line) {
-    std::optional<NodeDeath> death = replica_end_in_line(member.node, line, log_of(member, keeper::kNode));
+    std::optional<NodeDeath> death =
+        replica_death(member.node, read_end_record(line), log_of(member, keeper::kNode));
     if (!death) return;
     if (death->how.starts_with(os::exit_code_text(options_.system.bad_settings_exit_code)))
       rejected_settings_ = true;

@@ -31,5 +31,10 @@ TEST(PidNote, PlaceThatCannotBeWrittenIsSaid) {
   EXPECT_THAT(write_pid_note("/nonexistent/pid", {1, 2, 3, 0, "", 0}), HasSubstr("/nonexistent/pid"));
 }
 
+TEST(PidNote, AnEndRecordIsJsonAfterItsMark) {
+  EXPECT_EQ(print_end_record({.exit_code = 3, .restarted = true}),
+            R"( ordeal-end={"signal":0,"exit_code":3,"finished":false,"restarted":true})");
+}
+
 }  // namespace
 }  // namespace ordeal::supervisor

@@ -171,7 +171,9 @@ TEST(KubernetesBundle, HoldsAFileOnceAndNoMoreThanASecretDoes) {
 }
 
 TEST(KubernetesLog, TellsACrashFromAKillAndFromWhatASystemPrints) {
-  const auto end = [](const std::string& line) { return replica_end_in_line(NodeId(1), line, ""); };
+  const auto end = [](const std::string& line) {
+    return replica_death(NodeId(1), read_end_of_any_release(line), "");
+  };
   EXPECT_FALSE(end("2026-01-01T00:00:00.000Z info replica 41 ended with signal 11").value().outside);
   EXPECT_TRUE(end("ordeal-supervisor: replica 41 ended with signal 9").value().outside);
   EXPECT_FALSE(end("sync of replica 2 ended with success").has_value());
