@@ -3,20 +3,11 @@
 // whole lists. What a read shows tells in which order the appends took effect, so that every anomaly of
 // strict serializability shows.
 
-#include "workloads/integer_options.h"
-#include "workloads/key_pool.h"
-#include "workloads/workload.h"
-
-#include <array>
-#include <cstdint>
-#include <memory>
-#include <optional>
-#include <string_view>
-#include <vector>
+#include "workloads/rw_register.h"
 
 namespace ordeal {
 
-class ListAppendWorkload : public Workload {
+class ListAppendWorkload : public RwRegisterWorkload {
  public:
   struct Options {
     std::uint32_t keys = 8;              ///< in use at a time
@@ -29,23 +20,12 @@ class ListAppendWorkload : public Workload {
       IntegerOption<Options>{"steps_max", &Options::steps_max, 1, 32}};
 
   explicit ListAppendWorkload(const Options& options)
-      : steps_max_(options.steps_max), keys_("l", options.keys, options.appends_per_key) {}
+      : RwRegisterWorkload({options.keys, options.appends_per_key, options.steps_max}, "l", "append") {}
 
   [[nodiscard]] std::string_view name() const override { return "list-append"; }
-  [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
-  void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
-  /// One list at a time, each several times.
-  [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
-  std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
-  [[nodiscard]] Op probe() const override;
-  [[nodiscard]] std::optional<Op> change_of(const Value& key) override;
-  [[nodiscard]] bool idempotent(std::string_view /*f*/) const override { return false; }
-  [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 
  private:
-  const std::uint32_t steps_max_;
-  KeyPool keys_;
-  std::int64_t last_element_ = 0;
+  [[nodiscard]] bool overwrites() const override { return false; }
 };
 
 [[nodiscard]] const WorkloadKind& list_append_kind();

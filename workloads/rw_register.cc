@@ -14,16 +14,15 @@ const WorkloadKind& rw_register_kind() {
   return kind;
 }
 
-/// A key is written once in a transaction: what is written over at once nobody else may see.
 std::optional<Op> RwRegisterWorkload::next(Rng& rng, ProcessId process) {
   Value::List steps;
   std::set<std::string> written;
   for (std::uint64_t left = 1 + rng.below(steps_max_); left > 0; --left) {
     const std::size_t place = keys_.draw(rng);
-    if (rng.chance(1, 2) || !written.insert(keys_.name(place)).second) {
+    if (rng.chance(1, 2) || (overwrites() && !written.insert(keys_.name(place)).second)) {
       steps.push_back(read_step(keys_.name(place)));
     } else {
-      steps.push_back(Value::List{"w", keys_.use(place), ++last_value_});
+      steps.push_back(Value::List{write_, keys_.use(place), ++last_value_});
     }
   }
   return make_op(process, "txn", {}, std::move(steps));
@@ -35,7 +34,7 @@ std::optional<Op> RwRegisterWorkload::next_final(Rng& rng, ProcessId process) {
 }
 
 std::optional<Op> RwRegisterWorkload::change_of(const Value& key) {
-  return make_op({}, "txn", {}, Value::List{Value(Value::List{"w", key, ++last_value_})});
+  return make_op({}, "txn", {}, Value::List{Value(Value::List{write_, key, ++last_value_})});
 }
 
 Op RwRegisterWorkload::probe() const {

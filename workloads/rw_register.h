@@ -27,8 +27,7 @@ class RwRegisterWorkload : public Workload {
       IntegerOption<Options>{"writes_per_key", &Options::writes_per_key, 1, 10'000},
       IntegerOption<Options>{"steps_max", &Options::steps_max, 1, 32}};
 
-  explicit RwRegisterWorkload(const Options& options)
-      : steps_max_(options.steps_max), keys_("k", options.keys, options.writes_per_key) {}
+  explicit RwRegisterWorkload(const Options& options) : RwRegisterWorkload(options, "k", "w") {}
 
   [[nodiscard]] std::string_view name() const override { return "rw-register"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
@@ -41,7 +40,18 @@ class RwRegisterWorkload : public Workload {
   [[nodiscard]] bool idempotent(std::string_view /*f*/) const override { return false; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 
+ protected:
+  /// `write`: the name of the step that changes a key.
+  RwRegisterWorkload(const Options& options, const char* key_prefix, const char* write)
+      : write_(write),
+        steps_max_(options.steps_max),
+        keys_(key_prefix, options.keys, options.writes_per_key) {}
+
  private:
+  /// A key is written once in a transaction: what is written over at once nobody else may see.
+  [[nodiscard]] virtual bool overwrites() const { return true; }
+
+  const char* const write_;
   const std::uint32_t steps_max_;
   KeyPool keys_;
   std::int64_t last_value_ = 0;
