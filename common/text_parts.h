@@ -1,9 +1,10 @@
 #pragma once
-// Takes plain text apart into pieces and numbers.
+// Takes plain text apart into pieces and numbers, and replaces pieces.
 
 #include <algorithm>
 #include <charconv>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -28,6 +29,21 @@ template <class Piece = std::string_view>
     text.remove_prefix(std::min(end + 1, text.size()));
   }
   return pieces;
+}
+
+/// Requires: `old` is not empty.
+[[nodiscard]] inline std::string replace_all(std::string text, std::string_view old,
+                                             std::string_view replacement) {
+  for (std::size_t at = 0; (at = text.find(old, at)) != std::string::npos; at += replacement.size())
+    text.replace(at, old.size(), replacement);
+  return text;
+}
+
+/// Without spaces, tabs and carriage returns at either end.
+[[nodiscard]] inline std::string_view without_blanks(std::string_view line) {
+  const std::size_t first = line.find_first_not_of(" \t\r");
+  return first == std::string_view::npos ? ""
+                                         : line.substr(first, line.find_last_not_of(" \t\r") + 1 - first);
 }
 
 }  // namespace ordeal

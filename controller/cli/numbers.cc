@@ -2,33 +2,21 @@
 
 #include "common/duration.h"
 #include "common/quantity.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <optional>
 
 namespace ordeal::cli {
-namespace {
-
-/// Nothing unless the whole text is a number.
-template <class Number>
-std::optional<Number> parse(const std::string& text) {
-  Number number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size() || text.empty()) return std::nullopt;
-  return number;
-}
-
-}  // namespace
 
 CLI::Validator whole_number(std::uint64_t low, std::uint64_t high) {
   return {[low, high](std::string& text) -> std::string {
-            const auto number = parse<std::uint64_t>(text);
+            const auto number = to_number<std::uint64_t>(text);
             if (number && low <= *number && *number <= high) return {};
             return fmt::format("is '{}'; allowed: a whole number, {} to {}", text, low, high);
           },
@@ -39,7 +27,7 @@ CLI::Validator seconds_from(double low, bool above) {
   return {[low, above](std::string& text) -> std::string {
             if (const Result<Duration> length = parse_duration(text); length.ok())
               text = fmt::format("{}", length->seconds());
-            const auto number = parse<double>(text);
+            const auto number = to_number<double>(text);
             if (number && std::isfinite(*number) && (above ? *number > low : *number >= low)) return {};
             return fmt::format("is '{}'; allowed: a number of seconds, {} {}", text,
                                above ? "above" : "at least", low);

@@ -4,12 +4,12 @@
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
 #include "common/op_errors.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 namespace ordeal {
@@ -48,10 +48,8 @@ Value numbers_of(Value value) {
     return value;
   }
   const std::string* text = value.as_string();
-  if (text == nullptr || text->empty()) return value;
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), number);
-  return error == std::errc() && end == text->data() + text->size() ? Value(number) : value;
+  const auto number = text != nullptr ? to_number<std::int64_t>(*text) : std::nullopt;
+  return number ? Value(*number) : value;
 }
 
 std::string error_in_answer(const Value& answer) {

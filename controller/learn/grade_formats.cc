@@ -2,6 +2,7 @@
 
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
+#include "common/text_parts.h"
 #include "controller/report/encode.h"
 
 #include <fmt/format.h>
@@ -52,11 +53,8 @@ std::string grades_as_text(const std::vector<Grade>& grades) {
 }
 
 std::string xml_text(const std::string& text) {
-  std::string out = report::escape_html(text);
   // An attribute would lose its line feeds.
-  for (auto at = out.find('\n'); at != std::string::npos; at = out.find('\n', at))
-    out.replace(at, 1, "&#10;");
-  return out;
+  return replace_all(report::escape_html(text), "\n", "&#10;");
 }
 
 std::string junit_suite(const Grade& grade) {

@@ -1,3 +1,4 @@
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "common/yaml/fields.h"
 #include "controller/learn/step.h"
@@ -13,10 +14,7 @@ namespace {
 
 std::string with_replaced(std::string text, std::initializer_list<std::string_view> marks,
                           std::string_view by) {
-  for (const std::string_view mark : marks) {
-    for (auto at = text.find(mark); at != std::string::npos; at = text.find(mark, at + by.size()))
-      text.replace(at, mark.size(), by);
-  }
+  for (const std::string_view mark : marks) text = replace_all(std::move(text), mark, by);
   return text;
 }
 

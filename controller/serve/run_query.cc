@@ -1,5 +1,6 @@
 #include "controller/serve/run_query.h"
 
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "os/percent.h"
 
@@ -7,7 +8,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 namespace ordeal::report {
 namespace {
@@ -29,12 +29,8 @@ std::string searchable(const RunEntry& entry) {
 
 bool matches(const RunEntry& entry, std::string_view words) {
   const std::string text = searchable(entry);
-  while (!words.empty()) {
-    const std::size_t size = std::min(words.find(' '), words.size());
-    if (text.find(words.substr(0, size)) == std::string::npos) return false;
-    words.remove_prefix(std::min(size + 1, words.size()));
-  }
-  return true;
+  return std::ranges::all_of(split_at(words, " "),
+                             [&](std::string_view word) { return text.find(word) != std::string::npos; });
 }
 
 std::int64_t number_for(const RunEntry& entry, RunOrder order) {
@@ -66,9 +62,7 @@ void read_parameter(std::string_view name, std::string value, RunQuery& query) {
     if (it != kOrders.end()) query.order = static_cast<RunOrder>(it - kOrders.begin());
   }
   if (name == "page") {
-    std::size_t page = 0;
-    const auto [stop, error] = std::from_chars(value.data(), value.data() + value.size(), page);
-    if (error == std::errc() && stop == value.data() + value.size() && page > 0) query.page = page;
+    if (const std::size_t page = to_number<std::size_t>(value).value_or(0); page > 0) query.page = page;
   }
 }
 
@@ -80,9 +74,7 @@ std::string_view to_text(RunOrder order) {
 
 RunQuery parse_run_query(std::string_view query) {
   RunQuery result;
-  while (!query.empty()) {
-    const std::string_view parameter = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(parameter.size() + 1, query.size()));
+  for (const std::string_view parameter : split_at(query, "&")) {
     const std::size_t equals = parameter.find('=');
     if (equals == std::string_view::npos) continue;
     std::optional<std::string> value = os::percent_decode(parameter.substr(equals + 1), os::Plus::kSpace);

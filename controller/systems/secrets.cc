@@ -3,6 +3,7 @@
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
 #include "common/check.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "os/percent.h"
 
@@ -71,15 +72,10 @@ std::string ascii_json(std::string_view json) {
   return ascii;
 }
 
-std::string with_replacement(std::string_view text, char c, std::string_view replacement) {
-  std::string out;
-  for (const char& one : text) out += one == c ? replacement : std::string_view(&one, 1);
-  return out;
-}
-
 /// As Go prints JSON, which is safe to embed in HTML.
 std::string html_safe_json(std::string json) {
-  for (const char c : {'<', '>', '&'}) json = with_replacement(json, c, fmt::format("\\u{:04x}", int{c}));
+  for (const char c : {'<', '>', '&'})
+    json = replace_all(json, std::string(1, c), fmt::format("\\u{:04x}", int{c}));
   return json;
 }
 
@@ -115,7 +111,7 @@ void Secrets::add_variable(std::string name, const std::string& value) {
   spellings_.push_back(html_safe_json(json));
   // Within single quotes: as Ordeal hands it to a shell, and as `set -x`, Python and SQL print it.
   for (const char* apostrophe : {R"('\'')", R"('"'"')", R"(\')", "''"})
-    spellings_.push_back(with_replacement(value, '\'', apostrophe));
+    spellings_.push_back(replace_all(value, "'", apostrophe));
   for (std::size_t offset = 0; offset < 3 && value.size() >= kSecretLineMin; ++offset)
     spellings_.push_back(inner_base64(value, offset));
   std::istringstream lines(value);

@@ -3,6 +3,7 @@
 #include "checkers/formats/json_text.h"
 #include "common/check.h"
 #include "common/prng.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/env/pipes/envelope.h"
 #include "os/clocks.h"
@@ -24,12 +25,6 @@ namespace {
 
 constexpr std::size_t kLogBytesKept = 8000;
 constexpr std::int64_t kTimerMsMax = 1'000'000'000;
-
-std::string_view without_blanks(std::string_view line) {
-  const std::size_t first = line.find_first_not_of(" \t\r");
-  return first == std::string_view::npos ? ""
-                                         : line.substr(first, line.find_last_not_of(" \t\r") + 1 - first);
-}
 
 }  // namespace
 

@@ -92,11 +92,7 @@ Status check_place(const Capabilities& capabilities, const Mechanisms& mechanism
 /// On a whole machine, no fault may be injected that could cut SSH.
 Status protect_machine(const Options& options, const Capabilities& capabilities) {
   if (!capabilities.is_whole_machine) return {};
-  std::vector<Family> families;
-  for (const Family family : kFamilies) {
-    if (capabilities.has(filter_name(family))) families.push_back(family);
-  }
-  return protect_ssh(options.ssh_ports, families);
+  return protect_ssh(options.ssh_ports, filtered_families(capabilities));
 }
 
 /// The agent while it runs.

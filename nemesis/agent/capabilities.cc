@@ -152,8 +152,7 @@ Capabilities try_all(bool scratch, const std::string& why_no_scratch, bool filte
 /// iptables-save succeeds for a table with native nftables rules, and says so only in a comment. Ordeal could
 /// write to such a table, but could neither read its rules back nor find them again.
 Status check_table_in_place(const std::string& table, const Capabilities& found) {
-  for (const Family family : kFamilies) {
-    if (!found.has(filter_name(family))) continue;
+  for (const Family family : filtered_families(found)) {
     const auto listing = save_table(family, table);
     if (!listing) return listing.error();
     if (listing->find(fmt::format("# Table `{}' ", table)) != std::string::npos)
@@ -200,6 +199,14 @@ const Capability& Capabilities::at(std::string_view name) const {
       std::find_if(all.begin(), all.end(), [&](const Capability& c) { return c.name == name; });
   ORDEAL_CHECK(found != all.end());
   return *found;
+}
+
+std::vector<Family> filtered_families(const Capabilities& capabilities) {
+  std::vector<Family> families;
+  for (const Family family : kFamilies) {
+    if (capabilities.has(filter_name(family))) families.push_back(family);
+  }
+  return families;
 }
 
 Capabilities find_capabilities(TryWhere where) {

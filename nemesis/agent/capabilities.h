@@ -62,4 +62,7 @@ inline constexpr std::string_view kPacketQueue = "nfqueue";
   return family == Family::kIpv4 ? kFilterIpv4 : kFilterIpv6;
 }
 
+/// A dependency may have an address in a family that no peer uses.
+[[nodiscard]] std::vector<Family> filtered_families(const Capabilities& capabilities);
+
 }  // namespace ordeal::agent

@@ -24,7 +24,6 @@ class CpuLimiter {
   void start(std::uint32_t share);
   /// The replica runs again when this returns.
   void stop();
-  [[nodiscard]] bool runs() const { return thread_.joinable(); }
 
   struct Seen {
     std::uint64_t periods = 0;

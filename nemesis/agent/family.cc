@@ -1,12 +1,12 @@
 #include "nemesis/agent/family.h"
 
+#include "common/text_parts.h"
 #include "nemesis/agent/wait.h"
 
 #include <fmt/format.h>
 #include <signal.h>
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 #include <map>
 #include <set>
@@ -24,11 +24,8 @@ std::multimap<pid_t, ProcessRef> living_by_parent() {
   std::multimap<pid_t, ProcessRef> found;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator("/proc", error)) {
-    const std::string name = entry.path().filename().string();
-    pid_t pid = 0;
-    const auto [end, wrong] = std::from_chars(name.data(), name.data() + name.size(), pid);
-    if (wrong != std::errc() || end != name.data() + name.size()) continue;
-    const auto stat = read_stat(pid);
+    const auto pid = to_number<pid_t>(entry.path().filename().string());
+    const auto stat = pid ? read_stat(*pid) : std::nullopt;
     if (stat && stat->alive()) found.emplace(stat->parent, ProcessRef{stat->pid, stat->start_ticks});
   }
   return found;

@@ -1,5 +1,6 @@
 #include "nemesis/agent/http_server.h"
 
+#include "common/text_parts.h"
 #include "nemesis/agent/api.h"
 #include "nemesis/agent/wait.h"
 #include "os/sha256.h"
@@ -15,7 +16,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <charconv>
 #include <chrono>
 #include <optional>
 #include <utility>
@@ -240,13 +240,11 @@ Result<tcp::endpoint> parse_endpoint(const std::string& text) {
   if (colon == std::string::npos) return wrong;
   std::string host = text.substr(0, colon);
   if (host.size() > 2 && host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
-  std::uint16_t port = 0;
-  const char* end = text.data() + text.size();
-  const auto [stop, failed] = std::from_chars(text.data() + colon + 1, end, port);
+  const auto port = to_number<std::uint16_t>(text.substr(colon + 1));
   error_code error;
   const auto address = asio::ip::make_address(host, error);
-  if (error || failed != std::errc() || stop != end) return wrong;
-  return tcp::endpoint(address, port);
+  if (error || !port) return wrong;
+  return tcp::endpoint(address, *port);
 }
 
 }  // namespace

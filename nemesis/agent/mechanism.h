@@ -82,8 +82,10 @@ class Mechanism {
   /// kInvalidArgument names the member and what it must be.
   [[nodiscard]] virtual Result<boost::json::object> read(std::string_view kind, JsonObject& body) const = 0;
   /// kUnavailable: this fault contradicts one that is wanted already; the message names that.
-  [[nodiscard]] virtual Status check(const WantedFault& fault,
-                                     const std::vector<WantedFault>& others) const = 0;
+  [[nodiscard]] virtual Status check(const WantedFault& /*fault*/,
+                                     const std::vector<WantedFault>& /*others*/) const {
+    return {};
+  }
 
   /// Makes exactly these be in force; none: nothing. After an error the state is unknown: call again, also
   /// with none.
@@ -99,8 +101,8 @@ class Mechanism {
   /// (empty). Knows nothing of what set() did since the agent began; doing it twice does no harm.
   [[nodiscard]] virtual Status undo(std::string_view what) const = 0;
   /// Whether something that a dying agent had under way may strike after its undo, so that this is repeated
-  /// a little later.
-  [[nodiscard]] virtual bool may_strike_late(std::string_view what) const = 0;
+  /// a little later. An iptables-restore that the agent had started may outlive it.
+  [[nodiscard]] virtual bool may_strike_late(std::string_view /*what*/) const { return true; }
 };
 
 using Mechanisms = std::vector<std::unique_ptr<Mechanism>>;

@@ -70,15 +70,6 @@ std::string agent_port(const Options& options) {
   return options.listen.substr(options.listen.rfind(':') + 1);
 }
 
-/// A dependency may have an address in a family that no peer uses.
-std::vector<Family> filtered_families(const Capabilities& capabilities) {
-  std::vector<Family> families;
-  for (const Family family : kFamilies) {
-    if (capabilities.has(filter_name(family))) families.push_back(family);
-  }
-  return families;
-}
-
 RemoteRuleSettings remote_rule_settings(const Options& options, const Capabilities& capabilities) {
   return {agent_port(options), options.probe_port, capabilities.has(kPacketQueue)};
 }

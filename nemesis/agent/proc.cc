@@ -1,11 +1,11 @@
 #include "nemesis/agent/proc.h"
 
+#include "common/text_parts.h"
 #include "nemesis/agent/json.h"
 #include "os/fd.h"
 #include "os/files.h"
 #include "os/linux_abi.h"
 
-#include <dirent.h>
 #include <fmt/format.h>
 #include <signal.h>
 #include <sys/syscall.h>
@@ -13,11 +13,9 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <ctime>
 #include <fstream>
-#include <memory>
 
 namespace ordeal::agent {
 namespace {
@@ -25,24 +23,6 @@ namespace {
 constexpr std::size_t kSmallFileMax = 64 * 1024;
 /// PF_FORKNOEXEC, in the flags of /proc/PID/stat.
 constexpr std::uint64_t kForkedWithoutExec = 0x40;
-
-template <class Number>
-std::optional<Number> parse_number(std::string_view text) {
-  Number number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
-std::vector<std::string_view> fields_of(std::string_view text) {
-  std::vector<std::string_view> fields;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find_first_of(" \n"), text.size());
-    if (end > 0) fields.push_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return fields;
-}
 
 std::optional<ProcessStat> read_stat_file(const std::string& path) {
   const auto text = read_small_file(path);
@@ -56,14 +36,14 @@ std::optional<ProcessStat> parse_stat(std::string_view text) {
   const std::size_t name_end = text.rfind(')');
   if (name_begin == std::string_view::npos || name_end == std::string_view::npos || name_end < name_begin)
     return std::nullopt;
-  const auto before = fields_of(text.substr(0, name_begin));
-  const auto after = fields_of(text.substr(name_end + 1));  // from field 3, the state
+  const auto before = split_at(text.substr(0, name_begin), " \n");
+  const auto after = split_at(text.substr(name_end + 1), " \n");  // from field 3, the state
   if (before.size() != 1 || after.size() < 20 || after[0].size() != 1) return std::nullopt;
-  const auto pid = parse_number<pid_t>(before[0]);
-  const auto parent = parse_number<pid_t>(after[1]);
-  const auto start = parse_number<std::uint64_t>(after[19]);
+  const auto pid = to_number<pid_t>(before[0]);
+  const auto parent = to_number<pid_t>(after[1]);
+  const auto start = to_number<std::uint64_t>(after[19]);
   if (!pid || !parent || !start) return std::nullopt;
-  const bool only_forked = (parse_number<std::uint64_t>(after[6]).value_or(0) & kForkedWithoutExec) != 0;
+  const bool only_forked = (to_number<std::uint64_t>(after[6]).value_or(0) & kForkedWithoutExec) != 0;
   return ProcessStat{*pid, after[0][0], *parent, *start, only_forked};
 }
 
@@ -101,12 +81,8 @@ std::optional<ProcessStat> read_thread_stat(pid_t thread) {
 
 std::vector<pid_t> threads_of(pid_t pid) {
   std::vector<pid_t> threads;
-  const std::unique_ptr<DIR, int (*)(DIR*)> directory(opendir(fmt::format("/proc/{}/task", pid).c_str()),
-                                                      closedir);
-  if (directory == nullptr) return threads;
-  while (const dirent* entry =
-             readdir(directory.get())) {  // NOLINT(concurrency-mt-unsafe): own directory stream
-    if (const auto thread = parse_number<pid_t>(entry->d_name)) threads.push_back(*thread);
+  for (const auto& task : os::list_folder(fmt::format("/proc/{}/task", pid))) {
+    if (const auto thread = to_number<pid_t>(task.filename().string())) threads.push_back(*thread);
   }
   std::sort(threads.begin(), threads.end());
   return threads;

@@ -29,14 +29,10 @@ class RequestResets : public Mechanism {
   [[nodiscard]] std::string_view name() const override { return "requests"; }
   [[nodiscard]] std::vector<FaultKind> kinds() const override { return {{"requests", {}, possible_}}; }
   [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override;
-  [[nodiscard]] Status check(const WantedFault&, const std::vector<WantedFault>&) const override {
-    return {};
-  }
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   void set_peers(const Peers& peers) override { peers_ = peers; }
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
   [[nodiscard]] Status undo(std::string_view what) const override;
-  [[nodiscard]] bool may_strike_late(std::string_view) const override { return true; }
 
  private:
   struct Counts {

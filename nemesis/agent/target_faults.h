@@ -23,9 +23,6 @@ class TargetFaults : public Mechanism {
   [[nodiscard]] Result<boost::json::object> read(std::string_view, JsonObject&) const override {
     return boost::json::object();
   }
-  [[nodiscard]] Status check(const WantedFault&, const std::vector<WantedFault>&) const override {
-    return {};
-  }
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
   /// Ends the holder of an agent that hangs.

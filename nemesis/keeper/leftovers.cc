@@ -1,5 +1,6 @@
 #include "nemesis/keeper/leftovers.h"
 
+#include "common/text_parts.h"
 #include "nemesis/keeper/protocol.h"
 #include "os/capture.h"
 #include "os/files.h"
@@ -11,7 +12,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <iterator>
 #include <sstream>
 #include <utility>
 
@@ -29,11 +29,6 @@ Result<std::string> run_filter_tool(const std::vector<std::string>& command, std
   if (ran->status != 0)
     return Error{ErrorCode::kInternal, fmt::format("{} failed: {}", command[0], ran->errors)};
   return std::move(ran->output);
-}
-
-std::vector<std::string> words_of(const std::string& line) {
-  std::istringstream stream(line);
-  return {std::istream_iterator<std::string>(stream), {}};
 }
 
 /// Sets `is_partial` if there is a table that the tool cannot read, which it says only in a comment.
@@ -77,7 +72,7 @@ std::vector<NftTable> parse_ruleset(const std::string& ruleset) {
   std::string chain;
   std::istringstream lines(ruleset);
   for (std::string line; std::getline(lines, line);) {
-    const std::vector<std::string> words = words_of(line);
+    const std::vector<std::string> words = split_at<std::string>(line, " \t");
     if (line.starts_with("table ") && words.size() > 2) {
       tables.push_back({fmt::format("{} {}", words[1], words[2])});
     } else if (tables.empty() || words.empty() || words[0] == "}" || words[0] == "#") {
@@ -134,7 +129,7 @@ ChainRemoval plan_chain_removal(const std::string& listing) {
   std::string deleting;
   std::istringstream lines(listing);
   for (std::string line; std::getline(lines, line);) {
-    const std::vector<std::string> words = words_of(line);
+    const std::vector<std::string> words = split_at<std::string>(line, " \t");
     if (line.starts_with('*')) table = line;
     if (line.starts_with(fmt::format(":{}", kChainPrefix))) {
       const std::string& chain = removal.chains.emplace_back(words[0].substr(1));

@@ -11,8 +11,7 @@ namespace ordeal::supervisor {
 /// Requires: no other thread runs; SIGTERM, SIGINT and SIGCHLD are as after a start.
 [[nodiscard]] int run_task(const Task& task);
 
-/// Exit codes of what a person must mend: a step that failed for a minute, a program that is not there.
+/// Exit code of what a person must mend: a step that failed for a minute.
 inline constexpr int kExitStepFailed = 3;
-inline constexpr int kExitNoProgram = 127;
 
 }  // namespace ordeal::supervisor

@@ -18,12 +18,6 @@ namespace {
 
 namespace json = boost::json;
 
-json::array to_array(const std::vector<std::string>& texts) {
-  json::array array;
-  for (const std::string& text : texts) array.emplace_back(text);
-  return array;
-}
-
 json::object to_object(const Labels& labels) {
   json::object object;
   for (const auto& [name, value] : labels) object[name] = value;
@@ -73,7 +67,7 @@ std::string create_body(const ContainerSpec& spec) {
     if (mount.stays_empty) mounts.back().as_object()["VolumeOptions"] = json::object{{"NoCopy", true}};
   }
   json::object host{{"CapDrop", json::array{"ALL"}},
-                    {"CapAdd", to_array(spec.capabilities)},
+                    {"CapAdd", json::value_from(spec.capabilities)},
                     {"SecurityOpt", json::array{"no-new-privileges"}},
                     {"Mounts", std::move(mounts)},
                     {"RestartPolicy", json::object{{"Name", "no"}}}};
@@ -88,8 +82,8 @@ std::string create_body(const ContainerSpec& spec) {
     host["Tmpfs"] = json::object{{"/run", ""}, {"/tmp", ""}};
   }
   json::object root{{"Image", spec.image},
-                    {"Cmd", to_array(spec.command)},
-                    {"Env", to_array(spec.environment)},
+                    {"Cmd", json::value_from(spec.command)},
+                    {"Env", json::value_from(spec.environment)},
                     {"User", spec.user},
                     {"Labels", to_object(spec.labels)}};
   // Or the image's own would come before the command.

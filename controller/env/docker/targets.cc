@@ -1,5 +1,6 @@
 #include "controller/env/docker/targets.h"
 
+#include "common/text_parts.h"
 #include "controller/env/docker/leftovers.h"
 
 #include <fmt/format.h>
@@ -20,16 +21,6 @@ constexpr const char* kNumber = "com.docker.compose.container-number";
 std::string label_of(const Labels& labels, const char* name) {
   const auto found = labels.find(name);
   return found == labels.end() ? std::string() : found->second;
-}
-
-std::set<std::string> split_names(std::string_view list) {
-  std::set<std::string> names;
-  while (!list.empty()) {
-    const std::size_t end = std::min(list.find(','), list.size());
-    if (end > 0) names.emplace(list.substr(0, end));
-    list.remove_prefix(std::min(end + 1, list.size()));
-  }
-  return names;
 }
 
 /// A text that sorts naturally: each number is padded with zeros to the same width.
@@ -112,7 +103,8 @@ std::string problem_of_target(const ContainerState& container) {
 Result<Targets> find_targets(const Engine& engine, std::string_view what) {
   const std::size_t colon = std::min(what.find(':'), what.size());
   const std::string project(what.substr(0, colon));
-  std::set<std::string> wanted = split_names(what.substr(std::min(colon + 1, what.size())));
+  const auto names = split_at<std::string>(what.substr(std::min(colon + 1, what.size())), ",");
+  std::set<std::string> wanted(names.begin(), names.end());
   auto containers = list_containers(engine, fmt::format("{}={}", kProject, project));
   if (!containers.ok()) return containers.error();
   // What `docker compose run` has started is no node.

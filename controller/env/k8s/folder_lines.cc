@@ -31,7 +31,6 @@ namespace fs = std::filesystem;
 constexpr std::string_view kPieceMark = "@ordeal-folder ";
 /// A container runtime splits a line at 16 KiB.
 constexpr std::uint64_t kPieceBytes = 9000;
-constexpr std::uint64_t kPieceLogBytes = kPieceBytes / 3 * 4 + 128;
 constexpr std::size_t kBlockSizeDigits = 8;
 constexpr std::size_t kArchiveBlockBytes = std::size_t{1024} * 1024;
 constexpr std::size_t kZlibBufferBytes = std::size_t{64} * 1024;
@@ -193,10 +192,6 @@ std::uint64_t PackedFolder::pieces() const {
   return (size_ + kPieceBytes - 1) / kPieceBytes;
 }
 
-std::uint64_t PackedFolder::log_bytes() const {
-  return pieces() * kPieceLogBytes;
-}
-
 Status PackedFolder::print(std::uint64_t first, std::uint64_t count, const OnFolderLine& on_line) const {
   for (std::uint64_t index = first; index < pieces() && index - first < count; ++index) {
     std::string bytes(std::min(kPieceBytes, size_ - index * kPieceBytes), '\0');
@@ -207,16 +202,6 @@ Status PackedFolder::print(std::uint64_t first, std::uint64_t count, const OnFol
                         piece_checksum(checksum_, pieces(), index, bytes), to_base64(bytes)));
   }
   return {};
-}
-
-Status print_folder(const fs::path& folder, const OnFolderLine& on_line, std::uint64_t bytes_max) {
-  const auto packed = PackedFolder::pack(folder);
-  if (!packed.ok()) return packed.error();
-  if (packed->log_bytes() > bytes_max)
-    return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("{} would take {} KiB of the pod's log, which has room for {} KiB",
-                             folder.string(), packed->log_bytes() / 1024, bytes_max / 1024)};
-  return packed->print(0, packed->pieces(), on_line);
 }
 
 bool FolderReceiver::take(std::string_view line) {

@@ -3,8 +3,8 @@
 // needs only `pods/log`. The folder is compressed and cut into numbered pieces, each with a checksum. The
 // lines may be mixed with other output, repeated or out of order.
 //
-// A kubelet rotates a log at 10 MiB, and serves only the newest file. A container that prints a folder and
-// ends must therefore stay below kFolderLinesBytesMax. store_transfer.h moves a folder of any size.
+// A kubelet rotates a log at 10 MiB, and serves only the newest file. store_transfer.h moves a folder of any
+// size.
 
 #include "common/result.h"
 
@@ -19,9 +19,6 @@
 
 namespace ordeal::env::k8s {
 
-/// Leaves 2 MiB of the log to the container's other output.
-inline constexpr std::uint64_t kFolderLinesBytesMax = std::uint64_t{8} * 1024 * 1024;
-
 /// Gets a line without its line feed.
 using OnFolderLine = std::function<void(const std::string& line)>;
 
@@ -35,8 +32,6 @@ class PackedFolder {
 
   /// At least 1.
   [[nodiscard]] std::uint64_t pieces() const;
-  /// An upper bound of what all lines take in a kubelet's log.
-  [[nodiscard]] std::uint64_t log_bytes() const;
   /// The lines of the pieces from `first` on, at most `count`.
   [[nodiscard]] Status print(std::uint64_t first, std::uint64_t count, const OnFolderLine& on_line) const;
 
@@ -47,11 +42,6 @@ class PackedFolder {
   std::uint64_t size_ = 0;
   std::uint32_t checksum_ = 0;  ///< of the whole, which tells the pieces of two archives apart
 };
-
-/// Packs the folder and prints all of it. kResourceExhausted, and nothing is printed: it would take more than
-/// `bytes_max` of the log.
-[[nodiscard]] Status print_folder(const std::filesystem::path& folder, const OnFolderLine& on_line,
-                                  std::uint64_t bytes_max = kFolderLinesBytesMax);
 
 struct FolderFile {
   std::string path;  ///< relative, and without "." or ".."

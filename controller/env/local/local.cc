@@ -1,5 +1,6 @@
 #include "controller/env/local/local.h"
 
+#include "common/text_parts.h"
 #include "controller/env/beside.h"
 #include "controller/env/fault_support.h"
 #include "controller/env/namespaces.h"
@@ -22,7 +23,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -81,9 +81,8 @@ std::vector<std::string> strangers() {
   std::error_code error;
   for (const auto& entry : fs::directory_iterator("/proc", error)) {
     const std::string name = entry.path().filename();
-    int pid = 0;
-    const auto [end, problem] = std::from_chars(name.data(), name.data() + name.size(), pid);
-    if (problem != std::errc() || *end != '\0' || pid <= 1 || pid == ::getpid()) continue;
+    const int pid = to_number<int>(name).value_or(0);
+    if (pid <= 1 || pid == ::getpid()) continue;
     std::error_code zombie;  // has no program any more; init is about to reap it
     if (fs::read_symlink(entry.path() / "exe", zombie).empty()) continue;
     std::ifstream comm(entry.path() / "comm");

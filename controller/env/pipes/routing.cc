@@ -2,6 +2,7 @@
 // service or a client.
 
 #include "checkers/formats/json_text.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/clients/maelstrom_client.h"
 #include "controller/env/pipes/envelope.h"
@@ -15,16 +16,6 @@
 #include <utility>
 
 namespace ordeal::env::pipes {
-namespace {
-
-std::string_view without_blanks(std::string_view line) {
-  const auto is_blank = [](char c) { return c == ' ' || c == '\t' || c == '\r'; };
-  while (!line.empty() && is_blank(line.front())) line.remove_prefix(1);
-  while (!line.empty() && is_blank(line.back())) line.remove_suffix(1);
-  return line;
-}
-
-}  // namespace
 
 // --- Into the network -------------------------------------------------------------------------------------
 

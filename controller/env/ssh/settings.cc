@@ -1,5 +1,6 @@
 #include "controller/env/ssh/settings.h"
 
+#include "common/text_parts.h"
 #include "common/user_text.h"
 
 #include <fmt/format.h>
@@ -31,12 +32,6 @@ bool is_host_name(const std::string& name) {
     return std::isalnum(c) != 0 ||
            std::string_view("._-@:/").find(static_cast<char>(c)) != std::string_view::npos;
   });
-}
-
-std::string replace_all(std::string text, std::string_view old, std::string_view replacement) {
-  for (std::size_t at = 0; (at = text.find(old, at)) != std::string::npos; at += replacement.size())
-    text.replace(at, old.size(), replacement);
-  return text;
 }
 
 /// The words of each part between commas.

@@ -4,6 +4,7 @@
 #include "nemesis/agent/links/engine_wire.h"
 #include "nemesis/agent/wait.h"
 #include "os/fd.h"
+#include "os/process.h"
 #include "os/spawn.h"
 
 #include <fmt/format.h>
@@ -87,8 +88,7 @@ void EngineProcess::kill() {
   socket_.close();
   if (pid_ == 0) return;
   ::kill(pid_, SIGKILL);
-  while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
-  }
+  os::wait_for_child(pid_);
   pid_ = 0;
 }
 

@@ -17,7 +17,6 @@ class Lateness {
     ++total_;
     max_us_ = std::max(max_us_, us);
   }
-  [[nodiscard]] std::uint64_t total() const { return total_; }
   [[nodiscard]] std::int64_t max_us() const { return max_us_; }
   /// An upper bound of what `percent` of all packets stayed below, to 20 us; 0 when there was none.
   [[nodiscard]] std::int64_t percentile_us(std::uint64_t percent) const {

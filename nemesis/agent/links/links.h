@@ -24,15 +24,10 @@ class Links : public Mechanism {
   [[nodiscard]] std::string_view name() const override { return "links"; }
   [[nodiscard]] std::vector<FaultKind> kinds() const override { return {{"packets", {}, possible_}}; }
   [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override;
-  [[nodiscard]] Status check(const WantedFault&, const std::vector<WantedFault>&) const override {
-    return {};
-  }
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   void set_peers(const Peers& peers) override;
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
   [[nodiscard]] Status undo(std::string_view what) const override;
-  /// An iptables-restore that the agent had started may outlive it.
-  [[nodiscard]] bool may_strike_late(std::string_view) const override { return true; }
 
  private:
   [[nodiscard]] Status strike(const std::vector<LinkFault>& links);

@@ -21,16 +21,11 @@ class MessageFaults : public Mechanism {
   [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override {
     return read_message_fault(kind == "dns", body);
   }
-  [[nodiscard]] Status check(const WantedFault&, const std::vector<WantedFault>&) const override {
-    return {};
-  }
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
   [[nodiscard]] Status undo(std::string_view what) const override {
     return what.empty() ? Status() : chains_.remove();
   }
-  /// An iptables-restore that the agent had started may outlive it.
-  [[nodiscard]] bool may_strike_late(std::string_view) const override { return true; }
 
  private:
   RemoteChains chains_;

@@ -1,5 +1,6 @@
 #include "nemesis/agent/trace/tracee.h"
 
+#include "nemesis/agent/proc.h"
 #include "os/clocks.h"
 #include "os/linux_abi.h"
 
@@ -11,10 +12,8 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstddef>
 #include <cstring>
-#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -25,19 +24,6 @@ constexpr std::uintptr_t kTraceOptions = PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACEC
 constexpr int kCallStop = SIGTRAP | 0x80;
 constexpr Duration kHoldLimit = seconds(2);
 constexpr int kStillAttemptsMax = 200;
-
-std::vector<pid_t> tasks_of(pid_t process) {
-  std::vector<pid_t> threads;
-  std::error_code error;
-  for (const auto& entry :
-       std::filesystem::directory_iterator(fmt::format("/proc/{}/task", process), error)) {
-    const std::string name = entry.path().filename();
-    pid_t thread = 0;
-    if (std::from_chars(name.data(), name.data() + name.size(), thread).ec == std::errc())
-      threads.push_back(thread);
-  }
-  return threads;
-}
 
 long call_ptrace(__ptrace_request request, pid_t thread, std::uintptr_t address, std::uintptr_t data) {
   return ptrace(request, thread, address, data);
@@ -75,7 +61,7 @@ Status Tracee::seize() {
 
 /// A thread may start another while we look: those of threads that we hold are ours from their beginning.
 Status Tracee::seize_new_threads(bool& found) {
-  for (const pid_t thread : tasks_of(process_)) {
+  for (const pid_t thread : threads_of(process_)) {
     if (threads_.contains(thread)) continue;
     if (call_ptrace(PTRACE_SEIZE, thread, 0, kTraceOptions) != 0) {
       if (errno == ESRCH || !threads_.empty()) continue;

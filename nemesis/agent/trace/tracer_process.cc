@@ -5,6 +5,7 @@
 #include "nemesis/shim/linkage.h"
 #include "os/fd.h"
 #include "os/pipe.h"
+#include "os/process.h"
 #include "os/spawn.h"
 
 #include <fmt/format.h>
@@ -76,8 +77,7 @@ void TracerProcess::stop() {
   if (!wait_until([this] { return !runs(); }, kTracerEndLimit)) {
     // The program goes on by itself, and its clock comes right when the lease is over.
     kill(pid_, SIGKILL);
-    while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
-    }
+    os::wait_for_child(pid_);
   }
   pid_ = 0;
 }

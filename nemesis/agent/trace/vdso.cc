@@ -199,18 +199,9 @@ Result<VdsoClock> VdsoClock::find(pid_t process) {
   return VdsoClock(std::move(memory), begin, end);
 }
 
-Status VdsoClock::replace() {
+Status VdsoClock::write_code(bool is_replaced) {
   for (const VdsoFunction& function : vdso_functions()) {
-    const std::string& code = function.replacement;
-    if (Status done = write_at(memory_, begin_ + function.offset, code.data(), code.size()); !done)
-      return done;
-  }
-  return {};
-}
-
-Status VdsoClock::restore() {
-  for (const VdsoFunction& function : vdso_functions()) {
-    const std::string& code = function.ours;
+    const std::string& code = is_replaced ? function.replacement : function.ours;
     if (Status done = write_at(memory_, begin_ + function.offset, code.data(), code.size()); !done)
       return done;
   }

@@ -24,14 +24,15 @@ class VdsoClock {
   /// Whether a thread that is at this address is in the code that `replace` and `restore` change.
   [[nodiscard]] bool contains(std::uint64_t address) const { return address >= begin_ && address < end_; }
   /// Requires, as `restore` does: every thread stands still, and none is in that code.
-  [[nodiscard]] Status replace();
-  [[nodiscard]] Status restore();
+  [[nodiscard]] Status replace() { return write_code(/*is_replaced=*/true); }
+  [[nodiscard]] Status restore() { return write_code(/*is_replaced=*/false); }
   /// At any time after `replace`: how far the clock is ahead, until it says `until`.
   [[nodiscard]] Status set(Duration error, WallTime until);
 
  private:
   explicit VdsoClock(os::Fd memory, std::uint64_t begin, std::uint64_t end)
       : memory_(std::move(memory)), begin_(begin), end_(end) {}
+  [[nodiscard]] Status write_code(bool is_replaced);
 
   os::Fd memory_;  ///< of the process
   std::uint64_t begin_;

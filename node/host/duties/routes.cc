@@ -1,11 +1,11 @@
 #include "node/host/duties/routes.h"
 
 #include "common/byte_text.h"
+#include "common/text_parts.h"
 #include "node/kv/codec.h"
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <optional>
 
 namespace ordeal::host {
@@ -30,13 +30,6 @@ Call command_call(Route route, const kv::Command& command, std::optional<Duratio
   return {route, KvCall{timeout ? kv::encode(command, *timeout) : kv::encode(command), command.read_only()}};
 }
 
-std::optional<std::uint64_t> parse_number(std::string_view text) {
-  std::uint64_t n = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
-  if (error != std::errc() || end != text.data() + text.size() || text.empty()) return std::nullopt;
-  return n;
-}
-
 /// session=N&sequence=N, both or none, in any order.
 Result<std::optional<kv::SessionStamp>> parse_query(std::string_view query) {
   std::optional<std::uint64_t> client;
@@ -53,7 +46,7 @@ Result<std::optional<kv::SessionStamp>> parse_query(std::string_view query) {
                                           is_utf8(name) ? name : std::string_view("?")));
     }
     if (target->has_value()) return invalid_argument(fmt::format("parameter '{}' is given twice", name));
-    *target = parse_number(part.substr(std::min(equals + 1, part.size())));
+    *target = to_number<std::uint64_t>(part.substr(std::min(equals + 1, part.size())));
     if (!target->has_value())
       return invalid_argument(fmt::format("parameter '{}' must be a whole number", name));
   }

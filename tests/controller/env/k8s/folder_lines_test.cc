@@ -38,7 +38,10 @@ void write_files(const test::TemporaryDirectory& folder, const FileContents& fil
 
 std::vector<std::string> lines_of_folder(const std::string& folder) {
   std::vector<std::string> lines;
-  EXPECT_TRUE(print_folder(folder, [&](const std::string& line) { lines.push_back(line); }).ok());
+  const auto packed = PackedFolder::pack(folder);
+  EXPECT_TRUE(packed.value()
+                  .print(0, packed->pieces(), [&](const std::string& line) { lines.push_back(line); })
+                  .ok());
   return lines;
 }
 
@@ -122,14 +125,6 @@ TEST(FolderLines, OfTwoArchivesAreNotMixed) {
     receiver.take(lines_of_folder(folder.path()).at(index));
   }
   EXPECT_EQ(receiver.received(), 1U);
-}
-
-TEST(FolderLines, AreRefusedWhenTheLogWouldLoseSome) {
-  const test::TemporaryDirectory folder;
-  write_files(folder, {{"noise", incompressible(100'000, 4)}});
-  const Status printed = print_folder(
-      folder.path(), [](const std::string&) { ADD_FAILURE(); }, 120'000);
-  EXPECT_EQ(printed.error().code, ErrorCode::kResourceExhausted);
 }
 
 TEST(FolderLines, CannotNameAFileOutsideTheFolder) {
