@@ -1,6 +1,5 @@
 #include "controller/campaign/stored_run.h"
 
-#include "checkers/driver/driver.h"
 #include "checkers/driver/models.h"
 #include "controller/plan/model_rules.h"
 #include "controller/plan/system_kind.h"
@@ -61,10 +60,8 @@ std::optional<verdict::StoredEvidence> stored_evidence(const fs::path& run, cons
   std::error_code ignored;  // Ignored: what cannot be asked about is no run.
   verdict::StoredEvidence stored{.record = read_verdict(run),
                                  .is_held_to_recovery = plan && is_held_to_recovery(run, *plan)};
-  if (stored.record.ok()) {
-    // These can be made again, but only with the user's consent. Until then they are unknown.
-    std::erase_if(stored.record->findings, [](const Finding& each) { return each.checker == kOwnModel; });
-  } else if (stored.record.error().code != ErrorCode::kNotFound) {
+  if (stored.record.ok()) return stored;
+  if (stored.record.error().code != ErrorCode::kNotFound) {
     stored.record = invalid_argument(fmt::format("{}: {}", file.string(), stored.record.error().message));
   } else if (!fs::exists(run / report::file_names::kRunInfo, ignored)) {
     return std::nullopt;

@@ -16,7 +16,7 @@ def disagreements(store):
     if not (run / "verdict.json").exists():
         return []
     stored = json.loads((run / "verdict.json").read_text())
-    has_program = any(each["checker"] in ("invariant", "own") for each in stored["findings"])
+    has_program = any(each["checker"] == "invariant" for each in stored["findings"])
     done = subprocess.run([os.path.abspath(os.environ["ORDEAL"]), "check", run, "--json",
                            *(["--system", run / "system"] if has_program else [])],
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace")
