@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <charconv>
 #include <cstdint>
 
 namespace ordeal {
@@ -22,13 +23,6 @@ constexpr std::array<std::uint8_t, 256> kValues = make_values();
 
 unsigned char at(std::string_view text, std::size_t i) {
   return static_cast<unsigned char>(text[i]);
-}
-
-int hex_value(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
 }
 
 /// The code of a valid UTF-8 sequence.
@@ -148,10 +142,10 @@ std::optional<Bytes> decode_percent(std::string_view text) {
       continue;
     }
     if (text.size() - i < 3) return std::nullopt;
-    const int high = hex_value(text[i + 1]);
-    const int low = hex_value(text[i + 2]);
-    if (high < 0 || low < 0) return std::nullopt;
-    bytes.push_back(static_cast<char>(high << 4 | low));
+    const char* digits = text.data() + i + 1;
+    unsigned byte = 0;
+    if (std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2) return std::nullopt;
+    bytes.push_back(static_cast<char>(byte));
     i += 2;
   }
   return bytes;

@@ -1,6 +1,6 @@
 # The sans-IO contracts. The cores below include them and never each other.
 ordeal_library(node_contract
-  HEADERS node_list.h protocol.h signer.h store.h
+  HEADERS log_replica.h node_list.h protocol.h signer.h store.h
   DEPS ordeal::common)
 
 add_subdirectory(kv)

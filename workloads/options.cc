@@ -2,13 +2,13 @@
 
 #include "common/duration.h"
 #include "common/quantity.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 
 namespace ordeal {
@@ -56,13 +56,11 @@ void OptionReader::hundredths(std::string_view name, std::uint32_t& into) {
   const std::size_t point = std::min(found->find('.'), found->size());
   const std::string decimals = found->substr(std::min(point + 1, found->size()));
   const std::string digits = found->substr(0, point) + (decimals + "00").substr(0, 2);
-  const char* end = digits.data() + digits.size();
-  std::uint32_t number = 0;
-  const auto [stop, error] = std::from_chars(digits.data(), end, number);
-  if (point == 0 || decimals.size() > 2 || error != std::errc() || stop != end)
+  const auto number = to_number<std::uint32_t>(digits);
+  if (point == 0 || decimals.size() > 2 || !number)
     return fail(name, fmt::format("must be a number such as 1.5, with at most two decimals, not '{}'",
                                   terminal_text(*found)));
-  into = number;
+  into = *number;
 }
 
 void OptionReader::duration(std::string_view name, Duration& into) {

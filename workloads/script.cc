@@ -106,8 +106,7 @@ ScriptWorkload::ScriptWorkload(std::vector<ScriptedOp> operations) {
     op.value = std::move(scripted.value);
     operations_.push_back({scripted.at, scripted.client, std::move(op)});
   }
-  std::stable_sort(operations_.begin(), operations_.end(),
-                   [](const ScheduledOp& a, const ScheduledOp& b) { return a.at < b.at; });
+  std::ranges::stable_sort(operations_, {}, &ScheduledOp::at);
   for (int round = 0; round < kFinalReadsPerKey; ++round)
     final_reads_.insert(final_reads_.end(), keys.begin(), keys.end());
 }

@@ -76,8 +76,7 @@ class SerialSearch {
     }
     const auto writes = reads_.writes_of(t);
     return std::all_of(writes.begin(), writes.end(), [&](KeyIndex key) {
-      const auto own = std::count_if(reads.begin(), reads.end(),
-                                     [key](const ExternalRead& read) { return read.key == key; });
+      const auto own = std::ranges::count(reads, key, &ExternalRead::key);
       return pending(key, current_[key]) == static_cast<std::uint32_t>(own);
     });
   }

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <initializer_list>
 #include <optional>
 #include <set>
@@ -18,9 +17,7 @@ namespace {
 constexpr std::size_t kEventsUnpackedMax = 1000;
 
 bool is_among(std::string_view word, std::initializer_list<std::string_view> words) {
-  std::string lower(word);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return std::find(words.begin(), words.end(), lower) != words.end();
+  return std::find(words.begin(), words.end(), ascii_lower(word)) != words.end();
 }
 
 bool sounds_like_value(std::string_view name) {

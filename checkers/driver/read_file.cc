@@ -32,11 +32,10 @@ using Sink = std::function<Status(std::string_view)>;
 Result<File> open_file(const std::string& path) {
   std::error_code ignored;  // Ignored: what cannot be asked about fails to open.
   if (std::filesystem::is_directory(path, ignored)) {
-    return Error{
-        ErrorCode::kInvalidArgument,
+    return invalid_argument(
         fmt::format("{}: is a folder. Pass a history file, or a run's directory that has a history.jsonl. "
                     "For a folder of Cobra or etcd files, specify the format (cobra or etcd)",
-                    path)};
+                    path));
   }
   File file(std::fopen(path.c_str(), "rb"), &std::fclose);
   // A socket, or the pipe of another user, cannot be opened by its name.

@@ -1,6 +1,7 @@
 #include "checkers/formats/decimal.h"
 
 #include "common/long_number.h"
+#include "common/text_parts.h"
 
 #include <fmt/format.h>
 
@@ -64,15 +65,7 @@ std::optional<std::int64_t> as_integer(const Decimal& decimal) {
   const std::string text = (decimal.negative ? "-" : "") + decimal.digits +
                            std::string(static_cast<std::size_t>(decimal.exponent), '0');
   if (decimal.digits.empty()) return 0;
-  std::int64_t number = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return failure == std::errc() ? std::optional(number) : std::nullopt;
-}
-
-std::optional<double> as_double(std::string_view text) {
-  double number = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return failure == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+  return to_number<std::int64_t>(text);
 }
 
 /// In full, unless that takes many zeros.
@@ -92,7 +85,7 @@ std::string to_text(const Decimal& decimal) {
 }  // namespace
 
 std::optional<Value> parse_real(std::string_view text) {
-  const std::optional<double> real = as_double(text);
+  const std::optional<double> real = to_number<double>(text);
   if (!real) return std::nullopt;
   constexpr std::size_t kDigitsKept = 15;     // Floating point tells all such decimals apart.
   constexpr std::size_t kDigitsPrinted = 17;  // So many identify any number of floating point.
@@ -112,7 +105,7 @@ std::optional<Value> parse_exact_decimal(std::string_view text) {
   const std::optional<Decimal> decimal = parse_decimal(text);
   if (!decimal) return std::nullopt;
   if (const std::optional<std::int64_t> integer = as_integer(*decimal)) return Value(*integer);
-  const std::optional<double> real = as_double(text);
+  const std::optional<double> real = to_number<double>(text);
   if (!real) return Value(to_text(*decimal));  // JSON's reader would refuse it as a number
   if (decimal->exponent < 0 && parse_decimal(fmt::format("{}", *real)) == decimal) return Value(*real);
   return long_number(to_text(*decimal));

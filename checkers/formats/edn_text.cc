@@ -30,21 +30,9 @@ constexpr std::uint32_t kLowHalf = 0xdc00;
 std::string utf8(std::uint32_t code) {
   std::string out;
   const auto put = [&](std::uint32_t byte) { out.push_back(static_cast<char>(byte)); };
-  if (code < 0x80) {
-    put(code);
-  } else if (code < 0x800) {
-    put(0xc0 | code >> 6);
-    put(0x80 | (code & 0x3f));
-  } else if (code < 0x10000) {
-    put(0xe0 | code >> 12);
-    put(0x80 | (code >> 6 & 0x3f));
-    put(0x80 | (code & 0x3f));
-  } else {
-    put(0xf0 | code >> 18);
-    put(0x80 | (code >> 12 & 0x3f));
-    put(0x80 | (code >> 6 & 0x3f));
-    put(0x80 | (code & 0x3f));
-  }
+  const int following = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+  put(following == 0 ? code : 0xff80U >> following | code >> (6 * following));
+  for (int i = following - 1; i >= 0; --i) put(0x80 | (code >> (6 * i) & 0x3f));
   return out;
 }
 

@@ -31,9 +31,9 @@ std::string_view after_blank(std::string_view text) {
   return start == std::string_view::npos ? std::string_view() : text.substr(start);
 }
 
-/// Blank text and EDN's comment lines.
-std::string_view after_comments(std::string_view text) {
-  for (text = after_blank(text); text.starts_with(';'); text = after_blank(text)) {
+/// Blank text and the comment lines that begin with `mark`, as in EDN and in DBCop's text.
+std::string_view after_comments(std::string_view text, std::string_view mark) {
+  for (text = after_blank(text); text.starts_with(mark); text = after_blank(text)) {
     const std::size_t end = text.find('\n');
     if (end == std::string_view::npos) return {};
     text.remove_prefix(end);
@@ -86,16 +86,6 @@ HistoryFormat detect_in_brackets(std::string_view inside) {
   return looks_like_dbcop_text(inside) ? HistoryFormat::kDbcopText : HistoryFormat::kEdn;
 }
 
-/// Blank text and the comment lines of DBCop's text.
-std::string_view after_slashes(std::string_view text) {
-  for (text = after_blank(text); text.starts_with("//"); text = after_blank(text)) {
-    const std::size_t end = text.find('\n');
-    if (end == std::string_view::npos) return {};
-    text.remove_prefix(end);
-  }
-  return text;
-}
-
 }  // namespace
 
 const std::vector<FormatInfo>& list_formats() {
@@ -130,9 +120,8 @@ Result<HistoryFormat> parse_format_name(std::string_view name) {
     if (info.name == name) return info.format;
     names.push_back(info.name);
   }
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("unknown format \"{}\". Choose one of {}{}", terminal_text(name),
-                           fmt::join(names, ", "), did_you_mean(name, names))};
+  return invalid_argument(fmt::format("unknown format \"{}\". Choose one of {}{}", terminal_text(name),
+                                      fmt::join(names, ", "), did_you_mean(name, names)));
 }
 
 std::string_view to_text(HistoryFormat format) {
@@ -149,7 +138,7 @@ std::string_view after_byte_order_mark(std::string_view text) {
 std::optional<HistoryFormat> detect_format(std::string_view text) {
   if (looks_like_dbcop(text)) return HistoryFormat::kDbcop;
   text = after_byte_order_mark(text);
-  const std::string_view start = after_comments(text);
+  const std::string_view start = after_comments(text, ";");
   if (start.empty())
     return text.find(';') == std::string_view::npos ? HistoryFormat::kJsonl : HistoryFormat::kEdn;
   const std::string_view inside = after_blank(start.substr(1));
@@ -159,7 +148,7 @@ std::optional<HistoryFormat> detect_format(std::string_view text) {
   if (start.starts_with("r(") || start.starts_with("w(")) return HistoryFormat::kPlume;
   if (looks_like_access(start)) return HistoryFormat::kAwdit;
   if (looks_like_jepsen_log(text)) return HistoryFormat::kJepsenLog;
-  if (const std::string_view bare = after_slashes(text); bare.starts_with('[')) {
+  if (const std::string_view bare = after_comments(text, "//"); bare.starts_with('[')) {
     if (looks_like_dbcop_text(after_blank(bare.substr(1)))) return HistoryFormat::kDbcopText;
   }
   return std::nullopt;

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <map>
 #include <optional>
 
 #include "checkers/formats/edn_text.h"
 #include "checkers/formats/foreign_ops.h"
+#include "common/text_parts.h"
 
 namespace ordeal {
 namespace {
@@ -66,11 +66,9 @@ std::optional<Fields> split(std::string_view line) {
 /// Nothing unless the text is nil or a small number, written in the usual way.
 std::optional<Value> parse_plain_value(std::string_view text) {
   if (text == "nil") return Value();
-  std::uint32_t number = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failure != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  if (text.size() > 1 && text.front() == '0') return std::nullopt;
-  return Value(std::int64_t{number});
+  const auto number = to_number<std::uint32_t>(text);
+  if (!number || (text.size() > 1 && text.front() == '0')) return std::nullopt;
+  return Value(std::int64_t{*number});
 }
 
 /// Nothing unless the text is one EDN value. Nearly all are plain or a pair of plain ones, which are not
@@ -112,11 +110,9 @@ class LogReader {
 
   Result<ParsedHistory> finish() && {
     if (ops_.empty() && skipped_ > 0) {
-      return Error{
-          ErrorCode::kInvalidArgument,
-          fmt::format(
-              "none of the {} lines is an operation. Expected \"{}: PROCESS \\t :TYPE \\t :F \\t VALUE\"",
-              skipped_, kMarks[0])};
+      return invalid_argument(fmt::format(
+          "none of the {} lines is an operation. Expected \"{}: PROCESS \\t :TYPE \\t :F \\t VALUE\"",
+          skipped_, kMarks[0]));
     }
     Result<ParsedHistory> finished = std::move(ops_).settle();
     if (!finished.ok()) return finished;
@@ -140,10 +136,8 @@ class LogReader {
   static bool parse_process(std::string_view text, ProcessId& process) {
     process = kNemesisProcess;
     if (text == ":nemesis") return true;
-    std::int64_t number = -1;
-    const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-    process = ProcessId(number);
-    return failure == std::errc() && end == text.data() + text.size() && number >= 0;
+    process = ProcessId(to_number<std::int64_t>(text).value_or(-1));
+    return process.value() >= 0;
   }
 
   Status read_value(std::string_view text, Op& op) {

@@ -129,11 +129,10 @@ class OpReader {
 Result<Op> parse_jsonl_op(std::string_view line) {
   Result<JsonDocument> document = read_json(line);
   if (!document.ok()) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("expected one JSON object, but {}", document.error().message)};
+    return invalid_argument(fmt::format("expected one JSON object, but {}", document.error().message));
   }
   if (document->value.as_map() == nullptr) {
-    return Error{ErrorCode::kInvalidArgument, "expected a JSON object, such as {\"index\":0,\"time\":0,...}"};
+    return invalid_argument("expected a JSON object, such as {\"index\":0,\"time\":0,...}");
   }
   return OpReader(std::move(*document)).read();
 }

@@ -166,8 +166,7 @@ class Decider {
   /// circle holds a pair that each has to precede the other; for each block the best partner is the one with
   /// the largest `last` among those that began early enough.
   std::vector<ValueId> compare_blocks() {
-    std::sort(blocks_.begin(), blocks_.end(),
-              [](const ValueBlock& a, const ValueBlock& b) { return a.first < b.first; });
+    std::ranges::sort(blocks_, {}, &ValueBlock::first);
     struct Top {
       std::uint32_t best = kNowhere;
       std::uint32_t second = kNowhere;

@@ -16,7 +16,6 @@
 #include "checkers/linearizability/search.h"
 #include "checkers/linearizability/shrink.h"
 #include "checkers/linearizability/weaken.h"
-#include "common/check.h"
 
 namespace ordeal {
 namespace {

@@ -92,10 +92,9 @@ class Translator {
   Result<std::optional<Action>> cas(const OperationRow& operation, OpType outcome) {
     const auto pair = history_.pool().as_pair(history_.value(operation.invoke));
     if (!pair) {
-      return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("operation {}: the value of a cas must be [expected new], not {}",
-                               history_.number(operation.invoke),
-                               to_text(history_.pool().value(history_.value(operation.invoke))))};
+      return invalid_argument(fmt::format("operation {}: the value of a cas must be [expected new], not {}",
+                                          history_.number(operation.invoke),
+                                          to_text(history_.pool().value(history_.value(operation.invoke)))));
     }
     const ValueId expected = number(pair->first);
     if (outcome == OpType::kFail) return failed_cas(operation.complete, expected);

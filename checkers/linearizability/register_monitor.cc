@@ -71,9 +71,7 @@ void RegisterMonitor::info(Position invoke) {
 }
 
 void RegisterMonitor::answer(Position invoke) {
-  const auto at =
-      std::lower_bound(open_.begin(), open_.end(), invoke,
-                       [](const Open& open, Position position) { return open.invoke < position; });
+  const auto at = std::ranges::lower_bound(open_, invoke, {}, &Open::invoke);
   at->answered = true;
   while (!open_.empty() && open_.front().answered) open_.pop_front();
   if (segments_.size() >= retire_at_) retire();

@@ -109,8 +109,7 @@ Service::Service(const HistoryTable& history, const std::vector<OperationRow>& o
     events_.push_back(
         {operation.complete, operation.invoke, home->second, is_served(history, operation.complete)});
   }
-  std::sort(events_.begin(), events_.end(),
-            [](const Event& a, const Event& b) { return a.position < b.position; });
+  std::ranges::sort(events_, {}, &Event::position);
 }
 
 template <class See>

@@ -1,7 +1,5 @@
 #include "checkers/transactions/path.h"
 
-#include <algorithm>
-
 namespace ordeal {
 
 void PathSearch::start(TransactionIndex to) {

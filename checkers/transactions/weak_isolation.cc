@@ -184,8 +184,7 @@ class WeakIsolationCheck {
 
   [[nodiscard]] bool reads_from(TransactionIndex t, TransactionIndex writer) const {
     const auto reads = reads_.reads_of(t);
-    return std::any_of(reads.begin(), reads.end(),
-                       [writer](const ExternalRead& read) { return read.writer == writer; });
+    return std::ranges::count(reads, writer, &ExternalRead::writer) > 0;
   }
 
   const Level level_;

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <istream>
-#include <limits>
 #include <map>
 #include <ostream>
 #include <set>

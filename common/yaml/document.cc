@@ -389,8 +389,7 @@ YamlNode build(const std::string& text, const YamlFile& file, const YamlLimits& 
 
 const YamlNode* YamlNode::find(std::string_view name) const {
   if (!is_map()) return nullptr;
-  const auto found =
-      std::find_if(items.begin(), items.end(), [&](const YamlNode& item) { return item.key == name; });
+  const auto found = std::ranges::find(items, name, &YamlNode::key);
   return found == items.end() ? nullptr : &*found;
 }
 

@@ -8,7 +8,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cctype>
 
 namespace ordeal::yaml {
 namespace {
@@ -104,8 +103,7 @@ std::uint32_t read_share(const YamlNode& node, const std::string& path, std::uin
 
 std::size_t read_choice(const YamlNode& node, const std::string& path,
                         const std::vector<std::string_view>& choices) {
-  std::string word = read_text(node, path);
-  for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string word = ascii_lower(read_text(node, path));
   const auto found = std::find(choices.begin(), choices.end(), word);
   if (found != choices.end()) return static_cast<std::size_t>(found - choices.begin());
   fail(node, fmt::format("{} is '{}'; allowed: {}{}", path, terminal_text(node.text),

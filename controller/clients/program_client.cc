@@ -4,8 +4,8 @@
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
 #include "common/op_errors.h"
-#include "common/text_parts.h"
 #include "common/user_text.h"
+#include "controller/clients/kv_vocabulary.h"
 
 #include <fmt/format.h>
 
@@ -41,16 +41,6 @@ bool asks_for_value(const Op& op) {
 }
 
 }  // namespace
-
-Value numbers_of(Value value) {
-  if (Value::List* list = value.as_list()) {
-    for (Value& item : *list) item = numbers_of(std::move(item));
-    return value;
-  }
-  const std::string* text = value.as_string();
-  const auto number = text != nullptr ? to_number<std::int64_t>(*text) : std::nullopt;
-  return number ? Value(*number) : value;
-}
 
 std::string error_in_answer(const Value& answer) {
   const Value* error = answer.find("error");
@@ -155,7 +145,7 @@ ClientOutcome ProgramClient::answer(const WireReply& reply) const {
   } else if (type == "ok") {
     outcome.type = OpType::kOk;
     const Value* value = parsed->find("value");
-    outcome.value = value == nullptr ? open_->op.value : numbers_of(*value);
+    outcome.value = value == nullptr ? open_->op.value : to_numbers(*value);
     if (open_->op.f == "write" || open_->op.f == "cas" || assigns(open_->op)) outcome.value = open_->op.value;
     if ((is_transaction(open_->op) || open_->op.f == "poll") && outcome.value.as_list() != nullptr) {
       for (Value& step : *outcome.value.as_list()) {
@@ -215,7 +205,7 @@ Value ProgramClient::without_prefix(Value key) const {
   if (Value::Map* polled = key.as_map()) {
     Value::Map plain;
     for (auto& [name, records] : *polled)
-      plain[*without_prefix(name).as_string()] = numbers_of(std::move(records));
+      plain[*without_prefix(name).as_string()] = to_numbers(std::move(records));
     return plain;
   }
   const std::string* text = key.as_string();

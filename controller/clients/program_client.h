@@ -6,7 +6,6 @@
 #include "common/client.h"
 
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 
@@ -31,8 +30,6 @@ struct ProgramClientOptions {
   bool verbatim = false;
 };
 
-/// Many databases answer with text: "12" is 12, also within lists.
-[[nodiscard]] Value numbers_of(Value value);
 /// An answer's `error`, shortened. One that is not a text becomes its JSON. Empty if there is none.
 [[nodiscard]] std::string error_in_answer(const Value& answer);
 /// Whether an answer says by its `value` or `error` that a conditional operation did not take effect.

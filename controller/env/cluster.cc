@@ -27,8 +27,7 @@ std::vector<std::string> Endpoint::addresses() const {
 }
 
 std::vector<Endpoint> move_endpoint(std::vector<Endpoint>& all, const Endpoint& moved) {
-  const auto own =
-      std::find_if(all.begin(), all.end(), [&](const Endpoint& one) { return one.node == moved.node; });
+  const auto own = std::ranges::find(all, moved.node, &Endpoint::node);
   ORDEAL_CHECK(own != all.end());
   if (*own == moved) return {};
   const Endpoint freed = std::exchange(*own, moved);

@@ -198,8 +198,7 @@ Result<FaultSupport> parse_fault_support(std::string_view body) {
   boost::system::error_code error;
   const boost::json::value root = boost::json::parse({body.data(), body.size()}, error);
   if (error || !root.is_object() || !root.get_object().contains("capabilities"))
-    return Error{ErrorCode::kInvalidArgument,
-                 "the agent's capabilities do not match docs/internals/agent-api.md"};
+    return invalid_argument("the agent's capabilities do not match docs/internals/agent-api.md");
   const auto* faults = root.get_object().if_contains("faults");
   if (faults == nullptr || !faults->is_object()) return support_of_old_agents();
   FaultSupport support;

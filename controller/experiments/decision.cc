@@ -19,8 +19,7 @@ constexpr double kUndefined = std::numeric_limits<double>::quiet_NaN();
 /// Without the undefined ones.
 std::vector<Sample> sorted_by_value(std::vector<Sample> samples) {
   std::erase_if(samples, [](const Sample& sample) { return std::isnan(sample.value); });
-  std::stable_sort(samples.begin(), samples.end(),
-                   [](const Sample& a, const Sample& b) { return a.value < b.value; });
+  std::ranges::stable_sort(samples, {}, &Sample::value);
   return samples;
 }
 

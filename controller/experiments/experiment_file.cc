@@ -220,7 +220,7 @@ Levels read_factor(const Tree& factor) {
     }
     item.key = factor.key;
     const std::string name = tree_words(item);
-    if (std::any_of(levels.begin(), levels.end(), [&](const Level& level) { return level.name == name; }))
+    if (std::ranges::count(levels, name, &Level::name) > 0)
       fail(item, fmt::format("the factor {} has the value {} twice", factor.key, name));
     levels.push_back({factor.key, name, changes_words({item}), {item}});
   }
@@ -433,8 +433,7 @@ class Expander {
       experiment_.simulated_rounds = 0;
     }
     std::vector<Variant>& plans = experiment_.plans;
-    auto found =
-        std::find_if(plans.begin(), plans.end(), [&](const Variant& other) { return other.plan == plan; });
+    auto found = std::ranges::find(plans, plan, &Variant::plan);
     if (found == plans.end()) {
       plans.push_back({std::move(plan), text, std::move(label), {}, made->system});
       found = plans.end() - 1;

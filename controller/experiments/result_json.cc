@@ -4,7 +4,6 @@
 #include "controller/experiments/words.h"
 #include "controller/store/document.h"
 
-#include <algorithm>
 #include <cmath>
 #include <limits>
 

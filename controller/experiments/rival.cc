@@ -2,8 +2,6 @@
 
 #include "common/yaml/fields.h"
 
-#include <algorithm>
-
 namespace ordeal::experiments {
 namespace {
 

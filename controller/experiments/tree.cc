@@ -2,13 +2,13 @@
 
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
+#include "common/text_parts.h"
 #include "common/yaml/fields.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 
 namespace ordeal::experiments {
 namespace {
@@ -33,10 +33,7 @@ Result<std::size_t> position_in(const Tree& tree, std::string_view step) {
     const Tree* member = tree.find(step);
     return member == nullptr ? tree.items.size() : static_cast<std::size_t>(member - tree.items.data());
   }
-  std::size_t index = 0;
-  const auto parsed = std::from_chars(step.data(), step.data() + step.size(), index);
-  if (parsed.ec == std::errc() && parsed.ptr == step.data() + step.size() && index <= tree.items.size())
-    return index;
+  if (const auto index = to_number<std::size_t>(step); index && *index <= tree.items.size()) return *index;
   return invalid_argument(fmt::format("'{}' is not an index of the list. Allowed: 0 to {}, where {} appends",
                                       step, tree.items.size(), tree.items.size()));
 }

@@ -1,6 +1,5 @@
 #include "controller/experiments/words.h"
 
-#include "common/duration.h"
 #include "controller/statistics/intervals.h"
 
 #include <fmt/format.h>
@@ -19,8 +18,7 @@ std::string three_digits(double value) {
 }
 
 std::size_t violations_in(const TrialResult& result) {
-  return static_cast<std::size_t>(std::count_if(result.samples.begin(), result.samples.end(),
-                                                [](const Sample& sample) { return sample.value == 1; }));
+  return static_cast<std::size_t>(std::ranges::count(result.samples, 1, &Sample::value));
 }
 
 /// Its figure is a number of runs, and not a median.

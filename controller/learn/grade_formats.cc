@@ -153,8 +153,7 @@ std::vector<std::string> grade_formats() {
 }
 
 std::string print_grades(const std::vector<Grade>& grades, std::string_view format) {
-  const auto* row = std::find_if(kGradeFormats.begin(), kGradeFormats.end(),
-                                 [format](const GradeFormat& one) { return one.name == format; });
+  const auto* row = std::ranges::find(kGradeFormats, format, &GradeFormat::name);
   ORDEAL_CHECK(row != kGradeFormats.end());
   return row->print(grades);
 }

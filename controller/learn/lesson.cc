@@ -1,6 +1,7 @@
 #include "controller/learn/lesson.h"
 
 #include "checkers/driver/models.h"
+#include "common/text_parts.h"
 #include "common/yaml/fields.h"
 #include "os/files.h"
 
@@ -323,10 +324,8 @@ Result<YamlNode> load_yaml_file(const fs::path& file) {
 }
 
 std::optional<std::uint32_t> parse_small_number(const std::string& text) {
-  std::uint32_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size() || number > 1'000'000) return std::nullopt;
-  return number;
+  const auto number = to_number<std::uint32_t>(text);
+  return number && *number <= 1'000'000 ? number : std::nullopt;
 }
 
 Result<const Lesson*> Syllabus::find(std::uint32_t number) const {

@@ -10,7 +10,6 @@
 
 #include <algorithm>
 #include <future>
-#include <optional>
 #include <thread>
 #include <vector>
 

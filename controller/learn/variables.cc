@@ -5,6 +5,7 @@
 #include "checkers/formats/jsonl.h"
 #include "checkers/minimise.h"
 #include "common/history.h"
+#include "common/text_parts.h"
 #include "controller/learn/sample.h"
 #include "controller/learn/shrunk_plan.h"
 
@@ -89,12 +90,8 @@ Result<Variables> variables_of(const Work& work) {
 }
 
 std::string expand(std::string text, const Variables& variables) {
-  for (const auto& [name, values] : variables) {
-    const std::string mark = "{{" + name + "}}";
-    const std::string& value = values.front();
-    for (auto at = text.find(mark); at != std::string::npos; at = text.find(mark, at + value.size()))
-      text.replace(at, mark.size(), value);
-  }
+  for (const auto& [name, values] : variables)
+    text = replace_all(std::move(text), "{{" + name + "}}", values.front());
   return text;
 }
 

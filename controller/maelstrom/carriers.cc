@@ -1,7 +1,8 @@
 #include "controller/maelstrom/carriers.h"
 
+#include "common/text_parts.h"
+
 #include <algorithm>
-#include <charconv>
 
 namespace ordeal::maelstrom {
 namespace {
@@ -9,9 +10,7 @@ namespace {
 template <class Visit>
 void for_each_number(const Value& value, const std::string& path, const Visit& visit) {
   const auto visit_text = [&](const std::string& text) {
-    std::int64_t number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (error == std::errc() && end == text.data() + text.size()) visit(path, number);
+    if (const auto number = to_number<std::int64_t>(text)) visit(path, *number);
   };
   if (const std::int64_t* number = value.as_int()) visit(path, *number);
   if (const std::string* text = value.as_string()) visit_text(*text);

@@ -7,7 +7,6 @@
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/store/store.h"
 
-#include <algorithm>
 #include <deque>
 #include <fstream>
 #include <map>

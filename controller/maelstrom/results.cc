@@ -11,7 +11,6 @@
 #include <array>
 #include <map>
 #include <optional>
-#include <set>
 
 namespace ordeal::maelstrom {
 namespace {

@@ -188,40 +188,28 @@ std::string read_remote(const YamlNode& node, const std::string& path) {
   return to;
 }
 
-std::vector<std::string> read_patterns(const YamlNode& node, const std::string& path) {
-  std::vector<std::string> patterns = node.is_scalar() ? std::vector{node.text} : read_texts(node, path);
-  if (patterns.empty())
-    fail(node, fmt::format("{} is empty. Name files, as in wal/*.log, or remove it", path));
-  return patterns;
-}
-
-std::vector<std::string> read_host_names(const YamlNode& node, const std::string& path) {
+std::vector<std::string> read_some_names(const YamlNode& node, const std::string& path, const char* what) {
   std::vector<std::string> names = node.is_scalar() ? std::vector{node.text} : read_texts(node, path);
-  if (names.empty()) fail(node, fmt::format("{} is empty. Name hosts, or remove it", path));
+  if (names.empty()) fail(node, fmt::format("{} is empty. Name {}, or remove it", path, what));
   return names;
 }
 
-std::vector<std::string> read_message_kinds(const YamlNode& node, const std::string& path) {
-  std::vector<std::string> kinds = node.is_scalar() ? std::vector{node.text} : read_texts(node, path);
-  if (kinds.empty()) fail(node, fmt::format("{} is empty. Name kinds of messages, or remove it", path));
-  return kinds;
-}
-
 std::vector<Field> request_fields(FaultRequest& request) {
-  std::vector<Field> fields = {text_field("fault", request.fault),
-                               text_field("shape", request.shape),
-                               value_field("target", request.target, read_target),
-                               text_field("role", request.role),
-                               value_field("to", request.to, read_remote),
-                               boolean_field("reject", request.reject),
-                               value_field("files", request.files, read_patterns),
-                               boolean_field("lasting", request.lasting),
-                               text_field("method", request.messages.method),
-                               text_field("path", request.messages.path),
-                               value_field("names", request.messages.names, read_host_names),
-                               value_field("messages", request.messages.kinds, read_message_kinds),
-                               boolean_field("silent", request.messages.silent),
-                               boolean_field("reply", request.messages.reply)};
+  std::vector<Field> fields = {
+      text_field("fault", request.fault),
+      text_field("shape", request.shape),
+      value_field("target", request.target, read_target),
+      text_field("role", request.role),
+      value_field("to", request.to, read_remote),
+      boolean_field("reject", request.reject),
+      value_field("files", request.files, read_some_names, "files, as in wal/*.log"),
+      boolean_field("lasting", request.lasting),
+      text_field("method", request.messages.method),
+      text_field("path", request.messages.path),
+      value_field("names", request.messages.names, read_some_names, "hosts"),
+      value_field("messages", request.messages.kinds, read_some_names, "kinds of messages"),
+      boolean_field("silent", request.messages.silent),
+      boolean_field("reply", request.messages.reply)};
   for (const Figure& figure : all_figures()) fields.push_back(figure_field(figure, request.figures));
   return fields;
 }

@@ -52,4 +52,18 @@ std::string command_words(const std::vector<std::string>& words) {
   return line;
 }
 
+std::string cards_table(std::string_view caption, const std::vector<std::string>& heads,
+                        const std::vector<std::vector<std::string>>& rows) {
+  std::string html = R"(<table class="cards">)";
+  html += caption.empty() ? "<thead><tr>" : fmt::format("<caption>{}</caption><thead><tr>", caption);
+  for (const std::string& head : heads) html += fmt::format(R"(<th scope="col">{}</th>)", head);
+  html += "</tr></thead><tbody>";
+  for (const auto& row : rows) {
+    html += "<tr>";
+    for (std::size_t i = 0; i < row.size(); ++i) html += table_cell(heads[i], row[i]);
+    html += "</tr>";
+  }
+  return html + "</tbody></table>";
+}
+
 }  // namespace ordeal::report

@@ -22,5 +22,8 @@ using svg::escape_html;
 /// A cell of a table's row: `html` as it is, a dash when there is nothing; the label heads it on narrow
 /// screens.
 [[nodiscard]] std::string table_cell(std::string_view label, std::string_view html);
+/// A table of such cells. All arguments are HTML. An empty caption is left out.
+[[nodiscard]] std::string cards_table(std::string_view caption, const std::vector<std::string>& heads,
+                                      const std::vector<std::vector<std::string>>& rows);
 
 }  // namespace ordeal::report

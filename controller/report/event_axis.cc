@@ -27,8 +27,7 @@ std::vector<Event> events_of(const std::vector<Span*>& spans) {
     events.push_back({span->invoke, span, false});
     if (span->complete && !span->open_ended) events.push_back({*span->complete, span, true});
   }
-  std::sort(events.begin(), events.end(),
-            [](const Event& a, const Event& b) { return a.position < b.position; });
+  std::ranges::sort(events, {}, &Event::position);
   return events;
 }
 
@@ -157,8 +156,7 @@ std::vector<Interval> intervals_of(const HistoryTable& history, const std::vecto
   std::vector<Interval> intervals;
   for (const Span* span : spans)
     intervals.push_back({history.time(span->invoke), history.time(span->complete.value_or(span->invoke))});
-  std::sort(intervals.begin(), intervals.end(),
-            [](const Interval& a, const Interval& b) { return a.from < b.from; });
+  std::ranges::sort(intervals, {}, &Interval::from);
   return intervals;
 }
 

@@ -5,8 +5,6 @@
 
 #include "controller/report/sections.h"
 
-#include <string>
-
 namespace ordeal::report {
 
 /// Empty when the history has no holds or no times.

@@ -32,19 +32,6 @@ std::size_t lag_lane(const ReplicaLog& log) {
   return std::clamp<std::size_t>(260 / std::max<std::size_t>(log.samples.size(), 1), 14, 44);
 }
 
-std::string replica_table(std::string_view caption, const std::vector<std::string>& heads,
-                          const std::vector<std::vector<std::string>>& rows) {
-  std::string html = fmt::format(R"(<table class="cards"><caption>{}</caption><thead><tr>)", caption);
-  for (const std::string& head : heads) html += fmt::format(R"(<th scope="col">{}</th>)", head);
-  html += "</tr></thead><tbody>";
-  for (const auto& row : rows) {
-    html += "<tr>";
-    for (std::size_t i = 0; i < row.size(); ++i) html += table_cell(heads[i], row[i]);
-    html += "</tr>";
-  }
-  return html + "</tbody></table>";
-}
-
 // --- How far each was behind ------------------------------------------------------------------------------
 
 std::uint64_t updates_at(const ReplicaLog& log, std::size_t node, std::size_t origin, Duration at) {
@@ -138,7 +125,7 @@ std::string heals_table(const ReplicaLog& log) {
     if (!each_replica) continue;
     for (const auto& each : log.caught_up(heal)) rows.back().push_back(words(each));
   }
-  return replica_table(
+  return cards_table(
       "The time from each heal until the replicas had every earlier update. Nodes are polled every 150 ms, "
       "so these are upper bounds.",
       heads, rows);
@@ -237,9 +224,9 @@ std::string side_by_side(const ReplicaLog& log, const HistoryTable& history, con
     rows.push_back({fmt::format("<code>{}</code>", escape_html(value_words(key))),
                     read_beside(reads[0], reads[1]), read_beside(reads[1], reads[0])});
   }
-  return replica_table(fmt::format("The state of both replicas, and {} of {} whose last reads differed",
-                                   std::min(keys, kKeysComparedMax), count_words(keys, "key", "keys")),
-                       {"Item", name_at(apart.nodes[0]), name_at(apart.nodes[1])}, rows);
+  return cards_table(fmt::format("The state of both replicas, and {} of {} whose last reads differed",
+                                 std::min(keys, kKeysComparedMax), count_words(keys, "key", "keys")),
+                     {"Item", name_at(apart.nodes[0]), name_at(apart.nodes[1])}, rows);
 }
 
 /// A difference that stayed comes first, then the widest.

@@ -6,8 +6,6 @@
 #include "controller/report/page.h"
 #include "controller/run/replica_log.h"
 
-#include <string>
-
 namespace ordeal::report {
 
 /// Empty when `log` is null or the history is empty.

@@ -144,12 +144,10 @@ VerdictRecord make_verdict(const ReportInput& input) {
 
 Result<std::string> render_report(const ReportInput& input, const ReportLimits& limits) {
   if (const Status status = input.history.check_well_formed(); !status.ok()) {
-    return Error{ErrorCode::kInvalidArgument,
-                 "cannot make a report of this history: " + status.error().message};
+    return invalid_argument("cannot make a report of this history: " + status.error().message);
   }
   if (!input.history.empty() && input.history.time(0) < Duration()) {
-    return Error{ErrorCode::kInvalidArgument,
-                 "cannot make a report of this history, because its times begin before 0"};
+    return invalid_argument("cannot make a report of this history, because its times begin before 0");
   }
   const VerdictRecord verdict = make_verdict(input);
   const std::vector<FaultRecord> faults = faults_of(input.history);

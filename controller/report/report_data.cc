@@ -2,7 +2,6 @@
 
 #include "checkers/formats/json_text.h"
 #include "controller/report/accesses.h"
-#include "controller/report/encode.h"
 #include "controller/report/events.h"
 #include "controller/report/node_names.h"
 #include "controller/report/pack.h"
@@ -10,7 +9,6 @@
 #include "controller/report/wording.h"
 #include "controller/store/document.h"
 
-#include <fmt/format.h>
 #include <boost/json.hpp>
 
 #include <cstdint>

@@ -75,8 +75,7 @@ class Router {
       ends[{arrow.to, is_above(i, arrow.to)}].push_back({from, &layout_.routes[i].x2});
     }
     for (auto& [place, list] : ends) {
-      std::stable_sort(list.begin(), list.end(),
-                       [](const End& a, const End& b) { return a.towards < b.towards; });
+      std::ranges::stable_sort(list, {}, &End::towards);
       const StoryTransaction& transaction = story_.transactions[place.first];
       for (std::size_t i = 0; i < list.size(); ++i) {
         *list[i].x = transaction.left +

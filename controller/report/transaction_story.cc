@@ -84,10 +84,7 @@ class StoryTeller {
   /// A circle can be told from anywhere; other stories keep their order.
   void begin_with_earliest() {
     if (!is_circle(edges_)) return;
-    std::rotate(edges_.begin(),
-                std::min_element(edges_.begin(), edges_.end(),
-                                 [](const WitnessEdge& a, const WitnessEdge& b) { return a.from < b.from; }),
-                edges_.end());
+    std::rotate(edges_.begin(), std::ranges::min_element(edges_, {}, &WitnessEdge::from), edges_.end());
   }
 
   void add(std::size_t invoke) {

@@ -48,8 +48,7 @@ void collect_guilty(const HistoryTable& history, const Witness& witness, Violati
   layout.guilty_left_out = steps.size() - std::min(steps.size(), kGuiltyShownMax);
   steps.resize(steps.size() - layout.guilty_left_out);
   if (!layout.ordered) {
-    std::stable_sort(steps.begin(), steps.end(),
-                     [](const WitnessStep& a, const WitnessStep& b) { return a.invoke < b.invoke; });
+    std::ranges::stable_sort(steps, {}, &WitnessStep::invoke);
   }
   for (std::size_t i = 0; i < steps.size(); ++i) {
     layout.bars.push_back(make_bar(history, steps[i], layout.ordered ? 0 : i + 1));

@@ -5,7 +5,6 @@
 #include "controller/report/page.h"
 #include "controller/search/summary.h"
 #include "controller/svg/svg.h"
-#include "os/files.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

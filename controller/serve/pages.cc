@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <map>
 
@@ -248,8 +247,7 @@ std::string list_page(const std::vector<RunEntry>& runs, std::size_t total, cons
   const std::size_t from = (shown.page - 1) * kRunsPerPage;
   std::string rows;
   for (std::size_t i = from; i < std::min(runs.size(), from + kRunsPerPage); ++i) rows += row(runs[i]);
-  const bool running =
-      std::any_of(runs.begin(), runs.end(), [](const RunEntry& r) { return r.state == RunState::kRunning; });
+  const bool running = std::ranges::count(runs, RunState::kRunning, &RunEntry::state) > 0;
   const std::string count = query.text.empty() ? count_words(total, "run", "runs")
                                                : fmt::format("{} of {}", count_words(runs.size()),
                                                              count_words(total, "run", "runs"));
@@ -273,9 +271,7 @@ std::string list_page(const std::vector<RunEntry>& runs, std::size_t total, cons
 
 std::string run_page(const RunEntry& entry, const std::vector<RunFile>& files,
                      const std::optional<LiveRecord>& live) {
-  const auto has = [&](std::string_view name) {
-    return std::any_of(files.begin(), files.end(), [&](const RunFile& file) { return file.path == name; });
-  };
+  const auto has = [&](std::string_view name) { return std::ranges::count(files, name, &RunFile::path) > 0; };
   std::string body = fmt::format(R"(<section><p class="outcome">{}</p>)", tag(outcome_word(entry)));
   if (entry.state == RunState::kInterrupted) {
     body +=

@@ -1,6 +1,5 @@
 // The environment port in virtual time: faults, their probes, and the final heal.
 
-#include "common/check.h"
 #include "common/match.h"
 #include "controller/sim/world.h"
 #include "nemesis/faults/members.h"
@@ -308,8 +307,7 @@ void World::release(Cut link) {
     if (kept.link == link) waiting.push_back(std::move(kept));
   }
   std::erase_if(kept_, [&](const Kept& kept) { return kept.link == link; });
-  std::sort(waiting.begin(), waiting.end(),
-            [](const Kept& a, const Kept& b) { return a.message < b.message; });
+  std::ranges::sort(waiting, {}, &Kept::message);
   for (Kept& kept : waiting) {
     const Network::Fate fate = network_.send(now_, link, kept.payload.size());
     if (fate.second) queue_.push(*fate.second, PeerArrival{link, kept.life, kept.message, kept.payload});

@@ -1,6 +1,5 @@
 #include "controller/sim/world.h"
 
-#include "common/check.h"
 #include "node/kv/state_machine.h"
 
 #include <fmt/format.h>

@@ -25,8 +25,7 @@ std::vector<LeaderInterval> LeaderLog::intervals(Duration end) const {
     all.push_back(interval);
     all.back().to = std::max(interval.from, end);
   }
-  std::stable_sort(all.begin(), all.end(),
-                   [](const LeaderInterval& a, const LeaderInterval& b) { return a.from < b.from; });
+  std::ranges::stable_sort(all, {}, &LeaderInterval::from);
   return all;
 }
 

@@ -1,10 +1,11 @@
 #include "controller/store/run_info.h"
 
+#include "common/text_parts.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <ctime>
 
 namespace ordeal::report {
@@ -14,11 +15,8 @@ constexpr std::array<std::string_view, 4> kVerdictWords = {"valid", "vacuous", "
 
 /// The digits text[at, at + size) as a number, or none.
 std::optional<int> digits(std::string_view text, std::size_t at, std::size_t size) {
-  int number = 0;
-  const char* end = text.data() + at + size;
-  const auto [stop, error] = std::from_chars(text.data() + at, end, number);
-  if (error != std::errc() || stop != end || number < 0) return std::nullopt;
-  return number;
+  const auto number = to_number<int>(text.substr(at, size));
+  return number && *number >= 0 ? number : std::nullopt;
 }
 
 }  // namespace

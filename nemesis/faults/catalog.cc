@@ -82,8 +82,7 @@ std::vector<Figure> all_figures() {
   std::vector<Figure> all;
   for (const Fault* fault : all_faults()) {
     for (Figure& figure : fault->figures()) {
-      const bool known =
-          std::any_of(all.begin(), all.end(), [&](const Figure& other) { return other.key == figure.key; });
+      const bool known = std::ranges::count(all, figure.key, &Figure::key) > 0;
       if (!known) all.push_back(std::move(figure));
     }
   }
@@ -102,8 +101,8 @@ Status check_fault(const FaultRequest& request, std::uint32_t nodes) {
     const auto of_client = make_client_fault(request, nodes);
     return of_client.ok() ? Status() : of_client.error();
   }
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("unknown fault '{}'; allowed: {}", request.fault, fmt::join(fault_names(), ", "))};
+  return invalid_argument(
+      fmt::format("unknown fault '{}'; allowed: {}", request.fault, fmt::join(fault_names(), ", ")));
 }
 
 }  // namespace ordeal

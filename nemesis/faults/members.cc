@@ -11,8 +11,7 @@ Status Members::check(const FaultRequest& request, std::uint32_t nodes) const {
   if (Status status = check_node_fault(request, nodes, shapes()); !status.ok()) return status;
   const auto size = target_size(request.target.empty() ? "one" : request.target, nodes);
   if (*size < nodes) return {};
-  return Error{ErrorCode::kInvalidArgument,
-               "a members fault must leave at least one voter. Remove a node from the target"};
+  return invalid_argument("a members fault must leave at least one voter. Remove a node from the target");
 }
 
 Result<FaultSpec> Members::choose(const FaultRequest& request, const ClusterView& cluster, Rng& rng) const {

@@ -1,5 +1,6 @@
 #include "nemesis/faults/trigger.h"
 
+#include "common/text_parts.h"
 #include "nemesis/faults/targets.h"
 
 #include <fmt/format.h>
@@ -19,13 +20,7 @@ bool is_role(std::string_view node) {
 
 /// Of a list such as "n1,n3".
 bool names_node(std::string_view list, NodeId node) {
-  const std::string name = node_name(node);
-  while (!list.empty()) {
-    const std::size_t comma = std::min(list.find(','), list.size());
-    if (list.substr(0, comma) == name) return true;
-    list.remove_prefix(std::min(comma + 1, list.size()));
-  }
-  return false;
+  return std::ranges::count(split_at(list, ","), node_name(node)) > 0;
 }
 
 }  // namespace
@@ -45,10 +40,9 @@ Status check_trigger_node(const FaultTrigger& trigger, std::uint32_t nodes) {
   const NodeEventTraits& kind = traits(trigger.kind);
   if (trigger.node.empty() || (is_role(trigger.node) && kind.any_role)) return {};
   if (!is_role(trigger.node) && names_nodes(trigger.node) && target_size(trigger.node, nodes).ok()) return {};
-  return Error{
-      ErrorCode::kInvalidArgument,
+  return invalid_argument(
       fmt::format("is '{}'; {} allows: {}nodes of n1 to n{} such as n1,n3", trigger.node, trigger.name(),
-                  kind.any_role ? fmt::format("{}, or ", fmt::join(kRoles, ", ")) : "", nodes)};
+                  kind.any_role ? fmt::format("{}, or ", fmt::join(kRoles, ", ")) : "", nodes));
 }
 
 std::string describe(const FaultTrigger& trigger) {

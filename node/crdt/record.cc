@@ -1,5 +1,7 @@
 #include "node/crdt/record.h"
 
+#include "common/fields.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,24 +16,13 @@ namespace {
 constexpr std::size_t kTagSize = 20;
 constexpr std::size_t kEntrySizeMin = kTagSize + 10;
 
-void encode(Encoder& out, const Tag& tag) {
-  out.id(tag.dot.actor);
-  out.u64(tag.dot.count);
-  out.u32(tag.step);
-}
-
-Tag decode_tag(Decoder& in) {
-  Tag tag;
-  tag.dot.actor = in.id<Actor>();
-  tag.dot.count = in.u64();
-  tag.step = in.u32();
-  return tag;
-}
+struct TagLayout {
+  static auto of(Tag& t) { return std::tie(t.dot.actor, t.dot.count, t.step); }
+};
+using TagCodec = FieldCodec<TagLayout>;
 
 void encode(Encoder& out, const Entry& entry) {
-  encode(out, entry.tag);
-  out.u8(static_cast<std::uint8_t>(entry.kind));
-  out.id(entry.stamp);
+  TagCodec::put(out, entry.tag, entry.kind, entry.stamp);
   if (entry.kind == EntryKind::kAmount) {
     out.i64(entry.amount);
     return out.id(entry.owner);
@@ -42,7 +33,7 @@ void encode(Encoder& out, const Entry& entry) {
 
 Entry decode_entry(Decoder& in) {
   Entry entry;
-  entry.tag = decode_tag(in);
+  TagCodec::get(in, entry.tag);
   const std::uint8_t kind = in.u8();
   if (kind < 1 || kind > 3) in.fail();
   entry.kind = static_cast<EntryKind>(kind);
@@ -199,18 +190,14 @@ Census Record::census(std::string_view key) const {
 }
 
 void encode(Encoder& out, const Change& change) {
-  out.bytes(change.key);
-  out.u32(static_cast<std::uint32_t>(change.removed.size()));
-  for (const Tag& tag : change.removed) encode(out, tag);
-  out.boolean(change.added.has_value());
+  TagCodec::put(out, change.key, change.removed, change.added.has_value());
   if (change.added) encode(out, *change.added);
 }
 
 Change decode_change(Decoder& in) {
   Change change;
   change.key = in.bytes();
-  change.removed.resize(in.count(kTagSize));
-  for (Tag& tag : change.removed) tag = decode_tag(in);
+  TagCodec::get(in, change.removed);
   if (in.boolean()) change.added = decode_entry(in);
   return change;
 }

@@ -2,8 +2,6 @@
 
 #include "node/kv/answer_limit.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <optional>
 #include <utility>

@@ -1,6 +1,5 @@
 #include "node/crdt/core.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace ordeal::crdt {

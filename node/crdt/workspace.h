@@ -7,9 +7,7 @@
 #include "node/crdt/record.h"
 #include "node/store.h"
 
-#include <cstdint>
 #include <functional>
-#include <string_view>
 #include <unordered_map>
 #include <utility>
 #include <vector>

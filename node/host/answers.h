@@ -8,7 +8,6 @@
 #include "node/host/options.h"
 
 #include <string>
-#include <string_view>
 
 namespace ordeal::host {
 

@@ -11,11 +11,7 @@
 #include "node/host/duties/routes.h"
 #include "node/host/http_parser.h"
 
-#include <cstdint>
 #include <memory>
-#include <string>
-#include <string_view>
-#include <variant>
 
 namespace boost::asio {
 class io_context;

@@ -5,8 +5,7 @@ namespace ordeal::host {
 
 Result<std::unique_ptr<Storage>> open_storage(const NodeOptions& options, std::optional<char> left_out) {
   if (options.storage == StorageKind::kMemory) return make_memory_storage(left_out);
-  return Error{ErrorCode::kInvalidArgument,
-               "--storage rocksdb: this program was built without RocksDB. Use --storage memory"};
+  return invalid_argument("--storage rocksdb: this program was built without RocksDB. Use --storage memory");
 }
 
 }  // namespace ordeal::host

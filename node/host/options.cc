@@ -166,8 +166,7 @@ const std::vector<Setting>& settings() {
     std::vector<Setting> made = host_settings();
     for (const ProtocolRow* row : protocol_rows()) {
       for (const CoreSetting& core : row->settings) {
-        const bool known = std::any_of(made.begin(), made.end(),
-                                       [&](const Setting& setting) { return setting.name == core.name; });
+        const bool known = std::ranges::count(made, core.name, &Setting::name) > 0;
         if (!known) made.push_back(core_setting(core));
       }
     }
@@ -181,7 +180,7 @@ const std::vector<Setting>& settings() {
 Status apply(const std::string& name, const std::string& place, const std::vector<std::string>& values,
              NodeOptions& options) {
   const auto& all = settings();
-  const auto setting = std::find_if(all.begin(), all.end(), [&](const Setting& s) { return s.name == name; });
+  const auto setting = std::ranges::find(all, name, &Setting::name);
   if (setting == all.end()) {
     std::string allowed;
     for (const Setting& known : all) allowed += (allowed.empty() ? "" : ", ") + known.name;

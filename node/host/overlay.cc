@@ -1,7 +1,5 @@
 #include "node/host/overlay.h"
 
-#include "common/check.h"
-
 #include <algorithm>
 
 namespace ordeal::host {

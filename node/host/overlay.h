@@ -12,7 +12,6 @@
 #include <map>
 #include <optional>
 #include <string_view>
-#include <vector>
 
 namespace ordeal::host {
 

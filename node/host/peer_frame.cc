@@ -45,7 +45,7 @@ Result<Hello> decode_hello(std::string_view payload) {
   hello.from = NodeId(decoder.u32());
   hello.to = NodeId(decoder.u32());
   if (!decoder.finished() || hello.from == kNoNode)
-    return Error{ErrorCode::kInvalidArgument, "the handshake cannot be decoded"};
+    return invalid_argument("the handshake cannot be decoded");
   return hello;
 }
 
@@ -87,7 +87,7 @@ Result<std::optional<Frame>> FrameReader::next(std::uint32_t payload_max) {
   const std::string_view rest = std::string_view(buffer_).substr(begin_, end_ - begin_);
   const std::size_t magic_size = std::min(rest.size(), kMagic.size());
   if (rest.substr(0, magic_size) != kMagic.substr(0, magic_size))
-    return Error{ErrorCode::kInvalidArgument, "the other end is not an Ordeal node (wrong magic bytes)"};
+    return invalid_argument("the other end is not an Ordeal node (wrong magic bytes)");
   if (rest.size() < kFrameHeaderSize) return std::optional<Frame>();
   Decoder decoder(rest.substr(kMagic.size()));
   const std::uint8_t version = decoder.u8();
@@ -105,10 +105,9 @@ Result<std::optional<Frame>> FrameReader::next(std::uint32_t payload_max) {
   }
   if (kind < static_cast<std::uint8_t>(FrameKind::kHello) ||
       kind > static_cast<std::uint8_t>(FrameKind::kDisk))
-    return Error{ErrorCode::kInvalidArgument, fmt::format("a frame of unknown kind {}", kind)};
+    return invalid_argument(fmt::format("a frame of unknown kind {}", kind));
   if (length > payload_max) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("a frame has {} bytes, but the limit is {}", length, payload_max)};
+    return invalid_argument(fmt::format("a frame has {} bytes, but the limit is {}", length, payload_max));
   }
   if (rest.size() < kFrameHeaderSize + length) return std::optional<Frame>();
   const std::string_view payload = rest.substr(kFrameHeaderSize, length);

@@ -50,8 +50,7 @@ Status check_plants(const NodeOptions& options, const ProtocolRow& row) {
     known.insert(known.end(), storage_plants().begin(), storage_plants().end());
   if (row.powers.log) known.insert(known.end(), kv::plants().begin(), kv::plants().end());
   for (const std::string& plant : options.plants) {
-    const bool exists = std::any_of(known.begin(), known.end(),
-                                    [&](const Plant& candidate) { return candidate.id == plant; });
+    const bool exists = std::ranges::count(known, plant, &Plant::id) > 0;
     if (exists) continue;
     std::string names;
     for (const Plant& candidate : known) names += (names.empty() ? "" : ", ") + std::string(candidate.id);

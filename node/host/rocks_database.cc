@@ -283,15 +283,14 @@ Status RocksDatabase::read_notes(const std::string& identity) {
   const rocksdb::Status found = db_->Get({}, slice(kIdentityKey), &owner);
   if (!found.ok() && !found.IsNotFound()) return rocks_error(found, "reading the identity");
   if (found.ok() && owner != identity)
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("data directory {} belongs to {}, but this node is {}. Use another --data",
-                             db_->GetName(), owner, identity)};
+    return invalid_argument(
+        fmt::format("data directory {} belongs to {}, but this node is {}. Use another --data",
+                    db_->GetName(), owner, identity));
   const auto format = read_number(kFormatKey);
   if (!format.ok()) return format.error();
   if (format->value_or(kFormat) != kFormat)
-    return Error{
-        ErrorCode::kInvalidArgument,
-        fmt::format("the data directory has format {}, but this program reads format {}", **format, kFormat)};
+    return invalid_argument(
+        fmt::format("the data directory has format {}, but this program reads format {}", **format, kFormat));
   const auto generation = read_number(kGenerationKey);
   const auto applied = read_number(kAppliedKey);
   const auto incarnation = read_number(kIncarnationKey);

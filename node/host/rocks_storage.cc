@@ -1,6 +1,5 @@
 #include "node/host/rocks_storage.h"
 
-#include "common/check.h"
 #include "node/host/duties/snapshot_stream.h"
 #include "node/host/overlay.h"
 #include "node/host/rocks_database.h"

@@ -10,10 +10,13 @@ constexpr std::uint8_t kCommandFormat = 2;  // of the commands that are made now
 constexpr std::uint8_t kCommandWithToken = 3;
 constexpr std::uint8_t kCommandWithTimeout = 4;
 constexpr std::uint8_t kReplyWithToken = 2;
-constexpr std::size_t kTimeoutSize = 9;     // version and timeout
-constexpr std::size_t kStepSizeMin = 5;     // kind and an empty key
-constexpr std::size_t kResultSizeMin = 10;  // ok, version and the tag of the value
-struct NoLayout {};                         // A stored value is made of standard types.
+constexpr std::size_t kTimeoutSize = 9;  // version and timeout
+constexpr std::size_t kStepSizeMin = 5;  // kind and an empty key
+
+/// A stored value is made of standard types.
+struct ResultLayout {
+  static auto of(StepResult& r) { return std::tie(r.ok, r.version, r.value); }
+};
 
 void encode_step(Encoder& encoder, const Step& step) {
   encoder.u8(static_cast<std::uint8_t>(step.kind));
@@ -40,12 +43,12 @@ Step decode_step(Decoder& decoder) {
 }  // namespace
 
 void encode_stored(Encoder& encoder, const Stored& stored) {
-  FieldCodec<NoLayout>::put(encoder, stored);
+  FieldCodec<ResultLayout>::put(encoder, stored);
 }
 
 Stored decode_stored(Decoder& decoder) {
   Stored stored;
-  FieldCodec<NoLayout>::get(decoder, stored);
+  FieldCodec<ResultLayout>::get(decoder, stored);
   return stored;
 }
 
@@ -105,15 +108,7 @@ Bytes encode(const Reply& reply) {
   Encoder encoder;
   encoder.u8(reply.token.empty() ? kFormat : kReplyWithToken);
   if (!reply.token.empty()) encoder.bytes(reply.token);
-  encoder.u8(static_cast<std::uint8_t>(reply.code));
-  encoder.boolean(reply.duplicate);
-  encoder.id(reply.index);
-  encoder.u32(static_cast<std::uint32_t>(reply.results.size()));
-  for (const StepResult& result : reply.results) {
-    encoder.boolean(result.ok);
-    encoder.id(result.version);
-    encode_stored(encoder, result.value);
-  }
+  FieldCodec<ResultLayout>::put(encoder, reply.code, reply.duplicate, reply.index, reply.results);
   return std::move(encoder).take();
 }
 
@@ -128,15 +123,7 @@ Result<Reply> decode_reply(std::string_view bytes) {
   reply.code = static_cast<ReplyCode>(code);
   reply.duplicate = decoder.boolean();
   reply.index = decoder.id<LogIndex>();
-  const std::uint32_t count = decoder.count(kResultSizeMin);
-  reply.results.reserve(count);
-  for (std::uint32_t i = 0; i < count && decoder.ok(); ++i) {
-    StepResult result;
-    result.ok = decoder.boolean();
-    result.version = decoder.id<Version>();
-    result.value = decode_stored(decoder);
-    reply.results.push_back(std::move(result));
-  }
+  FieldCodec<ResultLayout>::get(decoder, reply.results);
   if (!decoder.finished()) return Error{ErrorCode::kCorruption, "the bytes are not an encoded reply"};
   return reply;
 }

@@ -4,7 +4,6 @@
 #include "node/kv/codec.h"
 
 #include <algorithm>
-#include <string>
 #include <vector>
 
 namespace ordeal::kv {

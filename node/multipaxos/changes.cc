@@ -14,18 +14,12 @@ namespace {
 constexpr std::int64_t kPatience = 20;
 }  // namespace
 
-Error Core::not_leading() const {
-  const std::string whom =
-      leader_ == kNoNode ? "no leader is known; try again later" : "ask " + node_name(leader_);
-  return Error{ErrorCode::kUnavailable, "this node does not lead; " + whom};
-}
-
 // --- Members ---------------------------------------------------------------------------------------------
 
 Result<Output> Core::change(Now now, Rng& rng, std::vector<NodeId> voters, std::vector<NodeId> learners) {
   if (!leads()) return not_leading();
   Members target = normalized({std::move(voters), std::move(learners)});
-  if (const auto fault = find_fault(target)) return Error{ErrorCode::kInvalidArgument, *fault};
+  if (const auto fault = find_fault(target)) return invalid_argument(*fault);
   Proposing& lead = *proposing_;
   // One change at a time, and not before this leader knows the last one.
   const bool under_way = lead.change || !lead.undecided.empty() || !slots_.eras().settled(chosen() + 1);
@@ -53,8 +47,7 @@ void Core::propose_members(Members target) {
 void Core::advance_change() {
   Proposing& lead = *proposing_;
   if (!lead.change || !lead.undecided.empty() || !slots_.eras().settled(chosen() + 1)) return;
-  const bool asked = std::any_of(lead.queue.begin(), lead.queue.end(),
-                                 [](const Waiting& value) { return value.kind == EntryKind::kMembers; });
+  const bool asked = std::ranges::count(lead.queue, EntryKind::kMembers, &Waiting::kind) > 0;
   if (asked) return;
   const auto has_learned = [&](NodeId node) {
     const Peer* peer = find_peer(node);
@@ -91,7 +84,7 @@ Result<Output> Core::transfer(Now now, Rng& rng, NodeId target) {
     return Error{ErrorCode::kUnavailable, "a membership change is under way; try again when it is done"};
   }
   if (target != kNoNode && (target == config_.self || !members().is_voter(target))) {
-    return Error{ErrorCode::kInvalidArgument, node_name(target) + " is not another voter of this cluster"};
+    return invalid_argument(node_name(target) + " is not another voter of this cluster");
   }
   if (target == kNoNode) {
     now_ = now;

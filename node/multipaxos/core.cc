@@ -5,23 +5,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <bit>
 #include <typeinfo>
 
 namespace ordeal::multipaxos {
 
 Core::Core(MultiPaxosConfig config, PlantSet plants, Recovered recovered, Now now, Rng& rng)
-    : config_(std::move(config)),
+    : LogReplica(std::move(config), std::move(recovered.first_writes), recovered.slots.chosen(), rng),
       plants_(plants),
       quorum_{.accept = config_.accept_quorum, .apart = plants.has(Bug::kP11)},
       slots_(std::move(recovered.slots)),
       promised_(recovered.promised),
-      batch_(std::move(recovered.first_writes)),
       received_(slots_.chosen()),
-      accepted_(slots_.chosen()),
-      handed_out_(slots_.chosen()),
-      executed_(slots_.chosen()),
-      incarnation_(rng.next()) {
+      accepted_(slots_.chosen()) {
   survey_ = incarnation_;
   begin(now, rng);
   // A lease counts on this node's promise to hold back for a while, which it may have made just before it
@@ -45,29 +40,10 @@ Output Core::step(Now now, Rng& rng, std::span<const Input> inputs) {
   return finish();
 }
 
-void Core::begin(Now now, Rng& rng) {
-  now_ = now;
-  rng_ = &rng;
-  std::swap(out_.events, first_events_);
-}
-
 Output Core::finish() {
   if (!failed_) act();
-  if (failed_) {
-    // What this step decided hangs on a log that cannot be read: none of it leaves.
-    Output refused;
-    refused.refusals = std::move(out_.refusals);
-    refused.events = std::move(out_.events);
-    out_ = std::move(refused);
-    batch_ = {};
-    replies_.clear();
-  }
-  flush_replies();
-  if (!batch_.empty()) out_.writes.push_back({++issued_, std::exchange(batch_, {})});
   slots_.trim_cache();
-  out_.next_wake = next_wake();
-  rng_ = nullptr;
-  return std::move(out_);  // A vector that was moved from is empty: ready for the next step.
+  return end_step(next_wake(), [this](NodeId to, const ForwardReplies& m) { send(to, promised_, m); });
 }
 
 void Core::act() {
@@ -84,7 +60,7 @@ void Core::act() {
     advance_transfer();
     leave_if_removed();
   }
-  hand_out();
+  hand_out(slots_, chosen());
   answer_ready_reads();
   compact();
 }
@@ -137,15 +113,6 @@ void Core::take(const StorageDone& input) {
   if (leads()) proposing_->tally.accepted(config_.self, chosen() + 1, accepted_);
 }
 
-void Core::drop_malformed(NodeId from) {
-  ++malformed_;
-  // One event for 1, 2, 4, 8 ... of them: a flood does not fill the host's log.
-  if (std::has_single_bit(malformed_)) {
-    event("message-dropped",
-          fmt::format("{} malformed messages so far, the last from {}", malformed_, node_name(from)));
-  }
-}
-
 // --- Storage ---------------------------------------------------------------------------------------------
 
 void Core::fail_storage(const Error& error) {
@@ -159,26 +126,6 @@ void Core::fail_storage(const Error& error) {
   refuse_all(arrived_writes_, RefusalCode::kNoLeader);
   failed_ = true;
   event("storage-error", "this node stops participating: " + error.message);
-}
-
-bool Core::survives(const Status& status) {
-  if (!status) fail_storage(status.error());
-  return status.ok();
-}
-
-Ticket Core::last_write() const {
-  return batch_.empty() ? issued_ : issued_ + 1;
-}
-
-// --- Outputs ---------------------------------------------------------------------------------------------
-
-void Core::send_payload(Ticket after, NodeId to, Bytes payload) {
-  if (out_.sends.empty()) out_.sends.reserve(8);  // A leader sends to every peer.
-  out_.sends.push_back({to, std::move(payload), after});
-}
-
-void Core::event(std::string name, std::string text) {
-  out_.events.push_back({std::move(name), std::move(text)});
 }
 
 // --- What the node says of itself ------------------------------------------------------------------------

@@ -7,7 +7,7 @@
 //   leader.cc       phase 2: which value goes into which slot, acceptances counted, heartbeats
 //   learner.cc      what is chosen, and asking others for it
 //   teacher.cc      teaching it, from the log or by a snapshot
-//   apply.cc        chosen slots to the host, compaction
+//   apply.cc        reads that waited for a slot, compaction
 //   requests.cc     proposals and refusals; forwarding, both sides
 //   reads.cc        confirmation rounds and leases
 //   changes.cc      members; handing leadership over
@@ -17,6 +17,7 @@
 
 #include "common/replay_window.h"
 #include "node/kv/state_view.h"
+#include "node/log_replica.h"
 #include "node/multipaxos/inspection.h"
 #include "node/multipaxos/message.h"
 #include "node/multipaxos/multipaxos.h"
@@ -24,7 +25,6 @@
 #include "node/multipaxos/quorum.h"
 #include "node/multipaxos/slots.h"
 #include "node/multipaxos/tally.h"
-#include "node/protocol.h"
 
 #include <deque>
 #include <map>
@@ -36,7 +36,7 @@
 
 namespace ordeal::multipaxos {
 
-class Core final : public Protocol, public kv::Viewable, public LeadershipControl, public MembershipControl {
+class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
  public:
   /// What the store remembers.
   struct Recovered {
@@ -50,8 +50,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   Output step(Now now, Rng& rng, std::span<const Input> inputs) override;
   [[nodiscard]] ProtocolStatus status() const override;
   [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const override;
-  LeadershipControl* leadership() override { return this; }
-  MembershipControl* membership() override { return this; }
   Result<Output> transfer(Now now, Rng& rng, NodeId target) override;
   Result<Output> change(Now now, Rng& rng, std::vector<NodeId> voters, std::vector<NodeId> learners) override;
   void inspect(LogIndex marks_from, Inspection& seen) const;
@@ -70,12 +68,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
     Bytes data;
     Origin origin;
   };
-  /// A command of this leader for which somebody waits, or that counts against the back-pressure.
-  struct Proposal {
-    LogIndex index;
-    std::uint64_t bytes = 0;
-    Origin origin;
-  };
   /// Reads that wait for a quorum to answer heartbeat round `round`.
   struct ReadRound {
     std::uint64_t round = 0;
@@ -87,15 +79,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
     LogIndex index;
     Request read;
     MonotonicTime deadline;
-  };
-  struct Forwarded {
-    RequestId id;
-    MonotonicTime deadline;
-  };
-  struct Transfer {
-    NodeId target;
-    MonotonicTime deadline;
-    bool asked = false;  ///< TakeOver was sent
   };
   /// A change of members that waits for its new voters to learn.
   struct Change {
@@ -167,10 +150,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
     bool last = false;
     MonotonicTime asked_at;
   };
-  struct Installing {
-    SnapshotId id;
-    LogIndex index;
-  };
   /// "Everything up to `received` is durable when `ticket` is."
   struct Claim {
     Ticket ticket;
@@ -183,22 +162,17 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   };
 
   // --- core.cc -------------------------------------------------------------------------------------------
-  void begin(Now now, Rng& rng);
   Output finish();
   void act();
+  using LogReplica::take;
   void take(const PeerMessage& input);
   void take(const ClientRequest& input);
   void take(const StorageDone& input);
-  void take(const Executed& input);
   void take(const SnapshotTaken& input);
   void take(const SnapshotChunk& input);
   void take(const SnapshotInstalled& input);
   void tick();
-  void drop_malformed(NodeId from);
-  /// The node's part ends here.
-  void fail_storage(const Error& error);
-  /// True when fine; else the node has failed.
-  bool survives(const Status& status);
+  void fail_storage(const Error& error) override;
   [[nodiscard]] MonotonicTime next_wake() const;
   template <class Body>
   void send(NodeId to, const Ballot& ballot, const Body& body) {
@@ -209,11 +183,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   void send_after(Ticket ticket, NodeId to, const Ballot& ballot, const Body& body) {
     send_payload(ticket > durable_ ? ticket : Ticket{}, to, encode(ballot, body));
   }
-  void send_payload(Ticket after, NodeId to, Bytes payload);
-  /// The write that holds everything written so far.
-  [[nodiscard]] Ticket last_write() const;
-  void event(std::string name, std::string text);
-  [[nodiscard]] MonotonicTime clock() const { return now_.monotonic; }
   [[nodiscard]] bool leads() const { return role_ == Role::kLeader; }
   [[nodiscard]] LogIndex chosen() const { return slots_.chosen(); }
   /// In force for the next slot to be chosen.
@@ -240,7 +209,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   void handle(NodeId from, const Ballot& ballot, ChosenNotice& m);
 
   // --- proposer.cc ---------------------------------------------------------------------------------------
-  void reset_election_timer();
   [[nodiscard]] bool leader_is_alive() const;
   [[nodiscard]] bool may_propose() const;
   /// Whether this node goes for the lead although somebody has it.
@@ -296,7 +264,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   // --- teacher.cc ----------------------------------------------------------------------------------------
   void teach_slots(NodeId to, LogIndex from);
   void teach_state(NodeId to, const LearnRequest& m);
-  void read_chunk(OutgoingSnapshot& snapshot, std::uint64_t offset);
   void send_part(NodeId to, const OutgoingSnapshot& snapshot);
   void drop_snapshot(NodeId receiver);
   void drop_idle_snapshots();
@@ -304,7 +271,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   void handle(NodeId from, const Ballot& ballot, LearnRequest& m);
 
   // --- apply.cc ------------------------------------------------------------------------------------------
-  void hand_out();
   void answer_ready_reads();
   void compact();
 
@@ -312,15 +278,10 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   void start_requests();
   void forward(std::vector<Forward::Item> items);
   void enqueue(Request request);
-  void refuse(const Origin& origin, RefusalCode code);
   void refuse_all(std::vector<Request>& requests, RefusalCode code);
-  void reply(const Origin& origin, Bytes reply);
-  /// Whom a refused client may ask instead.
-  [[nodiscard]] NodeId other_leader() const;
   void abandon_proposals();
   void abandon_forwards();
   void expire_requests();
-  void flush_replies();
   void handle(NodeId from, const Ballot& ballot, Forward& m);
   void handle(NodeId from, const Ballot& ballot, ForwardReplies& m);
 
@@ -333,7 +294,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   [[nodiscard]] Duration lease_left(MonotonicTime now) const;
 
   // --- changes.cc ----------------------------------------------------------------------------------------
-  [[nodiscard]] Error not_leading() const;
   void propose_members(Members target);
   void advance_change();
   void leave_if_removed();
@@ -341,7 +301,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   void advance_transfer();
   void handle(NodeId from, const Ballot& ballot, TakeOver& m);
 
-  MultiPaxosConfig config_;
   PlantSet plants_;
   QuorumRule quorum_;
 
@@ -349,41 +308,28 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   Slots slots_;
   Ballot promised_;         ///< only grows
   Ticket promise_written_;  ///< with this write
-  Ticket issued_;           ///< last write given to the host
-  Ticket durable_;          ///< last write reported as durable
-  Batch batch_;             ///< of the step under way
 
   // As an acceptor.
-  NodeId leader_;      ///< whose accepts are taken; kNoNode: not known
   Ballot following_;   ///< of that leader
   LogIndex received_;  ///< every slot up to here is chosen or came from that leader
   LogIndex accepted_;  ///< and up to here that is durable
   std::deque<Claim> claims_;
-  std::optional<MonotonicTime> heard_leader_at_;
   LogIndex asked_from_;     ///< where phase 1 of the promised ballot has got to here; 0: it has not begun
   MonotonicTime asked_at_;  ///< since when
   std::uint64_t answered_accepts_ = 0;  ///< planted bug P10 alone
 
   // As a proposer.
   Role role_ = Role::kFollower;
-  MonotonicTime election_deadline_;
   std::uint64_t round_seen_ = 0;  ///< the highest round that anybody told of
   std::uint64_t survey_ = 0;      ///< last used number; from incarnation_ on
   std::set<NodeId> willing_;
   bool dismissed_ = false;  ///< no member any more, and the members know
   std::optional<Proposing> proposing_;
-  bool again_ = false;              ///< planted bug P15 alone: prepare at once
-  std::deque<Proposal> proposals_;  ///< of this node as leader, not yet handed out, in order of index
-  std::uint64_t open_bytes_ = 0;    ///< of these and of what waits for a slot
+  bool again_ = false;  ///< planted bug P15 alone: prepare at once
 
   // As a learner.
-  LogIndex handed_out_;  ///< to the host, to be executed
-  LogIndex executed_;    ///< reported by the host; only grows, <= handed_out_
-  std::deque<std::pair<LogIndex, std::uint64_t>> unexecuted_;  ///< sizes of what was handed out
-  std::uint64_t unexecuted_bytes_ = 0;
   std::optional<Studies> studies_;
   std::optional<IncomingSnapshot> incoming_;
-  std::optional<Installing> installing_;
   std::map<NodeId, OutgoingSnapshot> outgoing_;
   bool diverged_ = false;  ///< told once
 
@@ -392,22 +338,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   std::vector<Request> arrived_reads_;   ///< of this step
   std::vector<ReadyRead> ready_reads_;
   SeenForwards seen_forwards_;
-  std::map<NodeId, std::vector<ForwardReplies::Item>> replies_;  ///< to leave at the end of the step
-  /// Random: what this process names in messages counts from here, so that a late answer to an earlier life
-  /// of the node answers nothing of this one.
-  std::uint64_t incarnation_;
-  std::uint64_t forward_number_ = 0;             ///< last used
-  std::uint64_t forward_message_ = 0;            ///< last used
-  std::map<std::uint64_t, Forwarded> forwards_;  ///< by number, which is by time
-
-  bool failed_ = false;
-  std::uint64_t malformed_ = 0;
-  std::vector<Event> first_events_;
-
-  // Of the step under way.
-  Now now_;
-  Rng* rng_ = nullptr;
-  Output out_;
 };
 
 }  // namespace ordeal::multipaxos

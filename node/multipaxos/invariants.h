@@ -23,7 +23,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace ordeal::multipaxos {

@@ -132,7 +132,7 @@ void Core::install(const IncomingSnapshot& snapshot) {
   accepted_ = std::max(accepted_, chosen());
   // Commands of an earlier leadership that were never handed out are in the snapshot: executed elsewhere.
   while (!proposals_.empty() && proposals_.front().index <= chosen()) {
-    open_bytes_ -= proposals_.front().bytes;
+    proposed_bytes_ -= proposals_.front().bytes;
     refuse(proposals_.front().origin, RefusalCode::kLeadershipLost);
     proposals_.pop_front();
   }

@@ -3,8 +3,6 @@
 #include "common/check.h"
 #include "node/node_list.h"
 
-#include <algorithm>
-
 namespace ordeal::multipaxos {
 
 using namespace node_list;

@@ -11,13 +11,6 @@ namespace ordeal::multipaxos {
 
 // --- Timers ----------------------------------------------------------------------------------------------
 
-void Core::reset_election_timer() {
-  // Simple 2.4: progress needs one distinguished proposer. Chance keeps two from going on at the same pace.
-  const auto range = static_cast<std::uint64_t>(config_.election_timeout.ns());
-  const auto extra = static_cast<std::int64_t>(rng_->below(range));
-  election_deadline_ = clock() + config_.election_timeout + nanoseconds(extra);
-}
-
 bool Core::leader_is_alive() const {
   if (leads()) return true;
   return heard_leader_at_ && clock() - *heard_leader_at_ < config_.election_timeout;

@@ -37,7 +37,7 @@ void Core::start_requests() {
   }
   std::vector<Forward::Item> items;
   const auto add = [&](Request& request, bool read) {
-    forwards_.emplace(++forward_number_, Forwarded{request.origin.id, clock() + config_.forward_timeout});
+    forwards_.emplace(++forward_number_, Forwarded{request.origin.id, clock() + config_.forward_timeout, {}});
     items.push_back({RequestId{incarnation_ + forward_number_}, read, std::move(request.command)});
   };
   for (Request& write : writes) add(write, false);
@@ -49,64 +49,31 @@ void Core::enqueue(Request request) {
   // While handing over, nothing new is taken, so that the successor finds no open slot.
   if (proposing_->transfer) return refuse(request.origin, RefusalCode::kNoLeader);
   // Back-pressure. A single command larger than the limit still goes through alone.
-  if (open_bytes_ > 0 && open_bytes_ + request.command.size() > config_.open_bytes_max) {
+  if (proposed_bytes_ > 0 && proposed_bytes_ + request.command.size() > config_.open_bytes_max) {
     return refuse(request.origin, RefusalCode::kOverloaded);
   }
-  open_bytes_ += request.command.size();
+  proposed_bytes_ += request.command.size();
   proposing_->queue.push_back({EntryKind::kCommand, std::move(request.command), request.origin});
 }
 
 // --- Answers ---------------------------------------------------------------------------------------------
-
-void Core::refuse(const Origin& origin, RefusalCode code) {
-  if (origin.node == config_.self) {
-    out_.refusals.push_back({origin.id, code, other_leader(), Ticket{}});
-  } else {
-    replies_[origin.node].push_back({origin.id, code, {}});
-  }
-}
-
-NodeId Core::other_leader() const {
-  return leader_ == config_.self ? kNoNode : leader_;
-}
 
 void Core::refuse_all(std::vector<Request>& requests, RefusalCode code) {
   for (const Request& request : requests) refuse(request.origin, code);
   requests.clear();
 }
 
-void Core::reply(const Origin& origin, Bytes reply) {
-  if (origin.node != config_.self)
-    replies_[origin.node].push_back({origin.id, std::nullopt, std::move(reply)});
-}
-
-void Core::flush_replies() {
-  for (auto& [node, items] : std::exchange(replies_, {})) {
-    ForwardReplies message{other_leader(), {}};
-    std::uint64_t bytes = 0;
-    for (ForwardReplies::Item& item : items) {
-      if (!message.items.empty() && bytes + item.reply.size() > config_.append_bytes_max) {
-        send(node, promised_, std::exchange(message, ForwardReplies{other_leader(), {}}));
-        bytes = 0;
-      }
-      bytes += item.reply.size();
-      message.items.push_back(std::move(item));
-    }
-    if (!message.items.empty()) send(node, promised_, message);
-  }
-}
-
 void Core::abandon_proposals() {
   // What never got a slot never happened.
   for (const Waiting& waiting : std::exchange(proposing_->queue, {})) {
     if (waiting.kind != EntryKind::kCommand) continue;
-    open_bytes_ -= waiting.data.size();
+    proposed_bytes_ -= waiting.data.size();
     refuse(waiting.origin, RefusalCode::kNoLeader);
   }
   // What is known to be chosen will still be executed and answered. The rest may or may not be: the next
   // leader decides.
   while (!proposals_.empty() && proposals_.back().index > chosen()) {
-    open_bytes_ -= proposals_.back().bytes;
+    proposed_bytes_ -= proposals_.back().bytes;
     refuse(proposals_.back().origin, RefusalCode::kLeadershipLost);
     proposals_.pop_back();
   }
@@ -137,10 +104,7 @@ void Core::abandon_forwards() {
 }
 
 void Core::expire_requests() {
-  while (!forwards_.empty() && forwards_.begin()->second.deadline <= clock()) {
-    refuse({config_.self, forwards_.begin()->second.id}, RefusalCode::kTimeout);
-    forwards_.erase(forwards_.begin());
-  }
+  expire_forwards();
   std::erase_if(ready_reads_, [this](const ReadyRead& ready) {
     if (ready.deadline > clock()) return false;
     refuse(ready.read.origin, RefusalCode::kTimeout);
@@ -149,17 +113,7 @@ void Core::expire_requests() {
 }
 
 void Core::handle(NodeId /*from*/, const Ballot& /*ballot*/, ForwardReplies& m) {
-  for (ForwardReplies::Item& item : m.items) {
-    const auto forwarded = forwards_.find(item.id.value() - incarnation_);
-    if (forwarded == forwards_.end()) continue;  // Answered before, or timed out.
-    const RequestId id = forwarded->second.id;
-    forwards_.erase(forwarded);
-    if (item.refused) {
-      out_.refusals.push_back({id, *item.refused, m.leader, Ticket{}});
-    } else {
-      out_.forwarded_replies.push_back({id, std::move(item.reply)});
-    }
-  }
+  take_replies(m, [](RequestId /*id*/, const Forwarded& /*forwarded*/) {});
 }
 
 void Core::handle(NodeId from, const Ballot& ballot, Forward& m) {

@@ -10,7 +10,6 @@
 
 #include <algorithm>
 #include <array>
-#include <utility>
 
 namespace ordeal {
 namespace {
@@ -56,24 +55,12 @@ multipaxos::ReadMode read_mode_of(std::string_view word) {
 
 multipaxos::MultiPaxosConfig multipaxos_config(const CoreConfig& core) {
   const SettingReader settings(kMultiPaxosSettings, core.settings);
-  multipaxos::MultiPaxosConfig config;
-  config.self = core.self;
-  config.voters = core.voters;
-  config.election_timeout = settings.duration("election-timeout");
-  config.heartbeat = settings.duration("heartbeat");
+  auto config = log_replica_config<multipaxos::MultiPaxosConfig>(core, settings);
   config.read_mode = read_mode_of(settings.text("read-mode"));
-  config.clock_drift_max = settings.duration("clock-drift-max");
   config.window = settings.count("window");
   config.accept_quorum = static_cast<std::uint32_t>(settings.count("accept-quorum"));
   config.duel = settings.on("duel");
-  config.forward = core.forward;
-  config.forward_timeout = core.request_timeout;
-  config.snapshot_every = settings.count("snapshot-every");
-  config.snapshot_keep = settings.count("snapshot-keep");
-  config.snapshot_chunk_bytes = static_cast<std::uint32_t>(settings.count("snapshot-chunk-bytes"));
-  config.append_bytes_max = settings.count("append-bytes-max");
   config.open_bytes_max = settings.count("open-bytes-max");
-  config.plants = core.plants;
   return config;
 }
 

@@ -7,9 +7,7 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <array>
-#include <utility>
 
 namespace ordeal {
 namespace {
@@ -51,23 +49,11 @@ raft::ReadMode read_mode_of(std::string_view word) {
 
 raft::RaftConfig raft_config(const CoreConfig& core) {
   const SettingReader settings(kRaftSettings, core.settings);
-  raft::RaftConfig config;
-  config.self = core.self;
-  config.voters = core.voters;
-  config.election_timeout = settings.duration("election-timeout");
-  config.heartbeat = settings.duration("heartbeat");
+  auto config = log_replica_config<raft::RaftConfig>(core, settings);
   config.pre_vote = settings.on("pre-vote");
   config.check_quorum = settings.on("check-quorum");
   config.read_mode = read_mode_of(settings.text("read-mode"));
-  config.clock_drift_max = settings.duration("clock-drift-max");
-  config.forward = core.forward;
-  config.forward_timeout = core.request_timeout;
-  config.snapshot_every = settings.count("snapshot-every");
-  config.snapshot_keep = settings.count("snapshot-keep");
-  config.snapshot_chunk_bytes = static_cast<std::uint32_t>(settings.count("snapshot-chunk-bytes"));
-  config.append_bytes_max = settings.count("append-bytes-max");
   config.inflight_messages_max = settings.count("inflight-messages-max");
-  config.plants = core.plants;
   return config;
 }
 

@@ -83,8 +83,7 @@ std::string allowed_values(const CoreSetting& setting) {
 }
 
 const CoreSetting* find_setting(std::span<const CoreSetting> settings, std::string_view name) {
-  const auto found =
-      std::find_if(settings.begin(), settings.end(), [&](const CoreSetting& s) { return s.name == name; });
+  const auto found = std::ranges::find(settings, name, &CoreSetting::name);
   return found == settings.end() ? nullptr : &*found;
 }
 

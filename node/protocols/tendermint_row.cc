@@ -72,22 +72,9 @@ Endurance endurance_of(const CoreConfig& core) {
           .all_turns = all_turns};
 }
 
-class TendermintInvariants : public Invariants {
- public:
-  std::optional<BrokenInvariant> observe(const Protocol& core) override {
-    auto violation = cluster_.observe(core);
-    if (!violation) return std::nullopt;
-    return BrokenInvariant{std::move(violation->invariant), std::move(violation->text)};
-  }
-  void stopped(NodeId /*node*/) override {}  // It was shown only votes that are durable.
-
- private:
-  tendermint::ClusterInvariants cluster_;
+struct TendermintInvariants : tendermint::ClusterInvariants {
+  static void stopped(NodeId /*node*/) {}  // It was shown only votes that are durable.
 };
-
-std::unique_ptr<Invariants> make_invariants() {
-  return std::make_unique<TendermintInvariants>();
-}
 
 using tendermint::block_name;
 
@@ -180,7 +167,7 @@ const ProtocolRow& tendermint_row() {
       .message_kinds = kTendermintMessages,
       .make = make_core,
       .endurance = endurance_of,
-      .make_invariants = make_invariants,
+      .make_invariants = make_invariants_of<TendermintInvariants>,
       .read_message = read_message,
       .random_setup = random_setup,
   };

@@ -1,4 +1,4 @@
-// Committed entries on their way to the host, and what may be forgotten after it has executed them.
+// Reads that wait for committed entries, and what may be forgotten after the host has executed them.
 
 #include "node/raft/core.h"
 
@@ -11,39 +11,6 @@ namespace ordeal::raft {
 void Core::commit_to(LogIndex index) {
   index = std::min(index, log_.last_index());
   if (index > commit_) commit_ = index;
-}
-
-void Core::hand_out() {
-  if (installing_ || handed_out_ >= commit_) return;
-  const auto room = [this] {
-    return handed_out_ - executed_ < config_.apply_entries_max && unexecuted_bytes_ < config_.apply_bytes_max;
-  };
-  if (!room()) return;
-  const Status read = log_.visit(handed_out_ + 1, commit_, [&](const Entry& entry) {
-    if (!room()) return false;
-    CommittedEntry committed{.index = entry.index, .command = {}, .origin = std::nullopt};
-    if (entry.kind == EntryKind::kCommand) committed.command = entry.data;
-    if (!proposals_.empty() && proposals_.front().index == entry.index) {
-      committed.origin = proposals_.front().origin;
-      proposed_bytes_ -= proposals_.front().bytes;
-      proposals_.pop_front();
-    }
-    handed_out_ = entry.index;
-    unexecuted_.emplace_back(entry.index, entry.data.size());
-    unexecuted_bytes_ += entry.data.size();
-    out_.committed.push_back(std::move(committed));
-    return true;
-  });
-  static_cast<void>(survives(read));  // Ignored here: finish() sees failed_.
-}
-
-void Core::take(const Executed& input) {
-  executed_ = std::max(executed_, std::min(input.index, handed_out_));
-  while (!unexecuted_.empty() && unexecuted_.front().first <= executed_) {
-    unexecuted_bytes_ -= unexecuted_.front().second;
-    unexecuted_.pop_front();
-  }
-  for (const Executed::Remote& remote : input.replies) reply({remote.origin, remote.id}, remote.reply);
 }
 
 void Core::answer_ready_reads() {

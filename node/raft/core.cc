@@ -3,27 +3,22 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <bit>
 #include <typeinfo>
 
 namespace ordeal::raft {
 
 Core::Core(RaftConfig config, PlantSet plants, Recovered recovered, Now now, Rng& rng)
-    : config_(std::move(config)),
+    : LogReplica(std::move(config), std::move(recovered.first_writes), recovered.applied, rng),
       plants_(plants),
       quorum_{.half_of_even = plants.has(Bug::kR22), .united = plants.has(Bug::kR13)},
       limits_{config_.inflight_messages_max, config_.inflight_bytes_max},
       log_(std::move(recovered.log)),
       term_(recovered.hard_state.term),
       vote_(recovered.hard_state.vote),
-      batch_(std::move(recovered.first_writes)),
       stable_(log_.last_index()),
       // Thesis 3.8: the commit index may be lost, but what was applied was committed.
       commit_(recovered.applied),
-      handed_out_(recovered.applied),
-      executed_(recovered.applied),
       verified_(recovered.applied),
-      incarnation_(rng.next()),
       asked_number_(incarnation_) {
   // PLANT R2: the vote is forgotten.
   if (plants_.has(Bug::kR2)) vote_ = kNoNode;
@@ -49,12 +44,6 @@ Output Core::step(Now now, Rng& rng, std::span<const Input> inputs) {
   return finish();
 }
 
-void Core::begin(Now now, Rng& rng) {
-  now_ = now;
-  rng_ = &rng;
-  std::swap(out_.events, first_events_);
-}
-
 Output Core::finish() {
   if (!failed_) {
     start_writes();
@@ -69,25 +58,12 @@ Output Core::finish() {
       advance_transfer();
       leave_if_removed();
     }
-    hand_out();
+    hand_out(log_, commit_);
     answer_ready_reads();
     compact();
   }
-  if (failed_) {
-    // What this step decided hangs on a log that cannot be read: none of it leaves.
-    Output refused;
-    refused.refusals = std::move(out_.refusals);
-    refused.events = std::move(out_.events);
-    out_ = std::move(refused);
-    batch_ = {};
-    replies_.clear();
-  }
-  flush_replies();
-  if (!batch_.empty()) out_.writes.push_back({++issued_, std::exchange(batch_, {})});
   log_.trim_cache();
-  out_.next_wake = next_wake();
-  rng_ = nullptr;
-  return std::move(out_);  // A vector that was moved from is empty: ready for the next step.
+  return end_step(next_wake(), [this](NodeId to, const ForwardReplies& m) { send(to, m); });
 }
 
 void Core::tick() {
@@ -178,15 +154,6 @@ bool Core::answer_stale(NodeId from, const MessageBody& body) {
   return false;
 }
 
-void Core::drop_malformed(NodeId from) {
-  ++malformed_;
-  // One event for 1, 2, 4, 8 ... of them: a flood does not fill the host's log.
-  if (std::has_single_bit(malformed_)) {
-    event("message-dropped",
-          fmt::format("{} malformed messages so far, the last from {}", malformed_, node_name(from)));
-  }
-}
-
 // --- Storage ---------------------------------------------------------------------------------------------
 
 void Core::fail_storage(const Error& error) {
@@ -204,29 +171,9 @@ void Core::fail_storage(const Error& error) {
   event("storage-error", "this node stops participating: " + error.message);
 }
 
-bool Core::survives(const Status& status) {
-  if (!status) fail_storage(status.error());
-  return status.ok();
-}
-
-Ticket Core::last_write() const {
-  return batch_.empty() ? issued_ : issued_ + 1;
-}
-
 void Core::persist_hard_state() {
   batch_.put(Space::kLog, Bytes(kHardStateKey), encode_hard_state({term_, vote_}));
   hard_state_written_ = last_write();
-}
-
-// --- Outputs ---------------------------------------------------------------------------------------------
-
-void Core::send_payload(Ticket after, NodeId to, Bytes payload) {
-  if (out_.sends.empty()) out_.sends.reserve(8);  // A leader sends to every peer.
-  out_.sends.push_back({to, std::move(payload), after});
-}
-
-void Core::event(std::string name, std::string text) {
-  out_.events.push_back({std::move(name), std::move(text)});
 }
 
 // --- What the node says of itself ------------------------------------------------------------------------

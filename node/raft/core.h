@@ -5,7 +5,7 @@
 //   election.cc     timers, pre-vote, votes, becoming and ceasing to be leader
 //   follower.cc     appends and heartbeats as they arrive
 //   leader.cc       appends and heartbeats as they leave, answers to them, the commit rule
-//   apply.cc        committed entries to the host, compaction
+//   apply.cc        the commit index, reads that waited for it, compaction
 //   requests.cc     proposals and refusals; forwarding, both sides
 //   reads.cc        ReadIndex, leases, reads at followers
 //   snapshots.cc    sending and receiving
@@ -17,7 +17,7 @@
 
 #include "common/replay_window.h"
 #include "node/kv/state_view.h"
-#include "node/protocol.h"
+#include "node/log_replica.h"
 #include "node/raft/inspection.h"
 #include "node/raft/log.h"
 #include "node/raft/message.h"
@@ -36,7 +36,7 @@
 
 namespace ordeal::raft {
 
-class Core final : public Protocol, public kv::Viewable, public LeadershipControl, public MembershipControl {
+class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
  public:
   /// What the store remembers.
   struct Recovered {
@@ -51,8 +51,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   Output step(Now now, Rng& rng, std::span<const Input> inputs) override;
   [[nodiscard]] ProtocolStatus status() const override;
   [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const override;
-  LeadershipControl* leadership() override { return this; }
-  MembershipControl* membership() override { return this; }
   Result<Output> transfer(Now now, Rng& rng, NodeId target) override;
   Result<Output> change(Now now, Rng& rng, std::vector<NodeId> voters, std::vector<NodeId> learners) override;
   void inspect(LogIndex marks_from, Inspection& seen) const;
@@ -64,12 +62,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
  private:
   enum class Role { kFollower, kPreCandidate, kCandidate, kLeader };
 
-  /// An entry of this leader for which somebody waits, or that counts against the back-pressure.
-  struct Proposal {
-    LogIndex index;
-    std::uint64_t bytes = 0;
-    Origin origin;
-  };
   /// A request of this node's own client.
   struct Request {
     RequestId id;
@@ -102,16 +94,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
     std::vector<Request> reads;
     MonotonicTime deadline;
   };
-  struct Forwarded {
-    RequestId id;
-    MonotonicTime deadline;
-    Bytes command;  ///< planted bug R23 alone
-  };
-  struct Transfer {
-    NodeId target;
-    MonotonicTime deadline;
-    bool asked = false;  ///< TimeoutNow was sent
-  };
   /// A learner that shall become a voter is followed in rounds: in each it must reach what was the log's end
   /// when the round began, and the last round must be short (thesis 4.2.1).
   struct CatchUp {
@@ -143,10 +125,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
     LogStart start;
     std::uint64_t offset = 0;
   };
-  struct Installing {
-    SnapshotId id;
-    LogIndex index;
-  };
   /// What only a leader has; gone when it steps down.
   struct Leading {
     LogIndex first_own;  ///< the no-op of this term
@@ -169,12 +147,11 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   };
 
   // --- core.cc -------------------------------------------------------------------------------------------
-  void begin(Now now, Rng& rng);
   Output finish();
+  using LogReplica::take;
   void take(const PeerMessage& input);
   void take(const ClientRequest& input);
   void take(const StorageDone& input);
-  void take(const Executed& input);
   void take(const SnapshotTaken& input);
   void take(const SnapshotChunk& input);
   void take(const SnapshotInstalled& input);
@@ -182,11 +159,7 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   bool settle_term(NodeId from, const Message& message);
   bool answer_stale(NodeId from, const MessageBody& body);
   void tick();
-  void drop_malformed(NodeId from);
-  /// The node's part ends here.
-  void fail_storage(const Error& error);
-  /// True when fine; else the node has failed.
-  bool survives(const Status& status);
+  void fail_storage(const Error& error) override;
   [[nodiscard]] MonotonicTime next_wake() const;
   template <class Body>
   void send(NodeId to, const Body& body) {
@@ -201,15 +174,10 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   void send_after(Ticket ticket, NodeId to, const Body& body) {
     send_payload(ticket > durable_ ? ticket : Ticket{}, to, encode(term_, body));
   }
-  void send_payload(Ticket after, NodeId to, Bytes payload);
-  [[nodiscard]] Ticket last_write() const;
   void persist_hard_state();
-  void event(std::string name, std::string text);
   [[nodiscard]] const Configuration& members() const { return log_.configuration(); }
-  [[nodiscard]] MonotonicTime clock() const { return now_.monotonic; }
 
   // --- election.cc ---------------------------------------------------------------------------------------
-  void reset_election_timer();
   void campaign();
   void start_pre_vote();
   void start_election(bool transfer);
@@ -257,23 +225,17 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
 
   // --- apply.cc ------------------------------------------------------------------------------------------
   void commit_to(LogIndex index);
-  void hand_out();
   void answer_ready_reads();
   void compact();
 
   // --- requests.cc ---------------------------------------------------------------------------------------
   void propose(Origin origin, const Bytes& command);
-  void refuse(const Origin& origin, RefusalCode code);
-  void reply(const Origin& origin, Bytes reply);
-  /// Whom a refused client may ask instead.
-  [[nodiscard]] NodeId other_leader() const;
   void abandon_proposals();
   void answer_from_log(const Proposal& proposal);
   void abandon_forwards();
   void expire_requests();
   void start_writes();
   void forward_again(RequestId id, const Bytes& command);
-  void flush_replies();
   void handle(NodeId from, Term term, Forward& m);
   void handle(NodeId from, Term term, ForwardReplies& m);
 
@@ -293,7 +255,6 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   // --- snapshots.cc --------------------------------------------------------------------------------------
   void start_snapshot(NodeId to, Progress& peer);
   void send_part(NodeId to, OutgoingSnapshot& snapshot);
-  void read_chunk(OutgoingSnapshot& snapshot, std::uint64_t offset);
   void retry_snapshots();
   void stop_snapshot(NodeId to, LogIndex installed);
   void drop_snapshots();
@@ -310,12 +271,10 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   void leave_if_removed();
 
   // --- transfer.cc ---------------------------------------------------------------------------------------
-  [[nodiscard]] Error not_leading() const;
   [[nodiscard]] NodeId best_successor() const;
   void advance_transfer();
   void handle(NodeId from, Term term, TimeoutNow& m);
 
-  RaftConfig config_;
   PlantSet plants_;
   QuorumRule quorum_;
   InflightLimits limits_;
@@ -324,54 +283,25 @@ class Core final : public Protocol, public kv::Viewable, public LeadershipContro
   Log log_;
   Term term_;                  ///< only grows
   NodeId vote_;                ///< in term_; set once per term
-  Batch batch_;                ///< of the step under way
-  Ticket issued_;              ///< the last ticket given out
-  Ticket durable_;             ///< reported by the host; only grows
   Ticket hard_state_written_;  ///< the last write of term_ and vote_
   StableMark stable_;
 
   // Volatile.
   Role role_ = Role::kFollower;
-  NodeId leader_;        ///< in term_
-  LogIndex commit_;      ///< only grows
-  LogIndex handed_out_;  ///< given to the host for execution; only grows, <= commit_
-  LogIndex executed_;    ///< reported by the host; only grows, <= handed_out_
-  std::deque<std::pair<LogIndex, std::uint64_t>> unexecuted_;  ///< sizes of what was handed out
-  std::uint64_t unexecuted_bytes_ = 0;
-  LogIndex verified_;  ///< follower: the log is known to be the leader's up to here, in term_
-  MonotonicTime election_deadline_;
-  std::optional<MonotonicTime> heard_leader_at_;
+  LogIndex commit_;               ///< only grows
+  LogIndex verified_;             ///< follower: the log is known to be the leader's up to here, in term_
   std::map<NodeId, bool> votes_;  ///< (pre-)candidate
   Ticket own_vote_;               ///< candidate: counts when this is durable
   std::optional<Leading> lead_;
-  std::deque<Proposal> proposals_;  ///< of this node as leader, not yet handed out, in order of index
-  std::uint64_t proposed_bytes_ = 0;
   SeenForwards seen_forwards_;
-  std::map<NodeId, std::vector<ForwardReplies::Item>> replies_;  ///< to leave at the end of the step
 
-  std::vector<Request> arrived_writes_;  ///< of this step
-  std::vector<Request> arrived_reads_;   ///< of this step
-  /// Random: what this process names in messages counts from here, so that a late answer to an earlier life
-  /// of the node answers nothing of this one.
-  std::uint64_t incarnation_;
-  std::uint64_t forward_number_ = 0;             ///< last used
-  std::uint64_t forward_message_ = 0;            ///< last used
-  std::map<std::uint64_t, Forwarded> forwards_;  ///< by number, which is by time
-  std::uint64_t asked_number_;                   ///< last used; from incarnation_ on
-  std::map<std::uint64_t, AskedReads> asked_;    ///< by number, which is by time
+  std::vector<Request> arrived_writes_;        ///< of this step
+  std::vector<Request> arrived_reads_;         ///< of this step
+  std::uint64_t asked_number_;                 ///< last used; from incarnation_ on
+  std::map<std::uint64_t, AskedReads> asked_;  ///< by number, which is by time
   std::vector<ReadyRead> ready_reads_;
 
   std::optional<IncomingSnapshot> incoming_;
-  std::optional<Installing> installing_;
-
-  bool failed_ = false;
-  std::uint64_t malformed_ = 0;
-  std::vector<Event> first_events_;
-
-  // Of the step under way.
-  Now now_;
-  Rng* rng_ = nullptr;
-  Output out_;
 };
 
 }  // namespace ordeal::raft

@@ -9,12 +9,6 @@ namespace ordeal::raft {
 
 // --- Timers ----------------------------------------------------------------------------------------------
 
-void Core::reset_election_timer() {
-  const auto range = static_cast<std::uint64_t>(config_.election_timeout.ns());
-  const auto extra = static_cast<std::int64_t>(rng_->below(range));
-  election_deadline_ = clock() + config_.election_timeout + nanoseconds(extra);
-}
-
 bool Core::may_campaign() const {
   // While a snapshot is being installed the log in memory is ahead of the disk. A candidate must not promise
   // a log that a crash would take from it.

@@ -1,8 +1,16 @@
 #include "node/raft/entry.h"
 
+#include "common/fields.h"
 #include "common/prng.h"
 
 namespace ordeal::raft {
+namespace {
+
+struct RecordLayout {
+  static auto of(HardState& s) { return std::tie(s.term, s.vote); }
+};
+
+}  // namespace
 
 Chain link(Chain previous, const Entry& entry) {
   std::uint64_t seed = previous;
@@ -25,9 +33,7 @@ std::optional<LogIndex> parse_entry_key(std::string_view key) {
 
 Bytes encode_entry(const Entry& entry) {
   Encoder out;
-  out.id(entry.term);
-  out.u8(static_cast<std::uint8_t>(entry.kind));
-  out.u64(entry.chain);
+  FieldCodec<RecordLayout>::put(out, entry.term, entry.kind, entry.chain);
   out.raw(entry.data);
   return std::move(out).take();
 }
@@ -48,9 +54,7 @@ std::optional<Entry> decode_entry(LogIndex index, std::string_view record) {
 }
 
 void encode(Encoder& out, const LogStart& start) {
-  out.id(start.index);
-  out.id(start.term);
-  out.u64(start.chain);
+  FieldCodec<RecordLayout>::put(out, start.index, start.term, start.chain);
   encode(out, start.configuration);
 }
 
@@ -64,19 +68,11 @@ LogStart decode_log_start(Decoder& in) {
 }
 
 Bytes encode_hard_state(const HardState& state) {
-  Encoder out;
-  out.id(state.term);
-  out.id(state.vote);
-  return std::move(out).take();
+  return FieldCodec<RecordLayout>::encode(state);
 }
 
 std::optional<HardState> decode_hard_state(std::string_view record) {
-  Decoder in(record);
-  HardState state;
-  state.term = in.id<Term>();
-  state.vote = in.id<NodeId>();
-  if (!in.finished()) return std::nullopt;
-  return state;
+  return FieldCodec<RecordLayout>::decode<HardState>(record);
 }
 
 }  // namespace ordeal::raft

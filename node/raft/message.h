@@ -4,6 +4,7 @@
 // message is long.
 
 #include "common/time.h"
+#include "node/log_replica.h"
 #include "node/protocol.h"
 #include "node/raft/entry.h"
 
@@ -127,17 +128,6 @@ struct Forward {
   std::uint64_t number = 0;
   std::vector<Item> items;
   friend bool operator==(const Forward&, const Forward&) = default;
-};
-struct ForwardReplies {
-  struct Item {
-    RequestId id;
-    std::optional<RefusalCode> refused;
-    Bytes reply;  ///< empty when refused
-    friend bool operator==(const Item&, const Item&) = default;
-  };
-  NodeId leader;  ///< whom to ask instead; kNoNode when not known
-  std::vector<Item> items;
-  friend bool operator==(const ForwardReplies&, const ForwardReplies&) = default;
 };
 
 /// The order is the wire's: the index is the kind byte.

@@ -60,11 +60,6 @@ std::string text_of(const ReadIndexReply& m) {
 std::string text_of(const Forward& m) {
   return fmt::format("message {}, {} requests", m.number, m.items.size());
 }
-std::string text_of(const ForwardReplies& m) {
-  std::size_t refused = 0;
-  for (const ForwardReplies::Item& item : m.items) refused += item.refused.has_value() ? 1 : 0;
-  return fmt::format("{} replies, {} refusals", m.items.size() - refused, refused);
-}
 
 }  // namespace
 

@@ -60,42 +60,9 @@ void Core::propose(Origin origin, const Bytes& command) {
 
 // --- Answers ---------------------------------------------------------------------------------------------
 
-void Core::refuse(const Origin& origin, RefusalCode code) {
-  if (origin.node == config_.self) {
-    out_.refusals.push_back({origin.id, code, other_leader(), Ticket{}});
-  } else {
-    replies_[origin.node].push_back({origin.id, code, {}});
-  }
-}
-
-NodeId Core::other_leader() const {
-  return leader_ == config_.self ? kNoNode : leader_;
-}
-
 void Core::refuse_all(std::vector<Request>& requests, RefusalCode code) {
   for (const Request& request : requests) refuse({config_.self, request.id}, code);
   requests.clear();
-}
-
-void Core::reply(const Origin& origin, Bytes reply) {
-  if (origin.node != config_.self)
-    replies_[origin.node].push_back({origin.id, std::nullopt, std::move(reply)});
-}
-
-void Core::flush_replies() {
-  for (auto& [node, items] : std::exchange(replies_, {})) {
-    ForwardReplies message{other_leader(), {}};
-    std::uint64_t bytes = 0;
-    for (ForwardReplies::Item& item : items) {
-      if (!message.items.empty() && bytes + item.reply.size() > config_.append_bytes_max) {
-        send(node, std::exchange(message, ForwardReplies{other_leader(), {}}));
-        bytes = 0;
-      }
-      bytes += item.reply.size();
-      message.items.push_back(std::move(item));
-    }
-    if (!message.items.empty()) send(node, std::move(message));
-  }
 }
 
 void Core::abandon_proposals() {
@@ -133,10 +100,7 @@ void Core::abandon_forwards() {
 }
 
 void Core::expire_requests() {
-  while (!forwards_.empty() && forwards_.begin()->second.deadline <= clock()) {
-    refuse({config_.self, forwards_.begin()->second.id}, RefusalCode::kTimeout);
-    forwards_.erase(forwards_.begin());
-  }
+  expire_forwards();
   while (!asked_.empty() && asked_.begin()->second.deadline <= clock()) {
     refuse_all(asked_.begin()->second.reads, RefusalCode::kTimeout);
     asked_.erase(asked_.begin());
@@ -149,19 +113,10 @@ void Core::expire_requests() {
 }
 
 void Core::handle(NodeId /*from*/, Term /*term*/, ForwardReplies& m) {
-  for (ForwardReplies::Item& item : m.items) {
-    const auto forwarded = forwards_.find(item.id.value() - incarnation_);
-    if (forwarded == forwards_.end()) continue;  // Answered before, or timed out.
-    const RequestId id = forwarded->second.id;
+  take_replies(m, [this](RequestId id, const Forwarded& forwarded) {
     // PLANT R23: when it was executed it is passed on once more.
-    if (plants_.has(Bug::kR23) && !item.refused) forward_again(item.id, forwarded->second.command);
-    forwards_.erase(forwarded);
-    if (item.refused) {
-      out_.refusals.push_back({id, *item.refused, m.leader, Ticket{}});
-    } else {
-      out_.forwarded_replies.push_back({id, std::move(item.reply)});
-    }
-  }
+    if (plants_.has(Bug::kR23)) forward_again(id, forwarded.command);
+  });
 }
 
 void Core::forward_again(RequestId id, const Bytes& command) {

@@ -53,12 +53,6 @@ void Core::take(const SnapshotTaken& input) {
   read_chunk(snapshot, 0);
 }
 
-void Core::read_chunk(OutgoingSnapshot& snapshot, std::uint64_t offset) {
-  snapshot.offset = offset;
-  snapshot.chunk.reset();
-  out_.snapshots.emplace_back(SnapshotRead{snapshot.id, offset, config_.snapshot_chunk_bytes});
-}
-
 void Core::take(const SnapshotChunk& input) {
   auto* found = find_snapshot(input.id);
   if (failed_ || found == nullptr) return;

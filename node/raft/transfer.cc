@@ -6,12 +6,6 @@
 
 namespace ordeal::raft {
 
-Error Core::not_leading() const {
-  const std::string whom =
-      leader_ == kNoNode ? "no leader is known; try again later" : "ask " + node_name(leader_);
-  return Error{ErrorCode::kUnavailable, "this node does not lead; " + whom};
-}
-
 Result<Output> Core::transfer(Now now, Rng& rng, NodeId target) {
   if (!lead_) return not_leading();
   if (lead_->transfer) return Error{ErrorCode::kUnavailable, "a transfer is under way"};

@@ -242,8 +242,7 @@ class Service : public Protocol, public kv::Viewable {
     const auto found = active_.find(response.number);
     if (response.life != life_ || found == active_.end()) return;  // The request is over.
     Request& request = found->second;
-    const auto call = std::find_if(request.awaited.begin(), request.awaited.end(),
-                                   [&](const Dependency& dependency) { return dependency.node == from; });
+    const auto call = std::ranges::find(request.awaited, from, &Dependency::node);
     if (call == request.awaited.end()) return;  // The response is a duplicate.
     if (!response.ok) ++counters_.failed_calls;
     if (!response.ok && !call->optional) request.failed = true;

@@ -1,6 +1,6 @@
 #include "node/single_copy/single_copy.h"
 
-#include "common/codec.h"
+#include "common/fields.h"
 #include "node/kv/codec.h"
 #include "node/kv/request_notes.h"
 #include "node/kv/state_machine.h"
@@ -23,24 +23,13 @@ constexpr std::array<Plant, 1> kPlants = {{
 constexpr std::string_view kCountKey = "count";  // commands that changed the state: the versions of values
 constexpr Duration kIdle = seconds(1);
 
-Bytes encode(const Ask& ask) {
-  Encoder out;
-  out.u8(1);
-  out.u64(ask.life);
-  out.u64(ask.number);
-  out.u64(ask.floor);
-  out.bytes(ask.command);
-  return std::move(out).take();
-}
-
-Bytes encode(const Tell& tell) {
-  Encoder out;
-  out.u8(2);
-  out.u64(tell.life);
-  out.u64(tell.number);
-  out.bytes(tell.reply);
-  return std::move(out).take();
-}
+enum class Tag : std::uint8_t { kAsk = 1, kTell = 2 };
+/// The fields of each type, in the order of its binary form.
+struct Layout {
+  static auto of(Ask& a) { return std::tie(a.life, a.number, a.floor, a.command); }
+  static auto of(Tell& t) { return std::tie(t.life, t.number, t.reply); }
+};
+using Codec = FieldCodec<Layout>;
 
 class SingleCopy : public Protocol {
  public:
@@ -109,7 +98,7 @@ class SingleCopy : public Protocol {
     } else {
       asked_.emplace(++last_asked_, Asked{request.id, now.monotonic + config_.timeout});
       const Ask ask{life_, last_asked_, asked_.begin()->first, request.command};
-      out.sends.push_back({home, encode(ask), {}});
+      out.sends.push_back({home, Codec::encode(Tag::kAsk, ask), {}});
     }
   }
 
@@ -156,7 +145,9 @@ class SingleCopy : public Protocol {
     if (task.from == config_.self) {
       out.forwarded_replies.push_back({task.id, std::move(reply), after});
     } else {
-      out.sends.push_back({task.from, encode(Tell{task.ask.life, task.ask.number, std::move(reply)}), after});
+      out.sends.push_back({task.from,
+                           Codec::encode(Tag::kTell, Tell{task.ask.life, task.ask.number, std::move(reply)}),
+                           after});
     }
     return {};
   }
@@ -175,12 +166,9 @@ class SingleCopy : public Protocol {
 }  // namespace
 
 std::optional<Message> decode_message(std::string_view payload) {
-  Decoder in(payload);
-  const std::uint8_t kind = in.u8();
-  Ask ask{in.u64(), in.u64(), kind == 1 ? in.u64() : 0, Bytes(in.bytes())};
-  if (!in.finished() || kind < 1 || kind > 2) return std::nullopt;
-  if (kind == 1) return ask;
-  return Tell{ask.life, ask.number, std::move(ask.command)};
+  if (payload.starts_with(static_cast<char>(Tag::kAsk))) return Codec::decode<Ask>(payload.substr(1));
+  if (payload.starts_with(static_cast<char>(Tag::kTell))) return Codec::decode<Tell>(payload.substr(1));
+  return std::nullopt;
 }
 
 Result<std::unique_ptr<Protocol>> make_single_copy(Config config, const StoreView& store, Rng& rng) {

@@ -5,8 +5,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 namespace ordeal::tendermint {
 
 bool Core::apply_a_rule(Rng& rng) {

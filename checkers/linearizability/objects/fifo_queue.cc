@@ -29,8 +29,7 @@ class FifoQueue final : public SequentialObject {
           actions_.number({kind, element.bits, element.is_nil() ? 0 : elements_.number(element.bits) + 1}));
     };
     if (f == "enqueue" && history_.value(operation.invoke).is_nil()) {
-      return Error{ErrorCode::kInvalidArgument,
-                   "an enqueue of nil, but nil is reserved for a dequeue from an empty queue"};
+      return invalid_argument("an enqueue of nil, but nil is reserved for a dequeue from an empty queue");
     }
     if (f == "enqueue") return action(Kind::kEnqueue, history_.value(operation.invoke));
     if (f != "dequeue")

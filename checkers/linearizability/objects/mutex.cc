@@ -1,6 +1,5 @@
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <array>
 #include <map>
 
@@ -37,11 +36,9 @@ class Mutex final : public SequentialObject {
     if (semantics_.fenced && action.acquire && outcome == OpType::kOk) {
       const Value value = fence_of(operation.complete);
       if (value.as_int() == nullptr) {
-        return Error{
-            ErrorCode::kInvalidArgument,
-            fmt::format(
-                "an acquire that returned {}, but a fenced mutex must return an integer fencing token",
-                to_text(value))};
+        return invalid_argument(fmt::format(
+            "an acquire that returned {}, but a fenced mutex must return an integer fencing token",
+            to_text(value)));
       }
       action.fence = *value.as_int();
     }

@@ -68,8 +68,8 @@ DockerCluster::~DockerCluster() {
 
 Result<std::unique_ptr<Cluster>> DockerCluster::start(ClusterOptions options) {
   if (options.nodes < 1 || options.nodes > kNodesMax)
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("a cluster must have 1 to {} nodes, not {}", kNodesMax, options.nodes)};
+    return invalid_argument(
+        fmt::format("a cluster must have 1 to {} nodes, not {}", kNodesMax, options.nodes));
   auto engine = find_usable_engine();
   if (!engine.ok()) return engine.error();
   if (options.system.application) return start_compose_copy(std::move(options), *std::move(engine));
@@ -235,9 +235,8 @@ Status DockerCluster::check_alive() {
   for (const auto& [member, part, exit_code] : take_ended()) {
     if (!part->agent && exit_code == options_.system.bad_settings_exit_code) {
       static_cast<void>(log_end(*part));
-      return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("{} rejected its settings (see `node` in the plan):\n{}", part->name,
-                               os::tail(part->log))};
+      return invalid_argument(fmt::format("{} rejected its settings (see `node` in the plan):\n{}",
+                                          part->name, os::tail(part->log)));
     }
     return Error{ErrorCode::kUnavailable,
                  fmt::format("{} ended with exit code {}; {}", part->name, exit_code, log_end(*part))};

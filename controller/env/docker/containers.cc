@@ -141,7 +141,6 @@ Result<ContainerState> parse_container(std::string_view body) {
   state.running = os::flag_at(*root, "/State/Running") && !os::flag_at(*root, "/State/Restarting");
   state.paused = os::flag_at(*root, "/State/Paused");
   state.exit_code = static_cast<int>(os::number_at(*root, "/State/ExitCode"));
-  state.out_of_memory = os::flag_at(*root, "/State/OOMKilled");
   state.started = os::text_at(*root, "/State/StartedAt");
   state.network_mode = os::text_at(*root, "/HostConfig/NetworkMode");
   state.cpu = {os::number_at(*root, "/HostConfig/NanoCpus"), os::number_at(*root, "/HostConfig/CpuQuota"),

@@ -9,7 +9,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 namespace ordeal::env::docker {
@@ -64,7 +63,6 @@ struct ContainerState {
   bool running = false;  ///< also when it is paused, but not while it waits to be restarted
   bool paused = false;
   int exit_code = 0;
-  bool out_of_memory = false;
   std::string started;       ///< when, as the engine says it; another text after another start
   std::string network_mode;  ///< "host", "shop_default", "container:ID"
   std::map<std::string, std::string> addresses;  ///< IPv4 by network

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 #include <boost/json.hpp>
 
-#include <algorithm>
 #include <cstdlib>
 
 namespace ordeal::env::docker {

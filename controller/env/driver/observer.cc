@@ -1,7 +1,5 @@
 #include "controller/env/driver/observer.h"
 
-#include <algorithm>
-
 namespace ordeal::env {
 namespace {
 

@@ -430,8 +430,7 @@ std::vector<NodeId> Agents::all_nodes() const {
 }
 
 const Endpoint& Agents::endpoint(NodeId node) const {
-  const auto it = std::find_if(endpoints_.begin(), endpoints_.end(),
-                               [node](const Endpoint& endpoint) { return endpoint.node == node; });
+  const auto it = std::ranges::find(endpoints_, node, &Endpoint::node);
   ORDEAL_CHECK(it != endpoints_.end());
   return *it;
 }

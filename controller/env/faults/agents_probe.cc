@@ -3,7 +3,6 @@
 #include "common/match.h"
 #include "controller/env/faults/agents.h"
 #include "controller/env/faults/link_probe.h"
-#include "controller/env/wire/node_wire.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>

@@ -10,12 +10,12 @@
 #include "controller/env/k8s/pod_spec.h"
 #include "controller/env/namespaces.h"
 #include "os/clocks.h"
-#include "os/percent.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 
 namespace ordeal::env::k8s {
 namespace {

@@ -19,12 +19,6 @@ Words words_in(const json::value& owner, std::string_view pointer) {
   return words;
 }
 
-/// Makes it if it is missing.
-json::array& list_in(json::object& owner, std::string_view key) {
-  json::value& list = owner[key];
-  return list.is_array() ? list.as_array() : list.emplace_array();
-}
-
 void mount(json::object& container, const char* volume, const char* path) {
   list_in(container, "volumeMounts").push_back(json::object{{"name", volume}, {"mountPath", path}});
 }

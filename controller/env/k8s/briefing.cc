@@ -1,6 +1,5 @@
 #include "controller/env/k8s/briefing.h"
 
-#include "controller/env/addresses.h"
 #include "controller/env/k8s/attach_label.h"
 #include "controller/env/k8s/extra_agents.h"
 #include "controller/env/k8s/job.h"

@@ -17,4 +17,10 @@ using os::part_at;
 using os::read_json;
 using os::text_at;
 
+/// Makes it if it is missing.
+inline json::array& list_in(json::object& owner, std::string_view key) {
+  json::value& list = owner[key];
+  return list.is_array() ? list.as_array() : list.emplace_array();
+}
+
 }  // namespace ordeal::env::k8s

@@ -71,11 +71,6 @@ json::object& object_in(json::object& parent, const char* key) {
   return part.is_object() ? part.get_object() : part.emplace_object();
 }
 
-json::array& list_in(json::object& parent, const char* key) {
-  json::value& part = parent[key];
-  return part.is_array() ? part.get_array() : part.emplace_array();
-}
-
 void assign_all(json::object& parent, const char* key, const std::vector<std::string>& entries) {
   for (const std::string& entry : entries) {
     const Assignment pair(entry);

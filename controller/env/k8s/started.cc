@@ -4,7 +4,6 @@
 #include "controller/env/container/caretaker.h"
 #include "controller/env/container/image.h"
 #include "controller/env/container/run_owner.h"
-#include "controller/env/k8s/json.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/obstacles.h"
 #include "controller/env/k8s/pod_cluster.h"

@@ -115,8 +115,8 @@ LocalCluster::~LocalCluster() {
 
 Result<std::unique_ptr<LocalCluster>> LocalCluster::start(ClusterOptions options) {
   if (options.nodes < 1 || options.nodes > kNodesMax)
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("a local cluster must have 1 to {} nodes, not {}", kNodesMax, options.nodes)};
+    return invalid_argument(
+        fmt::format("a local cluster must have 1 to {} nodes, not {}", kNodesMax, options.nodes));
   std::unique_ptr<LocalCluster> cluster(new LocalCluster(std::move(options)));
   if (Status status = cluster->set_up(); !status.ok()) return status.error();
   return cluster;
@@ -292,9 +292,8 @@ Status LocalCluster::find_dead() {
       const auto how = child.process.ended();
       if (!how) continue;
       if (!child.agent && *how == refusal)
-        return Error{ErrorCode::kInvalidArgument,
-                     fmt::format("{} rejected its settings (see `node` in the plan):\n{}",
-                                 child.process.name(), os::tail(child.process.log()))};
+        return invalid_argument(fmt::format("{} rejected its settings (see `node` in the plan):\n{}",
+                                            child.process.name(), os::tail(child.process.log())));
       return Error{ErrorCode::kUnavailable,
                    fmt::format("{} ended with {}; {}", child.process.name(), *how, log_end(child.process))};
     }

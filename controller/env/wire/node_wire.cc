@@ -62,11 +62,10 @@ ErrorCode refusal_code(int status, const json::value& fault) {
 Result<NodeStatus> parse_node_status(std::string_view body, NodeId asked) {
   const json::value root = os::read_json(body);
   if (!root.is_object())
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("the status of {} is not a JSON object", node_name(asked))};
+    return invalid_argument(fmt::format("the status of {} is not a JSON object", node_name(asked)));
   if (parse_node_name(os::text_at(root, "/node")) != asked)
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("{} reports its name as {}", node_name(asked), os::text_at(root, "/node"))};
+    return invalid_argument(
+        fmt::format("{} reports its name as {}", node_name(asked), os::text_at(root, "/node")));
   NodeStatus status;
   NodeObservation& observation = status.observation;
   observation.node = asked;

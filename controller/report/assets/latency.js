@@ -21,10 +21,7 @@ ready.then(() => {
     for (const tick of ticks) {
       const at = Math.round(y(tick)) + 0.5;
       context.strokeStyle = colours.grid;
-      context.beginPath();
-      context.moveTo(left, at);
-      context.lineTo(right, at);
-      context.stroke();
+      strokeSegment(context, left, at, right, at);
       context.fillStyle = colours.muted;
       context.fillText(text(tick), left - 8, at);
     }

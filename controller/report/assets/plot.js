@@ -3,6 +3,14 @@
 // pictures share: bands of faults and the axis of time.
 
 const redraws = [];
+
+/** @type {(context: CanvasRenderingContext2D, x1: number, y1: number, x2: number, y2: number) => void} */
+function strokeSegment(context, x1, y1, x2, y2) {
+  context.beginPath();
+  context.moveTo(x1, y1);
+  context.lineTo(x2, y2);
+  context.stroke();
+}
 const fontFamily = 'system-ui, "Segoe UI", Roboto, "Helvetica Neue", "DejaVu Sans", sans-serif';
 
 /** The colours of the style sheet, as they are now. */
@@ -76,10 +84,7 @@ function drawBands(context, at, left, right, y, height, colours) {
     const edge = (x, dashed) => {
       if (x < left || x > right) return;
       context.setLineDash(dashed ? [3, 3] : []);
-      context.beginPath();
-      context.moveTo(Math.round(x) + 0.5, y);
-      context.lineTo(Math.round(x) + 0.5, y + height);
-      context.stroke();
+      strokeSegment(context, Math.round(x) + 0.5, y, Math.round(x) + 0.5, y + height);
     };
     for (const [proven, possible] of [[fault.from, fault.earliest], [fault.to, fault.latest]]) {
       edge(at(proven), !fault.verified);
@@ -100,10 +105,7 @@ function drawTimeAxis(context, from, to, at, left, right, top, bottom, colours) 
   for (let t = Math.ceil(from / step - 1e-9) * step; t <= to + step * 1e-6; t += step) {
     const x = Math.round(at(t)) + 0.5;
     context.strokeStyle = colours.grid;
-    context.beginPath();
-    context.moveTo(x, top);
-    context.lineTo(x, bottom);
-    context.stroke();
+    strokeSegment(context, x, top, x, bottom);
     const text = tickText(Math.abs(t) < step * 1e-6 ? 0 : t, step);
     const half = context.measureText(text).width / 2;
     context.fillStyle = colours.muted;

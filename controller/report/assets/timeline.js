@@ -68,10 +68,7 @@ ready.then(() => {
       context.fillStyle = colours.muted;
       context.fillText(data.nodeName(n), gutter - 8, y + rowHeight / 2);
       context.strokeStyle = colours.line;
-      context.beginPath();
-      context.moveTo(gutter, y + rowHeight / 2 + 0.5);
-      context.lineTo(right(), y + rowHeight / 2 + 0.5);
-      context.stroke();
+      strokeSegment(context, gutter, y + rowHeight / 2 + 0.5, right(), y + rowHeight / 2 + 0.5);
     }
     for (const fault of data.faults) for (const n of fault.nodes) drawStruck(context, colours, fault, n);
     for (const leader of data.leaders) drawLeader(context, colours, leader);
@@ -90,10 +87,7 @@ ready.then(() => {
     context.strokeStyle = colours.ink;
     context.lineWidth = 3;
     context.setLineDash(pattern);
-    context.beginPath();
-    context.moveTo(place[0], y + rowHeight / 2);
-    context.lineTo(place[1], y + rowHeight / 2);
-    context.stroke();
+    strokeSegment(context, place[0], y + rowHeight / 2, place[1], y + rowHeight / 2);
     context.setLineDash([]);
     context.lineWidth = 1;
   }
@@ -127,10 +121,7 @@ ready.then(() => {
       if (full > 3) context.strokeRect(x1 + 0.5, y + 1.5, Math.max(1, x2 - x1 - 1), full - 3);
       context.fillRect(x1, y + full / 2 - 0.5, x2 - x1, 1);
       context.setLineDash([1, 3]);
-      context.beginPath();
-      context.moveTo(x2, y + full / 2);
-      context.lineTo(Math.min(x2 + 26, right()), y + full / 2);
-      context.stroke();
+      strokeSegment(context, x2, y + full / 2, Math.min(x2 + 26, right()), y + full / 2);
       context.setLineDash([]);
     }
   }

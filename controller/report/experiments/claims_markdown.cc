@@ -1,13 +1,12 @@
 #include "controller/report/experiments/claims_markdown.h"
 
+#include "common/text_parts.h"
 #include "controller/experiments/words.h"
 #include "controller/report/encode.h"
 #include "controller/report/experiments/plots.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-
-#include <algorithm>
 
 namespace ordeal::experiments {
 namespace {
@@ -104,11 +103,7 @@ std::string trials_markdown(const Experiment& experiment, const Results& results
 
 std::string paragraphs_markdown(const std::string& text) {
   std::string result;
-  for (std::size_t from = 0; from < text.size();) {
-    const std::size_t end = std::min(text.find('\n', from), text.size());
-    if (end > from) result += markdown(text.substr(from, end - from)) + "\n\n";
-    from = end + 1;
-  }
+  for (const std::string& line : split_at<std::string>(text, "\n")) result += markdown(line) + "\n\n";
   return result;
 }
 

@@ -1,5 +1,6 @@
 #include "controller/report/experiments/experiment_page.h"
 
+#include "common/text_parts.h"
 #include "controller/experiments/finding.h"
 #include "controller/experiments/words.h"
 #include "controller/report/experiments/plots.h"
@@ -15,9 +16,9 @@
 namespace ordeal::experiments {
 namespace {
 
+using report::cards_table;
 using report::escape_html;
 using report::SectionContent;
-using report::table_cell;
 
 struct Look {
   const char* style;  ///< a class of report.css
@@ -67,11 +68,7 @@ std::string paragraph(const std::string& text, std::string_view style = "") {
 /// One for each line of the text.
 std::string paragraphs(const std::string& text) {
   std::string html;
-  for (std::size_t from = 0; from < text.size();) {
-    const std::size_t end = std::min(text.find('\n', from), text.size());
-    html += paragraph(text.substr(from, end - from));
-    from = end + 1;
-  }
+  for (const std::string& line : split_at<std::string>(text, "\n")) html += paragraph(line);
   return html;
 }
 
@@ -87,24 +84,9 @@ std::string run_link(const RunRecord& record, std::uint64_t seed) {
                      seed);
 }
 
-std::string table(const std::vector<std::string>& headings,
-                  const std::vector<std::vector<std::string>>& rows) {
-  std::string html = R"(<table class="cards"><thead><tr>)";
-  for (const std::string& heading : headings) html += fmt::format(R"(<th scope="col">{}</th>)", heading);
-  html += "</tr></thead><tbody>";
-  for (const std::vector<std::string>& row : rows) {
-    html += "<tr>";
-    for (std::size_t i = 0; i < row.size(); ++i) html += table_cell(headings[i], row[i]);
-    html += "</tr>";
-  }
-  return html + "</tbody></table>";
-}
-
 /// Keeps a percent sign on the line of its number.
 std::string with_unbroken_shares(std::string text) {
-  for (std::size_t at = text.find(" %"); at != std::string::npos; at = text.find(" %", at))
-    text.replace(at, 1, "&nbsp;");
-  return text;
+  return replace_all(std::move(text), " %", "&nbsp;%");
 }
 
 std::string verdict_summary(const Experiment& experiment, const Results& results) {
@@ -276,7 +258,8 @@ std::string trials_table(const Experiment& experiment, const Results& results, b
   }
   if (rows.empty()) return {};
   return R"(<div class="trials">)" +
-         table({controls ? "Control" : "Check", "Environment", "Measured", "Result", "Example run"}, rows) +
+         cards_table("", {controls ? "Control" : "Check", "Environment", "Measured", "Result", "Example run"},
+                     rows) +
          "</div>";
 }
 
@@ -325,7 +308,8 @@ SectionContent vacuous_section(const Experiment& experiment, const Results& resu
   if (rows.empty()) return {};
   std::string lead = "These runs prove nothing, so they were repeated with spare seeds.";
   if (count > rows.size()) lead += fmt::format(" result.json lists all {}.", count);
-  return {"Vacuous runs", paragraph(lead, "lead") + table({"Plan", "Environment", "Run", "Why"}, rows)};
+  return {"Vacuous runs",
+          paragraph(lead, "lead") + cards_table("", {"Plan", "Environment", "Run", "Why"}, rows)};
 }
 
 SectionContent repeat_section(const Experiment& experiment, const Results& results,

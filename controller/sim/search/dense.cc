@@ -3,7 +3,6 @@
 #include "controller/plan/protocol_rules.h"
 #include "controller/sim/search/setup.h"
 #include "nemesis/faults/catalog.h"
-#include "nemesis/faults/traits.h"
 
 #include <fmt/format.h>
 

@@ -1,11 +1,11 @@
 #include "controller/sim/search/hunt.h"
 
+#include "common/user_text.h"
 #include "controller/statistics/intervals.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
 
 namespace ordeal::sim {
 namespace {
@@ -23,10 +23,6 @@ std::string distribution(const std::map<std::uint64_t, std::uint64_t>& values, s
   };
   return fmt::format("min {}, p10 {}, median {}, p90 {}, max {}", values.begin()->first, quantile(10),
                      quantile(50), quantile(90), values.rbegin()->first);
-}
-
-std::string seeds_text(std::uint64_t count) {
-  return fmt::format("{} seed{}", count, count == 1 ? "" : "s");
 }
 
 }  // namespace
@@ -100,8 +96,8 @@ std::string HuntTally::brief_text(double wall_seconds) const {
 }
 
 std::string HuntTally::result_text() const {
-  std::string text = fmt::format("ran {}: {} failed, {} unknown\n", seeds_text(seeds_), bad_, unknown_);
-  for (const auto& [kind, count] : kinds_) text += fmt::format("  {}: {}\n", kind, seeds_text(count));
+  std::string text = fmt::format("ran {}: {} failed, {} unknown\n", plural(seeds_, "seed"), bad_, unknown_);
+  for (const auto& [kind, count] : kinds_) text += fmt::format("  {}: {}\n", kind, plural(count, "seed"));
   return text;
 }
 

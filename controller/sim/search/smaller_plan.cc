@@ -1,8 +1,8 @@
 #include "controller/sim/search/smaller_plan.h"
 
+#include "common/text_parts.h"
 #include "controller/plan/protocol_rules.h"
 #include "nemesis/faults/catalog.h"
-#include "nemesis/faults/targets.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -41,11 +41,9 @@ Plan renumbered(Plan plan, const std::map<std::uint32_t, std::uint32_t>& numbers
 /// "n1,n4" of three nodes is "n1". Empty: none is left.
 std::string names_left(std::string_view names, std::uint32_t nodes) {
   std::vector<std::string> left;
-  for (std::size_t begin = 0; begin <= names.size();) {
-    const std::size_t end = std::min(names.find(',', begin), names.size());
-    const NodeId node = parse_node_name(names.substr(begin, end - begin));
+  for (const std::string_view name : split_at(names, ",")) {
+    const NodeId node = parse_node_name(name);
     if (node != kNoNode && node.value() <= nodes) left.push_back(node_name(node));
-    begin = end + 1;
   }
   return fmt::format("{}", fmt::join(left, ","));
 }
@@ -226,8 +224,7 @@ std::vector<Plan> with_fewer_clients(const Plan& plan) {
 
 Plan with_chains_mended(Plan plan) {
   std::vector<ScriptedOp>& operations = plan.workload.operations;
-  std::stable_sort(operations.begin(), operations.end(),
-                   [](const ScriptedOp& a, const ScriptedOp& b) { return a.at < b.at; });
+  std::ranges::stable_sort(operations, {}, &ScriptedOp::at);
   const auto written_by = [](const ScriptedOp& op) {
     if (op.f == "cas") return (*op.value.as_list())[1];
     return op.f == "write" ? op.value : Value();

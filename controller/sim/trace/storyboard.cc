@@ -364,8 +364,7 @@ std::vector<std::size_t> Storyboard::chosen() const {
   const bool all = rows_.size() <= rows_max_;
   std::vector<Item> items = items_of(rows_);
   if (!all) std::erase_if(items, [&](const Item& item) { return item.farness == UINT64_MAX; });
-  std::stable_sort(items.begin(), items.end(),
-                   [](const Item& a, const Item& b) { return a.farness < b.farness; });
+  std::ranges::stable_sort(items, {}, &Item::farness);
   std::vector<std::size_t> rows;
   for (const Item& item : items) {
     if (rows.size() + item.rows.size() > rows_max_) break;

@@ -230,8 +230,7 @@ class Drawing {
   }
   /// Of the first row that is not before it.
   [[nodiscard]] std::int64_t y_of(std::uint64_t order) const {
-    const auto row = std::lower_bound(figure_.rows.begin(), figure_.rows.end(), order,
-                                      [](const StoryRow& a, std::uint64_t b) { return a.order < b; });
+    const auto row = std::ranges::lower_bound(figure_.rows, order, {}, &StoryRow::order);
     return row == figure_.rows.end() ? bottom_ : ys_[static_cast<std::size_t>(row - figure_.rows.begin())];
   }
   [[nodiscard]] bool before_first(std::uint64_t order) const { return order < figure_.rows.front().order; }

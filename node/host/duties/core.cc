@@ -2,7 +2,6 @@
 
 #include "common/check.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace ordeal::host {
