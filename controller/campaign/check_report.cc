@@ -118,6 +118,7 @@ Result<report::ReportInput> report_input(const RunResult& checked) {
   } else if (Status fitted = fit_times(input); !fitted.ok()) {
     return fitted.error();
   }
+  input.rounds = checked.verdict.rounds;
   input.beyond_promise = checked.beyond_promise;
   input.summary.vacuous = checked.verdict.vacuous;
   input.summary.unchecked = checked.verdict.unchecked;

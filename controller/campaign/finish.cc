@@ -53,6 +53,7 @@ Result<RunResult> finish_run(report::ReportInput input, verdict::Decision decisi
   if (!input.summary.rounds.empty()) input.info.rounds = input.summary.rounds;
   if (options.plan != nullptr) describe_system(*options.plan, input);
   input.findings = std::move(decision.findings);
+  input.rounds = std::move(decision.rounds);
   input.summary.vacuous = std::move(decision.vacuous);
   input.summary.unchecked = std::move(decision.unchecked);
   input.beyond_promise = input.beyond_promise || decision.beyond_promise;

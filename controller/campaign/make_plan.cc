@@ -8,6 +8,7 @@
 #include "controller/plan/model_rules.h"
 #include "controller/plan/plan_rules.h"
 #include "controller/plan/protocol_rules.h"
+#include "controller/plan/round_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/sim/settings.h"
 #include "controller/store/store.h"
@@ -93,7 +94,9 @@ void adapt_expectations(const PlanOptions& options, const std::string& given, Pl
       system_kind(plan).has_known_speed ? usual.expect_operations : Plan().expect_operations;
   if (!written("expect.operations")) plan.expect_operations = operations_expected(plan, most);
   if (given.empty()) {
-    plan.expect_faults = random_faults_expected(plan, usual.expect_faults);
+    // How many rounds fit depends on the system.
+    const bool in_rounds = plan.random_faults && plan.random_faults->in_rounds;
+    plan.expect_faults = random_faults_expected(plan, in_rounds ? 1 : usual.expect_faults);
   } else if (options.nemesis || !written("expect.faults")) {
     plan.expect_faults = faults_expected(plan);  // Those of the file are not asked for any more.
   }
@@ -181,6 +184,11 @@ Status apply_overrides(const PlanOptions& options, Plan& plan) {
     if (!limit.ok()) return Error{limit.error().code, "--time-limit: " + limit.error().message};
     plan.time_limit = *limit;
   }
+  if (options.recovery) {
+    const Result<Duration> limit = parse_time_limit(*options.recovery);
+    if (!limit.ok()) return Error{limit.error().code, "--recovery: " + limit.error().message};
+    plan.expect_recovery = *limit;
+  }
   return {};
 }
 
@@ -242,6 +250,9 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     return says(path) || (options.nemesis && path == "faults.random.kinds");
   });
   const std::string& written = made->given.empty() ? *system_plan : made->given;
+  if (plan.random_faults && (made->given.empty() || options.nemesis) &&
+      (written.empty() || !plan_says(written, "faults.random.rounds")))
+    plan.random_faults->in_rounds = can_play_random_rounds(plan);
   adapt_expectations(options, written, plan);
   adapt_keys(options, made->given, plan);
   if (!says("workload.mix")) fit_mix_to_protocol(plan);

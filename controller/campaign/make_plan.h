@@ -32,6 +32,7 @@ struct PlanOptions {
   std::optional<std::uint32_t> concurrency = {};
   std::optional<std::uint32_t> rate = {};
   std::optional<std::string> time_limit = {};
+  std::optional<std::string> recovery = {};
   bool stop_at_violation = false;
   std::optional<std::uint64_t> seed = {};
   std::optional<std::string> workload = {};

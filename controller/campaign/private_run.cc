@@ -82,6 +82,10 @@ verdict::Decision masked(verdict::Decision decision, const env::Secrets& secrets
   for (Finding& finding : decision.findings) finding = masked(std::move(finding), secrets);
   for (VacuousReason& reason : decision.vacuous) reason.text = masked(reason.text, secrets);
   for (Unchecked& entry : decision.unchecked) entry.text = masked(entry.text, secrets);
+  for (report::RoundResult& round : decision.rounds) {
+    round.fault = masked(round.fault, secrets);
+    round.why = masked(round.why, secrets);
+  }
   if (!decision.agreement.ok())
     decision.agreement = Error{ErrorCode::kInternal, masked(decision.agreement.error().message, secrets)};
   return decision;

@@ -142,6 +142,8 @@ struct Plan {
   /// only vacuous if fewer do.
   std::optional<bool> expect_every_node = {};
   bool expect_drain = false;  ///< a clean stop must finish the requests that the node has accepted
+  /// Of 1,000 requests during a fault that the system can tolerate, at least this many must be served.
+  std::uint32_t expect_served = 0;
 
   friend bool operator==(const Plan&, const Plan&) = default;
 };

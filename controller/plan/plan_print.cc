@@ -155,6 +155,7 @@ std::string faults_part(const Plan& plan) {
         list(random.kinds), list(random.shapes), list(random.targets), range(random.gap_min, random.gap_max),
         range(random.duration_min, random.duration_max));
     if (random.overlap != 1) out += fmt::format("    overlap: {}\n", random.overlap);
+    if (random.in_rounds) out += "    rounds: true\n";
     if (random.follows_dependencies) out += "    dependencies: true\n";
     if (!random.role.empty()) out += fmt::format("    role: {}\n", quoted_yaml(random.role));
   }
@@ -223,11 +224,12 @@ std::string print_plan(const Plan& plan) {
   out += faults_part(plan);
   out += node_part(plan);
   out += sim_part(plan.sim);
-  out +=
-      fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}{}{}}}\n", list(plan.plants),
-                  plan.expect_operations, plan.expect_faults, print_duration(plan.expect_recovery),
-                  plan.expect_every_node ? fmt::format(", every_node: {}", *plan.expect_every_node) : "",
-                  plan.expect_drain ? ", drain: true" : "");
+  out += fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}{}{}{}}}\n",
+                     list(plan.plants), plan.expect_operations, plan.expect_faults,
+                     print_duration(plan.expect_recovery),
+                     plan.expect_every_node ? fmt::format(", every_node: {}", *plan.expect_every_node) : "",
+                     plan.expect_drain ? ", drain: true" : "",
+                     plan.expect_served > 0 ? fmt::format(", served: {:g}%", plan.expect_served / 10.0) : "");
   return out;
 }
 

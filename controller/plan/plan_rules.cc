@@ -357,8 +357,10 @@ Problem check_expect(const Plan& plan) {
     return problem;
   if (plan.expect_every_node == true && !system_kind(plan).takes_extra_requests)
     return PlanProblem{"expect.every_node", "cannot be checked with Maelstrom nodes. Remove it"};
-  if (plan.expect_drain && !system_kind(plan).has_folder)
-    return PlanProblem{"expect.drain",
+  if (plan.expect_served > 1000)
+    return PlanProblem{"expect.served", "is above 100%. Write a share such as 95%"};
+  if ((plan.expect_drain || plan.expect_served > 0) && !system_kind(plan).has_folder)
+    return PlanProblem{plan.expect_drain ? "expect.drain" : "expect.served",
                        "can be checked only with an external system. Add --system, or remove it"};
   if (has_faults(plan) || plan.expect_faults == 0) return std::nullopt;
   return PlanProblem{"expect.faults",

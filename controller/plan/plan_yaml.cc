@@ -157,7 +157,8 @@ void read_random(const YamlNode& node, const std::string& path, RandomFaults& ra
        list_field("targets", random.targets, read_target), range_field("gap", random.gap_min, random.gap_max),
        range_field("duration", random.duration_min, random.duration_max),
        integer_field("overlap", random.overlap), text_field("role", random.role),
-       boolean_field("dependencies", random.follows_dependencies)});
+       boolean_field("dependencies", random.follows_dependencies),
+       boolean_field("rounds", random.in_rounds)});
 }
 
 void read_when(const YamlNode& node, const std::string& path, FaultTrigger& into) {
@@ -328,6 +329,7 @@ void read_expect(const YamlNode& node, const std::string& path, Plan& plan) {
            {integer_field("operations", plan.expect_operations),
             integer_field("faults", plan.expect_faults),
             duration_field("recovery", plan.expect_recovery),
+            share_field("served", plan.expect_served, 1000),
             boolean_field("drain", plan.expect_drain),
             {"every_node", [&](const YamlNode& member, const std::string& at) {
                boolean_field("", plan.expect_every_node.emplace()).second(member, at);

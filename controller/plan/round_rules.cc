@@ -1,5 +1,7 @@
 #include "controller/plan/round_rules.h"
 
+#include "controller/plan/system_kind.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -27,7 +29,16 @@ std::uint32_t count_rounds(const Plan& plan) {
   return plan.fault_events.empty() ? 0 : std::ranges::max(plan.fault_events, {}, &FaultEvent::round).round;
 }
 
+bool can_play_random_rounds(const Plan& plan) {
+  return system_kind(plan).has_folder && plan.random_faults && plan.random_faults->overlap == 1 &&
+         plan.fault_events.empty() && plan.standing_faults.empty();
+}
+
 std::optional<PlanProblem> find_problem_of_rounds(const Plan& plan) {
+  if (plan.random_faults && plan.random_faults->in_rounds && !can_play_random_rounds(plan))
+    return PlanProblem{"faults.random.rounds",
+                       "needs an external system, and cannot be combined with overlap, events or standing "
+                       "faults. Remove it"};
   const bool has_rounds = count_rounds(plan) > 0;
   for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
     if (!has_rounds && !plan.fault_events[i].races) continue;

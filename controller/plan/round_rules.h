@@ -12,5 +12,7 @@ namespace ordeal {
 [[nodiscard]] std::uint32_t count_rounds(const Plan& plan);
 
 [[nodiscard]] std::optional<PlanProblem> find_problem_of_rounds(const Plan& plan);
+/// Whether RandomFaults::in_rounds may be set.
+[[nodiscard]] bool can_play_random_rounds(const Plan& plan);
 
 }  // namespace ordeal

@@ -103,6 +103,7 @@ void follow_start(const Op& op, const std::string& kind, std::vector<FaultRecord
     fault.id = id_of(op.value).empty() ? fmt::format("{}", faults.size() + 1) : id_of(op.value);
     fault.kind = kind;
     fault.asked = op.time;
+    fault.is_restart = op.value.find("restart") != nullptr;
     if (const Value* event = op.value.find("event"); event != nullptr && event->as_int() != nullptr)
       fault.event = static_cast<std::size_t>(*event->as_int());
     if (const Value* node = op.value.find("that_node")) fault.that_node = node_of(*node);
@@ -259,7 +260,7 @@ Duration FaultRecord::proven_to(Duration history_end) const {
   return std::max(proven_from(), ended ? ended->earliest : stop_asked.value_or(history_end));
 }
 
-std::vector<FaultRecord> faults_of(const HistoryTable& history) {
+std::vector<FaultRecord> faults_of(const HistoryTable& history, bool with_restarts) {
   std::vector<FaultRecord> faults;
   for (std::size_t i = 0; i < history.size(); ++i) {
     if (history.process(i) != kNemesisProcess) continue;
@@ -269,6 +270,7 @@ std::vector<FaultRecord> faults_of(const HistoryTable& history) {
     if (op.f == "heal") follow_heal(op, faults);
   }
   for (const NodeDowntime& down : downtimes_of(history)) add_downtime(down, faults);
+  if (!with_restarts) std::erase_if(faults, [](const FaultRecord& fault) { return fault.is_restart; });
   return faults;
 }
 

@@ -49,8 +49,9 @@ struct FaultRecord {
   /// Of a fault in a round: its place among the plan's events, and what `that-node` meant from then on.
   std::optional<std::size_t> event = {};
   NodeId that_node = {};
-  Value call = {};    ///< that was held for it
-  Value exited = {};  ///< in a round: the last words of each node that it made exit
+  Value call = {};          ///< that was held for it
+  Value exited = {};        ///< in a round: the last words of each node that it made exit
+  bool is_restart = false;  ///< the examiner's, which the plan did not ask for
 
   [[nodiscard]] const FaultTraits& traits() const { return fault_traits(kind); }
   [[nodiscard]] const ShapeTraits& shape_traits() const { return traits().shape(shape); }
@@ -64,7 +65,7 @@ struct FaultRecord {
 };
 
 /// In the order of asking. A verified final heal ends every fault that was not seen gone before.
-[[nodiscard]] std::vector<FaultRecord> faults_of(const HistoryTable& history);
+[[nodiscard]] std::vector<FaultRecord> faults_of(const HistoryTable& history, bool with_restarts = false);
 [[nodiscard]] FaultCounts count_faults(const std::vector<FaultRecord>& faults);
 
 /// "n1 | n2 n3" when the cuts part the nodes into groups that cannot talk; "ring n1-n3-n5-n2-n4-n1"; else

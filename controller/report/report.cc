@@ -104,6 +104,11 @@ void use_node_names(const std::vector<std::string>& names, VerdictRecord& record
   std::ranges::for_each(record.gray_failures, rename);
   for (VacuousReason& reason : record.vacuous) rename(reason.text);
   for (Unchecked& entry : record.unchecked) rename(entry.text);
+  for (RoundResult& round : record.rounds) {
+    rename(round.fault);
+    rename(round.why);
+    for (RoundExit& exit : round.exits) rename(exit.node);
+  }
   for (Finding& finding : record.findings) {
     rename(finding.why);
     if (std::optional<LostWrites> counts = lost_writes(finding)) {
@@ -132,6 +137,7 @@ VerdictRecord make_verdict(const ReportInput& input) {
   record.length = last_time(input.history);
   record.gray_failures = gray_failures(input.info, input.history);
   record.findings = input.findings;
+  record.rounds = input.rounds;
   record.unchecked = gather_unchecked(input.summary.unchecked, input.findings);
   if (record.verdict == RunVerdict::kInvalid)
     record.headline =

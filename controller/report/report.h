@@ -27,6 +27,9 @@ struct ReportInput : verdict::Evidence {
   /// What each of info.plants does, by its ID. One that is missing here is only named.
   std::map<std::string, std::string> plant_texts = {};
   std::vector<LogQuote> log_lines = {};  ///< shown if the run is invalid
+  std::vector<RoundResult> rounds = {};
+  /// By the number of a round: what each node logged around its fault.
+  std::map<std::uint32_t, std::vector<LogQuote>> round_logs = {};
 };
 
 /// What a page holds of single operations, so that a browser opens it at once; figures, lines and tables

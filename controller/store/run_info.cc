@@ -39,6 +39,10 @@ std::string_view to_text(RunVerdict verdict) {
   return kVerdictWords.at(static_cast<std::size_t>(verdict));
 }
 
+std::string_view round_outcome_name(RoundOutcome outcome) {
+  return std::array{"passed", "inconclusive", "failed"}.at(static_cast<std::size_t>(outcome));
+}
+
 int exit_code(RunVerdict verdict) {
   switch (verdict) {
     case RunVerdict::kValid:

@@ -169,6 +169,48 @@ struct LogQuote {
 };
 void json_fields(JsonFields& json, LogQuote& quote);
 
+/// Later ones are worse.
+enum class RoundOutcome : std::uint8_t { kPassed, kInconclusive, kFailed };
+/// "passed", "inconclusive", "failed".
+[[nodiscard]] std::string_view round_outcome_name(RoundOutcome outcome);
+
+/// Anomalies of one kind that belong to a round.
+struct RoundAnomaly {
+  std::string code;  ///< as in Witness
+  std::uint64_t count = 0;
+  bool exact = true;    ///< false: `count` is a lower bound
+  bool of_data = true;  ///< false: an outage, a crash or a log line
+  /// The numbers of the rounds that they may come from. If the two differ, each of those rounds has this
+  /// entry.
+  std::uint32_t first_round = 0;
+  std::uint32_t last_round = 0;
+};
+
+/// How often a node exited by itself in a round.
+struct RoundExit {
+  std::string node;  ///< its name for people
+  std::string fate;  ///< "crashed", "restarted" by its restart policy, or "excused" by the fault
+  std::uint64_t count = 0;
+};
+
+/// One fault, or several that overlap, and what followed until the next one.
+struct RoundResult {
+  std::uint32_t number = 0;  ///< from 1
+  std::string fault;         ///< "kill db-1"
+  RoundOutcome outcome = RoundOutcome::kPassed;
+  std::string why;  ///< it did not pass
+  Duration began;   ///< on the history's clock
+  Duration healed;
+  Duration ended;
+  std::uint64_t requests = 0;            ///< of the load while the fault was active
+  std::uint64_t served = 0;              ///< of those
+  std::optional<Duration> recovered_in;  ///< from the heal. None: it was not seen
+  bool never_recovered = false;          ///< and that although it had all of expect.recovery
+  bool data_checked = false;  ///< false: `anomalies` may lack some of the data, or no checker looks at data
+  std::vector<RoundAnomaly> anomalies;
+  std::vector<RoundExit> exits;
+};
+
 /// verdict.json.
 struct VerdictRecord {
   RunVerdict verdict = RunVerdict::kUnknown;
@@ -183,6 +225,7 @@ struct VerdictRecord {
   std::vector<std::string> gray_failures = {};  ///< a sentence each; they do not change the verdict
   std::vector<Unchecked> unchecked = {};        ///< of the run and of all its findings
   std::vector<LogQuote> log_lines = {};         ///< of an invalid run: those that may tell its cause
+  std::vector<RoundResult> rounds = {};         ///< in order of time. Only runs on real nodes have them
 };
 
 /// What a headline is about. Each is null if the headline names none.

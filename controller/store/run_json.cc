@@ -133,6 +133,38 @@ static void json_fields(JsonFields& json, Headline& headline) {
   json.field_if_set("offending", headline.offending);
 }
 
+static void json_fields(JsonFields& json, RoundAnomaly& anomaly) {
+  json.field("code", anomaly.code);
+  json.field("count", anomaly.count);
+  json.field("exact", anomaly.exact);
+  json.field("of_data", anomaly.of_data);
+  json.field("first_round", anomaly.first_round);
+  json.field("last_round", anomaly.last_round);
+}
+
+static void json_fields(JsonFields& json, RoundExit& exit) {
+  json.field("node", exit.node);
+  json.field("fate", exit.fate);
+  json.field("count", exit.count);
+}
+
+static void json_fields(JsonFields& json, RoundResult& round) {
+  json.word("outcome", round.outcome, RoundOutcome::kFailed, round_outcome_name);
+  json.field("number", round.number);
+  json.field("fault", round.fault);
+  json.field("why", round.why);
+  json.field("began_ns", round.began);
+  json.field("healed_ns", round.healed);
+  json.field("ended_ns", round.ended);
+  json.field("requests", round.requests);
+  json.field("served", round.served);
+  json.field("recovered_in_ns", round.recovered_in);
+  json.field("never_recovered", round.never_recovered);
+  json.field("data_checked", round.data_checked);
+  json.field("anomalies", round.anomalies);
+  json.field("exits", round.exits);
+}
+
 /// Two lists, because the first releases stored only the texts.
 static void vacuous_fields(JsonFields& json, std::vector<VacuousReason>& reasons) {
   std::vector<std::string> codes;
@@ -162,6 +194,7 @@ static void json_fields(JsonFields& json, VerdictRecord& record) {
   json.field_if_set("gray_failures", record.gray_failures);
   json.field("unchecked", record.unchecked);
   json.field_if_set("log_lines", record.log_lines);
+  json.field_if_set("rounds", record.rounds);
 }
 
 std::string print_run_info(const RunInfo& info) {

@@ -50,8 +50,9 @@ struct Decision {
   std::vector<Finding> findings;  ///< worst first
   std::vector<VacuousReason> vacuous;
   std::vector<Unchecked> unchecked;  ///< without those of the findings
-  bool beyond_promise = false;       ///< the plan exceeds what the system guarantees to survive
-  Status agreement;                  ///< an error if the load saw a violation that every checker denies
+  std::vector<report::RoundResult> rounds;
+  bool beyond_promise = false;  ///< the plan exceeds what the system guarantees to survive
+  Status agreement;             ///< an error if the load saw a violation that every checker denies
 };
 
 /// `plan` may be null unless the run is real or simulated. Requires: history.check_well_formed().

@@ -14,7 +14,7 @@ namespace ordeal::verdict {
 void excuse_forced_stops(const HistoryTable& history, std::vector<Finding>& findings,
                          std::vector<VacuousReason>& vacuous) {
   if (std::ranges::count(findings, Verdict::kInvalid, &Finding::verdict) == 0) return;
-  const std::vector<FaultRecord> faults = report::faults_of(history);
+  const std::vector<FaultRecord> faults = report::faults_of(history, /*with_restarts=*/true);
   const auto forced = std::ranges::find_if(
       faults, [](const FaultRecord& fault) { return was_forced_to_stop(fault) && !fault.declares_grace; });
   if (forced == faults.end()) return;

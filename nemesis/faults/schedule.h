@@ -37,6 +37,8 @@ struct RandomFaults {
   std::string role = {};  ///< of every fault that has a target
   /// Network faults go to the connections between components, and the others to each component.
   bool follows_dependencies = false;
+  /// Each waits until the system has recovered from the one before (controller/run/random_rounds.h).
+  bool in_rounds = false;
   /// Not empty: these are dealt in place of `kinds`. Set before the load, when the connections are known.
   std::vector<FaultRequest> deck = {};
 
