@@ -121,7 +121,7 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   input.findings = file->findings;
   input.history = std::exchange(file->history, {});
   const FinishOptions finish{.plan = plan ? &*plan : nullptr};
-  verdict::Decision decision = verdict::decide(finish.plan, input.history, input);
+  verdict::Decision decision = decide_run(finish.plan, input);
   Result<RunResult> result = finish_run(std::move(input), std::move(decision), finish);
   if (!result.ok()) return result.error();
   if (run && read_run_info(*run).ok()) result->directory = run->empty() ? "." : *run;

@@ -45,12 +45,16 @@ void describe_system(const Plan& plan, report::ReportInput& input) {
   }
 }
 
-Result<RunResult> finish_run(report::ReportInput input, verdict::Decision decision,
-                             const FinishOptions& options) {
-  RunResult result;
+verdict::Decision decide_run(const Plan* plan, report::ReportInput& input) {
   // A stored history that is checked again has no run loop, and keeps the phases that it has.
   if (!input.summary.phases.empty()) input.info.phases = phase_spans(input.summary);
   if (!input.summary.rounds.empty()) input.info.rounds = input.summary.rounds;
+  return verdict::decide(plan, input.history, input);
+}
+
+Result<RunResult> finish_run(report::ReportInput input, verdict::Decision decision,
+                             const FinishOptions& options) {
+  RunResult result;
   if (options.plan != nullptr) describe_system(*options.plan, input);
   input.findings = std::move(decision.findings);
   input.rounds = std::move(decision.rounds);

@@ -21,6 +21,9 @@ struct FinishOptions {
 /// Tells the report which options and planted bugs the plan gives the system.
 void describe_system(const Plan& plan, report::ReportInput& input);
 
+/// Completes `input.info` with the run loop's times, and asks for the verdict.
+[[nodiscard]] verdict::Decision decide_run(const Plan* plan, report::ReportInput& input);
+
 [[nodiscard]] Result<RunResult> finish_run(report::ReportInput input, verdict::Decision decision,
                                            const FinishOptions& options);
 

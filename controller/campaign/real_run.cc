@@ -330,7 +330,7 @@ class Campaign {
       if (Status concluded = maelstrom::conclude(options_.plan, run_.path(), input); !concluded.ok())
         return concluded.error();
     }
-    verdict::Decision decision = verdict::decide(&options_.plan, input.history, input);
+    verdict::Decision decision = decide_run(&options_.plan, input);
     if (masks_.any()) input.history = *std::move(history);
     if (decision.verdict == report::RunVerdict::kInvalid && !options_.plan.maelstrom)
       input.log_lines = quote_logs(run_.path(), input.history, input.info.node_names);

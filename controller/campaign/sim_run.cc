@@ -154,7 +154,7 @@ Result<RunResult> finish_simulated(const CampaignOptions& options, report::Repor
   input.summary = simulated.summary;
   input.is_simulated = true;
   input.broken_invariant = sim::own_finding(simulated);
-  verdict::Decision decision = verdict::decide(&plan, input.history, input);
+  verdict::Decision decision = decide_run(&plan, input);
   input.beyond_promise = simulated.beyond_promise.has_value();
   Result<RunResult> result =
       finish_run(std::move(input), std::move(decision),

@@ -14,7 +14,8 @@ void CrowdedNodes::load_completed(ClientPool::Slot client, const Op& completion,
   served = served || is_answer(completion);
 }
 
-bool CrowdedNodes::keeps_out(const ClientOutcome& outcome) {
+bool CrowdedNodes::keeps_out(const ClientOutcome& outcome, bool nears_accusation) {
+  if (nears_accusation) return std::exchange(has_idle_clients_, false);
   const auto clients = served_.find(outcome.node);
   if (outcome.type == OpType::kOk || outcome.error == "mismatch" || clients == served_.end()) return false;
   const auto is_served = [](const auto& each) { return each.second; };

@@ -16,7 +16,8 @@ class CrowdedNodes {
   void load_completed(ClientPool::Slot client, const Op& completion, bool had_faults);
   /// For an answer to the examiner after the load. True: the idle client programs may be in its way. That is
   /// not true again until another operation of the load has ended.
-  [[nodiscard]] bool keeps_out(const ClientOutcome& outcome);
+  /// `nears_accusation`: any node may be such a server.
+  [[nodiscard]] bool keeps_out(const ClientOutcome& outcome, bool nears_accusation);
 
  private:
   /// Whether the node has served the client, of all that asked it before the first fault.

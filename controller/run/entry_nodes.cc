@@ -72,6 +72,7 @@ void EntryNodes::completed(const Op& completion, NodeId asked) {
   node.served_before_faults = node.served_before_faults || (served && !had_faults_);
   if (asked == kNoNode) {
     node.has_load = true;
+    if (!answers) (had_faults_ ? refused_ : refused_before_faults_) = true;
     // A passive node that the load reaches and that serves it, as a promoted standby does.
     if (served && !node.is_entry && plan_.client.policy.nodes.empty()) add_entry(found->first);
     return;
@@ -93,12 +94,26 @@ void EntryNodes::excuse(NodeId node, Absence absence) {
 
 void EntryNodes::restarted(NodeId node, MonotonicTime now) {
   if (!plan_.system.declares_start_timeout || !nodes_.contains(node)) return;
+  restarted_.insert(node);
   nodes_.at(node).starts_until = now + plan_.system.start_timeout;
 }
 
 void EntryNodes::fault_active() {
   had_faults_ = true;
   healed();
+}
+
+void EntryNodes::fault_began() {
+  refused_ = false;
+  restarted_.clear();
+}
+
+bool EntryNodes::entries_show_start(MonotonicTime now) const {
+  return refused_ && !refused_before_faults_ && restarted_.size() == 1 &&
+         std::ranges::all_of(nodes_, [&](const auto& each) {
+           return each.second.starts_until <= now ||
+                  (restarted_.contains(each.first) && !each.second.was_alive);
+         });
 }
 
 void EntryNodes::healed() {

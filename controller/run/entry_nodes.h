@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -59,6 +60,7 @@ class EntryNodes {
   void restarted(NodeId node, MonotonicTime now);
   /// Earlier answers no longer show that a node is alive.
   void fault_active();
+  void fault_began();
   void healed();
 
   /// All but twins.
@@ -84,6 +86,9 @@ class EntryNodes {
   [[nodiscard]] bool can_ask_one_node() const { return can_ask_one_node_; }
   /// Until when a restarted node may still be starting. None: no node is.
   [[nodiscard]] std::optional<MonotonicTime> starting_until(MonotonicTime now) const;
+  /// The only node that may be starting never answers by itself, but the entry nodes refused requests without
+  /// it.
+  [[nodiscard]] bool entries_show_start(MonotonicTime now) const;
   /// Whether leadership has moved from an entry node to another one, or may have done so unseen.
   [[nodiscard]] bool leader_may_have_left() const;
 
@@ -96,6 +101,10 @@ class EntryNodes {
   std::map<NodeId, Node> nodes_;
   std::vector<NodeId> entries_;  ///< sorted
   bool had_faults_ = false;
+  bool refused_before_faults_ = false;  ///< a request of the load
+  // Since the latest fault began.
+  bool refused_ = false;
+  std::set<NodeId> restarted_;
   bool has_roles_ = false;  ///< some node has reported one
   NodeId leader_;           ///< the latest to say so
   bool entry_has_led_ = false;

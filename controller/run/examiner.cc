@@ -21,11 +21,13 @@ constexpr Duration kServesSoon = seconds(2);
 }  // namespace
 
 Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, ClientPool& pool,
-                   Recorder& recorder, Tally& tally, ExaminerClients::Record record, const Rng& rng)
+                   Recorder& recorder, Tally& tally, FaultRunner& faults, ExaminerClients::Record record,
+                   const Rng& rng)
     : plan_(plan),
       in_charge_(hosting != ClientHosting::kSimulated && system_kind(plan).takes_extra_requests),
       workload_(workload),
       tally_(tally),
+      faults_(faults),
       clients_(pool, std::move(record)),
       nodes_(plan),
       part_(plan, workload, clients_, nodes_, tally),
@@ -33,7 +35,11 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       recovery_(part_, recorder, rng.split("probes")),
       read_back_(part_, rng.split("read-back")),
       damage_reads_(part_),
-      health_(plan, in_charge_, recorder, tally) {}
+      health_(plan, in_charge_, recorder, tally),
+      baseline_(part_, recorder, rng.split("baseline")),
+      share_(part_, baseline_, recorder, rng.split("shares")),
+      disk_restarts_(part_, faults),
+      quiescence_(part_) {}
 
 void Examiner::enter(Stage next) {
   ORDEAL_CHECK(next > stage_);
@@ -52,12 +58,28 @@ void Examiner::load_completed(Op invoke, const Op& completion, MonotonicTime now
   invoke.node = node;
   nodes_.completed(completion, kNoNode);
   recovery_.load_completed(invoke, completion, sent, now, output);
+  count(invoke, completion, sent, now, /*of_load=*/true);
+}
+
+void Examiner::count(const Op& invoke, const Op& completion, MonotonicTime sent, MonotonicTime now,
+                     bool of_load) {
+  if (!system_kind(plan_).has_client_programs || std::ranges::count(nodes_.entries(), invoke.node) == 0)
+    return;
+  // A retry hides a refusal, which the examiner's own requests would meet.
+  Op first_attempt = completion;
+  if (completion.attempt > 1U) first_attempt.type = OpType::kInfo;
+  baseline_.completed(invoke, first_attempt, of_load && !(completion.attempt > 1U && is_answer(completion)));
+  share_.completed(invoke, first_attempt, sent, now);
+  if (completion.type == OpType::kOk && kind_of(invoke) != kind_of(workload_.probe()) &&
+      sent > faults_.shaken_since(completion.node))
+    faults_.served_change(completion.node);
 }
 
 void Examiner::recorded(const Op& event) {
   if (!in_charge_) return;
   read_back_.recorded(event);
   damage_reads_.recorded(event);
+  disk_restarts_.recorded(event);
 }
 
 void Examiner::ended(ClientPool::Ended ended, MonotonicTime now, RunOutput& output) {
@@ -78,7 +100,16 @@ void Examiner::take_replies(MonotonicTime now, RunOutput& output) {
     }
     if (request.purpose == Purpose::kDrawn) workload_.completed(request.op, completion);
     if (request.purpose == Purpose::kDamage) damage_reads_.replied(reply, now);
-    if (stage_ == Stage::kFinalReads) read_back_.replied(reply, now);
+    if (stage_ >= Stage::kFinalReads && stage_ <= Stage::kSecondReads) {
+      read_back_.replied(reply, now);
+      disk_restarts_.replied(reply, now);
+    }
+    quiescence_.replied(reply);
+    // The probe's key may be served while those of the load are not.
+    const bool is_like_load = request.purpose == Purpose::kProbe
+                                  ? has_own_workload(plan_) || nodes_.stands_apart(request.node)
+                                  : request.purpose == Purpose::kDrawn;
+    if (is_like_load) count(request.op, completion, request.sent, now, /*of_load=*/false);
     recovery_.replied(reply, now, output);
   }
 }
@@ -128,10 +159,24 @@ bool Examiner::run_starting(Now now, bool may_serve, MonotonicTime limit, RunOut
   return false;
 }
 
+bool Examiner::run_baseline(Now now, RunOutput& output) {
+  if (!in_charge_) return true;
+  const bool is_known = health_.run_starting(now.monotonic, output) &&
+                        quiescence_.run_starting(now, output) && baseline_.run_starting(now, output);
+  take_replies(now.monotonic, output);
+  return is_known;
+}
+
 void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
   if (stage_ != Stage::kDone) health_.run_due(now.monotonic, no_fault, output);
-  if (!in_charge_ || stage_ != Stage::kLoad) return;
-  if (!no_fault) nodes_.fault_active();
+  if (!in_charge_ || stage_ == Stage::kDone) return;
+  if (!std::exchange(fault_active_, !no_fault) && !no_fault) nodes_.fault_began();
+  if (!no_fault) {
+    baseline_.conclude(now.monotonic, output);
+    nodes_.fault_active();
+    share_.fault_active(now.monotonic);
+  }
+  if (stage_ != Stage::kLoad) return;
   recovery_.follow_faults(!no_fault, now.monotonic, output);
   recovery_.run_due(now, output);
   visits_.send_due(now, output);
@@ -144,16 +189,69 @@ void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
   take_replies(now.monotonic, output);
 }
 
-bool Examiner::serves_as_before() const {
+bool Examiner::nodes_are_back() const {
   const auto is_back = [&](const auto& each) {
     const auto& [node, shown] = each;
     return !shown.was_alive || !nodes_.must_be_alive(node) || nodes_.is_excused(node) ||
            nodes_.is_alive(node);
   };
-  return !in_charge_ || (std::ranges::all_of(nodes_.all(), is_back) && recovery_.serves_as_before());
+  return std::ranges::all_of(nodes_.all(), is_back);
 }
 
-void Examiner::load_ended() {
+bool Examiner::serves_as_before() const {
+  return !in_charge_ || (nodes_are_back() && recovery_.serves_as_before());
+}
+
+void Examiner::ask_absent_nodes(Now now, RunOutput& output) {
+  for (const NodeId node : nodes_.entries()) {
+    if (nodes_.is_alive(node) || !nodes_.must_be_alive(node) || now.monotonic < ask_again_[node] ||
+        clients_.count_open(node) > 0)
+      continue;
+    ask_again_[node] = now.monotonic + kAskAgainAfter;
+    clients_.send({workload_.probe(), node, ExaminerClients::Purpose::kProbe, examiner_timeout(plan_)}, now,
+                  output);
+  }
+}
+
+void Examiner::probe_health(MonotonicTime now, RunOutput& output) {
+  const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
+  health_.begin_probe(std::ranges::any_of(nodes_.all(), is_excused), now, output);
+}
+
+void Examiner::begin_round_recovery(MonotonicTime now) {
+  ORDEAL_CHECK(stage_ == Stage::kLoad);
+  last_well_ = now;
+  health_asked_ = false;
+}
+
+Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_before, RunOutput& output) {
+  const MonotonicTime at = now.monotonic;
+  const auto has_crashed = [&](const auto& each) {
+    return faults_.has_crashed(each.first) && !nodes_.is_excused(each.first);
+  };
+  // Probes that began within a step of each other all get beyond the limit, so the verdict can name the
+  // widest outage.
+  if (recovery_.longest_probe(at) > plan_.expect_recovery + seconds(1) ||
+      std::ranges::any_of(nodes_.all(), has_crashed))
+    return RoundRecovery::kFailed;
+  ask_absent_nodes(now, output);
+  const bool serves = recovery_.is_settled() && nodes_are_back();
+  if (serves || nodes_.starting_until(at)) last_well_ = at;
+  if (!serves && !share_.is_running()) {
+    const bool is_overdue = at > last_well_ + plan_.expect_recovery + kServesSoon;
+    return is_overdue && recovery_.longest_probe(at) == Duration() ? RoundRecovery::kUnproven
+                                                                   : RoundRecovery::kOpen;
+  }
+  if (at < not_before || (!health_asked_ && !share_.run_due(now, output))) return RoundRecovery::kOpen;
+  if (share_.has_failed()) return RoundRecovery::kFailed;
+  if (!std::exchange(health_asked_, true)) probe_health(at, output);
+  if (health_.is_probing() || !serves) return RoundRecovery::kOpen;
+  return health_.last_probe_failed() ? RoundRecovery::kFailed : RoundRecovery::kRecovered;
+}
+
+void Examiner::load_ended(MonotonicTime now, RunOutput& output) {
+  health_.stop(now, output);
+  share_.stop();
   if (in_charge_ && stage_ == Stage::kLoad) visits_.stop();
 }
 
@@ -184,38 +282,60 @@ bool Examiner::run_recovery(Now now, RunOutput& output) {
 
 bool Examiner::run_final_reads(Now now, bool changes_open, RunOutput& output) {
   if (stage_ != Stage::kHealth) {
-    if (!run_last_requests(now, changes_open, output)) return false;
+    const bool is_over = run_last_requests(now, changes_open, output);
+    take_replies(now.monotonic, output);
+    if (!is_over || !faults_.quiet()) return false;
     enter(Stage::kHealth);
-    const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
-    if (thorough_ && tally_.blames().empty())
-      health_.begin_probe(std::ranges::any_of(nodes_.all(), is_excused), now.monotonic, output);
+    if (thorough_ && tally_.blames().empty()) probe_health(now.monotonic, output);
   }
   return !health_.is_probing();
 }
 
+bool Examiner::run_reads(Now now, bool changes_open, RunOutput& output) {
+  const std::uint64_t reads_before = tally_.final_reads().invoked;
+  const bool is_read = read_back_.run_due(now, changes_open, output);
+  if (tally_.final_reads().invoked > reads_before) recovery_.requested(workload_.probe(), now.monotonic);
+  if (!is_read) recovery_.run_due(now, output);
+  take_replies(now.monotonic, output);
+  if (is_read) read_back_.conclude();
+  return is_read;
+}
+
 bool Examiner::run_last_requests(Now now, bool changes_open, RunOutput& output) {
   if (stage_ == Stage::kRecovery) {
+    if (recovery_.recovered() && !quiescence_.run_due(now, output)) return false;
     enter(Stage::kFinalReads);
     thorough_ = thorough_ && recovery_.recovered() && tally_.blames().empty();
     recovery_.begin_final_reads(now.monotonic, output);
     read_back_.begin(now.monotonic, recovery_.recovered(), thorough_);
   }
   if (stage_ == Stage::kFinalReads) {
-    const std::uint64_t reads_before = tally_.final_reads().invoked;
-    const bool is_read = read_back_.run_due(now, changes_open, output);
-    if (tally_.final_reads().invoked > reads_before) recovery_.requested(workload_.probe(), now.monotonic);
-    if (!is_read) recovery_.run_due(now, output);
-    take_replies(now.monotonic, output);
-    if (!is_read) return false;
-    read_back_.conclude();
-    if (!thorough_ || !examiner_watches_load(plan_)) return true;
+    if (!run_reads(now, changes_open, output)) return false;
+    enter(Stage::kDiskRestarts);
+  }
+  if (!thorough_ || !examiner_watches_load(plan_)) return true;
+  if (stage_ == Stage::kDiskRestarts) {
+    if (tally_.blames().empty() && !disk_restarts_.run_due(now, nodes_are_back(), output)) {
+      if (faults_.quiet()) ask_absent_nodes(now, output);
+      return false;
+    }
+    enter(Stage::kSecondReads);
+    if (disk_restarts_.needs_final_reads()) read_back_.repeat(now.monotonic);
+  }
+  if (stage_ == Stage::kSecondReads) {
+    // A node that did not start again has its verdict.
+    if (disk_restarts_.needs_final_reads() && faults_.count_crashed() > 0) return true;
+    if (disk_restarts_.needs_final_reads() && !run_reads(now, changes_open, output)) return false;
     enter(Stage::kLastRound);
     clients_.stop_recording();
     recovery_.begin_last_round(now.monotonic, output);
   }
-  if (!run_recovery(now, output)) return false;
-  if (nodes_.had_faults() && tally_.blames().empty()) recovery_.name_refusing_nodes();
-  return true;
+  if (stage_ == Stage::kLastRound) {
+    if (!run_recovery(now, output)) return false;
+    if (nodes_.had_faults() && tally_.blames().empty()) recovery_.name_refusing_nodes();
+    enter(Stage::kShares);
+  }
+  return !tally_.blames().empty() || share_.run_due(now, output);
 }
 
 void Examiner::stop(MonotonicTime now, RunOutput& output) {
@@ -230,7 +350,7 @@ std::optional<MonotonicTime> Examiner::next_due(MonotonicTime now) const {
 }
 
 std::optional<MonotonicTime> Examiner::deadline(MonotonicTime now) const {
-  if (stage_ == Stage::kFinalReads) return read_back_.deadline();
+  if (stage_ == Stage::kFinalReads || stage_ == Stage::kSecondReads) return read_back_.deadline();
   if (stage_ != Stage::kRecovery) return std::nullopt;
   return std::max(now, nodes_.starting_until(now).value_or(recovery_.stage_began()) + plan_.expect_recovery);
 }

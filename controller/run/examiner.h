@@ -4,9 +4,12 @@
 // clients, their policies or their timeouts. In the simulator it only checks `expect.every_node`.
 
 #include "controller/run/damage_reads.h"
+#include "controller/run/disk_restarts.h"
 #include "controller/run/health_watch.h"
+#include "controller/run/quiescence.h"
 #include "controller/run/read_back.h"
 #include "controller/run/recovery.h"
+#include "controller/run/served_share.h"
 #include "controller/run/visits.h"
 
 #include <map>
@@ -20,13 +23,14 @@ class Examiner {
  public:
   /// All references must outlive this.
   Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, ClientPool& pool, Recorder& recorder,
-           Tally& tally, ExaminerClients::Record record, const Rng& rng);
+           Tally& tally, FaultRunner& faults, ExaminerClients::Record record, const Rng& rng);
 
   /// False: the run's readiness and final reads are not the examiner's.
   [[nodiscard]] bool is_in_charge() const { return in_charge_; }
   /// To be told of the nodes' roles, restarts and excuses.
   [[nodiscard]] EntryNodes& nodes() { return nodes_; }
   [[nodiscard]] HealthWatch& health() { return health_; }
+  [[nodiscard]] Baseline& baseline() { return baseline_; }
 
   // What happens in the run.
   void load_invoked(const Op& invoke, MonotonicTime now);
@@ -38,6 +42,8 @@ class Examiner {
   /// Whether the load may begin: somebody serves, and every node is alive. From `limit` on, the first is
   /// enough. `may_serve` false: the cluster is known not to serve yet, and is not asked.
   [[nodiscard]] bool run_starting(Now now, bool may_serve, MonotonicTime limit, RunOutput& output);
+  /// Follows `run_starting`. True: it is known how the system behaves without a fault.
+  [[nodiscard]] bool run_baseline(Now now, RunOutput& output);
   /// What a node last said in place of an answer before the load; empty: nothing.
   [[nodiscard]] const std::string& refusal() const { return refusal_; }
 
@@ -45,7 +51,17 @@ class Examiner {
   void watch(Now now, bool no_fault, RunOutput& output);
   /// Whether, since the latest fault, the nodes have served as they did before the first.
   [[nodiscard]] bool serves_as_before() const;
-  void load_ended();
+  /// kUnproven: the system is not as before, but that accuses nobody yet.
+  enum class RoundRecovery : std::uint8_t { kOpen, kRecovered, kFailed, kUnproven };
+  void begin_round_recovery(MonotonicTime now);
+  /// The system has recovered only if it is still well at `not_before`.
+  [[nodiscard]] RoundRecovery run_round_recovery(Now now, MonotonicTime not_before, RunOutput& output);
+  /// The load has to wait.
+  [[nodiscard]] bool asks_alone(MonotonicTime now) const { return share_.asks_alone(now); }
+  [[nodiscard]] bool nears_accusation(MonotonicTime now) const {
+    return recovery_.longest_probe(now) > plan_.expect_recovery / 4;
+  }
+  void load_ended(MonotonicTime now, RunOutput& output);
   /// Begins to read every key through the `flipped` nodes. Returns the nodes whose reads are over.
   [[nodiscard]] std::vector<NodeId> read_damage(const std::vector<NodeId>& flipped, Now now, bool hurried,
                                                 RunOutput& output);
@@ -66,10 +82,26 @@ class Examiner {
 
  private:
   /// Only ever moves forward.
-  enum class Stage : std::uint8_t { kStarting, kLoad, kRecovery, kFinalReads, kLastRound, kHealth, kDone };
+  enum class Stage : std::uint8_t {
+    kStarting,
+    kLoad,
+    kRecovery,
+    kFinalReads,
+    kDiskRestarts,
+    kSecondReads,
+    kLastRound,
+    kShares,
+    kHealth,
+    kDone
+  };
 
   void enter(Stage next);
   [[nodiscard]] bool run_last_requests(Now now, bool changes_open, RunOutput& output);
+  [[nodiscard]] bool run_reads(Now now, bool changes_open, RunOutput& output);
+  [[nodiscard]] bool nodes_are_back() const;
+  void ask_absent_nodes(Now now, RunOutput& output);
+  void probe_health(MonotonicTime now, RunOutput& output);
+  void count(const Op& invoke, const Op& completion, MonotonicTime sent, MonotonicTime now, bool of_load);
   void take_replies(MonotonicTime now, RunOutput& output);
   [[nodiscard]] bool is_ready(NodeId node, MonotonicTime now) const;
   [[nodiscard]] std::string waiting_note(const std::vector<NodeId>& awaited) const;
@@ -78,6 +110,7 @@ class Examiner {
   const bool in_charge_;
   Workload& workload_;
   Tally& tally_;
+  FaultRunner& faults_;
   ExaminerClients clients_;
   EntryNodes nodes_;
   const ExaminerPart part_;
@@ -86,9 +119,17 @@ class Examiner {
   ReadBack read_back_;
   DamageReads damage_reads_;
   HealthWatch health_;
+  Baseline baseline_;
+  ServedShare share_;
+  DiskRestarts disk_restarts_;
+  Quiescence quiescence_;
 
   Stage stage_ = Stage::kStarting;
   bool thorough_ = true;
+  bool fault_active_ = false;
+  // Of a round's recovery.
+  MonotonicTime last_well_;
+  bool health_asked_ = false;
   std::map<ProcessId, std::pair<NodeId, MonotonicTime>> load_sent_;  ///< where and when, of open requests
 
   std::map<NodeId, MonotonicTime> ask_again_;  ///< a node that has not served yet

@@ -23,6 +23,11 @@ class ExaminerPart {
  protected:
   using Purpose = ExaminerClients::Purpose;
 
+  /// An operation of the workload. `kind` empty: any.
+  [[nodiscard]] std::optional<Op> draw(const std::string& kind, ProcessId process, Rng& rng);
+  /// Such an operation, or the probe where that could disturb the workload.
+  [[nodiscard]] ExaminerClients::Request request_like_load(const std::string& kind, NodeId node, Rng& rng);
+
   const Plan& plan_;
   Workload& workload_;
   ExaminerClients& clients_;

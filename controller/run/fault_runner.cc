@@ -89,14 +89,7 @@ void FaultRunner::run_due(MonotonicTime now, const ClusterView& cluster, RunOutp
   if (stopped_) return;
   may_lack_leader_ = may_lack_leader_ && cluster.leader == kNoNode;
   if (schedule_) {
-    for (DueFault& due : schedule_->take(now - schedule_start_)) {
-      std::string& target = due.request.target;
-      const bool needs_leader = target == "leader" || target == "follower";
-      if (due.random && needs_leader && may_lack_leader_ &&
-          find_fault(due.request.fault, due.request.shape) != nullptr)
-        target = "one";
-      waiting_.push_back({std::move(due), now, now + kChooseGiveUp});
-    }
+    for (DueFault& due : schedule_->take(now - schedule_start_)) enqueue(std::move(due), now);
   }
   try_waiting(now, cluster, output);
   if (schedule_) tell_armed(now, output);
@@ -225,17 +218,15 @@ Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster) 
     schedule_->set_that_node(that_node_ = node);
   if (auto* command = std::get_if<CommandFault>(&*spec))
     command->stops = std::ranges::count(system_.stopping_faults, request->fault) > 0;
-  if (auto* kill = std::get_if<KillFault>(&*spec); kill != nullptr && kill->clean) {
-    for (const NodeId node : kill->nodes) {
-      const auto own = system_.grace_periods.find(node);
-      kill->declared_grace = std::max(
-          kill->declared_grace, own == system_.grace_periods.end() ? system_.stop_timeout : own->second);
-    }
-  }
+  if (auto* kill = std::get_if<KillFault>(&*spec); kill != nullptr && kill->clean) set_grace(*kill);
   return spec;
 }
 
-void FaultRunner::apply(const DueFault& due, FaultSpec spec, MonotonicTime now, RunOutput& output) {
+void FaultRunner::apply(const DueFault& due, FaultSpec spec, MonotonicTime now, RunOutput& output,
+                        Value::Map marks) {
+  for (const NodeId node : nodes_down(spec)) {
+    if (traits_of(spec).fate == NodeFate::kStopped) shaken_.erase(node);
+  }
   const FaultId id = ++last_fault_;
   if (const auto* transfer = std::get_if<TransferFault>(&spec)) last_transfer_ = transfer->target;
   // A process that is paused, or is stopping by itself, may still run out of memory.
@@ -251,6 +242,7 @@ void FaultRunner::apply(const DueFault& due, FaultSpec spec, MonotonicTime now, 
   fault.due = due;
   fault.spec = spec;
   fault.value = *described.as_map();
+  fault.value.merge(marks);
   if (due.event != 0 && that_node_ != kNoNode) fault.value.emplace("that_node", node_name(that_node_));
   fault.text = describe(spec);
   if (const Value* peer = due.call.find("peer")) fault.text += " at a send to " + *peer->as_string();
@@ -326,7 +318,8 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
   }
   ++counts_.verified;
   fault.verified = true;
-  output.notes.push_back(kNoteInjected + fault.text);
+  fault.value.contains("restart") ? void(++counts_.restarts)
+                                  : output.notes.push_back(kNoteInjected + fault.text);
   for (const NodeId node : nodes_flipped(fault.spec)) {
     flipped_.push_back(node);
     unread_.insert(node);
@@ -354,11 +347,12 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
   }
   if (result.outcome == EnvironmentOutcome::kVerified) {
     if (fault.verified) ++counts_.healed;
-    output.notes.push_back(kNoteHealed + fault.text);
+    if (!fault.value.contains("restart")) output.notes.push_back(kNoteHealed + fault.text);
     // A rolling event ends at a node that does not come back: going on would take down two at once.
     const auto has_crashed = [this](NodeId node) { return crashed_.contains(node); };
     if (fault.due.then && std::ranges::none_of(nodes_down(fault.spec), has_crashed))
       schedule_->follow(*fault.due.then, now - schedule_start_);
+    follow_disk_heal(fault, now, output);
     end(id, now);
     return;
   }

@@ -29,6 +29,7 @@ class FaultRunner {
     std::uint64_t verified = 0;  ///< seen in force
     std::uint64_t healed = 0;    ///< of these, seen gone
     std::uint64_t skipped = 0;   ///< of those asked: could not be and never begun, or declined by the cluster
+    std::uint64_t restarts = 0;  ///< of those verified
     std::uint64_t came_back = 0;  ///< of those asked and verified: nobody injected them again
   };
 
@@ -37,6 +38,7 @@ class FaultRunner {
   FaultRunner(const SystemPlan& system, bool may_lack_leader, Rng rng, Recorder& recorder,
               ClientFaults& clients)
       : system_(system),
+        is_external_(may_lack_leader),
         may_lack_leader_(may_lack_leader),
         rng_(rng),
         recorder_(recorder),
@@ -54,6 +56,20 @@ class FaultRunner {
   /// True: the round's faults are over, and no more of them will come.
   [[nodiscard]] bool end_round(MonotonicTime now, RunOutput& output);
 
+  /// The fault is due at the next `run_due`.
+  void enqueue(DueFault due, MonotonicTime now);
+
+  // The examiner's restarts: fault_restarts.cc.
+  enum class Restart : std::uint8_t { kAfterFailedRound, kAfterLateExit, kToReadDisk };
+  /// Ends the nodes' processes and starts them again, also after `stop`. That meets no expectation of the
+  /// plan.
+  void restart(std::vector<NodeId> nodes, Restart why, MonotonicTime now, RunOutput& output);
+  /// The nodes of an external system whose writes a fault has failed or cut short.
+  [[nodiscard]] const std::set<NodeId>& failed_writers() const { return failed_writers_; }
+  /// When the disk fault was healed of which the node may still exit. None: it has got over that.
+  [[nodiscard]] std::optional<MonotonicTime> shaken_since(NodeId node) const;
+  void served_change(NodeId node) { shaken_.erase(node); }
+
   /// Everything that is due now. `cluster.down` is filled in here.
   void run_due(MonotonicTime now, const ClusterView& cluster, RunOutput& output);
   /// Faults may wait for this; they are due at the next `run_due`, or when their delay is over.
@@ -62,6 +78,7 @@ class FaultRunner {
 
   /// Later faults leave the node out, unless the heal of a fault is going to start it.
   void crashed(NodeId node);
+  [[nodiscard]] bool has_crashed(NodeId node) const { return crashed_.contains(node); }
   [[nodiscard]] std::size_t count_crashed() const { return crashed_.size(); }
   /// The node answers, so somebody has started it again if it had crashed.
   void seen_running(NodeId node) { crashed_.erase(node); }
@@ -122,6 +139,8 @@ class FaultRunner {
     MonotonicTime deadline;        ///< of the request; when in force the end; else when to remove again
     bool verified = false;
     int removals = 0;
+    std::map<NodeId, bool> exited =
+        {};  ///< on account of it. True: perhaps too late for the heal to start it
   };
   struct Waiting {
     DueFault due;
@@ -139,7 +158,8 @@ class FaultRunner {
   void try_waiting(MonotonicTime now, const ClusterView& cluster, RunOutput& output);
   [[nodiscard]] Result<FaultSpec> choose(const DueFault& due, ClusterView cluster);
   [[nodiscard]] bool awaits_reads(const Active& fault) const;
-  void apply(const DueFault& due, FaultSpec spec, MonotonicTime now, RunOutput& output);
+  void apply(const DueFault& due, FaultSpec spec, MonotonicTime now, RunOutput& output,
+             Value::Map marks = {});
   void apply_to_clients(const DueFault& due, const ClusterView& cluster, MonotonicTime now,
                         RunOutput& output);
   /// Records that the fault `last_fault_` is asked for, and waits for the result.
@@ -151,6 +171,8 @@ class FaultRunner {
                RunOutput& output);
   void came_back(FaultId id, Active fault, const EnvironmentResult& result, MonotonicTime now,
                  RunOutput& output);
+  void follow_disk_heal(const Active& fault, MonotonicTime now, RunOutput& output);
+  void set_grace(KillFault& kill) const;
   void end(FaultId id, MonotonicTime now);
   void miss(const DueFault& due, std::string_view what, std::string_view reason);
   void pass_deadlines(MonotonicTime now, RunOutput& output);
@@ -168,6 +190,7 @@ class FaultRunner {
   [[nodiscard]] std::vector<NodeId> down(bool coming_up, bool killed_too = true) const;
 
   const SystemPlan& system_;
+  const bool is_external_;
   bool may_lack_leader_;
   Rng rng_;
   Recorder& recorder_;
@@ -192,6 +215,8 @@ class FaultRunner {
   std::string heal_problem_;
   std::set<NodeId> left_down_;  ///< by faults that were left to the final heal
   std::set<NodeId> crashed_;
+  std::set<NodeId> failed_writers_;
+  std::map<NodeId, MonotonicTime> shaken_;
   std::map<NodeId, int> damaged_;  ///< for good, and how often
   std::vector<NodeId> changed_for_good_;
   std::vector<NodeId> flipped_;

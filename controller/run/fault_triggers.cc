@@ -1,6 +1,7 @@
 // The part of FaultRunner that follows the schedule's triggers and rounds.
 
 #include "controller/run/fault_runner.h"
+#include "nemesis/faults/catalog.h"
 #include "nemesis/faults/targets.h"
 
 #include <fmt/format.h>
@@ -13,6 +14,15 @@ void FaultRunner::begin(FaultSchedule schedule, MonotonicTime start) {
   schedule_ = std::move(schedule);
   schedule_->set_that_node(that_node_);
   schedule_start_ = start;
+}
+
+void FaultRunner::enqueue(DueFault due, MonotonicTime now) {
+  std::string& target = due.request.target;
+  const bool needs_leader = target == "leader" || target == "follower";
+  if (due.random && needs_leader && may_lack_leader_ &&
+      find_fault(due.request.fault, due.request.shape) != nullptr)
+    target = "one";
+  waiting_.push_back({std::move(due), now, now + kChooseGiveUp});
 }
 
 void FaultRunner::happened(const NodeEvent& event, MonotonicTime now, RunOutput& output) {
@@ -62,7 +72,9 @@ Result<FaultRequest> FaultRunner::with_named_node(FaultRequest request, const Cl
 void FaultRunner::broke(const NodeDeath& death) {
   dying_until_.erase(death.node);
   for (auto& [id, fault] : active_) {
-    if (fault.due.event == 0 || std::ranges::count(nodes_broken(fault.spec), death.node) == 0) continue;
+    if (std::ranges::count(nodes_broken(fault.spec), death.node) == 0) continue;
+    fault.exited.try_emplace(death.node, fault.stage == Stage::kRemoving);
+    if (fault.due.event == 0) continue;
     Value& exited = fault.value.try_emplace("exited", Value::Map()).first->second;
     exited.as_map()->emplace(node_name(death.node), death.words);
   }

@@ -48,6 +48,7 @@ bool HealthWatch::run_starting(MonotonicTime now, RunOutput& output) {
 
 void HealthWatch::run_due(MonotonicTime now, bool no_fault, RunOutput& output) {
   had_faults_ = had_faults_ || !no_fault;
+  if (!no_fault) stop(now, output);
   if (!is_active_ || open_ || (first_asked_ && now < asked_ + kCheckupGap && probe_began_ <= asked_)) return;
   asked_ = now;
   if (!first_asked_) first_asked_ = now;
@@ -59,6 +60,7 @@ void HealthWatch::take(const Checkup& checkup, MonotonicTime now, RunOutput& out
   const bool has_health = std::exchange(open_, std::nullopt).value().health;
   std::erase_if(learned_.running, [&](const auto& role) {
     if (checkup.running.contains(role.first)) return false;
+    finished_.insert(role.second.begin(), role.second.end());
     output.notes.push_back(
         fmt::format("note: {} has exited with code 0, so it counts as a one-off job", role.first));
     return true;
@@ -71,6 +73,7 @@ void HealthWatch::take(const Checkup& checkup, MonotonicTime now, RunOutput& out
     const std::int64_t added = count - (restarts_.contains(node) ? restarts_.at(node).first : 0);
     if (added <= 0) continue;
     restarts_[node] = {count, now};
+    if (std::ranges::count(looping_before_, node) == 0) last_unwell_ = now;
     if (!load_began_) continue;
     learned_.restarts[node] += added;
     recorder_.append(
@@ -113,16 +116,21 @@ void HealthWatch::follow_probe(const Checkup& checkup, MonotonicTime now, RunOut
   }
   for (const auto& [node, words] : checkup.health) {
     if (passed_.contains(node)) continue;
+    last_unwell_ = now;
     if (asked_ > limit + checkup.health_age)
       record(OpType::kFail, {{"node", node_name(node)}}, words, now, output);
     return;
   }
-  record(OpType::kOk, {{"checked", std::ssize(passed_)}}, "", now, output);
+  record(OpType::kOk,
+         {{"checked", std::ssize(passed_)},
+          {"well_since", std::max(Duration(), recorder_.since_start(last_unwell_)).ns()}},
+         "", now, output);
 }
 
 void HealthWatch::record(OpType type, Value::Map value, std::string error, MonotonicTime now,
                          RunOutput& output) {
   if (!is_probing()) return;
+  last_probe_failed_ = type == OpType::kFail;
   if (permanent_) value["permanent"] = true;
   Op op = make_op(kNemesisProcess, kHealthProbe, {}, std::move(value));
   op.type = type;

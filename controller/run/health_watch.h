@@ -11,6 +11,7 @@
 namespace ordeal {
 
 inline constexpr std::string_view kNodeRestarted = "node-restarted";
+inline constexpr std::string_view kNodeExited = "node-exited";  ///< and a fault excuses that
 inline constexpr std::string_view kHealthProbe = "health-probe";
 
 class HealthWatch {
@@ -27,10 +28,13 @@ class HealthWatch {
   /// Begins a health probe. `permanent`: a fault may have removed a component for good.
   void begin_probe(bool permanent, MonotonicTime now, RunOutput& output);
   [[nodiscard]] bool is_probing() const { return probe_began_.has_value(); }
+  [[nodiscard]] bool last_probe_failed() const { return last_probe_failed_; }
   /// An open probe ends with an unknown outcome.
   void stop(MonotonicTime now, RunOutput& output) { record(OpType::kInfo, {}, "", now, output); }
 
   [[nodiscard]] const Checkup& learned() const { return learned_; }
+  /// It was a one-off job.
+  [[nodiscard]] bool has_finished(NodeId node) const { return finished_.contains(node); }
 
  private:
   [[nodiscard]] std::vector<NodeId> looping() const;
@@ -52,6 +56,9 @@ class HealthWatch {
   std::vector<NodeId> looping_before_;
   std::optional<MonotonicTime> probe_began_;
   bool permanent_ = false;
+  bool last_probe_failed_ = false;
+  MonotonicTime last_unwell_;  ///< when a restart or a failing health check was last seen
+  std::set<NodeId> finished_;
   std::set<NodeId> passed_;  ///< their health check, during this probe
 };
 

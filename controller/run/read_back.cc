@@ -56,6 +56,24 @@ void ReadBack::begin(MonotonicTime now, bool recovered, bool waits_for_nodes) {
   deadline_ = now + (recovered ? patience_ : kBeyondRecovery);
 }
 
+void ReadBack::repeat(MonotonicTime now) {
+  began_ = now;
+  deadline_ = now + patience_;
+  unanswered_ = reads_.size();
+  for (auto& [node, reader] : readers_) {
+    reader.queue.clear();
+    reader.replied = reader.answered = false;
+  }
+  for (std::size_t i = 0; i < reads_.size(); ++i) {
+    reads_[i].answered = reads_[i].disputed = false;
+    for (auto& [node, answer] : reads_[i].at) {
+      answer = {};
+      answer.pending = true;
+      readers_.at(node).queue.push_back(i);
+    }
+  }
+}
+
 void ReadBack::list_reads(MonotonicTime now) {
   listed_ = true;
   began_ = now;
@@ -139,6 +157,7 @@ void ReadBack::take_answer(const ExaminerClients::Reply& reply, MonotonicTime no
   if (!answer.given || (answer.last && !answer.again)) deadline_ = std::max(deadline_, now + patience_);
   if (!std::exchange(read.answered, true)) --unanswered_;
   readers_.at(reply.request.node).answered = answer.given = true;
+  readers_.at(reply.request.node).refusals_in_a_row = 0;
   answered_.insert(completion.node);
   answer.again = workload_.asks_again(completion);
   answer.behind =
@@ -160,7 +179,10 @@ void ReadBack::take_refusal(const ExaminerClients::Reply& reply, MonotonicTime n
   answer.last = false;
   answer.declined = reader.answered && (reader.redirects || nodes_.is_passive(node));
   answer.not_before = now + kReadAgainAfter;
-  if (std::exchange(answer.refused, true) || !reader.answered) reader.rests_until = now + kReadAgainAfter;
+  // A node that answers now and then gets no rest, or its reads would take minutes.
+  constexpr std::uint32_t kRestAfterRefusals = 32;
+  if (++reader.refusals_in_a_row > kRestAfterRefusals || !reader.answered)
+    reader.rests_until = now + kReadAgainAfter;
 }
 
 bool ReadBack::is_disputed(const Read& read) const {
@@ -181,7 +203,8 @@ bool ReadBack::is_wanted(const Read& read, const Answer& answer) {
 }
 
 bool ReadBack::run_due(Now now, bool changes_open, RunOutput& output) {
-  if (recovered_ && nodes_.starting_until(now.monotonic)) {
+  const bool has_started = listed_ && unanswered_ == 0 && nodes_.entries_show_start(now.monotonic);
+  if (recovered_ && nodes_.starting_until(now.monotonic) && !has_started) {
     began_ = now.monotonic;
     deadline_ = began_ + patience_;
   }
@@ -257,7 +280,8 @@ bool ReadBack::is_done(NodeId node) const {
 }
 
 void ReadBack::conclude() {
-  if (unanswered_ == reads_.size() && !only_probes()) return;  // The tally has a reason for that.
+  if (unanswered_ == reads_.size() && !only_probes() && !tally_.recovered())
+    return;  // The tally has a reason for that.
   name_unread_keys();
   if (waits_for_nodes_) name_unread_nodes();
   if (waits_for_nodes_ && find_level_traits(plan_.system.level)) name_disputed_keys();
@@ -325,11 +349,15 @@ std::optional<std::string> ReadBack::why_unexamined(NodeId node) const {
   const EntryNodes::Node& shown = nodes_.at(node);
   if (nodes_.is_passive(node) || shown.absence == EntryNodes::Absence::kMayStayAway) return std::nullopt;
   if (nodes_.must_be_alive(node) && !nodes_.is_alive(node)) {
+    std::vector<NodeId> never_alive;
+    for (const auto& [other, its] : nodes_.all()) {
+      if (nodes_.must_be_alive(other) && !its.was_alive) never_alive.push_back(other);
+    }
     const bool can_declare = !shown.was_alive && system_kind(plan_).has_folder;
     return fmt::format("{} served no request, reported no role and did not answer not_leader {}{}{}",
                        node_name(node), shown.was_alive ? "at the end of the run" : "during the whole run",
                        last_error_text(shown.error),
-                       can_declare ? ". If that is normal, " + passive_advice({node}) : "");
+                       can_declare ? ". If that is normal, " + passive_advice(never_alive) : "");
   }
   if (!readers_.contains(node) || readers_.at(node).stands_apart) return std::nullopt;
   const auto missed = std::ranges::count_if(reads_, [&](const Read& read) {

@@ -36,6 +36,8 @@ class ReadBack : private ExaminerPart {
   void replied(const ExaminerClients::Reply& reply, MonotonicTime now);
   /// `changes_open`: an operation that is not a final read may still take effect. True: the reads are over.
   [[nodiscard]] bool run_due(Now now, bool changes_open, RunOutput& output);
+  /// All reads once more. Requires: they are over.
+  void repeat(MonotonicTime now);
   /// Tells the tally which keys and nodes were not read.
   void conclude();
 
@@ -47,7 +49,6 @@ class ReadBack : private ExaminerPart {
   struct Answer {
     bool given = false;
     bool declined = false;  ///< the node is not responsible for this key
-    bool refused = false;   ///< at least once
     bool again = false;     ///< the workload wants another answer
     bool last = false;      ///< it was asked for after the replicas had had their time
     bool behind = false;
@@ -70,6 +71,7 @@ class ReadBack : private ExaminerPart {
     bool redirects = false;     ///< in its latest reply
     bool stands_apart = false;  ///< it gets no reads, but must be alive
     bool probing = false;
+    std::uint32_t refusals_in_a_row = 0;
     MonotonicTime rests_until;
   };
 

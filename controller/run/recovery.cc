@@ -63,6 +63,7 @@ void Recovery::follow_faults(bool is_active, MonotonicTime now, RunOutput& outpu
   doubt({}, now);
   for (const auto& [kind, state] : kinds_) {
     if (watches_load_ && state == KindState::kUnserved) doubt({kind}, now);
+    doubt_nodes(kind, now);
   }
 }
 
@@ -172,6 +173,41 @@ void Recovery::doubt(const Goal& goal, MonotonicTime now) {
   for (auto& [node, turn] : turns_) turn.next = now;
 }
 
+/// As many nodes as in the baseline must serve this kind, also while the load goes on.
+void Recovery::doubt_nodes(const std::string& kind, MonotonicTime now) {
+  if (!watches_load_ || !system_kind(plan_).has_client_programs || plan_.expect_every_node == false ||
+      workload_.follows_clients())
+    return;
+  const std::string asked = own_workload_ ? "" : kind;
+  std::set<NodeId> before = servers_before_faults(asked);
+  if (before.size() > 1) doubt({.kind = asked, .as_many_as = std::move(before)}, now);
+}
+
+void Recovery::count_server(const Op& invoke, const Op& completion, bool is_served, MonotonicTime now,
+                            RunOutput& output) {
+  for (auto next = doubts_.begin(); next != doubts_.end() && stage_ != Stage::kLastRound;) {
+    const Goal& goal = (next++)->first;
+    if (goal.as_many_as.empty() || (!goal.kind.empty() && goal.kind != kind_of(invoke))) continue;
+    // A retry goes to another node.
+    take_answer(Goal(goal), completion.attempt > 1U ? completion.node : invoke.node, completion, is_served,
+                now, output);
+  }
+}
+
+bool Recovery::is_settled() const {
+  return stage_ == Stage::kNoFault && std::ranges::none_of(doubts_, [&](const auto& each) {
+           return each.second.is_asked || each.second.since <= stage_began_;
+         });
+}
+
+Duration Recovery::longest_probe(MonotonicTime now) const {
+  Duration longest;
+  for (const auto& [goal, doubt] : doubts_) {
+    if (doubt.probe != 0) longest = std::max(longest, now - doubt.timed_from.value());
+  }
+  return longest;
+}
+
 void Recovery::requested(const Op& invoke, MonotonicTime now) {
   const auto kind = stage_ == Stage::kFinalReads ? kinds_.end() : kinds_.find(kind_of(invoke));
   if (kind != kinds_.end()) kind->second = std::max(kind->second, KindState::kUnserved);
@@ -188,7 +224,9 @@ void Recovery::load_completed(const Op& invoke, const Op& completion, MonotonicT
     overloaded_ = overloaded_ && abandoned_ > answered_;
   }
   completed(invoke, completion, sent, now, output);
-  if (is_answer(completion)) end({}, OpType::kOk, now, output);
+  if (is_answer(completion)) return end({}, OpType::kOk, now, output);
+  if (stage_ == Stage::kNoFault && nodes_.had_faults() && !is_redirect(completion))
+    doubt_nodes(kind_of(invoke), now);
 }
 
 void Recovery::replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
@@ -199,6 +237,8 @@ void Recovery::replied(const ExaminerClients::Reply& reply, MonotonicTime now, R
     overloaded_ = overloaded_ || abandoned_ > answered_;
   if (request.purpose == Purpose::kDrawn || stage_ == Stage::kLastRound)
     completed(request.op, completion, request.sent, now, output);
+  else if (own_workload_ || !served)
+    count_server(request.op, completion, served, now, output);
   if (only_awaits({"", request.node}) && completion.type != OpType::kInfo)
     end({"", request.node}, OpType::kOk, now, output);
   const bool itself = completion.node == kNoNode || completion.node == request.node;
@@ -231,6 +271,7 @@ void Recovery::completed(const Op& invoke, const Op& completion, MonotonicTime s
     kinds_[kind] = stage_ == Stage::kFaultActive ? KindState::kUnserved : KindState::kServed;
   if (stage_ != Stage::kLastRound) {
     take_answer({kind}, invoke.node, completion, served, now, output);
+    count_server(invoke, completion, served, now, output);
   } else if (!doubts_.empty() && sent >= doubts_.begin()->second.since) {
     const Goal goal = doubts_.begin()->first;
     if (goal.kind.empty() || goal.kind == kind)
@@ -246,8 +287,14 @@ void Recovery::remember(const Op& invoke, const Op& completion, MonotonicTime se
     if (succeeded) service->server = completion.node == kNoNode ? invoke.node : completion.node;
     if (is_answer(completion) && sent >= last_fault_) service->latency = now - sent;
   }
+  const bool takes_all_keys =
+      !is_answer(completion) && std::ranges::any_of(services_[kind].nodes, [](const auto& at) {
+        return at.second.refusals == 0 && at.second.successes > kRefusalsMin;
+      });
   for (const Value& key : kind == "read" ? std::vector<Value>() : keys_touched(invoke.key, invoke.value)) {
-    if (succeeded || keys_.contains(key)) keys_[key] = {!is_answer(completion), now};
+    // A new key counts too, if some node took every key before the first fault.
+    if (succeeded || keys_.contains(key) || (nodes_.had_faults() && takes_all_keys))
+      keys_[key] = {!is_answer(completion), now};
   }
   // A node that refuses every change can still give a mismatch, and a retry goes to another node.
   for (const NodeId node : std::set{invoke.node, completion.attempt > 1U ? completion.node : invoke.node}) {
@@ -342,6 +389,11 @@ void Recovery::follow(const Goal& goal, MonotonicTime now, RunOutput& output) {
     return;
   }
   const std::optional<VacuousReason> cause = other_cause(goal, doubt);
+  // The last round counts the nodes again.
+  const auto is_excused = [&](NodeId node) { return nodes_.is_excused(node); };
+  if (!goal.as_many_as.empty() && stage_ != Stage::kLastRound &&
+      (cause || std::ranges::any_of(goal.as_many_as, is_excused)))
+    return end(goal, OpType::kInfo, now, output);
   if (cause && doubt.probe != 0) record(goal, doubt, OpType::kInfo, now, output);
   if (!doubt.timed_from || (!cause && doubt.probe == 0)) doubt.timed_from = now;
   if (!cause && doubt.probe == 0) record(goal, doubt, OpType::kInvoke, now, output);

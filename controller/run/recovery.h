@@ -49,6 +49,10 @@ class Recovery : private ExaminerPart {
 
   /// Since the latest fault, each kind was served by as many nodes as before the first.
   [[nodiscard]] bool serves_as_before() const;
+  /// No fault is active, and nothing has been in doubt since the heal or for a whole step.
+  [[nodiscard]] bool is_settled() const;
+  /// For how long the oldest probe has been open. Zero: none is.
+  [[nodiscard]] Duration longest_probe(MonotonicTime now) const;
   [[nodiscard]] bool has_doubts() const { return !doubts_.empty() || !last_round_.empty(); }
   [[nodiscard]] MonotonicTime stage_began() const { return stage_began_; }
   /// False: nothing was served in time after the final heal.
@@ -107,6 +111,9 @@ class Recovery : private ExaminerPart {
   void doubt(const Goal& goal, MonotonicTime now);
   void completed(const Op& invoke, const Op& completion, MonotonicTime sent, MonotonicTime now,
                  RunOutput& output);
+  void doubt_nodes(const std::string& kind, MonotonicTime now);
+  void count_server(const Op& invoke, const Op& completion, bool is_served, MonotonicTime now,
+                    RunOutput& output);
   void remember(const Op& invoke, const Op& completion, MonotonicTime sent, MonotonicTime now);
   [[nodiscard]] std::set<NodeId> servers_before_faults(const std::string& kind) const;
   [[nodiscard]] bool shows_service(const Op& invoke, const Op& completion, MonotonicTime now);
@@ -128,7 +135,6 @@ class Recovery : private ExaminerPart {
   void send_due(Now now, RunOutput& output);
   [[nodiscard]] std::optional<ExaminerClients::Request> request_for(const Goal& goal, NodeId node,
                                                                     MonotonicTime now);
-  [[nodiscard]] std::optional<Op> draw(const std::string& kind, ProcessId process);
   void drop_unasked(MonotonicTime now, RunOutput& output);
 
   const Duration step_;

@@ -10,7 +10,6 @@
 namespace ordeal {
 namespace {
 
-constexpr int kDrawsMax = 1000;
 /// After this many operations of other kinds, a system's own workload is taken to have no more of this one.
 constexpr std::uint32_t kMissesMax = 50;
 
@@ -63,10 +62,11 @@ std::optional<ExaminerClients::Request> Recovery::request_for(const Goal& goal, 
     return request;
   const EntryNodes::Node& shown = nodes_.at(node);
   // No outage is timed while a node may be starting, so requests that hang must not hide that it is up.
-  const bool is_new = (!shown.served && !shown.takes_changes) || shown.starts_until > now;
+  const bool is_new =
+      ((!shown.served || !goal.as_many_as.empty()) && !shown.takes_changes) || shown.starts_until > now;
   const bool is_untried = is_new && nodes_.can_ask_one_node() && !own_workload_;
   if (stage_ != Stage::kLastRound && (is_untried || nodes_.stands_apart(node))) return request;
-  std::optional<Op> op = draw(own_workload_ ? "" : goal.kind, clients_.next_process(node));
+  std::optional<Op> op = draw(own_workload_ ? "" : goal.kind, clients_.next_process(node), rng_);
   for (auto& [each, doubt] : doubts_) {
     if (each.kind.empty() || (!own_workload_ && each != goal)) continue;
     doubt.misses = op && kind_of(*op) == each.kind ? 0 : doubt.misses + (op ? 1 : kMissesMax);
@@ -75,18 +75,6 @@ std::optional<ExaminerClients::Request> Recovery::request_for(const Goal& goal, 
   request.op = *std::move(op);
   request.purpose = Purpose::kDrawn;
   return request;
-}
-
-/// `kind` empty: any.
-std::optional<Op> Recovery::draw(const std::string& kind, ProcessId process) {
-  for (int i = 0; i < kDrawsMax; ++i) {
-    std::optional<Op> op = workload_.next(rng_, process);
-    if (!op || kind.empty() || kind_of(*op) == kind) return op;
-    Op unsent = *op;
-    unsent.type = OpType::kFail;
-    workload_.completed(*op, unsent);
-  }
-  return std::nullopt;
 }
 
 /// A kind that the examiner cannot ask for proves no outage. The load's next request raises the doubt again.

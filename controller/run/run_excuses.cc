@@ -19,7 +19,12 @@ void RunLoop::State::on(const NodeDeath& death) {
   const bool is_explained = !death.bad_access || faults.is_short_of_memory(death.node);
   if (!death.outside && !is_damaged && is_explained && faults.may_have_broken(death.node)) {
     broken_nodes.insert(death.node);
+    record_excused_exit(death);
     return faults.broke(death);
+  }
+  if (!death.outside && !death.bad_access && may_exit_late(death.node)) {
+    record_excused_exit(death);
+    return faults.restart({death.node}, FaultRunner::Restart::kAfterLateExit, now.monotonic, *output);
   }
   const bool is_late = !death.outside && faults.may_be_dying(death.node, now.monotonic);
   const bool is_crash = !death.outside && !is_late;
@@ -40,6 +45,26 @@ void RunLoop::State::on(const NodeDeath& death) {
   if (death.outside) tally.blame("killed-from-outside", what);
   if (is_late) tally.blame("died-after-fault", what + " just after a memory fault, which may be the cause");
   output->notes.push_back(std::move(what));
+}
+
+/// An orderly stop after an error takes its time. A node without requests cannot show that it has got over
+/// it.
+bool RunLoop::State::may_exit_late(NodeId node) {
+  const std::optional<MonotonicTime> healed = faults.shaken_since(node);
+  if (!healed || faults.may_have_killed(node)) return false;
+  return now.monotonic <= *healed + (examiner.nodes().at(node).served
+                                         ? plan.expect_recovery
+                                         : std::min(plan.expect_recovery, seconds(5)));
+}
+
+void RunLoop::State::record_excused_exit(const NodeDeath& death) {
+  if (!examiner.is_in_charge()) return;
+  Op op = make_op(kNemesisProcess, kNodeExited, {},
+                  Value::Map{{"node", node_name(death.node)}, {"how", death.how}});
+  op.error = death.words;
+  recorder.append(std::move(op), now.monotonic, *output);
+  output->notes.push_back(
+      fmt::format("{} exited with {}, which its fault excuses", node_name(death.node), death.how));
 }
 
 void RunLoop::State::stop_at_damage(const NodeDeath& death) {

@@ -1,6 +1,7 @@
 #include "controller/run/run_loop.h"
 
 #include "checkers/final_reads.h"
+#include "checkers/simple/stall_times.h"
 #include "common/op_errors.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
@@ -67,7 +68,7 @@ RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workloa
       arrivals(plan.load, at, rng.split("arrivals")),
       answers(plan, *workload),
       examiner(
-          plan, hosting, *workload, clients, recorder, tally,
+          plan, hosting, *workload, clients, recorder, tally, faults,
           [this](Op event, bool final) {
             event.type == OpType::kInvoke ? tally.invoked(event, final) : tally.completed(event, final);
             if (event.type != OpType::kInvoke) starved = false;
@@ -80,6 +81,11 @@ RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workloa
   ORDEAL_CHECK(check_plan(plan).ok());
   for (std::uint32_t i = 0; i < plan.load.concurrency; ++i) add_client();
   readiness.reset(at);
+  if (plan.random_faults && plan.random_faults->in_rounds)
+    random_rounds.emplace(plan, faults, examiner, tally, rng);
+  // From the start, because the baseline may write before the load.
+  if (auto checker = workload->live_checker(); checker.ok() && !plan.system.promises_other())
+    live = *std::move(checker);
   if (const std::vector<NodeId> twins = twins_of(plan); !twins.empty())
     tally.leave_unchecked(
         "twins", fmt::format("the answers and the data of {}, because twins lie", name_nodes(twins)));
@@ -106,6 +112,15 @@ void RunLoop::State::on(const Trouble& trouble) {
   std::string what = fmt::format("{}: {}", node_name(trouble.node), trouble.what);
   tally.blame("environment-failed", what);
   output->notes.push_back(std::move(what));
+}
+
+/// The examiner asks for a step every few milliseconds. If that comes late, the nodes may have waited too.
+void RunLoop::State::note_stall() {
+  constexpr Duration kStallMin = milliseconds(100);
+  const Duration late = now.monotonic - wake_asked;
+  if (load_began && examiner.is_in_charge() && late >= kStallMin)
+    recorder.append(make_op(kNemesisProcess, kStalled, {}, Value::Map{{"ns", late.ns()}}), now.monotonic,
+                    *output);
 }
 
 /// Once: end the load, heal, read, finish. Again: do not wait for the reads either.
@@ -162,7 +177,7 @@ bool RunLoop::State::is_ready() {
 
 bool RunLoop::State::run_starting() {
   if (is_ready()) {
-    if (!examiner.health().run_starting(now.monotonic, *output)) return false;
+    if (!examiner.run_baseline(now, *output)) return false;
     if (!standing.run_due(now.monotonic, cluster.view(), *output)) return false;
     if (!standing.failure()) return begin_load(), true;
     tally.blame(
@@ -189,7 +204,7 @@ void RunLoop::State::begin_load() {
   enter(RunPhase::kLoad);
   load_start = now.monotonic;
   load_began = output->load_began = true;
-  std::optional<RandomFaults> random = plan.random_faults;
+  std::optional<RandomFaults> random = random_rounds ? std::nullopt : plan.random_faults;
   if (const Checkup& seen = examiner.health().learned(); random && random->follows_dependencies)
     random->deck = deck_of(plan, seen.running, seen.connections);
   FaultSchedule schedule(std::move(random), plan.fault_events, plan.time_limit, plan.nodes,
@@ -200,9 +215,7 @@ void RunLoop::State::begin_load() {
   auto checker = workload->live_checker();
   if (plan.system.promises_other()) {
     output->notes.push_back("no live checking, because the system only guarantees " + plan.system.level);
-  } else if (checker.ok()) {
-    live = *std::move(checker);
-  } else {
+  } else if (!checker.ok()) {
     output->notes.push_back("no live checking: " + checker.error().message);
   }
 }
@@ -219,6 +232,7 @@ MonotonicTime RunLoop::State::load_limit() const {
 bool RunLoop::State::run_load() {
   stopped_at_violation = plan.stop_at_violation && violation;
   if (stopped_at_violation || stops_at_crash() || now.monotonic >= load_limit() ||
+      (random_rounds && !random_rounds->run_due(now, load_start, *output)) ||
       (!rounds.empty() && !rounds.run_due(now.monotonic, load_start, *output))) {
     begin_healing();
     return true;
@@ -233,7 +247,8 @@ void RunLoop::State::begin_healing() {
   enter(RunPhase::kHealing);
   load_end = now.monotonic;
   output->load_ended = load_began;
-  examiner.load_ended();
+  examiner.load_ended(now.monotonic, *output);
+  if (random_rounds) random_rounds->load_ended();
   if (const Duration late = now.monotonic - arrivals.next();
       load_began && plan.load.open && late > kLateMax) {
     output->notes.push_back(
@@ -309,6 +324,7 @@ void RunLoop::State::begin_final_reads() {
 bool RunLoop::State::run_final_reads() {
   if (hurried) return begin_done(), true;
   if (examiner.is_in_charge()) {
+    faults.run_due(now.monotonic, cluster.view(), *output);
     if (!examiner.run_final_reads(now, open_operations() > open_final_reads(), *output)) return false;
     name_stopped_nodes();
     return begin_done(), true;
@@ -383,6 +399,7 @@ RunOutput RunLoop::step(Now now, const RunInput& input) {
   state.output = &output;
   state.now = {std::max(now.monotonic, state.now.monotonic), now.wall};
   if (state.phase != RunPhase::kDone) {
+    state.note_stall();
     const std::vector<NodeId> awaited = nodes_awaiting_restart(state.plan, state.faults, input);
     std::visit([&](const auto& told) { state.on(told); }, input);
     for (const NodeId node : awaited) {
@@ -398,7 +415,7 @@ RunOutput RunLoop::step(Now now, const RunInput& input) {
     if (state.load_began) state.examiner.watch(state.now, state.faults.none_active(), output);
   }
   output.finished = state.phase == RunPhase::kDone;
-  output.next_wake = state.next_wake();
+  output.next_wake = state.wake_asked = state.next_wake();
   state.output = nullptr;
   return output;
 }

@@ -30,7 +30,8 @@ Op question(const Op& invoke) {
 /// No operation starts while all clients are being cut off, so that a plan can rely on the cut from its `at`
 /// on.
 bool RunLoop::State::hold_load() {
-  const bool was_held = std::exchange(load_held, clients.faults().cutting_all());
+  const bool was_held =
+      std::exchange(load_held, clients.faults().cutting_all() || examiner.asks_alone(now.monotonic));
   if (was_held && !load_held) arrivals.resume(now.monotonic);
   return load_held;
 }
@@ -203,11 +204,14 @@ void RunLoop::State::make_room_for_examiner(const ClientOutcome& outcome) {
   // In other workloads, a connection may hold something that the checker counts on.
   const bool may_disconnect = system_kind(plan).has_client_programs && examiner_watches_load(plan) &&
                               !has_own_workload(plan) && !workload->follows_clients();
-  if (phase <= RunPhase::kLoad || !may_disconnect || !crowded.keeps_out(outcome)) return;
+  if (phase <= RunPhase::kLoad || !may_disconnect ||
+      !crowded.keeps_out(outcome, examiner.nears_accusation(now.monotonic)))
+    return;
   output->ends_idle_programs = true;
-  tally.leave_unchecked("clients-disconnected",
-                        "the recovery while all clients stay connected. Even without a fault, a node served "
-                        "only some of them, so they were disconnected after the load. Lower --concurrency");
+  tally.leave_unchecked(
+      "clients-disconnected",
+      "the recovery while all clients stay connected. They were disconnected after the load, in case they "
+      "kept the examiner out. If the system has few workers, lower --concurrency");
 }
 
 void RunLoop::State::record(Op&& op) {

@@ -11,6 +11,7 @@
 #include "controller/run/examiner.h"
 #include "controller/run/fault_runner.h"
 #include "controller/run/final_answers.h"
+#include "controller/run/random_rounds.h"
 #include "controller/run/readiness.h"
 #include "controller/run/recorder.h"
 #include "controller/run/rounds.h"
@@ -43,6 +44,10 @@ struct RunLoop::State {
   void on(const NodeDeath& death);
   void on(const Checkup& checkup) { examiner.health().take(checkup, now.monotonic, *output); }
   void on(const Interrupt&);
+
+  void note_stall();
+  [[nodiscard]] bool may_exit_late(NodeId node);
+  void record_excused_exit(const NodeDeath& death);
 
   // Damaged files.
   void stop_at_damage(const NodeDeath& death);
@@ -105,6 +110,7 @@ struct RunLoop::State {
   RunOutput* output = nullptr;  ///< of this step
   RunPhase phase = RunPhase::kStarting;
   MonotonicTime phase_start;
+  MonotonicTime wake_asked;  ///< by the previous step
   std::vector<PhaseTime> past_phases;
   MonotonicTime load_start;  ///< set when the load begins
   MonotonicTime load_end;    ///< set when it ends
@@ -133,6 +139,7 @@ struct RunLoop::State {
   FinalAnswers answers;
   Examiner examiner;
   Rounds rounds;
+  std::optional<RandomRounds> random_rounds;
   CrowdedNodes crowded;
 
   Rng workload_rng;

@@ -3,7 +3,7 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/promise.h"
 #include "controller/plan/system_kind.h"
-#include "controller/verdict/rules.h"
+#include "controller/verdict/rounds.h"
 
 #include <algorithm>
 #include <array>
@@ -88,8 +88,12 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
   decision.findings = evidence.findings;
   decision.vacuous = summary.vacuous;
   decision.unchecked = summary.unchecked;
-  if (plan != nullptr && (evidence.real || (evidence.stored && evidence.stored->as_planned)))
+  std::optional<RoundFacts> facts;
+  if (plan != nullptr && (evidence.real || (evidence.stored && evidence.stored->as_planned))) {
     judge_history(*plan, history, evidence, decision);
+    if (!plan->maelstrom && evidence.info.environment != "sim")
+      judge_shares(facts.emplace(RoundFacts{*plan, history, evidence.info}), decision);
+  }
   if (evidence.stored) keep_stored(*evidence.stored, evidence.info, history, decision);
   decision.agreement = check_agreement(summary, decision.findings);
   if (auto live = live_finding(summary, decision.findings)) decision.findings.push_back(*std::move(live));
@@ -98,9 +102,18 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
   worst_first(decision.findings);
   // The simulator knows more ways to exceed the guarantee than the plan shows, and has marked its findings.
   if (plan != nullptr && !evidence.is_simulated) apply_excuses(*plan, history, decision);
+  if (facts) {
+    excuse_outages(*facts, decision);
+    excuse_restarts(*facts, decision);
+  }
   decision.verdict = judge(decision.findings, decision.vacuous);
   // A run that shows what is wrong proves something, though it could not do all that its plan expects.
   if (decision.verdict == RunVerdict::kInvalid) decision.vacuous.clear();
+  if (facts) decision.rounds = judge_rounds(*facts, decision);
+  // The run knew more if a checker has no verdict now, as when its program may not run.
+  if (facts && evidence.stored && evidence.stored->record.ok() &&
+      any_is(decision.findings, Verdict::kUnknown))
+    decision.rounds = evidence.stored->record->rounds;
   return decision;
 }
 

@@ -58,14 +58,17 @@ void judge_counts(const Plan& plan, const LoadCounts& counts, bool healed,
   // A standing fault that fails stops the load, and one that works must not stand in for a missed event.
   // Nor must a fault that came back.
   const auto without_standing = [&](std::uint64_t count) {
-    return count - std::min<std::uint64_t>(count, plan.standing_faults.size() + faults.came_back);
+    return count -
+           std::min<std::uint64_t>(count, plan.standing_faults.size() + faults.came_back + faults.restarts);
   };
   if (asked && without_standing(faults.verified) < plan.expect_faults) {
     reasons.emplace_back(
         "too-few-faults",
         fmt::format("only {} of {} faults took effect, but the plan expects at least {}",
                     without_standing(faults.verified), without_standing(faults.asked), plan.expect_faults));
-  } else if (faults.verified + faults.skipped < faults.asked) {
+  } else if (faults.verified + faults.skipped < faults.asked &&
+             (!system_kind(plan).has_folder || !counts.missed.empty())) {
+    // In an external system, a random fault that finds nothing to act on voids only its own round.
     reasons.emplace_back("fault-unverified",
                          fmt::format("{} of {} faults were injected but did not take effect",
                                      faults.asked - faults.skipped - faults.verified, faults.asked));

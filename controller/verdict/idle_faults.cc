@@ -162,6 +162,9 @@ EffectsJudged judge_effects(const std::vector<FaultRecord>& faults, std::uint32_
   std::uint64_t counted = 0;
   bool any_effect = false;
   for (const FaultRecord& fault : faults) {
+    if (!fault.began && !fault.declined && !fault.skipped)
+      without_effect.push_back(fmt::format("{} at {} was not verified", fault_words(fault, nodes),
+                                           report::moment_words(fault.asked)));
     if (!fault.began) continue;
     if (fault.came_back) {
       came_back.push_back(fmt::format("recovery from {} on, while {} may have been back after its heal",

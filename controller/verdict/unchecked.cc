@@ -74,6 +74,12 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& h
     unchecked.push_back({"no-faults", "behaviour under faults, because no fault took effect"});
     return unchecked;
   }
+  const auto is_to_clients = [](const FaultRecord& fault) { return fault.remote == "clients"; };
+  if (plan.nodes > 1 && plan.random_faults && info.components.empty() && !plan.system.independent_nodes &&
+      std::ranges::all_of(faults, is_to_clients))
+    unchecked.push_back(
+        {"parts-spared",
+         "the connections between the nodes, which met no fault. Only those of the clients did"});
   Duration longest;
   for (const report::FaultRecord& fault : faults)
     longest = std::max(longest, fault.to(report::last_time(history)) - fault.from());

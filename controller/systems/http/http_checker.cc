@@ -5,6 +5,7 @@
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/probe_times.h"
 #include "checkers/simple/service.h"
+#include "checkers/simple/stall_times.h"
 #include "common/duration.h"
 #include "common/op_errors.h"
 
@@ -392,6 +393,14 @@ class HttpCheck {
     if (target.disturbed)
       return give_up(
           fmt::format("a node was ended or replaced without a fault, which may explain that {}", why));
+    if (history_.find_name(kNoBaseline))
+      return give_up("the service hardly worked before the first fault, which may explain that " + why);
+    const auto was_stalled = [&](const OperationRow& row) {
+      return stalls_.disturb(history_.time(row.invoke), history_.time(row.complete));
+    };
+    if (std::ranges::count_if(failed, was_stalled) * 2 > std::ssize(failed) ||
+        (!failed.empty() && was_stalled({position, failed.back().complete})))
+      return give_up("Ordeal itself was stalled by a busy machine, which may explain that " + why);
     if (violation_ && violation_->position <= position) return;
     violation_ = Violation{position, why, {}};
     for (const OperationRow& row : failed) {
@@ -453,6 +462,7 @@ class HttpCheck {
   }
 
   const HistoryTable& history_;
+  const StallTimes stalls_{history_};
   const Settings& settings_;
   const Duration recovery_;
   const std::uint32_t size_;

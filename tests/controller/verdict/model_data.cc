@@ -78,6 +78,21 @@ void ModelData::acknowledge(const ModelRequest& request) {
   }
 }
 
+void ModelData::roll_back(Duration to, Duration now) {
+  for (auto& [key, past] : keys_) {
+    Value state;
+    for (const auto& [since, version] : past) state = since <= to ? version : state;
+    past.emplace_back(now, std::move(state));
+  }
+}
+
+bool ModelData::has_grown(Duration old, Duration since) const {
+  return std::ranges::any_of(keys_, [&](const auto& key) {
+    const Past& past = key.second;
+    return !past.empty() && past.front().first < old && past.back().first > since;
+  });
+}
+
 void ModelData::lose_all(Duration now) {
   for (auto& [key, past] : keys_) past.emplace_back(now, Value());
   lost_.merge(acknowledged_);

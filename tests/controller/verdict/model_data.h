@@ -34,6 +34,10 @@ class ModelData {
   /// The client has learned of this change.
   void acknowledge(const ModelRequest& request);
   void lose_all(Duration now);
+  /// Each key goes back to what it was then.
+  void roll_back(Duration to, Duration now);
+  /// Whether a key that held data at `old` has acknowledged a change after `since`.
+  [[nodiscard]] bool has_grown(Duration old, Duration since) const;
   void hide_messages(Duration until) { hidden_until_ = until; }
 
   /// Whether an acknowledged write was gone, and not replaced, when the final reads began.

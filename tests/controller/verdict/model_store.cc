@@ -23,7 +23,8 @@ NodeId target_of(const FaultSpec& spec) {
 
 }  // namespace
 
-ModelStore::ModelStore(const Scenario& scenario) : scenario_(scenario) {
+ModelStore::ModelStore(const Scenario& scenario)
+    : scenario_(scenario), rng_(scenario.plan.load.rate + scenario.restart_delay.ms()) {
   for (std::uint32_t n = 1; n <= scenario.plan.nodes; ++n) nodes_.try_emplace(NodeId(n));
 }
 
@@ -38,7 +39,7 @@ bool ModelStore::is_connected(NodeId node, Duration now) const {
 
 bool ModelStore::can_serve(const ModelRequest& request, NodeId node, Duration now) const {
   const auto connected = [&](const auto& each) { return is_connected(each.first, now); };
-  if (nodes_.at(node).is_full && !request.changed_keys().empty()) return false;
+  if ((nodes_.at(node).is_full || nodes_.at(node).exits_at) && !request.changed_keys().empty()) return false;
   switch (scenario_.design) {
     case Design::kSingle:
     case Design::kShardClient:
@@ -63,8 +64,8 @@ bool ModelStore::bug_refuses(const ModelRequest& request, NodeId node, Duration 
   if (!bug_since_) return false;
   const std::vector<Value> changed = request.changed_keys();
   const Bug bug = scenario_.bug;
-  return bug == Bug::kNeverRecovers ||
-         (bug == Bug::kLongOutage &&
+  return bug == Bug::kNeverRecovers || is_active(Bug::kHangsUntilKilled) ||
+         ((bug == Bug::kLongOutage || (bug == Bug::kNodeAwayTooLong && node == kLostNode)) &&
           now < *bug_since_ + scenario_.plan.expect_recovery * 5 / 4 + seconds(2)) ||
          (bug == Bug::kStaysReadOnly && !changed.empty()) || (bug == Bug::kLosesNode && node == kLostNode) ||
          (bug == Bug::kNodeStaysReadOnly && node == kLostNode && !changed.empty()) ||
@@ -83,6 +84,12 @@ ModelAnswer ModelStore::answer(const ModelRequest& request, NodeId asked, Durati
   if (!runs(node, now)) return line("fail", "error", "connection refused");
   if (design == Design::kPrimary || can_serve(request, node, now)) nodes_.at(node).answered = now;
   if (design == Design::kPrimary && node != primary_) return line("fail", "error", "not_leader");
+  if ((scenario_.is_starved && load_began_) || (is_active(Bug::kServesSome) && rng_.chance(5, 8)))
+    return line("fail", "error", "busy");
+  // A cache may hide the loss, and the other workloads may not show it.
+  if (request.is_final && !std::exchange(in_final_reads_, true) && is_active(Bug::kForgetsAfterFullDisk))
+    is_broken_ = scenario_.plan.workload.name == "set" && injected_ == 1 &&
+                 data_.has_grown(first_fault_.value(), bug_since_.value());
   const bool loses_node = scenario_.bug == Bug::kLosesNode || scenario_.bug == Bug::kNodeStaysReadOnly;
   // The run need not wait for a silent node that never served this kind of operation.
   if (loses_node && bug_refuses(request, node, now))
@@ -101,9 +108,7 @@ ModelAnswer ModelStore::answer(const ModelRequest& request, NodeId asked, Durati
   if (!result) return line("fail", "error", "mismatch");
   data_.acknowledge(request);
   has_changed_ = has_changed_ || (changes && !bug_since_);
-  // The load begins after time zero, so this is certainly before the first fault is asked for.
-  if (changes && now < scenario_.plan.fault_events.front().at)
-    ++nodes_.at(node).changes_before_faults[request.f];
+  if (changes && !first_fault_) ++nodes_.at(node).changes_before_faults[request.f];
   const bool is_empty_set = scenario_.plan.workload.name == "set" && result->is_nil();
   return line("ok", "value", is_empty_set ? Value(Value::List()) : *std::move(result));
 }
@@ -111,6 +116,19 @@ ModelAnswer ModelStore::answer(const ModelRequest& request, NodeId asked, Durati
 void ModelStore::exit(NodeId node, const char* how, bool bad_access) {
   nodes_.at(node).is_stopped = true;
   deaths_.emplace_back(NodeDeath{.node = node, .how = how, .words = "", .bad_access = bad_access});
+}
+
+void ModelStore::restart(const FaultSpec& spec, const std::string& why, Duration now) {
+  for (const NodeId id : nodes_concerned(spec)) {
+    nodes_.at(id).is_stopped = false;
+    nodes_.at(id).exits_at.reset();
+    nodes_.at(id).starts_until = now + scenario_.restart_delay;
+  }
+  if (is_active(Bug::kForgetsAfterFullDisk)) data_.roll_back(bug_since_.value(), now);
+  // Neither loss may accuse anybody.
+  if (why == "failed-round" || (why == "read-disk" && scenario_.stops_slowly))
+    data_.roll_back(Duration(), now);
+  is_cured_ = is_cured_ || why == "failed-round";
 }
 
 void ModelStore::inject(const FaultSpec& spec, Duration now) {
@@ -121,6 +139,8 @@ void ModelStore::inject(const FaultSpec& spec, Duration now) {
   node.is_paused = std::holds_alternative<PauseFault>(spec);
   if (const auto* kill = std::get_if<KillFault>(&spec)) {
     node.is_stopped = true;
+    node.exits_at.reset();
+    is_cured_ = is_cured_ || is_active(Bug::kHangsUntilKilled);
     if (kill->clean && scenario_.stops_slowly) data_.lose_all(now);
   }
   const auto* disk = std::get_if<DiskFault>(&spec);
@@ -141,8 +161,9 @@ Value ModelStore::heal(const FaultSpec& spec, Duration now) {
     node.starts_until = now + scenario_.restart_delay;
     data_.hide_messages(node.starts_until + scenario_.plan.expect_recovery / 2);
   }
+  if (node.is_full && scenario_.exits_late) node.exits_at = now + milliseconds(700);
   node.is_paused = node.is_cut_off = node.is_full = false;
-  if (injected_ == scenario_.plan.fault_events.size()) let_bug_act(now);
+  if (injected_ == scenario_.bug_fault()) let_bug_act(now);
   Value::Map counters;
   if (const auto* kill = std::get_if<KillFault>(&spec); kill != nullptr && kill->clean)
     counters["obeyed"] = scenario_.stops_slowly ? 0 : 1;
@@ -167,7 +188,14 @@ void ModelStore::let_bug_act(Duration now) {
       return (has_database && each.first >= kDatabase) || each.second.changes_before_faults[f] > 1;
     });
   };
-  const bool loses_node = bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly;
+  const bool loses_node = bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly ||
+                          (bug == Bug::kNodeAwayTooLong && !scenario_.aborts && injected_ == 1);
+  // A short baseline or a slow load proves too little.
+  const bool shows_share = scenario_.design != Design::kSlow && scenario_.design != Design::kPrimary &&
+                           scenario_.design != Design::kShardClient && !scenario_.aborts && injected_ == 1 &&
+                           !scenario_.exits_at_disk_faults;
+  is_unseen_ = is_unseen_ || (bug == Bug::kServesSome && shows_share);
+  is_broken_ = is_broken_ || bug == Bug::kHangsUntilKilled;
   is_broken_ =
       is_broken_ || bug == Bug::kNeverRecovers || bug == Bug::kLongOutage || bug >= Bug::kWorkerLoops ||
       ((bug == Bug::kStaysReadOnly || bug == Bug::kKeyStaysReadOnly) && has_changed_) ||
@@ -185,13 +213,17 @@ std::vector<RunInput> ModelStore::poll(Duration now) {
     exit(last_target_, "signal 6", false);
   }
   // A correct worker exits too, for as long as it has no database.
-  if (!is_connected(std::min(kDatabase, nodes_.rbegin()->first), now) ||
-      (bug_since_ && scenario_.bug == Bug::kWorkerLoops))
+  if (!is_connected(std::min(kDatabase, nodes_.rbegin()->first), now) || is_active(Bug::kWorkerLoops))
     ++worker_restarts_;
   if (is_connected(primary_, now)) primary_seen_ = now;
   if (now > primary_seen_ + kElectionTimeout) {
     primary_ = NodeId(primary_.value() % scenario_.plan.nodes + 1);
     ++term_;
+  }
+  for (auto& [id, node] : nodes_) {
+    if (!node.exits_at || now < node.exits_at) continue;
+    node.exits_at.reset();
+    exit(id, "exit code 1", false);
   }
   std::vector<RunInput> told = std::exchange(deaths_, {});
   for (auto& [id, node] : nodes_) {
@@ -214,14 +246,15 @@ Checkup ModelStore::check_up(CheckupRequest request, Duration now) const {
   checkup.running = scenario_.plan.system.roles;
   checkup.restarts[kWorker] = worker_restarts_;
   if (request.connections) checkup.connections = {{"web", "db"}, {"worker", "db"}};
-  const bool is_stuck = bug_since_ && scenario_.bug == Bug::kWorkerStaysUnhealthy;
+  const bool is_stuck = is_active(Bug::kWorkerStaysUnhealthy);
   if (request.health) checkup.health[kWorker] = is_stuck || !runs(kWorker, now) ? "no heartbeat" : "";
   return checkup;
 }
 
 Truth ModelStore::truth() const {
   if (is_broken_ || (scenario_.bug == Bug::kLosesData && data_.has_lost_writes())) return Truth::kBroken;
-  if (client_has_died_ || scenario_.bug == Bug::kBypassesPartitions) return Truth::kUnproven;
+  if (client_has_died_ || scenario_.is_starved || scenario_.bug == Bug::kBypassesPartitions)
+    return Truth::kUnproven;
   if (is_unseen_) return Truth::kUnseen;
   return bug_since_ && scenario_.bug != Bug::kAnswersRubbish ? Truth::kHarmless : Truth::kCorrect;
 }

@@ -33,6 +33,11 @@ class ModelStore {
   explicit ModelStore(const Scenario& scenario);
 
   [[nodiscard]] ModelAnswer answer(const ModelRequest& request, NodeId asked, Duration now);
+  void load_began() { load_began_ = true; }
+  void fault_asked(Duration now) { first_fault_ = first_fault_.value_or(now); }
+  void fault_missed() { ++injected_; }
+  /// The examiner's. `why` is the history's word.
+  void restart(const FaultSpec& spec, const std::string& why, Duration now);
   void inject(const FaultSpec& spec, Duration now);
   /// Returns what the agents have counted.
   [[nodiscard]] Value heal(const FaultSpec& spec, Duration now);
@@ -53,6 +58,7 @@ class ModelStore {
     Duration answered;                                 ///< the latest time
     std::map<std::string, int> changes_before_faults;  ///< that it served, by `f`
     int transactions = 0;
+    std::optional<Duration> exits_at;
     NodeObservation told;
   };
 
@@ -60,6 +66,7 @@ class ModelStore {
   [[nodiscard]] bool is_connected(NodeId node, Duration now) const;
   [[nodiscard]] bool can_serve(const ModelRequest& request, NodeId node, Duration now) const;
   [[nodiscard]] bool bug_refuses(const ModelRequest& request, NodeId node, Duration now) const;
+  [[nodiscard]] bool is_active(Bug bug) const { return bug_since_ && !is_cured_ && scenario_.bug == bug; }
   void let_bug_act(Duration now);
   void exit(NodeId node, const char* how, bool bad_access);
 
@@ -72,6 +79,11 @@ class ModelStore {
   std::size_t injected_ = 0;
   std::vector<RunInput> deaths_;
   NodeId last_target_;
+  Rng rng_;
+  bool load_began_ = false;
+  bool in_final_reads_ = false;
+  bool is_cured_ = false;
+  std::optional<Duration> first_fault_;
   std::int64_t worker_restarts_ = 0;
   std::optional<Duration> bug_since_;
   Value stuck_key_;

@@ -25,6 +25,10 @@ constexpr std::array kBugNames = {"none",
                                   "segfaults-on-full-disk",
                                   "aborts-after-repair",
                                   "bypasses-partitions",
+                                  "serves-some",
+                                  "node-away-too-long",
+                                  "hangs-until-killed",
+                                  "forgets-after-full-disk",
                                   "worker-loops",
                                   "worker-stays-unhealthy"};
 
@@ -38,7 +42,8 @@ Bug draw_bug(Design design, Rng& rng) {
   if (design == Design::kApplication && rng.chance(1, 2))
     return rng.chance(1, 2) ? Bug::kWorkerLoops : Bug::kWorkerStaysUnhealthy;
   const auto bug = static_cast<Bug>(1 + rng.below(static_cast<std::size_t>(Bug::kWorkerLoops) - 1));
-  if ((bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly) && !has_twin_entries(design))
+  if ((bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly || bug == Bug::kNodeAwayTooLong) &&
+      !has_twin_entries(design))
     return Bug::kStaysReadOnly;
   const bool has_peers = design != Design::kSingle && design != Design::kShardClient;
   return bug == Bug::kBypassesPartitions && !has_peers ? Bug::kLosesData : bug;
@@ -98,7 +103,8 @@ FaultRequest draw_fault(const Scenario& scenario, bool is_last, Rng& rng) {
   FaultRequest full{"disk", "full", node};
   FaultRequest damage{"disk", "flip-bit", node};
   if (scenario.bug == Bug::kBypassesPartitions) return partition;
-  if (is_last && scenario.bug == Bug::kSegfaultsOnFullDisk) return full;
+  if (is_last && (scenario.bug == Bug::kSegfaultsOnFullDisk || scenario.bug == Bug::kForgetsAfterFullDisk))
+    return full;
   if (is_last && scenario.bug == Bug::kAbortsAfterRepair) return damage;
   if (is_last && scenario.bug == Bug::kLosesData) return {"kill", "", node};
   std::vector<FaultRequest> all = {
@@ -106,6 +112,38 @@ FaultRequest draw_fault(const Scenario& scenario, bool is_last, Rng& rng) {
   if (scenario.bug >= Bug::kWorkerLoops) all.pop_back();  // Damage would excuse it.
   if (scenario.plan.nodes > 1) all.insert(all.end(), 2, partition);
   return rng.pick(all);
+}
+
+void draw_rounds(Scenario& scenario, Rng& rng) {
+  Plan& plan = scenario.plan;
+  plan.fault_events.clear();
+  RandomFaults& random = plan.random_faults.emplace();
+  random.kinds = {"kill", "pause"};
+  random.targets = {"one"};
+  random.gap_min = random.duration_min = milliseconds(300);
+  random.gap_max = random.duration_max = seconds(1);
+  random.in_rounds = true;
+  random.follows_dependencies = scenario.design == Design::kApplication;
+  plan.time_limit = seconds(12) + (scenario.bug == Bug::kNone ? Duration() : plan.expect_recovery);
+  scenario.has_idle_fault = rng.chance(1, 2);
+}
+
+/// What the rules about rounds need.
+void draw_circumstances(Scenario& scenario, Rng& rng) {
+  Plan& plan = scenario.plan;
+  const Bug bug = scenario.bug;
+  if (bug == Bug::kForgetsAfterFullDisk) scenario.exits_at_disk_faults = false;
+  if (bug == Bug::kNodeAwayTooLong) plan.time_limit += plan.expect_recovery * 2;
+  const bool fits_rounds =
+      bug == Bug::kNone || bug == Bug::kServesSome || bug == Bug::kLosesData || bug >= Bug::kWorkerLoops;
+  if (bug == Bug::kHangsUntilKilled || (fits_rounds && rng.chance(1, 5))) return draw_rounds(scenario, rng);
+  if (bug != Bug::kNone) return;
+  scenario.exits_late = !scenario.exits_at_disk_faults && rng.chance(1, 2);
+  scenario.stalls = rng.chance(1, 40);
+  scenario.is_starved = scenario.design == Design::kSingle && rng.chance(1, 10);
+  if (!scenario.is_starved) return;
+  plan.load.rate = 30;
+  plan.client.retry = false;
 }
 
 }  // namespace
@@ -141,17 +179,19 @@ Scenario draw_scenario(std::uint64_t seed) {
   scenario.aborts = plan.workload.name == "list-append" && rng.chance(1, 2);
   plan.expect_faults = 1;
   plan.name = "model";
+  draw_circumstances(scenario, rng);
   return scenario;
 }
 
 std::string describe_scenario(const Scenario& scenario) {
   return fmt::format(
       "design {}, bug {}, latency {}, restart {}, status {}, refuses {}, exits {}, stops slowly {}, aborts "
-      "{}",
+      "{}, exits late {}, stalls {}, rounds {}",
       kDesignNames.at(static_cast<std::size_t>(scenario.design)),
       kBugNames.at(static_cast<std::size_t>(scenario.bug)), to_text(scenario.latency),
       to_text(scenario.restart_delay), scenario.has_status, scenario.refuses_at_once,
-      scenario.exits_at_disk_faults, scenario.stops_slowly, scenario.aborts);
+      scenario.exits_at_disk_faults, scenario.stops_slowly, scenario.aborts, scenario.exits_late,
+      scenario.stalls, scenario.plan.random_faults.has_value());
 }
 
 }  // namespace ordeal::testing

@@ -20,7 +20,7 @@ enum class Design : std::uint8_t {
   kApplication,  ///< as kWeb, with the worker n4, health checks and a restart policy
 };
 
-/// Each acts at the last fault of the plan.
+/// Each acts at the last fault of a written plan, or at the second of random rounds.
 enum class Bug : std::uint8_t {
   kNone,
   kNeverRecovers,
@@ -34,6 +34,10 @@ enum class Bug : std::uint8_t {
   kSegfaultsOnFullDisk,
   kAbortsAfterRepair,
   kBypassesPartitions,  ///< its nodes talk over addresses that are not cut
+  kServesSome,          ///< three of eight requests
+  kNodeAwayTooLong,
+  kHangsUntilKilled,
+  kForgetsAfterFullDisk,  ///< its later writes are only in memory
   kWorkerLoops,
   kWorkerStaysUnhealthy,
 };
@@ -48,8 +52,14 @@ struct Scenario {
   bool has_status = true;
   bool refuses_at_once = true;  ///< else a node that cannot serve is silent
   bool exits_at_disk_faults = false;
-  bool aborts = false;        ///< some transactions, as if they had a conflict
-  bool stops_slowly = false;  ///< and loses its data if it is killed meanwhile
+  bool aborts = false;          ///< some transactions, as if they had a conflict
+  bool stops_slowly = false;    ///< and loses its data if it is killed meanwhile
+  bool exits_late = false;      ///< after the heal of a full disk
+  bool is_starved = false;      ///< it serves the examiner at the start, but never the load
+  bool stalls = false;          ///< the whole machine stands still after the last heal
+  bool has_idle_fault = false;  ///< the first round's is not verified
+
+  [[nodiscard]] std::size_t bug_fault() const { return plan.random_faults ? 2 : plan.fault_events.size(); }
 };
 
 [[nodiscard]] Scenario draw_scenario(std::uint64_t seed);

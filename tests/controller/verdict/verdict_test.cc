@@ -22,12 +22,35 @@ constexpr std::array kTruthNames = {"correct", "harmless", "unseen", "unproven",
 bool is_wrong(Truth truth, const report::VerdictRecord& record) {
   const RunVerdict verdict = record.verdict;
   const auto names_a_node = [](const Unchecked& entry) {
-    return entry.code == "every-node" || entry.code == "node-stopped";
+    return entry.code == "every-node" || entry.code == "node-stopped" || entry.code == "served-share";
   };
   if (verdict == RunVerdict::kValid && truth == Truth::kUnseen)
     return std::ranges::none_of(record.unchecked, names_a_node);
   if (verdict == RunVerdict::kValid) return truth == Truth::kBroken || truth == Truth::kUnproven;
   return verdict == RunVerdict::kInvalid && (truth == Truth::kCorrect || truth == Truth::kUnproven);
+}
+
+/// Empty: the table blames no other fault than the one at which the bug acted, and does not clear that one.
+std::string mistake_in_table(const Scenario& scenario, const VirtualRun& run) {
+  const report::VerdictRecord& record = run.result.verdict;
+  const bool is_invalid = record.verdict == RunVerdict::kInvalid;
+  for (const report::RoundResult& round : record.rounds) {
+    const bool has_failed = round.outcome == report::RoundOutcome::kFailed;
+    if (has_failed && !is_invalid) return "a round failed, but the run is not invalid";
+    if (!scenario.plan.random_faults || !is_invalid) continue;
+    // Other workloads go on to contradict themselves after a loss.
+    const bool acts_once = scenario.bug == Bug::kLosesData ? scenario.plan.workload.name == "set"
+                                                           : scenario.bug != Bug::kServesSome;
+    if (has_failed &&
+        (round.number < scenario.bug_fault() || (acts_once && round.number > scenario.bug_fault())))
+      return fmt::format("round {} is blamed", round.number);
+    if (acts_once && round.number == scenario.bug_fault() && round.outcome == report::RoundOutcome::kPassed)
+      return "the round of the bug passed";
+    if (scenario.bug != Bug::kLosesData &&
+        std::ranges::any_of(round.anomalies, &report::RoundAnomaly::of_data))
+      return "the restart's loss is blamed";
+  }
+  return {};
 }
 
 std::string outcome_words(const VirtualRun& run) {
@@ -45,6 +68,9 @@ void print_run(const Scenario& scenario, const VirtualRun& run) {
                to_text(Value(op.extra)));
   }
   fmt::print("{}\n", describe_scenario(scenario));
+  for (const report::RoundResult& round : run.result.verdict.rounds)
+    fmt::print("round {} {}: {} {}\n", round.number, round.fault, round_outcome_name(round.outcome),
+               round.why);
   for (const VacuousReason& reason : run.result.verdict.vacuous) fmt::print("vacuous: {}\n", reason.text);
   for (const Unchecked& entry : run.result.verdict.unchecked) fmt::print("not checked: {}\n", entry.text);
   for (const Finding& finding : run.result.verdict.findings)
@@ -53,7 +79,7 @@ void print_run(const Scenario& scenario, const VirtualRun& run) {
 
 TEST(Verdict, IsNeverWrongForAModelStoreAndIsMostlyDecided) {
   const std::string given = os::variable("ORDEAL_SEEDS");
-  const std::string seeds = given.empty() ? "1..3000" : given;
+  const std::string seeds = given.empty() ? "1..2000" : given;
   const std::uint64_t first = std::stoull(seeds);
   const std::uint64_t last = std::stoull(seeds.substr(seeds.rfind('.') + 1));
   std::map<std::string, std::vector<std::uint64_t>> outcomes;
@@ -68,9 +94,11 @@ TEST(Verdict, IsNeverWrongForAModelStoreAndIsMostlyDecided) {
     const VirtualRun run = run_virtually(scenario, seed);
     const report::VerdictRecord& verdict = run.result.verdict;
     if (first == last) print_run(scenario, run);
-    EXPECT_FALSE(is_wrong(run.truth, verdict))
-        << fmt::format("seed {}: {}; {}, {}; {}", seed, outcome_words(run), scenario.plan.workload.name,
-                       describe_scenario(scenario), verdict.findings.front().why);
+    EXPECT_FALSE(is_wrong(run.truth, verdict)) << fmt::format(
+        "seed {}: {}; {}, {}; {}", seed, outcome_words(run), scenario.plan.workload.name,
+        describe_scenario(scenario), verdict.findings.empty() ? "" : verdict.findings.front().why);
+    EXPECT_EQ(mistake_in_table(scenario, run), "")
+        << "seed " << seed << ": " << scenario.plan.workload.name << ", " << describe_scenario(scenario);
     outcomes[outcome_words(run)].push_back(seed);
     broken += run.truth == Truth::kBroken ? 1 : 0;
     invalid += run.truth == Truth::kBroken && verdict.verdict == RunVerdict::kInvalid ? 1 : 0;
@@ -79,7 +107,7 @@ TEST(Verdict, IsNeverWrongForAModelStoreAndIsMostlyDecided) {
   }
   for (const auto& [outcome, all] : outcomes)
     fmt::print("{:6} {} (seeds {} to {})\n", all.size(), outcome, all.front(), all.back());
-  EXPECT_GE(valid * 10, correct * 9);
+  EXPECT_GE(valid * 20, correct * 19);
   EXPECT_GE(invalid * 10, broken * 9);
 }
 

@@ -1,5 +1,6 @@
 #include "tests/controller/verdict/virtual_run.h"
 
+#include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
 #include "common/op_errors.h"
 #include "controller/campaign/finish.h"
@@ -30,7 +31,7 @@ class VirtualDriver {
     step(Wake());
     while (!finished_) {
       ORDEAL_CHECK(now_ < kVirtualTimeMax);
-      now_ = std::min(wake_, events_.begin()->first);
+      now_ = std::max(now_, std::min(wake_, events_.begin()->first));
       if (now_ < events_.begin()->first) {
         step(Wake());
       } else {
@@ -45,7 +46,13 @@ class VirtualDriver {
     const RunOutput output = loop_.step({MonotonicTime() + now_, WallTime(now_.ns())}, input);
     finished_ = output.finished;
     wake_ = output.next_wake - MonotonicTime();
-    for (const Op& event : output.history) ORDEAL_CHECK(history_.add(event).ok());
+    if (output.load_began) store_.load_began();
+    if (!output.environment.empty()) store_.fault_asked(now_);
+    for (const Op& event : output.history) {
+      ORDEAL_CHECK(history_.add(event).ok());
+      if (event.process == kNemesisProcess && event.value.find("restart") != nullptr)
+        restarts_[FaultId(detail_number(event.value, "fault"))] = detail_text(event.value, "restart");
+    }
     if (const auto request = output.checkup)
       events_.emplace(now_ + kFaultLatency, [this, request] { step(store_.check_up(*request, now_)); });
     for (const Call& call : output.calls) send(call);
@@ -83,10 +90,26 @@ class VirtualDriver {
     result.id = request.id;
     result.outcome = EnvironmentOutcome::kVerified;
     result.earliest = result.latest = MonotonicTime() + now_;
-    if (const auto* apply = std::get_if<ApplyFault>(&request.verb))
-      store_.inject(faults_[apply->fault] = apply->spec, now_);
-    if (const auto* remove = std::get_if<RemoveFault>(&request.verb))
-      result.measured = store_.heal(faults_.at(remove->fault), now_);
+    const auto is_idle = [&](FaultId fault) { return scenario_.has_idle_fault && fault == FaultId(1); };
+    if (const auto* apply = std::get_if<ApplyFault>(&request.verb)) {
+      faults_[apply->fault] = apply->spec;
+      if (is_idle(apply->fault)) {
+        result.outcome = EnvironmentOutcome::kUnverified;
+        store_.fault_missed();
+      } else if (!restarts_.contains(apply->fault)) {
+        store_.inject(apply->spec, now_);
+      }
+    }
+    if (const auto* remove = std::get_if<RemoveFault>(&request.verb);
+        remove != nullptr && !is_idle(remove->fault)) {
+      if (restarts_.contains(remove->fault)) {
+        store_.restart(faults_.at(remove->fault), restarts_.at(remove->fault), now_);
+      } else {
+        result.measured = store_.heal(faults_.at(remove->fault), now_);
+      }
+      if (scenario_.stalls && !scenario_.exits_late && remove->fault == FaultId(scenario_.bug_fault()))
+        events_.emplace(now_ + milliseconds(600), [this] { now_ += scenario_.plan.expect_recovery * 2; });
+    }
     step(result);
     for (const RunInput& input : store_.poll(now_)) step(input);
   }
@@ -100,7 +123,7 @@ class VirtualDriver {
     for (const auto& checker : checkers) input.findings.push_back(checker->check(input.history, Budget()));
     input.summary = loop_.summary();
     input.real = {plan, !plan.system.independent_nodes, model_allows_loss(plan, loop_.workload())};
-    verdict::Decision decision = verdict::decide(&plan, input.history, input);
+    verdict::Decision decision = campaign::decide_run(&plan, input);
     return campaign::finish_run(std::move(input), std::move(decision), {.plan = &plan}).value();
   }
 
@@ -113,6 +136,7 @@ class VirtualDriver {
   bool finished_ = false;
   std::multimap<Duration, std::function<void()>> events_;
   std::map<FaultId, FaultSpec> faults_;
+  std::map<FaultId, std::string> restarts_;
   HistoryTable history_;
 };
 

@@ -1,0 +1,49 @@
+// The part of FaultRunner that restarts nodes for the examiner.
+
+#include "controller/run/entry_nodes.h"
+#include "controller/run/fault_runner.h"
+
+#include <array>
+
+namespace ordeal {
+
+void FaultRunner::set_grace(KillFault& kill) const {
+  for (const NodeId node : kill.nodes) {
+    const auto own = system_.grace_periods.find(node);
+    kill.declared_grace = std::max(kill.declared_grace,
+                                   own == system_.grace_periods.end() ? system_.stop_timeout : own->second);
+  }
+}
+
+void FaultRunner::restart(std::vector<NodeId> nodes, Restart why, MonotonicTime now, RunOutput& output) {
+  constexpr std::array kWords = {"failed-round", "late-exit", "read-disk"};
+  for (const NodeId node : nodes) crashed_.erase(node);
+  KillFault kill{.nodes = std::move(nodes), .clean = why == Restart::kToReadDisk};
+  if (kill.clean) {
+    set_grace(kill);
+    output.notes.push_back("restarting " + name_nodes(kill.nodes) +
+                           ", to read what the disk fault left on its disk");
+  }
+  const DueFault due{{kill.clean ? "shutdown" : "kill", "", ""}, Duration()};
+  apply(due, std::move(kill), now, output, {{"restart", kWords.at(static_cast<std::size_t>(why))}});
+}
+
+void FaultRunner::follow_disk_heal(const Active& fault, MonotonicTime now, RunOutput& output) {
+  const auto* disk = std::get_if<DiskFault>(&fault.spec);
+  if (!is_external_ || disk == nullptr || !fault.verified) return;
+  if (disk->full || disk->failing_sync || disk->failing_calls || disk->short_writes)
+    failed_writers_.insert(disk->nodes.begin(), disk->nodes.end());
+  for (const NodeId node : disk->damages_files() ? std::vector<NodeId>() : nodes_broken(fault.spec)) {
+    if (!fault.exited.contains(node)) {
+      shaken_[node] = now;
+    } else if (fault.exited.at(node) && !may_have_killed(node) && !crashed_.contains(node)) {
+      restart({node}, Restart::kAfterLateExit, now, output);
+    }
+  }
+}
+
+std::optional<MonotonicTime> FaultRunner::shaken_since(NodeId node) const {
+  return shaken_.contains(node) ? std::optional(shaken_.at(node)) : std::nullopt;
+}
+
+}  // namespace ordeal

@@ -1,0 +1,201 @@
+#include "controller/verdict/rounds.h"
+
+#include "checkers/simple/fault_times.h"
+#include "checkers/simple/probe_times.h"
+#include "checkers/simple/service.h"
+#include "checkers/simple/stall_times.h"
+#include "common/byte_text.h"
+#include "controller/plan/system_kind.h"
+#include "controller/report/events.h"
+#include "controller/report/fault_effects.h"
+#include "controller/run/health_watch.h"
+#include "controller/run/served_share.h"
+
+#include <fmt/format.h>
+
+namespace ordeal::verdict {
+namespace {
+
+using report::RoundOutcome;
+using report::RoundResult;
+
+class RoundTable {
+ public:
+  explicit RoundTable(const RoundFacts& facts)
+      : facts_(facts), history_(facts.history), end_(report::last_time(history_)) {}
+
+  std::vector<RoundResult> judge(const Decision& decision) && {
+    for (const FaultRecord& fault : facts_.faults) add_fault(fault);
+    for (const report::TimeBounds& restart : restart_times(facts_)) {
+      if (RoundResult* round = round_at(restart.earliest)) round->ended = restart.earliest;
+    }
+    measure_recoveries();
+    count_exits();
+    // Nobody knows whether a checker program looks at data.
+    bool data_checked =
+        decision.vacuous.empty() && (!has_own_workload(facts_.plan) || !facts_.plan.system.level.empty());
+    for (const Finding& finding : decision.findings) {
+      data_checked = data_checked && finding.verdict != Verdict::kUnknown;
+      // The live checker repeats another one.
+      if (finding.verdict != Verdict::kInvalid || finding.checker == "live") continue;
+      for (const TimedAnomaly& anomaly : time_anomalies(facts_, finding)) {
+        data_checked = data_checked && (anomaly.exact || !anomaly.of_data);
+        assign(anomaly);
+      }
+    }
+    for (RoundResult& round : rounds_) round.data_checked = data_checked && round.recovered_in;
+    return std::move(rounds_);
+  }
+
+ private:
+  static void lower(RoundResult& round, RoundOutcome outcome, std::string why) {
+    if (outcome <= round.outcome) return;
+    round.outcome = outcome;
+    round.why = std::move(why);
+  }
+
+  /// Null: before the first fault, or after the examiner's restart.
+  RoundResult* round_at(Duration time) {
+    const auto later = std::ranges::upper_bound(rounds_, time, {}, &RoundResult::began);
+    return later == rounds_.begin() || time > std::prev(later)->ended ? nullptr : &*std::prev(later);
+  }
+
+  [[nodiscard]] bool begins_round(const FaultRecord& fault) const {
+    if (rounds_.empty()) return true;
+    const auto written = [&](Duration time) {
+      return std::ranges::upper_bound(facts_.info.rounds, time, {}, &RoundSpan::began);
+    };
+    return !fault.came_back &&
+           (facts_.info.rounds.empty() ? fault.asked >= rounds_.back().healed
+                                       : written(fault.asked) != written(rounds_.back().began));
+  }
+
+  void add_fault(const FaultRecord& fault) {
+    constexpr std::size_t kFaultTextMax = 120;
+    const bool is_first = begins_round(fault);
+    if (is_first) {
+      if (!rounds_.empty()) rounds_.back().ended = fault.asked;
+      rounds_.emplace_back().began = fault.asked;
+    }
+    RoundResult& round = rounds_.back();
+    round.number = static_cast<std::uint32_t>(rounds_.size());
+    round.ended = end_;
+    round.healed = std::max(round.healed, fault.to(end_));
+    if (!round.fault.ends_with("...")) {
+      round.fault += is_first ? "" : ", ";
+      round.fault += round.fault.size() > kFaultTextMax
+                         ? "..."
+                         : printable(fault.kind + " " + describe_targets(fault, facts_.plan.nodes));
+    }
+    const auto [requests, served] = served_during(facts_, fault);
+    round.requests += requests;
+    round.served += served;
+    const report::PhaseSpan* load = load_phase(facts_.info);
+    const std::optional<std::string> idle = fault.began
+                                                ? why_without_effect(fault, load != nullptr ? load->to : end_)
+                                                : "did not take effect: " + printable(fault.apply_error);
+    if (idle && is_first) lower(round, RoundOutcome::kInconclusive, "the fault " + *idle);
+    if (idle) return;
+    round.outcome = RoundOutcome::kPassed;
+    round.why.clear();
+  }
+
+  /// A recovery ends with the first answer after the heal, or with the last wait of the examiner.
+  void measure_recoveries() {
+    for (RoundResult& round : rounds_) {
+      for (std::size_t i = report::first_event_from(history_, round.healed);
+           i < history_.size() && history_.time(i) <= round.ended && !round.recovered_in; ++i) {
+        if (history_.process(i) != kNemesisProcess && is_served(history_, static_cast<std::uint32_t>(i)))
+          round.recovered_in = history_.time(i) - round.healed;
+      }
+    }
+    const auto waited = [&](std::size_t line, std::optional<Duration> until) {
+      RoundResult* round = round_at(history_.time(line) - nanoseconds(1));
+      if (round == nullptr || !round->recovered_in || history_.time(line) < round->healed) return;
+      round->recovered_in =
+          until ? std::optional(std::max(*round->recovered_in, *until - round->healed)) : std::nullopt;
+    };
+    for (const RecoveryProbe& probe : recovery_probes(history_)) {
+      // A probe that is answered at once shows only that the load had not asked.
+      constexpr Duration kAtOnce = milliseconds(500);
+      const Duration ended = probe.row.completed() ? history_.time(probe.row.complete) : end_;
+      if (probe.told.empty() && ended < history_.time(probe.row.invoke) + kAtOnce) continue;
+      const bool is_ok = probe.row.completed() && history_.type(probe.row.complete) == OpType::kOk;
+      waited(probe.row.invoke, is_ok ? std::optional(ended) : std::nullopt);
+    }
+    for (const std::size_t line : nemesis_lines(history_, kHealthProbe)) {
+      if (history_.type(line) == OpType::kOk)
+        waited(line, Duration(detail_number(history_.op(line).value, "well_since")));
+      if (history_.type(line) == OpType::kFail) waited(line, std::nullopt);
+    }
+    for (const std::size_t line : nemesis_lines(history_, kShareProbe)) waited(line, std::nullopt);
+    const StallTimes stalls(history_);
+    for (RoundResult& round : rounds_) {
+      if (history_.find_name(kNoBaseline))
+        lower(round, RoundOutcome::kInconclusive, "the system hardly worked before the first fault");
+      if (stalls.disturb(round.began, round.ended))
+        lower(round, RoundOutcome::kInconclusive, "Ordeal itself was stalled");
+      if (!round.recovered_in)
+        lower(round, RoundOutcome::kInconclusive, "no full recovery was seen before the round ended");
+    }
+  }
+
+  void count_exits() {
+    using Fate = std::pair<std::string_view, std::string>;
+    for (const Fate& fate : {Fate("crash", "crashed"), Fate(kNodeRestarted, "restarted"),
+                             Fate(kNodeExited, "excused"), Fate(kNodeStopped, "excused")}) {
+      for (const std::size_t line : nemesis_lines(history_, fate.first)) {
+        RoundResult* round = round_at(history_.time(line));
+        if (round == nullptr) continue;
+        const Value value = history_.op(line).value;
+        const std::string node = detail_text(value, "node");
+        auto exit = std::ranges::find_if(
+            round->exits, [&](const auto& each) { return each.node == node && each.fate == fate.second; });
+        if (exit == round->exits.end()) exit = round->exits.insert(exit, {node, fate.second, 0});
+        exit->count += std::max<std::int64_t>(detail_number(value, "times"), 1);
+      }
+    }
+  }
+
+  /// To each round whose fault, or whose recovery from it, falls into the anomaly's time. If none does, to
+  /// the one in which it showed.
+  void assign(const TimedAnomaly& anomaly) {
+    const auto last = std::ranges::upper_bound(rounds_, anomaly.to, {}, &RoundResult::began);
+    if (last == rounds_.begin()) return;
+    const auto first = std::find_if(rounds_.begin(), last - 1, [&](const RoundResult& round) {
+      return anomaly.from < (round.recovered_in ? round.healed + *round.recovered_in : round.ended);
+    });
+    const report::RoundAnomaly entry{anomaly.code,      0, anomaly.exact, anomaly.of_data, first->number,
+                                     (last - 1)->number};
+    for (RoundResult& round : std::span(first, last)) {
+      auto same = std::ranges::find_if(round.anomalies, [&](const report::RoundAnomaly& each) {
+        return each.code == entry.code && each.first_round == entry.first_round &&
+               each.last_round == entry.last_round;
+      });
+      if (same == round.anomalies.end()) same = round.anomalies.insert(same, entry);
+      ++same->count;
+      if (first + 1 != last) {
+        lower(round, RoundOutcome::kInconclusive,
+              fmt::format("the anomaly {} may come from any of the rounds {} to {}", entry.code,
+                          entry.first_round, entry.last_round));
+        continue;
+      }
+      lower(round, RoundOutcome::kFailed,
+            (is_outage(entry.code) ? "no recovery within expect.recovery: " : "anomaly: ") + entry.code);
+      round.never_recovered = round.never_recovered || (is_outage(entry.code) && !round.recovered_in);
+    }
+  }
+
+  const RoundFacts& facts_;
+  const HistoryTable& history_;
+  const Duration end_;
+  std::vector<RoundResult> rounds_;
+};
+
+}  // namespace
+
+std::vector<RoundResult> judge_rounds(const RoundFacts& facts, const Decision& decision) {
+  return RoundTable(facts).judge(decision);
+}
+
+}  // namespace ordeal::verdict

@@ -1,0 +1,53 @@
+#pragma once
+// A history as rounds: each fault, or group of overlapping faults, with what followed until the next one.
+
+#include "controller/verdict/rules.h"
+
+namespace ordeal::verdict {
+
+/// What a run has recorded, for the rules about its rounds.
+struct RoundFacts {
+  const Plan& plan;
+  const HistoryTable& history;
+  const report::RunInfo& info;
+  const std::vector<FaultRecord> faults = report::faults_of(history);
+  const std::vector<OperationRow> operations = history.operations();
+};
+
+// shares.cc
+inline constexpr std::string_view kSharesChecker = "served";
+/// The load's requests while the fault was active, except those at `ignored`, and how many were served.
+[[nodiscard]] std::pair<std::uint64_t, std::uint64_t> served_during(const RoundFacts& facts,
+                                                                    const FaultRecord& fault,
+                                                                    const std::set<NodeId>& ignored = {});
+/// Judges the examiner's share probes, and expect.served.
+void judge_shares(const RoundFacts& facts, Decision& decision);
+
+// busy_machine.cc
+/// An outage proves nothing without a baseline, or while Ordeal itself was stalled.
+void excuse_outages(const RoundFacts& facts, Decision& decision);
+
+// anomaly_times.cc
+/// Something that went wrong at some time between `from` and `to`.
+struct TimedAnomaly {
+  std::string code;
+  Duration from;
+  Duration to;
+  bool of_data = true;
+  bool exact = true;  ///< false: it is only an example
+};
+/// Whether the code says that the system did not recover.
+[[nodiscard]] bool is_outage(std::string_view code);
+/// Without those that the restart after a failed round may have caused. Requires: the finding is invalid.
+[[nodiscard]] std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding& finding);
+/// From each such restart until the next fault.
+[[nodiscard]] std::vector<report::TimeBounds> restart_times(const RoundFacts& facts);
+/// Drops the findings that have no other anomalies.
+void excuse_restarts(const RoundFacts& facts, Decision& decision);
+
+// rounds.cc
+/// Requires: the decision has its verdict.
+[[nodiscard]] std::vector<report::RoundResult> judge_rounds(const RoundFacts& facts,
+                                                            const Decision& decision);
+
+}  // namespace ordeal::verdict

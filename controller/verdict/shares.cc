@@ -1,0 +1,131 @@
+// Which share of the requests must be served: after a fault as in the baseline, and during one as the plan
+// expects.
+
+#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/service.h"
+#include "checkers/simple/stall_times.h"
+#include "common/user_text.h"
+#include "controller/report/events.h"
+#include "controller/run/served_share.h"
+#include "controller/verdict/rounds.h"
+
+#include <fmt/format.h>
+
+namespace ordeal::verdict {
+namespace {
+
+void accuse_at(std::size_t line, std::string_view code, const std::string& why, FindingBuilder& builder) {
+  Witness witness;
+  witness.stuck = {{line, std::nullopt, why}};
+  builder.accuse(code, std::move(witness), why);
+}
+
+void judge_share_probe(const RoundFacts& facts, std::size_t line, FindingBuilder& builder,
+                       Decision& decision) {
+  const Op probe = facts.history.op(line);
+  const ServedCount before{detail_number(probe.value, "served_before"),
+                           detail_number(probe.value, "refused_before")};
+  const ServedCount after{detail_number(probe.value, "served"), detail_number(probe.value, "refused")};
+  const std::string what =
+      fmt::format("{} served only {} of {} {} requests, but {} of {} before the first fault ({})",
+                  detail_text(probe.value, "node"), after.served, after.all(), detail_text(probe.value, "f"),
+                  before.served, before.all(), terminal_text(probe.error));
+  if (after.served == 0 || !refuses_more(before, after))
+    return decision.unchecked.push_back(
+        {"served-share", "whether the system recovered fully. " + what + ". That is too little evidence"});
+  accuse_at(line, "share-not-recovered",
+            fmt::format(
+                "{}. It still refused at {:.1f}s, more than {} after the heal. The limit is expect.recovery",
+                what, probe.time.seconds(), print_duration(facts.plan.expect_recovery)),
+            builder);
+}
+
+/// The nodes that need not serve while this fault, or one that overlaps it, is active.
+std::set<NodeId> nodes_hit(const RoundFacts& facts, const FaultRecord& fault) {
+  const Duration end = report::last_time(facts.history);
+  std::set<NodeId> hit;
+  std::map<NodeId, std::set<NodeId>> lost_peers;
+  for (const FaultRecord& other : facts.faults) {
+    if (other.from() > fault.to(end) || other.to(end) < fault.from()) continue;
+    const std::vector<Cut>& links = other.cuts.empty() ? other.links : other.cuts;
+    if (links.empty()) hit.insert(other.nodes.begin(), other.nodes.end());
+    for (const Cut& link : links) {
+      lost_peers[link.from].insert(link.to);
+      lost_peers[link.to].insert(link.from);
+    }
+  }
+  for (const auto& [node, lost] : lost_peers) {
+    if (lost.size() * 2 >= facts.plan.nodes) hit.insert(node);
+  }
+  return hit;
+}
+
+bool is_tolerable(const RoundFacts& facts, const std::set<NodeId>& hit) {
+  if (facts.info.components.empty()) return hit.size() * 2 < facts.plan.nodes;
+  return std::ranges::none_of(facts.info.components, [&](const report::ComponentInfo& component) {
+    return std::ranges::all_of(component.nodes, [&](NodeId node) { return hit.contains(node); });
+  });
+}
+
+/// False: the fault cannot show it.
+bool judge_served(const RoundFacts& facts, const FaultRecord& fault, FindingBuilder& builder) {
+  const std::set<NodeId> hit = nodes_hit(facts, fault);
+  const auto [requests, served] = served_during(facts, fault, hit);
+  if (requests == 0 || !fault.clients.empty() || !is_tolerable(facts, hit)) return false;
+  if (served * 1000 >= requests * facts.plan.expect_served) return true;
+  accuse_at(report::first_event_from(facts.history, fault.probed), "too-few-served",
+            fmt::format("during the fault {} {}, the other nodes served {} of {} requests. The plan expects "
+                        "{:g}% (expect.served)",
+                        fault.kind, describe_targets(fault, facts.plan.nodes), served, requests,
+                        facts.plan.expect_served / 10.0),
+            builder);
+  return true;
+}
+
+}  // namespace
+
+std::pair<std::uint64_t, std::uint64_t> served_during(const RoundFacts& facts, const FaultRecord& fault,
+                                                      const std::set<NodeId>& ignored) {
+  if (!fault.began) return {};
+  const HistoryTable& history = facts.history;
+  const Duration from = fault.proven_from();
+  const Duration to = fault.proven_to(report::last_time(history));
+  // A request that began just before the heal has had no chance to end.
+  const Duration had_time = to - std::min(seconds(1), (to - from) / 2);
+  std::uint64_t requests = 0;
+  std::uint64_t served = 0;
+  std::uint64_t redirected = 0;
+  // Clients that hang from the first moment send nothing later.
+  auto row = std::ranges::lower_bound(facts.operations, report::first_event_from(history, fault.from()), {},
+                                      &OperationRow::invoke);
+  for (; row != facts.operations.end() && history.time(row->invoke) <= to; ++row) {
+    if (is_marked_examiner(history, row->invoke) || ignored.contains(history.node(row->invoke))) continue;
+    const bool has_ended = row->completed() && history.time(row->complete) <= to;
+    if (has_ended ? history.time(row->complete) < from : history.time(row->invoke) > had_time) continue;
+    const bool is_answered = has_ended && is_served(history, row->complete);
+    served += is_answered ? 1 : 0;
+    ++(has_ended && !is_answered && is_redirect(history.op(row->complete)) ? redirected : requests);
+  }
+  // A redirect is a standby's normal answer, as long as somebody serves.
+  return {requests + (served == 0 ? redirected : 0), served};
+}
+
+void judge_shares(const RoundFacts& facts, Decision& decision) {
+  FindingBuilder builder(kSharesChecker);
+  for (const std::size_t line : nemesis_lines(facts.history, kShareProbe))
+    judge_share_probe(facts, line, builder, decision);
+  const bool is_expected = facts.plan.expect_served > 0;
+  std::size_t judged = 0;
+  for (const FaultRecord& fault : facts.faults)
+    judged += is_expected && judge_served(facts, fault, builder) ? 1 : 0;
+  if (is_expected && judged == 0)
+    builder.give_up(
+        "expect.served was not checked, because no fault left a majority of the nodes, or a replica of each "
+        "component, untouched and asked. Add replicas, or remove it");
+  Finding finding =
+      std::move(builder).finish(fmt::format("at least {:g}% of the requests were served during {}",
+                                            facts.plan.expect_served / 10.0, plural(judged, "fault")));
+  if (is_expected || finding.verdict != Verdict::kValid) decision.findings.push_back(std::move(finding));
+}
+
+}  // namespace ordeal::verdict
