@@ -13,6 +13,14 @@ namespace {
 
 constexpr std::size_t kWitnessesMax = 5;
 
+/// Beyond the limit, only the first witness of each kind of anomaly stays.
+void drop_repeated_witnesses(std::vector<Witness>& kept) {
+  for (std::size_t end = kept.size(); end > kWitnessesMax; --end) {
+    const auto last = kept.begin() + static_cast<std::ptrdiff_t>(end - 1);
+    if (std::ranges::find(kept, last->anomaly, &Witness::anomaly) != last) kept.erase(last);
+  }
+}
+
 }  // namespace
 
 std::int64_t FindingBuilder::figure(std::string_view name) const {
@@ -37,7 +45,7 @@ void FindingBuilder::accuse(std::string_view name, Witness witness, const std::s
   const auto place = std::ranges::upper_bound(kept, rank(witness), {}, rank);
   if (place == kept.begin()) finding_.why = about_key(witness.why);
   kept.insert(place, std::move(witness));
-  if (kept.size() > kWitnessesMax) kept.pop_back();
+  drop_repeated_witnesses(kept);
 }
 
 void FindingBuilder::give_up(const std::string& why) {

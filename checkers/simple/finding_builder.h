@@ -21,9 +21,9 @@ class FindingBuilder {
 
   /// From now on everything concerns this key; nil: none in particular.
   void about(Value key) { key_ = std::move(key); }
-  /// Something is wrong, shown by these operations. Only the first few in time are kept, the transient ones
-  /// last, and the first is the finding's reason. All are counted under `name`, which also gives the
-  /// anomaly's code.
+  /// Something is wrong, shown by these operations. The first few in time and the first of each kind are
+  /// kept, the transient ones last, and the first is the finding's reason. All are counted under `name`,
+  /// which also gives the anomaly's code.
   void accuse(std::string_view name, Witness witness, const std::string& why);
   /// A figure of `details`; one that is 0 is there too.
   void count(std::string_view name, std::int64_t number) { details_[std::string(name)] = number; }
