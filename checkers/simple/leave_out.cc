@@ -142,6 +142,7 @@ const std::vector<Step>* steps_of(std::string_view checker) {
       {"unique-ids", {{keys}, each({"generate"})}},
       {"monotonic-timestamps", {{keys}, each({"generate", "read"})}},
       {"counter", {{keys}, each({"read"}), {changes_unseen}}},
+      {"counter-order", {{keys}, each({"read"}), {changes_unseen}}},
       {"set-full", {{keys}, {added_elements, "read"}, {reads_but_the_last}}},
       {"set-full-linearizable", {{keys}, {added_elements, "read"}, each({"read"})}},
       {"total-queue", {{keys}, {queued_elements, "drain"}}},

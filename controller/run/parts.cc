@@ -1,6 +1,7 @@
 #include "controller/run/parts.h"
 
 #include "checkers/driver/models.h"
+#include "checkers/simple/counter_order.h"
 #include "controller/clients/lock/client.h"
 #include "controller/clients/ordeal_kv.h"
 #include "controller/clients/policy_client.h"
@@ -10,6 +11,7 @@
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "node/protocols/catalog.h"
+#include "node/protocols/setting_rules.h"
 #include "workloads/catalog.h"
 #include "workloads/models.h"
 
@@ -46,6 +48,15 @@ std::unique_ptr<Client> make_lock_client(ProcessId process, const Plan& plan) {
   options.key_prefix = plan.system.key_prefix;
   options.plants = plan.plants;
   return lock::make_client(std::move(options));
+}
+
+/// Whether the protocol or its settings allow stale reads.
+bool counter_may_lag(const Plan& plan) {
+  if (!system_kind(plan).takes_node_settings) return false;
+  return powers_of(plan).merges ||
+         why_settings_waive_promise(system_kind(plan).protocol(plan),
+                                    cluster_config(plan.nodes, plan.node_flags), "counter")
+             .has_value();
 }
 
 }  // namespace
@@ -89,8 +100,12 @@ std::vector<std::unique_ptr<Checker>> make_checkers(const Workload& workload, co
     }
     return asked;
   }
-  if (!plan.system.promises_other()) return workload.checkers();
-  return make_model_checkers(workload, plan.system.level);
+  if (plan.system.promises_other()) return make_model_checkers(workload, plan.system.level);
+  auto checkers = workload.checkers();
+  // A plan that names the model counter asks only for its bounds.
+  if (workload.name() == "counter" && plan.model != "counter" && !counter_may_lag(plan))
+    checkers.push_back(make_counter_order_checker());
+  return checkers;
 }
 
 bool policy_may_starve_clients(const Plan& plan) {

@@ -3,6 +3,7 @@
 #include "checkers/formats/jsonl.h"
 #include "checkers/simple/bank.h"
 #include "checkers/simple/counter.h"
+#include "checkers/simple/counter_order.h"
 #include "checkers/simple/set_full.h"
 #include "checkers/simple/unique_ids.h"
 #include "common/prng.h"
@@ -85,6 +86,45 @@ TEST(Counter, ReadsLieBetweenWhatWasAddedAndWhatMayHaveBeen) {
   EXPECT_EQ(figure(finding, "out-of-bounds"), 2);
   EXPECT_EQ(finding.witnesses.at(0).stuck.at(0).invoke, guilty);
   EXPECT_THAT(finding.why, HasSubstr("read 2, but the counter was between 3 and 5 at that time"));
+}
+
+Finding order_of_sums(const HistoryBuilder& history) {
+  return make_counter_order_checker()->check(history.history(), {});
+}
+
+std::size_t read_sum_at(HistoryBuilder& history, std::uint32_t node, Value sum) {
+  const std::size_t invoke = history.read(1, std::move(sum));
+  history[invoke + 1].node = NodeId(node);
+  return invoke;
+}
+
+TEST(CounterOrder, FindsALossWithinTheBoundsAtOneNode) {
+  HistoryBuilder history;
+  history.invoke(0, "add", 5);
+  history.info(0);
+  const std::size_t earlier = read_sum_at(history, 1, 5);
+  read_sum_at(history, 2, 0);
+  EXPECT_EQ(order_of_sums(history).verdict, Verdict::kValid);
+  const std::size_t later = read_sum_at(history, 1, {});
+  EXPECT_EQ(count(history).verdict, Verdict::kValid);
+  const Witness witness = order_of_sums(history).witnesses.at(0);
+  EXPECT_EQ(witness.anomaly, "decreased");
+  EXPECT_EQ(witness.stuck.at(0).invoke, later);
+  EXPECT_EQ(witness.stuck.at(1).invoke, earlier);
+}
+
+TEST(CounterOrder, AllowsConcurrentReadsOtherKeysAndNegativeAdditions) {
+  HistoryBuilder history;
+  history.invoke(2, "read");
+  does(history, 0, "add", 5, 5);
+  read_sum_at(history, 1, 5);
+  history[history.ok(2, 0)].node = NodeId(1);
+  history.key("other");
+  read_sum_at(history, 1, 0);
+  history.invoke(0, "add", -1);
+  history.info(0);
+  read_sum_at(history, 1, -1);
+  EXPECT_EQ(order_of_sums(history).verdict, Verdict::kValid);
 }
 
 TEST(Counter, AFailedAdditionCountsForNothing) {

@@ -192,6 +192,17 @@ TEST(SystemDescription, ASetThatMayBeStaleIsNotCheckedForLinearizability) {
   EXPECT_EQ(make_checkers(**make_workload(plan), plan).at(0)->name(), "set-full");
 }
 
+TEST(SystemDescription, ACounterMustNotGoBackUnlessThePlanAllowsIt) {
+  Plan plan;
+  plan.workload.name = "counter";
+  EXPECT_EQ(make_checkers(**make_workload(plan), plan).back()->name(), "counter-order");
+  plan.node_flags["read-mode"] = "local";
+  EXPECT_EQ(make_checkers(**make_workload(plan), plan).back()->name(), "counter");
+  plan.node_flags.clear();
+  plan.model = "counter";
+  EXPECT_EQ(make_checkers(**make_workload(plan), plan).back()->name(), "counter");
+}
+
 TEST(SystemDescription, EveryModelThatIsOfferedHasCheckers) {
   for (const std::string_view name : workload_names()) {
     Plan plan;
