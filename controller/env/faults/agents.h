@@ -118,7 +118,8 @@ class Agents final : public FaultInjector {
   /// Until the links of the fault are as all packet faults known make them, or the time is over.
   Async<Probed> probe_links(FaultId fault, bool expected_in_force);
   /// `count`: datagrams in each family; 0: as many as it takes to see the fault.
-  Async<Probed> look_at_links(std::map<Cut, PacketFault> expected, std::uint32_t count = 0);
+  Async<Probed> look_at_links(std::map<Cut, PacketFault> expected, std::uint32_t count = 0,
+                              std::optional<FaultId> healed = std::nullopt);
   /// Measures with `sample` datagrams a link and judges nothing: trying again until it fits would bias the
   /// figures.
   Async<Value> sample_links(std::map<Cut, PacketFault> expected, std::uint32_t sample);

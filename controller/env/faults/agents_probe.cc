@@ -184,6 +184,7 @@ std::map<Cut, PacketFault> Agents::expected_links(FaultId fault, bool expected_i
 }
 
 Async<Agents::Probed> Agents::probe_links(FaultId fault, bool expected_in_force) {
+  const std::optional<FaultId> healed = expected_in_force ? std::nullopt : std::optional(fault);
   const MonotonicTime deadline = os::monotonic_now() + (expected_in_force ? kInForceLimit : kGoneLimit);
   for (;;) {
     if (!faults_.contains(fault)) co_return Probed{{kHealedMeanwhile}, {}};
@@ -191,7 +192,7 @@ Async<Agents::Probed> Agents::probe_links(FaultId fault, bool expected_in_force)
     const std::uint32_t sample = std::get<PacketFault>(faults_.at(fault).spec).sample;
     Probed probed;
     if (!expected.empty()) {
-      Probed seen = co_await look_at_links(expected);
+      Probed seen = co_await look_at_links(expected, 0, healed);
       probed = std::move(seen);
       if (probed.wrong.empty() && expected_in_force && sample > 0) {
         Value sampled = co_await sample_links(std::move(expected), sample);
@@ -218,7 +219,8 @@ Async<Value> Agents::sample_links(std::map<Cut, PacketFault> expected, std::uint
   co_return sum;
 }
 
-Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected, std::uint32_t count) {
+Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected, std::uint32_t count,
+                                            std::optional<FaultId> healed) {
   const std::map<Cut, Families> pairs = ordered_pairs(endpoints_);
   std::set<NodeId> senders;
   std::set<NodeId> receivers;
@@ -259,11 +261,15 @@ Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected,
   std::uint64_t sent = 0;
   std::map<Cut, std::uint64_t> sent_on;
   const bool measured = probed.wrong.empty();
+  const auto gone = healed ? faults_.find(*healed) : faults_.end();
   for (const auto& [link, weather] : expected) {
     const Families families = pairs.at(link);
     sent = std::uint64_t{burst.count} * ((families.ipv4 ? 1U : 0U) + (families.ipv6 ? 1U : 0U));
     sent_on[link] = sent;
-    std::string problem = measured ? difference(link, matrix[link], weather, sent) : "";
+    LinkSeen seen = matrix[link];
+    if (gone != faults_.end() && no_longer_delays(std::get<PacketFault>(gone->second.spec), seen, weather))
+      seen.late_mean = weather.delay;
+    std::string problem = measured ? difference(link, seen, weather, sent) : "";
     if (!problem.empty()) probed.wrong.push_back(std::move(problem));
   }
   probed.measured = to_value(matrix, expected, sent);
@@ -272,7 +278,7 @@ Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected,
   const bool crowded = count == 0 && burst.padding == 0 && burst.count > few;
   if (crowded && measured && !probed.wrong.empty() && only_too_late(matrix, expected, sent_on)) {
     for (auto& link : expected) link.second.overtaking = false;
-    Probed timed = co_await look_at_links(std::move(expected), few);
+    Probed timed = co_await look_at_links(std::move(expected), few, healed);
     probed.wrong = std::move(timed.wrong);
   }
   co_return probed;

@@ -118,6 +118,16 @@ bool only_too_late(const LinkMatrix& matrix, const std::map<Cut, PacketFault>& e
   });
 }
 
+bool no_longer_delays(const PacketFault& healed, const LinkSeen& seen, const PacketFault& weather) {
+  // A delay holds every datagram, so a single faster one refutes it.
+  if (healed.delay > Duration() && seen.late_min < weather.delay + healed.delay) return true;
+  if (healed.bytes_per_second > 0)
+    return static_cast<double>(seen.bytes_per_second) >
+           static_cast<double>(healed.bytes_per_second) * kRateSlack;
+  if (healed.overtaking) return seen.overtaken == 0;
+  return healed.delay + healed.jitter == Duration();
+}
+
 Status parse_timings(const HttpAnswer& answer, NodeId to, LinkMatrix& matrix) {
   if (!answer.answered || answer.status != 200) return answer_error(answer, to);
   boost::system::error_code error;

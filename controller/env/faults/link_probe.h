@@ -41,6 +41,11 @@ struct LinkBurst {
 [[nodiscard]] bool only_too_late(const LinkMatrix& matrix, const std::map<Cut, PacketFault>& expected,
                                  const std::map<Cut, std::uint64_t>& sent);
 
+/// Whether the datagrams show that `healed` no longer holds packets back on a link that keeps `weather`. If
+/// they are late all the same, the machine is busy.
+[[nodiscard]] bool no_longer_delays(const PacketFault& healed, const LinkSeen& seen,
+                                    const PacketFault& weather);
+
 /// Adds what came to `to`, of a `collect` that its agent answered.
 [[nodiscard]] Status parse_timings(const HttpAnswer& answer, NodeId to, LinkMatrix& matrix);
 

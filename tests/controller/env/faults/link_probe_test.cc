@@ -84,6 +84,29 @@ TEST(LinkProbe, ABadLinkShowsWhatWasAskedAndNotThatItIsHealed) {
   EXPECT_THAT(difference(kLink, seen, {}, 100), HasSubstr("should have a delay of"));
 }
 
+TEST(LinkProbe, ABusyMachineDoesNotLookLikeTheHealedFault) {
+  LinkSeen busy = calm();
+  busy.late_min = milliseconds(20);
+  busy.late_mean = milliseconds(80);
+  busy.bytes_per_second = 50'000;
+  PacketFault lossy;
+  lossy.loss = 30;
+  PacketFault late;
+  late.delay = milliseconds(50);
+  PacketFault narrow;
+  narrow.bytes_per_second = 10'000;
+  PacketFault reordered;
+  reordered.overtaking = true;
+  for (const PacketFault& healed : {lossy, late, narrow, reordered})
+    EXPECT_TRUE(no_longer_delays(healed, busy, {}));
+  busy.late_min = milliseconds(50);
+  busy.bytes_per_second = 10'000;
+  busy.overtaken = 9;
+  for (const PacketFault& healed : {late, narrow, reordered})
+    EXPECT_FALSE(no_longer_delays(healed, busy, {}));
+  EXPECT_TRUE(no_longer_delays(late, busy, late)) << "another delay is still active";
+}
+
 TEST(LinkProbe, AddsUpTheFaultsOfOneLinkAlone) {
   PacketFault one = fault_on(kLink);
   one.delay = milliseconds(10);
