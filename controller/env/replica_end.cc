@@ -1,11 +1,13 @@
 #include "controller/env/replica_end.h"
 
+#include "controller/env/bad_access.h"
 #include "os/files.h"
 #include "os/json.h"
 
 #include <fmt/format.h>
 
 #include <array>
+#include <charconv>
 #include <csignal>
 #include <cstdio>
 #include <fstream>
@@ -33,10 +35,19 @@ std::string with_name(const std::string& how) {
   return how;
 }
 
+/// The code in the `how` of a pid file. 0 for a signal.
+int noted_exit_code(std::string_view how) {
+  const std::string_view prefix = supervisor::kExitCode;
+  int code = 0;
+  if (how.starts_with(prefix)) std::from_chars(how.data() + prefix.size(), how.data() + how.size(), code);
+  return code;
+}
+
 NodeDeath death_by(NodeId node, const std::string& how, const std::string& log) {
   const bool outside = is_from_outside(how);
   const auto is = [&](int signal) { return how == supervisor::kSignal + std::to_string(signal); };
-  return {node, with_name(how), outside ? "" : last_complaint(log), outside, is(SIGSEGV) || is(SIGBUS)};
+  return {node, with_name(how), outside ? "" : last_complaint(log), outside,
+          is(SIGSEGV) || is(SIGBUS) || exit_shows_bad_access(noted_exit_code(how), log)};
 }
 
 }  // namespace

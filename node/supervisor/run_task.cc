@@ -46,6 +46,24 @@ std::string last_words(const std::string& log) {
   return last;
 }
 
+std::streamoff end_of_log(const std::string& log) {
+  struct stat file {};
+  return stat(log.c_str(), &file) == 0 ? file.st_size : 0;
+}
+
+/// Go exits with the same code after every panic, and names a signal only in its output. The controller looks
+/// for that line in our log, because the program's may be out of its reach.
+void repeat_go_signal(const std::string& log, std::streamoff from) {
+  std::ifstream stream(log);
+  stream.seekg(from);
+  std::string signal;
+  for (std::string line; std::getline(stream, line);) {
+    if (line.starts_with("panic: ")) signal.clear();
+    if (line.starts_with("[signal SIG")) signal = line;
+  }
+  if (!signal.empty()) std::fprintf(stderr, "%s\n", signal.c_str());
+}
+
 /// Many programs answer the signal to stop with an exit code other than 0, so that alone is not a crash.
 bool is_crash(int status) {
   return WIFSIGNALED(status) ? is_crash_signal(WTERMSIG(status)) : is_crash_exit_code(WEXITSTATUS(status));
@@ -93,8 +111,9 @@ class Runner {
     if (first && !take_steps(task_.before_first_start)) return give_up_steps();
     std::ranges::for_each(task_.emptied, empty_file_system);
     for (const TaskProcess& process : task_.processes) {
+      const std::streamoff log_start = end_of_log(process.log);
       processes_.push_back(
-          {process.name, launch(launch_of(process.command, process.log)), process.log, &process});
+          {process.name, launch(launch_of(process.command, process.log)), process.log, &process, log_start});
       if (processes_.back().process < 0) return refuse("cannot start " + process.name);
     }
     if (first && !take_steps(task_.after_first_start)) return give_up_steps();
@@ -109,6 +128,7 @@ class Runner {
     pid_t process;
     std::string log;
     const TaskProcess* listed = nullptr;
+    std::streamoff log_start = 0;  ///< where the output of its latest start begins
   };
 
   [[nodiscard]] bool is_over() const { return asked_to_stop_ || ended_; }
@@ -224,6 +244,7 @@ class Runner {
       std::fprintf(stderr, "%s exited with exit code %d, and is started again\n", running.name.c_str(), code);
     }
     nanosleep(&kRestartDelay, nullptr);
+    running.log_start = end_of_log(running.log);
     running.process = launch(launch_of(running.listed->command, running.log));
     return running.process >= 0;
   }
@@ -233,6 +254,7 @@ class Runner {
     std::fprintf(stderr, "%s exited unexpectedly with %s %d\n", running.name.c_str(),
                  WIFSIGNALED(status) ? "signal" : "exit code",
                  WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+    repeat_go_signal(running.log, running.log_start);
     // Marked for who looks into our own log for the reason.
     if (const std::string words = last_words(running.log); !words.empty())
       std::fprintf(stderr, "[error] %s: %s\n", running.name.c_str(), words.c_str());

@@ -1,6 +1,7 @@
 #include "controller/env/docker/attached.h"
 
 #include "controller/env/addresses.h"
+#include "controller/env/bad_access.h"
 #include "controller/env/beside.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/docker/agent_container.h"
@@ -187,6 +188,9 @@ std::vector<Cluster::Death> AttachedCluster::deaths() {
       continue;
     }
     death.outside = by_signal || end->exit_code == 0;
+    const std::string log = log_of(static_cast<std::size_t>(target - targets_.begin()), "node");
+    if (end->exit_code != kGoPanicExitCode || keep_output(engine_, target->id, log, started_).ok())
+      death.bad_access = exit_shows_bad_access(end->exit_code, log);
     death.how = end->exit_code == kKilledExitCode ? "signal 9 (SIGKILL)"
                                                   : fmt::format("exit code {}", end->exit_code);
     found.push_back({death.node, fmt::format("{} ended with {}", target->name, death.how), death});

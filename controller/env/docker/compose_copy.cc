@@ -2,6 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/env/addresses.h"
+#include "controller/env/bad_access.h"
 #include "controller/env/beside.h"
 #include "controller/env/docker/agent_container.h"
 #include "controller/env/docker/container_runtime.h"
@@ -442,6 +443,8 @@ class ComposeCopy final : public Cluster {
     // The end of a killed program says nothing, and reading the log would delay the run.
     std::string reason = fmt::format("{} ended with {}", member.name, death->how);
     if (!death->outside) reason += "; " + log_end(member);
+    // Only now is the log in its file.
+    death->bad_access = death->bad_access || exit_shows_bad_access(end->exit_code, log_of(member, "node"));
     deaths_.push_back({node, std::move(reason), std::move(death)});
   }
 

@@ -2,6 +2,7 @@
 
 #include "common/byte_text.h"
 #include "controller/env/addresses.h"
+#include "controller/env/bad_access.h"
 #include "controller/env/beside.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/fault_support.h"
@@ -221,9 +222,9 @@ void PodCluster::note_end(const Member& member, const Pod& pod, const std::strin
                                ? "an unknown exit code"
                                : os::exit_code_text(static_cast<int>(node.exit_code));
   const std::string how = fmt::format("{} ({})", code, stopped.empty() ? node.end_reason : stopped);
+  const std::string log = log_of(member, container == member.container ? "node" : "node-" + container);
   deaths_.push_back({member.node, fmt::format("container {} of {} ended with {}", container, member.pod, how),
-                     NodeDeath{member.node, how, "", outside,
-                               node.exit_code == 128 + SIGSEGV || node.exit_code == 128 + SIGBUS}});
+                     NodeDeath{member.node, how, "", outside, exit_shows_bad_access(node.exit_code, log)}});
 }
 
 std::vector<Cluster::Death> PodCluster::deaths() {

@@ -64,6 +64,25 @@ TEST_F(ReplicaEnds, SignalsOfPeopleAndOfTheKernelComeFromOutside) {
   }
 }
 
+TEST_F(ReplicaEnds, ABadAccessShowsBehindAScriptAndInTheLastPanic) {
+  const auto is_bad = [&](const std::string& code, const std::string& log) {
+    return find(R"({"replica":0,"incarnation":1,"ended":1,"how":"exit code )" + code + "\"}", log)
+        .value()
+        .death.bad_access;
+  };
+  EXPECT_TRUE(is_bad("139", ""));
+  EXPECT_TRUE(is_bad("135", ""));
+  EXPECT_FALSE(is_bad("134", ""));
+  const std::string nil = "panic: runtime error\n[signal SIGSEGV: code=0x1]\n\ngoroutine 1 [running]:\n";
+  const std::string end = "\nordeal-supervisor: ended ordeal-end={\"exit_code\":2}\n";
+  EXPECT_TRUE(is_bad("2", nil));
+  EXPECT_TRUE(is_bad("2", end + nil + end));
+  EXPECT_FALSE(is_bad("1", nil));
+  EXPECT_FALSE(is_bad("2", nil + "panic: sync failed\n"));
+  EXPECT_FALSE(is_bad("2", nil + end + "sync failed\n"));
+  EXPECT_FALSE(is_bad("2", nil + end + "db exited unexpectedly with exit code 2\n" + end));
+}
+
 TEST(EndRecord, DecidesWhateverTheWordsSay) {
   const std::string words = "ordeal-supervisor: replica 7 ended with signal 9";
   EXPECT_FALSE(read_end_record(words).has_value());
