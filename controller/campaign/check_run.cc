@@ -102,6 +102,9 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
     checkers = *std::move(planned);
     options.checkers = checkers;
   }
+  // The simulator's invariants alone judged such a run, so only its stored findings count.
+  const bool has_no_model = as_planned && checkers.empty() && has_schedule(*run);
+  if (has_no_model) options.model = "availability";  // It assumes nothing about the operations.
   // Not by check_file, because the headline chooses the violation.
   const bool minimise = std::exchange(options.minimise, false);
   if (Status fit = minimise ? check_minimisable(options.model) : Status(); !fit.ok()) return fit.error();
@@ -118,7 +121,7 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
     input.stored->has_other_checker = !system.empty();
   }
   input.info = describe_checked(*file, history);
-  input.findings = file->findings;
+  if (!has_no_model) input.findings = file->findings;
   input.history = std::exchange(file->history, {});
   const FinishOptions finish{.plan = plan ? &*plan : nullptr};
   verdict::Decision decision = decide_run(finish.plan, input);

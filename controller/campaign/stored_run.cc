@@ -9,6 +9,7 @@
 #include "controller/store/run_json.h"
 #include "controller/store/store.h"
 #include "os/files.h"
+#include "workloads/maelstrom_checks.h"
 
 #include <fmt/format.h>
 
@@ -29,6 +30,18 @@ bool is_held_to_recovery(const fs::path& run, const Plan& plan) {
   if (!was_simulated(run)) return system_kind(plan).takes_extra_requests;
   const Result<sim::Settings> settings = sim::Settings::read(plan);
   return settings.ok() && sim::judges_recovery(plan, *settings);
+}
+
+std::vector<std::unique_ptr<Checker>> checkers_of_schedule(const fs::path& run) {
+  const Result<report::RunInfo> info = read_run_info(run);
+  if (!info.ok() || std::ranges::count(maelstrom_workload_names(), info->workload) == 0) return {};
+  auto checkers = make_maelstrom_checkers(info->workload, {.strict = true});
+  // A run that was cut short left them out, because they would blame the nodes for what did not happen.
+  const Result<report::VerdictRecord> record = read_verdict(run);
+  std::erase_if(checkers, [&](const std::unique_ptr<Checker>& checker) {
+    return record.ok() && std::ranges::count(record->findings, checker->name(), &Finding::checker) == 0;
+  });
+  return checkers;
 }
 
 }  // namespace
@@ -69,8 +82,14 @@ std::optional<verdict::StoredEvidence> stored_evidence(const fs::path& run, cons
   return stored;
 }
 
+bool has_schedule(const fs::path& run) {
+  std::error_code ignored;  // Ignored: a file that cannot be asked about counts as absent.
+  return was_simulated(run) && fs::exists(run / report::file_names::kSchedule, ignored);
+}
+
 std::vector<std::unique_ptr<Checker>> checkers_of_workload(const fs::path& run) {
   const std::optional<Plan> plan = executed_plan(run);
+  if (!plan && has_schedule(run)) return checkers_of_schedule(run);
   if (!plan) return {};
   if (has_own_workload(*plan)) return make_own_workload_checkers(*plan);
   const auto workload = make_workload(*plan);

@@ -25,7 +25,10 @@ namespace ordeal::campaign {
 [[nodiscard]] std::optional<verdict::StoredEvidence> stored_evidence(const std::filesystem::path& run,
                                                                      const std::optional<Plan>& plan);
 
-/// With the options that the run's plan gave them; empty without a plan.
+/// Whether it is a run of `ordeal sim --bin`, which has no plan.
+[[nodiscard]] bool has_schedule(const std::filesystem::path& run);
+
+/// With the options that the run's plan gave them; empty without a plan or a schedule.
 [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers_of_workload(const std::filesystem::path& run);
 
 /// The model by which the run's workload was judged; empty when it is the usual one, or nobody says.

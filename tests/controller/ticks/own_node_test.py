@@ -64,6 +64,19 @@ class Search(NodeTest):
         self.write(COUNTER)
         self.sim("--workload pn-counter --nemesis none --seeds 1..20", 0)
 
+    def test_check_agrees_with_a_stored_run(self):
+        for source, words, code in [(COUNTER, "pn-counter --nemesis none --seed 1", 0),
+                                    (COUNTER, "pn-counter --seeds 1..100 --jobs 1", 1),
+                                    (TRANSACTIONS, "txn-list-append --seed 1", 0)]:
+            self.write(source)
+            self.sim("--workload " + words, code)
+            self.assertNotIn("register", self.ordeal("check", "store/latest", code=code))
+
+    def test_check_keeps_the_verdict_of_a_run_without_a_workload(self):
+        self.solve(13)
+        self.sim("--plan search.yaml --seed 1", 0)
+        self.ordeal("check", "store/latest", code=0)
+
     def test_services_and_transactions(self):
         self.write(TRANSACTIONS)
         self.sim("--workload txn-list-append --seeds 1..10", 0)
