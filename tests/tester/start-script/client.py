@@ -1,0 +1,1 @@
+../toy/client.py

@@ -1,0 +1,1 @@
+../toy/disk_errors.py
