@@ -100,14 +100,20 @@ class AvailabilityRun {
     judge_fraction();
     judge_gap();
     judge_recovery();
-    if (!history_.has_times())
-      return std::move(builder_).finish(fmt::format("{} of {} operations were ok", all_.ok, all_.all()));
-    return std::move(builder_).finish(
-        fmt::format("{} of {} operations were ok; the longest gap between successes was {:.6f}s{}{}", all_.ok,
-                    all_.all(), gap_.length.seconds(), waits_text(), silent_nodes_));
+    if (!history_.has_times()) return std::move(builder_).finish(ok_text());
+    return std::move(builder_).finish(fmt::format("{}; the longest gap between successes was {:.6f}s{}{}",
+                                                  ok_text(), gap_.length.seconds(), waits_text(),
+                                                  silent_nodes_));
   }
 
  private:
+  /// A total without the examiner's operations would contradict that of the run.
+  [[nodiscard]] std::string ok_text() const {
+    if (load_.size() == operations_.size() || all_.all() == 0)
+      return fmt::format("{} of {} operations were ok", all_.ok, all_.all());
+    return fmt::format("{}% of the load's operations were ok", 100 * all_.ok / all_.all());
+  }
+
   [[nodiscard]] std::string waits_text() const {
     if (waits_.total() == Duration()) return {};
     return fmt::format(

@@ -96,10 +96,9 @@ std::string line_shape(std::string_view line) {
   return printable(shape);
 }
 
-std::vector<LogLine> read_log_lines(const std::filesystem::path& run,
-                                    const std::vector<std::string>& node_names) {
-  std::vector<LogLine> lines;
-  const std::filesystem::path logs = env::RunFolders{run, ""}.logs();
+std::map<std::filesystem::path, NodeId> node_logs(const std::filesystem::path& logs,
+                                                  const std::vector<std::string>& node_names) {
+  std::map<std::filesystem::path, NodeId> found;
   for (const auto& [file, node] : env::nodes_of_logs(logs)) {
     // Beside a folder for the node's own logs, this is its supervisor's.
     std::error_code ignored;
@@ -109,8 +108,16 @@ std::vector<LogLine> read_log_lines(const std::filesystem::path& run,
     const NodeId id = named == node_names.end()
                           ? parse_node_name(node)
                           : NodeId(static_cast<std::uint32_t>(named - node_names.begin() + 1));
-    if (id != kNoNode) read_log(file, id, lines);
+    if (id != kNoNode) found[file] = id;
   }
+  return found;
+}
+
+std::vector<LogLine> read_log_lines(const std::filesystem::path& run,
+                                    const std::vector<std::string>& node_names) {
+  std::vector<LogLine> lines;
+  for (const auto& [file, node] : node_logs(env::RunFolders{run, ""}.logs(), node_names))
+    read_log(file, node, lines);
   return lines;
 }
 

@@ -16,6 +16,10 @@ namespace ordeal::campaign {
 
 [[nodiscard]] std::string line_shape(std::string_view line);
 
+/// The logs of the nodes' own programs in a run's folder of logs.
+[[nodiscard]] std::map<std::filesystem::path, NodeId> node_logs(const std::filesystem::path& logs,
+                                                                const std::vector<std::string>& node_names);
+
 /// The first line of its shape in one log.
 struct LogLine {
   report::LogQuote quote;

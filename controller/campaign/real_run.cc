@@ -6,6 +6,7 @@
 #include "controller/campaign/log_lines.h"
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/recorder.h"
+#include "controller/campaign/round_logs.h"
 #include "controller/env/application.h"
 #include "controller/env/beside.h"
 #include "controller/env/doctor.h"
@@ -226,11 +227,12 @@ class Campaign {
     auto writer = run_.open_history();
     if (!writer.ok()) return writer.error();
 
+    round_logs_ = RoundLogs(folders_.logs(), info_.node_names);
     const MonotonicTime start = os::monotonic_now();
     RunLoop loop(plan, options_.seed(), *std::move(workload), connection->make_client, start, *hosting);
     recorder_.emplace(*std::move(writer), run_.path(), start);
     if (connection->on_start) connection->on_start(start);
-    watch(loop, *connection, *cluster_);
+    watch(loop, *connection, *cluster_, start);
     end_ = os::monotonic_now();
     summary_ = loop.summary();
     if (std::ranges::count(summary_.phases, RunPhase::kLoad, &PhaseTime::phase) == 0)
@@ -241,6 +243,7 @@ class Campaign {
     real_.missing_logs = options_.system->keep_logs(plan, folders_, *cluster_);
     const Status calls_saved = save_file_calls();
     for (const std::string& left : cluster_->stop()) observer_.note(NoteKind::kCleanup, left);
+    round_logs_.count_lines();
     report::remove_live(run_.path());
     if (!calls_saved.ok()) return calls_saved;
     checkers_ = make_checkers(loop.workload(), plan);
@@ -273,7 +276,7 @@ class Campaign {
     return hosting;
   }
 
-  void watch(RunLoop& loop, const env::Connection& connection, env::Cluster& cluster) {
+  void watch(RunLoop& loop, const env::Connection& connection, env::Cluster& cluster, MonotonicTime start) {
     env::DriverHooks hooks;
     hooks.on_history = [&](std::span<const Op> operations) {
       if (connection.on_event) std::ranges::for_each(operations, connection.on_event);
@@ -285,6 +288,7 @@ class Campaign {
     hooks.on_progress = [&](const RunProgress& unmasked) {
       const RunProgress progress = masked(unmasked, secrets_);
       observer_.progress(progress);
+      round_logs_.note_sizes(os::monotonic_now() - start);
       recorder_->progress(progress, os::monotonic_now());
     };
     hooks.on_note = [&](const std::string& note) { observer_.note(NoteKind::kRun, note); };
@@ -334,6 +338,8 @@ class Campaign {
     if (masks_.any()) input.history = *std::move(history);
     if (decision.verdict == report::RunVerdict::kInvalid && !options_.plan.maelstrom)
       input.log_lines = quote_logs(run_.path(), input.history, input.info.node_names);
+    if (!options_.is_brief || decision.verdict != report::RunVerdict::kValid)
+      input.round_logs = round_logs_.excerpts(env::RunFolders{run_.path(), ""}.logs(), decision.rounds);
     input.summary.progress = masked(std::move(input.summary.progress), secrets_);
     Result<RunResult> result = finish_run(std::move(input), masked(std::move(decision), secrets_),
                                           {.plan = &options_.plan,
@@ -354,6 +360,7 @@ class Campaign {
   std::unique_ptr<env::Cluster> cluster_;
   verdict::RealEvidence real_;
   std::optional<Recorder> recorder_;
+  RoundLogs round_logs_;
   env::RunReport driven_;
   RunSummary summary_;
   MonotonicTime end_;

@@ -113,6 +113,11 @@ std::string step_rows(const Witness& witness, bool numbered) {
   return fit_output(out, 4) + omission_row(witness.stuck.size() - shown);
 }
 
+bool repeats_headline(const Witness& witness, const report::Headline& headline) {
+  return witness.stuck.size() == 1 && headline.checker == "availability" &&
+         headline.text.find(printable(witness.stuck.front().text)) != std::string::npos;
+}
+
 std::size_t count_untold(const Witness& witness, const report::Headline& headline,
                          const HistoryTable& history) {
   if (headline.operations.size() < report::kHeadlineOperationsMax) return 0;
@@ -159,7 +164,7 @@ std::string violation_text(const report::VerdictRecord& verdict, const HistoryTa
   if (!headline.operations.empty() && std::ranges::all_of(headline.operations, is_recorded)) {
     out += operation_rows(headline, history, info);
     if (witness != nullptr) out += omission_row(count_untold(*witness, headline, history));
-  } else if (witness != nullptr) {
+  } else if (witness != nullptr && (history.empty() || !repeats_headline(*witness, headline))) {
     out += step_rows(*witness, /*numbered=*/history.empty());
   }
   return out + "\n";

@@ -12,6 +12,7 @@
 #include "controller/cli/brief_text.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
+#include "controller/cli/rounds_text.h"
 #include "controller/cli/terminal.h"
 #include "controller/learn/check.h"
 #include "controller/results/output_file.h"
@@ -171,7 +172,7 @@ void print_checked(const campaign::CheckedRun& checked, const report::VerdictRec
   const CheckReport& file = checked.file;
   for (const std::string& note : file.notes) fmt::print(stderr, "note: {}\n", terminal_text(note, 2000));
   fmt::print("{}", violation_text(verdict, checked.run.history, checked.run.info));
-  fmt::print("{}", is_verbose() ? reasoning : checks_text(verdict));
+  fmt::print("{}{}", rounds_text(checked.run), is_verbose() ? reasoning : checks_text(verdict));
   fmt::print("{} operations as {}, model {}, {:.3f} s ({:.3f} s for reading)\n", file.operations,
              to_text(file.format), file.model, file.seconds, file.seconds_reading);
   fmt::print("{}{}", reservations_text(verdict), verdict_line(report::to_text(verdict.verdict)));

@@ -106,7 +106,8 @@ std::vector<HelpGroup> flag_groups(std::string_view command) {
               "--shard", "--shrink", "--for-real-nodes"}},
             {"System", {"--protocol", "--plant", "--system", "--set", "--nodes"}},
             {"Load", {"--workload", "--fencing", "--concurrency", "--rate", "--open-loop", "--time-limit"}},
-            {"Faults and checks", {"--nemesis", "--model", "--stop-at-violation", "--check-seconds"}},
+            {"Faults and checks",
+             {"--nemesis", "--model", "--stop-at-violation", "--recovery", "--check-seconds"}},
             output,
             {"Docker and other environments", {"--env", "--attach", "--selector", "--yes"}}};
   }

@@ -121,7 +121,8 @@ int failed(const Error& error) {
   return exit_with("run", error, Stage::kRun);
 }
 
-std::string step_after_run(const campaign::CampaignOptions& run, report::RunVerdict verdict) {
+std::string step_after_run(const campaign::CampaignOptions& run, report::RunVerdict verdict,
+                           Duration checking) {
   switch (verdict) {
     case report::RunVerdict::kInvalid:
       return "open the report in a browser. It explains the violation, and has a command that repeats the "
@@ -129,7 +130,9 @@ std::string step_after_run(const campaign::CampaignOptions& run, report::RunVerd
     case report::RunVerdict::kVacuous:
       return "this run proves nothing. Remove the causes that are marked vacuous above, and run it again";
     case report::RunVerdict::kUnknown:
-      return "see above why a check has no verdict. If it ran out of time, raise --check-seconds";
+      return checking.seconds() < run.check_seconds
+                 ? "see above why a check has no verdict"
+                 : "see above why a check has no verdict. If it ran out of time, raise --check-seconds";
     case report::RunVerdict::kValid:
       break;
   }
@@ -142,16 +145,19 @@ std::string step_after_run(const campaign::CampaignOptions& run, report::RunVerd
 }
 
 TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metrics, bool is_only_run) {
+  Duration checking;
   const Result<campaign::RunResult> result = [&] {
     RunPrinter printer(run.plan);
     ExportingObserver observer(printer, metrics);
-    return campaign::run_campaign(run, observer);
+    Result<campaign::RunResult> ended = campaign::run_campaign(run, observer);
+    checking = printer.time_checking();
+    return ended;
   }();
   if (!result.ok()) return {run.seed(), failed(result.error()), "", "", ""};
   TableRow row = record_run(*result);
   print_run_result(*result);
   if (is_only_run && !campaign::interrupted())
-    fmt::print("{}", next_line(step_after_run(run, result->verdict.verdict)));
+    fmt::print("{}", next_line(step_after_run(run, result->verdict.verdict, checking)));
   if (!result->agreement.ok()) row.exit_code = failed(result->agreement.error());
   return row;
 }
@@ -270,6 +276,9 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       command, options.shard,
       "Make only part I of N of the runs of --test-count. Requires --seed. Afterwards, combine the "
       "stores with `ordeal merge`.");
+  add_value(command, "--recovery", "TIME", options.plan.recovery,
+            "Give the system this long to recover from each fault, such as 30s. Default: the plan's "
+            "expect.recovery.");
   command
       .add_option("--check-seconds", options.check_seconds,
                   "Give the checkers this much time per run. Default: 120.")

@@ -7,6 +7,7 @@
 #include "controller/cli/brief_text.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
+#include "controller/cli/rounds_text.h"
 #include "controller/cli/terminal.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/report/fault_effects.h"
@@ -14,6 +15,7 @@
 #include "controller/report/sides.h"
 #include "controller/results/verdict_text.h"
 #include "controller/store/store.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 
@@ -123,10 +125,15 @@ void RunPrinter::note(campaign::NoteKind kind, const std::string& said) {
 
 void RunPrinter::checking(std::uint64_t events) {
   line_.reset();
+  checking_since_ = os::monotonic_now();
   // Otherwise the verdict follows at once.
   constexpr std::uint64_t kManyEvents = 100'000;
   if (is_verbose() || events >= kManyEvents) fmt::print("checking {} events\n", events);
   std::fflush(stdout);
+}
+
+Duration RunPrinter::time_checking() const {
+  return checking_since_ ? os::monotonic_now() - *checking_since_ : Duration();
 }
 
 ProgressLine& RunPrinter::line() {
@@ -143,7 +150,7 @@ TableRow record_run(const campaign::RunResult& result, std::optional<Duration> l
 void print_run_result(const campaign::RunResult& result) {
   const report::VerdictRecord& verdict = result.verdict;
   const std::string violation = violation_text(verdict, result.history, result.info);
-  fmt::print("{}", violation.empty() ? "\n" : violation);
+  fmt::print("{}{}", violation.empty() ? "\n" : violation, rounds_text(result));
   if (is_verbose()) {
     print_details(result);
   } else {

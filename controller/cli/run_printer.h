@@ -37,6 +37,9 @@ class RunPrinter final : public campaign::Observer {
   void note(campaign::NoteKind kind, const std::string& said) override;
   void checking(std::uint64_t events) override;
 
+  /// Since the checkers began.
+  [[nodiscard]] Duration time_checking() const;
+
  private:
   ProgressLine& line();
 
@@ -44,6 +47,7 @@ class RunPrinter final : public campaign::Observer {
   std::optional<ProgressLine> line_;  ///< while the cluster runs
   std::optional<Duration> shown_;     ///< the line's age when it was last shown
   std::uint64_t invoked_ = 0;         ///< by then
+  std::optional<MonotonicTime> checking_since_;
   bool load_ended_ = false;
   bool saw_leader_ = false;
 };

@@ -25,6 +25,8 @@ bool uses_colour() {
   return rewrites_lines(stdout) && (refusal == nullptr || *refusal == '\0');
 }
 
+}  // namespace
+
 std::size_t characters_in(std::string_view text) {
   const auto starts_one = [](char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U; };
   return static_cast<std::size_t>(std::ranges::count_if(text, starts_one));
@@ -49,8 +51,6 @@ std::string wrap_line(std::string_view line, std::size_t columns, std::size_t in
   return out;
 }
 
-}  // namespace
-
 void add_verbose_flag(CLI::App& command) {
   command
       .add_flag("-v,--verbose", verbose_setting(),
@@ -63,10 +63,14 @@ bool is_verbose() {
   return verbose_setting();
 }
 
+std::size_t output_columns() {
+  const std::size_t columns = rewrites_lines(stdout) ? terminal_columns(stdout) : kOutputColumnsMax;
+  return std::clamp(columns, kOutputColumnsMin, kOutputColumnsMax);
+}
+
 std::string fit_output(std::string_view text, std::size_t indent) {
   if (is_verbose()) return std::string(text);
-  const std::size_t columns = rewrites_lines(stdout) ? terminal_columns(stdout) : kOutputColumnsMax;
-  const std::size_t width = std::clamp(columns, kOutputColumnsMin, kOutputColumnsMax);
+  const std::size_t width = output_columns();
   std::string out;
   for (std::size_t end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
     out += wrap_line(text.substr(0, end), width, indent) + '\n';

@@ -95,6 +95,9 @@ std::string assemble(const ReportFacts& facts, std::string data) {
     // A plan has to stay as it can be read back.
     if (section.id != "plan") section.content.body = with_node_names(section.content.body, names);
   }
+  // After the renaming, which must not change what a node logged.
+  if (SectionContent rounds = rounds_section(facts); !rounds.heading.empty())
+    page.sections.insert(page.sections.begin(), {"rounds", "Rounds", std::move(rounds)});
   return render_page(page);
 }
 

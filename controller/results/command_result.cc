@@ -5,6 +5,7 @@
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/report/encode.h"
+#include "controller/report/round_table.h"
 #include "controller/results/output_file.h"
 #include "controller/results/verdict_text.h"
 #include "controller/store/run_json.h"
@@ -20,23 +21,52 @@
 namespace ordeal::report {
 namespace {
 
-std::string junit_case(std::string_view command, const std::string& name, const TimedResult& timed) {
-  const CommandResult& result = timed.result;
-  std::string text = result.text;
-  if (result.seed) text += fmt::format("seed: {}\n", *result.seed);
-  if (!result.report.empty()) text += fmt::format("report: {}\n", result.report);
-  // An inconclusive result is an error and not a skipped test, which CI systems would show as green.
-  const std::string inner =
-      result.exit_code == kExitValid
-          ? fmt::format("<system-out>{}</system-out>", escape_html(text))
-          : fmt::format(R"(<{0} type="{1}" message="{2}">{3}</{0}>)",
-                        result.exit_code == kExitInvalid ? "failure" : "error", escape_html(result.verdict),
-                        escape_html(result.summary.empty() ? result.verdict : result.summary),
-                        escape_html(text));
-  return fmt::format(
-      "    <testcase classname=\"ordeal.{}\" name=\"{}\" time=\"{:.3f}\">\n      {}\n    </testcase>\n",
-      command, escape_html(name), timed.length.seconds(), inner);
-}
+/// The test cases of a JUnit file.
+struct JunitCases {
+  std::string xml;
+  int tests = 0;
+  std::map<std::string_view, int> by_element;
+
+  /// `element` is "failure", "error" or "skipped", or empty if the case passed.
+  void add(std::string_view group, const std::string& name, const TimedResult& timed,
+           std::string_view element) {
+    const CommandResult& result = timed.result;
+    std::string text = result.text;
+    if (result.seed) text += fmt::format("seed: {}\n", *result.seed);
+    if (!result.report.empty()) text += fmt::format("report: {}\n", result.report);
+    const std::string type =
+        element == "skipped" ? "" : fmt::format(R"( type="{}")", escape_html(result.verdict));
+    const std::string inner =
+        element.empty() ? fmt::format("<system-out>{}</system-out>", escape_html(text))
+                        : fmt::format(R"(<{0}{1} message="{2}">{3}</{0}>)", element, type,
+                                      escape_html(result.summary.empty() ? result.verdict : result.summary),
+                                      escape_html(text));
+    xml += fmt::format(
+        "    <testcase classname=\"ordeal.{}\" name=\"{}\" time=\"{:.3f}\">\n      {}\n    </testcase>\n",
+        group, escape_html(name), timed.length.seconds(), inner);
+    ++tests;
+    ++by_element[element];
+  }
+
+  /// They take no time, because the run's case has all of it.
+  void add_rounds(std::string_view command, const std::string& name, const CommandResult& run) {
+    // By RoundOutcome.
+    const std::array elements = {"", run.exit_code == kExitUnknown ? "error" : "skipped", "failure"};
+    for (const RoundResult& round : run.rounds) {
+      const RoundCells cells = round_cells(round);
+      CommandResult result{
+          .name = fmt::format("{}: round {}, {}", name, round.number, terminal_text(round.fault)),
+          .verdict = cells.back(),
+          .summary = round.why,
+          .seed = run.seed,
+          .report = run.report};
+      for (std::size_t i = 0; i < cells.size(); ++i)
+        result.text += fmt::format("{}: {}\n", kRoundColumns.at(i), cells.at(i));
+      add(fmt::format("{}.rounds", command), result.name, {result, Duration()},
+          elements.at(static_cast<std::size_t>(round.outcome)));
+    }
+  }
+};
 
 }  // namespace
 
@@ -76,25 +106,27 @@ std::string results_junit(std::string_view command, int exit_code, ResultRecord 
                                errors.substr(0, errors.find('\n')), errors},
                               Duration()});
   }
-  std::string cases;
+  JunitCases cases;
   std::map<std::string, int> names;
-  int failures = 0;
-  int errors = 0;
   Duration length;
   for (const TimedResult& timed : record.results) {
-    const std::string& name = timed.result.name;
-    const int repeat = ++names[name];
-    cases += junit_case(command, repeat == 1 ? name : fmt::format("{} ({})", name, repeat), timed);
-    if (timed.result.exit_code != kExitValid) ++(timed.result.exit_code == kExitInvalid ? failures : errors);
+    std::string name = timed.result.name;
+    if (const int repeat = ++names[name]; repeat > 1) name += fmt::format(" ({})", repeat);
+    const int code = timed.result.exit_code;
+    // An inconclusive result is an error and not a skipped test, which CI systems would show as green.
+    cases.add(command, name, timed, code == kExitValid ? "" : code == kExitInvalid ? "failure" : "error");
+    cases.add_rounds(command, name, timed.result);
     length += timed.length;
   }
   const std::string counts =
       fmt::format(R"(name="ordeal {}" tests="{}" failures="{}" errors="{}" time="{:.3f}")", command,
-                  record.results.size(), failures, errors, length.seconds());
+                  cases.tests, cases.by_element["failure"], cases.by_element["error"], length.seconds());
+  const int skipped = cases.by_element["skipped"];
   return fmt::format(
-      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites {0}>\n  <testsuite {0}>\n{1}  </testsuite>\n"
+      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites {0}>\n  <testsuite {0}{2}>\n{1}  "
+      "</testsuite>\n"
       "</testsuites>\n",
-      counts, cases);
+      counts, cases.xml, skipped == 0 ? "" : fmt::format(R"( skipped="{}")", skipped));
 }
 
 Status begin_junit(std::string_view command, const std::filesystem::path& file) {
@@ -124,6 +156,7 @@ CommandResult result_of(const RunInfo& info, const VerdictRecord& verdict,
   }
   result.text += unchecked_text(verdict.unchecked);
   result.seed = info.seed;
+  result.rounds = verdict.rounds;
   if (!directory.empty()) result.report = directory / file_names::kReport;
   if (Result<Value> details = parse_json(print_verdict(verdict)); details.ok())
     result.details = *std::move(details);

@@ -25,6 +25,7 @@ struct CommandResult {
   std::optional<std::uint64_t> seed = {};
   std::string report = {};  ///< path
   Value details = {};
+  std::vector<RoundResult> rounds = {};  ///< for JUnit. `details` has them too
 };
 
 /// `directory` is the run's, or empty if it was not stored.

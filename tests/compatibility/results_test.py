@@ -51,8 +51,9 @@ def xml_fields(element, path=""):
 
 
 def xml_outcomes(root):
+    """Of the results. The cases of a run's rounds are an addition, in a class of their own."""
     return [(case.get("name"), [child.tag for child in case if child.tag in ("failure", "error")])
-            for case in root.iter("testcase")]
+            for case in root.iter("testcase") if not case.get("classname").endswith(".rounds")]
 
 
 class Compared(OnCopy):

@@ -25,6 +25,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <fstream>
 
 namespace ordeal::env::docker {
 namespace {
@@ -154,7 +155,10 @@ class ComposeCopy final : public Cluster {
   std::vector<std::string> stop() override {
     if (std::exchange(stopped_, true)) return {};
     events_.reset();
-    for (Member& member : members_) member.output.reset();
+    for (Member& member : members_) {
+      member.output.reset();
+      member.log.reset();
+    }
     if (Status removed = remove_run(engine_, run_); !removed.ok()) return {removed.error().message};
     caretaker_.dismiss();
     return {};
@@ -174,6 +178,9 @@ class ComposeCopy final : public Cluster {
     Stage stage = Stage::kCreated;
     std::string health;  ///< why its last health check failed
     std::optional<EngineStream> output;
+    /// Apart from `output`, so that much standard output does not delay the news of a crash.
+    std::optional<EngineStream> log;
+    std::streamoff logged = 0;  ///< bytes of `log` that are in the file
   };
 
   [[nodiscard]] Labels labels() const { return {{kRunLabel, run_}, {kControllerLabel, controller_name()}}; }
@@ -348,6 +355,9 @@ class ComposeCopy final : public Cluster {
       if (Status started = tell_container(engine_, member.container, "start"); !started.ok())
         return invalid_argument(fmt::format("cannot start {}: {}", member.name, started.error().message));
       member.output.emplace(engine_, "/containers/" + member.container + "/logs?follow=true&stderr=true");
+      member.log.emplace(engine_,
+                         "/containers/" + member.container + "/logs?follow=true&stdout=true&stderr=true");
+      std::ofstream(log_of(member, "node")).close();
       member.stage = Stage::kRunning;
     }
     if (member.stage != Stage::kRunning || member.component->is_job) return {};
@@ -417,8 +427,21 @@ class ComposeCopy final : public Cluster {
     }
     for (Member& member : members_) {
       if (!member.output) continue;
+      follow_log(member);
       for (const std::string& line : take_frames(member.output->received())) on_line(member, line);
     }
+  }
+
+  /// The growth of the file tells in which round a line was written.
+  void follow_log(Member& member) const {
+    if (!member.log) return;
+    std::string& stream = member.log->received();
+    const std::string frames = stream;
+    if (take_frames(stream).empty()) return;
+    const std::string text = unframe(std::string_view(frames).substr(0, frames.size() - stream.size()));
+    // Not appended, because log_end may have written these bytes already.
+    std::fstream(log_of(member, "node")).seekp(member.logged) << text;
+    member.logged += std::ssize(text);
   }
 
   /// The supervisor's pid file is out of reach, but its end records say the same.

@@ -389,5 +389,8 @@ ready.then(() => {
   picture.canvas.addEventListener("pointercancel", (event) => pointers.delete(event.pointerId));
   picture.canvas.addEventListener("pointerleave", () => { if (selected < 0) detail.textContent = ""; });
   picture.canvas.addEventListener("wheel", onWheel, { passive: false });
+  for (const link of document.querySelectorAll("#rounds a[data-from]")) {
+    link.addEventListener("click", () => show(Number(link.dataset.from) - 0.5, Number(link.dataset.to)));
+  }
   box.setAttribute("data-operations", data.count);
 });

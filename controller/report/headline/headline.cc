@@ -248,6 +248,9 @@ class Writer {
     }
     std::string tale = known.tale.empty() ? sentence : std::string(known.tale);
     if (known.with_detail) tale += " (" + sentence + ")";
+    if (finding.checker == "availability" && witness != nullptr &&
+        (witness->anomaly == "kind-not-recovered" || witness->anomaly == "node-not-recovered"))
+      add_sentence(tale, "If the system is only slow, raise expect.recovery");
     // A checker program gives its own account.
     compose(witness == nullptr ? "" : keys_of(*witness), {.text = tale, .told = {}},
             /*names_earlier_faults=*/witness != nullptr && witness->anomaly != "system-invariant");

@@ -1,8 +1,10 @@
 // Which lines of the nodes' logs a failed run quotes.
 
 #include "controller/campaign/log_lines.h"
+#include "controller/campaign/round_logs.h"
 #include "tests/support/program.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -28,6 +30,62 @@ TEST(LogLines, AnAlarmOfOneNodeIsQuotedOnce) {
   ASSERT_EQ(quotes.size(), 1U);
   EXPECT_EQ(quotes.front().node, NodeId(2));
   EXPECT_EQ(quotes.front().text, "EOFException at 12");
+}
+
+class LogsOfRounds : public ::testing::Test {
+ protected:
+  LogsOfRounds() {
+    std::ofstream(file_) << "password hunter2-hunter2\n";
+    logs_ = RoundLogs(folder_.path(), {"web-1", "db-1"});
+  }
+  void log(int second, const std::string& text) {
+    std::ofstream(file_, std::ios::app) << text;
+    logs_.note_sizes(seconds(second));
+  }
+  /// Round 1 is from 10 s to 20 s, and round 2 from there to 30 s.
+  auto excerpts() {
+    std::vector<report::RoundResult> rounds(2);
+    for (std::uint32_t i = 0; i < 2; ++i) {
+      rounds[i].number = i + 1;
+      rounds[i].began = seconds(10) * (i + 1);
+      rounds[i].ended = seconds(10) * (i + 2);
+    }
+    return logs_.excerpts(folder_.path(), rounds);
+  }
+
+  const test::TemporaryDirectory folder_;
+  const std::filesystem::path file_ = std::filesystem::path(folder_.path()) / "node-db-1.log";
+  RoundLogs logs_;
+};
+
+TEST_F(LogsOfRounds, EachRoundGetsItsLinesFromTheMaskedLog) {
+  log(11, "refused hunter2-");
+  log(21, "hunter2\nready");
+  logs_.count_lines();
+  std::ofstream(file_) << "password ***\nrefused ***\nready";
+  EXPECT_EQ(excerpts().at(1).at(0).node, NodeId(2));
+  EXPECT_EQ(excerpts().at(1).at(0).text, "node-db-1.log\n     2  refused ***");
+  EXPECT_EQ(excerpts().at(2).at(0).text, "node-db-1.log\n     3  ready");
+}
+
+TEST_F(LogsOfRounds, ALongLogKeepsItsRareLinesAndItsEnd) {
+  for (int i = 0; i < 400; ++i) log(11, i == 200 ? "panic\n" : "GET " + std::to_string(i) + "\n");
+  for (std::size_t i = 1; i < 150; ++i) log(12, std::string(i, 'x') + "\n");
+  log(13, "bye\n");
+  logs_.count_lines();
+  const std::string text = excerpts().at(1).at(0).text;
+  EXPECT_EQ(std::ranges::count(text, '\n'), 80);
+  EXPECT_THAT(text, ::testing::AllOf(::testing::HasSubstr("panic"), ::testing::EndsWith("bye")));
+}
+
+TEST_F(LogsOfRounds, ALogThatShrankOrCameLateHasNoTimes) {
+  std::ofstream(file_.parent_path() / "node-web-1.log") << "fetched at once\n";
+  log(11, "before\n");
+  std::filesystem::resize_file(file_, 0);
+  log(12, "a\nb\n");
+  log(13, std::string(100, 'c'));
+  logs_.count_lines();
+  EXPECT_TRUE(excerpts().empty());
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 ordeal_test(cli_test
   SOURCES check_command_test.cc convert_command_test.cc exit_code_test.cc numbers_test.cc plan_options_test.cc progress_line_test.cc run_table_test.cc sim_flags_test.cc
-          confirmation_test.cc
+          confirmation_test.cc rounds_output_test.cc
   DEPS ordeal::cli ordeal::formats ordeal::sim ordeal::test_support)
 # The program itself. A run in virtual time takes a part of a second, a hunt a few.
 ordeal_test(sim_program_test SOURCES shipped_files_test.cc sim_program_test.cc DEPS ordeal::test_support

@@ -1,4 +1,4 @@
-ordeal_library(report_sample HEADERS sample.h SOURCES sample.cc DEPS ordeal::report)
+ordeal_library(report_sample HEADERS sample.h sample_rounds.h SOURCES sample.cc DEPS ordeal::report)
 
 ordeal_test(report_test
   SOURCES digest_test.cc encode_test.cc fault_effects_test.cc faults_test.cc page_test.cc report_test.cc violation_test.cc health_test.cc

@@ -4,6 +4,7 @@
 #include "checkers/linearizability/linearizable.h"
 #include "checkers/simple/set_full.h"
 #include "os/files.h"
+#include "tests/controller/report/sample_rounds.h"
 #include "tests/controller/report/transactions_sample.h"
 
 #include <algorithm>
@@ -44,6 +45,14 @@ ReportInput make_set_sample() {
   input.history = history;
   input.info.workload = "set";
   input.findings = {ordeal::make_set_full_checker(ordeal::StaleReads::kAllowed)->check(input.history, {})};
+  return input;
+}
+
+ReportInput make_rounds_sample() {
+  ReportInput input = make_set_sample();
+  input.rounds = ordeal::report::sample_rounds();
+  input.round_logs[3] = {{ordeal::NodeId(1), "node-n1.log\n    17  connection to <db> lost"}};
+  input.files = {"nodes/node-n1.log", "nodes/node-n2.log"};
   return input;
 }
 
@@ -88,6 +97,7 @@ int main(int argc, char** argv) {
   const bool done = write(directory / "valid.html", judged(make_sample({}))) &
                     write(directory / "invalid.html", judged(make_sample({.seed = 2, .violation = true}))) &
                     write(directory / "transactions.html", make_transactions_sample({.seed = 2})) &
+                    write(directory / "rounds.html", make_rounds_sample()) &
                     write(directory / "set.html", make_set_sample()) &
                     write(directory / "vacuous.html", vacuous) & write(directory / "unknown.html", unknown) &
                     write(directory / "large.html", make_sample({.seed = 4,

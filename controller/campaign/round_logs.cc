@@ -1,0 +1,101 @@
+#include "controller/campaign/round_logs.h"
+
+#include "common/byte_text.h"
+#include "controller/campaign/log_lines.h"
+#include "controller/report/encode.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <fstream>
+#include <limits>
+
+namespace ordeal::campaign {
+namespace {
+
+constexpr std::size_t kExcerptLinesMax = 80;
+constexpr std::size_t kAllExcerptLinesMax = 12'000;
+constexpr std::size_t kExcerptColumnsMax = 300;
+constexpr int kExcerptRepeatsMax = 3;
+
+/// Reads on to line `last`, and quotes what follows line `first`. `number` counts the lines that were read.
+std::vector<std::string> read_excerpt(std::istream& log, std::uint64_t& number, std::uint64_t first,
+                                      std::uint64_t last, std::size_t lines_max) {
+  std::vector<std::string> lines;
+  std::map<std::string, int> repeats;
+  for (std::string line; number < last && std::getline(log, line);) {
+    // A line for each request would crowd out the few that tell of the fault.
+    if (++number <= first || ++repeats[line_shape(line)] > kExcerptRepeatsMax) continue;
+    std::erase_if(line, [](char c) { return c == '\0' || c == '\r'; });
+    lines.push_back(fmt::format("{:>6}  {}", number, report::clip(printable(line), kExcerptColumnsMax)));
+    if (lines.size() > lines_max) lines.erase(lines.begin() + std::ssize(lines) / 2);
+  }
+  return lines;
+}
+
+}  // namespace
+
+RoundLogs::RoundLogs(std::filesystem::path folder, const std::vector<std::string>& node_names)
+    : folder_(std::move(folder)) {
+  for (const auto& [file, node] : node_logs(folder_, node_names))
+    logs_.push_back({file.lexically_relative(folder_), node});
+  note_sizes(Duration());
+}
+
+void RoundLogs::note_sizes(Duration now) {
+  for (auto log = logs_.begin(); log != logs_.end();) {
+    std::error_code error;
+    const std::uint64_t bytes = std::filesystem::file_size(folder_ / log->file, error);
+    const std::uint64_t before = log->sizes.empty() ? 0 : log->sizes.back().bytes;
+    if (bytes > before) log->sizes.push_back({now, bytes});
+    log = error || bytes < before ? logs_.erase(log) : log + 1;
+  }
+}
+
+void RoundLogs::count_lines() {
+  for (Log& log : logs_) {
+    std::ifstream stream(folder_ / log.file);
+    Size read;
+    for (Size& size : log.sizes) {
+      for (; read.bytes < size.bytes && stream.ignore(std::numeric_limits<std::streamsize>::max(), '\n');
+           ++read.lines)
+        read.bytes += static_cast<std::uint64_t>(stream.gcount());
+      size.lines = read.lines;
+    }
+    if (stream.fail()) log.sizes.clear();  // A shorter file has replaced it.
+  }
+}
+
+std::uint64_t RoundLogs::Log::lines_at(Duration time) const {
+  const auto later = std::ranges::upper_bound(sizes, time, {}, &Size::at);
+  return later == sizes.begin() ? 0 : std::prev(later)->lines;
+}
+
+std::map<std::uint32_t, std::vector<report::LogQuote>> RoundLogs::excerpts(
+    const std::filesystem::path& stored, const std::vector<report::RoundResult>& rounds) const {
+  const auto has_passed = [](const report::RoundResult& round) {
+    return round.outcome == report::RoundOutcome::kPassed;
+  };
+  const auto passed = static_cast<std::size_t>(std::ranges::count_if(rounds, has_passed));
+  std::map<std::uint32_t, std::vector<report::LogQuote>> quotes;
+  for (const Log& log : logs_) {
+    std::ifstream stream(stored / log.file);
+    std::uint64_t number = 0;
+    for (const report::RoundResult& round : rounds) {
+      // Half is for the rounds that did not pass, however many others there are.
+      const std::size_t share =
+          kAllExcerptLinesMax / 2 / logs_.size() / (has_passed(round) ? passed : rounds.size() - passed);
+      // A node's last words may be noted only after the end of the last round.
+      const Duration end = round.ended + (&round == &rounds.back() ? seconds(1) : Duration());
+      const std::vector<std::string> lines = read_excerpt(
+          stream, number, log.lines_at(round.began), log.lines_at(end), std::min(share, kExcerptLinesMax));
+      if (!lines.empty())
+        quotes[round.number].push_back(
+            {log.node, fmt::format("{}\n{}", log.file.string(), fmt::join(lines, "\n"))});
+    }
+  }
+  return quotes;
+}
+
+}  // namespace ordeal::campaign

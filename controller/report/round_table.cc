@@ -1,0 +1,84 @@
+#include "controller/report/round_table.h"
+
+#include "common/user_text.h"
+#include "controller/report/headline/named_kind.h"
+#include "controller/report/wording.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <tuple>
+
+namespace ordeal::report {
+namespace {
+
+/// Only none is 0%, and only all is 100%.
+std::string served_cell(const RoundResult& round) {
+  if (round.requests == 0) return "-";
+  const std::uint64_t percent = 100 * round.served / round.requests;
+  return percent == 0 && round.served > 0 ? "<1%" : fmt::format("{}%", percent);
+}
+
+std::string recovery_cell(const RoundResult& round) {
+  if (round.never_recovered) return "never";
+  return round.recovered_in ? fmt::format("{:.1f} s", round.recovered_in->seconds()) : "not seen";
+}
+
+std::string data_cell(const RoundResult& round) {
+  std::vector<std::string> parts;
+  for (const RoundAnomaly& anomaly : round.anomalies) {
+    if (!anomaly.of_data) continue;
+    const std::string_view kind = named_kind(anomaly.code).kind;
+    parts.push_back(fmt::format("{}: {}{}", kind.empty() ? terminal_text(anomaly.code) : std::string(kind),
+                                anomaly.exact ? "" : "at least ", count_words(anomaly.count)));
+    if (anomaly.first_round != anomaly.last_round)
+      parts.back() += fmt::format(" (from any of rounds {}-{})", anomaly.first_round, anomaly.last_round);
+  }
+  if (parts.empty()) return round.data_checked ? "ok" : "not checked";
+  return fmt::to_string(fmt::join(parts, ", "));
+}
+
+std::string exits_cell(const RoundResult& round) {
+  std::string words;
+  for (const RoundExit& exit : round.exits) {
+    words +=
+        fmt::format("{}{} {}", words.empty() ? "" : ", ", terminal_text(exit.node), terminal_text(exit.fate));
+    if (exit.count > 1) words += fmt::format(" {} times", exit.count);
+  }
+  return words.empty() ? "-" : words;
+}
+
+}  // namespace
+
+RoundCells round_cells(const RoundResult& round) {
+  return {std::to_string(round.number),
+          round.fault.empty() ? "-" : terminal_text(round.fault),
+          served_cell(round),
+          recovery_cell(round),
+          data_cell(round),
+          exits_cell(round),
+          std::string(round_outcome_name(round.outcome))};
+}
+
+std::vector<RoundResult> worst_first(std::vector<RoundResult> rounds) {
+  std::ranges::stable_sort(rounds, std::greater(), [](const RoundResult& round) {
+    std::uint64_t own = 0;
+    for (const RoundAnomaly& anomaly : round.anomalies)
+      own += anomaly.first_round == anomaly.last_round ? anomaly.count : 0;
+    return std::tuple(round.outcome, round.never_recovered, own, round.anomalies.size(), round.exits.size(),
+                      round.recovered_in.value_or(Duration()).ns());
+  });
+  return rounds;
+}
+
+std::string round_counts_words(const std::vector<RoundResult>& rounds) {
+  std::vector<std::string> parts;
+  for (const auto outcome : {RoundOutcome::kFailed, RoundOutcome::kInconclusive, RoundOutcome::kPassed}) {
+    if (const auto count = std::ranges::count(rounds, outcome, &RoundResult::outcome); count > 0)
+      parts.push_back(fmt::format("{} {}", count, round_outcome_name(outcome)));
+  }
+  return fmt::format("{}: {}", plural(rounds.size(), "round"), fmt::join(parts, ", "));
+}
+
+}  // namespace ordeal::report

@@ -1,0 +1,25 @@
+#pragma once
+// The table that gives each fault of a run its own result. The terminal, the report and --junit share its
+// words. Results are plain text: escape them where they go.
+
+#include "controller/store/run_info.h"
+
+#include <array>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ordeal::report {
+
+inline constexpr std::array<std::string_view, 7> kRoundColumns = {"round", "fault", "served", "recovered in",
+                                                                  "data",  "exits", "result"};
+using RoundCells = std::array<std::string, kRoundColumns.size()>;
+
+/// None is empty, and none has a control character.
+[[nodiscard]] RoundCells round_cells(const RoundResult& round);
+/// By outcome, then by harm, then by the time to recover.
+[[nodiscard]] std::vector<RoundResult> worst_first(std::vector<RoundResult> rounds);
+/// "12 rounds: 1 failed, 11 passed".
+[[nodiscard]] std::string round_counts_words(const std::vector<RoundResult>& rounds);
+
+}  // namespace ordeal::report

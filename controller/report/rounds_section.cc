@@ -1,0 +1,85 @@
+// The table of rounds in a report, and the logs that its rows link to.
+
+#include "controller/report/node_names.h"
+#include "controller/report/round_table.h"
+#include "controller/report/sections.h"
+#include "os/percent.h"
+
+#include <fmt/format.h>
+
+namespace ordeal::report {
+namespace {
+
+/// Those of the nodes, without those of agents and clients.
+std::string whole_log_links(const ReportInput& input) {
+  constexpr std::string_view kFolder = "nodes/";
+  std::string links;
+  for (const std::string& file : input.files) {
+    if (!file.starts_with(kFolder)) continue;
+    const std::string name = file.substr(kFolder.size());
+    if (name.starts_with("node-") || parse_node_name(name.substr(0, name.find('/'))) != kNoNode)
+      links += fmt::format(R"(<li><a href="./{}">{}</a></li>)", os::percent_encode(file, os::Slash::kKeep),
+                           escape_html(name));
+  }
+  return links.empty() ? ""
+                       : R"(<div id="whole-logs" class="round-logs"><h3>Whole logs</h3><ul class="files">)" +
+                             links + "</ul></div>";
+}
+
+std::string round_logs_html(const RoundResult& round, const ReportInput& input) {
+  const auto logs = input.round_logs.find(round.number);
+  if (logs == input.round_logs.end()) return "";
+  std::string html = fmt::format(
+      R"(<div id="round-{0}" class="round-logs"><h3>Logs of round {0}: {1}</h3>)"
+      R"(<p>Lines have their numbers. Repeated lines and the middle of a long excerpt are left out. <a href="#rounds">Close</a></p>)",
+      round.number, escape_html(round.fault));
+  for (const auto& [node, text] : logs->second)
+    html +=
+        fmt::format(R"(<details open><summary>{}</summary><pre class="tall" tabindex="0">{}</pre></details>)",
+                    escape_html(with_node_names(node_name(node), input.info.node_names)), escape_html(text));
+  return html + "</div>";
+}
+
+std::string round_row_html(const RoundResult& round, std::string_view logs_link) {
+  constexpr std::array kTags = {"valid", "unknown", "invalid"};  // By RoundOutcome.
+  RoundCells cells = round_cells(round);
+  for (std::string& cell : cells) cell = escape_html(cell);
+  cells.back() =
+      fmt::format(R"(<span class="tag {}">{}</span> <small>{}</small>)",
+                  kTags.at(static_cast<std::size_t>(round.outcome)), cells.back(), escape_html(round.why));
+  std::string html = R"(<tr data-testid="round">)";
+  for (std::size_t i = 0; i < cells.size(); ++i) html += table_cell(kRoundColumns.at(i), cells.at(i));
+  return html +
+         table_cell(
+             "see",
+             fmt::format(R"(<a href="#timeline" data-from="{0:.3f}" data-to="{1:.3f}">at {0:.1f} s</a> {2})",
+                         round.began.seconds(), round.ended.seconds(), logs_link)) +
+         "</tr>";
+}
+
+}  // namespace
+
+SectionContent rounds_section(const ReportFacts& facts) {
+  if (facts.verdict.rounds.empty()) return {};
+  const std::string whole = whole_log_links(facts.input);
+  const std::string whole_link = whole.empty() ? "" : R"(<a href="#whole-logs">whole logs</a>)";
+  std::string rows;
+  std::string logs;
+  for (const RoundResult& round : worst_first(facts.verdict.rounds)) {
+    const std::string own = round_logs_html(round, facts.input);
+    rows += round_row_html(
+        round, own.empty() ? whole_link : fmt::format(R"(<a href="#round-{}">logs</a>)", round.number));
+    logs += own;
+  }
+  std::string head;
+  for (const std::string_view name : kRoundColumns) head += fmt::format(R"(<th scope="col">{}</th>)", name);
+  return {
+      round_counts_words(facts.verdict.rounds),
+      fmt::format(
+          R"(<div class="tall"><table class="cards"><caption>The worst come first. Served is the share of requests )"
+          R"(during the fault. Recovery counts from the heal.</caption>)"
+          R"(<thead><tr>{}<th scope="col">see</th></tr></thead><tbody>{}</tbody></table></div>{}{})",
+          head, rows, logs, whole)};
+}
+
+}  // namespace ordeal::report

@@ -1,0 +1,104 @@
+// The table of rounds in the terminal, in JUnit and in the report.
+
+#include "controller/cli/brief_text.h"
+#include "controller/cli/rounds_text.h"
+#include "controller/cli/terminal.h"
+#include "controller/report/report.h"
+#include "controller/results/command_result.h"
+#include "tests/controller/report/sample_rounds.h"
+#include "workloads/workload.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <sstream>
+
+namespace ordeal::cli {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+TEST(RoundsOutput, TheWorstComesFirst) {
+  EXPECT_EQ(
+      rounds_text(report::sample_rounds(), 110),
+      "round  fault         served  recovered in  data             exits                     result\n"
+      "3      kill <redis>  0%      never         lost write: 373  -                         failed\n"
+      "2      cut web → db  <1%     not seen      not checked      -                         inconclusive\n"
+      "1      pause db      99%     0.4 s         ok               worker restarted 2 times  passed\n"
+      "3 rounds: 1 failed, 1 inconclusive, 1 passed\n"
+      "  round 3: nobody was served for 30 s after the heal\n"
+      "  round 2: the load ended first\n\n");
+  EXPECT_EQ(rounds_text({}, 110), "");
+}
+
+TEST(RoundsOutput, AnUncertainAnomalySaysSoAtEveryWidth) {
+  auto rounds = report::sample_rounds();
+  rounds[1].anomalies = {{"lost", 5, false, true, 2, 3}};
+  rounds[1].fault = "\x1b[2J\n" + std::string(150, 'x');
+  EXPECT_THAT(rounds_text(rounds, std::nullopt),
+              HasSubstr("lost write: at least 5 (from any of rounds 2-3)"));
+  for (std::size_t columns = 40; columns <= 110; ++columns) {
+    std::istringstream text(rounds_text(rounds, columns));
+    EXPECT_THAT(text.str(), HasSubstr("2-3)"));
+    EXPECT_THAT(text.str(), Not(HasSubstr("\x1b")));
+    for (std::string line; std::getline(text, line);) EXPECT_LE(characters_in(line), columns) << line;
+  }
+}
+
+TEST(RoundsOutput, OfHundredsOnlyTheWorstAreShown) {
+  std::vector rounds(300, report::sample_rounds().front());
+  rounds.back() = report::sample_rounds().back();
+  EXPECT_THAT(rounds_text(rounds, 110), HasSubstr("kill <redis>"));
+  EXPECT_EQ(std::ranges::count(rounds_text(rounds, 110), '\n'), 24);
+  EXPECT_EQ(std::ranges::count(rounds_text(rounds, std::nullopt), '\n'), 304);
+}
+
+TEST(RoundsOutput, JunitHasACaseForEachRound) {
+  report::VerdictRecord verdict;
+  verdict.rounds = report::sample_rounds();
+  const auto junit = [&](int code) {
+    verdict.exit_code = code;
+    return report::results_junit("run", code, {{{report::result_of({}, verdict, ""), seconds(1)}}});
+  };
+  EXPECT_THAT(junit(1), HasSubstr(R"(tests="4" failures="2" errors="0")"));
+  EXPECT_THAT(junit(1), HasSubstr("round 3, kill &lt;redis&gt;"));
+  verdict.rounds.pop_back();
+  EXPECT_THAT(junit(0), HasSubstr(R"(tests="3" failures="0" errors="0" time="1.000" skipped="1")"));
+  EXPECT_THAT(junit(0), HasSubstr(R"(<skipped message="the load ended first">)"));
+  EXPECT_THAT(junit(2), HasSubstr(R"(tests="3" failures="0" errors="2")"));
+}
+
+TEST(RoundsOutput, TheReportLinksToTimesAndLogs) {
+  report::ReportInput input;
+  input.info.node_names = {"db-1"};
+  input.rounds = report::sample_rounds();
+  input.round_logs[3] = {{NodeId(1), "peer n1 said <b>"}};
+  input.files = {"nodes/node-db-1.log"};
+  const std::string html = report::render_report(input).value();
+  EXPECT_EQ(html.find("<section id="), html.find(R"(<section id="rounds")"));
+  EXPECT_LT(html.find("kill &lt;redis&gt;"), html.find("pause db"));
+  for (const char* part : {R"(data-from="15.000" data-to="20.000")", R"(href="#round-3")", R"(id="round-3")",
+                           "<summary>db-1<", "peer n1 said &lt;b&gt;", R"(href="#whole-logs")"})
+    EXPECT_THAT(html, HasSubstr(part));
+  EXPECT_THAT(html, Not(HasSubstr("<redis>")));
+}
+
+TEST(RoundsOutput, APartialRecoveryIsToldOnceAndNamesItsLimit) {
+  report::ReportInput input;
+  input.history = History{make_op(kNemesisProcess, "probe", {}, {})};
+  Finding& finding = input.findings.emplace_back();
+  finding.checker = "availability";
+  finding.verdict = Verdict::kInvalid;
+  Witness& witness = finding.witnesses.emplace_back();
+  witness.anomaly = "kind-not-recovered";
+  witness.why = "no write was served";
+  witness.stuck = {{0, std::nullopt, witness.why}};
+  const std::string text = violation_text(report::make_verdict(input), input.history, input.info);
+  EXPECT_THAT(text, HasSubstr(witness.why));
+  EXPECT_EQ(text.find(witness.why), text.rfind(witness.why)) << text;
+  EXPECT_THAT(text, HasSubstr("expect.recovery"));
+}
+
+}  // namespace
+}  // namespace ordeal::cli
