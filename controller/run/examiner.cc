@@ -171,11 +171,12 @@ void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
   if (stage_ != Stage::kDone) health_.run_due(now.monotonic, no_fault, output);
   if (!in_charge_ || stage_ == Stage::kDone) return;
   if (!std::exchange(fault_active_, !no_fault) && !no_fault) nodes_.fault_began();
-  if (!no_fault) {
+  if (stage_ == Stage::kLoad ? !no_fault : faults_.is_restarting()) {
     baseline_.conclude(now.monotonic, output);
     nodes_.fault_active();
     share_.fault_active(now.monotonic);
   }
+  if (stage_ != Stage::kLoad && faults_.is_restarting()) recovery_.restart_doubts(now.monotonic, output);
   if (stage_ != Stage::kLoad) return;
   recovery_.follow_faults(!no_fault, now.monotonic, output);
   recovery_.run_due(now, output);
@@ -284,7 +285,7 @@ bool Examiner::run_final_reads(Now now, bool changes_open, RunOutput& output) {
   if (stage_ != Stage::kHealth) {
     const bool is_over = run_last_requests(now, changes_open, output);
     take_replies(now.monotonic, output);
-    if (!is_over || !faults_.quiet()) return false;
+    if (!is_over || faults_.is_restarting()) return false;
     enter(Stage::kHealth);
     if (thorough_ && tally_.blames().empty()) probe_health(now.monotonic, output);
   }

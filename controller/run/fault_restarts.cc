@@ -28,6 +28,10 @@ void FaultRunner::restart(std::vector<NodeId> nodes, Restart why, MonotonicTime 
   apply(due, std::move(kill), now, output, {{"restart", kWords.at(static_cast<std::size_t>(why))}});
 }
 
+bool FaultRunner::is_restarting() const {
+  return std::ranges::any_of(active_, [](const auto& each) { return each.second.value.contains("restart"); });
+}
+
 void FaultRunner::follow_disk_heal(const Active& fault, MonotonicTime now, RunOutput& output) {
   const auto* disk = std::get_if<DiskFault>(&fault.spec);
   if (!is_external_ || disk == nullptr || !fault.verified) return;

@@ -64,6 +64,7 @@ class FaultRunner {
   /// Ends the nodes' processes and starts them again, also after `stop`. That meets no expectation of the
   /// plan.
   void restart(std::vector<NodeId> nodes, Restart why, MonotonicTime now, RunOutput& output);
+  [[nodiscard]] bool is_restarting() const;
   /// The nodes of an external system whose writes a fault has failed or cut short.
   [[nodiscard]] const std::set<NodeId>& failed_writers() const { return failed_writers_; }
   /// When the disk fault was healed of which the node may still exit. None: it has got over that.

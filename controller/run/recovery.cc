@@ -155,6 +155,14 @@ bool Recovery::run_due(Now now, RunOutput& output) {
   return !has_doubts();
 }
 
+void Recovery::restart_doubts(MonotonicTime now, RunOutput& output) {
+  for (auto& [goal, doubt] : doubts_) {
+    if (doubt.probe != 0) record(goal, doubt, OpType::kInfo, now, output);
+    doubt.since = now;
+    doubt.timed_from.reset();
+  }
+}
+
 void Recovery::stop(MonotonicTime now, RunOutput& output) {
   last_round_.clear();
   while (!doubts_.empty()) end(Goal(doubts_.begin()->first), OpType::kInfo, now, output);

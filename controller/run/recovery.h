@@ -44,6 +44,8 @@ class Recovery : private ExaminerPart {
   void name_refusing_nodes();
   /// True: nothing is in doubt.
   bool run_due(Now now, RunOutput& output);
+  /// A node is being restarted after the load, so each doubt gets its whole time again.
+  void restart_doubts(MonotonicTime now, RunOutput& output);
   /// Ends all doubts, and their probes with an unknown outcome.
   void stop(MonotonicTime now, RunOutput& output);
 

@@ -181,7 +181,10 @@ std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding&
       if (!each.of_data && each.to > restart.latest) each.from = std::max(each.from, restart.latest);
     }
     std::erase_if(all, [&](const TimedAnomaly& each) {
-      return each.to > restart.earliest && (each.from <= restart.earliest || each.to <= restart.latest);
+      // Any later answer may follow from that loss, unless it is about a single element of a set.
+      const bool may_follow = each.of_data && !each.exact;
+      return each.to > restart.earliest &&
+             (may_follow || each.from <= restart.earliest || each.to <= restart.latest);
     });
   }
   return all;
@@ -190,7 +193,7 @@ std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding&
 void excuse_restarts(const RoundFacts& facts, Decision& decision) {
   if (restart_times(facts).empty()) return;
   decision.unchecked.push_back(
-      {"restart", "the data that Ordeal's own restart after a failed round may have lost"});
+      {"restart", "anomalies that Ordeal's own restart after a failed round may have caused"});
   std::erase_if(decision.findings, [&](const Finding& finding) {
     return finding.verdict == Verdict::kInvalid && time_anomalies(facts, finding).empty();
   });

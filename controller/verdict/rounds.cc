@@ -31,9 +31,12 @@ class RoundTable {
     }
     measure_recoveries();
     count_exits();
+    // The examiner's last checks belong to the last round.
+    if (!rounds_.empty() && !decision.vacuous.empty())
+      lower(rounds_.back(), RoundOutcome::kInconclusive, "the run is vacuous");
     // Nobody knows whether a checker program looks at data.
-    bool data_checked =
-        decision.vacuous.empty() && (!has_own_workload(facts_.plan) || !facts_.plan.system.level.empty());
+    bool data_checked = decision.vacuous.empty() && restart_times(facts_).empty() &&
+                        (!has_own_workload(facts_.plan) || !facts_.plan.system.level.empty());
     for (const Finding& finding : decision.findings) {
       data_checked = data_checked && finding.verdict != Verdict::kUnknown;
       // The live checker repeats another one.
@@ -121,6 +124,13 @@ class RoundTable {
       const Duration ended = probe.row.completed() ? history_.time(probe.row.complete) : end_;
       if (probe.told.empty() && ended < history_.time(probe.row.invoke) + kAtOnce) continue;
       const bool is_ok = probe.row.completed() && history_.type(probe.row.complete) == OpType::kOk;
+      // A short wait long after the recovery has nothing to do with the fault.
+      const Duration began = history_.time(probe.row.invoke);
+      const RoundResult* round = round_at(began);
+      if (round != nullptr && round->recovered_in &&
+          began > round->healed + *round->recovered_in + seconds(2) &&
+          ended < began + facts_.plan.expect_recovery)
+        continue;
       waited(probe.row.invoke, is_ok ? std::optional(ended) : std::nullopt);
     }
     for (const std::size_t line : nemesis_lines(history_, kHealthProbe)) {
